@@ -19,8 +19,8 @@ export const viewport: Viewport = {
 
 /** Layout of all pages. Each page is rendered separately for every request, because each has its own nonce. */
 export default async function RootLayout({ children }: { readonly children: ReactNode }): Promise<ReactElement> {
-  const [head, jar] = await Promise.all([headers(), cookies()]);
-  const nonce = head.get('x-nonce') ?? '';
+  const [requestHeaders, jar] = await Promise.all([headers(), cookies()]);
+  const nonce = requestHeaders.get('x-nonce') ?? '';
   return (
     <html lang="en" className={cx(GeistSans.variable, GeistMono.variable)} suppressHydrationWarning>
       <body>

@@ -8,7 +8,7 @@ export default function NotFound(): ReactElement {
     <main className="flex min-h-full">
       <EmptyState heading="h1" title="Page not found" lead="The address may be mistyped, or the page may have moved.">
         {/* An ordinary link, which loads the whole page. This page is part of every first load, so it does not import the router. */}
-        <a href={paths.home} className={buttonStyle({ look: 'primary' })}>
+        <a href={paths.home} className={buttonStyle({ variant: 'primary' })}>
           Back to configuration
         </a>
       </EmptyState>

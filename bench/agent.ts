@@ -17,7 +17,7 @@ const ROOT = join(import.meta.dirname, '..');
 const CLI = join(ROOT, 'dist', 'cli.mjs');
 const [KEYS, CONNECTIONS, ROUNDS, SECONDS, WARM_UP_SECONDS] = [1000, 64, 7, 1, 2];
 
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
+const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const spread = ({ median, min, max }: Spread): string => `${median.toPrecision(3)} (${min.toPrecision(3)} to ${max.toPrecision(3)})`;
 
 const processes = new Processes();
@@ -48,7 +48,7 @@ try {
     readyMs.push(performance.now() - gotMs);
     await processes.stop(child);
   }
-  say(
+  print(
     `ready in ${spread(spreadOf(readyMs))} ms, get in ${spread(spreadOf(getMs))} ms; ratio ${spread(ratioOf(readyMs, getMs))}, at most 2`,
   );
 
@@ -81,7 +81,7 @@ try {
   };
   const before = await nodeRequests();
   for (const load of loads.filter(([, at]) => at === agent)) await subject(...load, WARM_UP_SECONDS).run(CONNECTIONS);
-  say(`reads at the node while the agent was read: ${(await nodeRequests()) - before}`);
+  print(`reads at the node while the agent was read: ${(await nodeRequests()) - before}`);
   for (const load of loads.filter(([, at]) => at !== agent)) await subject(...load, WARM_UP_SECONDS).run(CONNECTIONS);
   const point = await measurePoint(
     loads.map((load) => subject(...load)),
@@ -91,9 +91,9 @@ try {
   for (const { name, perSecond, errors, extra } of point.subjects) {
     const ratio = point.ratios[name];
     const figures = `${Math.round(perSecond.median)}/s, ${extra[CPU]?.median.toFixed(1)} ${CPU}, ${errors} errors`;
-    say(`${name}: ${figures}${ratio === undefined ? '' : `; the agent's rate to this ${spread(ratio)}`}`);
+    print(`${name}: ${figures}${ratio === undefined ? '' : `; the agent's rate to this ${spread(ratio)}`}`);
   }
-  say(
+  print(
     `resident: ${idleMb.toFixed(0)} MB when ready, ${memoryMbOf(agent.pid).toFixed(0)} MB after the load by ${generator.name}, at most 80`,
   );
 } finally {

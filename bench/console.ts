@@ -22,7 +22,7 @@ interface Finding {
   readonly what: string;
   readonly value: string;
   readonly budget: string;
-  readonly holds: boolean;
+  readonly met: boolean;
 }
 
 async function fill(client: ConfmanClient): Promise<void> {
@@ -38,8 +38,8 @@ async function fill(client: ConfmanClient): Promise<void> {
 
 async function signedIn(browser: Browser, url: string, key: string): Promise<Page> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
-  const answer = await context.request.post(`${url}/api/v1/session`, { data: { key }, headers: { origin: url } });
-  if (answer.status() !== 200) throw new Error(`signing in answered ${answer.status()}`);
+  const response = await context.request.post(`${url}/api/v1/session`, { data: { key }, headers: { origin: url } });
+  if (response.status() !== 200) throw new Error(`signing in answered ${response.status()}`);
   return context.newPage();
 }
 
@@ -55,7 +55,7 @@ async function firstLoad(page: Page, url: string): Promise<Finding> {
     what: 'first-load JavaScript of an entry list, gzip',
     value: `${kilobytes.toFixed(1)} kB`,
     budget: '200 kB',
-    holds: kilobytes <= 200,
+    met: kilobytes <= 200,
   };
 }
 
@@ -106,8 +106,8 @@ async function largeTable(page: Page, url: string): Promise<readonly Finding[]> 
     return performance.now() - startedMs;
   });
   return [
-    { what: 'longest task while scrolling 50 000 rows', value: `${scrolled.toFixed(0)} ms`, budget: '50 ms', holds: scrolled <= 50 },
-    { what: 'filtering 50 000 rows, until it shows', value: `${filtered.toFixed(0)} ms`, budget: '100 ms', holds: filtered <= 100 },
+    { what: 'longest task while scrolling 50 000 rows', value: `${scrolled.toFixed(0)} ms`, budget: '50 ms', met: scrolled <= 50 },
+    { what: 'filtering 50 000 rows, until it shows', value: `${filtered.toFixed(0)} ms`, budget: '100 ms', met: filtered <= 100 },
   ];
 }
 
@@ -118,13 +118,15 @@ async function tokenCost(page: Page, url: string, client: ConfmanClient): Promis
   const cookies = await page.context().cookies(url);
   const session = cookies.filter(({ name }) => name.includes('session')).map(({ name, value }) => `${name}=${value}`);
   const clusterId = token.slice(0, token.indexOf('.'));
-  const held = [...session, `confman_token_${clusterId}=${encodeURIComponent(token)}`];
+  const withToken = [...session, `confman_token_${clusterId}=${encodeURIComponent(token)}`];
   const times: Record<'with' | 'without', number[]> = { with: [], without: [] };
   for (let round = 0; round < SERVER_ROUNDS; round += 1) {
     for (const kind of ['with', 'without'] as const) {
       const startedMs = performance.now();
-      const answer = await fetch(`${url}${paths.namespace(SMALL)}`, { headers: { cookie: (kind === 'with' ? held : session).join('; ') } });
-      await answer.text();
+      const response = await fetch(`${url}${paths.namespace(SMALL)}`, {
+        headers: { cookie: (kind === 'with' ? withToken : session).join('; ') },
+      });
+      await response.text();
       times[kind].push(performance.now() - startedMs);
     }
   }
@@ -135,7 +137,7 @@ async function tokenCost(page: Page, url: string, client: ConfmanClient): Promis
     what: `server time of a page with a satisfied token, beyond ${without.toFixed(1)} ms without`,
     value: `${cost.toFixed(1)} ms`,
     budget: '5 ms',
-    holds: cost <= 5,
+    met: cost <= 5,
   };
 }
 
@@ -149,9 +151,9 @@ try {
   await fill(client);
   const page = await signedIn(browser, url, cluster.adminKey);
   const findings = [await firstLoad(page, url), ...(await largeTable(page, url)), await tokenCost(page, url, client)];
-  for (const { what, value, budget, holds } of findings)
-    process.stdout.write(`${holds ? 'ok  ' : 'OVER'}  ${what}: ${value} (budget ${budget})\n`);
-  if (findings.some(({ holds }) => !holds)) process.exitCode = 1;
+  for (const { what, value, budget, met } of findings)
+    process.stdout.write(`${met ? 'ok  ' : 'OVER'}  ${what}: ${value} (budget ${budget})\n`);
+  if (findings.some(({ met }) => !met)) process.exitCode = 1;
 } finally {
   await browser.close();
   await cluster.stop();

@@ -49,23 +49,23 @@ async function measure(context: Context): Promise<Report> {
   const startedMs = performance.now();
   const startedAt = new Date().toISOString();
   const machine = describeMachine(context.root);
-  const wanted = (part: Part): boolean => options.only.includes(part);
+  const isSelected = (part: Part): boolean => options.only.includes(part);
   const workload = await measureWorkload(context);
   const fleet = await measureFleet(context);
-  const reads = wanted('http-overhead') ? await measureReads(context) : null;
-  const writes = wanted('inserts') ? await measureWrites(context) : null;
-  const addedWait = wanted('added-wait') ? await measureAddedWait(context) : null;
-  const lateness = wanted('lateness') ? await measureLateness(context) : null;
-  const failover = wanted('failover') ? await measureFailover(context) : null;
-  const catchUp = wanted('catch-up') ? await measureCatchUp(context) : null;
-  const largeCopy = wanted('snapshot') ? await measureLargeSnapshot(context) : null;
-  const groups = wanted('groups') ? await measureGroups(context) : null;
-  const idleGroups = wanted('idle-groups') ? await measureIdleGroups(context) : null;
-  const hop = wanted('gateway') ? await measureHop(context) : null;
-  const scatter = wanted('scatter') ? await measureScatter(context) : null;
-  const blockingQueries = wanted('blocking-queries') ? await measureBlockingQueries(context) : null;
-  const engines = wanted('external-log') ? await measureEngines(context) : null;
-  const manyEntries = wanted('million') ? await measureManyEntries(context) : null;
+  const reads = isSelected('http-overhead') ? await measureReads(context) : null;
+  const writes = isSelected('inserts') ? await measureWrites(context) : null;
+  const addedWait = isSelected('added-wait') ? await measureAddedWait(context) : null;
+  const lateness = isSelected('lateness') ? await measureLateness(context) : null;
+  const failover = isSelected('failover') ? await measureFailover(context) : null;
+  const catchUp = isSelected('catch-up') ? await measureCatchUp(context) : null;
+  const largeCopy = isSelected('snapshot') ? await measureLargeSnapshot(context) : null;
+  const groups = isSelected('groups') ? await measureGroups(context) : null;
+  const idleGroups = isSelected('idle-groups') ? await measureIdleGroups(context) : null;
+  const hop = isSelected('gateway') ? await measureHop(context) : null;
+  const scatter = isSelected('scatter') ? await measureScatter(context) : null;
+  const blockingQueries = isSelected('blocking-queries') ? await measureBlockingQueries(context) : null;
+  const engines = isSelected('external-log') ? await measureEngines(context) : null;
+  const manyEntries = isSelected('million') ? await measureManyEntries(context) : null;
   return {
     startedAt,
     seconds: (performance.now() - startedMs) / 1_000,
@@ -114,10 +114,10 @@ async function run(argv: readonly string[]): Promise<void> {
   };
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, end);
   try {
-    const say = (text: string): void => void process.stderr.write(`${text}\n`);
+    const log = (text: string): void => void process.stderr.write(`${text}\n`);
     const needsGrpc = options.only.some((part) => ETCD_PARTS.includes(part));
     const generator = await findGenerator(processes, needsGrpc);
-    const report = await measure({ processes, generator, options, root: resolve(options.checkout ?? ROOT), say });
+    const report = await measure({ processes, generator, options, root: resolve(options.checkout ?? ROOT), log });
     process.stdout.write(options.json ? `${JSON.stringify(report, null, 2)}\n` : `\n${formatReport(report)}`);
   } finally {
     await processes.end();

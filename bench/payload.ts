@@ -35,15 +35,15 @@ export async function seed(cluster: ConfmanCluster, leader: ConfmanNode): Promis
   const writer = async (): Promise<void> => {
     while (next < KEYS) {
       next += 1;
-      const answer = await send(writes, next - 1);
-      const said = await answer.text();
-      if (!answer.ok) throw new Error(`a write was answered with ${answer.status}: ${said}`);
+      const response = await send(writes, next - 1);
+      const text = await response.text();
+      if (!response.ok) throw new Error(`a write was answered with ${response.status}: ${text}`);
     }
   };
   await Promise.all(Array.from({ length: SEED_CONNECTIONS }, writer));
-  const answer = await send(getPlan(cluster, null), 1);
-  const body = await answer.text();
-  const token = answer.headers.get('x-confman-token');
-  if (!answer.ok || token === null) throw new Error(`a read was answered with ${answer.status}: ${body}`);
+  const response = await send(getPlan(cluster, null), 1);
+  const body = await response.text();
+  const token = response.headers.get('x-confman-token');
+  if (!response.ok || token === null) throw new Error(`a read was answered with ${response.status}: ${body}`);
   return { token, body };
 }

@@ -17,7 +17,7 @@ import { spreadOf } from './stats.ts';
 const VOTERS = ['n1', 'n2', 'n3'];
 const [ROUNDS, PARTITION_MS, STATE_VALUES, VALUE_BYTES] = [9, 600_000, 400, 256 * 1024];
 
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
+const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const cleanups: (() => Promise<unknown>)[] = [];
 
 function clientOf({ adminKey }: RealCluster, { url }: NodeProcess): ConfmanClient {
@@ -69,15 +69,17 @@ async function latency(): Promise<void> {
   const leader = await far.leader();
   const [replica, follower] = [clientOf(far, far.node('n4')), clientOf(far, far.others(leader)[0] ?? leader)];
   const [both = NaN] = await medians(5, writeAndRead(replica));
-  say(`write and read at a read replica: ${both.toFixed(0)} ms, ${(both / 150).toFixed(2)} round trips`);
+  print(`write and read at a read replica: ${both.toFixed(0)} ms, ${(both / 150).toFixed(2)} round trips`);
   await write(follower)();
   const sent = async (): Promise<number> => far.metric(far.node('n4'), 'confman_raft_read_rounds_total');
   const [before, sinceMs] = [await sent(), performance.now()];
-  say(`read with a satisfied token, at a read replica against a follower: ${compared(await medians(300, read(replica), read(follower)))}`);
-  say(`  meanwhile it asked the leader ${(await sent()) - before} times in ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`);
+  print(
+    `read with a satisfied token, at a read replica against a follower: ${compared(await medians(300, read(replica), read(follower)))}`,
+  );
+  print(`  meanwhile it asked the leader ${(await sent()) - before} times in ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`);
   far.network.distance('n5', [...VOTERS, 'n4'], true);
   const writers = [clientOf(far, leader), clientOf(near, await near.leader())];
-  say(
+  print(
     `write at the leader, two read replicas (one cut off) against two more followers: ${compared(await medians(100, ...writers.map(write)))}`,
   );
 }
@@ -92,16 +94,16 @@ async function partition(): Promise<void> {
   const healMs = performance.now() + PARTITION_MS;
   for (let at = 0; at < STATE_VALUES; at++)
     await client.config.put('large', `k${at}`, { value: randomBytes(0.75 * VALUE_BYTES).toString('base64') });
-  let [writes, isCut, behind] = [0, true, ''];
+  let [writes, isPartitioned, behind] = [0, true, ''];
   for (let isCurrent = false; !isCurrent; await pause(50)) {
     const { token } = await cluster.put(leader, 'shop', 'k', String(++writes));
-    if (isCut && performance.now() >= healMs) {
-      [isCut, behind] = [false, token];
+    if (isPartitioned && performance.now() >= healMs) {
+      [isPartitioned, behind] = [false, token];
       cluster.network.distance(replica.id, VOTERS);
     }
     const { status, json } = await cluster.get(replica, 'shop', 'k', {
       'x-confman-min-version': token,
-      'x-confman-max-wait': isCut ? '0s' : '300ms',
+      'x-confman-max-wait': isPartitioned ? '0s' : '300ms',
     });
     isCurrent = status === 200;
     assert(
@@ -110,8 +112,10 @@ async function partition(): Promise<void> {
     );
   }
   const sizes = leader.logged('snapshot-sending').map(({ bytes }) => (Number(bytes) / 1e6).toFixed(0));
-  say(`after ${PARTITION_MS / 60_000} min of partition up to ${behind}: current in ${((performance.now() - healMs) / 1000).toFixed(0)} s`);
-  say(
+  print(
+    `after ${PARTITION_MS / 60_000} min of partition up to ${behind}: current in ${((performance.now() - healMs) / 1000).toFixed(0)} s`,
+  );
+  print(
     `  snapshots of ${sizes.join(', ')} MB; ${writes} writes and reads, none older than its token; ${(await term()) - termBefore} elections`,
   );
 }
@@ -136,11 +140,11 @@ async function externalLog(): Promise<void> {
   for (const writer of ['n1', 'n3']) {
     await until(`${writer} writes`, async () => near.cluster.transferLeader('default', writer));
     const [here, there, linearizable] = (await medians(2, writeAndRead(near), writeAndRead(far), latest)).map((ms) => ms.toFixed(0));
-    say(
+    print(
       `PostgreSQL, n3 distant, ${writer} is the writer: write and read ${here} ms at n1, ${there} ms at n3; linearizable read at n3 ${linearizable} ms`,
     );
   }
-  say(`  read with a satisfied token, at n3 against n1: ${compared(await medians(300, read(far), read(near)))}`);
+  print(`  read with a satisfied token, at n3 against n1: ${compared(await medians(300, read(far), read(near)))}`);
 }
 
 const PARTS = { latency, partition, 'external-log': externalLog };

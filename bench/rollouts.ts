@@ -75,13 +75,13 @@ async function measure(cluster: RealCluster, count: number): Promise<object> {
   const node = createNodeClient({ endpoints: nodes.map(({ url }) => url), key });
   const { client } = node;
   const requests = client.changeRequests;
-  const doors = nodes.map(({ url }) => ({ url, pool: new Pool(url, { connections: 32 }) }));
+  const endpoints = nodes.map(({ url }) => ({ url, pool: new Pool(url, { connections: 32 }) }));
   const direct = new Pool(cluster.node('n1').url);
   await client.config.put(namespace, 'v', { value: '0' });
   const idleMb = memoryMb(cluster);
   const fleet: Instance[] = [];
   while (fleet.length < count) {
-    const { url, pool } = must(doors[fleet.length % doors.length], 'there are nodes');
+    const { url, pool } = must(endpoints[fleet.length % endpoints.length], 'there are nodes');
     fleet.push(new Instance(url, pool, key, `instance-${fleet.length}`));
     if (fleet.length % OPENING === 0) await Promise.all(fleet.slice(-OPENING).map(async ({ socket }) => once(socket, 'data')));
   }
@@ -104,7 +104,7 @@ async function measure(cluster: RealCluster, count: number): Promise<object> {
   const published = await until('it is published', async () => (await requests.get(request)).data.publishedVersion);
   await until('all have the publication', () => fleet.every(({ rollout }) => rollout === null));
   for (const { socket } of fleet) socket.destroy();
-  await Promise.all([node.close(), direct.close(), ...doors.map(async ({ pool }) => pool.close())]);
+  await Promise.all([node.close(), direct.close(), ...endpoints.map(async ({ pool }) => pool.close())]);
   return {
     instances: count,
     rollbackMs,

@@ -8,33 +8,33 @@ import { AccountMenu } from './shell/navigation/account-menu.tsx';
 import { PaletteButton } from './shell/navigation/palette-button.tsx';
 import { TopBar } from './shell/navigation/top-bar.tsx';
 import { useTypeAhead } from './shell/navigation/type-ahead.ts';
-import { lazyPart, sidePart } from './ui/lazy-part.ts';
+import { lazyPart, optionalPart } from './ui/lazy-part.ts';
 import { MissingNotice } from './ui/missing-notice.tsx';
 import { ToastHost } from './ui/toast-host.tsx';
 import { useConsole } from './shell/console-provider.tsx';
 import { NodeVersion, StatusBars, StatusButton } from './cluster/live-status.tsx';
 
 const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
-const RestoredNotice = sidePart(async () => (await import('./shell/reads/restored-notice.tsx')).RestoredNotice);
+const RestoredNotice = optionalPart(async () => (await import('./shell/reads/restored-notice.tsx')).RestoredNotice);
 
 /** Frame of every page: the bar, the strip and important notices. */
 export function ConsoleFrame({ children }: { readonly children: ReactNode }): ReactElement {
-  const { dropped, dismissDropped, reader } = useConsole();
-  const [commanding, setCommanding] = useState(false);
+  const { dropped, dismissDropped, api } = useConsole();
+  const [paletteOpen, setPaletteOpen] = useState(false);
   const [addingTo, setAddingTo] = useState<readonly string[] | null>(null);
   const [typed, setTyped] = useState('');
   const close = (): void => {
-    setCommanding(false);
+    setPaletteOpen(false);
     setAddingTo(null);
     setTyped('');
   };
 
-  useTypeAhead({ active: commanding && addingTo === null, onType: setTyped, onClose: close });
+  useTypeAhead({ active: paletteOpen && addingTo === null, onType: setTyped, onClose: close });
 
   const signOut = async (atProvider = false): Promise<void> => {
     let next = paths.signIn();
     try {
-      const { data } = await reader.client.signIn.signOut();
+      const { data } = await api.client.signIn.signOut();
       if (atProvider) next = data.provider ?? next;
     } finally {
       location.assign(next);
@@ -51,7 +51,7 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
       </a>
       <TopBar inbox={<InboxCount />}>
         <StatusButton />
-        <PaletteButton onOpen={() => setCommanding(true)} />
+        <PaletteButton onOpen={() => setPaletteOpen(true)} />
         <AccountMenu onSignOut={() => void signOut()} onSignOutAtProvider={() => void signOut(true)} />
       </TopBar>
       <StatusBars />
@@ -67,7 +67,7 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
       <ReviewHost />
       <ToastHost />
       <MissingNotice />
-      {commanding ? (
+      {paletteOpen ? (
         <Suspense fallback={<div aria-hidden className="fixed inset-0 z-40 bg-black/45" />}>
           <Palette
             query={typed}

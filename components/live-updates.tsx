@@ -18,34 +18,34 @@ import { useSavesOfOtherTabs } from './entries/review/use-saves-of-other-tabs.ts
 
 /** Updates the query cache after the events of the live stream, for all features. */
 export function LiveUpdates(): null {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const router = useRouter();
   const [purges] = useState(() => new Set<string>());
-  const [lists] = useState(() => new EntryLists(queries, reader));
+  const [lists] = useState(() => new EntryLists(queries, api));
 
   useSavesOfOtherTabs();
   useLiveEvents((event, data) => {
     if (event === 'change') invalidateChanged((data as WatchEvent).changes);
     if (event === 'request') void queries.invalidateQueries({ queryKey: keys.requests() });
-    if (event === 'moves') takeMoves(data as MovesEvent);
-    if (event === 'audit') invalidateToldBy(data as AuditEvent);
+    if (event === 'moves') applyMoves(data as MovesEvent);
+    if (event === 'audit') invalidateForAudit(data as AuditEvent);
   });
 
   /** Updates the progress of moves in the cached registry. If the events belong to a newer registry, that is read instead. */
-  function takeMoves({ epoch, moves }: MovesEvent): void {
-    const known = queries.getQueryData<Answer<Registry>>(keys.registry());
-    if (known === undefined || epoch < known.data.epoch) return;
-    if (epoch > known.data.epoch) void queries.invalidateQueries({ queryKey: keys.registry() });
-    else queries.setQueryData(keys.registry(), { ...known, data: { ...known.data, moves } });
+  function applyMoves({ epoch, moves }: MovesEvent): void {
+    const cached = queries.getQueryData<Answer<Registry>>(keys.registry());
+    if (cached === undefined || epoch < cached.data.epoch) return;
+    if (epoch > cached.data.epoch) void queries.invalidateQueries({ queryKey: keys.registry() });
+    else queries.setQueryData(keys.registry(), { ...cached, data: { ...cached.data, moves } });
   }
 
-  function invalidateToldBy({ action, namespace, version }: AuditEvent): void {
+  function invalidateForAudit({ action, namespace, version }: AuditEvent): void {
     // A purge has an event for each revision. The router keeps the data of visited pages too.
     if (action === 'config.purged' && !purges.has(version)) {
       purges.add(version);
       void loadQuietly(async () => import('./entries/queries/purge.ts'))
-        .then(async ({ followPurge }) => followPurge(queries, reader))
+        .then(async ({ followPurge }) => followPurge(queries, api))
         .then(() => router.refresh());
     }
     if (action === 'message.redacted') void queries.invalidateQueries().then(() => router.refresh());
@@ -64,7 +64,7 @@ export function LiveUpdates(): null {
   function invalidateChanged(changes: WatchEvent['changes']): void {
     const namespaces = new Set(changes.map(({ namespace }) => namespace));
     void queries.invalidateQueries({ queryKey: keys.latest() });
-    for (const { path, policy } of queries.getQueryData(policiesQuery(reader).queryKey)?.data.items ?? [])
+    for (const { path, policy } of queries.getQueryData(policiesQuery(api).queryKey)?.data.items ?? [])
       if (policy?.inherits?.some((source) => namespaces.has(source) || namespaces.has(path)) === true)
         void queries.invalidateQueries({ queryKey: [...keys.inherited(), path] });
     for (const namespace of namespaces) {
@@ -75,7 +75,7 @@ export function LiveUpdates(): null {
       invalidateMatrices(queries, namespace);
       if (queries.getQueryData(keys.whole(namespace)) !== undefined)
         void loadQuietly(async () => import('./entries/queries/compare.ts')).then(async ({ refreshWhole }) =>
-          refreshWhole(queries, reader, namespace, changed),
+          refreshWhole(queries, api, namespace, changed),
         );
       void queries.invalidateQueries({ queryKey: keys.namespace(namespace) });
       void queries.invalidateQueries({ queryKey: keys.deleted(namespace) });

@@ -30,7 +30,7 @@ import { pluralize } from './ui/format.ts';
 import { useZoneChoice } from './ui/time.tsx';
 import { policyInForce } from '../lib/contract/policy.ts';
 import { isSecretKey } from '../lib/contract/secrets.ts';
-import { findQuery, isNamedBy, wordsOf } from './search/find-by-name.ts';
+import { findQuery, matchesName, wordsOf } from './search/find-by-name.ts';
 import { namespacesQuery } from './shell/queries/namespaces.ts';
 import { policiesQuery } from './policies/queries.ts';
 import { searchQuery } from './entries/queries/search.ts';
@@ -47,7 +47,7 @@ import { useNamespaceNames } from './shell/queries/use-namespace-names.ts';
 const NewKey = lazyPart(async () => (await import('./entries/actions/new-key-dialog.tsx')).NewKey);
 
 /** Maximum number of results of each kind. */
-const SHOWN = 8;
+const RESULTS_MAX = 8;
 /** Minimum length of a text that is searched for. Shorter ones occur nearly everywhere. */
 const SEARCH_CHARS_MIN = 2;
 
@@ -63,23 +63,23 @@ export interface PaletteProps {
 
 /** Command palette, which finds all pages and actions of the console by their names. */
 export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut }: PaletteProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const router = useRouter();
-  const wanted = useDeferredValue(query.trim());
-  const namespaces = useInfiniteQuery(namespacesQuery(reader));
-  const searching = wanted.length >= SEARCH_CHARS_MIN;
+  const search = useDeferredValue(query.trim());
+  const namespaces = useInfiniteQuery(namespacesQuery(api));
+  const searching = search.length >= SEARCH_CHARS_MIN;
   const names = namespaces.data?.pages.flatMap(({ data }) => data.items) ?? [];
   const found = useQuery({
     ...findQuery(
-      reader,
-      wanted,
+      api,
+      search,
       names.map(({ namespace }) => namespace),
-      SHOWN,
+      RESULTS_MAX,
     ),
     enabled: searching,
     staleTime: 5000,
   });
-  const valued = useInfiniteQuery({ ...searchQuery(reader, wanted, 'value', SHOWN), enabled: searching, staleTime: 5000 });
+  const valueMatches = useInfiniteQuery({ ...searchQuery(api, search, 'value', RESULTS_MAX), enabled: searching, staleTime: 5000 });
   const isSecret = useSecretKeys();
   const actions = useActions(onSignOut, onNewKey);
   const pages = usePages();
@@ -97,21 +97,21 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
   };
 
   const entries = searching ? (found.data ?? []) : [];
-  const values = searching ? (valued.data?.pages[0]?.data.items ?? []) : [];
+  const values = searching ? (valueMatches.data?.pages[0]?.data.items ?? []) : [];
   const groups: readonly CommandGroup[] = [
-    { label: 'Pages', items: pages.filter(fits(wanted)) },
+    { label: 'Pages', items: pages.filter(matching(search)) },
     {
       label: 'Services',
       items: [...new Set(names.map(({ namespace }) => serviceOf(namespace)))]
-        .filter((service) => service !== '' && isNamedBy({ namespace: service, key: '' }, wordsOf(wanted)))
-        .slice(0, SHOWN)
+        .filter((service) => service !== '' && matchesName({ namespace: service, key: '' }, wordsOf(search)))
+        .slice(0, RESULTS_MAX)
         .map((service) => ({ id: `service ${service}`, label: service, Icon: Columns3, run: () => router.push(paths.service(service)) })),
     },
     {
       label: 'Namespaces',
       items: names
-        .filter(({ namespace }) => isNamedBy({ namespace, key: '' }, wordsOf(wanted)))
-        .slice(0, SHOWN)
+        .filter(({ namespace }) => matchesName({ namespace, key: '' }, wordsOf(search)))
+        .slice(0, RESULTS_MAX)
         .map(({ namespace, entries: count }) => ({
           id: `namespace ${namespace}`,
           label: namespace,
@@ -138,19 +138,19 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
           id: `value ${namespace} ${key}`,
           label: key,
           hint: namespace,
-          line: isSecret(namespace, key, value) ? MASK : lineOf(value, wanted),
+          line: isSecret(namespace, key, value) ? MASK : lineOf(value, search),
           Icon: TextSearch,
           run: () => openEntry(namespace, key),
         })),
     },
-    { label: 'Actions', items: actions.filter(fits(wanted)) },
+    { label: 'Actions', items: actions.filter(matching(search)) },
     {
       // Matches in values come last, because a matching name is more likely to be what the user wants.
       label: 'Search',
       items:
-        wanted === ''
+        search === ''
           ? []
-          : [{ id: 'search', label: `Search keys and values for “${wanted}”`, Icon: Search, run: () => router.push(paths.search(wanted)) }],
+          : [{ id: 'search', label: `Search keys and values for “${search}”`, Icon: Search, run: () => router.push(paths.search(search)) }],
     },
   ];
   return (
@@ -158,7 +158,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
       groups={groups.filter(({ items }) => items.length > 0)}
       query={query}
       onQuery={onQuery}
-      looking={found.isFetching || valued.isFetching}
+      isSearching={found.isFetching || valueMatches.isFetching}
       onClose={onClose}
     />
   );
@@ -166,8 +166,8 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
 
 /** Returns a function that tells whether the value of a key is hidden. Until the policies are loaded, all values are. */
 function useSecretKeys(): (namespace: string, key: string, value: string) => boolean {
-  const { reader } = useConsole();
-  const { data, isPending } = useQuery(policiesQuery(reader));
+  const { api } = useConsole();
+  const { data, isPending } = useQuery(policiesQuery(api));
   const policies = new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}]));
   return (namespace, key, value) =>
     isPending ||
@@ -179,14 +179,14 @@ function useSecretKeys(): (namespace: string, key: string, value: string) => boo
 }
 
 /** Returns the line of a value that contains a text. */
-function lineOf(value: string, wanted: string): string {
-  const { before, found, after } = snippetOf(value, wanted);
+function lineOf(value: string, search: string): string {
+  const { before, found, after } = snippetOf(value, search);
   return `${before}${found}${after}`;
 }
 
 /** Returns a filter for commands that contain every word of a text. */
-function fits(wanted: string): (command: Command) => boolean {
-  const words = wanted.toLowerCase().split(/\s+/);
+function matching(search: string): (command: Command) => boolean {
+  const words = search.toLowerCase().split(/\s+/);
   return ({ label }) => words.every((word) => label.toLowerCase().includes(word));
 }
 

@@ -30,15 +30,15 @@ const FAILING = ['moderate', 'high', 'critical'];
  */
 export function shippedPackages({ dependencies = {}, bundled = [] }, lockfile) {
   /** @type {Map<string, string[]>} */
-  const standsOn = new Map();
+  const dependsOn = new Map();
   for (const [path, found] of Object.entries(lockfile.packages)) {
     const name = path.slice(path.lastIndexOf('node_modules/') + 'node_modules/'.length);
     const names = Object.keys({ ...found.dependencies, ...found.optionalDependencies });
-    standsOn.set(name, [...(standsOn.get(name) ?? []), ...names]);
+    dependsOn.set(name, [...(dependsOn.get(name) ?? []), ...names]);
   }
   const shipped = new Set([...Object.keys(dependencies), ...bundled]);
   // The loop also visits the names that it adds to the set.
-  for (const name of shipped) for (const next of standsOn.get(name) ?? []) shipped.add(next);
+  for (const name of shipped) for (const next of dependsOn.get(name) ?? []) shipped.add(next);
   return shipped;
 }
 

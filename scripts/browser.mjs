@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
-import { say, SetupError } from './install.mjs';
+import { logProgress, SetupError } from './install.mjs';
 
 /** Paths of an installed Chromium. The headless shell comes first, because it draws no window, and a page takes a third less time. */
 const SYSTEM_PATHS = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
@@ -30,7 +30,7 @@ function isDownloaded() {
  * @param {readonly string[]} args
  */
 function run(command, args) {
-  say(`${command} ${args.join(' ')}`);
+  logProgress(`${command} ${args.join(' ')}`);
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   return spawnSync(command, args, { stdio: ['ignore', 2, 2], env, timeout: DOWNLOAD_MS_MAX }).status === 0;
 }
@@ -47,7 +47,7 @@ function installByApt() {
 /** Makes sure that the browser tests have a browser, and installs one if necessary. */
 export function ensureChromium() {
   if (systemChromium() !== null || isDownloaded()) return;
-  say('the browser tests need Chromium, and there is none: installing it');
+  logProgress('the browser tests need Chromium, and there is none: installing it');
   installByApt();
   if (systemChromium() !== null) return;
   run(process.execPath, [createRequire(import.meta.url).resolve('@playwright/test/cli'), 'install', 'chromium']);

@@ -63,7 +63,7 @@ async function bundle() {
 }
 
 /** Writes the type declarations once for each module format, because TypeScript derives the format from the name of the file. */
-function declare() {
+function emitDeclarations() {
   const drafts = join(CLIENT_DIR, 'drafts');
   const settings = join(CLIENT_DIR, 'tsconfig.json');
   const compilerOptions = { noEmit: false, emitDeclarationOnly: true, declaration: true, rootDir: join(ROOT, 'lib'), outDir: drafts };
@@ -73,13 +73,13 @@ function declare() {
   if (compiler.status !== 0) throw new SetupError(`The types of the client could not be made:\n${compiler.stdout}${compiler.stderr}`);
   for (const draft of filesUnder(drafts, 'client').concat(filesUnder(drafts, 'contract'), filesUnder(drafts, 'kernel'))) {
     const text = readFileSync(join(drafts, draft), 'utf8');
-    for (const [folder, mark] of /** @type {const} */ ([
+    for (const [folder, extensionPrefix] of /** @type {const} */ ([
       ['esm', ''],
       ['cjs', 'c'],
     ])) {
-      const target = join(CLIENT_DIR, 'types', folder, draft.replace(/\.d\.ts$/, `.d.${mark}ts`));
+      const target = join(CLIENT_DIR, 'types', folder, draft.replace(/\.d\.ts$/, `.d.${extensionPrefix}ts`));
       mkdirSync(dirname(target), { recursive: true });
-      writeFileSync(target, text.replaceAll(/(['"])(\.{1,2}\/[^'"]+)\.ts\1/g, `$1$2.${mark}js$1`));
+      writeFileSync(target, text.replaceAll(/(['"])(\.{1,2}\/[^'"]+)\.ts\1/g, `$1$2.${extensionPrefix}js$1`));
     }
   }
   rmSync(drafts, { recursive: true });
@@ -92,7 +92,7 @@ export async function buildClient() {
   rmSync(CLIENT_DIR, { recursive: true, force: true });
   mkdirSync(CLIENT_DIR, { recursive: true });
   await bundle();
-  declare();
+  emitDeclarations();
   writeFileSync(join(CLIENT_DIR, 'package.json'), `${JSON.stringify(manifestOf(manifest), null, 2)}\n`);
   cpSync(join(ROOT, 'LICENSE'), join(CLIENT_DIR, 'LICENSE'));
   cpSync(join(ROOT, 'docs', 'guides', 'client.md'), join(CLIENT_DIR, 'README.md'));

@@ -14,7 +14,7 @@ import { readStamp } from './stamp.mjs';
 
 const BUILDS = join(WORK_DIR, 'builds');
 const OUTPUTS = { server: 'dist', web: '.next' };
-const NOT_RUN = /^dist\/node_modules$|^\.next\/(?:cache|build|dev|.*\.map|.*\.nft\.json)$/;
+const EXCLUDED = /^dist\/node_modules$|^\.next\/(?:cache|build|dev|.*\.map|.*\.nft\.json)$/;
 
 /** Whether a process that runs from a build is alive. @param {string} folder */
 function isInUse(folder) {
@@ -25,7 +25,7 @@ function isInUse(folder) {
 }
 
 /** @param {readonly Part[]} parts */
-function enter(parts) {
+function acquireFolder(parts) {
   // A build has no stamp if its sources changed meanwhile.
   const stamps = parts.map((part) => readStamp(stampFile(part))?.contentHash ?? String(Date.now()));
   const folder = join(BUILDS, createHash('sha256').update(stamps.join()).digest('hex').slice(0, 12));
@@ -38,13 +38,13 @@ function enter(parts) {
       cpSync(join(ROOT, path), join(draft, path), {
         recursive: true,
         mode: constants.COPYFILE_FICLONE,
-        filter: (file) => !NOT_RUN.test(relative(ROOT, file)),
+        filter: (file) => !EXCLUDED.test(relative(ROOT, file)),
       });
     renameSync(draft, folder);
   }
-  const mark = join(folder, 'users', String(process.pid));
-  writeFileSync(mark, startOf(process.pid));
-  process.once('exit', () => rmSync(mark, { force: true }));
+  const pidFile = join(folder, 'users', String(process.pid));
+  writeFileSync(pidFile, startOf(process.pid));
+  process.once('exit', () => rmSync(pidFile, { force: true }));
   return folder;
 }
 
@@ -57,7 +57,7 @@ export async function buildFolder(parts) {
   /** @param {readonly Part[]} rest parts whose build locks are not held yet @returns {Promise<string>} */
   const locked = async ([part, ...rest]) =>
     part === undefined
-      ? enter(parts)
+      ? acquireFolder(parts)
       : withLock(
           join(WORK_DIR, `${part}.lock`),
           () => undefined,

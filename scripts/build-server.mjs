@@ -27,15 +27,15 @@ const startedAtMs = Date.now();
 const previous = readStamp(stampFile('server'))?.outputs ?? [];
 dropStamp(stampFile('server'));
 
-const wanted = Object.entries(entryPoints());
+const entries = Object.entries(entryPoints());
 
-const result = await bundleServer({ root: ROOT, entries: Object.fromEntries(wanted), outDir: OUT_DIR }).catch(() => process.exit(1)); // esbuild has already printed the error and its position
+const result = await bundleServer({ root: ROOT, entries: Object.fromEntries(entries), outDir: OUT_DIR }).catch(() => process.exit(1)); // esbuild has already printed the error and its position
 
 for (const [importer, { imports }] of Object.entries(result.metafile.inputs)) {
-  const lost = imports.find(({ kind, path }) => kind === 'dynamic-import' && result.metafile.inputs[path]?.format === 'cjs');
-  if (lost === undefined) continue;
+  const cjsImport = imports.find(({ kind, path }) => kind === 'dynamic-import' && result.metafile.inputs[path]?.format === 'cjs');
+  if (cjsImport === undefined) continue;
   console.error(
-    `${importer}: import() of ${lost.original} has no named exports in a bundle: import it in a module of its own, and load that`,
+    `${importer}: import() of ${cjsImport.original} has no named exports in a bundle: import it in a module of its own, and load that`,
   );
   process.exit(1);
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 
 import { build } from 'esbuild';
 
-import { placedFiles, stampFile } from './build.mjs';
+import { routeAndPublicFiles, stampFile } from './build.mjs';
 import { ROOT, WORK_DIR } from './install.mjs';
 import { withLock } from './lock.mjs';
 import { whenOrphaned } from './orphan.mjs';
@@ -30,8 +30,8 @@ const ROOT_MODULES = ['instrumentation.ts', 'instrumentation-client.ts', 'proxy.
 
 /** Returns all files that the app consists of: those that Next finds by their paths, and our own modules that they import. */
 async function inputsOfApp() {
-  const placed = placedFiles();
-  const roots = [...placed.filter((file) => /\.tsx?$/.test(file)), ...ROOT_MODULES.filter((file) => existsSync(join(ROOT, file)))];
+  const appFiles = routeAndPublicFiles();
+  const roots = [...appFiles.filter((file) => /\.tsx?$/.test(file)), ...ROOT_MODULES.filter((file) => existsSync(join(ROOT, file)))];
   const { metafile } = await build({
     absWorkingDir: ROOT,
     entryPoints: roots,
@@ -47,7 +47,7 @@ async function inputsOfApp() {
     loader: Object.fromEntries(['.css', '.svg', '.png', '.ico', '.woff2', '.json', '.md'].map((extension) => [extension, 'empty'])),
     logLevel: 'error',
   });
-  const inputs = [...placed, ...Object.keys(metafile.inputs), ...SETTINGS];
+  const inputs = [...appFiles, ...Object.keys(metafile.inputs), ...SETTINGS];
   return [...new Set(inputs)].filter((input) => existsSync(join(ROOT, input)));
 }
 
@@ -64,10 +64,10 @@ async function buildWithNext() {
    * Output of Next, which is shown only if the build fails. Otherwise users would take its remarks about experiments for warnings.
    * @type {Buffer[]}
    */
-  const said = [];
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (/** @type {Buffer} */ chunk) => said.push(chunk));
+  const output = [];
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (/** @type {Buffer} */ chunk) => output.push(chunk));
   const [status] = /** @type {[number | null]} */ (await once(child, 'close'));
-  if (status !== 0) process.stderr.write(Buffer.concat(said));
+  if (status !== 0) process.stderr.write(Buffer.concat(output));
   return status ?? 1;
 }
 

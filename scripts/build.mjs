@@ -9,7 +9,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { ensureInstalled, ensurePackages, ROOT, say, SetupError, WORK_DIR } from './install.mjs';
+import { ensureInstalled, ensurePackages, ROOT, logProgress, SetupError, WORK_DIR } from './install.mjs';
 import { withLock } from './lock.mjs';
 import { filesUnder, whyStale } from './stamp.mjs';
 
@@ -26,14 +26,14 @@ export function entryPoints() {
 }
 
 /** Returns routes and public files, which Next finds by their paths. */
-export function placedFiles() {
+export function routeAndPublicFiles() {
   return ['app', 'public'].flatMap((directory) => filesUnder(ROOT, directory)).filter((file) => !/\.test\.tsx?$|\.md$/.test(file));
 }
 
 /** @param {Part} part */
 function whyPartStale(part) {
   // Files that no other file imports. A new one makes the build stale even though no known input has changed.
-  const present = part === 'web' ? placedFiles() : Object.values(entryPoints()).filter((file) => existsSync(join(ROOT, file)));
+  const present = part === 'web' ? routeAndPublicFiles() : Object.values(entryPoints()).filter((file) => existsSync(join(ROOT, file)));
   return whyStale(ROOT, stampFile(part), present);
 }
 
@@ -61,14 +61,14 @@ export async function ensurePart(part) {
   if (whyPartStale(part) === null) return;
   await withLock(
     join(WORK_DIR, `${part}.lock`),
-    (holder) => say(`waiting for process ${holder.pid}, which is building the ${part}`),
+    (holder) => logProgress(`waiting for process ${holder.pid}, which is building the ${part}`),
     async () => {
       const reason = whyPartStale(part);
       if (reason === null) return;
-      say(`building the ${part} (${reason})`);
+      logProgress(`building the ${part} (${reason})`);
       const startedAtMs = Date.now();
       await run(part);
-      say(`built the ${part} in ${((Date.now() - startedAtMs) / 1000).toFixed(1)} s`);
+      logProgress(`built the ${part} in ${((Date.now() - startedAtMs) / 1000).toFixed(1)} s`);
     },
   );
 }
@@ -97,7 +97,7 @@ if (existsSync(process.argv[1] ?? '') && realpathSync(process.argv[1] ?? '') ===
     await ensureBuilt(partsOf(process.argv.slice(2)));
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
-    say(error.message);
+    logProgress(error.message);
     process.exitCode = 1;
   }
 }

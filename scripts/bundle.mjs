@@ -9,7 +9,7 @@ import { build } from 'esbuild';
  * Packages that are loaded from node_modules, because they contain compiled code, or find files and threads beside their own. All others
  * are bundled, because finding and reading their hundreds of small files takes a third of a node's start.
  */
-const LOADED_AS_THEY_ARE = ['better-sqlite3', '@node-rs/crc32', 'pino', 'next', 'react', 'react-dom'];
+const EXTERNAL_PACKAGES = ['better-sqlite3', '@node-rs/crc32', 'pino', 'next', 'react', 'react-dom'];
 
 /** Code that defines `require`. Packages in CommonJS call it to load built-in modules. */
 const REQUIRE = "import { createRequire as confmanRequire } from 'node:module'; const require = confmanRequire(import.meta.url);";
@@ -102,7 +102,7 @@ function bundle({ root, entries, outDir, plugins }) {
     format: 'esm',
     platform: 'node',
     target: 'node20.20',
-    external: LOADED_AS_THEY_ARE.flatMap((name) => [name, `${name}/*`]),
+    external: EXTERNAL_PACKAGES.flatMap((name) => [name, `${name}/*`]),
     banner: { js: REQUIRE },
     sourcemap: 'linked',
     sourcesContent: false,

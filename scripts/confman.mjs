@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 
 import { buildFolder } from './build-folder.mjs';
 import { ensureBuilt, isBuilt } from './build.mjs';
-import { checkNode, isInstalled, ROOT, say, SetupError } from './install.mjs';
+import { checkNode, isInstalled, ROOT, logProgress, SetupError } from './install.mjs';
 
 /** Commands that serve pages. All others work without the web part and do not wait for its build. */
 const WEB_COMMANDS = ['up', 'node'];
@@ -20,9 +20,9 @@ export function partsFor(args) {
   const words = end < 0 ? args : args.slice(0, end);
   // If options come before the command, each word may be the value of an option, so any of them may be the command.
   const candidates = words[0]?.startsWith('-') === true ? words : words.slice(0, 1);
-  const asksOnly = words.some((word) => word === '--help' || word === '-h');
+  const isHelp = words.some((word) => word === '--help' || word === '-h');
   const isWithoutWeb = words.includes('--no-web');
-  return !asksOnly && !isWithoutWeb && candidates.some((word) => WEB_COMMANDS.includes(word)) ? ['server', 'web'] : ['server'];
+  return !isHelp && !isWithoutWeb && candidates.some((word) => WEB_COMMANDS.includes(word)) ? ['server', 'web'] : ['server'];
 }
 
 async function main() {
@@ -32,7 +32,7 @@ async function main() {
     if (!isInstalled() || !isBuilt(parts)) await ensureBuilt(parts);
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
-    say(error.message);
+    logProgress(error.message);
     process.exit(1);
   }
   const startsNodes = parts.includes('web') || process.argv.includes('--no-web');

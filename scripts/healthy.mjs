@@ -8,10 +8,10 @@ const port = /:(\d+)$/.exec(process.env['CONFMAN_LISTEN'] ?? '')?.[1] ?? '6100';
 // The certificate is not checked here. It names the host, and this request comes from inside the container.
 const options = { host: '127.0.0.1', port, path: '/health', timeout: 5_000, rejectUnauthorized: false };
 
-const asked = (secure ? requestHttps : requestHttp)(options, (answer) => {
-  answer.resume();
-  process.exitCode = answer.statusCode === 200 ? 0 : 1;
+const request = (secure ? requestHttps : requestHttp)(options, (response) => {
+  response.resume();
+  process.exitCode = response.statusCode === 200 ? 0 : 1;
 });
-asked.on('timeout', () => asked.destroy(new Error('no answer')));
-asked.on('error', () => (process.exitCode = 1));
-asked.end();
+request.on('timeout', () => request.destroy(new Error('no answer')));
+request.on('error', () => (process.exitCode = 1));
+request.end();

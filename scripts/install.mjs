@@ -27,7 +27,7 @@ export class SetupError extends Error {
  * Reports progress to the user on standard error. Standard output is for the result of the command.
  * @param {string} message
  */
-export function say(message) {
+export function logProgress(message) {
   process.stderr.write(`confman: ${message}\n`);
 }
 
@@ -39,7 +39,7 @@ export function checkNode() {
 }
 
 /** Returns everything that determines the packages in node_modules: the lockfile and the platform. */
-function wantedPackages() {
+function expectedPackages() {
   const lockfileHash = createHash('sha256')
     .update(readFileSync(join(ROOT, 'package-lock.json')))
     .digest('hex');
@@ -47,7 +47,7 @@ function wantedPackages() {
 }
 
 /** @param {string} file */
-function readIfThere(file) {
+function readIfExists(file) {
   try {
     return readFileSync(file, 'utf8');
   } catch {
@@ -57,14 +57,14 @@ function readIfThere(file) {
 
 /** @param {string | null} abi ABI of the Node for which SQLite has a binding; null while it may have none */
 function writeStamp(abi) {
-  writeFileSync(STAMP, JSON.stringify({ ...wantedPackages(), abi }));
+  writeFileSync(STAMP, JSON.stringify({ ...expectedPackages(), abi }));
 }
 
-/** @param {Record<string, string>} wanted */
-function isStamped(wanted) {
+/** @param {Record<string, string>} expected */
+function isStamped(expected) {
   try {
     const stamp = /** @type {Record<string, string | null>} */ (JSON.parse(readFileSync(STAMP, 'utf8')));
-    return Object.entries(wanted).every(([name, value]) => stamp[name] === value);
+    return Object.entries(expected).every(([name, value]) => stamp[name] === value);
   } catch {
     // There is no stamp, or another process is writing it.
     return false;
@@ -72,7 +72,7 @@ function isStamped(wanted) {
 }
 
 export function isInstalled() {
-  return isStamped({ ...wantedPackages(), abi: process.versions.modules });
+  return isStamped({ ...expectedPackages(), abi: process.versions.modules });
 }
 
 /** @typedef {{ packages: Record<string, { version?: string, optional?: boolean, link?: boolean }> }} PackageList */
@@ -85,16 +85,16 @@ export function isInstalled() {
  * @param {PackageList} installed npm's own list, node_modules/.package-lock.json
  */
 export function isSameTree(lockfile, installed) {
-  return Object.entries(lockfile.packages).every(([path, wanted]) => {
-    if (path === '' || wanted.link === true) return true;
+  return Object.entries(lockfile.packages).every(([path, expected]) => {
+    if (path === '' || expected.link === true) return true;
     const found = installed.packages[path];
-    return found === undefined ? wanted.optional === true : found.version === wanted.version;
+    return found === undefined ? expected.optional === true : found.version === expected.version;
   });
 }
 
 /** Whether npm's own list says that node_modules matches the lockfile. */
 function isLockedTree() {
-  const text = readIfThere(join(ROOT, 'node_modules', '.package-lock.json'));
+  const text = readIfExists(join(ROOT, 'node_modules', '.package-lock.json'));
   if (text === null) return false;
   const installed = /** @type {PackageList} */ (JSON.parse(text));
   const lockfile = /** @type {PackageList} */ (JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8')));
@@ -104,7 +104,7 @@ function isLockedTree() {
 /** Whether node_modules has the packages of the lockfile, no matter who installed them and for which Node the binding is compiled. */
 function hasPackages() {
   // An outdated stamp means that they were installed for another lockfile or platform.
-  return existsSync(STAMP) ? isStamped(wantedPackages()) : isLockedTree();
+  return existsSync(STAMP) ? isStamped(expectedPackages()) : isLockedTree();
 }
 
 /** Driver whose binding is compiled for the running version of Node. `server/libraries/sqlite/driver.ts` describes when it is used. */
@@ -114,22 +114,22 @@ const COMPILED = 'better-sqlite3';
  * Returns why an SQLite driver cannot open a database; null if it can. It is tried in a separate process, because a bad binding can crash.
  * @param {string} driver
  */
-function driverFault(driver) {
+function driverError(driver) {
   const probe = spawnSync(process.execPath, ['-e', `new (require('${driver}'))(':memory:').close()`], { cwd: ROOT, encoding: 'utf8' });
   if (probe.status === 0) return null;
   return probe.stderr.split('\n').find((line) => /Error/.test(line)) ?? `the probe ended with ${probe.status ?? probe.signal}`;
 }
 
 /** Whether a binding for this version of Node exists that does not have to be compiled. */
-const hasReadyBinding = () => Number(process.versions['napi']) >= 10 && driverFault('better-sqlite3-13') === null;
+const hasReadyBinding = () => Number(process.versions['napi']) >= 10 && driverError('better-sqlite3-13') === null;
 
 /**
  * Returns the path where npm compiles the binding, and the one where it is kept while npm replaces the packages, because compiling takes
  * minutes.
  */
-function bindingPlaces() {
+function bindingPaths() {
   const folder = join(ROOT, 'node_modules', COMPILED);
-  const manifest = readIfThere(join(folder, 'package.json'));
+  const manifest = readIfExists(join(folder, 'package.json'));
   if (manifest === null) return null;
   const { version } = /** @type {{ version: string }} */ (JSON.parse(manifest));
   return { made: join(folder, 'build', 'Release', 'better_sqlite3.node'), kept: join(WORK_DIR, `sqlite-${version}.node`) };
@@ -137,10 +137,10 @@ function bindingPlaces() {
 
 /** @param {'made' | 'kept'} from @param {'made' | 'kept'} to */
 function copyBinding(from, to) {
-  const places = bindingPlaces();
-  if (places === null || !existsSync(places[from])) return;
-  mkdirSync(dirname(places[to]), { recursive: true });
-  copyFileSync(places[from], places[to]);
+  const paths = bindingPaths();
+  if (paths === null || !existsSync(paths[from])) return;
+  mkdirSync(dirname(paths[to]), { recursive: true });
+  copyFileSync(paths[from], paths[to]);
 }
 
 /**
@@ -149,7 +149,7 @@ function copyBinding(from, to) {
  */
 function headersFolder() {
   const folder = dirname(dirname(realpathSync(process.execPath)));
-  const text = readIfThere(join(folder, 'include', 'node', 'node_version.h')) ?? '';
+  const text = readIfExists(join(folder, 'include', 'node', 'node_version.h')) ?? '';
   const version = ['MAJOR', 'MINOR', 'PATCH'].map((part) => new RegExp(`#define NODE_${part}_VERSION (\\d+)`).exec(text)?.[1]);
   return version.join('.') === process.versions.node ? folder : null;
 }
@@ -214,32 +214,34 @@ function compilerAdvice(reason) {
 
 async function installPackages() {
   if (hasPackages()) return;
-  say(existsSync(STAMP) ? 'dependencies are older than the lockfile, bringing them up to date' : 'installing dependencies (npm ci), once');
+  logProgress(
+    existsSync(STAMP) ? 'dependencies are older than the lockfile, bringing them up to date' : 'installing dependencies (npm ci), once',
+  );
   copyBinding('made', 'kept');
   // `npm install` updates existing packages in seconds, while `npm ci` removes and writes all of them in minutes. Both run without scripts,
   // because the only necessary one compiles for minutes, and other work can be done meanwhile. Warnings are hidden, because the lockfile
   // has packages for several versions of Node, and users cannot do anything about them.
   // The build needs development packages, which npm would omit under NODE_ENV=production.
-  const quietly = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
-  const isUpdated = existsSync(STAMP) && (await npm(['install', '--no-save', '--prefer-offline', ...quietly])) && isLockedTree();
-  if (!isUpdated && !(await npm(['ci', ...quietly])))
+  const flags = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
+  const isUpdated = existsSync(STAMP) && (await npm(['install', '--no-save', '--prefer-offline', ...flags])) && isLockedTree();
+  if (!isUpdated && !(await npm(['ci', ...flags])))
     throw new SetupError("Installing the dependencies failed; npm's messages above say why.");
   writeStamp(null);
 }
 
 async function compileSqlite() {
   if (isInstalled()) return;
-  if (!hasReadyBinding() && driverFault(COMPILED) !== null) copyBinding('kept', 'made');
-  if (!hasReadyBinding() && driverFault(COMPILED) !== null) {
-    say('compiling SQLite (better-sqlite3), once');
+  if (!hasReadyBinding() && driverError(COMPILED) !== null) copyBinding('kept', 'made');
+  if (!hasReadyBinding() && driverError(COMPILED) !== null) {
+    logProgress('compiling SQLite (better-sqlite3), once');
     const headers = headersFolder();
     const isDone = await npm(['rebuild', COMPILED], {
       // Compilers need half as long again for node-gyp's -O3, and SQLite gets hardly any faster by it.
       CFLAGS: '-O2',
       ...(headers === null ? {} : { npm_config_nodedir: headers }),
     });
-    const fault = driverFault(COMPILED);
-    if (fault !== null) throw compilerAdvice(isDone ? `SQLite's binding does not load: ${fault}.` : 'Compiling SQLite failed.');
+    const error = driverError(COMPILED);
+    if (error !== null) throw compilerAdvice(isDone ? `SQLite's binding does not load: ${error}.` : 'Compiling SQLite failed.');
   }
   writeStamp(process.versions.modules);
 }
@@ -249,7 +251,7 @@ async function whileLocked(work) {
   if (isInstalled()) return;
   await withLock(
     join(WORK_DIR, 'install.lock'),
-    (holder) => say(`waiting for process ${holder.pid}, which is installing dependencies`),
+    (holder) => logProgress(`waiting for process ${holder.pid}, which is installing dependencies`),
     work,
   );
 }

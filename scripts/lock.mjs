@@ -76,25 +76,25 @@ function numbersOf(path) {
 function tryLock(path) {
   const { number, holder } = stateOf(path);
   if (holder !== null) return { heldBy: holder };
-  const mine = number + 1;
-  const draft = join(dirname(path), `.${basename(path)}-${process.pid}-${mine}`);
+  const ownNumber = number + 1;
+  const draft = join(dirname(path), `.${basename(path)}-${process.pid}-${ownNumber}`);
   writeFileSync(draft, JSON.stringify({ pid: process.pid, startedAt: startOf(process.pid) }));
   try {
-    linkSync(draft, `${path}.${mine}`);
+    linkSync(draft, `${path}.${ownNumber}`);
   } catch (error) {
     if (/** @type {NodeJS.ErrnoException} */ (error).code === 'EEXIST') return null;
     throw error;
   } finally {
     rmSync(draft, { force: true });
   }
-  if (Math.max(...numbersOf(path)) > mine) {
-    rmSync(`${path}.${mine}`, { force: true });
+  if (Math.max(...numbersOf(path)) > ownNumber) {
+    rmSync(`${path}.${ownNumber}`, { force: true });
     return null;
   }
-  for (const older of numbersOf(path)) if (older < mine) rmSync(`${path}.${older}`, { force: true });
+  for (const older of numbersOf(path)) if (older < ownNumber) rmSync(`${path}.${older}`, { force: true });
   const release = () => {
     writeFileSync(draft, 'null');
-    renameSync(draft, `${path}.${mine}`);
+    renameSync(draft, `${path}.${ownNumber}`);
   };
   return { release };
 }
@@ -110,7 +110,7 @@ function tryLock(path) {
  */
 export async function withLock(path, onWait, work) {
   mkdirSync(dirname(path), { recursive: true });
-  let told = false;
+  let hasNotified = false;
   for (;;) {
     const attempt = tryLock(path);
     if (attempt !== null && 'release' in attempt) {
@@ -120,8 +120,8 @@ export async function withLock(path, onWait, work) {
         attempt.release();
       }
     }
-    if (attempt !== null && !told) {
-      told = true;
+    if (attempt !== null && !hasNotified) {
+      hasNotified = true;
       onWait(attempt.heldBy);
     }
     await sleep(POLL_MS);

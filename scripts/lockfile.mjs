@@ -44,7 +44,7 @@ function isReachable(packages, from, name) {
  * @param {LockedPackages} packages
  * @returns {{ name: string, version: string, dev: boolean }[]} optional packages that some package wants but that are not in the lockfile
  */
-export function leftOut(packages) {
+export function missingPackages(packages) {
   return Object.entries(packages).flatMap(([path, { optionalDependencies = {}, dev = false }]) =>
     Object.entries(optionalDependencies)
       .filter(([name]) => !isReachable(packages, path, name))
@@ -84,8 +84,8 @@ const FILE = fileURLToPath(new URL('../package-lock.json', import.meta.url));
 
 if (process.argv[1] !== undefined && join(process.argv[1]) === fileURLToPath(import.meta.url)) {
   const lockfile = /** @type {{ packages: LockedPackages }} */ (JSON.parse(readFileSync(FILE, 'utf8')));
-  const missing = leftOut(lockfile.packages);
-  for (const wanted of missing) lockfile.packages[`node_modules/${wanted.name}`] = entryFor(wanted);
+  const missing = missingPackages(lockfile.packages);
+  for (const dependency of missing) lockfile.packages[`node_modules/${dependency.name}`] = entryFor(dependency);
   const sorted = Object.entries(lockfile.packages).toSorted(([a], [b]) => a.localeCompare(b, 'en'));
   writeFileSync(FILE, `${JSON.stringify({ ...lockfile, packages: Object.fromEntries(sorted) }, null, 2)}\n`);
   console.error(`${missing.length} packages of other platforms entered`);

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 
 import { expect, test } from 'vitest';
 
-import { type LockedPackages, entryFor, leftOut } from './lockfile.mjs';
+import { type LockedPackages, entryFor, missingPackages } from './lockfile.mjs';
 
 test('the lockfile names the packages of all platforms (npm run lockfile completes it)', () => {
   const lockfile = JSON.parse(readFileSync(new URL('../package-lock.json', import.meta.url), 'utf8')) as { packages: LockedPackages };
   expect(Object.keys(lockfile.packages).length).toBeGreaterThan(100);
-  expect(leftOut(lockfile.packages)).toEqual([]);
+  expect(missingPackages(lockfile.packages)).toEqual([]);
 });
 
 test('finds what is left out, and nothing that an outer directory holds', () => {
@@ -17,7 +17,7 @@ test('finds what is left out, and nothing that an outer directory holds', () => 
     'node_modules/b/node_modules/c': { optionalDependencies: { 'a-linux-x64': '1.0.0', d: '2.0.0' } },
     'node_modules/b/node_modules/d': { version: '2.0.0' },
   };
-  expect(leftOut(packages)).toEqual([{ name: 'a-darwin-x64', version: '1.0.0', dev: true }]);
+  expect(missingPackages(packages)).toEqual([{ name: 'a-darwin-x64', version: '1.0.0', dev: true }]);
 });
 
 test.each([

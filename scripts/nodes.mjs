@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { npmEnvironment, say, SetupError } from './install.mjs';
+import { npmEnvironment, logProgress, SetupError } from './install.mjs';
 import { condaForge, ensureTool, hasCommands, STEP_MS_MAX, succeeds, TOOLS } from './tools.mjs';
 
 /** Supported lines of Node.js, with the version of each that is used in tests. conda-forge has all of them. */
@@ -24,9 +24,9 @@ export const OTHER_LINES = LINES.filter((line) => !process.version.startsWith(`v
  * @returns {Promise<Buffer>}
  */
 async function download(url) {
-  const answer = await fetch(url, { signal: AbortSignal.timeout(STEP_MS_MAX) });
-  if (!answer.ok) throw new Error(`${url} is answered with ${answer.status}`);
-  return Buffer.from(await answer.arrayBuffer());
+  const response = await fetch(url, { signal: AbortSignal.timeout(STEP_MS_MAX) });
+  if (!response.ok) throw new Error(`${url} is answered with ${response.status}`);
+  return Buffer.from(await response.arrayBuffer());
 }
 
 /**
@@ -48,7 +48,7 @@ export const archiveFrom =
       mkdirSync(home, { recursive: true });
       writeFileSync(archive, content);
     } catch (error) {
-      say(`Node.js ${version} could not be downloaded: ${/** @type {Error} */ (error).message}`);
+      logProgress(`Node.js ${version} could not be downloaded: ${/** @type {Error} */ (error).message}`);
       return null;
     }
     const isUnpacked = await succeeds('tar', ['-xzf', archive], { cwd: home });

@@ -18,7 +18,7 @@ let site: Server;
 /** Files that the site has. */
 let files: Record<string, Buffer | string> = {};
 let tool: Tool;
-let said = '';
+let stderr = '';
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'confman-nodes-'));
@@ -31,9 +31,9 @@ beforeEach(async () => {
     [`/v${NODES[24]}/SHASUMS256.txt`]: `${'0'.repeat(64)}  node-v${NODES[24]}.tar.gz\n${sum}  ${NAME}.tar.gz\n`,
     [`/v${NODES[24]}/${NAME}.tar.gz`]: archive,
   };
-  site = createServer(({ url = '' }, answer) => {
+  site = createServer(({ url = '' }, response) => {
     const file = files[url];
-    answer.writeHead(file === undefined ? 404 : 200).end(file);
+    response.writeHead(file === undefined ? 404 : 200).end(file);
   });
   await new Promise<void>((resolve) => site.listen(0, '127.0.0.1', resolve));
   const { port } = site.address() as AddressInfo;
@@ -48,9 +48,9 @@ beforeEach(async () => {
     advice: 'install micromamba',
   };
   vi.stubEnv('CONFMAN_NODE_24', undefined);
-  said = '';
+  stderr = '';
   vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
-    said += String(text);
+    stderr += String(text);
     return true;
   });
 });
@@ -70,8 +70,8 @@ test.each([
 ])('installs nothing and says why when an archive $when', async ({ when, change }) => {
   files = { ...files, ...change } as typeof files;
   expect(await ensureTool(tool, join(directory, 'tools'))).toBeNull();
-  expect(said).toContain(when);
-  expect(said).toMatch(/Node\.js 24 are left out.*install micromamba.*CONFMAN_NODE_24\n$/);
+  expect(stderr).toContain(when);
+  expect(stderr).toMatch(/Node\.js 24 are left out.*install micromamba.*CONFMAN_NODE_24\n$/);
 });
 
 test('are the lines that the README names', () => {

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 
 import { build } from 'esbuild';
 
-import { placedFiles, stampFile } from './build.mjs';
+import { routeAndPublicFiles, stampFile } from './build.mjs';
 import { ROOT } from './install.mjs';
 import { readStamp } from './stamp.mjs';
 
 /** Packages that no module imports. Tailwind puts its own styles in front of ours. */
-const UNSEEN = ['node_modules/tailwindcss'];
+const NOT_IMPORTED = ['node_modules/tailwindcss'];
 
 /**
  * Returns the folder of the package that a file belongs to; null for our own files.
@@ -27,7 +27,7 @@ export function packageFolder(path) {
 async function filesOfPages() {
   const { metafile } = await build({
     absWorkingDir: ROOT,
-    entryPoints: placedFiles().filter((file) => /\.tsx?$/.test(file)),
+    entryPoints: routeAndPublicFiles().filter((file) => /\.tsx?$/.test(file)),
     outdir: 'nowhere',
     bundle: true,
     // With splitting, code that several pages share is read and linked only once.
@@ -64,7 +64,7 @@ function noticeOf(folder) {
  */
 export async function notices(copied) {
   const bundled = [...(await filesOfPages()), ...Object.keys(readStamp(stampFile('server'))?.inputs ?? {})];
-  const folders = new Set([...bundled.map(packageFolder), ...copied, ...UNSEEN].filter((folder) => folder !== null));
+  const folders = new Set([...bundled.map(packageFolder), ...copied, ...NOT_IMPORTED].filter((folder) => folder !== null));
   const found = [...folders].filter((folder) => existsSync(join(ROOT, folder, 'package.json'))).map(noticeOf);
   const parts = found.toSorted((a, b) => a.title.localeCompare(b.title, 'en')).map(({ text }) => text);
   return `Confman contains the following packages, whole or in part, under their own licences.\n\n${parts.join(`\n\n${'-'.repeat(80)}\n\n`)}\n`;

@@ -21,8 +21,8 @@ function pack(folder, target) {
   });
   if (run.status !== 0) throw new SetupError(`npm pack failed in ${folder}; the messages above say why.`);
   // The output of scripts comes before npm's JSON.
-  const answer = /** @type {unknown} */ (JSON.parse(run.stdout.slice(run.stdout.search(/^[[{]/m))));
-  const [packed] = /** @type {{ filename: string }[]} */ (Object.values(/** @type {object} */ (answer)));
+  const output = /** @type {unknown} */ (JSON.parse(run.stdout.slice(run.stdout.search(/^[[{]/m))));
+  const [packed] = /** @type {{ filename: string }[]} */ (Object.values(/** @type {object} */ (output)));
   if (packed === undefined) throw new SetupError(`npm pack made no file in ${folder}.`);
   return join(target, packed.filename);
 }

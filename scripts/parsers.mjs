@@ -13,7 +13,7 @@ import { condaForge, debian, ensureTool, onPath } from './tools.mjs';
  * @param {string} debianName package to install by hand
  * @returns {Tool}
  */
-const usual = (tool, debianName) => ({
+const standardTool = (tool, debianName) => ({
   ...tool,
   probe: '--version',
   variable: `CONFMAN_${tool.title.toUpperCase()}`,
@@ -36,19 +36,19 @@ function workingOnPath(program, args) {
 export const PARSERS = {
   python: {
     // This package brings its own Python.
-    ...usual({ name: 'pyyaml', version: '6.0.3', title: 'Python', program: 'python3' }, 'python3-yaml'),
+    ...standardTool({ name: 'pyyaml', version: '6.0.3', title: 'Python', program: 'python3' }, 'python3-yaml'),
     folders: () => workingOnPath('python3', ['-c', 'import tomllib, yaml']),
   },
   java: {
     // Running a source file needs the compiler.
-    ...usual({ name: 'openjdk', version: '17', title: 'Java', program: 'java' }, 'default-jdk-headless'),
+    ...standardTool({ name: 'openjdk', version: '17', title: 'Java', program: 'java' }, 'default-jdk-headless'),
     folders: () => workingOnPath('javac', ['--version']),
   },
-  bash: usual({ name: 'bash', version: '5.2', title: 'bash', program: 'bash' }, 'bash'),
-  git: usual({ name: 'git', version: '2', title: 'git', program: 'git' }, 'git'),
-  php: usual({ name: 'php', version: '8.5', title: 'PHP', program: 'php' }, 'php-cli'),
+  bash: standardTool({ name: 'bash', version: '5.2', title: 'bash', program: 'bash' }, 'bash'),
+  git: standardTool({ name: 'git', version: '2', title: 'git', program: 'git' }, 'git'),
+  php: standardTool({ name: 'php', version: '8.5', title: 'PHP', program: 'php' }, 'php-cli'),
   mysql: {
-    ...usual({ name: 'mysql-server', version: '9', title: 'MySQL', program: 'my_print_defaults' }, 'mariadb-client'),
+    ...standardTool({ name: 'mysql-server', version: '9', title: 'MySQL', program: 'my_print_defaults' }, 'mariadb-client'),
     ways: () => [...debian('mariadb-client'), ...condaForge()],
   },
 };

@@ -35,7 +35,7 @@ const LINES_MAX = 8;
  *
  * @param {readonly Failure[]} failures
  */
-function named(failures) {
+function failureNotes(failures) {
   const notes = failures.slice(0, NAMED_MAX).map(({ path, message }) => {
     const lines = stripVTControlCharacters(message).split('\n').slice(0, LINES_MAX);
     return [path.join(' › '), ...lines.map((line) => `  ${line}`)].join('\n').trimEnd();
@@ -56,7 +56,7 @@ export function tallyVitest(report) {
     failed: report.numFailedTests + broken.length,
     skipped: report.numPendingTests + report.numTodoTests,
     notes: [
-      ...named(
+      ...failureNotes(
         report.testResults.flatMap(({ name, assertionResults }) =>
           assertionResults
             .filter(({ status }) => status === 'failed')
@@ -67,7 +67,7 @@ export function tallyVitest(report) {
         ),
       ),
       ...broken.map((file) => `${file.name} did not load: ${file.message?.split('\n')[0] ?? 'no reason given'}`),
-      ...leftOut(report.testResults.flatMap((file) => file.assertionResults)),
+      ...skippedNotes(report.testResults.flatMap((file) => file.assertionResults)),
     ],
   };
 }
@@ -77,7 +77,7 @@ export function tallyVitest(report) {
  *
  * @param {readonly AssertionResult[]} tests
  */
-function leftOut(tests) {
+function skippedNotes(tests) {
   /** @type {Map<string, number>} */
   const counts = new Map();
   for (const { status, title = '', ancestorTitles = [] } of tests) {
@@ -118,7 +118,7 @@ export function tallyPlaywright({ stats, suites = [], errors = [] }) {
     passed: stats.expected,
     failed: stats.unexpected + stats.flaky + errors.length,
     skipped: stats.skipped,
-    notes: [...named(failuresOf(suites)), ...errors.map((error) => error.message?.split('\n')[0] ?? 'an error without a message')],
+    notes: [...failureNotes(failuresOf(suites)), ...errors.map((error) => error.message?.split('\n')[0] ?? 'an error without a message')],
   };
 }
 
@@ -127,14 +127,14 @@ export function tallyPlaywright({ stats, suites = [], errors = [] }) {
  * test ran.
  *
  * @param {Tally | null} tally null if there is no report
- * @param {number | string | null} ending exit status, or the signal that ended the program
+ * @param {number | string | null} exitStatus exit status, or the signal that ended the program
  * @returns {Tally}
  */
-export function reconcile(tally, ending) {
-  if (tally === null) return { passed: 0, failed: 1, skipped: 0, notes: [`no report was left (ended with ${ending})`] };
-  const fault = (/** @type {string} */ note) => ({ ...tally, failed: tally.failed + 1, notes: [...tally.notes, note] });
-  if (tally.passed + tally.failed === 0) return fault(`it ran no test (ended with ${ending})`);
-  if (ending !== 0 && tally.failed === 0) return fault(`it ended with ${ending} although no test failed`);
+export function reconcile(tally, exitStatus) {
+  if (tally === null) return { passed: 0, failed: 1, skipped: 0, notes: [`no report was left (ended with ${exitStatus})`] };
+  const withFailure = (/** @type {string} */ note) => ({ ...tally, failed: tally.failed + 1, notes: [...tally.notes, note] });
+  if (tally.passed + tally.failed === 0) return withFailure(`it ran no test (ended with ${exitStatus})`);
+  if (exitStatus !== 0 && tally.failed === 0) return withFailure(`it ended with ${exitStatus} although no test failed`);
   return tally;
 }
 

@@ -27,9 +27,9 @@ async function passesOn(line) {
 }
 
 try {
-  const asked = process.argv.slice(2).map(Number);
-  const lines = asked.length > 0 ? LINES.filter((line) => asked.includes(line)) : OTHER_LINES;
-  if (asked.length > 0 && lines.length < asked.length)
+  const requested = process.argv.slice(2).map(Number);
+  const lines = requested.length > 0 ? LINES.filter((line) => requested.includes(line)) : OTHER_LINES;
+  if (requested.length > 0 && lines.length < requested.length)
     throw new SetupError(`usage: npm run test:nodes [-- LINE…]; the lines are ${LINES.join(', ')}`);
   await ensureBuilt(PARTS);
   const failed = [];

@@ -69,14 +69,14 @@ function passesOn(postgres, etcd) {
 
 try {
   const lines = Object.keys(TESTED.postgresql);
-  const asked = process.argv.slice(2);
-  if (asked.some((line) => !lines.includes(line)))
+  const requested = process.argv.slice(2);
+  if (requested.some((line) => !lines.includes(line)))
     throw new SetupError(`usage: npm run test:stores [-- LINE…]; the lines of PostgreSQL are ${lines.join(', ')}`);
   const etcds = [await fromConda(ETCD, TESTED.etcd['3.4']), etcdOfDebian(TESTED.etcd['3.5'])];
   await ensureBuilt(PARTS);
   const failed = [];
   for (const [at, [line, version]] of Object.entries(TESTED.postgresql).entries()) {
-    if (asked.length > 0 && !asked.includes(line)) continue;
+    if (requested.length > 0 && !requested.includes(line)) continue;
     if (!passesOn(await fromConda(POSTGRES, version), etcds[at % etcds.length] ?? '')) failed.push(line);
   }
   console.log(failed.length === 0 ? '\npassed' : `\nfailed on PostgreSQL ${failed.join(', ')}, or on the etcd beside it`);

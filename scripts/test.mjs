@@ -55,7 +55,7 @@ function prioritize(group, priority) {
 }
 
 /** Whether SQLite is being compiled. All tests wait for that, so checks of the sources run at a lower priority. */
-let compiles = false;
+let isCompiling = false;
 
 /**
  * @param {readonly string[]} command
@@ -64,7 +64,7 @@ let compiles = false;
  * @param {number | 'inherit'} output
  * @returns {Promise<number | string>} exit status, or what ended it
  */
-async function run([program = '', ...args], env, { minutesMax, beside: manner }, output) {
+async function run([program = '', ...args], env, { minutesMax, beside: mode }, output) {
   const path = program === 'node' ? process.execPath : join(ROOT, 'node_modules', '.bin', program);
   // A group of its own, so that a stage that hangs is ended with all the nodes it has started.
   const child = spawn(path, args, { cwd: ROOT, stdio: ['ignore', output, output], detached: true, env: { ...process.env, ...env } });
@@ -75,16 +75,16 @@ async function run([program = '', ...args], env, { minutesMax, beside: manner },
   }
   groups.add(group);
   // CPU-bound background stages get the lowest priority.
-  if (manner === 'computes' && output !== 'inherit') prioritize(group, constants.priority.PRIORITY_LOW);
-  else if (compiles && output === 'inherit') prioritize(group, constants.priority.PRIORITY_BELOW_NORMAL);
-  let hangs = false;
+  if (mode === 'computes' && output !== 'inherit') prioritize(group, constants.priority.PRIORITY_LOW);
+  else if (isCompiling && output === 'inherit') prioritize(group, constants.priority.PRIORITY_BELOW_NORMAL);
+  let timedOut = false;
   const timer = setTimeout(() => {
-    hangs = true;
+    timedOut = true;
     endGroup(group, 'SIGKILL');
   }, minutesMax * 60_000);
   try {
     const [status, signal] = /** @type {[number | null, string | null]} */ (await once(child, 'exit'));
-    return hangs ? `the limit of ${minutesMax} minutes` : (status ?? signal ?? 'no status');
+    return timedOut ? `the limit of ${minutesMax} minutes` : (status ?? signal ?? 'no status');
   } finally {
     clearTimeout(timer);
     endGroup(group, 'SIGKILL');
@@ -114,28 +114,28 @@ async function runStage(stage, output) {
   rmSync(file, { force: true });
   switch (stage.kind) {
     case 'check': {
-      const ending = await run(stage.command, {}, stage, output);
-      return ending === 0 ? PASSED : failed(`it ended with ${ending}`);
+      const exitStatus = await run(stage.command, {}, stage, output);
+      return exitStatus === 0 ? PASSED : failed(`it ended with ${exitStatus}`);
     }
     case 'audit': {
-      const ending = await run(stage.command, {}, stage, output);
-      if (ending === NOT_RUN) return { passed: 0, failed: 0, skipped: 1, notes: ['not run: the registry gave no answer'] };
-      return ending === 0 ? PASSED : failed(`it ended with ${ending}`);
+      const exitStatus = await run(stage.command, {}, stage, output);
+      if (exitStatus === NOT_RUN) return { passed: 0, failed: 0, skipped: 1, notes: ['not run: the registry gave no answer'] };
+      return exitStatus === 0 ? PASSED : failed(`it ended with ${exitStatus}`);
     }
     case 'vitest': {
       const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
       // Nodes of a stage that runs beside others listen on other ports than theirs.
       const ports = output === 'inherit' ? {} : { TEST_PORTS: '6' };
-      const ending = await run([...stage.command, ...reporters], { CONFMAN_BUILD: 'none', ...ports }, stage, output);
+      const exitStatus = await run([...stage.command, ...reporters], { CONFMAN_BUILD: 'none', ...ports }, stage, output);
       const report = /** @type {import('./tally.mjs').VitestReport | null} */ (readReport(file));
-      return strictly(reconcile(report === null ? null : tallyVitest(report), ending));
+      return strictly(reconcile(report === null ? null : tallyVitest(report), exitStatus));
     }
     case 'playwright': {
       ensureChromium();
       const env = { CONFMAN_BUILD: 'none', PLAYWRIGHT_JSON_OUTPUT_FILE: file };
-      const ending = await run([...stage.command, '--reporter=list,json'], env, stage, output);
+      const exitStatus = await run([...stage.command, '--reporter=list,json'], env, stage, output);
       const report = /** @type {import('./tally.mjs').PlaywrightReport | null} */ (readReport(file));
-      return strictly(reconcile(report === null ? null : tallyPlaywright(report), ending));
+      return strictly(reconcile(report === null ? null : tallyPlaywright(report), exitStatus));
     }
     default:
       throw new Error(`a stage of unknown kind: ${stage.name}`);
@@ -161,7 +161,7 @@ async function timed(title, work) {
  * @param {() => Promise<Tally>} work
  * @returns {Promise<Outcome>}
  */
-async function shown(title, work) {
+async function runAndPrint(title, work) {
   console.log(`\n── ${title}`);
   const outcome = await timed(title, work);
   console.log(describe(outcome));
@@ -173,7 +173,7 @@ async function shown(title, work) {
  * @param {Stage} stage
  * @returns {() => Promise<Outcome>} waits for its end
  */
-function beside(stage) {
+function startInBackground(stage) {
   const file = join(REPORTS, `${chosenSuite()}-${stage.name}.log`);
   const output = openSync(file, 'w');
   const ended = timed(stage.title, () => runStage(stage, output)).finally(() => closeSync(output));
@@ -205,8 +205,8 @@ function optionsOf(args) {
 
 /** @param {string[]} args */
 function choiceOf(args) {
-  const { suite: asked, only } = optionsOf(args);
-  const suite = /** @type {const} */ (['quick', 'long', 'all']).find((known) => known === asked);
+  const { suite: requested, only } = optionsOf(args);
+  const suite = /** @type {const} */ (['quick', 'long', 'all']).find((known) => known === requested);
   if (suite === undefined) throw new SetupError(USAGE);
   const known = STAGES[suite].map(({ name }) => name);
   // `tidy` is the name that the stage has in version 0.1.0.
@@ -224,18 +224,18 @@ function choiceOf(args) {
  */
 async function runAll(stages) {
   // npm waits for the network for much of its time.
-  const packages = await shown('packages and stores', async () =>
+  const packages = await runAndPrint('packages and stores', async () =>
     Promise.all([ensurePackages(), ensureStores(), chosenSuite() === 'quick' ? null : ensureParsers()]).then(() => PASSED),
   );
   if (packages.tally.failed > 0) return [packages];
 
   const outcomes = [packages];
   /** Ends of the stages that run beside others. @type {Record<NonNullable<Stage['beside']>, (() => Promise<Outcome>)[]>} */
-  const besides = { waits: [], computes: [] };
+  const background = { waits: [], computes: [] };
   // SQLite is compiled on one processor while the other does what can be done without it.
-  compiles = true;
+  isCompiling = true;
   const compilation = timed('compiled packages', async () => ensureInstalled().then(() => PASSED)).finally(() => {
-    compiles = false;
+    isCompiling = false;
   });
   let isInstalled = false;
   /** @type {(() => Promise<Outcome>) | null} */
@@ -256,16 +256,16 @@ async function runAll(stages) {
       outcomes.push(build);
     }
     const runnable = isBuilt || stage.needs !== 'build';
-    if (stage.apart === true) for (const end of besides.waits.splice(0)) outcomes.push(await end());
-    if (stage === BUILD) building = beside(stage);
-    else if (stage.beside !== undefined && runnable && stage !== stages.at(-1)) besides[stage.beside].push(beside(stage));
+    if (stage.apart === true) for (const end of background.waits.splice(0)) outcomes.push(await end());
+    if (stage === BUILD) building = startInBackground(stage);
+    else if (stage.beside !== undefined && runnable && stage !== stages.at(-1)) background[stage.beside].push(startInBackground(stage));
     else
       outcomes.push(
-        await shown(stage.title, async () => (runnable ? runStage(stage, 'inherit') : failed('not run, because the build failed'))),
+        await runAndPrint(stage.title, async () => (runnable ? runStage(stage, 'inherit') : failed('not run, because the build failed'))),
       );
   }
   if (!isInstalled) outcomes.push(await compilation);
-  for (const end of [...(building === null ? [] : [building]), ...besides.waits, ...besides.computes]) outcomes.push(await end());
+  for (const end of [...(building === null ? [] : [building]), ...background.waits, ...background.computes]) outcomes.push(await end());
   return outcomes;
 }
 

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 
-import { say, WORK_DIR } from './install.mjs';
+import { logProgress, WORK_DIR } from './install.mjs';
 import { withLock } from './lock.mjs';
 
 /**
@@ -119,7 +119,7 @@ export const debian = (name, folder = 'usr/bin') =>
  */
 export function debianWithLibraries(name, folder) {
   /** @type {Way} */
-  const way = async ({ program }, home) => {
+  const installer = async ({ program }, home) => {
     const options = ['-o', `Dir::Cache::archives=${home}`, '-o', 'Debug::NoLocking=true'];
     const request = [...options, 'install', '--download-only', '--reinstall', '--no-install-recommends', name];
     const programs = await unpackFromDebian(request, folder, home);
@@ -130,7 +130,7 @@ export function debianWithLibraries(name, folder) {
     writeFileSync(path, `#!/bin/sh\nLD_LIBRARY_PATH=${libraries} exec "${path}.real" "$@"\n`, { mode: 0o755 });
     return programs;
   };
-  return hasCommands('apt-get', 'dpkg-deb') ? [way] : [];
+  return hasCommands('apt-get', 'dpkg-deb') ? [installer] : [];
 }
 
 /**
@@ -143,9 +143,10 @@ async function unpackFromDebian(request, folder, home) {
   // A new machine has no lists of packages yet. They are downloaded to a folder of this installation, which needs no rights.
   const own = ['-o', `Dir::State::lists=${join(home, 'lists')}`, '-o', `Dir::Cache=${home}`];
   const download = (/** @type {readonly string[]} */ options) => succeeds('apt-get', ['-qq', ...options, ...request], { cwd: home });
-  const isThere = (await download([])) || ((await succeeds('apt-get', ['-qq', ...own, 'update'], { cwd: home })) && (await download(own)));
+  const isDownloaded =
+    (await download([])) || ((await succeeds('apt-get', ['-qq', ...own, 'update'], { cwd: home })) && (await download(own)));
   const files = readdirSync(home).filter((each) => each.endsWith('.deb'));
-  if (!isThere || files.length === 0) return null;
+  if (!isDownloaded || files.length === 0) return null;
   for (const file of files) if (!(await succeeds('dpkg-deb', ['-x', file, 'root'], { cwd: home }))) return null;
   for (const each of readdirSync(home)) if (each !== 'root') rmSync(join(home, each), { recursive: true });
   return join(home, 'root', folder);
@@ -156,11 +157,11 @@ async function unpackFromDebian(request, folder, home) {
  * @param {string} home
  */
 async function install(tool, home) {
-  const ways = tool.ways();
-  if (ways.length > 0) say(`installing ${tool.title} for the tests, in ${home}`);
-  for (const way of ways) {
+  const installers = tool.ways();
+  if (installers.length > 0) logProgress(`installing ${tool.title} for the tests, in ${home}`);
+  for (const installer of installers) {
     rmSync(home, { recursive: true, force: true });
-    const programs = await way(tool, home);
+    const programs = await installer(tool, home);
     if (programs === null || !(await succeeds(join(programs, tool.program), [tool.probe ?? '--help'], { cwd: home, isQuiet: true })))
       continue;
     symlinkSync(programs, join(home, PROGRAMS));
@@ -181,7 +182,7 @@ export async function installTool(tool, tools = TOOLS) {
   const isInstalled = () => existsSync(join(programs, tool.program));
   await withLock(
     `${home}.lock`,
-    (holder) => say(`waiting for process ${holder.pid}, which is installing ${tool.title}`),
+    (holder) => logProgress(`waiting for process ${holder.pid}, which is installing ${tool.title}`),
     async () => {
       if (!isInstalled()) await install(tool, home);
     },
@@ -202,6 +203,6 @@ export async function ensureTool(tool, tools = TOOLS) {
   const programs = programsOf(tool, tools) ?? (isChosen ? null : await installTool(tool, tools));
   if (programs !== null) return programs;
   const advice = `${tool.advice}, or name the folder of its programs in ${tool.variable}`;
-  say(`the tests with ${tool.title} are left out, because there is no \`${tool.program}\`: ${advice}`);
+  logProgress(`the tests with ${tool.title} are left out, because there is no \`${tool.program}\`: ${advice}`);
   return null;
 }

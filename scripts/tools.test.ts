@@ -21,16 +21,16 @@ const GRANARY: Tool = {
 let directory = '';
 let tools = '';
 let commands = '';
-let said = '';
+let stderr = '';
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'confman-tools-'));
   tools = join(directory, 'tools');
   commands = join(directory, 'commands');
   mkdirSync(commands);
   vi.stubEnv('PATH', commands);
-  said = '';
+  stderr = '';
   vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
-    said += String(text);
+    stderr += String(text);
     return true;
   });
 });
@@ -89,11 +89,11 @@ test("unpacks Debian's package where conda-forge gives nothing, with lists of it
 
 test('says what would help, and keeps nothing, if a tool cannot be installed or does not run', async () => {
   await ensureTool(GRANARY, tools);
-  expect(said).toMatch(/Granary are left out.*package `granary-server`.*CONFMAN_GRANARY\n$/);
+  expect(stderr).toMatch(/Granary are left out.*package `granary-server`.*CONFMAN_GRANARY\n$/);
   putCommand('micromamba', `${CONDA}; echo 'exit 127' >> "$folder/granaryd"`);
-  said = '';
+  stderr = '';
   await ensureTool(GRANARY, tools);
-  expect(said).toContain('left out');
+  expect(stderr).toContain('left out');
   expect(programsOf(GRANARY, tools)).toBeNull();
   expect(readdirSync(tools).filter((name) => !name.includes('.lock.'))).toEqual([]);
 });
@@ -102,7 +102,7 @@ test('installs nothing where the machine has the tool, or somebody has named a f
   putCommand('micromamba', CONDA);
   vi.stubEnv('CONFMAN_GRANARY', join(directory, 'nowhere'));
   await ensureTool(GRANARY, tools);
-  expect(said).toContain('left out');
+  expect(stderr).toContain('left out');
   vi.stubEnv('CONFMAN_GRANARY', undefined);
   putCommand('granaryd', '');
   await ensureTool(GRANARY, tools);

@@ -6,15 +6,15 @@ import { ConsoleProvider } from '@/components/shell/console-provider.tsx';
 import { LiveProvider } from '@/components/shell/live/live-provider.tsx';
 import { firstStatus } from '../_server/first-status.ts';
 import { nodeHandle } from '../_server/node-handle.ts';
-import { serverReader } from '../_server/reader.ts';
+import { serverApi } from '../_server/reader.ts';
 import { signedIn } from '../_server/signed-in.ts';
 import { ConsoleFrame } from '@/components/console-frame.tsx';
 import { LiveUpdates } from '@/components/live-updates.tsx';
 
 /** Layout of all pages for people who are signed in. */
 export default async function ConsoleLayout({ children }: { readonly children: ReactNode }): Promise<ReactElement> {
-  const [head, reader, who, status] = await Promise.all([headers(), serverReader(), signedIn(), firstStatus()]);
-  if (who.kind === 'signed-out') redirect(paths.signIn(head.get('x-confman-path') ?? paths.home));
+  const [requestHeaders, api, who, status] = await Promise.all([headers(), serverApi(), signedIn(), firstStatus()]);
+  if (who.kind === 'signed-out') redirect(paths.signIn(requestHeaders.get('x-confman-path') ?? paths.home));
   if (who.kind === 'unknown') throw who.error;
   const { clusterId, settings } = nodeHandle();
   return (
@@ -23,7 +23,7 @@ export default async function ConsoleLayout({ children }: { readonly children: R
       clusterName={settings.clusterName}
       command={settings.command}
       session={who.session}
-      choice={reader.choice}
+      choice={api.choice}
     >
       <LiveProvider first={status} renderedAt={Date.now()}>
         <LiveUpdates />

@@ -9,16 +9,16 @@ import { nodeHandle } from './node-handle.ts';
  */
 export function apiFetch(cookie: string | null): Fetch {
   return async (url, init) => {
-    const answer = await nodeHandle().api.inject({
+    const response = await nodeHandle().api.inject({
       method: init.method,
       url,
       headers: { ...init.headers, ...(cookie === null ? {} : { cookie }) },
       ...(init.body === undefined ? {} : { payload: init.body }),
     });
     const header = (name: string): string | null => {
-      const value = answer.headers[name.toLowerCase()];
+      const value = response.headers[name.toLowerCase()];
       return value === undefined ? null : String(value);
     };
-    return { status: answer.statusCode, headers: { get: header }, body: null, text: () => text(answer.stream()) };
+    return { status: response.statusCode, headers: { get: header }, body: null, text: () => text(response.stream()) };
   };
 }

@@ -1,5 +1,4 @@
-import Fastify from 'fastify';
-import type { FastifyInstance, InjectOptions } from 'fastify';
+import Fastify, { type FastifyInstance, type InjectOptions } from 'fastify';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { serveThroughApi } from './api-proxy.ts';
 import { type InjectRequest, type NodeHandle, NodeHandleMissingError } from './node-handle.ts';
@@ -73,10 +72,10 @@ describe('the API through Next.js', () => {
     api.delete('/api/v1/gone', (_request, reply) => reply.code(204).send());
     const head = await serveThroughApi(new Request(`${origin}/api/v1/echo/h`, { method: 'HEAD' }));
     const same = await serveThroughApi(new Request(`${origin}/api/v1/same`));
-    const gone = await serveThroughApi(new Request(`${origin}/api/v1/gone`, { method: 'DELETE' }));
+    const deleted = await serveThroughApi(new Request(`${origin}/api/v1/gone`, { method: 'DELETE' }));
     expect([head.status, head.body]).toEqual([200, null]);
     expect([same.status, same.body, same.headers.get('etag')]).toEqual([304, null, '"5:42"']);
-    expect([gone.status, gone.body]).toEqual([204, null]);
+    expect([deleted.status, deleted.body]).toEqual([204, null]);
   });
 
   test('streams events as they come, and ends the request behind it when the client disconnects', async () => {
@@ -110,13 +109,13 @@ describe('the API through Next.js', () => {
   });
 
   test("trusts the header with the caller's address only if the port in front always sets it", async () => {
-    const ask = async (): Promise<unknown> => {
+    const send = async (): Promise<unknown> => {
       const headers = { 'x-confman-remote': '10.1.2.3' };
       return (await serveThroughApi(new Request(`${origin}/api/v1/echo/x?ip`, { headers }))).json();
     };
-    expect(await ask()).toEqual({ ip: '10.1.2.3' });
+    expect(await send()).toEqual({ ip: '10.1.2.3' });
     world[handleKey] = { ...(world[handleKey] as NodeHandle), remoteHeader: null };
-    expect(await ask()).toEqual({ ip: '127.0.0.1' });
+    expect(await send()).toEqual({ ip: '127.0.0.1' });
   });
 
   test('says what is wrong when no node runs in this process', async () => {

@@ -31,9 +31,9 @@ function remoteOf(request: Request): { readonly remoteAddress?: string } {
   return address === null || address === '' ? {} : { remoteAddress: address };
 }
 
-function responseHeaders(answer: InjectResponse): Headers {
+function responseHeaders(response: InjectResponse): Headers {
   const headers = new Headers();
-  for (const [name, value] of Object.entries(answer.headers)) {
+  for (const [name, value] of Object.entries(response.headers)) {
     if (value === undefined || responseOnlyHeaders.has(name.toLowerCase())) continue;
     if (typeof value === 'string' || typeof value === 'number') headers.set(name, String(value));
     else for (const item of value) headers.append(name, item);
@@ -53,8 +53,8 @@ function uploadOf(request: Request): PassThrough {
   return body.pipe(upload);
 }
 
-/** Converts the body of a response to a web stream. `leave` is called if the client disconnects. */
-function responseBody(source: Readable, leave: () => void): ReadableStream<Uint8Array> {
+/** Converts the body of a response to a web stream. `disconnect` is called if the client disconnects. */
+function responseBody(source: Readable, disconnect: () => void): ReadableStream<Uint8Array> {
   const reader = (Readable.toWeb(source) as ReadableStream<Uint8Array>).getReader();
   let cancelled = false;
   return new ReadableStream<Uint8Array>({
@@ -69,7 +69,7 @@ function responseBody(source: Readable, leave: () => void): ReadableStream<Uint8
     },
     cancel() {
       cancelled = true;
-      leave();
+      disconnect();
     },
   });
 }
@@ -82,18 +82,18 @@ function responseBody(source: Readable, leave: () => void): ReadableStream<Uint8
  */
 export async function serveThroughApi(request: Request): Promise<Response> {
   const upload = uploadOf(request);
-  let left = false;
-  const leave = (): void => {
-    left = true;
+  let disconnected = false;
+  const disconnect = (): void => {
+    disconnected = true;
     // An injected request has no socket. An error on its payload closes the request and its response instead.
     upload.destroy(new Error('the client left'));
   };
-  if (request.signal.aborted) leave();
-  else request.signal.addEventListener('abort', leave, { once: true });
+  if (request.signal.aborted) disconnect();
+  else request.signal.addEventListener('abort', disconnect, { once: true });
 
-  let answer: InjectResponse;
+  let response: InjectResponse;
   try {
-    answer = await nodeHandle().api.inject({
+    response = await nodeHandle().api.inject({
       method: request.method,
       url: rawTarget(request),
       headers: requestHeaders(request),
@@ -103,15 +103,15 @@ export async function serveThroughApi(request: Request): Promise<Response> {
     });
   } catch (cause) {
     // The client has disconnected, so nobody reads this response. Proxies log the status 499 in this case.
-    if (left) return new Response(null, { status: 499 });
+    if (disconnected) return new Response(null, { status: 499 });
     throw cause;
   }
 
-  const stream = answer.stream();
-  const bodiless = request.method === 'HEAD' || bodilessStatuses.has(answer.statusCode);
+  const stream = response.stream();
+  const bodiless = request.method === 'HEAD' || bodilessStatuses.has(response.statusCode);
   if (bodiless) stream.resume();
-  return new Response(bodiless ? null : responseBody(stream, leave), {
-    status: answer.statusCode,
-    headers: responseHeaders(answer),
+  return new Response(bodiless ? null : responseBody(stream, disconnect), {
+    status: response.statusCode,
+    headers: responseHeaders(response),
   });
 }

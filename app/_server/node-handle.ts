@@ -50,13 +50,13 @@ export interface NodeHandle {
 
 const handleKey = Symbol.for('confman.node');
 
-function found(): NodeHandle | undefined {
+function findHandle(): NodeHandle | undefined {
   return (globalThis as { [handleKey]?: NodeHandle | undefined })[handleKey];
 }
 
 /** Whether a node runs in this process. */
 export function hasNodeHandle(): boolean {
-  return found() !== undefined;
+  return findHandle() !== undefined;
 }
 
 /** The console was started without a node in its process. */
@@ -75,7 +75,7 @@ export class NodeHandleMissingError extends Error {
  * @throws NodeHandleMissingError if there is none
  */
 export function nodeHandle(): NodeHandle {
-  const handle = found();
+  const handle = findHandle();
   if (handle === undefined) throw new NodeHandleMissingError();
   return handle;
 }

@@ -12,7 +12,7 @@ import {
   readingCookieName,
   tokenCookieName,
 } from '@/components/shell/reads/token-cookie.ts';
-import type { Reader } from '@/components/shell/queries/reader.ts';
+import type { ConsoleApi } from '@/components/shell/queries/reader.ts';
 import { apiFetch } from './api-fetch.ts';
 import { nodeHandle } from './node-handle.ts';
 
@@ -21,7 +21,7 @@ const WAIT_MS = 300;
 /** Time limit for a read in the first render. */
 const READ_MS = 1500;
 
-export interface ServerReader extends Reader {
+export interface ServerApi extends ConsoleApi {
   readonly choice: ReadingChoice;
   /** Versions of another history that were dropped during the render. The browser drops them too, and notifies the user. */
   readonly dropped: Extract<Notice, { type: 'version-dropped' }>[];
@@ -31,19 +31,19 @@ export interface ServerReader extends Reader {
  * Returns the API client for this request. It has the caller's cookies, and the version token of the caller's browser. There is one per
  * request.
  */
-export const serverReader = cache(async (): Promise<ServerReader> => {
-  const [head, jar] = await Promise.all([headers(), cookies()]);
+export const serverApi = cache(async (): Promise<ServerApi> => {
+  const [requestHeaders, jar] = await Promise.all([headers(), cookies()]);
   const clusterId = nodeHandle().clusterId();
-  const held = clusterId === null ? null : decodeTokenCookie(jar.get(tokenCookieName(clusterId))?.value);
+  const token = clusterId === null ? null : decodeTokenCookie(jar.get(tokenCookieName(clusterId))?.value);
   const choice = clusterId === null ? defaultReading : decodeReadingCookie(jar.get(readingCookieName(clusterId))?.value);
   const fromLeader = clusterId !== null && (jar.get(leaderCookieName(clusterId))?.value ?? '') !== '';
   const dropped: Extract<Notice, { type: 'version-dropped' }>[] = [];
   const client: ConfmanClient = createClient({
     endpoints: [''],
-    session: new Session(held),
+    session: new Session(token),
     // No rendered page contains a restricted value.
     headers: { 'x-confman-restricted': 'omit' },
-    fetch: forwardingReads(apiFetch(head.get('cookie')), () => fromLeader),
+    fetch: forwardingReads(apiFetch(requestHeaders.get('cookie')), () => fromLeader),
     timeouts: { totalMs: READ_MS, attemptMs: READ_MS },
     retry: { attemptsMax: 1 },
     onNotice: (notice) => {

@@ -1,7 +1,7 @@
 import { cache } from 'react';
 import { ConfmanError } from '@/lib/client/errors.ts';
 import type { Session } from '@/lib/contract/schemas/access.ts';
-import { serverReader } from './reader.ts';
+import { serverApi } from './reader.ts';
 
 export type SignedIn =
   | { readonly kind: 'signed-in'; readonly session: Session }
@@ -11,7 +11,7 @@ export type SignedIn =
 
 /** Returns who has requested this page. The node is asked once per request. */
 export const signedIn = cache(async (): Promise<SignedIn> => {
-  const { client } = await serverReader();
+  const { client } = await serverApi();
   try {
     const { data } = await client.signIn.whoAmI({ session: false });
     return { kind: 'signed-in', session: data };

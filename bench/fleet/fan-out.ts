@@ -54,7 +54,7 @@ export async function measureFanOut(context: Context, { byKey }: ConfmanStores, 
   return [...ours, ...theirs];
 }
 
-async function deliver({ processes, options, say }: Context, target: Target, service: Service): Promise<readonly Delivery[]> {
+async function deliver({ processes, options, log }: Context, target: Target, service: Service): Promise<readonly Delivery[]> {
   const { name, kind } = target;
   const { port } = await followerOf(target);
   const pids = target.nodes.map(({ pid }) => pid);
@@ -76,7 +76,7 @@ async function deliver({ processes, options, say }: Context, target: Target, ser
     while (times.length < options.rounds * CHANGES_PER_ROUND) times.push(await change());
     const [ms, cpuUs] = [spreadOf(times), ((cpuMsOf(...pids) - beforeMs) * 1_000) / (times.length * count)];
     writer.close();
-    say(`(fleet-change) ${name}, ${count} subscribers: ${ms.median.toFixed(0)} ms; ${cpuUs.toFixed(1)} µs of CPU time each`);
+    log(`(fleet-change) ${name}, ${count} subscribers: ${ms.median.toFixed(0)} ms; ${cpuUs.toFixed(1)} µs of CPU time each`);
     deliveries.push({ name, subscribers: count, ms, cpuUs });
   }
   await subscribers.call('close');

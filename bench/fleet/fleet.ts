@@ -23,19 +23,19 @@ export interface FleetResults {
 }
 
 export async function measureFleet(context: Context): Promise<FleetResults | null> {
-  const { processes, options, root, say } = context;
+  const { processes, options, root, log } = context;
   const { only, subscribers } = options;
   if (!FLEET_PARTS.some((part) => only.includes(part))) return null;
   const namespaces = Math.ceil(subscribers / SUBSCRIBERS_PER_NAMESPACE);
-  say(`(fleet) creating ${namespaces} namespaces, each with its own API key`);
+  log(`(fleet) creating ${namespaces} namespaces, each with its own API key`);
   const stores = await confmanStores(processes, root, 'confman', 0);
   const { cluster } = stores;
   const { leader } = await cluster.roles();
   const create = async (name: string): Promise<Service> => {
     const namespace = `fleet/${name}`;
-    await cluster.ask(leader, `/namespaces/fleet%2F${name}/config/${KEY}`, { method: 'PUT', body: { value: VALUE } });
+    await cluster.request(leader, `/namespaces/fleet%2F${name}/config/${KEY}`, { method: 'PUT', body: { value: VALUE } });
     const body = { name: `fleet-${name}`, role: 'editor', scope: [namespace] };
-    return { namespace, credential: (await cluster.ask<{ secret: string }>(leader, '/keys', { method: 'POST', body })).secret };
+    return { namespace, credential: (await cluster.request<{ secret: string }>(leader, '/keys', { method: 'POST', body })).secret };
   };
   const shared = await create('shared');
   const services: Service[] = [];

@@ -32,7 +32,7 @@ export interface Footprint {
 }
 
 export async function measureFootprint(
-  { processes, options, say }: Context,
+  { processes, options, log }: Context,
   { cluster }: ConfmanStores,
   services: readonly Service[],
 ): Promise<Footprint> {
@@ -45,7 +45,7 @@ export async function measureFootprint(
   await pause(BOOKMARK_SECONDS * 1_000);
   const idleCpuMs = (cpuMsOf(pid) - beforeMs) / BOOKMARK_SECONDS;
   const kbPerSubscriber = ((memoryMbOf(pid) - beforeMb) * 1_024) / options.subscribers;
-  say(`(fleet-memory) ${kbPerSubscriber.toFixed(1)} KB per subscriber; ${idleCpuMs} ms of CPU time per second`);
+  log(`(fleet-memory) ${kbPerSubscriber.toFixed(1)} KB per subscriber; ${idleCpuMs} ms of CPU time per second`);
   await subscribers.call('close');
   await subscribers.stop();
   return { kbPerSubscriber, idleCpuMs };
@@ -69,15 +69,15 @@ export async function measureIdleFleet(
   { cluster, byKey }: ConfmanStores,
   services: readonly Service[],
 ): Promise<IdleFleet> {
-  const { processes, generator, options, say } = context;
+  const { processes, generator, options, log } = context;
   const { port } = (await cluster.roles()).follower;
   const subscribers = new Subscribers(processes);
   let isAttached = false;
-  const attach = async (wanted: boolean): Promise<void> => {
-    if (wanted === isAttached) return;
+  const attach = async (shouldAttach: boolean): Promise<void> => {
+    if (shouldAttach === isAttached) return;
     const fleet = { kind: 'watch', ports: [port], services, areInstances: options.instances } as const;
-    await (wanted ? subscribers.call('open', fleet, options.subscribers) : subscribers.call('close'));
-    isAttached = wanted;
+    await (shouldAttach ? subscribers.call('open', fleet, options.subscribers) : subscribers.call('close'));
+    isAttached = shouldAttach;
     await pause(SETTLE_MS);
   };
 
@@ -92,7 +92,7 @@ export async function measureIdleFleet(
       pairs.push(await pairMsOf(byKey, port));
       const result = await mix.run(connections);
       const rate = `${Math.round(result.load.perSecond)}/s at ${result.extra?.[CPU]?.toFixed(0)} µs of CPU time`;
-      say(`(fleet-idle) ${name}: write and read ${pairs.at(-1)?.toFixed(1)} ms; 90/10 ${rate}`);
+      log(`(fleet-idle) ${name}: write and read ${pairs.at(-1)?.toFixed(1)} ms; 90/10 ${rate}`);
       return result;
     },
   });

@@ -78,7 +78,7 @@ export async function measureNodeDeath(
   { cluster, byKey }: ConfmanStores,
   services: readonly Service[],
 ): Promise<NodeDeath> {
-  const { processes, options, say } = context;
+  const { processes, options, log } = context;
   const { leader, follower: victim } = await cluster.roles();
   const survivors = cluster.nodes.filter((node) => node !== victim);
   const [ports, pids] = [survivors.map(({ port }) => port), survivors.map(({ pid }) => pid)];
@@ -91,7 +91,7 @@ export async function measureNodeDeath(
     options.subscribers,
   );
   await pause(SETTLE_MS);
-  say(`(fleet-death) kill -9 of the follower with ${options.subscribers} views`);
+  log(`(fleet-death) kill -9 of the follower with ${options.subscribers} views`);
 
   const values = Object.fromEntries(services.map(({ namespace }) => [namespace, VALUE]));
   const [termBefore, cpuBeforeMs, storm] = [await term(), cpuMsOf(...pids), new AbortController()];

@@ -1,10 +1,10 @@
 /** One connection that sends requests from templates, over HTTP/1.1 or gRPC. */
-import { Connection, type HttpAnswer } from './connection.ts';
+import { Connection, type HttpResponse } from './connection.ts';
 import { GrpcConnection } from './grpc-connection.ts';
 import { filled, type RequestTemplate, requestText, type Values } from './plan.ts';
 
 export interface Client {
-  send(template: RequestTemplate, values: Values): Promise<HttpAnswer>;
+  send(template: RequestTemplate, values: Values): Promise<HttpResponse>;
   close(): void;
 }
 
@@ -35,12 +35,12 @@ export async function openClient(port: number, { method }: Pick<RequestTemplate,
 }
 
 /** Whether a request has succeeded. etcd also reports success for a read that finds nothing. */
-export function hasSucceeded({ responseBytesMin = 0 }: RequestTemplate, { status, body }: HttpAnswer): boolean {
+export function hasSucceeded({ responseBytesMin = 0 }: RequestTemplate, { status, body }: HttpResponse): boolean {
   return status < 400 && body.length >= responseBytesMin;
 }
 
 /** @throws Error unless the request succeeds */
-export async function sendChecked(client: Client, template: RequestTemplate, values: Values = { n: 0, serial: 0 }): Promise<HttpAnswer> {
+export async function sendChecked(client: Client, template: RequestTemplate, values: Values = { n: 0, serial: 0 }): Promise<HttpResponse> {
   const response = await client.send(template, values);
   if (!hasSucceeded(template, response)) throw new Error(`${template.path} returned ${response.status}: ${response.body.slice(0, 300)}`);
   return response;

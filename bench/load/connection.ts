@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   /** Status line and headers, exactly as received. */
   readonly head: string;
@@ -11,22 +11,22 @@ export interface HttpAnswer {
   readonly ms: number;
 }
 
-interface Waiting {
+interface PendingRequest {
   readonly startedMs: number;
-  readonly resolve: (answer: HttpAnswer) => void;
+  readonly resolve: (response: HttpResponse) => void;
   readonly reject: (error: Error) => void;
 }
 
 export class Connection {
   readonly #socket: Socket;
   #received = '';
-  #waiting: Waiting | null = null;
+  #waiting: PendingRequest | null = null;
 
   private constructor(socket: Socket) {
     this.#socket = socket;
     // Latin-1 decodes each byte to one character, so lengths match `Content-Length`. The load is ASCII.
-    socket.setEncoding('latin1').on('data', (chunk: string) => this.#take(chunk));
-    for (const event of ['error', 'close'] as const) socket.on(event, () => this.#lose());
+    socket.setEncoding('latin1').on('data', (chunk: string) => this.#onData(chunk));
+    for (const event of ['error', 'close'] as const) socket.on(event, () => this.#onClose());
   }
 
   static async open(port: number): Promise<Connection> {
@@ -36,14 +36,14 @@ export class Connection {
   }
 
   /** @param request a whole HTTP/1.1 request. A chunked response must be JSON, and keeps its framing */
-  async send(request: string): Promise<HttpAnswer> {
+  async send(request: string): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       this.#waiting = { startedMs: performance.now(), resolve, reject };
       this.#socket.write(request, 'latin1');
     });
   }
 
-  #take(chunk: string): void {
+  #onData(chunk: string): void {
     this.#received += chunk;
     const headEnd = this.#received.indexOf('\r\n\r\n');
     if (headEnd === -1) return;
@@ -60,7 +60,7 @@ export class Connection {
     waiting?.resolve({ status: Number(head.slice(9, 12)), head, body, ms: performance.now() - waiting.startedMs });
   }
 
-  #lose(): void {
+  #onClose(): void {
     this.#waiting?.reject(new Error('the connection was lost'));
     this.#waiting = null;
   }

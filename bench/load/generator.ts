@@ -23,8 +23,8 @@ export async function findGenerator(processes: Processes, needsGrpc: boolean): P
 
 /** Returns the version of wrk. wrk prints it with its usage, and exits with 1. */
 async function wrkVersion(): Promise<string | null> {
-  const said: unknown = await execute('wrk', ['--version']).catch((error: unknown) => error);
-  const text = typeof said === 'object' && said !== null && 'stdout' in said ? String(said.stdout) : '';
+  const output: unknown = await execute('wrk', ['--version']).catch((error: unknown) => error);
+  const text = typeof output === 'object' && output !== null && 'stdout' in output ? String(output.stdout) : '';
   return /^wrk (\S+)/m.exec(text)?.[1] ?? null;
 }
 

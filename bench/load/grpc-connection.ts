@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import type { HttpAnswer } from './connection.ts';
+import type { HttpResponse } from './connection.ts';
 import type { RequestTemplate } from './plan.ts';
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
@@ -54,7 +54,7 @@ export class GrpcConnection {
   }
 
   /** Makes a unary call with a message of up to 16 KB. A call that fails has no response message, and gets the status 500. */
-  async send(call: Call): Promise<HttpAnswer> {
+  async send(call: Call): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       const startedMs = performance.now();
       let body: string | null = null;

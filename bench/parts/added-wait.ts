@@ -43,9 +43,9 @@ export async function measureAddedWait(context: Context): Promise<readonly Added
     ['other checkout', options.against],
   ] as const) {
     if (at === null) continue;
-    const cluster = await ConfmanCluster.start(processes, { root: at, web: false, door: 'node' });
+    const cluster = await ConfmanCluster.start(processes, { root: at, web: false, entryPoint: 'node' });
     for (const writers of [0, BACKGROUND_WRITERS]) {
-      context.say(`(added-wait) write, then read, ${writers} other writers${at === root ? '' : `, ${subject}`}`);
+      context.log(`(added-wait) write, then read, ${writers} other writers${at === root ? '' : `, ${subject}`}`);
       found.push(await measureWaits(context, cluster, subject, writers));
     }
     await cluster.stop();
@@ -69,12 +69,12 @@ export async function measureWaits(context: Context, cluster: ConfmanCluster, su
         'satisfied token': token,
         'token of the write just made': headerOf(wrote.head, 'x-confman-token'),
       };
-      const answer = await read.send(requestPieces(getPlan(cluster, demanded[kind]), follower.port).join(paddedNumber(7)));
-      if (wrote.status >= 300 || answer.status !== 200)
-        throw new Error(`answered with ${wrote.status} and ${answer.status}: ${wrote.body}${answer.body}`);
+      const response = await read.send(requestPieces(getPlan(cluster, demanded[kind]), follower.port).join(paddedNumber(7)));
+      if (wrote.status >= 300 || response.status !== 200)
+        throw new Error(`answered with ${wrote.status} and ${response.status}: ${wrote.body}${response.body}`);
       if (round < 0) continue;
       puts.push(wrote.ms);
-      gets[kind].push(answer.ms);
+      gets[kind].push(response.ms);
     }
   }
   await stopWriters();

@@ -26,7 +26,7 @@ function memoryMbOf(nodes: readonly ConfmanNode[]): number {
   return kb.reduce((sum, each) => sum + each, 0) / 1_024;
 }
 
-async function opened({ port }: ConfmanNode): Promise<Socket> {
+async function openSocket({ port }: ConfmanNode): Promise<Socket> {
   const socket = connect({ port, host: '127.0.0.1', noDelay: true });
   await new Promise((resolve, reject) => {
     socket.once('connect', resolve);
@@ -36,7 +36,7 @@ async function opened({ port }: ConfmanNode): Promise<Socket> {
 }
 
 /** Sends a blocking query on an open connection, and resolves with the index of the response. */
-async function ask(socket: Socket, key: string, index: number): Promise<number> {
+async function query(socket: Socket, key: string, index: number): Promise<number> {
   const wait = index === 0 ? '' : `?index=${index}&wait=300s`;
   return new Promise((resolve, reject) => {
     let text = '';
@@ -54,34 +54,34 @@ async function ask(socket: Socket, key: string, index: number): Promise<number> 
   });
 }
 
-export async function measureBlockingQueries({ processes, root, say }: Context): Promise<BlockingQueries> {
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
+export async function measureBlockingQueries({ processes, root, log }: Context): Promise<BlockingQueries> {
+  const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node' });
   const { leader } = await cluster.roles();
   const put = async (value: string): Promise<void> => {
-    const answer = await fetch(`http://127.0.0.1:${leader.port}${PATH}`, { method: 'PUT', headers: cluster.headers, body: value });
-    if (!answer.ok) throw new Error(`a write was answered with ${answer.status}`);
+    const response = await fetch(`http://127.0.0.1:${leader.port}${PATH}`, { method: 'PUT', headers: cluster.headers, body: value });
+    if (!response.ok) throw new Error(`a write was answered with ${response.status}`);
   };
   await put('0');
   const before = memoryMbOf(cluster.nodes);
-  say(`(blocking-queries) ${QUERIES} connections`);
+  log(`(blocking-queries) ${QUERIES} connections`);
   const sockets: Socket[] = [];
   while (sockets.length < QUERIES) {
     const next = Array.from({ length: Math.min(OPENING, QUERIES - sockets.length) }, async (_, at) =>
-      opened(cluster.nodes[(sockets.length + at) % cluster.nodes.length] as ConfmanNode),
+      openSocket(cluster.nodes[(sockets.length + at) % cluster.nodes.length] as ConfmanNode),
     );
     sockets.push(...(await Promise.all(next)));
   }
-  let index = await ask(sockets[0] as Socket, cluster.adminKey, 0);
+  let index = await query(sockets[0] as Socket, cluster.adminKey, 0);
   const lastAnswerMs: number[] = [];
   let memoryMb = 0;
   for (let round = 1; round <= ROUNDS; round += 1) {
-    say(`(blocking-queries) round ${round}`);
-    const answers = sockets.map(async (socket) => ask(socket, cluster.adminKey, index));
+    log(`(blocking-queries) round ${round}`);
+    const responses = sockets.map(async (socket) => query(socket, cluster.adminKey, index));
     await untilWaiting(cluster, QUERIES);
     memoryMb = Math.max(memoryMb, memoryMbOf(cluster.nodes) - before);
     const startedMs = performance.now();
     await put(String(round));
-    index = Math.max(...(await Promise.all(answers)));
+    index = Math.max(...(await Promise.all(responses)));
     lastAnswerMs.push(performance.now() - startedMs);
   }
   for (const socket of sockets) socket.removeAllListeners('close').destroy();

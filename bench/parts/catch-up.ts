@@ -2,7 +2,7 @@
 import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
-import { behindTheLog, calmOf, metricsOf, msUntilApplied, plan } from '../subjects/faulty-cluster.ts';
+import { untilCompactedPast, electionStatsOf, metricsOf, msUntilApplied, plan } from '../subjects/faulty-cluster.ts';
 import { metricOf } from '../subjects/metrics.ts';
 import type { Context } from './context.ts';
 
@@ -29,8 +29,8 @@ export async function measureCatchUp(context: Context): Promise<readonly CatchUp
   return [await measure(context, 'log'), await measure(context, 'copy')];
 }
 
-async function measure({ options, generator, say }: Context, way: CatchUp['way']): Promise<CatchUp> {
-  say(`(catch-up) a follower misses ${options.missed} writes, and comes back by the ${way}`);
+async function measure({ options, generator, log }: Context, way: CatchUp['way']): Promise<CatchUp> {
+  log(`(catch-up) a follower misses ${options.missed} writes, and comes back by the ${way}`);
   const cluster = await RealCluster.start({ compares: true, flags: FLAGS[way] });
   try {
     const leader = await cluster.leader();
@@ -46,8 +46,8 @@ async function measure({ options, generator, say }: Context, way: CatchUp['way']
         plan: plan(cluster, `f${round}-`),
       });
     }
-    if (way === 'copy') await behindTheLog(cluster, leader, before);
-    const [target, calm] = [await indexOf(), await calmOf(cluster, leader)];
+    if (way === 'copy') await untilCompactedPast(cluster, leader, before);
+    const [target, statsBefore] = [await indexOf(), await electionStatsOf(cluster, leader)];
     const startedMs = performance.now();
     follower.start();
     await until('it listens', () => follower.logged('listening').length > 0);
@@ -55,7 +55,13 @@ async function measure({ options, generator, say }: Context, way: CatchUp['way']
     const ms = startMs + (await msUntilApplied(cluster, follower, target));
     const copies = metricOf(await metricsOf(cluster, follower), 'confman_raft_snapshots_installed_total');
     if (way === 'copy' ? copies === 0 : copies > 0) throw new Error(`it came back with ${copies} copies of the state, by the ${way}`);
-    return { way, missed: target - before, ms, startMs, elections: (await calmOf(cluster, leader)).elections - calm.elections };
+    return {
+      way,
+      missed: target - before,
+      ms,
+      startMs,
+      elections: (await electionStatsOf(cluster, leader)).elections - statsBefore.elections,
+    };
   } finally {
     await cluster.stop();
   }

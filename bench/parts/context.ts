@@ -10,7 +10,7 @@ export interface Context {
   /** Root of this checkout. */
   readonly root: string;
   /** Reports progress on standard error. */
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 /** An expectation for a measured figure, and whether it was met in this run. */

@@ -32,7 +32,7 @@ export async function measureEngines(context: Context): Promise<Engines> {
     for (const subject of subjects) await subject.run(16);
     const points: Point[] = [];
     for (const connections of CONNECTIONS) {
-      context.say(`(external-log) ${what} by engine, ${connections} connections`);
+      context.log(`(external-log) ${what} by engine, ${connections} connections`);
       points.push(await measurePoint(subjects, connections, context.options.rounds));
     }
     return points;
@@ -47,7 +47,7 @@ export async function measureEngines(context: Context): Promise<Engines> {
   );
   const waits: AddedWait[] = [];
   for (const { name, cluster } of engines) {
-    context.say(`(external-log) write, then read: ${name}`);
+    context.log(`(external-log) write, then read: ${name}`);
     waits.push(await measureWaits(context, cluster, name, 0));
   }
   for (const { stop } of engines) await stop();
@@ -70,7 +70,7 @@ function subjectOf({ generator, options }: Context, { name, cluster, token }: En
 }
 
 async function begin({ processes, root }: Context, name: string, log: string | null, stopStore: () => Promise<void>): Promise<Engine> {
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node', log });
+  const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node', log });
   const { leader } = await cluster.roles();
   const { token } = await seed(cluster, leader);
   const stop = async (): Promise<void> => {

@@ -8,7 +8,7 @@ import { metricsOf } from '../subjects/faulty-cluster.ts';
 import type { Context } from './context.ts';
 
 const WARM_UP_WRITES = 50;
-const LOOK_MS = 5;
+const POLL_MS = 5;
 
 export interface Failover {
   readonly kills: number;
@@ -61,7 +61,7 @@ async function kill(cluster: RealCluster): Promise<{ readonly leaderMs: number; 
     const leads = await Promise.all(others.map(async (node) => metricOf(await metricsOf(cluster, node), 'confman_raft_is_leader')));
     if (leads.includes(1)) leaderMs = performance.now() - startMs;
     await new Promise((resolve) => {
-      setTimeout(resolve, LOOK_MS);
+      setTimeout(resolve, POLL_MS);
     });
   }
   const before = writer.acknowledgedMs.length;
@@ -74,12 +74,12 @@ async function kill(cluster: RealCluster): Promise<{ readonly leaderMs: number; 
   return { leaderMs, gapMs };
 }
 
-export async function measureFailover({ options, say }: Context): Promise<Failover> {
+export async function measureFailover({ options, log }: Context): Promise<Failover> {
   const cluster = await RealCluster.start({ compares: true });
   const found: { readonly leaderMs: number; readonly gapMs: number }[] = [];
   try {
     for (let round = 0; round < options.kills; round += 1) {
-      say(`(failover) kill -9 of the leader, ${round + 1} of ${options.kills}`);
+      log(`(failover) kill -9 of the leader, ${round + 1} of ${options.kills}`);
       found.push(await kill(cluster));
     }
   } finally {

@@ -19,15 +19,15 @@ export interface Hop {
 }
 
 export async function measureHop(context: Context): Promise<Hop> {
-  const { processes, root, options, say } = context;
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
+  const { processes, root, options, log } = context;
+  const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node' });
   const [leader, follower, other] = cluster.nodes as readonly [ConfmanNode, ConfmanNode, ConfmanNode];
   await makeGroups(cluster, [{ id: 'near', prefix: 'bench', members: [leader.id, follower.id] }]);
   const { token } = await seed(cluster, leader);
-  const places = { 'at the leader': leader, 'at a follower': follower, 'at a node without a replica': other };
+  const targets = { 'at the leader': leader, 'at a follower': follower, 'at a node without a replica': other };
   const subjects = (planOf: (run: number) => RequestPlan): readonly Subject[] => {
     let runs = 0;
-    return Object.entries(places).map(([name, { port }]) => ({
+    return Object.entries(targets).map(([name, { port }]) => ({
       name,
       run: async (connections) => {
         await lead(cluster, leader);
@@ -41,7 +41,7 @@ export async function measureHop(context: Context): Promise<Hop> {
     for (const subject of compared) await subject.run(16);
     const points: Point[] = [];
     for (const connections of CONNECTIONS) {
-      say(`(gateway) ${what} over a gateway, ${connections} connections`);
+      log(`(gateway) ${what} over a gateway, ${connections} connections`);
       points.push(await measurePoint(compared, connections, options.rounds));
     }
     return points;
@@ -60,5 +60,5 @@ export async function measureHop(context: Context): Promise<Hop> {
 
 /** Makes a node the leader of the measured group again, because the cluster spreads its leaders by itself. */
 async function lead(cluster: ConfmanCluster, node: ConfmanNode): Promise<void> {
-  await cluster.ask(node, '/cluster/groups/near/leader', { method: 'POST', body: { node: node.id } });
+  await cluster.request(node, '/cluster/groups/near/leader', { method: 'POST', body: { node: node.id } });
 }

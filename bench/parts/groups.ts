@@ -20,14 +20,14 @@ const KEYS_MAX = 1_000_000;
  * Smallest accepted share of the writes that one group achieves. More groups need more appends, more transactions and more messages to
  * followers.
  */
-const LEAST = 0.7;
+const SHARE_MIN = 0.7;
 
 const nameOf = (groups: number): string => `${groups} ${groups === 1 ? 'group' : 'groups'}`;
 
 export async function measureGroups(context: Context): Promise<readonly Point[]> {
-  const { processes, root, options, say } = context;
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
-  say('(groups) eight groups are made');
+  const { processes, root, options, log } = context;
+  const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node' });
+  log('(groups) eight groups are made');
   await makeGroups(
     cluster,
     Array.from({ length: GROUPS_MAX - 1 }, (_, at) => ({ id: `g${at + 1}`, prefix: `bench${at + 1}` })),
@@ -36,7 +36,7 @@ export async function measureGroups(context: Context): Promise<readonly Point[]>
   for (const subject of subjects) await subject.run(16);
   const points: Point[] = [];
   for (const clients of CLIENTS) {
-    say(`(groups) writes over groups, ${clients} clients`);
+    log(`(groups) writes over groups, ${clients} clients`);
     points.push(toFirst(await measurePoint(subjects, clients, options.rounds)));
   }
   await cluster.stop();
@@ -79,9 +79,9 @@ export function expectGroups(points: readonly Point[]): readonly Expectation[] {
     const measured = ratios[nameOf(GROUPS_MAX)]?.median ?? Number.NaN;
     return {
       part: 'groups',
-      what: `at ${connections} clients ${GROUPS_MAX} groups take at least ${LEAST} of the writes of one`,
+      what: `at ${connections} clients ${GROUPS_MAX} groups take at least ${SHARE_MIN} of the writes of one`,
       measured,
-      met: measured >= LEAST,
+      met: measured >= SHARE_MIN,
     };
   });
 }

@@ -15,7 +15,7 @@ const GROUPS = [1, GROUPS_MAX] as const;
 const SECONDS = 10;
 /** Largest relative difference between two measurements of the messages that an idle cluster sends. */
 const STEADY = 0.1;
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 /** Processor time that the other groups may add, in thousandths of a processor for all three nodes together. */
 const ADDED_CPU_MAX = 30;
 
@@ -70,7 +70,7 @@ async function untilIdle(cluster: ConfmanCluster): Promise<void> {
   await until(
     'the cluster is idle',
     async () => {
-      await pause(LOOK_MS);
+      await pause(POLL_MS);
       const now = await sampleOf(cluster);
       const [before, appends] = [rate, perSecond(last, now, 'appends')];
       rate = perSecond(last, now, 'messages');
@@ -82,11 +82,11 @@ async function untilIdle(cluster: ConfmanCluster): Promise<void> {
   );
 }
 
-export async function measureIdleGroups({ processes, root, options, say }: Context): Promise<readonly Idle[]> {
+export async function measureIdleGroups({ processes, root, options, log }: Context): Promise<readonly Idle[]> {
   const clusters: ConfmanCluster[] = [];
   for (const groups of GROUPS) {
-    say(`(idle-groups) a cluster with ${groups} groups`);
-    const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
+    log(`(idle-groups) a cluster with ${groups} groups`);
+    const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node' });
     await makeGroups(
       cluster,
       Array.from({ length: groups - 1 }, (_, at) => ({ id: `g${at + 1}` })),
@@ -96,7 +96,7 @@ export async function measureIdleGroups({ processes, root, options, say }: Conte
   for (const cluster of clusters) await untilIdle(cluster);
   const samples: (readonly Sample[])[] = [await Promise.all(clusters.map(sampleOf))];
   for (let round = 1; round <= options.rounds; round += 1) {
-    say(`(idle-groups) idle, round ${round}`);
+    log(`(idle-groups) idle, round ${round}`);
     await pause(SECONDS * 1_000);
     samples.push(await Promise.all(clusters.map(sampleOf)));
   }

@@ -4,7 +4,7 @@
 import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
-import { behindTheLog, calmOf, metricsOf, msUntilApplied } from '../subjects/faulty-cluster.ts';
+import { untilCompactedPast, electionStatsOf, metricsOf, msUntilApplied } from '../subjects/faulty-cluster.ts';
 import { metricOf } from '../subjects/metrics.ts';
 import type { Context, Expectation } from './context.ts';
 
@@ -46,8 +46,8 @@ async function fill(cluster: RealCluster, leader: NodeProcess, megabytes: number
   }
 }
 
-export async function measureLargeSnapshot({ options, say }: Context): Promise<LargeSnapshot> {
-  say(`(snapshot) a copy of ${options.copyMb} MB`);
+export async function measureLargeSnapshot({ options, log }: Context): Promise<LargeSnapshot> {
+  log(`(snapshot) a copy of ${options.copyMb} MB`);
   const cluster = await RealCluster.start({ compares: true, flags: ['--log-tail-entries', '2', '--checkpoint-interval', '1s'] });
   try {
     const leader = await cluster.leader();
@@ -56,8 +56,8 @@ export async function measureLargeSnapshot({ options, say }: Context): Promise<L
     await fill(cluster, leader, options.copyMb);
     const target = metricOf(await metricsOf(cluster, leader), 'confman_raft_commit_index');
     await msUntilApplied(cluster, other, target);
-    await behindTheLog(cluster, leader, target / 2);
-    say('(snapshot) a minute of quiet, so that what is reported is of the copy alone');
+    await untilCompactedPast(cluster, leader, target / 2);
+    log('(snapshot) a minute of quiet, so that what is reported is of the copy alone');
     await new Promise((resolve) => {
       setTimeout(resolve, QUIET_MS);
     });
@@ -74,11 +74,11 @@ async function copy(
   other: NodeProcess,
   { target, stateMb }: { readonly target: number; readonly stateMb: number },
 ): Promise<LargeSnapshot> {
-  const before = await calmOf(cluster, leader);
+  const before = await electionStatsOf(cluster, leader);
   const writes: number[] = [];
-  const under = { way: true };
+  const copying = { active: true };
   const writer = (async () => {
-    while (under.way) {
+    while (copying.active) {
       const startMs = performance.now();
       const { status } = await cluster.put(leader, 'bench', 'beat', String(startMs), { headers: { 'x-confman-max-wait': '30s' } });
       if (status < 300) writes.push(performance.now() - startMs);
@@ -95,9 +95,9 @@ async function copy(
       return [0.99, 1].map((quantile) => metricOf(text, 'confman_loop_lateness_ms', `quantile="${quantile}"`));
     }),
   );
-  under.way = false;
+  copying.active = false;
   await writer;
-  const after = await calmOf(cluster, leader);
+  const after = await electionStatsOf(cluster, leader);
   return {
     stateMb,
     ms,

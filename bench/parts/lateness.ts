@@ -21,10 +21,10 @@ export interface Lateness {
 export async function measureLateness(context: Context): Promise<Lateness> {
   const { processes, generator, options, root } = context;
   // This part starts its own cluster, because a node reports its lateness over the last minute, which must contain little but this load.
-  const cluster = await ConfmanCluster.start(processes, { root, web: true, door: 'node' });
+  const cluster = await ConfmanCluster.start(processes, { root, web: true, entryPoint: 'node' });
   const { leader } = await cluster.roles();
   await cluster.untilPages(leader, PAGE);
-  context.say(`(lateness) ${PAGE} on the leader, ${CONNECTIONS} connections`);
+  context.log(`(lateness) ${PAGE} on the leader, ${CONNECTIONS} connections`);
   const load = await generator.run({
     port: leader.port,
     connections: CONNECTIONS,

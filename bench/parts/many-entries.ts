@@ -20,7 +20,7 @@ const READ_SECONDS = 20;
 const SEARCHES = 25;
 const WATCHED_MS = 30_000;
 /** Pause between two writes of the client that writes during the deletion. */
-const REST_MS = 5;
+const WRITE_PAUSE_MS = 5;
 
 export interface Latency {
   readonly p50: number;
@@ -45,7 +45,7 @@ export interface ManyEntries {
   readonly sameLeader: boolean;
 }
 
-interface SearchAnswer {
+interface SearchResponse {
   readonly items: readonly unknown[];
   readonly nextCursor: string | null;
 }
@@ -95,21 +95,21 @@ async function load(cluster: ConfmanCluster, leader: ConfmanNode, entries: numbe
         const isRare = n % Math.ceil(entries / RARE_ENTRIES) === 0;
         return { op: 'put', key: `key-${paddedNumber(n)}`, value: textOf(n, isRare) };
       });
-      await cluster.ask(leader, `/namespaces/${namespaceOf(some[0] ?? 0)}/batch`, { method: 'POST', body: { operations } });
+      await cluster.request(leader, `/namespaces/${namespaceOf(some[0] ?? 0)}/batch`, { method: 'POST', body: { operations } });
     }
   };
   await Promise.all(Array.from({ length: LOADERS }, loader));
 }
 
-export async function measureManyEntries({ processes, generator, root, say, options }: Context): Promise<ManyEntries> {
+export async function measureManyEntries({ processes, generator, root, log, options }: Context): Promise<ManyEntries> {
   const { entries } = options;
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
+  const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node' });
   const { leader, follower } = await cluster.roles();
-  say(`(million) loading ${entries} entries`);
+  log(`(million) loading ${entries} entries`);
   const loadSeconds = (await timed(async () => load(cluster, leader, entries))) / 1_000;
 
-  say('(million) a rare word');
-  const search = async (): Promise<SearchAnswer> => cluster.ask(follower, `/configs?search=${RARE}&limit=100`);
+  log('(million) a rare word');
+  const search = async (): Promise<SearchResponse> => cluster.request(follower, `/configs?search=${RARE}&limit=100`);
   const indexSeconds =
     (await timed(async () => {
       for (let found = await search(); found.items.length < RARE_ENTRIES || found.nextCursor !== null; found = await search())
@@ -123,15 +123,15 @@ export async function measureManyEntries({ processes, generator, root, say, opti
   await generator.run({ port: follower.port, connections: 64, seconds: READ_SECONDS, plan });
   const memoryMb = cluster.nodes.map(({ pid }) => memoryMbOf(pid));
 
-  say('(million) deleting a namespace');
+  log('(million) deleting a namespace');
   let writes: number[] = [];
   const over = new AbortController();
   const writer = (async () => {
     for (let n = 0; !over.signal.aborted; n += 1) {
       writes.push(
-        await timed(async () => cluster.ask(leader, `/namespaces/side/config/k${n % 100}`, { method: 'PUT', body: { value: 'v' } })),
+        await timed(async () => cluster.request(leader, `/namespaces/side/config/k${n % 100}`, { method: 'PUT', body: { value: 'v' } })),
       );
-      await pause(REST_MS);
+      await pause(WRITE_PAUSE_MS);
     }
   })();
   await pause(WATCHED_MS);
@@ -140,7 +140,7 @@ export async function measureManyEntries({ processes, generator, root, say, opti
   let deleted = 0;
   const deletionMs = await timed(async () => {
     const target = `/namespaces/${LARGE.namespace}?confirm=${LARGE.namespace}`;
-    ({ entriesDeleted: deleted } = await cluster.ask<{ entriesDeleted: number }>(leader, target, { method: 'DELETE' }));
+    ({ entriesDeleted: deleted } = await cluster.request<{ entriesDeleted: number }>(leader, target, { method: 'DELETE' }));
   });
   await pause(WATCHED_MS);
   over.abort();

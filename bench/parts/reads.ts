@@ -12,7 +12,7 @@ const WARM_UP_SECONDS = 3;
 
 export const READS = { confman: 'confman', bare: 'node:http', next: 'confman by Next.js', against: 'other checkout' } as const;
 
-interface Door {
+interface EntryPoint {
   readonly cluster: ConfmanCluster;
   readonly body: string;
   readonly subject: (name: string) => Subject & { readonly warm: () => Promise<LoadResult> };
@@ -20,13 +20,13 @@ interface Door {
 
 export async function measureReads(context: Context): Promise<readonly Point[]> {
   const { options, root, processes, generator } = context;
-  const direct = await openDoor(context, root, 'node');
+  const direct = await startEntryPoint(context, root, 'node');
   const barePort = await startBare(processes, direct.body);
   const barePlan = getPlan(direct.cluster, 'default/0:0');
   const bareLoad = async (connections: number, seconds: number): Promise<LoadResult> =>
     generator.run({ port: barePort, connections, seconds, plan: barePlan });
-  const next = await openDoor(context, root, 'next');
-  const against = options.against === null ? null : await openDoor(context, options.against, 'node');
+  const next = await startEntryPoint(context, root, 'next');
+  const against = options.against === null ? null : await startEntryPoint(context, options.against, 'node');
   const subjects = [
     direct.subject(READS.confman),
     {
@@ -40,19 +40,19 @@ export async function measureReads(context: Context): Promise<readonly Point[]> 
   const points: Point[] = [];
   for (const subject of subjects) await subject.warm();
   for (const connections of CONNECTIONS) {
-    context.say(`(http-overhead) token reads, ${connections} connections`);
+    context.log(`(http-overhead) token reads, ${connections} connections`);
     points.push(await measurePoint(subjects, connections, options.rounds));
   }
-  for (const door of [direct, next, against]) await door?.cluster.stop();
+  for (const entryPoint of [direct, next, against]) await entryPoint?.cluster.stop();
   return points;
 }
 
-async function openDoor(context: Context, root: string, door: 'node' | 'next'): Promise<Door> {
+async function startEntryPoint(context: Context, root: string, entryPoint: 'node' | 'next'): Promise<EntryPoint> {
   const { processes, generator, options } = context;
-  const cluster = await ConfmanCluster.start(processes, { root, web: door === 'next', door });
+  const cluster = await ConfmanCluster.start(processes, { root, web: entryPoint === 'next', entryPoint });
   const { leader, follower } = await cluster.roles();
   // Requests, also those that write the data, must go through Next.js, which starts later than the rest of the node.
-  if (door === 'next') for (const node of cluster.nodes) await cluster.untilPages(node, '/api/v1/cluster');
+  if (entryPoint === 'next') for (const node of cluster.nodes) await cluster.untilPages(node, '/api/v1/cluster');
   const { token, body } = await seed(cluster, leader);
   const load = async (connections: number, seconds: number): Promise<LoadResult> =>
     generator.run({ port: follower.port, connections, seconds, plan: getPlan(cluster, token) });

@@ -20,7 +20,7 @@ export interface Scatter {
   readonly point: Point;
 }
 
-const QUESTIONS: Readonly<Record<string, string>> = {
+const QUERIES: Readonly<Record<string, string>> = {
   'an entry': '/namespaces/team7%2Fservice107/config/key3',
   'a page of namespaces': `/namespaces?limit=${PAGE}`,
   'a search': `/configs?search=needle&in=value&limit=${PAGE}`,
@@ -28,11 +28,11 @@ const QUESTIONS: Readonly<Record<string, string>> = {
 };
 
 export async function measureScatter(context: Context): Promise<readonly Scatter[]> {
-  const { processes, root, options, say } = context;
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
+  const { processes, root, options, log } = context;
+  const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node' });
   const node = cluster.nodes[0] as ConfmanNode;
   await fill(cluster, node);
-  const subjects = Object.entries(QUESTIONS).map(([name, path]) => subjectOf(context, cluster, node, name, path));
+  const subjects = Object.entries(QUERIES).map(([name, path]) => subjectOf(context, cluster, node, name, path));
   for (const subject of subjects) await subject.run(CONNECTIONS);
   const found: Scatter[] = [];
   for (const [at, groups] of GROUPS.entries()) {
@@ -40,11 +40,11 @@ export async function measureScatter(context: Context): Promise<readonly Scatter
     if (groups > before) {
       await makeGroups(
         cluster,
-        Array.from({ length: groups - before }, (_, place) => ({ id: `g${before + place}` })),
+        Array.from({ length: groups - before }, (_, offset) => ({ id: `g${before + offset}` })),
       );
       await rebalance(cluster);
     }
-    say(`(scatter) questions to ${groups} groups`);
+    log(`(scatter) questions to ${groups} groups`);
     found.push({ groups, point: await measurePoint(subjects, CONNECTIONS, options.rounds) });
   }
   await cluster.stop();
@@ -59,7 +59,7 @@ async function fill(cluster: ConfmanCluster, node: ConfmanNode): Promise<void> {
       // Every tenth entry contains the word that the search looks for.
       value: `value ${key} of ${at}${key === 0 ? ', a needle' : ''}`,
     }));
-    await cluster.ask(node, `/namespaces/team${at % 10}%2Fservice${at}/batch`, { method: 'POST', body: { operations } });
+    await cluster.request(node, `/namespaces/team${at % 10}%2Fservice${at}/batch`, { method: 'POST', body: { operations } });
   }
 }
 

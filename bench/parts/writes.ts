@@ -41,20 +41,20 @@ export async function measureWrites(context: Context): Promise<Writes> {
   const { options, root, processes } = context;
   const version = await etcdVersion();
   const etcd = version === null ? null : await startEtcd(processes, version);
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
+  const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node' });
   const against =
-    options.against === null ? null : await ConfmanCluster.start(processes, { root: options.against, web: false, door: 'node' });
+    options.against === null ? null : await ConfmanCluster.start(processes, { root: options.against, web: false, entryPoint: 'node' });
   const subjects = [
     confmanSubject(context, WRITES.confman, cluster),
     ...(etcd === null ? [] : [etcdSubject(context, etcd)]),
     ...(against === null ? [] : [confmanSubject(context, WRITES.against, against)]),
   ];
-  context.say('(inserts) durable writes, 1 client, just started');
+  context.log('(inserts) durable writes, 1 client, just started');
   const started = await measurePoint(subjects, 1, 1);
   for (const [clients, seconds] of WARM_UPS) for (const subject of subjects) await subject.load(clients, seconds);
   const points: Point[] = [];
   for (const clients of CLIENTS) {
-    context.say(`(inserts) durable writes, ${clients} clients`);
+    context.log(`(inserts) durable writes, ${clients} clients`);
     points.push(await measurePoint(subjects, clients, options.rounds));
   }
   for (const each of [cluster, against, etcd]) await each?.stop();

@@ -17,7 +17,7 @@ export interface StartOptions {
   /** Whether the nodes also serve the console. */
   readonly web: boolean;
   /** Entry point that serves `/api`. */
-  readonly door: 'node' | 'next';
+  readonly entryPoint: 'node' | 'next';
   /** URLs of the store that keeps the log; null if the nodes keep it. */
   readonly log?: string | null | undefined;
   /** More settings, as environment variables. */
@@ -43,14 +43,14 @@ export class ConfmanCluster {
     this.nodes = up.nodes.map(({ id, url, pid }) => ({ id, port: Number(new URL(url).port), pid }));
   }
 
-  static async start(processes: Processes, { root, web, door, log = null, env }: StartOptions): Promise<ConfmanCluster> {
+  static async start(processes: Processes, { root, web, entryPoint, log = null, env }: StartOptions): Promise<ConfmanCluster> {
     const flags = ['--data', processes.tempDir(), ...(web ? [] : ['--no-web']), ...(log === null ? [] : ['--log', log])];
     const up = await launchUp((args) =>
       processes.start({
         program: process.execPath,
         args: [join(root, 'dist', 'cli.mjs'), ...args, ...flags],
         cwd: root,
-        env: { ...process.env, ...env, CONFMAN_API_DOOR: door, CONFMAN_LOG_LEVEL: 'warn' },
+        env: { ...process.env, ...env, CONFMAN_API_DOOR: entryPoint, CONFMAN_LOG_LEVEL: 'warn' },
       }),
     );
     return new ConfmanCluster(processes, up);
@@ -65,21 +65,21 @@ export class ConfmanCluster {
   }
 
   /** Sends a request to the API. @throws Error with the response if the request fails */
-  async ask<T>(node: ConfmanNode, path: string, change: Change | null = null): Promise<T> {
+  async request<T>(node: ConfmanNode, path: string, change: Change | null = null): Promise<T> {
     const headers = { ...this.headers, 'Content-Type': 'application/json', 'X-Confman-Max-Wait': '20s' };
     // Routes that take no body refuse even an empty one.
-    const how = change === null ? {} : { method: change.method, body: change.body === undefined ? null : JSON.stringify(change.body) };
-    const answer = await fetch(`http://127.0.0.1:${node.port}/api/v1${path}`, { headers, ...how });
-    const text = await answer.text();
-    if (!answer.ok) throw new Error(`${change?.method ?? 'GET'} ${path} was answered with ${answer.status}: ${text}`);
+    const init = change === null ? {} : { method: change.method, body: change.body === undefined ? null : JSON.stringify(change.body) };
+    const response = await fetch(`http://127.0.0.1:${node.port}/api/v1${path}`, { headers, ...init });
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${change?.method ?? 'GET'} ${path} was answered with ${response.status}: ${text}`);
     return JSON.parse(text) as T;
   }
 
   /** Returns the current leader and one of the followers. */
   async roles(): Promise<{ readonly leader: ConfmanNode; readonly follower: ConfmanNode }> {
-    const [asked] = this.nodes;
-    if (asked === undefined) throw new Error('a cluster has nodes');
-    const status = (await (await this.#get(asked, '/api/v1/cluster')).json()) as ClusterStatus;
+    const [first] = this.nodes;
+    if (first === undefined) throw new Error('a cluster has nodes');
+    const status = (await (await this.#get(first, '/api/v1/cluster')).json()) as ClusterStatus;
     const id = status.groups[0]?.leader;
     const leader = this.nodes.find((node) => node.id === id);
     const follower = this.nodes.find((node) => node.id !== id);

@@ -60,8 +60,8 @@ export async function startEtcd(processes: Processes, version: string): Promise<
 
 async function leads(url: string): Promise<boolean> {
   try {
-    const answer = await fetch(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' });
-    const { header, leader } = (await answer.json()) as { readonly header?: { readonly member_id?: string }; readonly leader?: string };
+    const response = await fetch(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' });
+    const { header, leader } = (await response.json()) as { readonly header?: { readonly member_id?: string }; readonly leader?: string };
     return leader !== undefined && leader === header?.member_id;
   } catch {
     return false;

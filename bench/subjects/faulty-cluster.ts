@@ -10,7 +10,7 @@ const KEYS_MAX = 10_000_000;
 const MINUTES_MAX = 10;
 
 /** Figures that show whether a node took part in an election. */
-export interface Calm {
+export interface ElectionStats {
   readonly term: number;
   readonly elections: number;
 }
@@ -19,7 +19,7 @@ export async function metricsOf(cluster: RealCluster, node: NodeProcess): Promis
   return (await cluster.api(node, '/metrics')).text;
 }
 
-export async function calmOf(cluster: RealCluster, node: NodeProcess): Promise<Calm> {
+export async function electionStatsOf(cluster: RealCluster, node: NodeProcess): Promise<ElectionStats> {
   const text = await metricsOf(cluster, node);
   return { term: metricOf(text, 'confman_raft_term'), elections: metricOf(text, 'confman_raft_elections_total') };
 }
@@ -41,7 +41,7 @@ export async function msUntilApplied(cluster: RealCluster, node: NodeProcess, in
 }
 
 /** Waits until the leader's log begins after an index. */
-export async function behindTheLog(cluster: RealCluster, leader: NodeProcess, index: number): Promise<void> {
+export async function untilCompactedPast(cluster: RealCluster, leader: NodeProcess, index: number): Promise<void> {
   await until(`the log of ${leader.id} begins behind ${index}`, async () => {
     const row = (await cluster.status(leader)).groups[0]?.members.find(({ node }) => node === leader.id);
     return row !== undefined && row.snapshotIndex > index;

@@ -19,30 +19,30 @@ export async function makeGroups(cluster: ConfmanCluster, plans: readonly GroupP
   for (const { id, members } of plans)
     // A new cluster needs a moment until it reaches the level that supports groups.
     await until(`${id} is made`, async () => {
-      await cluster.ask(node, '/cluster/groups', { method: 'POST', body: { id, members } });
+      await cluster.request(node, '/cluster/groups', { method: 'POST', body: { id, members } });
       return true;
     });
   for (const { id, prefix } of plans) {
     if (prefix === undefined) continue;
-    await cluster.ask(node, '/cluster/routes', { method: 'PUT', body: { prefix, group: id } });
-    await movesEnd(cluster);
+    await cluster.request(node, '/cluster/routes', { method: 'PUT', body: { prefix, group: id } });
+    await untilMovesEnd(cluster);
   }
   await settled(cluster);
 }
 
 /** Spreads the partitions over all groups, and waits until the data has moved. */
 export async function rebalance(cluster: ConfmanCluster): Promise<void> {
-  await cluster.ask(cluster.nodes[0] as ConfmanNode, '/cluster/rebalance', { method: 'POST' });
-  await movesEnd(cluster);
+  await cluster.request(cluster.nodes[0] as ConfmanNode, '/cluster/rebalance', { method: 'POST' });
+  await untilMovesEnd(cluster);
   await settled(cluster);
 }
 
-async function movesEnd(cluster: ConfmanCluster): Promise<void> {
-  const look = async (): Promise<boolean> => {
-    const { moves } = await cluster.ask<{ readonly moves: readonly unknown[] }>(cluster.nodes[0] as ConfmanNode, '/cluster/registry');
+async function untilMovesEnd(cluster: ConfmanCluster): Promise<void> {
+  const poll = async (): Promise<boolean> => {
+    const { moves } = await cluster.request<{ readonly moves: readonly unknown[] }>(cluster.nodes[0] as ConfmanNode, '/cluster/registry');
     return moves.length === 0;
   };
-  await until('the moves are done', look, SETTLE_MS_MAX);
+  await until('the moves are done', poll, SETTLE_MS_MAX);
 }
 
 /** Resolves when every group has a leader and every replica has applied all entries. */
@@ -50,7 +50,7 @@ export async function settled(cluster: ConfmanCluster): Promise<readonly GroupSt
   return until(
     'all groups are settled',
     async () => {
-      const { groups } = await cluster.ask<ClusterStatus>(cluster.nodes[0] as ConfmanNode, '/cluster');
+      const { groups } = await cluster.request<ClusterStatus>(cluster.nodes[0] as ConfmanNode, '/cluster');
       const waiting = groups.filter(
         ({ leader, commitIndex, members }) => leader === null || members.some(({ appliedIndex }) => appliedIndex !== commitIndex),
       );
@@ -66,10 +66,10 @@ export async function settled(cluster: ConfmanCluster): Promise<readonly GroupSt
  */
 export async function colocateLeaders(cluster: ConfmanCluster): Promise<ConfmanNode> {
   const groups = await settled(cluster);
-  const wanted = groups.find(({ id }) => id === DEFAULT_GROUP)?.leader;
-  const node = cluster.nodes.find(({ id }) => id === wanted);
+  const leaderId = groups.find(({ id }) => id === DEFAULT_GROUP)?.leader;
+  const node = cluster.nodes.find(({ id }) => id === leaderId);
   if (node === undefined) throw new Error('the cluster has no leader');
   for (const { id, leader } of groups)
-    if (leader !== node.id) await cluster.ask(node, `/cluster/groups/${id}/leader`, { method: 'POST', body: { node: node.id } });
+    if (leader !== node.id) await cluster.request(node, `/cluster/groups/${id}/leader`, { method: 'POST', body: { node: node.id } });
   return node;
 }

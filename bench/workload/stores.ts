@@ -80,7 +80,7 @@ export async function loadConfman(cluster: ConfmanCluster, keys: number): Promis
   const { leader } = await cluster.roles();
   await load(keys, async (namespace, some) => {
     const operations = some.map((key) => ({ op: 'put', key, value: VALUE }));
-    return cluster.ask(leader, `/namespaces/bench%2F${namespace}/batch`, { method: 'POST', body: { operations } });
+    return cluster.request(leader, `/namespaces/bench%2F${namespace}/batch`, { method: 'POST', body: { operations } });
   });
 }
 
@@ -98,15 +98,15 @@ export async function confmanStores(
   const keyFile = join(processes.tempDir(), 'keys');
   writeFileSync(keyFile, randomBytes(32).toString('base64'));
   const env = { CONFMAN_TRUSTED_ISSUERS: issuers, ...(isEncrypted ? { CONFMAN_ENCRYPTION_KEY_FILE: keyFile } : {}) };
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node', env });
+  const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node', env });
   const { leader, follower } = await cluster.roles();
-  if (isEncrypted && (await cluster.ask<{ activeKeyId: string | null }>(leader, '/cluster/encryption')).activeKeyId === null)
+  if (isEncrypted && (await cluster.request<{ activeKeyId: string | null }>(leader, '/cluster/encryption')).activeKeyId === null)
     throw new Error(`${name} has no active encryption key`);
   await loadConfman(cluster, keys);
   const sub = 'system:serviceaccount:bench:web';
   const rule = { issuer: issuer.url, when: [{ claim: 'sub', is: sub }], role: 'editor', namespaces: ['bench'] };
-  await cluster.ask(follower, '/access-rules/bench', { method: 'PUT', body: rule });
-  const { secret } = await cluster.ask<{ secret: string }>(leader, '/keys', {
+  await cluster.request(follower, '/access-rules/bench', { method: 'PUT', body: rule });
+  const { secret } = await cluster.request<{ secret: string }>(leader, '/keys', {
     method: 'POST',
     body: { name: 'web', role: 'editor', scope: ['bench'] },
   });

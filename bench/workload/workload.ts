@@ -49,11 +49,11 @@ async function readAll({ generator }: Context, store: Store, scenario: Scenario)
 }
 
 export async function measureWorkload(context: Context): Promise<Workload | null> {
-  const { processes, generator, options, root, say } = context;
+  const { processes, generator, options, root, log } = context;
   if (!WORKLOAD_PARTS.some((part) => options.only.includes(part))) return null;
   const scenarios = SCENARIOS.filter(({ part }) => options.only.includes(part));
   const keys = Math.max(FEW_KEYS, ...scenarios.map((scenario) => scenario.keys));
-  say(`loading ${keys} entries`);
+  log(`loading ${keys} entries`);
   const confman = await confmanStores(processes, root, 'confman', keys);
   const against = options.against === null ? null : await confmanStores(processes, options.against, 'other checkout', keys);
   const encrypted = options.encrypted ? await confmanStores(processes, root, 'encrypted', keys, true) : null;
@@ -61,7 +61,7 @@ export async function measureWorkload(context: Context): Promise<Workload | null
   const others = [...compared, against?.byKey ?? null, encrypted?.byKey ?? null].filter((store) => store !== null);
   const stores = [confman.byKey, ...others];
   for (const store of [...stores, confman.byToken]) await checkReads(store);
-  say('warming up, and waiting for background work');
+  log('warming up, and waiting for background work');
   for (const { cluster, byToken } of [confman, against, encrypted].filter((one) => one !== null)) {
     const { port } = (await cluster.roles()).follower;
     for (const scenario of scenarios.filter(({ part }) => part === 'consistency' || part === 'overwrites'))
@@ -84,7 +84,7 @@ export async function measureWorkload(context: Context): Promise<Workload | null
       subjects.push({ ...subjectOf(generator, confman.byKey, POINT_READS, options.seconds), name: FEW_KEYS_SUBJECT });
     const point = await measurePoint(subjects, scenario.connections, options.rounds);
     if (scenario === MANY_READS) memoryMb = confman.cluster.nodes.map(({ pid }) => memoryMbOf(pid));
-    say(
+    log(
       `(${scenario.part}) ${scenario.title}: ${point.subjects.map(({ name, perSecond }) => `${name} ${Math.round(perSecond.median)}/s`).join('; ')}`,
     );
     rows.push({ scenario, point });

@@ -32,7 +32,7 @@ export interface Parameter {
   readonly schema: Schema;
 }
 
-export interface OperationAnswer {
+export interface OperationResponse {
   readonly status: string;
   readonly description: string;
   readonly media: readonly string[];
@@ -52,7 +52,7 @@ export interface Operation {
   readonly parameters: readonly Parameter[];
   readonly body: Schema | null;
   /** Possible responses, without the one for errors, which is the same for all operations. */
-  readonly answers: readonly OperationAnswer[];
+  readonly responses: readonly OperationResponse[];
 }
 
 export interface ApiDocument {
@@ -113,7 +113,7 @@ export function readDocument(document: unknown): ApiDocument {
           schema: parameter.schema ?? {},
         })),
         body,
-        answers: Object.entries(raw.responses ?? {})
+        responses: Object.entries(raw.responses ?? {})
           .filter(([status]) => status !== 'default')
           .map(([status, { description = '', content = {} }]) => ({
             status,
@@ -129,9 +129,11 @@ export function readDocument(document: unknown): ApiDocument {
 
 /** Returns the operations that contain a text, in the order of their groups. */
 export function findOperations(operations: readonly Operation[], filter: string): readonly Operation[] {
-  const wanted = filter.trim().toLowerCase();
-  const kept = operations.filter(({ id, method, path, summary }) => `${method} ${path} ${id} ${summary}`.toLowerCase().includes(wanted));
-  return GROUPS.flatMap((group) => kept.filter((operation) => operation.group === group));
+  const needle = filter.trim().toLowerCase();
+  const matching = operations.filter(({ id, method, path, summary }) =>
+    `${method} ${path} ${id} ${summary}`.toLowerCase().includes(needle),
+  );
+  return GROUPS.flatMap((group) => matching.filter((operation) => operation.group === group));
 }
 
 export function refName(schema: Schema): string | null {

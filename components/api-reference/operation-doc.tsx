@@ -15,8 +15,9 @@ export interface OperationDocProps {
 
 /** Documentation of an operation, with every field of its request and its responses. */
 export function OperationDoc({ operation, schemas }: OperationDocProps): ReactElement {
-  const inPlace = (...places: readonly string[]): readonly Parameter[] => operation.parameters.filter((each) => places.includes(each.in));
-  const [parameters, headers] = [inPlace('path', 'query'), inPlace('header')];
+  const parametersIn = (...locations: readonly string[]): readonly Parameter[] =>
+    operation.parameters.filter((each) => locations.includes(each.in));
+  const [parameters, headers] = [parametersIn('path', 'query'), parametersIn('header')];
   return (
     <>
       {parameters.length === 0 ? null : (
@@ -34,7 +35,7 @@ export function OperationDoc({ operation, schemas }: OperationDocProps): ReactEl
           <ParameterTable label="Headers" parameters={headers} schemas={schemas} />
         </Panel>
       )}
-      {operation.answers.map(({ status, description, media, schema }) => (
+      {operation.responses.map(({ status, description, media, schema }) => (
         <Panel
           key={status}
           flush

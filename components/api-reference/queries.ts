@@ -1,13 +1,13 @@
 import { queryOptions } from '@tanstack/react-query';
 import { keys } from '../shell/queries/keys.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Query for the node's OpenAPI document. It is read only once, because it does not change while the node runs. */
-export function openapiQuery(reader: Reader) {
+export function openapiQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.openapi(),
-    queryFn: ({ signal }) => fullClient(reader.client).openapi({ signal }),
+    queryFn: ({ signal }) => fullClient(api.client).openapi({ signal }),
     staleTime: Number.POSITIVE_INFINITY,
   });
 }

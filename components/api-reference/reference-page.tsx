@@ -48,8 +48,8 @@ const REQUIRED_ROLES: Readonly<Record<string, string>> = {
 
 /** Page with the reference of the API, from the document that the node provides. */
 export function ReferencePage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
-  const { reader } = useConsole();
-  const options = openapiQuery(reader);
+  const { api } = useConsole();
+  const options = openapiQuery(api);
   const query = useQuery(options);
   const document = useMemo(() => (query.data === undefined ? null : readDocument(query.data.data)), [query.data]);
   const state = readState(query, failure);
@@ -75,9 +75,9 @@ const hrefOf = (id: string): string => `${paths.reference}?op=${encodeURICompone
 
 function Operations({ document }: { readonly document: ApiDocument }): ReactElement | null {
   const { query, write } = useAddress();
-  const asked = query.get('op');
+  const requestedId = query.get('op');
   const { operations } = document;
-  const current = operations.find(({ id }) => id === asked) ?? findOperations(operations, '')[0];
+  const current = operations.find(({ id }) => id === requestedId) ?? findOperations(operations, '')[0];
   if (current === undefined) return null;
   return (
     <div className="flex min-h-0 flex-1 flex-col lg:flex-row">
@@ -109,7 +109,7 @@ function OperationView({ operation, document }: { readonly operation: Operation;
   );
 }
 
-const never = (): (() => void) => () => undefined;
+const subscribeToNothing = (): (() => void) => () => undefined;
 
 /**
  * Returns the address of this console. The server does not know under which address it is reached, so its render contains the name of a
@@ -117,7 +117,7 @@ const never = (): (() => void) => () => undefined;
  */
 function useOrigin(): string {
   return useSyncExternalStore(
-    never,
+    subscribeToNothing,
     () => location.origin,
     () => '',
   );

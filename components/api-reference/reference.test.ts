@@ -61,7 +61,7 @@ describe('a document', () => {
       ['watch', 'GET', 'streams', 'read'],
       ['health', 'GET', 'node', 'open'],
     ]);
-    expect(put.answers.map(({ status, media }) => [status, media])).toEqual([['200', ['application/json']]]);
+    expect(put.responses.map(({ status, media }) => [status, media])).toEqual([['200', ['application/json']]]);
     expect(findOperations(document.operations, 'ENTRY').map(({ id }) => id)).toEqual(['putEntry']);
     expect(findOperations(document.operations, 'health').map(({ id }) => id)).toEqual(['health']);
   });

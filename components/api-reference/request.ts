@@ -22,15 +22,15 @@ export type Prepared =
   | { readonly kind: 'missing'; readonly name: string }
   | { readonly kind: 'bad-body' };
 
-export function draftKey({ in: place, name }: { readonly in: string; readonly name: string }): string {
-  return `${place}:${name}`;
+export function draftKey({ in: location, name }: { readonly in: string; readonly name: string }): string {
+  return `${location}:${name}`;
 }
 
 /** Returns the request with all values that were entered. Missing names are shown in braces. */
 export function requestOf(operation: Operation, { values, body }: RequestDraft): TriedRequest {
-  const given = (place: string): readonly (readonly [string, string])[] =>
+  const given = (location: string): readonly (readonly [string, string])[] =>
     operation.parameters.flatMap((parameter) => {
-      const value = parameter.in === place ? (values[draftKey(parameter)] ?? '') : '';
+      const value = parameter.in === location ? (values[draftKey(parameter)] ?? '') : '';
       return value === '' ? [] : [[parameter.name, value] as const];
     });
   const path = given('path').reduce((whole, [name, value]) => whole.replace(`{${name}}`, encodeURIComponent(value)), operation.path);

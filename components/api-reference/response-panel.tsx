@@ -45,17 +45,17 @@ export function ResponsePanel({ attempt }: { readonly attempt: Attempt }): React
       >
         {attempt.kind === 'sent' ? <p className="text-sm text-ink-soft">Waiting for a response</p> : null}
         {attempt.kind === 'failed' ? (
-          <Notice look="bad" title="The request did not reach the node, or the response was lost">
+          <Notice variant="bad" title="The request did not reach the node, or the response was lost">
             {attempt.message}
           </Notice>
         ) : null}
-        {attempt.kind === 'answered' ? <Answered attempt={attempt} /> : null}
+        {attempt.kind === 'answered' ? <ResponseDetails attempt={attempt} /> : null}
       </Panel>
     </div>
   );
 }
 
-function Answered({ attempt }: { readonly attempt: Extract<Attempt, { kind: 'answered' }> }): ReactElement {
+function ResponseDetails({ attempt }: { readonly attempt: Extract<Attempt, { kind: 'answered' }> }): ReactElement {
   const { headers, body, end } = attempt;
   const mediaType = headers.find(([name]) => name === 'content-type')?.[1] ?? '';
   return (

@@ -32,17 +32,17 @@ function alternatives(schema: Schema): { readonly choices: readonly Schema[]; re
 
 /** Describes the type of a schema in a few words, such as `string`, `Entry[]`, `"a" | "b"` or `integer or null`. */
 export function typeText(schema: Schema, schemas: Schemas): string {
-  const whole = resolve(schema, schemas);
-  const { choices, nullable } = alternatives(whole);
+  const resolved = resolve(schema, schemas);
+  const { choices, nullable } = alternatives(resolved);
   if (choices.length > 0)
     return [...new Set(choices.map((choice) => typeText(choice, schemas))), ...(nullable ? ['null'] : [])].join(' or ');
-  if (whole.const !== undefined) return JSON.stringify(whole.const);
-  if (whole.enum !== undefined) return whole.enum.map((value) => JSON.stringify(value)).join(' | ');
-  if (whole.type === 'array') return `${wrapped(typeText(whole.items ?? {}, schemas))}[]`;
+  if (resolved.const !== undefined) return JSON.stringify(resolved.const);
+  if (resolved.enum !== undefined) return resolved.enum.map((value) => JSON.stringify(value)).join(' | ');
+  if (resolved.type === 'array') return `${wrapped(typeText(resolved.items ?? {}, schemas))}[]`;
   const name = refName(schema);
-  if (whole.type === 'object') return name ?? 'object';
-  const type = Array.isArray(whole.type) ? whole.type.join(' or ') : String(whole.type ?? 'any');
-  return whole.format === undefined ? type : `${type}, ${whole.format}`;
+  if (resolved.type === 'object') return name ?? 'object';
+  const type = Array.isArray(resolved.type) ? resolved.type.join(' or ') : String(resolved.type ?? 'any');
+  return resolved.format === undefined ? type : `${type}, ${resolved.format}`;
 }
 
 function wrapped(type: string): string {
@@ -68,13 +68,13 @@ export function schemaRows(schema: Schema, schemas: Schemas): readonly SchemaRow
     // A schema that contains itself is shown only once.
     if (depth > DEPTH_MAX || (name !== null && open.includes(name))) return;
     const inside = name === null ? open : [...open, name];
-    const whole = resolve(part, schemas);
-    if (whole.type === 'array' && whole.items !== undefined) {
-      walk(whole.items, `${path}[]`, depth, inside);
+    const resolved = resolve(part, schemas);
+    if (resolved.type === 'array' && resolved.items !== undefined) {
+      walk(resolved.items, `${path}[]`, depth, inside);
       return;
     }
-    for (const choice of alternatives(whole).choices) walk(choice, path, depth, inside);
-    for (const [field, value] of Object.entries(whole.properties ?? {})) {
+    for (const choice of alternatives(resolved).choices) walk(choice, path, depth, inside);
+    for (const [field, value] of Object.entries(resolved.properties ?? {})) {
       const at = path === '' ? field : `${path}.${field}`;
       // A field that several alternatives have is shown only once.
       if (rows.some((row) => row.path === at)) continue;
@@ -84,7 +84,7 @@ export function schemaRows(schema: Schema, schemas: Schemas): readonly SchemaRow
         depth,
         name: field,
         type: typeText(value, schemas),
-        required: whole.required?.includes(field) ?? false,
+        required: resolved.required?.includes(field) ?? false,
         meaning: [shown.description ?? '', boundsText(shown)].filter((text) => text !== '').join('; '),
       });
       walk(value, at, depth + 1, inside);
@@ -96,18 +96,18 @@ export function schemaRows(schema: Schema, schemas: Schemas): readonly SchemaRow
 
 /** Returns a valid value for a schema. It contains the required fields, with values from the schema's examples if there are any. */
 export function exampleOf(schema: Schema, schemas: Schemas, depth = 0): unknown {
-  const whole = resolve(schema, schemas);
-  if (whole.examples?.[0] !== undefined) return whole.examples[0];
-  if (whole.const !== undefined) return whole.const;
-  if (whole.enum !== undefined) return whole.enum[0];
-  const [first] = alternatives(whole).choices;
+  const resolved = resolve(schema, schemas);
+  if (resolved.examples?.[0] !== undefined) return resolved.examples[0];
+  if (resolved.const !== undefined) return resolved.const;
+  if (resolved.enum !== undefined) return resolved.enum[0];
+  const [first] = alternatives(resolved).choices;
   if (first !== undefined) return exampleOf(first, schemas, depth);
-  if (whole.type === 'array') return depth > DEPTH_MAX ? [] : [exampleOf(whole.items ?? {}, schemas, depth + 1)];
-  if (whole.type === 'object') {
-    const needed = (whole.required ?? []).filter((field) => whole.properties?.[field] !== undefined);
-    return Object.fromEntries(needed.map((field) => [field, exampleOf(whole.properties?.[field] ?? {}, schemas, depth + 1)]));
+  if (resolved.type === 'array') return depth > DEPTH_MAX ? [] : [exampleOf(resolved.items ?? {}, schemas, depth + 1)];
+  if (resolved.type === 'object') {
+    const needed = (resolved.required ?? []).filter((field) => resolved.properties?.[field] !== undefined);
+    return Object.fromEntries(needed.map((field) => [field, exampleOf(resolved.properties?.[field] ?? {}, schemas, depth + 1)]));
   }
-  if (whole.type === 'integer' || whole.type === 'number') return Math.max(1, whole.minimum ?? 1);
-  if (whole.type === 'boolean') return true;
+  if (resolved.type === 'integer' || resolved.type === 'number') return Math.max(1, resolved.minimum ?? 1);
+  if (resolved.type === 'boolean') return true;
   return '';
 }

@@ -14,7 +14,7 @@ import { type RequestDraft, type TriedRequest, curlOf, draftKey, prepare, reques
 import { exampleOf } from './schema-rows.ts';
 
 /** Operations that cannot be tried, because they would end the session of the page. */
-const NOT_HERE: ReadonlySet<string> = new Set(['signIn', 'signOut']);
+const SESSION_OPERATIONS: ReadonlySet<string> = new Set(['signIn', 'signOut']);
 
 export interface TryPanelProps {
   readonly operation: Operation;
@@ -31,26 +31,27 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
     values: {},
     body: operation.body === null ? '' : JSON.stringify(exampleOf(operation.body, schemas), null, 2),
   }));
-  const [fault, setFault] = useState<string | null>(null);
-  const [asking, setAsking] = useState<TriedRequest | null>(null);
+  const [error, setError] = useState<string | null>(null);
+  const [confirming, setConfirming] = useState<TriedRequest | null>(null);
   const hydrated = useHydrated();
   const curl = curlOf(requestOf(operation, draft), origin, operation.right !== 'open');
   const change = (next: RequestDraft): void => {
     setDraft(next);
-    setFault(null);
-    setAsking(null);
+    setError(null);
+    setConfirming(null);
   };
-  const place = (where: 'path' | 'query' | 'header'): readonly Parameter[] => operation.parameters.filter((each) => each.in === where);
+  const parametersIn = (where: 'path' | 'query' | 'header'): readonly Parameter[] =>
+    operation.parameters.filter((each) => each.in === where);
 
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const prepared = prepare(operation, draft);
     if (prepared.kind !== 'ready') {
-      setFault(prepared.kind === 'missing' ? `${prepared.name} is missing` : 'The body is not valid JSON.');
+      setError(prepared.kind === 'missing' ? `${prepared.name} is missing` : 'The body is not valid JSON.');
       return;
     }
     if (operation.method === 'GET') onSend(prepared.request);
-    else setAsking(prepared.request);
+    else setConfirming(prepared.request);
   };
 
   const inputs = (parameters: readonly Parameter[]): ReactElement[] =>
@@ -66,7 +67,7 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
   return (
     <Panel title="Try it">
       <form onSubmit={submit} noValidate className="flex flex-col gap-4">
-        <div className="grid gap-3 empty:hidden sm:grid-cols-2">{inputs([...place('path'), ...place('query')])}</div>
+        <div className="grid gap-3 empty:hidden sm:grid-cols-2">{inputs([...parametersIn('path'), ...parametersIn('query')])}</div>
         {operation.body === null ? null : (
           <Field label="Body">
             {(control) => (
@@ -81,30 +82,30 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
             )}
           </Field>
         )}
-        {place('header').length === 0 ? null : (
+        {parametersIn('header').length === 0 ? null : (
           <details>
             <summary className="w-fit rounded-sm text-sm text-accent">Headers</summary>
-            <div className="mt-3 grid gap-3 sm:grid-cols-2">{inputs(place('header'))}</div>
+            <div className="mt-3 grid gap-3 sm:grid-cols-2">{inputs(parametersIn('header'))}</div>
           </details>
         )}
-        {fault === null ? null : <Notice look="bad" live="assertive" title={fault} />}
-        {asking === null ? null : (
+        {error === null ? null : <Notice variant="bad" live="assertive" title={error} />}
+        {confirming === null ? null : (
           <Confirm
-            request={asking}
-            onCancel={() => setAsking(null)}
+            request={confirming}
+            onCancel={() => setConfirming(null)}
             onSend={() => {
-              setAsking(null);
-              onSend(asking);
+              setConfirming(null);
+              onSend(confirming);
             }}
           />
         )}
-        {NOT_HERE.has(operation.id) ? (
+        {SESSION_OPERATIONS.has(operation.id) ? (
           <p className="text-sm text-ink-soft">
             You cannot try signing in or out here, because it would end your session. Copy the request as curl instead.
           </p>
         ) : (
           <div className="flex flex-wrap items-center gap-2">
-            <Button type="submit" look="primary" disabled={!hydrated || running || asking !== null}>
+            <Button type="submit" variant="primary" disabled={!hydrated || running || confirming !== null}>
               <Play aria-hidden />
               Send
             </Button>
@@ -132,7 +133,7 @@ interface ConfirmProps {
 function Confirm({ request, onCancel, onSend }: ConfirmProps): ReactElement {
   return (
     <Notice
-      look="warn"
+      variant="warn"
       live="assertive"
       title="This request changes the cluster"
       actions={
@@ -140,7 +141,7 @@ function Confirm({ request, onCancel, onSend }: ConfirmProps): ReactElement {
           <Button size="sm" onClick={onCancel}>
             Cancel
           </Button>
-          <Button size="sm" look="danger" onClick={onSend}>
+          <Button size="sm" variant="danger" onClick={onSend}>
             Send request
           </Button>
         </>
@@ -155,14 +156,14 @@ function Confirm({ request, onCancel, onSend }: ConfirmProps): ReactElement {
 
 function Curl({ curl }: { readonly curl: string }): ReactElement {
   const copy = async (): Promise<void> => {
-    if (await writeClipboard(curl)) toast({ title: 'Copied as curl', look: 'ok' });
-    else toast({ title: 'Your browser did not allow copying. Select the text and copy it.', look: 'bad' });
+    if (await writeClipboard(curl)) toast({ title: 'Copied as curl', variant: 'ok' });
+    else toast({ title: 'Your browser did not allow copying. Select the text and copy it.', variant: 'bad' });
   };
   return (
     <div>
       <div className="mb-1 flex items-center justify-between gap-2">
         <span className="text-sm font-medium">As curl</span>
-        <Button size="sm" look="quiet" onClick={() => void copy()}>
+        <Button size="sm" variant="quiet" onClick={() => void copy()}>
           <Copy aria-hidden />
           Copy as curl
         </Button>

@@ -18,48 +18,48 @@ export interface TryRequestState {
  * counts as seen.
  */
 export function useTryRequest(): TryRequestState {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const [attempt, setAttempt] = useState<Attempt>({ kind: 'none' });
   const running = useRef<AbortController | null>(null);
-  const gone = useRef(false);
+  const unmounted = useRef(false);
   useEffect(() => {
-    gone.current = false;
+    unmounted.current = false;
     return () => {
-      gone.current = true;
+      unmounted.current = true;
       running.current?.abort();
     };
   }, []);
 
   const run = async ({ method, url, headers, body }: TriedRequest): Promise<void> => {
     running.current?.abort();
-    const ending = new AbortController();
-    running.current = ending;
+    const controller = new AbortController();
+    running.current = controller;
     const show = (next: Attempt): void => {
-      if (running.current === ending && !gone.current) setAttempt(next);
+      if (running.current === controller && !unmounted.current) setAttempt(next);
     };
     show({ kind: 'sent' });
     const startedAt = performance.now();
     try {
-      const answer = await fetch(url, {
+      const response = await fetch(url, {
         method,
         headers,
-        signal: ending.signal,
+        signal: controller.signal,
         credentials: 'same-origin',
         cache: 'no-store',
         ...(body === null ? {} : { body }),
       });
-      const token = answer.headers.get('x-confman-token');
-      if (token !== null) reader.client.session.observe(token);
+      const token = response.headers.get('x-confman-token');
+      if (token !== null) api.client.session.observe(token);
       const head = {
         kind: 'answered',
-        status: answer.status,
-        statusText: answer.statusText,
+        status: response.status,
+        statusText: response.statusText,
         ms: Math.round(performance.now() - startedAt),
-        headers: [...answer.headers],
+        headers: [...response.headers],
       } as const;
-      await readBody(answer, ending, (shown, end) => show({ ...head, body: shown, end }));
+      await readBody(response, controller, (shown, end) => show({ ...head, body: shown, end }));
     } catch (error) {
-      if (!ending.signal.aborted) show({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
+      if (!controller.signal.aborted) show({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
     }
   };
 
@@ -78,8 +78,8 @@ export function useTryRequest(): TryRequestState {
 
 type Show = (body: string, end: 'open' | 'whole' | 'cut') => void;
 
-async function readBody(answer: Response, ending: AbortController, show: Show): Promise<void> {
-  const reader = answer.body?.getReader();
+async function readBody(response: Response, controller: AbortController, show: Show): Promise<void> {
+  const reader = response.body?.getReader();
   const decoder = new TextDecoder();
   let body = '';
   let bytes = 0;
@@ -94,7 +94,7 @@ async function readBody(answer: Response, ending: AbortController, show: Show): 
     body += decoder.decode(value, { stream: true });
     if (bytes > SHOWN_BYTES_MAX) {
       show(body.slice(0, SHOWN_BYTES_MAX), 'cut');
-      ending.abort();
+      controller.abort();
       return;
     }
     show(body, 'open');

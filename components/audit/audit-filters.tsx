@@ -3,7 +3,7 @@
 import { SlidersHorizontal, X } from 'lucide-react';
 import { type ComponentProps, type ReactElement, type RefObject, useState } from 'react';
 import { AUDIT_ACTIONS } from '../../lib/contract/audit-actions.ts';
-import { namespaceFault } from '../../lib/contract/names.ts';
+import { namespaceError } from '../../lib/contract/names.ts';
 import type { AuditFilter } from './filter.ts';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
@@ -30,7 +30,7 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
   return (
     <search className="flex flex-col gap-3">
       <div className="flex flex-wrap items-center gap-2">
-        <Typed
+        <DebouncedInput
           ref={search}
           type="search"
           value={filter.search ?? ''}
@@ -48,7 +48,7 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
         </Button>
         <Button onClick={() => onChange({ from: new Date(Date.now() - WEEK_MS).toISOString(), to: undefined })}>Last 7 days</Button>
         {any ? (
-          <Button look="quiet" onClick={onClear}>
+          <Button variant="quiet" onClick={onClear}>
             <X aria-hidden />
             Clear all filters
           </Button>
@@ -74,10 +74,10 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
           </Field>
           <Field
             label="Namespace"
-            error={filter.namespace !== undefined && namespaceFault(filter.namespace) !== null ? 'This is not a valid namespace' : null}
+            error={filter.namespace !== undefined && namespaceError(filter.namespace) !== null ? 'This is not a valid namespace' : null}
           >
             {(control) => (
-              <Typed
+              <DebouncedInput
                 {...control}
                 value={filter.namespace ?? ''}
                 onCommit={text('namespace')}
@@ -88,11 +88,13 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
             )}
           </Field>
           <Field label="Key">
-            {(control) => <Typed {...control} value={filter.key ?? ''} onCommit={text('key')} spellCheck={false} autoCapitalize="none" />}
+            {(control) => (
+              <DebouncedInput {...control} value={filter.key ?? ''} onCommit={text('key')} spellCheck={false} autoCapitalize="none" />
+            )}
           </Field>
           <Field label="Actor">
             {(control) => (
-              <Typed {...control} value={filter.actor ?? ''} onCommit={text('actor')} spellCheck={false} autoCapitalize="none" />
+              <DebouncedInput {...control} value={filter.actor ?? ''} onCommit={text('actor')} spellCheck={false} autoCapitalize="none" />
             )}
           </Field>
           {(['from', 'to'] as const).map((edge) => (
@@ -115,10 +117,10 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
   );
 }
 
-const REST_MS = 250;
+const DEBOUNCE_MS = 250;
 
 /** A text field that reports its text after a pause in typing, or on Enter. */
-function Typed({
+function DebouncedInput({
   value,
   onCommit,
   ...rest
@@ -147,7 +149,7 @@ function Typed({
         const next = event.target.value;
         setTyped(next);
         if (timer !== null) clearTimeout(timer);
-        setTimer(setTimeout(() => onCommit(next.trim()), REST_MS));
+        setTimer(setTimeout(() => onCommit(next.trim()), DEBOUNCE_MS));
       }}
       onKeyDown={(event) => {
         if (event.key === 'Enter') commit(typed);

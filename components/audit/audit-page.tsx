@@ -33,13 +33,13 @@ const RedactDialog = lazyPart(async () => (await import('./redact-dialog.tsx')).
 
 /** Page with all changes to the cluster. They can be filtered, followed live, opened and exported. */
 export function AuditPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const { query: address, write } = useAddress();
   // The filter stays the same object as long as its content is the same. Whether the page follows new events is not part of it.
-  const asked = JSON.stringify(auditFilterFrom((name) => address.get(name)));
-  const filter = useMemo(() => JSON.parse(asked) as AuditFilter, [asked]);
+  const filterJson = JSON.stringify(auditFilterFrom((name) => address.get(name)));
+  const filter = useMemo(() => JSON.parse(filterJson) as AuditFilter, [filterJson]);
   const following = address.get('live') !== 'off';
-  const options = auditQuery(reader, filter);
+  const options = auditQuery(api, filter);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
   const read = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
@@ -53,13 +53,14 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
   const groups = useLive().status?.groups.length ?? 1;
 
   // The address is read here because it may already contain a selection that is not rendered yet.
-  const go = (next: (now: AuditFilter) => AuditFilter, live?: boolean): void => {
+  const navigate = (next: (now: AuditFilter) => AuditFilter, live?: boolean): void => {
     const now = new URLSearchParams(window.location.search);
     const filtered = next(auditFilterFrom((name) => now.get(name)));
     write(addressOf(filtered, live ?? now.get('live') !== 'off'));
   };
-  const change = (part: AuditFilter): void => go((now) => auditFilterFrom((name) => ({ ...now, ...part })[name as keyof AuditFilter]));
-  const clear = (): void => go(() => ({}));
+  const change = (part: AuditFilter): void =>
+    navigate((now) => auditFilterFrom((name) => ({ ...now, ...part })[name as keyof AuditFilter]));
+  const clear = (): void => navigate(() => ({}));
 
   return (
     <ConsolePage
@@ -73,7 +74,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
       read={list.data?.pages[0]?.meta}
       actions={
         <>
-          <LiveSwitch on={following} onChange={(on) => go((now) => now, on)} />
+          <LiveSwitch on={following} onChange={(on) => navigate((now) => now, on)} />
           <Redact />
           <Button onClick={exporting.start} disabled={exporting.running} title="Export all matching events as NDJSON, one per line">
             <Download aria-hidden />
@@ -85,14 +86,14 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
     >
       {exporting.notice}
       <ReadNotices state={state} queryKey={options.queryKey} data={list.data} className="border-b p-3" />
-      {following ? <Fresh count={tail.waiting.length} capped={tail.capped} onShow={tail.show} /> : null}
+      {following ? <NewEventsBar count={tail.waiting.length} capped={tail.capped} onShow={tail.show} /> : null}
       <div className="scroll-thin relative min-h-0 flex-1 overflow-auto">
         {list.data === undefined ? (
           state.failure === null ? (
             <SkeletonLines lines={10} className="p-4" />
           ) : null
         ) : events.length === 0 && !list.hasNextPage ? (
-          <Nothing filter={filter} onClear={clear} onFilter={change} />
+          <NoEvents filter={filter} onClear={clear} onFilter={change} />
         ) : (
           <>
             <AuditTable
@@ -102,7 +103,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
               onOpen={setOpen}
               renderDetail={(event) => <EventDetail event={event} filter={filter} onFilter={change} />}
             />
-            <End
+            <ListFooter
               found={events.length > 0}
               filtered={Object.keys(filter).length > 0}
               oldestKept={list.data.pages.at(-1)?.data.oldestKept ?? null}
@@ -121,7 +122,7 @@ function Redact(): ReactElement | null {
   if (!administers(useConsole().session)) return null;
   return (
     <>
-      <Button look="quiet" onClick={() => setOpen(true)}>
+      <Button variant="quiet" onClick={() => setOpen(true)}>
         <Eraser aria-hidden />
         Redact
       </Button>
@@ -175,7 +176,15 @@ function LiveSwitch({ on, onChange }: { readonly on: boolean; readonly onChange:
 }
 
 /** Number of new events. They are only counted until the user asks for them, so that the list does not move while somebody reads it. */
-function Fresh({ count, capped, onShow }: { readonly count: number; readonly capped: boolean; readonly onShow: () => void }): ReactElement {
+function NewEventsBar({
+  count,
+  capped,
+  onShow,
+}: {
+  readonly count: number;
+  readonly capped: boolean;
+  readonly onShow: () => void;
+}): ReactElement {
   return (
     <output className={cx('block shrink-0 bg-surface', count > 0 && 'border-b')}>
       {count === 0 ? null : (
@@ -193,13 +202,13 @@ function Fresh({ count, capped, onShow }: { readonly count: number; readonly cap
   );
 }
 
-interface NothingProps {
+interface NoEventsProps {
   readonly filter: AuditFilter;
   readonly onClear: () => void;
   readonly onFilter: (part: AuditFilter) => void;
 }
 
-function Nothing({ filter, onClear, onFilter }: NothingProps): ReactElement {
+function NoEvents({ filter, onClear, onFilter }: NoEventsProps): ReactElement {
   const filters = filterText(filter);
   if (filters === '')
     return <EmptyState title="No events yet" lead="Changes to entries, namespaces, API keys and members will appear here." />;
@@ -207,7 +216,7 @@ function Nothing({ filter, onClear, onFilter }: NothingProps): ReactElement {
     <EmptyState title="No matching events" lead={`Filters: ${filters}.`}>
       <div className="flex flex-col items-center gap-3">
         {NAMED_FIELDS.map((field) =>
-          filter[field] === undefined ? null : <Suggestions key={field} field={field} asked={filter[field]} onFilter={onFilter} />,
+          filter[field] === undefined ? null : <Suggestions key={field} field={field} text={filter[field]} onFilter={onFilter} />,
         )}
         <Button onClick={onClear}>Clear all filters</Button>
       </div>
@@ -220,16 +229,16 @@ const SUGGESTED = 5;
 /** Similar names for a field in which only a complete name matches. */
 function Suggestions({
   field,
-  asked,
+  text,
   onFilter,
 }: {
   readonly field: NamedField;
-  readonly asked: string;
+  readonly text: string;
   readonly onFilter: (part: AuditFilter) => void;
 }): ReactElement | null {
-  const { reader } = useConsole();
-  const { data } = useInfiniteQuery(auditQuery(reader, { search: asked }));
-  const names = namesLike(data?.pages.flatMap((page) => page.data.items) ?? [], field, asked).slice(0, SUGGESTED);
+  const { api } = useConsole();
+  const { data } = useInfiniteQuery(auditQuery(api, { search: text }));
+  const names = namesLike(data?.pages.flatMap((page) => page.data.items) ?? [], field, text).slice(0, SUGGESTED);
   if (names.length === 0) return null;
   return (
     <div className="flex flex-wrap items-center justify-center gap-2 text-sm text-ink-soft">
@@ -243,7 +252,7 @@ function Suggestions({
   );
 }
 
-interface EndProps {
+interface ListFooterProps {
   readonly found: boolean;
   readonly filtered: boolean;
   readonly oldestKept: string | null;
@@ -251,7 +260,7 @@ interface EndProps {
   readonly onMore: (() => void) | null;
 }
 
-function End({ found, filtered, oldestKept, loading, onMore }: EndProps): ReactElement {
+function ListFooter({ found, filtered, oldestKept, loading, onMore }: ListFooterProps): ReactElement {
   return (
     <div className="flex items-center gap-3 p-4 text-xs text-ink-faint sm:px-6">
       {onMore === null ? (

@@ -140,11 +140,11 @@ export const NAMED_FIELDS = ['namespace', 'key', 'actor'] as const;
 export type NamedField = (typeof NAMED_FIELDS)[number];
 
 /** Returns names from events that contain the requested text, the most frequent first. */
-export function namesLike(events: readonly AuditEvent[], field: NamedField, asked: string): readonly string[] {
+export function namesLike(events: readonly AuditEvent[], field: NamedField, text: string): readonly string[] {
   const counts = new Map<string, number>();
   for (const event of events) {
     const name = event[field];
-    if (name !== null && name !== asked && name.toLowerCase().includes(asked.toLowerCase())) counts.set(name, (counts.get(name) ?? 0) + 1);
+    if (name !== null && name !== text && name.toLowerCase().includes(text.toLowerCase())) counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   return [...counts].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
 }
@@ -153,12 +153,12 @@ export function namesLike(events: readonly AuditEvent[], field: NamedField, aske
 function compareEvents(a: AuditEvent, b: AuditEvent): number {
   if (a.hlc !== b.hlc) return a.hlc > b.hlc ? -1 : 1;
   if (a.group !== b.group) return a.group > b.group ? -1 : 1;
-  const [[atA = 0, nthA = 0], [atB = 0, nthB = 0]] = [placeOf(a), placeOf(b)];
+  const [[atA = 0, nthA = 0], [atB = 0, nthB = 0]] = [positionOf(a), positionOf(b)];
   return atB - atA || nthB - nthA;
 }
 
 /** Returns the index of an event's log entry in its group, and the position of the event within that entry. */
-function placeOf({ id }: AuditEvent): readonly number[] {
+function positionOf({ id }: AuditEvent): readonly number[] {
   return id.split(':').slice(1).map(Number);
 }
 

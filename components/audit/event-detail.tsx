@@ -77,12 +77,12 @@ export function EventDetail({ event, filter, onFilter }: EventDetailProps): Reac
             </Link>
           ) : null}
           {namespace !== null && key !== null && filter.key !== key ? (
-            <Button size="sm" look="quiet" onClick={() => onFilter({ namespace, key })}>
+            <Button size="sm" variant="quiet" onClick={() => onFilter({ namespace, key })}>
               Only this key
             </Button>
           ) : null}
           {filter.actor === actor ? null : (
-            <Button size="sm" look="quiet" onClick={() => onFilter({ actor })}>
+            <Button size="sm" variant="quiet" onClick={() => onFilter({ actor })}>
               Only this actor
             </Button>
           )}

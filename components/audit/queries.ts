@@ -3,7 +3,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { AuditList } from '../../lib/contract/schemas/audit.ts';
 import type { AuditFilter } from './filter.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 
 const PAGE = 100;
@@ -12,13 +12,13 @@ const PAGE = 100;
  * Query for the audit events, newest first. All pages show the same state. They are never read again automatically, because new events
  * arrive by the event stream.
  */
-export function auditQuery(reader: Reader, filter: AuditFilter) {
+export function auditQuery(api: ConsoleApi, filter: AuditFilter) {
   return infiniteQueryOptions({
     queryKey: keys.audit(filter),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<AuditList>> =>
-      reader.client
-        .audit({ ...reader.options(failuresOf(client, queryKey)), ...filter, subtree: true, limit: PAGE, cursor: pageParam, signal })
+      api.client
+        .audit({ ...api.options(failuresOf(client, queryKey)), ...filter, subtree: true, limit: PAGE, cursor: pageParam, signal })
         .page(),
     getNextPageParam: (last: Answer<AuditList>) => last.data.nextCursor ?? undefined,
     refetchOnWindowFocus: false,
@@ -26,11 +26,11 @@ export function auditQuery(reader: Reader, filter: AuditFilter) {
 }
 
 /** Query for one retained revision. It is read only once, because only a purge changes it. */
-export function revisionQuery(reader: Reader, namespace: string, key: string, revision: number) {
+export function revisionQuery(api: ConsoleApi, namespace: string, key: string, revision: number) {
   return queryOptions({
     queryKey: keys.revision(namespace, key, revision),
     queryFn: ({ client, queryKey, signal }) =>
-      reader.client.config.getRevision(namespace, key, revision, { ...reader.options(failuresOf(client, queryKey)), signal }),
+      api.client.config.getRevision(namespace, key, revision, { ...api.options(failuresOf(client, queryKey)), signal }),
     staleTime: Number.POSITIVE_INFINITY,
   });
 }

@@ -24,7 +24,7 @@ const KIND_LABELS = {
 
 /** Finds a text in all messages, shows where it is, and erases it on a second click. */
 export function RedactDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
-  const { cluster } = fullClient(useConsole().reader.client);
+  const { cluster } = fullClient(useConsole().api.client);
   const queries = useQueryClient();
   const [text, setText] = useState('');
   const [message, setMessage] = useState('');
@@ -80,7 +80,7 @@ export function RedactDialog({ onClose }: { readonly onClose: () => void }): Rea
         </Field>
         {plan === undefined ? null : (
           <>
-            <Notice look={plan.total === 0 ? 'info' : 'warn'} live="polite" title={foundText(plan.total)}>
+            <Notice variant={plan.total === 0 ? 'info' : 'warn'} live="polite" title={foundText(plan.total)}>
               {plan.places.map(({ kind, namespace, count }) => (
                 <span key={`${kind} ${namespace}`} className="block break-words">
                   {KIND_LABELS[kind]}

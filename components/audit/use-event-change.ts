@@ -27,7 +27,7 @@ export function useEventChange(event: AuditEvent): Change {
 
 /** Returns an access rule or a policy before and after an event; null for other events. */
 function useDocumentChange({ id, action, namespace, message, newRevision, version }: AuditEvent): Change | null {
-  const { client } = useConsole().reader;
+  const { client } = useConsole().api;
   const isRule = action.startsWith('access-rule.');
   const enabled = isRule || action.startsWith('policy.');
   const revision = newRevision ?? 0;
@@ -49,16 +49,16 @@ function useDocumentChange({ id, action, namespace, message, newRevision, versio
 
 /** Returns an entry before and after an event. */
 function useEntryChange({ action, namespace, key, oldRevision, newRevision }: AuditEvent): Change {
-  const { reader } = useConsole();
-  const about = namespace !== null && key !== null && newRevision !== null;
-  const after = useQuery({ ...revisionQuery(reader, namespace ?? '', key ?? '', newRevision ?? 0), enabled: about });
+  const { api } = useConsole();
+  const isEntryEvent = namespace !== null && key !== null && newRevision !== null;
+  const after = useQuery({ ...revisionQuery(api, namespace ?? '', key ?? '', newRevision ?? 0), enabled: isEntryEvent });
   const before = useQuery({
-    ...revisionQuery(reader, namespace ?? '', key ?? '', oldRevision ?? 0),
-    enabled: about && oldRevision !== null,
+    ...revisionQuery(api, namespace ?? '', key ?? '', oldRevision ?? 0),
+    enabled: isEntryEvent && oldRevision !== null,
   });
   if (oldRevision !== null && (action === 'config.purged' || isConfmanError(before.error, 'revision-purged')))
     return { kind: 'purged', revision: oldRevision };
-  if (!about) return { kind: 'none' };
+  if (!isEntryEvent) return { kind: 'none' };
   if (isConfmanError(after.error, 'revision-purged')) return { kind: 'purged', revision: newRevision };
   if (after.error !== null || before.error !== null) return { kind: 'gone' };
   if (after.data === undefined || (oldRevision !== null && before.data === undefined)) return { kind: 'loading' };

@@ -22,34 +22,34 @@ export interface Exporting {
 
 /** Loads all events that match the filter page by page, and saves them as a file. An incomplete file is never saved. */
 export function useExport(filter: AuditFilter): Exporting {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const [progress, setProgress] = useState<Progress>({ kind: 'idle' });
   const running = useRef<AbortController | null>(null);
   useEffect(() => () => running.current?.abort(), []);
 
   const run = async (): Promise<void> => {
-    const ending = new AbortController();
-    running.current = ending;
+    const controller = new AbortController();
+    running.current = controller;
     const pieces: Uint8Array<ArrayBuffer>[] = [];
     let bytes = 0;
     setProgress({ kind: 'running', bytes });
     try {
-      for await (const piece of fullClient(reader.client).exportAudit({
-        ...reader.options(1),
+      for await (const piece of fullClient(api.client).exportAudit({
+        ...api.options(1),
         ...filter,
         subtree: true,
-        signal: ending.signal,
+        signal: controller.signal,
       })) {
         pieces.push(Uint8Array.from(piece));
         bytes += piece.length;
         setProgress({ kind: 'running', bytes });
       }
       save(new Blob(pieces, { type: 'application/x-ndjson' }), `audit-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}.ndjson`);
-      toast({ title: `Exported ${formatSize(bytes)}`, look: 'ok' });
+      toast({ title: `Exported ${formatSize(bytes)}`, variant: 'ok' });
       setProgress({ kind: 'idle' });
     } catch (error) {
       setProgress(
-        ending.signal.aborted ? { kind: 'idle' } : { kind: 'failed', message: error instanceof Error ? error.message : String(error) },
+        controller.signal.aborted ? { kind: 'idle' } : { kind: 'failed', message: error instanceof Error ? error.message : String(error) },
       );
     }
   };
@@ -62,7 +62,7 @@ export function useExport(filter: AuditFilter): Exporting {
         <div className="border-b p-3">
           {progress.kind === 'running' ? (
             <Notice
-              look="info"
+              variant="info"
               live="polite"
               title={`Exporting, ${formatSize(progress.bytes)}`}
               actions={
@@ -72,7 +72,7 @@ export function useExport(filter: AuditFilter): Exporting {
               }
             />
           ) : (
-            <Notice look="bad" live="assertive" title="The export failed">
+            <Notice variant="bad" live="assertive" title="The export failed">
               {progress.message}
             </Notice>
           )}

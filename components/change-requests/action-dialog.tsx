@@ -39,7 +39,7 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
       return <ProposeAgainDialog {...props} lead={lead} />;
     case 'close':
       return (
-        <StepDialog {...step} submit="Roll back and close" call={async (api) => api.close(request, { iteration })}>
+        <StepDialog {...step} submit="Roll back and close" call={async (requests) => requests.close(request, { iteration })}>
           {ROLLS_BACK}
         </StepDialog>
       );
@@ -48,8 +48,8 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
         <StepDialog
           {...step}
           lead="A policy requires the full bake time. Ending it early is recorded in the audit log."
-          call={async (api, form) =>
-            api.controlRollout(request, { id: request.rollout?.id ?? '', action, emergency: fieldText(form, 'reason') })
+          call={async (requests, form) =>
+            requests.controlRollout(request, { id: request.rollout?.id ?? '', action, emergency: fieldText(form, 'reason') })
           }
         >
           <RequiredField label="Reason" name="reason" />
@@ -60,8 +60,8 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
         <StepDialog
           {...step}
           lead={lead}
-          call={async (api, form) => {
-            const receipt = await api.review(request, { iteration, verdict: 'request-changes', text: fieldText(form, 'text') });
+          call={async (requests, form) => {
+            const receipt = await requests.review(request, { iteration, verdict: 'request-changes', text: fieldText(form, 'text') });
             comment.clear();
             return receipt;
           }}
@@ -91,14 +91,14 @@ function StartRolloutDialog({
   const approves = action === 'approveAndRollOut';
   const comment = useCommentDraft(request);
   const [input, setInput] = useState<PlanInput | null>(null);
-  const call: StepDialogProps['call'] = async (api, form) => {
+  const call: StepDialogProps['call'] = async (requests, form) => {
     const rollout = planOf(input ?? planInputOf(preview));
     if (rollout === null) throw new Error('Nothing has started. Correct the plan first.');
     const confirm = guarded ? fieldText(form, 'name') : undefined;
     // The plan comes first. Otherwise the approval would stand although the plan was refused.
-    const receipt = await api.publish(request, { iteration, whenApproved: true, rollout }, { confirm });
+    const receipt = await requests.publish(request, { iteration, whenApproved: true, rollout }, { confirm });
     if (!approves) return receipt;
-    const approval = api.review(request, { iteration, verdict: 'approve', text: comment.text });
+    const approval = requests.review(request, { iteration, verdict: 'approve', text: comment.text });
     const reviewed = await afterSteps('The plan is saved. Your approval:', approval);
     comment.clear();
     return reviewed;
@@ -119,15 +119,15 @@ function ProposeAgainDialog(props: ActionDialogProps & Pick<StepDialogProps, 'le
   const origin = `Replaces #${number}${rollout === undefined ? '' : ', whose rollout was rolled back'}.${reverts === null ? '' : ` Reverts #${reverts}.`}`;
   const isClosed = useRef(false);
   const idempotent = useIdempotent();
-  const call: StepDialogProps['call'] = async (api) => {
+  const call: StepDialogProps['call'] = async (requests) => {
     // Closing fails if the request was edited meanwhile. It can be reopened if the second step fails.
-    if (!isClosed.current && request.state !== 'closed') await api.close(request, { iteration });
+    if (!isClosed.current && request.state !== 'closed') await requests.close(request, { iteration });
     isClosed.current = true;
     const description = `${origin}\n\n${request.description}`.trim().slice(0, COMMENT_CHARS_MAX);
     const copy = { title, description, operations: changes.map(operationFor) };
     return afterSteps(
       `#${number} is closed. Its copy:`,
-      idempotent(copy, async (options) => api.create(namespace, copy, options)),
+      idempotent(copy, async (options) => requests.create(namespace, copy, options)),
     );
   };
   return (
@@ -144,8 +144,8 @@ function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): R
   const { request, iteration } = props;
   const wasRolledBack = useKeepsRolledBackValue(request);
   const urgent = how === 'publishEmergency';
-  const call: StepDialogProps['call'] = async (api, form) =>
-    api.publish(
+  const call: StepDialogProps['call'] = async (requests, form) =>
+    requests.publish(
       request,
       { iteration, whenApproved: how === 'whenApproved', emergency: urgent ? fieldText(form, 'reason') : undefined },
       { confirm: guarded ? fieldText(form, 'name') : undefined },
@@ -160,7 +160,7 @@ function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): R
     >
       {wasRolledBack ? (
         <Notice
-          look="warn"
+          variant="warn"
           title="A value in this request was rolled back. Publishing sends it to every client at once, with no automatic rollback."
         />
       ) : null}

@@ -23,7 +23,7 @@ const ROW = 'flex flex-wrap items-center gap-x-3 gap-y-0.5 px-4 py-2.5 text-sm -
 
 /** Returns, by namespace, the names of the instances that have failed with its published values. */
 function useFailing(): ReadonlyMap<string, ReadonlySet<string>> {
-  const restarts: Restarts | undefined = useQuery(restartsQuery(useConsole().reader, undefined)).data?.data;
+  const restarts: Restarts | undefined = useQuery(restartsQuery(useConsole().api, undefined)).data?.data;
   const failing = new Map<string, Set<string>>();
   const add = (namespace: string, name: string): unknown => failing.set(namespace, (failing.get(namespace) ?? new Set<string>()).add(name));
   for (const { namespace, instance } of restarts?.holds ?? []) add(namespace, instance);
@@ -50,7 +50,7 @@ function RequestRow({ request }: { readonly request: RequestSummary }): ReactEle
 
 /** Failing instances, requests that wait for the user, and rollouts in progress or rolled back; nothing if there are none. */
 export function Attention(): ReactElement | null {
-  const waiting = useInfiniteQuery(requestsQuery(useConsole().reader, 'waiting')).data?.pages[0]?.data.items ?? [];
+  const waiting = useInfiniteQuery(requestsQuery(useConsole().api, 'waiting')).data?.pages[0]?.data.items ?? [];
   const rollouts = useOpenRequests().filter((request) => isActive(request.rollout?.state) || isRolledBack(request));
   const failing = [...useFailing()];
   const requests = [...new Map([...waiting, ...rollouts].map((request) => [paths.request(request), request])).values()];

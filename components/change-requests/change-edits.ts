@@ -35,14 +35,14 @@ export function operationFor({ op, key, revision, value, type, description }: Ch
 export function editsBetween(earlier: ChangeRequest, now: ChangeRequest): readonly Edit[] {
   const byKey = (request: ChangeRequest): ReadonlyMap<string, Edit> =>
     new Map(request.changes.map((one) => [one.key, editOf(request, one)]));
-  const [old, young] = [byKey(earlier), byKey(now)];
-  const print = (side: Content | null): string => JSON.stringify([side?.value, side?.type]);
-  return [...new Map([...old, ...young]).values()].flatMap(({ namespace, key, before: stored, description }) => {
-    const [was, is] = [old.get(key), young.get(key)];
+  const [old, current] = [byKey(earlier), byKey(now)];
+  const fingerprint = (side: Content | null): string => JSON.stringify([side?.value, side?.type]);
+  return [...new Map([...old, ...current]).values()].flatMap(({ namespace, key, before: stored, description }) => {
+    const [was, is] = [old.get(key), current.get(key)];
     const [before, after] = [was === undefined ? stored : was.after, is === undefined ? stored : is.after];
     const isWithheld = before?.restricted === true || after?.restricted === true;
-    const isRebased = was !== undefined && is !== undefined && print(was.before) !== print(is.before);
-    if (print(before) === print(after) && was?.description === is?.description && !isWithheld && !isRebased) return [];
+    const isRebased = was !== undefined && is !== undefined && fingerprint(was.before) !== fingerprint(is.before);
+    if (fingerprint(before) === fingerprint(after) && was?.description === is?.description && !isWithheld && !isRebased) return [];
     const notes = [
       was === undefined ? 'Added to the request.' : is === undefined ? 'Removed from the request.' : [],
       isRebased ? 'It now replaces another value.' : [],

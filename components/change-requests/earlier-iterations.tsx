@@ -18,12 +18,12 @@ type Props = Pick<RequestProps, 'request'>;
 
 /** What was edited since the user last reviewed the request; nothing if that was the present iteration. */
 export function ChangesSinceReview({ request }: Props): ReactElement | null {
-  const { reader, session } = useConsole();
+  const { api, session } = useConsole();
   const review = request.steps.findLast(
     ({ kind, actor }) => actor.id === session.actor.id && (kind === 'approve' || kind === 'request-changes'),
   );
   const enabled = request.state === 'open' && review !== undefined && review.iteration < request.iteration;
-  const { data, error } = useQuery({ ...requestQuery(reader, request, review?.iteration), enabled });
+  const { data, error } = useQuery({ ...requestQuery(api, request, review?.iteration), enabled });
   if (!enabled) return null;
   const edits = data && editsBetween(data.data, request);
   return (
@@ -51,7 +51,7 @@ export function ChangesSinceReview({ request }: Props): ReactElement | null {
 export function useKeepsRolledBackValue(request: ChangeRequest): boolean {
   const start = request.steps.findLast(({ kind }) => kind === 'rollout-start');
   const enabled = request.rollout?.outdated === true;
-  const tried = useQuery({ ...requestQuery(useConsole().reader, request, start?.iteration), enabled }).data?.data.changes;
+  const tried = useQuery({ ...requestQuery(useConsole().api, request, start?.iteration), enabled }).data?.data.changes;
   if (!enabled || tried === undefined) return request.rollout?.state === 'rolled-back';
   return tried.some(({ key, op, value }) => request.changes.some((now) => now.key === key && now.op === op && now.value === value));
 }
@@ -74,7 +74,7 @@ function EarlierRollout({
   const { request } = props;
   const [isOpen, setIsOpen] = useState(false);
   const end = request.steps.find(({ kind, step }) => kind === 'rollout-rollback' && step > start.step);
-  const { data, error } = useQuery({ ...requestQuery(useConsole().reader, request, start.iteration), enabled: isOpen });
+  const { data, error } = useQuery({ ...requestQuery(useConsole().api, request, start.iteration), enabled: isOpen });
   const tried = data?.data;
   return (
     <details className="rounded-lg border bg-surface shadow-card" onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>

@@ -7,7 +7,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 
 /** Number of change requests that wait for the user; nothing if there are none. */
 export function InboxCount(): ReactElement | null {
-  const page = useInfiniteQuery(requestsQuery(useConsole().reader, 'waiting')).data?.pages[0]?.data;
+  const page = useInfiniteQuery(requestsQuery(useConsole().api, 'waiting')).data?.pages[0]?.data;
   if (page === undefined || page.items.length === 0) return null;
   return (
     <span className="tnum ml-1.5 rounded-full bg-accent px-1.5 text-2xs font-medium text-on-accent">

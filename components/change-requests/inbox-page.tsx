@@ -27,12 +27,12 @@ const FILTERS = ['waiting', 'open', 'draft', 'published', 'closed'] as const;
 
 /** The inbox of change requests. */
 export function InboxPage(): ReactElement {
-  const { reader } = useConsole();
-  const asked = useSearchParams().get('show');
-  const waiting = useInfiniteQuery(requestsQuery(reader, 'waiting')).data?.pages[0]?.data.items.length;
+  const { api } = useConsole();
+  const requested = useSearchParams().get('show');
+  const waiting = useInfiniteQuery(requestsQuery(api, 'waiting')).data?.pages[0]?.data.items.length;
   const hydrated = useHydrated();
-  const filter = FILTERS.find((each) => each === asked) ?? (hydrated && waiting === 0 ? 'open' : 'waiting');
-  const options = requestsQuery(reader, filter);
+  const filter = FILTERS.find((each) => each === requested) ?? (hydrated && waiting === 0 ? 'open' : 'waiting');
+  const options = requestsQuery(api, filter);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
   const requests = hydrated ? list.data?.pages.flatMap(({ data }) => data.items) : undefined;

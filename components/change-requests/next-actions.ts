@@ -132,7 +132,7 @@ export function actionsOf(situation: Situation): Actions {
   const next = waysForward(situation).find(isOffered);
   const common = COMMON.filter((action) => action !== 'requestChanges' || (!approved && approve));
   const isRolling = isActive(request.rollout?.state);
-  const wanted = isRolling ? ([next, 'pause', 'rollback'] as const) : [next, ...common];
-  const buttons = [...new Set<RequestAction | undefined>(wanted)].filter(isOffered).slice(0, isRolling ? 3 : 2);
+  const preferred = isRolling ? ([next, 'pause', 'rollback'] as const) : [next, ...common];
+  const buttons = [...new Set<RequestAction | undefined>(preferred)].filter(isOffered).slice(0, isRolling ? 3 : 2);
   return { next, buttons, menu: (Object.keys(ACTION_LABELS) as RequestAction[]).filter((one) => isOffered(one) && !buttons.includes(one)) };
 }

@@ -32,20 +32,20 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, com
     case 'resume':
     case 'pause':
     case 'rollback':
-      return async (api) => api.controlRollout(request, { id: request.rollout?.id ?? '', action });
+      return async (requests) => requests.controlRollout(request, { id: request.rollout?.id ?? '', action });
     case 'close':
     case 'reopen':
     case 'revert':
     case 'acknowledge':
     case 'cancelAutoPublish':
-      return async (api) => api[action](request, { iteration });
+      return async (requests) => requests[action](request, { iteration });
     case 'ready':
-      return async (api) => api.edit(request, { iteration, draft: false });
+      return async (requests) => requests.edit(request, { iteration, draft: false });
     case 'approve':
-      return async (api) => api.review(request, { iteration, verdict: 'approve', text: comment });
+      return async (requests) => requests.review(request, { iteration, verdict: 'approve', text: comment });
     case 'publish':
     case 'whenApproved':
-      return async (api) => api.publish(request, { iteration, whenApproved: action === 'whenApproved' });
+      return async (requests) => requests.publish(request, { iteration, whenApproved: action === 'whenApproved' });
     default:
       return null;
   }
@@ -55,14 +55,14 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, com
 export function RequestActions({ resolution, ...props }: RequestProps & { readonly resolution: Resolution }): ReactElement {
   const { request } = props;
   const { namespace, state, publishedVersion } = request;
-  const { reader, session } = useConsole();
+  const { api, session } = useConsole();
   const { pending, error, run } = useRequestStep(props);
-  const [asking, setAsking] = useState<RequestAction | null>(null);
+  const [dialogAction, setDialogAction] = useState<RequestAction | null>(null);
   const comment = useCommentDraft(request);
   const deletions = request.changes.filter(({ op }) => op === 'delete');
   const guarded = useGuardsDeletions(resolution)(namespace, deletions) && deletions.length > 0;
   const preview = useRolloutPreviews([namespace]).get(namespace);
-  const revert = useQuery({ ...revertQuery(reader, request), enabled: state === 'published' }).data ?? null;
+  const revert = useQuery({ ...revertQuery(api, request), enabled: state === 'published' }).data ?? null;
   const { data: rollout, error: rolloutError } = useLatestRollout(request);
   // Instances drop out while their nodes are unreachable, which must not move another button under the pointer.
   const [hadInstances, setHadInstances] = useState(false);
@@ -71,21 +71,21 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const { next, buttons, menu } = actionsOf(situation);
   const isRolling = isActive(request.rollout?.state);
   const isRisky = useKeepsRolledBackValue(request) || guarded;
-  const asksFirst: Partial<Record<RequestAction, boolean>> = {
+  const needsDialog: Partial<Record<RequestAction, boolean>> = {
     publish: isRisky,
     whenApproved: isRisky,
     close: isRolling,
     advance: skipsRequiredBake(situation),
   };
   const choose = (action: RequestAction): void => {
-    const step = asksFirst[action] === true ? null : stepOf(action, props, comment.text);
-    if (step === null) setAsking(action);
+    const step = needsDialog[action] === true ? null : stepOf(action, props, comment.text);
+    if (step === null) setDialogAction(action);
     else run(step, action === 'approve' ? comment.clear : undefined);
   };
   return (
     <>
       <Notice
-        look={lookOf(request)}
+        variant={variantOf(request)}
         title={
           <output>
             {request.approved && request.schemaErrors.length > 0 ? 'Correct the values that do not match their schemas.' : request.status}
@@ -105,7 +105,7 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
         ) : null}
         <fieldset aria-label="Actions" className="mt-2 flex flex-wrap gap-2 empty:hidden">
           {buttons.map((action) => (
-            <Button key={action} look={action === next ? 'primary' : 'plain'} aria-disabled={pending} onClick={() => choose(action)}>
+            <Button key={action} variant={action === next ? 'primary' : 'plain'} aria-disabled={pending} onClick={() => choose(action)}>
               {labelOf(action, request)}
             </Button>
           ))}
@@ -125,7 +125,7 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
             </Link>
           )}
           {publishedVersion === null ? null : (
-            <Link href={paths.change(namespace, publishedVersion)} className={buttonStyle({ look: 'quiet' })}>
+            <Link href={paths.change(namespace, publishedVersion)} className={buttonStyle({ variant: 'quiet' })}>
               Version {publishedVersion}
             </Link>
           )}
@@ -133,8 +133,8 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
       </Notice>
       <StepError error={error ?? rolloutError} />
       {rollout?.state === 'rolled-back' ? <PacedRollback {...props} rollout={rollout} /> : null}
-      {asking === null ? null : (
-        <ActionDialog {...props} action={asking} preview={preview} guarded={guarded} onClose={() => setAsking(null)} />
+      {dialogAction === null ? null : (
+        <ActionDialog {...props} action={dialogAction} preview={preview} guarded={guarded} onClose={() => setDialogAction(null)} />
       )}
     </>
   );
@@ -147,10 +147,10 @@ function PlannedPublication({
   if (state !== 'open' || whenApproved === null) return null;
   if (plan === undefined)
     return <p>{`It will be published ${approved ? 'automatically' : 'once approved'} (set by ${whenApproved.name}).`}</p>;
-  const whole = completePlan(plan);
+  const fullPlan = completePlan(plan);
   return (
     <p>
-      Rolls out after approval (set by {whenApproved.name}). {preview && planEffect(whole, preview)} {planText(whole)}
+      Rolls out after approval (set by {whenApproved.name}). {preview && planEffect(fullPlan, preview)} {planText(fullPlan)}
     </p>
   );
 }
@@ -170,7 +170,7 @@ function ApprovalHint({ request }: Pick<RequestProps, 'request'>): ReactElement 
   return actor.kind === 'person' ? null : <p>API keys cannot approve. Sign in as a user to review.</p>;
 }
 
-function lookOf(request: ChangeRequest): NoticeProps['look'] {
+function variantOf(request: ChangeRequest): NoticeProps['variant'] {
   const { state, approved, emergency, rollout } = request;
   if (emergency?.acknowledgedBy === null || isBlocked(request)) return 'warn';
   if (state === 'open' && (rollout?.state === 'paused' || isRolledBack(request))) return 'warn';

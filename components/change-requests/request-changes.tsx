@@ -34,7 +34,7 @@ import { InfoDialog } from '../ui/info-dialog.tsx';
 const ENTER_AGAIN_HINT = 'The proposed value is restricted. Enter the value to propose.';
 
 type Operation = NonNullable<RequestEdit['operations']>[number];
-interface Open {
+interface OpenDialog {
   readonly kind: 'comment' | 'edit' | 'resolve' | 'reveal' | 'drop';
   readonly change: Change;
 }
@@ -42,7 +42,7 @@ interface Open {
 /** The diff of a change request, where single changes are commented on, edited, merged or removed. */
 export function RequestChanges({ resolution, ...props }: RequestProps & { readonly resolution: Resolution }): ReactElement {
   const { request, iteration } = props;
-  const [open, setOpen] = useState<Open | null>(null);
+  const [open, setOpen] = useState<OpenDialog | null>(null);
   const reveals = mayReveal(useConsole().session.grants, request.namespace);
   const edits = request.allowed.includes('edit');
   const rollback = request.steps.findLast(({ kind }) => kind === 'rollout-rollback');
@@ -65,7 +65,7 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
         {edits && request.outOfDate.includes(key) ? (
           <Button
             size="sm"
-            look={key === request.outOfDate[0] ? 'primary' : 'plain'}
+            variant={key === request.outOfDate[0] ? 'primary' : 'plain'}
             aria-label={`Resolve ${key}`}
             onClick={() => setOpen({ kind: 'resolve', change })}
           >
@@ -74,7 +74,7 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
         ) : edits && hasFailed && change.op === 'put' ? (
           <Button
             size="sm"
-            look={request.changes.length === 1 ? 'primary' : 'plain'}
+            variant={request.changes.length === 1 ? 'primary' : 'plain'}
             aria-label={`Edit value of ${key}`}
             onClick={() => setOpen({ kind: 'edit', change })}
           >
@@ -84,7 +84,7 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
         <Menu
           parts={parts}
           trigger={
-            <Button size="icon-sm" look="quiet" aria-label={`Actions for ${key}`}>
+            <Button size="icon-sm" variant="quiet" aria-label={`Actions for ${key}`}>
               <Ellipsis aria-hidden />
             </Button>
           }
@@ -112,7 +112,7 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
           title={`Comment on ${open.change.key}`}
           submit="Comment"
           onClose={onClose}
-          call={async (api, form) => api.comment(request, { iteration, key: open.change.key, text: fieldText(form, 'text') })}
+          call={async (requests, form) => requests.comment(request, { iteration, key: open.change.key, text: fieldText(form, 'text') })}
         >
           <TextArea required name="text" aria-label="Comment" rows={4} maxLength={COMMENT_CHARS_MAX} />
         </StepDialog>
@@ -142,8 +142,10 @@ function DropChange({ change, ...props }: ChangeProps): ReactElement {
       title={`Remove ${change.key} from the request`}
       lead={closes ? 'This is its only change, so the request is closed.' : editWarning(request)}
       submit={closes ? 'Close request' : 'Remove from request'}
-      call={async (api) =>
-        closes ? api.close(request, { iteration }) : api.edit(request, { iteration, operations: [{ op: 'drop', key: change.key }] })
+      call={async (requests) =>
+        closes
+          ? requests.close(request, { iteration })
+          : requests.edit(request, { iteration, operations: [{ op: 'drop', key: change.key }] })
       }
     >
       <EditList namespace={request.namespace} edits={[editOf(request, change)]} />
@@ -163,7 +165,7 @@ function EditChange({ change, error = null, ...props }: ChangeProps & { readonly
       label="Value"
       takesFocus
       onChange={setValue}
-      onFault={() => undefined}
+      onValidate={() => undefined}
       onSave={() => document.activeElement?.closest('form')?.requestSubmit()}
     />
   );
@@ -173,9 +175,9 @@ function EditChange({ change, error = null, ...props }: ChangeProps & { readonly
       title={change.key}
       lead={editWarning(request)}
       submit="Save"
-      call={async (api) => {
+      call={async (requests) => {
         if (change.restricted === true && value === '') throw new Error(ENTER_AGAIN_HINT);
-        return api.edit(request, { iteration, operations: [operationFor({ ...change, value })] });
+        return requests.edit(request, { iteration, operations: [operationFor({ ...change, value })] });
       }}
     >
       {change.restricted === true ? <p className="text-sm text-ink-soft">{ENTER_AGAIN_HINT}</p> : null}
@@ -202,7 +204,7 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
   const { pending, error, run } = useRequestStep(props);
   const [message, setMessage] = useState('');
   const [merged, setMerged] = useState<Change | null>(null);
-  const { data, notice } = useSnapshot(async (reader) => currentEntries(reader, [{ namespace, key }]));
+  const { data, notice } = useSnapshot(async (api) => currentEntries(api, [{ namespace, key }]));
   const theirs = data?.[0];
   if (theirs === undefined) return notice;
   // The merged text stays editable if it could not be saved.
@@ -217,7 +219,7 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
         title={`Resolve ${key}`}
         lead={editWarning(request)}
         submit={theirs === null ? 'Remove from request' : 'Keep in request'}
-        call={async (api) => api.edit(request, { iteration, operations: [operation] })}
+        call={async (requests) => requests.edit(request, { iteration, operations: [operation] })}
       >
         {theirs === null ? DELETED_SINCE : <EditList namespace={namespace} edits={[editOf(request, rebased)]} />}
       </StepDialog>
@@ -226,11 +228,11 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
   // Values that were not read cannot be merged.
   if (change.restricted === true || theirs?.restricted === true) return <EditChange {...props} change={rebased} />;
   const save = (value: string, type: EntryType): void => {
-    run(async (api) => {
+    run(async (requests) => {
       try {
-        const receipt = await api.edit(request, { iteration, operations: [operationFor({ ...rebased, value, type })] });
+        const receipt = await requests.edit(request, { iteration, operations: [operationFor({ ...rebased, value, type })] });
         if (message.trim() === '') return receipt;
-        const comment = api.comment(request, { iteration: receipt.data.iteration, key, text: message });
+        const comment = requests.comment(request, { iteration: receipt.data.iteration, key, text: message });
         return await afterSteps(`The merged value is saved. Your comment “${message}”:`, comment);
       } catch (failure) {
         setMerged({ ...rebased, value, type });

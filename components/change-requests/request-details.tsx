@@ -58,7 +58,9 @@ export function RequestDetails(props: RequestProps): ReactElement {
           title={`Dismiss the review of ${dismissed.name}`}
           submit="Dismiss"
           onClose={() => setDismissed(null)}
-          call={async (api, form) => api.dismiss(request, { iteration, reviewer: dismissed.id, reason: fieldText(form, 'reason') })}
+          call={async (requests, form) =>
+            requests.dismiss(request, { iteration, reviewer: dismissed.id, reason: fieldText(form, 'reason') })
+          }
         >
           <RequiredField label="Reason" name="reason" />
         </StepDialog>

@@ -36,7 +36,7 @@ import { ReachNotice } from '../inheritance/reach.tsx';
 
 /** Page of one change request. */
 export function RequestPage(name: RequestName): ReactElement {
-  const options = requestQuery(useConsole().reader, name);
+  const options = requestQuery(useConsole().api, name);
   const query = useQuery(options);
   const notices = <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={query.data} />;
   if (query.data === undefined)
@@ -61,17 +61,17 @@ export function RequestPage(name: RequestName): ReactElement {
 function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; readonly notices: ReactNode }): ReactElement {
   const { session } = useConsole();
   const { namespace, title, description } = request;
-  const [read, setRead] = useState(request.iteration);
+  const [readIteration, setReadIteration] = useState(request.iteration);
   const [editing, setEditing] = useState(false);
   const { resolution, ...related } = useRelated(request);
   const editedByOthers =
-    read < request.iteration &&
+    readIteration < request.iteration &&
     request.steps
       .filter(({ kind }) => kind === 'edit')
-      .slice(read - request.iteration)
+      .slice(readIteration - request.iteration)
       .some(({ actor }) => actor.id !== session.actor.id);
-  const iteration = editedByOthers ? read : request.iteration;
-  const props = { request, iteration, onRead: () => setRead(request.iteration) };
+  const iteration = editedByOthers ? readIteration : request.iteration;
+  const props = { request, iteration, onRead: () => setReadIteration(request.iteration) };
   return (
     <Page
       title={
@@ -130,8 +130,8 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
           lead={editWarning(request)}
           submit="Save"
           onClose={() => setEditing(false)}
-          call={async (api, form) =>
-            api.edit(request, { iteration, title: fieldText(form, 'title'), description: fieldText(form, 'description') })
+          call={async (requests, form) =>
+            requests.edit(request, { iteration, title: fieldText(form, 'title'), description: fieldText(form, 'description') })
           }
         >
           <RequiredField label="Title" name="title" maxLength={TITLE_CHARS_MAX} defaultValue={title} />
@@ -150,7 +150,8 @@ function CommentBox(props: RequestProps): ReactElement {
   const { pending, error, run } = useRequestStep(props);
   const { typed, text, set, clear } = useCommentDraft(request);
   const idempotent = useIdempotent();
-  const comment: StepCall = async (api) => idempotent(text, async (options) => api.comment(request, { iteration, text }, options));
+  const comment: StepCall = async (requests) =>
+    idempotent(text, async (options) => requests.comment(request, { iteration, text }, options));
   const hasReviewed = request.state === 'open' && request.reviews.some(({ reviewer }) => reviewer.id === actor.id);
   return (
     <div className="mt-4 flex flex-col gap-2">
@@ -167,7 +168,7 @@ function CommentBox(props: RequestProps): ReactElement {
         {hasReviewed ? (
           <Button
             aria-disabled={pending}
-            onClick={() => run(async (api) => api.review(request, { iteration, verdict: 'withdraw', text }), clear)}
+            onClick={() => run(async (requests) => requests.review(request, { iteration, verdict: 'withdraw', text }), clear)}
           >
             Withdraw review
           </Button>

@@ -39,7 +39,7 @@ export function RequestRollout({ request }: Pick<RequestProps, 'request'>): Reac
 
 /** `data` is undefined until the rollout that the request names has loaded. */
 export function useLatestRollout(request: RequestProps['request']): { readonly data: Rollout | undefined; readonly error: Error | null } {
-  const { data, error } = useQuery({ ...rolloutQuery(useConsole().reader, request), enabled: request.rollout !== undefined });
+  const { data, error } = useQuery({ ...rolloutQuery(useConsole().api, request), enabled: request.rollout !== undefined });
   return { data: data?.data.id === request.rollout?.id ? data?.data : undefined, error };
 }
 
@@ -60,22 +60,22 @@ export function PacedRollback({
   ...props
 }: RequestProps & { readonly rollout: Rollout }): ReactElement | null {
   // Instances ask for their permits a moment after the rollback, and the button is urgent.
-  const { data } = useQuery({ ...restartsQuery(useConsole().reader, namespace), refetchInterval: BUSY_MS });
+  const { data } = useQuery({ ...restartsQuery(useConsole().api, namespace), refetchInterval: BUSY_MS });
   const returning = data?.data.returning ?? 0;
   const isLatest = useRolloutPreviews([namespace]).get(namespace)?.latest?.id === id;
   const mayForce = useMay('editor', namespace);
   const { pending, error, run } = useRequestStep(props);
   if (returning === 0 || !isLatest) return null;
-  const force = (): void => run(async (api) => api.controlRollout(props.request, { id, action: 'rollback', immediate: true }));
+  const force = (): void => run(async (requests) => requests.controlRollout(props.request, { id, action: 'rollback', immediate: true }));
   const button = (
-    <Button size="sm" look="danger" aria-disabled={pending} onClick={force}>
+    <Button size="sm" variant="danger" aria-disabled={pending} onClick={force}>
       Roll back at once
     </Button>
   );
   return (
     <>
       <Notice
-        look="wait"
+        variant="wait"
         title={`Still on the candidate: ${countOf(returning, 'instance')}`}
         actions={mayForce && immediate !== true ? button : undefined}
       >

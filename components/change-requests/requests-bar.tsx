@@ -4,9 +4,9 @@ import { type ReactElement, Suspense } from 'react';
 import { useLayers } from '../policies/environment.tsx';
 import { RestartsBar } from '../rollouts/restarts-bar.tsx';
 import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
-import { sidePart } from '../ui/lazy-part.ts';
+import { optionalPart } from '../ui/lazy-part.ts';
 
-const OpenRequests = sidePart(async () => (await import('./open-requests.tsx')).OpenRequests);
+const OpenRequests = optionalPart(async () => (await import('./open-requests.tsx')).OpenRequests);
 
 /** The holds, open change requests and rollouts of these namespaces and their sources; nothing if there are none. */
 export function RequestsBar({ namespaces }: { readonly namespaces: readonly string[] }): ReactElement {

@@ -10,7 +10,7 @@ import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { Field, type FieldProps, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
-import { type RequestProps, type StepCall, type Stepping, useRequestStep } from './use-request-step.ts';
+import { type RequestProps, type StepCall, type StepState, useRequestStep } from './use-request-step.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
 import { lacksLeader } from '../shell/writes/write-failure.ts';
@@ -22,7 +22,7 @@ export interface StepDialogProps extends RequestProps {
   /** Whether the step sends the changes to clients, so that the dialog shows them. */
   readonly publishes?: boolean;
   /** Returns the step for the fields of the form. */
-  readonly call: (api: Parameters<StepCall>[0], form: FormData) => ReturnType<StepCall>;
+  readonly call: (requests: Parameters<StepCall>[0], form: FormData) => ReturnType<StepCall>;
   readonly onClose: () => void;
   readonly children: ReactNode;
 }
@@ -49,7 +49,7 @@ export function StepDialog({ title, lead, submit = title, publishes, call, onClo
       pending={pending}
       error={error === null ? null : messageOf(error)}
       notices={<OutageNotice namespaces={[props.request.namespace]} />}
-      onSubmit={(form) => run(async (api) => call(api, form), onClose)}
+      onSubmit={(form) => run(async (requests) => call(requests, form), onClose)}
       onClose={onClose}
     >
       <EditedMeanwhile {...props} withTitle />
@@ -72,7 +72,7 @@ export function EditedMeanwhile({
     </Button>
   );
   return (
-    <Notice look="warn" live="assertive" title="This request was edited after you opened it. Read its changes again." actions={button}>
+    <Notice variant="warn" live="assertive" title="This request was edited after you opened it. Read its changes again." actions={button}>
       {withTitle === true ? (
         <span className="break-words whitespace-pre-wrap">{`${request.title}\n${request.description}`.trim()}</span>
       ) : null}
@@ -99,12 +99,12 @@ function ResolvedChanges({ request }: Pick<RequestProps, 'request'>): ReactEleme
 }
 
 /** An error about a missing leader ends with the outage. */
-export function StepError({ error }: Pick<Stepping, 'error'>): ReactElement | null {
+export function StepError({ error }: Pick<StepState, 'error'>): ReactElement | null {
   const isDown = useLive().status?.cluster.verdict === 'unavailable';
   const [ofOutage, setOfOutage] = useState<Error | null>(null);
   if (isDown && error !== ofOutage) setOfOutage(error);
   if (error === null || (!isDown && error === ofOutage && lacksLeader(error))) return null;
-  return <Notice look="bad" live="assertive" title={messageOf(error)} />;
+  return <Notice variant="bad" live="assertive" title={messageOf(error)} />;
 }
 
 export function RequiredField({ label, error, ...input }: ComponentProps<'input'> & Pick<FieldProps, 'label' | 'error'>): ReactElement {

@@ -34,7 +34,7 @@ const editsOf = (requests: readonly ChangeRequest[]): readonly Edit[] =>
 function Related({ title, requests }: { readonly title: string; readonly requests: readonly RequestName[] }): ReactElement | null {
   if (requests.length === 0) return null;
   return (
-    <Notice look="info" title={title}>
+    <Notice variant="info" title={title}>
       {requests.slice(0, RELATED_MAX).map((one) => (
         <Fragment key={paths.request(one)}>
           <Link href={paths.request(one)} className="mr-2 inline-block min-h-6 underline underline-offset-2">
@@ -57,14 +57,14 @@ interface Relations {
 
 /** Previews a pending request together with those that it waits for, and those that wait for it. */
 export function useRelated(request: ChangeRequest): Relations {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const { state, waitsFor = [] } = request;
   const isPending = state === 'open' || state === 'draft';
   const open = useOpenRequests();
   const waiting = isPending ? open.filter((one) => one.waitsFor?.some((first) => isSame(first, request))) : [];
   const awaited = open.filter((one) => waitsFor.some((first) => isSame(first, one)));
   const names = [awaited, waiting].flatMap((some) => some.slice(0, RELATED_MAX));
-  const { related, isLoading } = useQueries({ queries: names.map((name) => requestQuery(reader, name)), combine });
+  const { related, isLoading } = useQueries({ queries: names.map((name) => requestQuery(api, name)), combine });
   const all = useMemo(() => editsOf([request]), [request]);
   const others = useMemo(() => editsOf(related.map((one) => ({ ...one, changes: [...assumedChanges(request, one)] }))), [request, related]);
   const resolution = useResolution(all, others, isPending);

@@ -12,7 +12,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { ChangeRequest, RequestReceipt } from '../../lib/contract/schemas/change-requests.ts';
 import { keys } from '../shell/queries/keys.ts';
 
-export type StepCall = (api: ChangeRequests) => Promise<Answer<RequestReceipt>>;
+export type StepCall = (requests: ChangeRequests) => Promise<Answer<RequestReceipt>>;
 
 export interface RequestProps {
   readonly request: ChangeRequest;
@@ -22,7 +22,7 @@ export interface RequestProps {
   readonly onRead: () => void;
 }
 
-export interface Stepping {
+export interface StepState {
   readonly pending: boolean;
   readonly error: Error | null;
   readonly run: (call: StepCall, onDone?: () => void) => void;
@@ -32,8 +32,8 @@ export interface Stepping {
  * Runs a step of a change request. All steps on the page are pending until it shows the new state. A step that creates another request
  * leads to it.
  */
-export function useRequestStep({ request }: RequestProps): Stepping {
-  const { reader } = useConsole();
+export function useRequestStep({ request }: RequestProps): StepState {
+  const { api } = useConsole();
   const wrote = useOwnWrite();
   const queries = useQueryClient();
   const router = useRouter();
@@ -43,7 +43,7 @@ export function useRequestStep({ request }: RequestProps): Stepping {
   const { error, mutate } = useMutation({
     mutationKey,
     mutationFn: async ({ call, onDone }: { readonly call: StepCall; readonly onDone: (() => void) | undefined }) => {
-      const { data, meta } = await call(reader.client.changeRequests).finally(() => refreshAfterWrite(queries, [namespace]));
+      const { data, meta } = await call(api.client.changeRequests).finally(() => refreshAfterWrite(queries, [namespace]));
       onDone?.();
       if (data.number !== number) router.push(paths.request(data));
       if (data.state === 'published' && request.state === 'open') wrote(meta, { namespace, revisions: null });

@@ -9,10 +9,10 @@ import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
-import { baseUrlFault, hostPortFault, nodeIdFault } from '../../lib/contract/names.ts';
+import { baseUrlError, hostPortError, nodeIdError } from '../../lib/contract/names.ts';
 import type { AddMemberRequest } from '../../lib/contract/schemas/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { MEMBERS_MS, memberFailure } from './member-failure.ts';
+import { MEMBER_TIMEOUT_MS, memberFailure } from './member-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { RadioCards } from '../ui/radio-cards.tsx';
@@ -26,14 +26,14 @@ export interface AddDialogProps {
 
 /** Dialog that adds a node. It then shows the command that starts the node, and its progress. */
 export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactElement {
-  const { reader, command } = useConsole();
+  const { api, command } = useConsole();
   const old = status.nodes.find(({ id }) => id === replaces) ?? null;
   const alive = old?.state === 'live';
   const [disk, setDisk] = useState(old !== null && !alive);
   const [readReplica, setReadReplica] = useState(false);
-  const [faults, setFaults] = useState<Readonly<Record<string, string | null>>>({});
+  const [errors, setErrors] = useState<Readonly<Record<string, string | null>>>({});
   const add = useMutation({
-    mutationFn: (body: AddMemberRequest) => fullClient(reader.client).cluster.addMember(body, { timeoutMs: MEMBERS_MS }),
+    mutationFn: (body: AddMemberRequest) => fullClient(api.client).cluster.addMember(body, { timeoutMs: MEMBER_TIMEOUT_MS }),
   });
   const added = add.data === undefined ? null : joiningOf(status, add.data.data.id, add.data.data.incarnation);
 
@@ -42,9 +42,9 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
       disk && old?.peer !== undefined
         ? { id: old.id, peer: old.peer, url: old.url }
         : { id: fieldText(form, 'id'), peer: fieldText(form, 'peer'), url: fieldText(form, 'url').replace(/\/$/, '') };
-    const found = disk ? {} : faultsOf(body, status);
-    setFaults(found);
-    if (Object.values(found).every((fault) => fault === null))
+    const found = disk ? {} : errorsOf(body, status);
+    setErrors(found);
+    if (Object.values(found).every((error) => error === null))
       add.mutate({ ...body, ...(replaces === null ? { readReplica: readReplica || undefined } : { replaces }) });
   };
 
@@ -67,7 +67,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
               readReplica: add.data.data.role === 'read-replica',
             }
           }
-          door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
+          joinUrl={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
           program={command}
         />
         {added?.step === 'votes' ? null : (
@@ -91,7 +91,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
       onClose={onClose}
     >
       {old === null ? null : <Choice node={old.id} alive={alive} disk={disk} onChange={setDisk} />}
-      {disk ? null : <Fields faults={faults} />}
+      {disk ? null : <Fields errors={errors} />}
       {replaces === null ? (
         <>
           <CheckField checked={readReplica} onChange={setReadReplica}>
@@ -108,11 +108,11 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
   );
 }
 
-function faultsOf({ id, peer, url }: AddMemberRequest, { nodes }: ClusterStatus): Readonly<Record<'id' | 'peer' | 'url', string | null>> {
+function errorsOf({ id, peer, url }: AddMemberRequest, { nodes }: ClusterStatus): Readonly<Record<'id' | 'peer' | 'url', string | null>> {
   return {
-    id: nodes.some((node) => node.id === id) ? `${id} is already a member.` : nodeIdFault(id),
-    peer: hostPortFault(peer),
-    url: baseUrlFault(url),
+    id: nodes.some((node) => node.id === id) ? `${id} is already a member.` : nodeIdError(id),
+    peer: hostPortError(peer),
+    url: baseUrlError(url),
   };
 }
 
@@ -122,24 +122,24 @@ function effect(status: ClusterStatus): string {
   return majorityText(voters + 1, Math.max(0, Math.ceil((voters + 1) / 2) - 1), spare);
 }
 
-function Fields({ faults }: { readonly faults: Readonly<Record<string, string | null>> }): ReactElement {
+function Fields({ errors }: { readonly errors: Readonly<Record<string, string | null>> }): ReactElement {
   const plain = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
   return (
     <>
-      <Field label="Name" hint="The value of its id setting." error={faults['id']}>
+      <Field label="Name" hint="The value of its id setting." error={errors['id']}>
         {(control) => <TextInput {...control} {...plain} name="id" maxLength={63} />}
       </Field>
       <Field
         label="Peer address"
         hint="Host and port where the other nodes can reach it, such as node4.example.com:8444."
-        error={faults['peer']}
+        error={errors['peer']}
       >
         {(control) => <TextInput {...control} {...plain} name="peer" maxLength={300} />}
       </Field>
       <Field
         label="Public address"
         hint="Base URL where clients can reach it, such as https://node4.example.com:8443."
-        error={faults['url']}
+        error={errors['url']}
       >
         {(control) => <TextInput {...control} {...plain} name="url" maxLength={500} inputMode="url" />}
       </Field>
@@ -147,7 +147,7 @@ function Fields({ faults }: { readonly faults: Readonly<Record<string, string | 
   );
 }
 
-const WAYS = [
+const REPLACEMENTS = [
   ['disk', 'The same node with an empty disk', 'after a lost or damaged disk'],
   ['node', 'Another node', 'to move to another machine'],
 ] as const;
@@ -168,7 +168,7 @@ function Choice({
       <RadioCards
         legend="Replacement"
         name="how"
-        options={WAYS}
+        options={REPLACEMENTS}
         value={disk ? 'disk' : 'node'}
         onChange={(way) => onChange(way === 'disk')}
       />

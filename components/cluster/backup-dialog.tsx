@@ -13,14 +13,14 @@ const NO_QUORUM = 'No majority of the nodes responds. You can back up what one n
 /** Dialog that explains the content of a backup of the whole cluster, and downloads it. Closing the dialog cancels the download. */
 export function BackupDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
   const { state, start, cancel } = useBackup();
-  const leave = useRef<HTMLButtonElement>(null);
+  const closeButton = useRef<HTMLButtonElement>(null);
   const running = state.kind === 'running';
   const close = (): void => {
     cancel();
     onClose();
   };
   return (
-    <Dialog open onOpenChange={(open) => (open ? undefined : close())} title="Download a backup?" initialFocus={leave}>
+    <Dialog open onOpenChange={(open) => (open ? undefined : close())} title="Download a backup?" initialFocus={closeButton}>
       <DialogBody className="flex flex-col gap-3">
         <p className="text-ink-soft">
           The backup is a single file with the state of the whole cluster: values, history, audit log and API keys (as hashes). It is
@@ -32,12 +32,12 @@ export function BackupDialog({ onClose }: { readonly onClose: () => void }): Rea
         <State state={state} />
       </DialogBody>
       <DialogFooter>
-        <Button ref={leave} look="quiet" onClick={close}>
+        <Button ref={closeButton} variant="quiet" onClick={close}>
           {state.kind === 'done' ? 'Close' : 'Cancel'}
         </Button>
         {state.kind === 'done' ? null : (
           <Button
-            look="primary"
+            variant="primary"
             aria-disabled={running}
             onClick={() => (running ? undefined : start(state.kind === 'no-quorum' ? 'eventual' : 'linearizable'))}
           >
@@ -71,18 +71,18 @@ function State({ state }: { readonly state: BackingUp['state'] }): ReactElement 
     case 'failed':
     case 'no-quorum':
       return (
-        <Notice look="bad" live="assertive" title="The backup failed">
+        <Notice variant="bad" live="assertive" title="The backup failed">
           {state.kind === 'failed' ? state.message : NO_QUORUM}
         </Notice>
       );
     case 'done':
       return (
         <>
-          <Notice look="ok" live="polite" title={state.version === null ? 'Downloaded' : `Downloaded, as of version ${state.version}`}>
+          <Notice variant="ok" live="polite" title={state.version === null ? 'Downloaded' : `Downloaded, as of version ${state.version}`}>
             <span className="font-mono text-xs break-all">{state.name}</span>, {bytesText(state.bytes)}
           </Notice>
           {state.keysAtRisk.length === 0 ? null : (
-            <Notice look="warn" live="assertive" title="Its encryption key may be lost">
+            <Notice variant="warn" live="assertive" title="Its encryption key may be lost">
               {keysAtRiskText(state.keysAtRisk)}
             </Notice>
           )}

@@ -46,7 +46,7 @@ const LEADER_MS = 1_000;
 
 /** A node lists the members that it has applied. While it is behind, the leader's status replaces its own. */
 function useCurrentStatus(own: ClusterStatus | null): ClusterStatus | null {
-  const { client } = useConsole().reader;
+  const { client } = useConsole().api;
   const leader = own !== null && isStalled(own, own.node) ? (firstGroup(own)?.leader ?? undefined) : undefined;
   const { data, isError } = useQuery({
     queryKey: keys.status(leader),
@@ -85,7 +85,7 @@ export function ClusterPage(): ReactElement {
     >
       <div className="flex flex-col gap-4">
         {isLost ? (
-          <Notice look="warn" live="polite" title="Live updates have stopped">
+          <Notice variant="warn" live="polite" title="Live updates have stopped">
             You see the status from {ageText(ageMs ?? 0)}. The page keeps trying to reconnect.
           </Notice>
         ) : null}
@@ -157,8 +157,8 @@ function Members({ status, group }: { readonly status: ClusterStatus; readonly g
   const mayAct = useMayAct();
   const [detailed, setDetailed] = useState(false);
   const { command } = useConsole();
-  const [work, setWork] = useState<MemberAction | null>(null);
-  const close = (): void => setWork(null);
+  const [action, setAction] = useState<MemberAction | null>(null);
+  const close = (): void => setAction(null);
   return (
     <>
       {joiningNodes(status).map((joining) => (
@@ -166,7 +166,7 @@ function Members({ status, group }: { readonly status: ClusterStatus; readonly g
           <JoinProgress
             status={status}
             joining={joining}
-            door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
+            joinUrl={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
             program={command}
           />
           {joining.behind === 0 && joining.readReplica !== true ? <p className="mt-3 text-xs text-ink-faint">{STANDBY_HINT}</p> : null}
@@ -177,11 +177,11 @@ function Members({ status, group }: { readonly status: ClusterStatus; readonly g
         flush
         actions={
           <div className="flex gap-2">
-            <Button size="sm" look="quiet" aria-expanded={detailed} onClick={() => setDetailed(!detailed)}>
+            <Button size="sm" variant="quiet" aria-expanded={detailed} onClick={() => setDetailed(!detailed)}>
               Details
             </Button>
             {mayAct ? (
-              <Button size="sm" onClick={() => setWork({ kind: 'add' })}>
+              <Button size="sm" onClick={() => setAction({ kind: 'add' })}>
                 <Plus aria-hidden />
                 Add a node
               </Button>
@@ -189,22 +189,22 @@ function Members({ status, group }: { readonly status: ClusterStatus; readonly g
           </div>
         }
       >
-        <NodeTable status={status} group={group} detailed={detailed} onAction={mayAct ? (kind, node) => setWork({ kind, node }) : null} />
+        <NodeTable status={status} group={group} detailed={detailed} onAction={mayAct ? (kind, node) => setAction({ kind, node }) : null} />
         <p className="px-4 py-2.5 text-xs text-ink-faint empty:hidden">
           {detailed ? `Cluster ${status.cluster.id}, lineage ${status.cluster.lineage}, command level ${status.cluster.level}. ` : null}
           {mayAct ? null : 'Only administrators manage nodes and make backups.'}
         </p>
       </Panel>
-      {work === null ? null : (
+      {action === null ? null : (
         <Suspense>
-          {work.kind === 'lead' ? (
-            <TransferDialog group={group.id} from={group.leader} to={work.node} onClose={close} />
-          ) : work.kind === 'remove' ? (
-            <RemoveDialog status={status} node={work.node} onClose={close} />
-          ) : work.kind === 'role' ? (
-            <RoleDialog status={status} node={work.node} onClose={close} />
+          {action.kind === 'lead' ? (
+            <TransferDialog group={group.id} from={group.leader} to={action.node} onClose={close} />
+          ) : action.kind === 'remove' ? (
+            <RemoveDialog status={status} node={action.node} onClose={close} />
+          ) : action.kind === 'role' ? (
+            <RoleDialog status={status} node={action.node} onClose={close} />
           ) : (
-            <AddDialog status={status} replaces={work.kind === 'add' ? null : work.node} onClose={close} />
+            <AddDialog status={status} replaces={action.kind === 'add' ? null : action.node} onClose={close} />
           )}
         </Suspense>
       )}
@@ -217,12 +217,12 @@ function Members({ status, group }: { readonly status: ClusterStatus; readonly g
  * browser must be the same as the server's.
  */
 function useSeenIndex(group: string): number | null {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   return useSyncExternalStore(
     // There is nothing to subscribe to. The index is read again with every status, which is often enough.
     () => () => undefined,
     () => {
-      const seen = reader.client.session.token.find(({ group: id }) => id === group);
+      const seen = api.client.session.token.find(({ group: id }) => id === group);
       return seen === undefined ? null : Number(seen.index);
     },
     () => null,

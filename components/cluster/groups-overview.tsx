@@ -41,7 +41,7 @@ export function GroupsOverview({ status, chosen, onChoose }: GroupsOverviewProps
             <Td className="py-0.5">
               <Button
                 size="sm"
-                look="quiet"
+                variant="quiet"
                 aria-pressed={group.id === chosen}
                 aria-label={`Show the group ${group.id}`}
                 onClick={() => onChoose(group.id)}

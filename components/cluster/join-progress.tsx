@@ -17,14 +17,14 @@ const reached: Readonly<Record<Joining['step'], number>> = { awaited: 1, silent:
 export interface JoinProgressProps {
   readonly joining: Joining;
   /** Base URL of a node that is already a member. */
-  readonly door: string;
+  readonly joinUrl: string;
   /** Name of the command that starts Confman. */
   readonly program: string;
   readonly status: ClusterStatus;
 }
 
 /** Shows the progress of a newly added node step by step. Until it has started, it also shows the command that starts it. */
-export function JoinProgress({ joining, door, program, status }: JoinProgressProps): ReactElement {
+export function JoinProgress({ joining, joinUrl, program, status }: JoinProgressProps): ReactElement {
   const { node, step, behind, peer, url } = joining;
   const at = reached[step];
   const lines = [
@@ -40,14 +40,14 @@ export function JoinProgress({ joining, door, program, status }: JoinProgressPro
   return (
     <div className="flex flex-col gap-3">
       <ol aria-label={`Progress of ${node}`} aria-live="polite" className="flex flex-col gap-1.5 text-sm">
-        {lines.map((line, place) => (
-          <Step key={place} state={place < at ? 'done' : place === at ? (step === 'silent' ? 'stuck' : 'now') : 'later'}>
+        {lines.map((line, index) => (
+          <Step key={index} state={index < at ? 'done' : index === at ? (step === 'silent' ? 'stuck' : 'now') : 'later'}>
             {line}
           </Step>
         ))}
       </ol>
       {step === 'awaited' && peer !== null ? (
-        <Command command={joinCommand({ id: node, peer, url }, door, program, status.cluster.peerTls, needsKeyFile(status))} />
+        <Command command={joinCommand({ id: node, peer, url }, joinUrl, program, status.cluster.peerTls, needsKeyFile(status))} />
       ) : null}
     </div>
   );

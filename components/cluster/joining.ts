@@ -48,13 +48,13 @@ export function joiningOf({ nodes, groups }: ClusterStatus, id: string, incarnat
     replicas.length > 0 && replicas.every(({ voter }) => voter) && groupsOfAll({ groups }, id).every((group) => votesIn(group, id));
   const fresh = isFresh(node, Math.max(node.ageMs, ...replicas.map(({ ageMs }) => ageMs)));
   // A node that has not started yet is joining and does not respond. Everything known under its name then belongs to the previous member.
-  const heard = node.state !== 'joining' || (node.version !== null && fresh);
+  const hasStarted = node.state !== 'joining' || (node.version !== null && fresh);
   const lags = replicas.map(({ lagEntries }) => lagEntries);
   return {
     node: id,
     peer: node.peer ?? null,
     url: node.url,
-    step: votes || (node.readReplica === true && node.state === 'live') ? 'votes' : !heard ? 'awaited' : fresh ? 'copying' : 'silent',
+    step: votes || (node.readReplica === true && node.state === 'live') ? 'votes' : !hasStarted ? 'awaited' : fresh ? 'copying' : 'silent',
     behind: !fresh || lags.length === 0 || lags.includes(null) ? null : Math.max(...lags.map((lag) => lag ?? 0)),
     replaces: node.replaces ?? null,
     readReplica: node.readReplica,

@@ -19,25 +19,25 @@ const POLL_MS = 2000;
 
 /** Offers to read from the leader while a node is behind, or says that it does, until the node has caught up. */
 export function LagBar({ node, isFromLeader }: { readonly node: string; readonly isFromLeader: boolean }): ReactElement {
-  const { clusterId, reader, readFromLeader } = useConsole();
+  const { clusterId, api, readFromLeader } = useConsole();
   const { status } = useLive();
   const queries = useQueryClient();
   const hydrated = useHydrated();
   useEffect(() => {
-    if (isFromLeader && status !== null && hasCaughtUp(status, node, reader.client.session.token)) setNodeBehind(clusterId, null);
-  }, [isFromLeader, node, status, clusterId, reader]);
+    if (isFromLeader && status !== null && hasCaughtUp(status, node, api.client.session.token)) setNodeBehind(clusterId, null);
+  }, [isFromLeader, node, status, clusterId, api]);
   useEffect(() => {
     const timer = setInterval(() => void queries.invalidateQueries({ queryKey: keys.requests() }, { cancelRefetch: false }), POLL_MS);
     return () => clearInterval(timer);
   }, [queries]);
-  const leave = useMutation({
+  const switchToLeader = useMutation({
     mutationFn: async () => {
       await readFromLeader(node);
       // The node forwards only reads whose token it lacks, so the session learns the leader's version.
-      await reader.client.namespaces.list({ ...LATEST, limit: 1 }).page();
+      await api.client.namespaces.list({ ...LATEST, limit: 1 }).page();
       await queries.invalidateQueries();
     },
-    onError: (error) => toast({ look: 'bad', title: error.message }),
+    onError: (error) => toast({ variant: 'bad', title: error.message }),
   });
   if (isFromLeader)
     return (
@@ -49,7 +49,7 @@ export function LagBar({ node, isFromLeader }: { readonly node: string; readonly
     // The notice of a read that waits makes the same offer.
     <section aria-label="Outdated pages" className={`${BAR} [body:has([data-waiting])_&]:hidden`}>
       <output>{node} is behind, so its pages may be outdated.</output>
-      <Button size="sm" disabled={!hydrated} onClick={() => leave.mutate()}>
+      <Button size="sm" disabled={!hydrated} onClick={() => switchToLeader.mutate()}>
         Read from the leader
       </Button>
     </section>

@@ -30,13 +30,13 @@ const dashes = [undefined, '7 4', '2 3', '10 3 2 3', '4 2'] as const;
 /** Live charts of the lag of every node, in entries and in milliseconds, or the same values as a table. */
 export function LagCharts({ samples, group, nodes, nowMs, visible }: LagChartsProps): ReactElement {
   const [asTable, setAsTable] = useState(false);
-  const [held, setHeld] = useState<{ readonly samples: readonly Sample[]; readonly nowMs: number } | null>(null);
+  const [paused, setPaused] = useState<{ readonly samples: readonly Sample[]; readonly nowMs: number } | null>(null);
   const live = { samples, nowMs };
-  const shown = held ?? live;
+  const shown = paused ?? live;
   // While the page is hidden, the charts keep their last state.
   const [seen, setSeen] = useState(live);
-  const current = held === null && !visible ? seen : shown;
-  if (visible && held === null && (seen.samples !== samples || seen.nowMs !== nowMs)) setSeen(live);
+  const current = paused === null && !visible ? seen : shown;
+  if (visible && paused === null && (seen.samples !== samples || seen.nowMs !== nowMs)) setSeen(live);
 
   const entries = useMemo(() => seriesOf(current.samples, group, nodes, 'entries'), [current.samples, group, nodes]);
   const ms = useMemo(() => seriesOf(current.samples, group, nodes, 'ms'), [current.samples, group, nodes]);
@@ -47,13 +47,13 @@ export function LagCharts({ samples, group, nodes, nowMs, visible }: LagChartsPr
       actions={
         <div className="flex flex-wrap items-center gap-2">
           <span className="tnum text-xs text-ink-faint">
-            {held === null ? (lastMs === null ? 'No data yet' : `updated ${ageText(nowMs - lastMs)}`) : 'paused'}
+            {paused === null ? (lastMs === null ? 'No data yet' : `updated ${ageText(nowMs - lastMs)}`) : 'paused'}
           </span>
-          <Button size="sm" look="quiet" onClick={() => setHeld(held === null ? live : null)}>
-            {held === null ? <Pause aria-hidden /> : <Play aria-hidden />}
-            {held === null ? 'Pause' : 'Resume'}
+          <Button size="sm" variant="quiet" onClick={() => setPaused(paused === null ? live : null)}>
+            {paused === null ? <Pause aria-hidden /> : <Play aria-hidden />}
+            {paused === null ? 'Pause' : 'Resume'}
           </Button>
-          <Button size="sm" look="quiet" onClick={() => setAsTable(!asTable)}>
+          <Button size="sm" variant="quiet" onClick={() => setAsTable(!asTable)}>
             {asTable ? 'Show as chart' : 'Show as table'}
           </Button>
         </div>
@@ -64,7 +64,7 @@ export function LagCharts({ samples, group, nodes, nowMs, visible }: LagChartsPr
         <Lines title="Changes behind the leader" series={entries} unit="" asTable={asTable} endS={current.nowMs / 1000} />
         <Lines title="Time behind the leader" series={ms} unit=" ms" asTable={asTable} endS={current.nowMs / 1000} />
       </div>
-      {asTable ? null : <Key nodes={nodes} />}
+      {asTable ? null : <Legend nodes={nodes} />}
     </Panel>
   );
 }
@@ -84,7 +84,7 @@ function Lines({
 }): ReactElement {
   const rows = lagRows(series);
   const value = (n: number | null): string => (n === null ? '–' : unit === '' ? formatNumber(n) : latencyText(n));
-  const said = rows.map(({ node, now }) => `${node} ${value(now)}`).join(', ');
+  const summary = rows.map(({ node, now }) => `${node} ${value(now)}`).join(', ');
   return (
     <div className="min-w-0">
       <h3 className="mb-1 text-sm font-medium">{title}</h3>
@@ -114,7 +114,7 @@ function Lines({
           </Table>
         ) : (
           <Suspense fallback={<p className="skeleton h-[168px] text-transparent">Loading chart</p>}>
-            <LagPlot label={`${title}: ${said}`} series={series} unit={unit} endS={endS} spanS={HISTORY_MS / 1000} />
+            <LagPlot label={`${title}: ${summary}`} series={series} unit={unit} endS={endS} spanS={HISTORY_MS / 1000} />
           </Suspense>
         )}
       </div>
@@ -123,7 +123,7 @@ function Lines({
 }
 
 /** Legend of the lines, with their colours and dashes. */
-function Key({ nodes }: { readonly nodes: readonly string[] }): ReactElement {
+function Legend({ nodes }: { readonly nodes: readonly string[] }): ReactElement {
   return (
     <ul className="mt-2 flex flex-wrap gap-x-5 gap-y-1 text-xs text-ink-soft">
       {nodes.map((node, at) => (

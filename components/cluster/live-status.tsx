@@ -11,14 +11,14 @@ import { useLive, useStaleness } from '../shell/live/live-provider.tsx';
 import { isSilent, stalenessOf } from '../shell/live/staleness.ts';
 import { useNodeBehind } from '../shell/reads/node-behind.ts';
 import { Button } from '../ui/button.tsx';
-import { sidePart } from '../ui/lazy-part.ts';
+import { optionalPart } from '../ui/lazy-part.ts';
 import { OnDemand } from '../ui/on-demand.tsx';
 import { HealthDot, VERDICT_LABELS } from './health-dot.tsx';
 import { commitLagText } from '../shell/reads/format-freshness.ts';
 import { summarize } from '../shell/live/cluster-summary.ts';
 
-const LagBar = sidePart(async () => (await import('./lag-bar.tsx')).LagBar);
-const ClusterStrip = sidePart(async () => (await import('./status-strip.tsx')).ClusterStrip);
+const LagBar = optionalPart(async () => (await import('./lag-bar.tsx')).LagBar);
+const ClusterStrip = optionalPart(async () => (await import('./status-strip.tsx')).ClusterStrip);
 const loadDetails = () => import('./status-popup.tsx');
 
 /** Bars below the top bar, while a node is behind or the cluster has a problem. The lab always shows each node's lag. */
@@ -26,19 +26,19 @@ export function StatusBars(): ReactElement {
   const live = useLive();
   const path = usePathname();
   const nowMs = Math.max(useNow(1000), live.statusAtMs ?? 0);
-  const left = useNodeBehind(useConsole().clusterId);
+  const bypassedNode = useNodeBehind(useConsole().clusterId);
   const stale = stalenessOf(live, nowMs);
-  const behind = left ?? (stale?.cause === 'is behind' ? stale.node : null);
-  const isWanted = path === paths.lab || (path !== paths.cluster && needsAttention({ ...live, nowMs }));
+  const behind = bypassedNode ?? (stale?.cause === 'is behind' ? stale.node : null);
+  const showsStrip = path === paths.lab || (path !== paths.cluster && needsAttention({ ...live, nowMs }));
   return (
     <>
       {isSilent(live, nowMs) ? <output className="sr-only">Live updates are interrupted</output> : null}
-      {isWanted && live.status !== null && !isSilent(live, nowMs) ? (
+      {showsStrip && live.status !== null && !isSilent(live, nowMs) ? (
         <Suspense fallback={<div className="h-9 shrink-0" />}>
           <ClusterStrip status={live.status} samples={live.samples} nowMs={nowMs} />
         </Suspense>
       ) : null}
-      <Suspense>{behind === null ? null : <LagBar node={behind} isFromLeader={left !== null} />}</Suspense>
+      <Suspense>{behind === null ? null : <LagBar node={behind} isFromLeader={bypassedNode !== null} />}</Suspense>
     </>
   );
 }
@@ -64,7 +64,7 @@ export function StatusButton(): ReactElement {
         load={loadDetails}
         popup={{ status, title }}
         trigger={
-          <Button look="quiet" size="sm">
+          <Button variant="quiet" size="sm">
             <HealthDot verdict={verdict} />
             <span className={verdict === 'healthy' ? 'max-sm:sr-only' : isLost ? 'text-warn' : 'text-ink'}>{title}</span>
             <span className="font-mono text-accent empty:hidden">{[node, mode !== 'session' && mode].filter(Boolean).join(' · ')}</span>

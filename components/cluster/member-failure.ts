@@ -2,13 +2,13 @@ import type { FormError } from '../ui/form-dialog.tsx';
 import { outcomeOf } from '../entries/review/save-outcome.ts';
 
 /** Time limit for a change of members. It is longer than an election and the steps of the change. */
-export const MEMBERS_MS = 20_000;
+export const MEMBER_TIMEOUT_MS = 20_000;
 
 /** Describes why a change of members has failed, or may have failed. */
 export function memberFailure(error: Error): FormError {
   return outcomeOf(error).kind === 'unknown'
     ? {
-        look: 'warn',
+        variant: 'warn',
         title: 'No response in time',
         body: 'The change may have been made. Check the list of nodes before you try again.',
       }

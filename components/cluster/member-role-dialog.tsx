@@ -6,21 +6,21 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
 import { removalEffect, remainingVotersText } from './joining.ts';
-import { MEMBERS_MS, memberFailure } from './member-failure.ts';
+import { MEMBER_TIMEOUT_MS, memberFailure } from './member-failure.ts';
 import type { RemoveDialogProps } from './remove-node-dialog.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Promotes a read replica to a voter, or demotes any other member. */
 export function MemberRoleDialog({ status, node, onClose }: RemoveDialogProps): ReactElement {
-  const { cluster } = fullClient(useConsole().reader.client);
+  const { cluster } = fullClient(useConsole().api.client);
   const [{ promotes, votes, left, spare }] = useState(() => ({
     ...removalEffect(status, node),
     promotes: status.nodes.some(({ id, readReplica }) => id === node && readReplica),
   }));
   const change = useMutation({
-    mutationFn: () => cluster.setMemberRole(node, promotes ? 'voter' : 'read-replica', { timeoutMs: MEMBERS_MS }),
+    mutationFn: () => cluster.setMemberRole(node, promotes ? 'voter' : 'read-replica', { timeoutMs: MEMBER_TIMEOUT_MS }),
     onSuccess: () => {
-      toast({ title: promotes ? `${node} votes as soon as it has caught up.` : `${node} is a read replica.`, look: 'ok' });
+      toast({ title: promotes ? `${node} votes as soon as it has caught up.` : `${node} is a read replica.`, variant: 'ok' });
       onClose();
     },
   });

@@ -3,10 +3,10 @@ import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
-const AGAIN_MS = 30_000;
+const POLL_MS = 30_000;
 const RETRY_MS = 3000;
 
 /** The journal of one node, and the time at which it was read. */
@@ -14,17 +14,17 @@ export interface NodeJournal {
   readonly node: string;
   readonly journal: ReplicaJournal;
   /** Time of the response, in milliseconds since 1970 by the clock of the requesting machine. */
-  readonly heardAtMs: number;
+  readonly receivedAtMs: number;
 }
 
 /** Query for the journal of one replica. After a failure, the journal that was read before stays. */
-export function journalQuery(reader: Reader, group: string, node: string): UseQueryOptions<NodeJournal> {
+export function journalQuery(api: ConsoleApi, group: string, node: string): UseQueryOptions<NodeJournal> {
   return {
     queryKey: [...keys.journals(group), node],
-    refetchInterval: ({ state }) => (state.error === null ? AGAIN_MS : RETRY_MS),
+    refetchInterval: ({ state }) => (state.error === null ? POLL_MS : RETRY_MS),
     queryFn: async ({ signal }) => {
-      const { data } = await fullClient(reader.client).cluster.journal(group, { node, retry: false, signal });
-      return { node, journal: data, heardAtMs: Date.now() };
+      const { data } = await fullClient(api.client).cluster.journal(group, { node, retry: false, signal });
+      return { node, journal: data, receivedAtMs: Date.now() };
     },
   };
 }
@@ -33,12 +33,12 @@ const ACTIONS: readonly AuditAction[] = ['cluster.formed', 'member.added', 'memb
 const EVENTS_PER_ACTION = 20;
 
 /** Query for the audit events about the cluster itself. */
-export function clusterAuditQuery(reader: Reader) {
+export function clusterAuditQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.clusterAudit(),
     queryFn: async ({ client, queryKey, signal }): Promise<readonly AuditEvent[]> => {
-      const options = { ...reader.options(failuresOf(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
-      const pages = await Promise.all(ACTIONS.map((action) => reader.client.audit({ ...options, action }).page()));
+      const options = { ...api.options(failuresOf(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
+      const pages = await Promise.all(ACTIONS.map((action) => api.client.audit({ ...options, action }).page()));
       return pages.flatMap(({ data }) => data.items);
     },
   });

@@ -9,7 +9,7 @@ import { toast } from '../ui/toast.ts';
 import { TypedName } from '../ui/typed-name.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { MEMBERS_MS, memberFailure } from './member-failure.ts';
+import { MEMBER_TIMEOUT_MS, memberFailure } from './member-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 export interface RemoveDialogProps {
@@ -20,14 +20,14 @@ export interface RemoveDialogProps {
 
 /** Dialog that removes a member permanently. It explains the effect, and the name of the member has to be typed. */
 export function RemoveDialog({ status, node, onClose }: RemoveDialogProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const [typed, setTyped] = useState('');
   // The effect is computed when the dialog opens, because the status no longer contains the node after its removal.
   const [{ votes, leads, left, spare }] = useState(() => removalEffect(status, node));
   const remove = useMutation({
-    mutationFn: () => fullClient(reader.client).cluster.removeMember(node, { timeoutMs: MEMBERS_MS }),
+    mutationFn: () => fullClient(api.client).cluster.removeMember(node, { timeoutMs: MEMBER_TIMEOUT_MS }),
     onSuccess: () => {
-      toast({ title: `${node} is removed.`, look: 'ok' });
+      toast({ title: `${node} is removed.`, variant: 'ok' });
       onClose();
     },
   });
@@ -48,14 +48,14 @@ export function RemoveDialog({ status, node, onClose }: RemoveDialogProps): Reac
         {leads ? `${node} is the leader, so another node takes over first. Saving pauses for a moment. ` : null}
         {votes ? remainingVotersText(left, spare) : 'It has no vote, so saving is not affected.'}
       </p>
-      {node === status.node ? <OtherDoors status={status} /> : null}
+      {node === status.node ? <OtherNodeLinks status={status} /> : null}
       <TypedName label={`Type ${node} to confirm`} value={typed} onChange={setTyped} />
     </ConfirmDialog>
   );
 }
 
 /** Links to other nodes, if the node that serves this page is removed. */
-function OtherDoors({ status }: { readonly status: ClusterStatus }): ReactElement {
+function OtherNodeLinks({ status }: { readonly status: ClusterStatus }): ReactElement {
   return (
     <div>
       <p>{status.node} serves this page. Continue on another node:</p>

@@ -50,7 +50,7 @@ export function ReplicationDiagram(props: ReplicationDiagramProps): ReactElement
       <Drawing {...props} picture={wide} geometry={WIDE} className="hidden max-w-[66.25rem] lg:block" />
       <Drawing {...props} picture={narrow} geometry={NARROW} className="max-w-md lg:hidden" />
       <Legend />
-      <Words lanes={wide.lanes} group={group} votes={status.cluster.store === undefined} seenIndex={seenIndex} />
+      <Explanation lanes={wide.lanes} group={group} votes={status.cluster.store === undefined} seenIndex={seenIndex} />
     </div>
   );
 }
@@ -290,7 +290,7 @@ function Legend(): ReactElement {
 }
 
 /** Describes the picture in sentences: who leads, who is behind, and why the token helps. */
-function Words({
+function Explanation({
   lanes,
   group,
   votes,

@@ -30,29 +30,29 @@ const icons: Readonly<Record<TimelineItem['kind'], LucideIcon>> = {
 
 /** Panel with the events of a group, from the nodes' journals and the audit. */
 export function TimelinePanel({ status, group }: { readonly status: ClusterStatus; readonly group: GroupStatus }): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const reads = useQueries({
-    queries: status.nodes.map(({ id, state }) => ({ ...journalQuery(reader, group.id, id), enabled: state !== 'unreachable' })),
+    queries: status.nodes.map(({ id, state }) => ({ ...journalQuery(api, group.id, id), enabled: state !== 'unreachable' })),
   });
   const journals = reads.flatMap(({ data }) => data ?? []);
-  const audit = useQuery(clusterAuditQuery(reader));
+  const audit = useQuery(clusterAuditQuery(api));
 
   // A change in the status means that the journals of the nodes contain new events.
-  const news = [
+  const statusKey = [
     group.term,
     group.leader,
     ...status.nodes.map(({ id, state }) => `${id}=${state}`),
     ...group.members.map(({ node, role, voter }) => `${node}=${role}/${voter}`),
   ].join(' ');
-  const [told, setTold] = useState(news);
+  const [handledKey, setHandledKey] = useState(statusKey);
   useEffect(() => {
-    if (told === news) return;
+    if (handledKey === statusKey) return;
     // oxlint-disable-next-line react/set-state-in-effect -- remembers the value that the effect has handled
-    setTold(news);
+    setHandledKey(statusKey);
     void queries.invalidateQueries({ queryKey: keys.journals(group.id) });
     void queries.invalidateQueries({ queryKey: keys.clusterAudit() });
-  }, [told, news, queries, group.id]);
+  }, [handledKey, statusKey, queries, group.id]);
 
   // A read can also fail on its way to the page's own node, which says nothing about the others.
   const silent = status.nodes
@@ -95,7 +95,7 @@ function TimelineList({ items }: { readonly items: readonly TimelineItem[] }): R
               <Icon aria-hidden />
             </span>
             <div className="flex min-w-0 flex-1 flex-wrap items-baseline justify-between gap-x-4 pt-0.5 text-sm">
-              <span className={cx('min-w-0 break-words', item.kind === 'leader' && 'font-medium')}>{wordsOf(item)}</span>
+              <span className={cx('min-w-0 break-words', item.kind === 'leader' && 'font-medium')}>{itemText(item)}</span>
               <span className="flex gap-2 text-xs text-ink-faint">
                 <Moment time={time} />
                 <Ago time={time} />
@@ -108,7 +108,7 @@ function TimelineList({ items }: { readonly items: readonly TimelineItem[] }): R
   );
 }
 
-function wordsOf(item: TimelineItem): string {
+function itemText(item: TimelineItem): string {
   switch (item.kind) {
     case 'leader':
       return `${item.node ?? ''} became leader in term ${formatNumber(item.term)}`;

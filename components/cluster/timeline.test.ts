@@ -15,21 +15,21 @@ const event = (ageMs: number, change: Partial<JournalEvent>): JournalEvent => ({
   learners: [],
   ...change,
 });
-const heard = (node: string, heardAtMs: number, events: JournalEvent[]): NodeJournal => ({
+const journalOf = (node: string, receivedAtMs: number, events: JournalEvent[]): NodeJournal => ({
   node,
-  heardAtMs,
+  receivedAtMs,
   journal: { node, group: 'default', events, entry: null },
 });
 
 test('lists an election once, at the time when the first node knew, newest first', () => {
   const items = timelineOf(
     [
-      heard('n2', 10_000, [
+      journalOf('n2', 10_000, [
         event(9000, { kind: 'started', leader: null, term: 2 }),
         event(5000, { role: 'candidate', leader: null }),
         event(4000, { role: 'leader', leader: 'n2' }),
       ]),
-      heard('n1', 10_100, [event(6000, { kind: 'leader', leader: null, term: 2 }), event(4050, { kind: 'leader', leader: 'n2' })]),
+      journalOf('n1', 10_100, [event(6000, { kind: 'leader', leader: null, term: 2 }), event(4050, { kind: 'leader', leader: 'n2' })]),
     ],
     [],
   );
@@ -42,14 +42,14 @@ test('lists an election once, at the time when the first node knew, newest first
 });
 
 test('knows of a leader that was restarted since from those that followed it', () => {
-  const items = timelineOf([heard('n1', 9000, []), heard('n2', 9000, [event(500, { kind: 'leader', leader: 'n1', term: 7 })])], []);
+  const items = timelineOf([journalOf('n1', 9000, []), journalOf('n2', 9000, [event(500, { kind: 'leader', leader: 'n1', term: 7 })])], []);
   expect(items).toMatchObject([{ kind: 'leader', node: 'n1', term: 7 }]);
 });
 
 test('puts members from the audit log and configurations of the replicas between', () => {
   const conf = event(100, { kind: 'configuration', voters: ['n1', 'n2', 'n4'], leader: null });
   const items = timelineOf(
-    [heard('n1', 9000, [conf]), heard('n2', 9010, [conf])],
+    [journalOf('n1', 9000, [conf]), journalOf('n2', 9010, [conf])],
     [
       {
         id: 'default:9:0',

@@ -29,25 +29,25 @@ export function timelineOf(journals: readonly NodeJournal[], audit: readonly Aud
   const addOwn = (item: TimelineItem): void => {
     items.set(item.id, item);
   };
-  for (const { node, journal, heardAtMs } of journals)
-    for (const [place, event] of journal.events.entries()) {
-      const atMs = Math.round(heardAtMs - event.ageMs);
+  for (const { node, journal, receivedAtMs } of journals)
+    for (const [position, event] of journal.events.entries()) {
+      const atMs = Math.round(receivedAtMs - event.ageMs);
       const { kind, role, term, leader, index, voters, learners } = event;
       // Followers also report who leads, because a leader that was restarted since has forgotten it.
       if (leader !== null && term > 0 && kind !== 'started')
         add({ id: `leader/${term}/${leader}`, atMs, node: leader, kind: 'leader', term });
       if (kind === 'configuration')
         add({ id: `conf/${voters.join()}/${learners.join()}/${index}`, atMs, node: null, kind, voters, learners });
-      const id = `${node}/${kind}/${place}/${term}`;
+      const id = `${node}/${kind}/${position}/${term}`;
       if (kind === 'started' || kind === 'quarantined') add({ id, atMs, node, kind });
       if (kind === 'snapshot') add({ id, atMs, node, kind, index });
       if (kind === 'role' && role === 'candidate') add({ id: `candidate/${term}/${node}`, atMs, node, kind: 'candidate', term });
       if (kind === 'leader' && role === 'follower' && leader === null) add({ id, atMs, node, kind: 'leaderless' });
     }
-  for (const { node, journal, heardAtMs } of journals)
+  for (const { node, journal, receivedAtMs } of journals)
     for (const { role, kind, term, ageMs } of journal.events)
       if (kind === 'role' && role === 'leader')
-        addOwn({ id: `leader/${term}/${node}`, atMs: Math.round(heardAtMs - ageMs), node, kind: 'leader', term });
+        addOwn({ id: `leader/${term}/${node}`, atMs: Math.round(receivedAtMs - ageMs), node, kind: 'leader', term });
   for (const { id, time, action, actor, message } of audit)
     add({ id: `audit/${id}`, atMs: Date.parse(time), node: null, kind: 'audit', action, actor, message });
   return [...items.values()].toSorted((a, b) => b.atMs - a.atMs || (a.id < b.id ? 1 : -1)).slice(0, ITEMS_MAX);

@@ -21,11 +21,11 @@ export interface TransferDialogProps {
 
 /** Dialog that explains a transfer of leadership, and starts it. */
 export function TransferDialog({ group, from, to, onClose }: TransferDialogProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const transfer = useMutation({
-    mutationFn: () => fullClient(reader.client).cluster.transferLeader(group, to, { timeoutMs: TRANSFER_MS }),
+    mutationFn: () => fullClient(api.client).cluster.transferLeader(group, to, { timeoutMs: TRANSFER_MS }),
     onSuccess: () => {
-      toast({ title: `${to} is now the leader.`, look: 'ok' });
+      toast({ title: `${to} is now the leader.`, variant: 'ok' });
       onClose();
     },
   });

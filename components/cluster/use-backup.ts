@@ -32,12 +32,12 @@ export function useBackup(): BackingUp {
 
   const fetchAll = async (mode: string, signal: AbortSignal): Promise<Backup> => {
     const headers = { accept: 'application/octet-stream', 'x-confman-consistency': mode };
-    const answer = await fetch('/api/v1/backup', { method: 'POST', headers, signal });
-    if (!answer.ok || answer.body === null) return failureOf(answer);
-    const length = answer.headers.get('content-length');
+    const response = await fetch('/api/v1/backup', { method: 'POST', headers, signal });
+    if (!response.ok || response.body === null) return failureOf(response);
+    const length = response.headers.get('content-length');
     const ofBytes = length === null ? null : Number(length);
     let bytes = 0;
-    const counted = answer.body.pipeThrough(
+    const counted = response.body.pipeThrough(
       new TransformStream<Uint8Array, Uint8Array>({
         transform(chunk, controller) {
           bytes += chunk.byteLength;
@@ -48,23 +48,25 @@ export function useBackup(): BackingUp {
     );
     const blob = await new Response(counted).blob();
     if (ofBytes !== null && blob.size !== ofBytes) return { kind: 'failed', message: `${blob.size} of ${ofBytes} bytes came` };
-    const name = /filename="([^"]+)"/.exec(answer.headers.get('content-disposition') ?? '')?.[1] ?? 'cluster.confman-backup';
+    const name = /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? 'cluster.confman-backup';
     save(blob, name);
-    const keysAtRisk = answer.headers.get('x-confman-keys-at-risk')?.split(',') ?? [];
-    return { kind: 'done', name, bytes: blob.size, version: answer.headers.get('x-confman-version'), keysAtRisk };
+    const keysAtRisk = response.headers.get('x-confman-keys-at-risk')?.split(',') ?? [];
+    return { kind: 'done', name, bytes: blob.size, version: response.headers.get('x-confman-version'), keysAtRisk };
   };
 
   return {
     state,
     start: (mode) => {
       if (running.current !== null) return;
-      const ending = new AbortController();
-      running.current = ending;
+      const controller = new AbortController();
+      running.current = controller;
       setState({ kind: 'running', bytes: 0, ofBytes: null });
-      fetchAll(mode, ending.signal)
+      fetchAll(mode, controller.signal)
         .then(setState, (error: unknown) =>
           setState(
-            ending.signal.aborted ? { kind: 'idle' } : { kind: 'failed', message: error instanceof Error ? error.message : String(error) },
+            controller.signal.aborted
+              ? { kind: 'idle' }
+              : { kind: 'failed', message: error instanceof Error ? error.message : String(error) },
           ),
         )
         .finally(() => {
@@ -75,13 +77,13 @@ export function useBackup(): BackingUp {
   };
 }
 
-async function failureOf(answer: Response): Promise<Backup> {
+async function failureOf(response: Response): Promise<Backup> {
   try {
-    const { code, title, detail } = (await answer.json()) as Partial<ProblemBody>;
+    const { code, title, detail } = (await response.json()) as Partial<ProblemBody>;
     if (code === 'read-index-timeout') return { kind: 'no-quorum' };
-    return { kind: 'failed', message: detail !== undefined && detail !== '' ? detail : (title ?? `HTTP ${answer.status}`) };
+    return { kind: 'failed', message: detail !== undefined && detail !== '' ? detail : (title ?? `HTTP ${response.status}`) };
   } catch {
-    return { kind: 'failed', message: `HTTP ${answer.status}` };
+    return { kind: 'failed', message: `HTTP ${response.status}` };
   }
 }
 

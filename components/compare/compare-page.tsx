@@ -4,7 +4,7 @@ import { ArrowLeftRight } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
-import { placesOf } from './sides.ts';
+import { namespaceSides } from './sides.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../policies/environment.tsx';
 import { Button } from '../ui/button.tsx';
@@ -17,7 +17,7 @@ export function ComparePage(): ReactElement {
   const { query, write } = useAddress();
   const address = compareFrom(query);
   const { from, to } = address;
-  const go = (part: Partial<CompareAddress>): void => {
+  const navigate = (part: Partial<CompareAddress>): void => {
     const now = compareFrom(new URLSearchParams(window.location.search));
     write(compareAddress({ ...now, ...part }));
   };
@@ -28,12 +28,12 @@ export function ComparePage(): ReactElement {
           <h1 className="text-lg font-semibold">Compare</h1>
           <p className="text-sm text-ink-soft">See what differs between two namespaces, and promote changes.</p>
         </div>
-        <Choices from={from} to={to} onChange={go} />
+        <Choices from={from} to={to} onChange={navigate} />
       </div>
       {from === null || to === null || from === to ? (
         <EmptyState title="Choose two namespaces" lead="For example staging and production of the same service." />
       ) : (
-        <Comparison key={`${from} ${to}`} sides={placesOf(from, to)} at={null} view={address} onView={go} />
+        <Comparison key={`${from} ${to}`} sides={namespaceSides(from, to)} at={null} view={address} onView={navigate} />
       )}
     </>
   );
@@ -69,7 +69,7 @@ function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
       {choice('from', from)}
       <Button
         size="icon"
-        look="quiet"
+        variant="quiet"
         className="order-1 sm:order-none"
         disabled={from === null || to === null}
         aria-label="Swap sides"

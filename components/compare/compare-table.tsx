@@ -10,7 +10,7 @@ import { tableStyle } from '../ui/table.tsx';
 import { useRowKeys } from '../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../ui/virtual-table.tsx';
 import { type ComparedRow, isPromotable } from '../../lib/changes/promotion.ts';
-import { type Sides, isMeantByAll, stateText, renamedHint } from './sides.ts';
+import { type Sides, isInSelectAll, stateText, renamedHint } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { Origin } from '../inheritance/origin.tsx';
@@ -123,7 +123,7 @@ function ChooseAll({
   readonly chosen: ReadonlySet<string>;
   readonly onChoose: (keys: readonly string[], on: boolean) => void;
 }): ReactElement {
-  const all = rows.filter((row) => isMeantByAll(row, sides)).map(({ key }) => key);
+  const all = rows.filter((row) => isInSelectAll(row, sides)).map(({ key }) => key);
   const every = all.length > 0 && all.every((key) => chosen.has(key));
   return (
     <th scope="col" className={cx(head, 'w-10')}>

@@ -46,19 +46,19 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
   const isLinked = usePolicies().get(to)?.inherits !== undefined;
   const writes = useMay('editor', to);
   const [filter, setFilter] = useState(view.filter);
-  const wanted = useDeferredValue(filter.trim().toLowerCase());
+  const needle = useDeferredValue(filter.trim().toLowerCase());
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   const promote = (some: readonly ComparedRow[]): void => openReview({ ...promotionOf(sides, some), onDone: () => setChosen(new Set()) });
   useDebouncedAddress(filter.trim(), view.filter, (typed) => onView({ filter: typed }));
 
   const shown = useMemo(
-    () => (rows ?? []).filter((row) => (view.all || row.state !== 'same') && row.key.toLowerCase().includes(wanted)),
-    [rows, view.all, wanted],
+    () => (rows ?? []).filter((row) => (view.all || row.state !== 'same') && row.key.toLowerCase().includes(needle)),
+    [rows, view.all, needle],
   );
   const times = sides.kind === 'times';
   // An earlier state of a namespace is restored completely, unless the user selects some keys.
-  const whole = times && chosen.size === 0;
-  const picked = useMemo(() => (rows ?? []).filter((row) => (whole || chosen.has(row.key)) && isPromotable(row)), [rows, chosen, whole]);
+  const isAll = times && chosen.size === 0;
+  const picked = useMemo(() => (rows ?? []).filter((row) => (isAll || chosen.has(row.key)) && isPromotable(row)), [rows, chosen, isAll]);
   const choose = (keys: readonly string[], on: boolean): void =>
     setChosen((before) => {
       const next = new Set(before);
@@ -94,8 +94,8 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
         </NativeSelect>
         {rows === null ? null : <Summary rows={rows} chosen={times ? null : chosen} />}
         {writes ? (
-          <Button look="primary" className="ml-auto max-sm:w-full" disabled={picked.length === 0} onClick={() => promote(picked)}>
-            {times ? restoreLabel(picked.length, whole) : promoteLabel(picked.length, sides.names.to)}
+          <Button variant="primary" className="ml-auto max-sm:w-full" disabled={picked.length === 0} onClick={() => promote(picked)}>
+            {times ? restoreLabel(picked.length, isAll) : promoteLabel(picked.length, sides.names.to)}
           </Button>
         ) : (
           <p className="ml-auto text-sm text-ink-soft">
@@ -119,9 +119,9 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
         <CompareTable sides={sides} rows={shown} chosen={writes ? chosen : null} onChoose={choose} onOpen={(key) => onView({ key })} />
       ) : (
         <EmptyState
-          title={wanted === '' ? (times ? 'Nothing has changed since' : 'Both are the same') : `No difference matches “${filter.trim()}”`}
+          title={needle === '' ? (times ? 'Nothing has changed since' : 'Both are the same') : `No difference matches “${filter.trim()}”`}
           lead={
-            wanted === ''
+            needle === ''
               ? times
                 ? 'Every key has the same value and type as it had then.'
                 : 'Every key has the same value and type in both namespaces.'
@@ -161,7 +161,7 @@ function OpenKey({ sides, row, onPromote, onClose }: OpenKeyProps): ReactElement
         sides={sides}
         row={row}
         renderMissing={(namespace) => <MissingKey namespace={namespace} entryKey={row.key} />}
-        onBring={onPromote === null || !isPromotable(row) ? null : promote}
+        onPromote={onPromote === null || !isPromotable(row) ? null : promote}
         onClose={onClose}
       />
     </Suspense>

@@ -23,20 +23,20 @@ export interface DetailDialogProps {
   /** Explains why a namespace does not have the key. */
   readonly renderMissing: (namespace: string) => ReactNode;
   /** Copies only this value to the second side; null if this is not possible. */
-  readonly onBring: (() => void) | null;
+  readonly onPromote: (() => void) | null;
   readonly onClose: () => void;
 }
 
 /** Dialog that compares one key on both sides: what differs, and who changed it when. */
-export function DetailDialog({ sides, row, renderMissing, onBring, onClose }: DetailDialogProps): ReactElement {
+export function DetailDialog({ sides, row, renderMissing, onPromote, onClose }: DetailDialogProps): ReactElement {
   const [shown, setShown] = useState(!row.secret);
   const { key, left, right } = row;
   const { from, to, names } = sides;
   const times = sides.kind === 'times';
   const [fromName, toName] = times ? [names.from, names.to] : [from, to];
   const [deletes, writes] = times ? ['Delete this key', 'Restore this value'] : [`Delete in ${names.to}`, `Promote to ${names.to}`];
-  const action = onBring && (
-    <Button look={left === null ? 'danger' : 'primary'} onClick={onBring}>
+  const action = onPromote && (
+    <Button variant={left === null ? 'danger' : 'primary'} onClick={onPromote}>
       {left === null ? deletes : writes}
     </Button>
   );
@@ -106,7 +106,7 @@ function Side({
               Open key
             </Link>
             {side.origin === undefined ? (
-              <Link href={paths.history(namespace, entryKey)} className={buttonStyle({ size: 'sm', look: 'quiet' })}>
+              <Link href={paths.history(namespace, entryKey)} className={buttonStyle({ size: 'sm', variant: 'quiet' })}>
                 History
               </Link>
             ) : null}

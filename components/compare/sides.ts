@@ -38,7 +38,7 @@ export interface Sides {
 }
 
 /** Compares two namespaces. Their titles are their last segments, or their whole names if the last segments are equal. */
-export function placesOf(from: string, to: string): Sides {
+export function namespaceSides(from: string, to: string): Sides {
   const [a = '', b = ''] = [from, to].map((name) => name.slice(name.lastIndexOf('/') + 1));
   return {
     kind: 'places',
@@ -51,7 +51,7 @@ export function placesOf(from: string, to: string): Sides {
 }
 
 /** @param moment time of the earlier state, in a short form and in an exact one with its time zone */
-export function timesOf(namespace: string, { short, exact }: { readonly short: string; readonly exact: string }): Sides {
+export function historySides(namespace: string, { short, exact }: { readonly short: string; readonly exact: string }): Sides {
   return {
     kind: 'times',
     from: namespace,
@@ -64,12 +64,12 @@ export function timesOf(namespace: string, { short, exact }: { readonly short: s
 
 /** Describes in words how a key differs between the sides. */
 export function stateText({ state, own }: Pick<ComparedRow, 'state' | 'own'>, { kind, names }: Sides): string {
-  const words = (kind === 'times' ? PAST_STATE_LABELS : STATE_LABELS)[own ? 'own' : state];
-  return typeof words === 'string' ? words : words(names.to);
+  const label = (kind === 'times' ? PAST_STATE_LABELS : STATE_LABELS)[own ? 'own' : state];
+  return typeof label === 'string' ? label : label(names.to);
 }
 
 /** Whether "select all" includes a row. An earlier state of a namespace is restored completely, with deletions and secrets. */
-export function isMeantByAll(row: ComparedRow, { kind }: Sides): boolean {
+export function isInSelectAll(row: ComparedRow, { kind }: Sides): boolean {
   return kind === 'times' ? row.state !== 'same' : skipReason(row) === null;
 }
 

@@ -4,7 +4,7 @@ import { cx } from '../ui/cx.ts';
 import type { ComparedRow } from '../../lib/changes/promotion.ts';
 import { type Sides, stateText } from './sides.ts';
 
-const looks = {
+const variants = {
   same: { Icon: Equal, colour: 'text-ink-faint' },
   value: { Icon: EqualNot, colour: 'text-warn' },
   type: { Icon: Type, colour: 'text-warn' },
@@ -16,7 +16,7 @@ const looks = {
 
 /** Tag that shows with a sign, a word and a colour how a key differs between the sides. */
 export function StateTag({ row, sides }: { readonly row: ComparedRow; readonly sides: Sides }): ReactElement {
-  const { Icon, colour } = looks[row.own ? 'own' : row.state];
+  const { Icon, colour } = variants[row.own ? 'own' : row.state];
   return (
     <span className={cx('inline-flex min-w-0 items-center gap-1.5 align-middle text-xs', colour)}>
       <Icon className="size-3.5 shrink-0" aria-hidden />

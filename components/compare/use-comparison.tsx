@@ -36,10 +36,10 @@ interface Side extends Pick<ReadNoticesProps, 'state' | 'queryKey'> {
 
 /** Reads what programs get, all layers at once. A restore concerns own entries only. */
 function useSide(namespace: string, at: string | null, times: boolean): Side {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const [sources = [], mayRead] = [usePolicies().get(namespace)?.inherits, useMayRead()];
   const resolves = !times && sources.length > 0;
-  const [ownOptions, layerOptions] = [wholeQuery(reader, namespace, at), inheritedQuery(reader, namespace, sources, 'layers')];
+  const [ownOptions, layerOptions] = [wholeQuery(api, namespace, at), inheritedQuery(api, namespace, sources, 'layers')];
   const own = useQuery({ ...ownOptions, enabled: !resolves });
   const layers = useQuery({ ...layerOptions, enabled: resolves, ...(sources.every(mayRead) ? {} : { refetchInterval: POLL_MS }) });
   const list = layers.data?.data;

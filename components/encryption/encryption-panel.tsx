@@ -11,19 +11,19 @@ import { Panel } from '../ui/page.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
-import { keys } from '../shell/queries/keys.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import { keys as queryKeys } from '../shell/queries/keys.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 const ENCRYPTION_POLL_MS = 3000;
 
 /** Query for the encryption status. It waits for no version, so that it works on a node that is behind. */
-function encryptionQuery(reader: Reader): UseQueryOptions<EncryptionStatus> {
+function encryptionQuery(api: ConsoleApi): UseQueryOptions<EncryptionStatus> {
   return {
-    queryKey: keys.encryption(),
+    queryKey: queryKeys.encryption(),
     refetchInterval: ENCRYPTION_POLL_MS,
     staleTime: 0,
-    queryFn: async ({ signal }) => (await fullClient(reader.client).cluster.encryption({ consistency: 'eventual', signal })).data,
+    queryFn: async ({ signal }) => (await fullClient(api.client).cluster.encryption({ consistency: 'eventual', signal })).data,
   };
 }
 
@@ -55,7 +55,7 @@ const SCRUB_TONES = { done: 'ok', queued: 'neutral', copying: 'accent', 'cleanin
 
 /** Keys, and the progress of rewrites, purges and scrubs. An unencrypted cluster has the last two as well. */
 export function EncryptionPanel(): ReactElement {
-  const { data: status, error } = useQuery(encryptionQuery(useConsole().reader));
+  const { data: status, error } = useQuery(encryptionQuery(useConsole().api));
   if (status === undefined || error !== null)
     return (
       <Panel title="Encryption at rest">
@@ -70,7 +70,7 @@ export function EncryptionPanel(): ReactElement {
     <Panel title="Encryption at rest" flush actions={<Badge tone={isOn ? 'ok' : 'neutral'}>{isOn ? 'On' : 'Off'}</Badge>}>
       <div className="flex flex-col gap-2 px-4 py-3 text-sm text-ink-soft">
         {encryptionWarnings(status).map((warning) => (
-          <Notice key={warning} look="warn" title="Warning">
+          <Notice key={warning} variant="warn" title="Warning">
             {warning}
           </Notice>
         ))}
@@ -94,7 +94,7 @@ export function EncryptionPanel(): ReactElement {
           </p>
         ) : null}
         {waitingFor.length === 0 ? null : (
-          <Notice look="wait" title="Waiting">
+          <Notice variant="wait" title="Waiting">
             {[...new Set(waitingFor)].map((reason) => (
               <p key={reason}>{reason}</p>
             ))}

@@ -39,12 +39,12 @@ const CANDIDATES_MAX = 1000;
 
 /** Returns, by the name of each client that runs the candidate of a rollout here or in a source, the name of its change request. */
 function useCandidates(namespace: string, key: string | undefined): ReadonlyMap<string, string> {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const layers = useLayers([namespace]);
   const requests = useOpenRequests().filter(
     (one) => layers.includes(one.namespace) && isActive(one.rollout?.state) && (key === undefined || one.keys?.includes(key) === true),
   );
-  const rollouts = useQueries({ queries: requests.map((request) => rolloutQuery(reader, request, CANDIDATES_MAX)) });
+  const rollouts = useQueries({ queries: requests.map((request) => rolloutQuery(api, request, CANDIDATES_MAX)) });
   return new Map(
     requests.flatMap((request, at) => {
       const isOwn = request.namespace === namespace;
@@ -59,18 +59,18 @@ function useCandidates(namespace: string, key: string | undefined): ReadonlyMap<
 
 /** Page with the clients of a namespace, or of one of its keys: what each runs, and since when. */
 export function ClientsPage({ namespace, requestsBar }: { readonly namespace: string; readonly requestsBar: ReactNode }): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const key = useSearchParams().get('key') ?? undefined;
   const query = useClients(namespace, key, undefined);
   const list = query.data?.data;
   const candidates = useCandidates(namespace, key);
-  const unavailable = new Map(useQuery(restartsQuery(reader, namespace)).data?.data.unavailable?.map((one) => [one.name, one]));
+  const unavailable = new Map(useQuery(restartsQuery(api, namespace)).data?.data.unavailable?.map((one) => [one.name, one]));
   return (
     <>
       <PathHeader path={namespace} current="Clients" />
       <ReadNotices
         state={readState(query, null)}
-        queryKey={readersQuery(reader, namespace, key, undefined).queryKey}
+        queryKey={readersQuery(api, namespace, key, undefined).queryKey}
         data={query.data}
         className="px-4 py-3"
       />

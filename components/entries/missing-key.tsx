@@ -8,8 +8,8 @@ import { historyQuery } from './queries/history.ts';
 
 /** Says who deleted a missing key, and when. */
 export function MissingKey({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement {
-  const { reader } = useConsole();
-  const last = useInfiniteQuery(historyQuery(reader, namespace, entryKey)).data?.pages[0]?.data.items[0];
+  const { api } = useConsole();
+  const last = useInfiniteQuery(historyQuery(api, namespace, entryKey)).data?.pages[0]?.data.items[0];
   if (last?.deleted !== true)
     return (
       <>

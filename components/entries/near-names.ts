@@ -1,7 +1,7 @@
 import { editDistance } from '../../lib/kernel/edit-distance.ts';
 
 /** Maximum number of wrong letters in a long name. In a short name, only one may be wrong, because two make a different name. */
-const SLIPS_MAX = 2;
+const TYPOS_MAX = 2;
 const SHORT = 5;
 
 /**
@@ -11,16 +11,16 @@ const SHORT = 5;
  * @param names existing names
  */
 export function nearNames(name: string, names: readonly string[], countMax = 3): readonly string[] {
-  const wanted = name.toLowerCase();
-  const slips = wanted.length < SHORT ? 1 : SLIPS_MAX;
+  const typed = name.toLowerCase();
+  const typos = typed.length < SHORT ? 1 : TYPOS_MAX;
   return names
     .flatMap((known) => {
       const other = known.toLowerCase();
       if (known === name) return [];
-      const away = Math.abs(other.length - wanted.length) > slips ? slips + 1 : editDistance(wanted, other);
-      if (away <= slips) return [{ known, away }];
-      const begins = wanted.length > 2 && (other.startsWith(wanted) || wanted.startsWith(`${other}/`));
-      return begins ? [{ known, away: slips + 1 + Math.abs(other.length - wanted.length) }] : [];
+      const away = Math.abs(other.length - typed.length) > typos ? typos + 1 : editDistance(typed, other);
+      if (away <= typos) return [{ known, away }];
+      const begins = typed.length > 2 && (other.startsWith(typed) || typed.startsWith(`${other}/`));
+      return begins ? [{ known, away: typos + 1 + Math.abs(other.length - typed.length) }] : [];
     })
     .toSorted((a, b) => a.away - b.away)
     .slice(0, countMax)

@@ -42,12 +42,12 @@ interface PathHeaderProps {
 /** Title, actions and tabs of every page about a service or namespace. Its height does not depend on the tab or on what has loaded. */
 export function PathHeader(props: PathHeaderProps): ReactElement {
   const { path, environments } = props;
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const may = useMayIn();
   const namespaces = environments ?? [path];
   // A service has no record of its own, so its last environment describes it.
   const main = namespaces.at(-1);
-  const about = useQuery({ ...namespaceQuery(reader, main ?? path), enabled: main !== undefined }).data?.data;
+  const about = useQuery({ ...namespaceQuery(api, main ?? path), enabled: main !== undefined }).data?.data;
   const [open, dialog] = useActionDialog(path);
   const partners = partnersOf(main ?? path, useNamespaceNames() ?? []);
   const parent = serviceOf(path);
@@ -86,7 +86,7 @@ export function PathHeader(props: PathHeaderProps): ReactElement {
           </>
         )}
         {main === undefined && props.current === 'Keys' && may('admin', path) ? (
-          <Button look="primary" onClick={() => open({ kind: 'new-service' })}>
+          <Button variant="primary" onClick={() => open({ kind: 'new-service' })}>
             New service
           </Button>
         ) : null}

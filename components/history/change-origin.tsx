@@ -19,7 +19,7 @@ const REQUESTS_MAX = 200;
  * @param events those of the namespace, newest first
  */
 export function useOrigins(namespace: string, events: readonly AuditEvent[]): (version: string) => ReactElement | null {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const seesRequests = useMay('editor', namespace);
   const publications = events.filter(({ action }) => action === 'request.published' || action === 'request.emergency');
   const newest = publications[0]?.version;
@@ -27,11 +27,8 @@ export function useOrigins(namespace: string, events: readonly AuditEvent[]): (v
     queryKey: keys.publishedRequests(namespace, newest),
     enabled: seesRequests && newest !== undefined,
     queryFn: async ({ signal }) =>
-      (
-        await reader.client.changeRequests
-          .list({ ...reader.options(null), namespace, state: 'published', limit: REQUESTS_MAX, signal })
-          .page()
-      ).data.items,
+      (await api.client.changeRequests.list({ ...api.options(null), namespace, state: 'published', limit: REQUESTS_MAX, signal }).page())
+        .data.items,
   });
   return (version) => {
     const event = publications.find((one) => one.version === version);

@@ -20,7 +20,7 @@ import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
 import { type PastChange, currentEntries, pastChangeQuery } from '../entries/queries/change.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { changedSinceText, DELETED_SINCE, revertMessage } from '../entries/review/edit-messages.ts';
 import { changeTitle } from './changes.ts';
 
@@ -38,11 +38,11 @@ export interface ChangeViewProps {
 
 /** One change: its author, message and diff. Reverting it leaves later changes of other keys alone. */
 export function ChangeView({ namespace, version, time, origin, isLatest, onRestore }: ChangeViewProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const writes = useMay('editor', namespace);
-  const options = pastChangeQuery(reader, namespace, version, time);
+  const options = pastChangeQuery(api, namespace, version, time);
   const query = useQuery(options);
-  const revert = useMutation({ mutationFn: async (change: PastChange) => reviewRevert(reader, change) });
+  const revert = useMutation({ mutationFn: async (change: PastChange) => reviewRevert(api, change) });
   const change = query.data;
   if (change === null)
     return <EmptyState title="Change not found" lead="It is not a change of this namespace, or it is older than the history retention." />;
@@ -74,26 +74,26 @@ export function ChangeView({ namespace, version, time, origin, isLatest, onResto
           <Button onClick={() => onRestore(version)}>{writes ? 'Restore to this point' : 'Compare with now'}</Button>
         )}
         {writes && edits.length > purged.length ? (
-          <Button look="primary" disabled={revert.isPending} onClick={() => revert.mutate(change)}>
+          <Button variant="primary" disabled={revert.isPending} onClick={() => revert.mutate(change)}>
             <Undo2 aria-hidden />
             Revert
           </Button>
         ) : null}
       </div>
-      {revert.error === null ? null : <Notice look="bad" live="assertive" title={revert.error.message} />}
+      {revert.error === null ? null : <Notice variant="bad" live="assertive" title={revert.error.message} />}
       {expired.length === 0 ? null : (
-        <Notice look="warn" title={`Past the history retention, and neither shown nor reverted: ${expired.join(', ')}`} />
+        <Notice variant="warn" title={`Past the history retention, and neither shown nor reverted: ${expired.join(', ')}`} />
       )}
       {purged.length === 0 ? null : (
-        <Notice look="info" title={`The previous value was purged, so these keys cannot be reverted: ${purged.join(', ')}`} />
+        <Notice variant="info" title={`The previous value was purged, so these keys cannot be reverted: ${purged.join(', ')}`} />
       )}
       {edits.length === 0 ? null : <EditList namespace={namespace} edits={edits} />}
     </section>
   );
 }
 
-async function reviewRevert(reader: Reader, change: PastChange): Promise<void> {
-  const entries = await currentEntries(reader, change.edits);
+async function reviewRevert(api: ConsoleApi, change: PastChange): Promise<void> {
+  const entries = await currentEntries(api, change.edits);
   const edits = change.edits
     .map(({ namespace, key, before, after }, at): Edit => {
       const entry = entries[at] ?? null;

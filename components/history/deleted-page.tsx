@@ -26,16 +26,16 @@ import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
 
 /** Page with the deleted keys of a namespace: their last values, a button that restores them, and links to their histories. */
 export function DeletedPage({ namespace, failure }: { readonly namespace: string; readonly failure: FirstFailure | null }): ReactElement {
-  const { reader } = useConsole();
-  const options = deletedQuery(reader, namespace);
+  const { api } = useConsole();
+  const options = deletedQuery(api, namespace);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
   const [filter, setFilter] = useState('');
   const [restoring, setRestoring] = useState<Revision | null>(null);
   const writes = useMay('editor', namespace);
   const loaded = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
-  const wanted = filter.trim().toLowerCase();
-  const shown = wanted === '' ? loaded : loaded.filter(({ key }) => key.toLowerCase().includes(wanted));
+  const needle = filter.trim().toLowerCase();
+  const shown = needle === '' ? loaded : loaded.filter(({ key }) => key.toLowerCase().includes(needle));
   const state = readState(list, failure);
   const read = list.data?.pages[0]?.meta;
   return (
@@ -63,7 +63,7 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
         <EmptyState title="No deleted keys" lead="Deleted keys are listed here for as long as their history is kept." />
       ) : (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto">
-          {shown.length === 0 && wanted !== '' ? (
+          {shown.length === 0 && needle !== '' ? (
             <p className="p-4 text-sm text-ink-soft">No deleted key matches “{filter.trim()}”.</p>
           ) : (
             <DeletedTable namespace={namespace} deletions={shown} onRestore={writes ? setRestoring : null} />

@@ -36,8 +36,8 @@ export interface HistoryPageProps {
 
 /** Page with all existing revisions of a key: who has changed what, when and why. Any two of them can be compared, and any one restored. */
 export function HistoryPage({ namespace, entryKey, failure }: HistoryPageProps): ReactElement {
-  const { reader } = useConsole();
-  const options = historyQuery(reader, namespace, entryKey);
+  const { api } = useConsole();
+  const options = historyQuery(api, namespace, entryKey);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
   const revisions = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
@@ -134,11 +134,11 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
         {notices}
         {selected && <RevisionHeading revision={selected} source={sources.get(selected.version)} />}
         {newest.deleted ? (
-          <Notice look="info" title={`This key was deleted by ${newest.author}`}>
+          <Notice variant="info" title={`This key was deleted by ${newest.author}`}>
             {writes ? 'To bring the key back, choose a revision and restore it.' : null}
           </Notice>
         ) : null}
-        {writes ? null : <Notice look="info" title="As a viewer, you can compare revisions but not restore them." />}
+        {writes ? null : <Notice variant="info" title="As a viewer, you can compare revisions but not restore them." />}
         <Comparison
           pair={pair}
           before={before}
@@ -168,9 +168,9 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
 
 /** Returns one side of the comparison, from the loaded list if it contains the revision, and otherwise with a separate request. */
 function useSide(namespace: string, key: string, revision: number, loaded: readonly Revision[]): Side {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const known = loaded.find((each) => each.revision === revision);
-  const query = useQuery({ ...revisionQuery(reader, namespace, key, revision), enabled: revision > 0 && known === undefined });
+  const query = useQuery({ ...revisionQuery(api, namespace, key, revision), enabled: revision > 0 && known === undefined });
   if (revision === 0) return { kind: 'nothing' };
   const found = known ?? query.data?.data;
   if (found?.purged === true || isConfmanError(query.error, 'revision-purged')) return { kind: 'purged' };
@@ -180,11 +180,11 @@ function useSide(namespace: string, key: string, revision: number, loaded: reado
 
 /** Returns the program that has written each version. The audit knows it for as many changes as fit on one of its pages. */
 function useSources(namespace: string, key: string, newest: string): ReadonlyMap<string, ReturnType<typeof sourceOf>> {
-  const { reader } = useConsole();
-  const { data, isFetching, refetch } = useInfiniteQuery(auditQuery(reader, { namespace, key }));
-  const [askedFor, setAskedFor] = useState(newest);
-  if (askedFor !== newest && !isFetching) {
-    setAskedFor(newest);
+  const { api } = useConsole();
+  const { data, isFetching, refetch } = useInfiniteQuery(auditQuery(api, { namespace, key }));
+  const [fetchedFor, setFetchedFor] = useState(newest);
+  if (fetchedFor !== newest && !isFetching) {
+    setFetchedFor(newest);
     void refetch();
   }
   return useMemo(

@@ -20,14 +20,14 @@ const InfoDialog = lazyPart(async () => (await import('../ui/info-dialog.tsx')).
 /** Last value of a deleted key. It is read when its row becomes visible. */
 export function LastValue({ deletion }: { readonly deletion: Revision }): ReactElement {
   const { namespace, key } = deletion;
-  const place = useRef<HTMLSpanElement>(null);
-  const isSeen = useSeen(place);
+  const element = useRef<HTMLSpanElement>(null);
+  const isSeen = useSeen(element);
   const { data, error } = useLast(deletion, isSeen);
   const isSecret = isSecretKey(useEnvironment(namespace), key, data?.data.value);
   const last = data?.data;
   const value = last === undefined ? null : <PlainValue value={last.value ?? ''} type={last.type} />;
   return (
-    <span ref={place} className="block min-h-5">
+    <span ref={element} className="block min-h-5">
       {error === null ? null : isConfmanError(error, 'revision-purged') ? (
         <PurgedTag />
       ) : (
@@ -53,22 +53,22 @@ export function RestoreLast({ deletion, onClose }: { readonly deletion: Revision
 }
 
 function useLast({ namespace, key, revision }: Revision, enabled: boolean) {
-  const { reader } = useConsole();
-  return useQuery({ ...revisionQuery(reader, namespace, key, revision - 1), enabled: enabled && revision > 1 });
+  const { api } = useConsole();
+  return useQuery({ ...revisionQuery(api, namespace, key, revision - 1), enabled: enabled && revision > 1 });
 }
 
 /** Returns whether an element has ever been visible. */
-function useSeen(place: { readonly current: Element | null }): boolean {
+function useSeen(element: { readonly current: Element | null }): boolean {
   const [isSeen, setSeen] = useState(false);
   useEffect(() => {
-    if (place.current === null) return;
+    if (element.current === null) return;
     const observer = new IntersectionObserver((entries) => {
       if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
       setSeen(true);
       observer.disconnect();
     });
-    observer.observe(place.current);
+    observer.observe(element.current);
     return () => observer.disconnect();
-  }, [place]);
+  }, [element]);
   return isSeen;
 }

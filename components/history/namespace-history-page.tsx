@@ -8,7 +8,7 @@ import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { fromFieldTime, toFieldTime } from '../audit/describe.ts';
-import { timesOf } from '../compare/sides.ts';
+import { historySides } from '../compare/sides.ts';
 import { useOrigins } from './change-origin.tsx';
 import { changesOf, changeTitle, type NamespaceChange } from './changes.ts';
 import { EarlierHistory } from './earlier-history.tsx';
@@ -65,10 +65,10 @@ export interface NamespaceHistoryPageProps {
 
 /** Page with the history of a namespace. It shows what has changed, and the state at any time, which can be restored. */
 export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPageProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const { choice } = useZoneChoice();
   const momentText = useMomentText();
-  const options = changesQuery(reader, namespace);
+  const options = changesQuery(api, namespace);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
   const events = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
@@ -79,7 +79,7 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
   const { query, write } = useAddress();
   const view = pastFrom(query);
   const { at } = view;
-  const go = (part: Partial<PastAddress>): void => {
+  const navigate = (part: Partial<PastAddress>): void => {
     const now = pastFrom(new URLSearchParams(window.location.search));
     write(pastAddress(namespace, { ...now, ...part }));
   };
@@ -100,7 +100,7 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
               type="datetime-local"
               step={1}
               value={toFieldTime(time !== null && !Number.isNaN(Date.parse(time)) ? time : undefined, choice === 'utc')}
-              onChange={(event) => go({ at: fromFieldTime(event.target.value, choice === 'utc') ?? null, key: null })}
+              onChange={(event) => navigate({ at: fromFieldTime(event.target.value, choice === 'utc') ?? null, key: null })}
               className="w-auto!"
             />
           </label>
@@ -131,11 +131,11 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
                 origin={originOf(selected)}
                 isLatest={selected === changes[0]?.version}
                 time={changes.find(({ version }) => version === selected)?.first.time}
-                onRestore={(point) => go({ at: point, key: null })}
+                onRestore={(point) => navigate({ at: point, key: null })}
               />
             )
           ) : (
-            <Comparison key={at} sides={timesOf(namespace, momentText(time ?? at))} at={at} view={view} onView={go} />
+            <Comparison key={at} sides={historySides(namespace, momentText(time ?? at))} at={at} view={view} onView={navigate} />
           )}
         </div>
       </div>

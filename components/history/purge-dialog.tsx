@@ -56,7 +56,7 @@ function requestLinks(lead: string, namespace: string, numbers: readonly number[
 
 function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElement {
   const { namespace, key } = newest;
-  const { config } = useConsole().reader.client;
+  const { config } = useConsole().api.client;
   const queries = useQueryClient();
   const { data: plan, notice } = useSnapshot(async () => (await config.dryRunPurge(namespace, key, { revisions: [revision] })).data);
   const [addsEqual, setAddsEqual] = useState(false);
@@ -84,7 +84,7 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
   if (purge.data !== undefined && purge.data.pending.length > 0)
     return (
       <InfoDialog onClose={onClose} title={`Purge old values of ${key}`}>
-        <Notice look="wait" live="assertive" title={`The purge has not reached these groups yet: ${purge.data.pending.join(', ')}`}>
+        <Notice variant="wait" live="assertive" title={`The purge has not reached these groups yet: ${purge.data.pending.join(', ')}`}>
           They keep the value until they respond. The cluster retries by itself, and the cluster page shows the progress.
         </Notice>
       </InfoDialog>
@@ -103,7 +103,7 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
     >
       <p>Erases the value of revision {formatNumber(revision)} on every node. Author, time and message stay. This cannot be undone.</p>
       <div className="flex flex-col gap-3 text-sm text-ink">
-        <Notice look="warn" title="Change a leaked credential first">
+        <Notice variant="warn" title="Change a leaked credential first">
           Older backups, clients and everybody who has read the value still have it.
         </Notice>
         {plan === undefined ? (
@@ -114,7 +114,7 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
               <p>You cannot read the values of this key, so other revisions were not checked for the same value.</p>
             ) : null}
             {plan.sameValue?.includes(newest.revision) === true ? (
-              <Notice look="warn" title="The current revision has the same value, and keeps it." />
+              <Notice variant="warn" title="The current revision has the same value, and keeps it." />
             ) : null}
             {equal.length === 0 ? null : (
               <CheckField checked={addsEqual} onChange={setAddsEqual}>

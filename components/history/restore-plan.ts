@@ -48,10 +48,14 @@ export interface Pair {
  *
  * @param oldest the oldest revision that still exists, if it is known
  */
-export function pairFrom(asked: { readonly from: string | null; readonly to: string | null }, newest: number, oldest: number | null): Pair {
-  const to = revisionIn(asked.to, newest) ?? newest;
+export function pairFrom(
+  requested: { readonly from: string | null; readonly to: string | null },
+  newest: number,
+  oldest: number | null,
+): Pair {
+  const to = revisionIn(requested.to, newest) ?? newest;
   const before = to - 1;
-  const from = asked.from === '0' ? 0 : revisionIn(asked.from, newest);
+  const from = requested.from === '0' ? 0 : revisionIn(requested.from, newest);
   // The revision before the oldest existing one is not available for a comparison.
   return { from: from ?? (oldest !== null && before < oldest ? 0 : before), to };
 }

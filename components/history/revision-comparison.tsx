@@ -59,7 +59,7 @@ export function Comparison({ pair, before, after, choices, onPair, onRestore, on
           </Button>
         )}
         {onRestore === null ? null : (
-          <Button look="primary" className="max-sm:w-full" onClick={onRestore}>
+          <Button variant="primary" className="max-sm:w-full" onClick={onRestore}>
             <RotateCcw aria-hidden />
             Restore revision {formatNumber(pair.to)}
           </Button>
@@ -98,9 +98,9 @@ function Choice({ label, value, offered, onChange }: ChoiceProps): ReactElement 
 function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'before' | 'after'>): ReactElement | null {
   if (after.kind === 'purged') return null;
   if (before.kind === 'gone' || after.kind === 'gone') {
-    const gone = before.kind === 'gone' ? pair.from : pair.to;
+    const expired = before.kind === 'gone' ? pair.from : pair.to;
     return (
-      <Notice look="info" title={`Revision ${formatNumber(gone)} is no longer kept`}>
+      <Notice variant="info" title={`Revision ${formatNumber(expired)} is no longer kept`}>
         It was removed by the retention policy. Choose another one.
       </Notice>
     );
@@ -128,7 +128,7 @@ function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'bef
   const [left, right] = [before.kind === 'nothing' ? null : before.revision, after.revision];
   return (
     <>
-      <What left={left} right={right} />
+      <DifferenceNote left={left} right={right} />
       <Secret
         namespace={right.namespace}
         entryKey={right.key}
@@ -149,7 +149,7 @@ function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'bef
 }
 
 /** Differences that the comparison of the texts does not show. */
-function What({ left, right }: { readonly left: Revision | null; readonly right: Revision }): ReactElement | null {
+function DifferenceNote({ left, right }: { readonly left: Revision | null; readonly right: Revision }): ReactElement | null {
   if (left === null) return null;
   if (left.value === null && right.value === null) return <p className="text-sm text-ink-soft">Neither revision has a value.</p>;
   if (!left.deleted && !right.deleted && left.type !== right.type)

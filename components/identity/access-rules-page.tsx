@@ -22,12 +22,12 @@ const TestAccessDialog = lazyPart(async () => (await import('./test-access-dialo
 const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
 
 /** Revision of a rule that somebody else has deleted while it was being changed. */
-const GONE = 0;
+const DELETED_REVISION = 0;
 
 /** Page with the access rules, which give access to accounts and tokens of other systems. */
 export function AccessRulesPage(): ReactElement {
-  const { reader } = useConsole();
-  const list = useQuery({ queryKey: keys.accessRules(), queryFn: ({ signal }) => fullClient(reader.client).accessRules.list({ signal }) });
+  const { api } = useConsole();
+  const list = useQuery({ queryKey: keys.accessRules(), queryFn: ({ signal }) => fullClient(api.client).accessRules.list({ signal }) });
   const [changing, setChanging] = useState<AccessRuleDocument | 'new' | null>(null);
   const [removing, setRemoving] = useState<AccessRuleDocument | null>(null);
   const [trying, setTrying] = useState(false);
@@ -36,14 +36,14 @@ export function AccessRulesPage(): ReactElement {
       setChanging(null);
       setRemoving(null);
     },
-    (now) => {
+    (current) => {
       // The open dialog keeps what was typed. Another attempt replaces the version that the user was warned about, or creates the rule
       // anew.
-      setChanging((open) => (open === null || open === 'new' ? open : (now ?? { ...open, revision: GONE })));
-      setRemoving((open) => (open === null ? null : now));
+      setChanging((open) => (open === null || open === 'new' ? open : (current ?? { ...open, revision: DELETED_REVISION })));
+      setRemoving((open) => (open === null ? null : current));
     },
   );
-  const attempt = useMutation({ mutationFn: async (body: TryAccessRequest) => fullClient(reader.client).accessRules.try(body) });
+  const attempt = useMutation({ mutationFn: async (body: TryAccessRequest) => fullClient(api.client).accessRules.try(body) });
   const rules = list.data?.data.items;
   return (
     <ConsolePage
@@ -53,7 +53,7 @@ export function AccessRulesPage(): ReactElement {
       actions={
         <>
           <Button onClick={() => (attempt.reset(), setTrying(true))}>Test rules</Button>
-          <Button look="primary" disabled={rules === undefined} onClick={() => (change.reset(), setChanging('new'))}>
+          <Button variant="primary" disabled={rules === undefined} onClick={() => (change.reset(), setChanging('new'))}>
             <Plus aria-hidden />
             New access rule
           </Button>
@@ -77,13 +77,18 @@ export function AccessRulesPage(): ReactElement {
       <Suspense>
         {changing === null ? null : (
           <RuleDialog
-            kept={changing === 'new' ? null : changing}
+            stored={changing === 'new' ? null : changing}
             issuers={list.data?.data.issuers ?? []}
             pending={change.pending}
             error={change.error}
-            toConfirm={change.toConfirm}
+            needsConfirmation={change.needsConfirmation}
             onSubmit={(name, rule, confirm) =>
-              change.submit({ name, rule, confirm, revision: changing === 'new' || changing.revision === GONE ? null : changing.revision })
+              change.submit({
+                name,
+                rule,
+                confirm,
+                revision: changing === 'new' || changing.revision === DELETED_REVISION ? null : changing.revision,
+              })
             }
             onRemove={() => {
               change.reset();
@@ -96,12 +101,14 @@ export function AccessRulesPage(): ReactElement {
         {removing === null ? null : (
           <ConfirmDialog
             title={`Delete the access rule ${removing.name}?`}
-            submit={change.toConfirm ? 'Delete anyway' : 'Delete rule'}
+            submit={change.needsConfirmation ? 'Delete anyway' : 'Delete rule'}
             submitting="Deleting"
             danger
             pending={change.pending}
             error={change.error}
-            onSubmit={() => change.submit({ name: removing.name, rule: null, revision: removing.revision, confirm: change.toConfirm })}
+            onSubmit={() =>
+              change.submit({ name: removing.name, rule: null, revision: removing.revision, confirm: change.needsConfirmation })
+            }
             onClose={() => setRemoving(null)}
           >
             <p>Whoever has access only through this rule loses it immediately.</p>

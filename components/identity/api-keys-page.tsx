@@ -33,11 +33,11 @@ const NOW_MS = 60_000;
 
 /** Page with the API keys of the cluster. */
 export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
-  const { reader, session } = useConsole();
-  const options = apiKeysQuery(reader);
+  const { api, session } = useConsole();
+  const options = apiKeysQuery(api);
   const list = useInfiniteQuery(options);
   const nowMs = useNow(NOW_MS);
-  const [ended, setEnded] = useState(false);
+  const [showInactive, setShowInactive] = useState(false);
   const [creating, setCreating] = useState(false);
   const [revoking, setRevoking] = useState<ApiKey | null>(null);
   const create = useCreateKey(() => setCreating(false));
@@ -54,14 +54,14 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
 
   const all = sortKeys(list.data?.pages.flatMap(({ data }) => data.items) ?? [], nowMs);
   const active = all.filter((key) => isInForce(key, nowMs));
-  const over = all.length - active.length;
+  const inactiveCount = all.length - active.length;
   return (
     <ConsolePage
       title="API keys"
       lead={LEAD}
       read={list.data?.pages[0]?.meta}
       actions={
-        <Button look="primary" onClick={() => (create.reset(), setCreating(true))}>
+        <Button variant="primary" onClick={() => (create.reset(), setCreating(true))}>
           <Plus aria-hidden />
           New API key
         </Button>
@@ -79,15 +79,17 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
           flush
           title={pluralize(active.length, 'active key', 'active keys')}
           actions={
-            over === 0 ? null : (
-              <Button size="sm" look="quiet" aria-pressed={ended} onClick={() => setEnded(!ended)}>
-                {ended ? 'Hide revoked and expired keys' : `Show ${pluralize(over, 'revoked or expired key', 'revoked or expired keys')}`}
+            inactiveCount === 0 ? null : (
+              <Button size="sm" variant="quiet" aria-pressed={showInactive} onClick={() => setShowInactive(!showInactive)}>
+                {showInactive
+                  ? 'Hide revoked and expired keys'
+                  : `Show ${pluralize(inactiveCount, 'revoked or expired key', 'revoked or expired keys')}`}
               </Button>
             )
           }
         >
           <KeysTable
-            keys={ended ? all : active}
+            keys={showInactive ? all : active}
             own={session.key.id}
             nowMs={nowMs}
             onRevoke={(key) => {
@@ -125,7 +127,7 @@ export function NoAccess(): ReactElement {
   return (
     <ConsolePage title="API keys" lead={LEAD}>
       <div className="flex max-w-3xl flex-col gap-4">
-        <Notice look="info" title="Only administrators can manage access">
+        <Notice variant="info" title="Only administrators can manage access">
           This needs the admin role for the whole cluster. Ask an administrator if you need more permissions.
         </Notice>
         <Panel title="Your permissions">

@@ -2,7 +2,7 @@
 
 import { useMutation } from '@tanstack/react-query';
 import { type ReactElement, useState } from 'react';
-import { usernameFault } from '../../lib/contract/users.ts';
+import { usernameError } from '../../lib/contract/users.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
@@ -13,9 +13,9 @@ import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Invites an administrator, and opens the invitation in this tab. */
 export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
-  const { client } = useConsole().reader;
+  const { client } = useConsole().api;
   const idempotent = useIdempotent();
-  const [fault, setFault] = useState<string | null>(null);
+  const [fieldError, setFieldError] = useState<string | null>(null);
   const { isPending, isSuccess, error, mutate } = useMutation({
     mutationFn: async (username: string) => {
       const { url } = (await idempotent(username, async (options) => fullClient(client).users.invite({ username, role: 'admin' }, options)))
@@ -29,8 +29,8 @@ export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }
   });
   const submit = (form: FormData): void => {
     const username = fieldText(form, 'username');
-    const found = usernameFault(username);
-    setFault(found);
+    const found = usernameError(username);
+    setFieldError(found);
     if (found === null) mutate(username);
   };
   return (
@@ -44,7 +44,7 @@ export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }
       onSubmit={submit}
       onClose={onClose}
     >
-      <Field label="Username" error={fault}>
+      <Field label="Username" error={fieldError}>
         {(control) => <TextInput {...control} name="username" autoCapitalize="none" spellCheck={false} />}
       </Field>
     </FormDialog>

@@ -13,7 +13,7 @@ const FirstAccountDialog = lazyPart(async () => (await import('./first-account-d
 
 /** Offers an administrator who has signed in with an API key a user account, until a user has signed in. */
 export function FirstAccount(): ReactElement | null {
-  const { reader, session } = useConsole();
+  const { api, session } = useConsole();
   const [isOpen, setIsOpen] = useState(false);
   const enabled = session.actor.kind === 'key' && administers(session);
   const { data: isFirst } = useQuery({
@@ -21,9 +21,9 @@ export function FirstAccount(): ReactElement | null {
     enabled,
     staleTime: 0,
     queryFn: async ({ signal }) => {
-      const { data: local } = await fullClient(reader.client).users.list({ signal });
+      const { data: local } = await fullClient(api.client).users.list({ signal });
       if (!local.enabled || local.items.some(({ state }) => state === 'active')) return false;
-      return (await fullClient(reader.client).people.list({ signal, limit: 1 }).page()).data.items.length === 0;
+      return (await fullClient(api.client).people.list({ signal, limit: 1 }).page()).data.items.length === 0;
     },
   });
   if (!isOpen && !(enabled && isFirst === true)) return null;

@@ -3,8 +3,8 @@
 import { type ReactElement, useState } from 'react';
 import { type Role, ROLES } from '../../lib/contract/model.ts';
 import type { InviteUserRequest } from '../../lib/contract/schemas/users.ts';
-import { scopeFault } from '../../lib/contract/names.ts';
-import { usernameFault } from '../../lib/contract/users.ts';
+import { scopeError } from '../../lib/contract/names.ts';
+import { usernameError } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
@@ -24,12 +24,12 @@ export interface InviteDialogProps {
 /** Dialog for a new local user and their permissions. */
 export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialogProps): ReactElement {
   const [role, setRole] = useState<Role | ''>('editor');
-  const [faults, setFaults] = useState<Record<'username' | 'scope', string | null>>({ username: null, scope: null });
+  const [fieldErrors, setFieldErrors] = useState<Record<'username' | 'scope', string | null>>({ username: null, scope: null });
   const submit = (form: FormData): void => {
     const [username, name] = [fieldText(form, 'username'), fieldText(form, 'name')];
     const [namespaces, groups] = [[...scopeOf(fieldText(form, 'scope'))], [...scopeOf(fieldText(form, 'groups'))]];
-    const found = { username: usernameFault(username), scope: namespaces.map(scopeFault).find((fault) => fault !== null) ?? null };
-    setFaults(found);
+    const found = { username: usernameError(username), scope: namespaces.map(scopeError).find((message) => message !== null) ?? null };
+    setFieldErrors(found);
     if (found.username !== null || found.scope !== null) return;
     onSubmit({
       username,
@@ -51,14 +51,14 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
       onSubmit={submit}
       onClose={onClose}
     >
-      <Field label="Username" error={faults.username}>
+      <Field label="Username" error={fieldErrors.username}>
         {(control) => <TextInput {...control} name="username" autoComplete="off" autoCapitalize="none" spellCheck={false} />}
       </Field>
       <Field label="Display name (optional)">
         {(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}
       </Field>
       <RoleChoice value={role} roles={[...ROLES, '']} onChange={setRole} />
-      <ScopeField error={faults.scope} disabled={role === ''} />
+      <ScopeField error={fieldErrors.scope} disabled={role === ''} />
       {role === '' ? null : <RevealField />}
       <Field label="Groups (optional)" hint={GROUPS_HINT}>
         {(control) => <TextInput {...control} name="groups" spellCheck={false} />}

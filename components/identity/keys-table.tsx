@@ -112,7 +112,7 @@ function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement 
       </Td>
       <Td className="text-right">
         {inForce ? (
-          <Button size="sm" look="quiet" onClick={() => onRevoke(apiKey)} aria-label={`Revoke ${name}`}>
+          <Button size="sm" variant="quiet" onClick={() => onRevoke(apiKey)} aria-label={`Revoke ${name}`}>
             <Ban aria-hidden />
             Revoke
           </Button>

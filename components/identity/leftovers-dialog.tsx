@@ -34,14 +34,16 @@ export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: Leftover
     <InfoDialog
       onClose={onClose}
       actions={
-        <Button look="danger" disabled={!leftovers.items.some(isOpen)} onClick={() => void revoke(leftovers.items.filter(isOpen))}>
+        <Button variant="danger" disabled={!leftovers.items.some(isOpen)} onClick={() => void revoke(leftovers.items.filter(isOpen))}>
           Revoke all
         </Button>
       }
       title={`${name} is removed, but left these behind`}
       description="They stay in effect until you revoke them. Services that use a revoked key lose access at once."
     >
-      {leftovers.complete ? null : <Notice look="warn" title="This list may be incomplete. Run confman users leftovers to check again." />}
+      {leftovers.complete ? null : (
+        <Notice variant="warn" title="This list may be incomplete. Run confman users leftovers to check again." />
+      )}
       <ul className="flex flex-col gap-3 text-sm" aria-live="polite">
         {leftovers.items.map((item) => {
           const outcome = outcomes.get(item);

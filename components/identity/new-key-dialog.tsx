@@ -2,7 +2,7 @@
 
 import { type ReactElement, useState } from 'react';
 import { type Role, ROLES } from '../../lib/contract/model.ts';
-import { scopeFault } from '../../lib/contract/names.ts';
+import { scopeError } from '../../lib/contract/names.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
@@ -37,19 +37,19 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
   const choices: readonly Choice[] = ownerRole === undefined ? [...ROLES, 'backup'] : ROLES.slice(0, ROLES.indexOf(ownerRole) + 1);
   const [role, setRole] = useState<Choice>(ownerRole ?? 'viewer');
   const [lifetime, setLifetime] = useState<Lifetime>(ownerRole === undefined ? 'never' : 'quarter');
-  const [faults, setFaults] = useState<{ readonly name?: string; readonly scope?: string; readonly day?: string }>({});
+  const [fieldErrors, setFieldErrors] = useState<{ readonly name?: string; readonly scope?: string; readonly day?: string }>({});
 
   const submit = (form: FormData): void => {
     const name = fieldText(form, 'name');
     const scope = scopeOf(fieldText(form, 'scope'));
-    const wrong = scope.map((namespace) => ({ namespace, fault: scopeFault(namespace) })).find(({ fault }) => fault !== null);
+    const invalid = scope.map((namespace) => ({ namespace, message: scopeError(namespace) })).find(({ message }) => message !== null);
     const expiresAt = expiryOf(lifetime, fieldText(form, 'day'), Date.now());
     const found = {
       ...(name === '' ? { name: 'Enter a name.' } : {}),
-      ...(wrong === undefined ? {} : { scope: `${wrong.namespace}: ${wrong.fault ?? ''}` }),
+      ...(invalid === undefined ? {} : { scope: `${invalid.namespace}: ${invalid.message ?? ''}` }),
       ...(expiresAt === undefined ? { day: 'Choose a day in the future.' } : {}),
     };
-    setFaults(found);
+    setFieldErrors(found);
     if (Object.keys(found).length > 0 || expiresAt === undefined) return;
     onSubmit({
       name,
@@ -76,14 +76,14 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       <Field
         label="Name"
         hint={ownerRole === undefined ? 'Who or what uses it, for example billing-service' : 'What it is for, for example laptop'}
-        error={faults.name}
+        error={fieldErrors.name}
       >
         {(control) => <TextInput {...control} name="name" maxLength={100} spellCheck={false} autoCapitalize="none" />}
       </Field>
       <RoleChoice roles={choices} value={role} onChange={setRole} />
       <ScopeField
         limitedHint={role === 'admin' ? 'An admin key that is limited to namespaces cannot manage keys or cluster members.' : undefined}
-        error={faults.scope}
+        error={fieldErrors.scope}
         disabled={role === 'backup'}
       />
       {role === 'backup' ? null : <RevealField />}
@@ -100,7 +100,7 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
           )}
         </Field>
         {lifetime === 'date' ? (
-          <Field label="Last day" error={faults.day} className="min-w-36 flex-1">
+          <Field label="Last day" error={fieldErrors.day} className="min-w-36 flex-1">
             {(control) => <TextInput {...control} name="day" type="date" />}
           </Field>
         ) : null}

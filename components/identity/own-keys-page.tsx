@@ -31,21 +31,21 @@ const NOW_MS = 60_000;
 
 /** Page with the personal access tokens of the signed-in user. */
 export function OwnKeysPage(): ReactElement {
-  const { reader, session } = useConsole();
+  const { api, session } = useConsole();
   const queries = useQueryClient();
   const nowMs = useNow(NOW_MS);
   const isPerson = session.issuer !== undefined;
   const [creating, setCreating] = useState(false);
   const list = useQuery({
     queryKey: keys.ownKeys(),
-    queryFn: ({ signal }) => fullClient(reader.client).ownKeys.list({ signal }),
+    queryFn: ({ signal }) => fullClient(api.client).ownKeys.list({ signal }),
     enabled: isPerson,
   });
   const idempotent = useIdempotent();
   // The response contains the secret, which must not stay in a cache.
   const create = useMutation({
     mutationFn: async (body: CreateOwnKeyRequest) =>
-      idempotent(body, async (options) => fullClient(reader.client).ownKeys.create(body, options)),
+      idempotent(body, async (options) => fullClient(api.client).ownKeys.create(body, options)),
     onSuccess: () => {
       setCreating(false);
       void showAcknowledged(queries, keys.ownKeys());
@@ -53,7 +53,7 @@ export function OwnKeysPage(): ReactElement {
     gcTime: 0,
   });
   const revoke = useMutation({
-    mutationFn: async (id: string) => fullClient(reader.client).ownKeys.revoke(id),
+    mutationFn: async (id: string) => fullClient(api.client).ownKeys.revoke(id),
     onSuccess: () => {
       setRevoking(null);
       void showAcknowledged(queries, keys.ownKeys());
@@ -64,7 +64,7 @@ export function OwnKeysPage(): ReactElement {
   if (!isPerson) {
     return (
       <ConsolePage title="Personal access tokens" lead={LEAD}>
-        <Notice look="info" title="Sign in with SSO or a password to manage personal access tokens" />
+        <Notice variant="info" title="Sign in with SSO or a password to manage personal access tokens" />
       </ConsolePage>
     );
   }
@@ -74,7 +74,7 @@ export function OwnKeysPage(): ReactElement {
       lead={LEAD}
       read={list.data?.meta}
       actions={
-        <Button look="primary" onClick={() => (create.reset(), setCreating(true))}>
+        <Button variant="primary" onClick={() => (create.reset(), setCreating(true))}>
           New token
         </Button>
       }

@@ -26,7 +26,7 @@ export function RevokeDialog({ apiKey, own, lastAdmin, pending, error, onRevoke,
     return (
       <InfoDialog title={`Revoke ${name}?`} onClose={onClose}>
         <Notice
-          look="warn"
+          variant="warn"
           title="This is the last active admin key. Create another one first, or nobody will be able to manage this cluster."
         />
       </InfoDialog>
@@ -54,7 +54,7 @@ export function RevokeDialog({ apiKey, own, lastAdmin, pending, error, onRevoke,
           </>
         )}
       </p>
-      {own ? <Notice look="warn" title="You are signed in with this key, so you will be signed out." /> : null}
+      {own ? <Notice variant="warn" title="You are signed in with this key, so you will be signed out." /> : null}
     </FormDialog>
   );
 }

@@ -15,7 +15,7 @@ import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Changes the role in the access rule that a local user's invitation has created. */
 export function RoleDialog({ username, onClose }: { readonly username: string; readonly onClose: () => void }): ReactElement {
-  const { client } = useConsole().reader;
+  const { client } = useConsole().api;
   const list = useQuery({
     queryKey: keys.accessRules(),
     queryFn: async ({ signal }) => fullClient(client).accessRules.list({ signal }),
@@ -32,12 +32,12 @@ export function RoleDialog({ username, onClose }: { readonly username: string; r
   const role = chosen || own?.rule.role;
   const submit = (): void => {
     if (own !== undefined && role !== undefined)
-      change.submit({ name, rule: { ...own.rule, role }, revision: own.revision, confirm: change.toConfirm });
+      change.submit({ name, rule: { ...own.rule, role }, revision: own.revision, confirm: change.needsConfirmation });
   };
   return (
     <FormDialog
       title={`Change the role of ${username}`}
-      submit={change.toConfirm ? 'Save anyway' : 'Save role'}
+      submit={change.needsConfirmation ? 'Save anyway' : 'Save role'}
       disabled={own === undefined}
       notices={<OutageNotice />}
       pending={change.pending}

@@ -3,7 +3,7 @@
 import { type ReactElement, useId, useState } from 'react';
 import { type Role, ROLES } from '../../lib/contract/model.ts';
 import { widenings } from '../../lib/contract/rule-changes.ts';
-import { scopeFault } from '../../lib/contract/names.ts';
+import { scopeError } from '../../lib/contract/names.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { Button } from '../ui/button.tsx';
 import { Field, fieldText, TextArea, TextInput } from '../ui/field.tsx';
@@ -11,7 +11,7 @@ import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
 import { scopeOf } from './key-state.ts';
-import { LOCAL_ISSUER, ruleNameFault } from '../../lib/contract/users.ts';
+import { LOCAL_ISSUER, ruleNameError } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
@@ -19,19 +19,19 @@ import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface RuleDialogProps {
   /** Saved version of the rule; null for a new rule. */
-  readonly kept: AccessRuleDocument | null;
+  readonly stored: AccessRuleDocument | null;
   /** Configured issuers. The first is filled in for a new rule. */
   readonly issuers: readonly string[];
   readonly pending: boolean;
   readonly error: FormError | null;
   /** Whether the change would lock out the person who makes it, and so has to be confirmed. */
-  readonly toConfirm: boolean;
+  readonly needsConfirmation: boolean;
   readonly onSubmit: (name: string, rule: PutAccessRuleRequest, confirmed: boolean) => void;
   readonly onRemove: () => void;
   readonly onClose: () => void;
 }
 
-interface Faults {
+interface FieldErrors {
   readonly name?: string;
   readonly when?: string;
   readonly scope?: string;
@@ -39,10 +39,10 @@ interface Faults {
 
 /** The rule in the form. Conditions that cannot be read are left out. */
 function ruleOf(form: FormData): PutAccessRuleRequest {
-  const [read, scope] = [readConditions(fieldText(form, 'when')), scopeOf(fieldText(form, 'scope'))];
+  const [parsed, scope] = [readConditions(fieldText(form, 'when')), scopeOf(fieldText(form, 'scope'))];
   return {
     issuer: fieldText(form, 'issuer'),
-    when: 'fault' in read ? [] : [...read.conditions],
+    when: 'fault' in parsed ? [] : [...parsed.conditions],
     role: fieldText(form, 'role') as Role,
     namespaces: scope.length === 0 ? undefined : [...scope],
     reveal: form.has('reveal') || undefined,
@@ -51,33 +51,42 @@ function ruleOf(form: FormData): PutAccessRuleRequest {
 }
 
 /** Dialog for one access rule: the issuer, the conditions, and the access that they give. */
-export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit, onRemove, onClose }: RuleDialogProps): ReactElement {
-  const [faults, setFaults] = useState<Faults>({});
-  const [typed, setTyped] = useState(kept?.rule);
-  const widens = kept === null || typed === undefined || typed.when.length === 0 ? [] : widenings(kept, typed);
+export function RuleDialog({
+  stored,
+  issuers,
+  pending,
+  error,
+  needsConfirmation,
+  onSubmit,
+  onRemove,
+  onClose,
+}: RuleDialogProps): ReactElement {
+  const [fieldErrors, setFieldErrors] = useState<FieldErrors>({});
+  const [typed, setTyped] = useState(stored?.rule);
+  const widens = stored === null || typed === undefined || typed.when.length === 0 ? [] : widenings(stored, typed);
   const submit = (form: FormData): void => {
-    const name = kept?.name ?? fieldText(form, 'name');
-    const read = readConditions(fieldText(form, 'when'));
+    const name = stored?.name ?? fieldText(form, 'name');
+    const parsed = readConditions(fieldText(form, 'when'));
     const scope = scopeOf(fieldText(form, 'scope'));
-    const wrong = scope.map((namespace) => scopeFault(namespace)).find((fault) => fault !== null);
-    const nameFault = name === '' ? 'Enter a name.' : ruleNameFault(name);
+    const invalidScope = scope.map((namespace) => scopeError(namespace)).find((message) => message !== null);
+    const nameError = name === '' ? 'Enter a name.' : ruleNameError(name);
     const found = {
-      ...(nameFault === null ? {} : { name: nameFault }),
-      ...('fault' in read ? { when: `This line is not a condition: ${read.fault}` } : {}),
-      ...(wrong === undefined || wrong === null ? {} : { scope: wrong }),
+      ...(nameError === null ? {} : { name: nameError }),
+      ...('fault' in parsed ? { when: `This line is not a condition: ${parsed.fault}` } : {}),
+      ...(invalidScope === undefined || invalidScope === null ? {} : { scope: invalidScope }),
     };
-    setFaults(found);
-    if (Object.keys(found).length > 0 || 'fault' in read) return;
-    onSubmit(name, ruleOf(form), toConfirm);
+    setFieldErrors(found);
+    if (Object.keys(found).length > 0 || 'fault' in parsed) return;
+    onSubmit(name, ruleOf(form), needsConfirmation);
   };
   return (
     <FormDialog
-      title={kept === null ? 'New access rule' : `Access rule ${kept.name}`}
+      title={stored === null ? 'New access rule' : `Access rule ${stored.name}`}
       notices={
         widens.length === 0 ? (
           <OutageNotice />
         ) : (
-          <Notice look="warn" live="polite" title="This change widens access">
+          <Notice variant="warn" live="polite" title="This change widens access">
             <ul>
               {widens.map((one) => (
                 <li key={one} className="break-words first-letter:uppercase">
@@ -89,38 +98,38 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
         )
       }
       actions={
-        kept === null ? null : (
-          <Button look="danger" disabled={pending} onClick={onRemove}>
+        stored === null ? null : (
+          <Button variant="danger" disabled={pending} onClick={onRemove}>
             Delete rule
           </Button>
         )
       }
-      submit={toConfirm ? 'Save anyway' : widens.length > 0 ? 'Widen access' : 'Save rule'}
+      submit={needsConfirmation ? 'Save anyway' : widens.length > 0 ? 'Widen access' : 'Save rule'}
       submitting="Saving"
       pending={pending}
-      error={error && toConfirm ? { ...error, title: 'The rule was not saved', look: 'warn' } : error}
+      error={error && needsConfirmation ? { ...error, title: 'The rule was not saved', variant: 'warn' } : error}
       onChange={(form) => setTyped(ruleOf(form))}
       onSubmit={submit}
       onClose={onClose}
     >
-      <RuleFields kept={kept} issuers={issuers} faults={faults} />
+      <RuleFields stored={stored} issuers={issuers} fieldErrors={fieldErrors} />
     </FormDialog>
   );
 }
 
-interface RuleFieldsProps extends Pick<RuleDialogProps, 'kept' | 'issuers'> {
-  readonly faults: Faults;
+interface RuleFieldsProps extends Pick<RuleDialogProps, 'stored' | 'issuers'> {
+  readonly fieldErrors: FieldErrors;
 }
 
-function RuleFields({ kept, issuers, faults }: RuleFieldsProps): ReactElement {
-  const rule = kept?.rule;
+function RuleFields({ stored, issuers, fieldErrors }: RuleFieldsProps): ReactElement {
+  const rule = stored?.rule;
   const [issuer, setIssuer] = useState(rule?.issuer ?? issuers[0] ?? '');
   const [role, setRole] = useState(rule?.role ?? 'viewer');
   const list = useId();
   return (
     <>
-      {kept === null ? (
-        <Field label="Name" error={faults.name}>
+      {stored === null ? (
+        <Field label="Name" error={fieldErrors.name}>
           {(control) => <TextInput {...control} name="name" maxLength={63} spellCheck={false} autoCapitalize="none" />}
         </Field>
       ) : null}
@@ -152,7 +161,7 @@ function RuleFields({ kept, issuers, faults }: RuleFieldsProps): ReactElement {
       <Field
         label="Conditions"
         hint="One per line, and all must match: groups = platform-team, or sub starts with repo:acme/"
-        error={faults.when}
+        error={fieldErrors.when}
       >
         {(control) => (
           <TextArea
@@ -166,7 +175,7 @@ function RuleFields({ kept, issuers, faults }: RuleFieldsProps): ReactElement {
         )}
       </Field>
       <RoleChoice roles={ROLES} value={role} onChange={setRole} />
-      <ScopeField initial={rule?.namespaces} error={faults.scope} />
+      <ScopeField initial={rule?.namespaces} error={fieldErrors.scope} />
       <RevealField granted={rule?.reveal} />
       {issuer === LOCAL_ISSUER ? null : (
         <label className="flex min-h-6 cursor-pointer items-center gap-2 text-sm">

@@ -29,30 +29,30 @@ export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
         </tr>
       </thead>
       <tbody>
-        {rules.map((kept) => (
-          <tr key={kept.name} className={tableStyle.row}>
-            <Td className="font-medium">{kept.name}</Td>
+        {rules.map((stored) => (
+          <tr key={stored.name} className={tableStyle.row}>
+            <Td className="font-medium">{stored.name}</Td>
             <Td>
               <ul className="font-mono text-[0.8125rem]">
-                {kept.rule.when.map((condition) => (
+                {stored.rule.when.map((condition) => (
                   <li key={conditionText(condition)} className="break-words">
                     {conditionText(condition)}
                   </li>
                 ))}
               </ul>
-              <p className="text-xs break-words text-ink-faint">{kept.rule.issuer}</p>
-              {kept.removedUser === undefined ? null : <Badge tone="warn">names a removed user: grants nothing</Badge>}
+              <p className="text-xs break-words text-ink-faint">{stored.rule.issuer}</p>
+              {stored.removedUser === undefined ? null : <Badge tone="warn">names a removed user: grants nothing</Badge>}
             </Td>
             <Td>
-              {grantLines([{ role: kept.rule.role, scope: kept.rule.namespaces ?? null }])}
-              {kept.rule.reveal === true ? ', may reveal' : null}
-              {kept.rule.manageRules === true ? ', may grant access' : null}
+              {grantLines([{ role: stored.rule.role, scope: stored.rule.namespaces ?? null }])}
+              {stored.rule.reveal === true ? ', may reveal' : null}
+              {stored.rule.manageRules === true ? ', may grant access' : null}
             </Td>
             <Td className="text-ink-soft max-lg:hidden">
-              <Ago time={kept.updatedAt} />, by {kept.updatedBy}
+              <Ago time={stored.updatedAt} />, by {stored.updatedBy}
             </Td>
             <Td className="text-right">
-              <Button size="sm" onClick={() => onChange(kept)} aria-label={`Edit ${kept.name}`}>
+              <Button size="sm" onClick={() => onChange(stored)} aria-label={`Edit ${stored.name}`}>
                 Edit
               </Button>
             </Td>

@@ -3,7 +3,7 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { type ReactElement, useEffect, useRef, useState } from 'react';
 import { covers } from '../../lib/contract/scope.ts';
-import { scopeFault } from '../../lib/contract/names.ts';
+import { scopeError } from '../../lib/contract/names.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { namespacesQuery } from '../shell/queries/namespaces.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
@@ -23,12 +23,12 @@ export interface ScopeFieldProps {
 /** The form field `scope`. A pattern that matches no namespace gets a warning, but is valid: the namespace may be created later. */
 export function ScopeField({ initial = [], limitedHint = HINT, error, disabled = false }: ScopeFieldProps): ReactElement {
   const [scope, setScope] = useState(initial);
-  const { hasNextPage, isFetching, isError, fetchNextPage } = useInfiniteQuery(namespacesQuery(useConsole().reader));
+  const { hasNextPage, isFetching, isError, fetchNextPage } = useInfiniteQuery(namespacesQuery(useConsole().api));
   useEffect(() => {
     if (hasNextPage && !isFetching && !isError) void fetchNextPage();
   }, [hasNextPage, isFetching, isError, fetchNextPage]);
   const names = useNamespaceNames();
-  const unmatched = scope.filter((pattern) => scopeFault(pattern) === null && names?.some((name) => covers([pattern], name)) === false);
+  const unmatched = scope.filter((pattern) => scopeError(pattern) === null && names?.some((name) => covers([pattern], name)) === false);
   const warning = useRef<HTMLParagraphElement>(null);
   const warns = !disabled && unmatched.length > 0;
   // The field is often the last visible one of its dialog.

@@ -24,7 +24,7 @@ export interface SecretDialogProps {
 export function SecretDialog({ name, secret, isInvitation = false, title, onDone }: SecretDialogProps): ReactElement {
   const field = useRef<HTMLInputElement>(null);
   const done = useRef<HTMLButtonElement>(null);
-  const [kept, setKept] = useState(secret === null);
+  const [isStored, setIsStored] = useState(secret === null);
   const [copying, setCopying] = useState<'no' | 'copied' | 'failed'>('no');
 
   const copy = async (): Promise<void> => {
@@ -32,7 +32,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
     const isCopied = await writeClipboard(secret ?? '');
     setCopying(isCopied ? 'copied' : 'failed');
     if (!isCopied) return;
-    setKept(true);
+    setIsStored(true);
     // A lost link can be replaced, which the secret of a key cannot.
     if (!isInvitation) return;
     toast({ title: `The invitation link for ${name} is on the clipboard` });
@@ -42,7 +42,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
   return (
     <Dialog
       open
-      onOpenChange={() => (kept ? onDone() : undefined)}
+      onOpenChange={() => (isStored ? onDone() : undefined)}
       initialFocus={secret === null ? done : field}
       title={title ?? (isInvitation ? `Invitation for ${name}` : `The key ${name} ${secret === null ? 'cannot be used' : 'is ready'}`)}
       description={
@@ -56,7 +56,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
       <DialogBody className="flex flex-col gap-4">
         {secret === null ? (
           <Notice
-            look="warn"
+            variant="warn"
             title={
               isInvitation
                 ? `The link for ${name} was lost with an earlier response. The user exists: choose Reset password to get a new link.`
@@ -78,7 +78,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
                   />
                 )}
               </Field>
-              <Button onClick={() => void copy()} look="primary">
+              <Button onClick={() => void copy()} variant="primary">
                 {copying === 'copied' ? <Check aria-hidden /> : <Copy aria-hidden />}
                 {isInvitation ? 'Copy link and close' : 'Copy secret'}
               </Button>
@@ -91,14 +91,19 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
                   : null}
             </output>
             <label className="flex items-center gap-2 text-sm">
-              <input type="checkbox" checked={kept} onChange={(event) => setKept(event.target.checked)} className="size-4 accent-accent" />
+              <input
+                type="checkbox"
+                checked={isStored}
+                onChange={(event) => setIsStored(event.target.checked)}
+                className="size-4 accent-accent"
+              />
               {isInvitation ? 'I have copied the link' : 'I have stored the secret in a safe place'}
             </label>
           </>
         )}
       </DialogBody>
       <DialogFooter>
-        <Button ref={done} look={kept ? 'primary' : 'plain'} disabled={!kept} onClick={onDone}>
+        <Button ref={done} variant={isStored ? 'primary' : 'plain'} disabled={!isStored} onClick={onDone}>
           Done
         </Button>
       </DialogFooter>

@@ -17,11 +17,11 @@ export interface TestAccessDialogProps {
 
 /** Tests which access rules match. The administrator enters the text that was shown to a person who could not sign in. */
 export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: TestAccessDialogProps): ReactElement {
-  const [fault, setFault] = useState<string | null>(null);
+  const [fieldError, setFieldError] = useState<string | null>(null);
   const submit = (form: FormData): void => {
-    const shown = readShown(fieldText(form, 'shown'));
-    setFault(shown === null ? 'This is not the text that the sign-in page shows.' : null);
-    if (shown !== null) onSubmit(shown);
+    const request = parseClaims(fieldText(form, 'shown'));
+    setFieldError(request === null ? 'This is not the text that the sign-in page shows.' : null);
+    if (request !== null) onSubmit(request);
   };
   return (
     <FormDialog
@@ -34,12 +34,12 @@ export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: 
       onSubmit={submit}
       onClose={onClose}
     >
-      <Field label="Issuer and claims (JSON)" error={fault}>
+      <Field label="Issuer and claims (JSON)" error={fieldError}>
         {(control) => <TextArea {...control} name="shown" rows={9} className="font-mono text-xs" spellCheck={false} />}
       </Field>
       {result === null ? null : (
         <Notice
-          look={result.rules.length === 0 ? 'warn' : 'ok'}
+          variant={result.rules.length === 0 ? 'warn' : 'ok'}
           live="polite"
           title={result.rules.length === 0 ? 'No rule matches: they have no access.' : `Matches: ${result.rules.join(', ')}`}
         >
@@ -55,9 +55,9 @@ export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: 
   );
 }
 
-function readShown(shown: string): TryAccessRequest | null {
+function parseClaims(text: string): TryAccessRequest | null {
   try {
-    const { issuer, claims } = JSON.parse(shown) as { readonly issuer?: unknown; readonly claims?: unknown };
+    const { issuer, claims } = JSON.parse(text) as { readonly issuer?: unknown; readonly claims?: unknown };
     return typeof issuer === 'string' && typeof claims === 'object' && claims !== null
       ? { issuer, claims: claims as Record<string, unknown> }
       : null;

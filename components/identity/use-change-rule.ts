@@ -23,12 +23,12 @@ export interface RuleChange {
   readonly confirm: boolean;
 }
 
-export interface ChangingRule {
+export interface RuleMutation {
   readonly pending: boolean;
   /** Why the last change was refused; null if it was not. */
   readonly error: FormError | null;
   /** Whether the change would lock out the user, and so has to be confirmed. */
-  readonly toConfirm: boolean;
+  readonly needsConfirmation: boolean;
   readonly submit: (change: RuleChange) => void;
   readonly reset: () => void;
 }
@@ -36,29 +36,27 @@ export interface ChangingRule {
 /**
  * Changes an access rule, unless somebody else has changed it in the meantime.
  *
- * @param onOvertaken called in that case with the rule as it is now, or null if it has been deleted
+ * @param onConflict called in that case with the rule as it is now, or null if it has been deleted
  */
-export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleDocument | null) => void): ChangingRule {
-  const { reader } = useConsole();
+export function useChangeRule(onDone: () => void, onConflict: (current: AccessRuleDocument | null) => void): RuleMutation {
+  const { api } = useConsole();
   const queries = useQueryClient();
   const idempotent = useIdempotent();
-  const [isGone, setIsGone] = useState(false);
+  const [isDeleted, setIsDeleted] = useState(false);
   const { isPending, error, variables, mutate, reset } = useMutation({
     mutationFn: async ({ name, rule, revision, confirm }: RuleChange) => {
       const options = { confirm, ...(revision === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(revision) }) };
       if (rule !== null)
-        return idempotent([name, rule, options], async (key) =>
-          fullClient(reader.client).accessRules.put(name, rule, { ...options, ...key }),
-        );
-      return fullClient(reader.client)
+        return idempotent([name, rule, options], async (key) => fullClient(api.client).accessRules.put(name, rule, { ...options, ...key }));
+      return fullClient(api.client)
         .accessRules.delete(name, options)
         .catch((failure: unknown) => {
           // Somebody else has deleted it first, which is what the user wants.
           if (!isConfmanError(failure, 'document-not-found')) throw failure;
         });
     },
-    onSuccess: (answer, { name, rule }) => {
-      const groups = answer?.data.pending ?? [];
+    onSuccess: (response, { name, rule }) => {
+      const groups = response?.data.pending ?? [];
       if (rule !== null)
         toast({ title: `${name} grants ${ruleEffect(rule)}${groups.length === 0 ? '' : `. Not in force yet in ${groups.join(', ')}`}` });
       onDone();
@@ -67,13 +65,13 @@ export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleD
     onError: async (failure, { name }) => {
       if (!isConfmanError(failure, 'version-conflict')) return;
       await queries.invalidateQueries({ queryKey: keys.accessRules() });
-      const read = queries.getQueryData<{ readonly data: { readonly items: readonly AccessRuleDocument[] } }>(keys.accessRules());
-      const now = read?.data.items.find((rule) => rule.name === name) ?? null;
-      setIsGone(now === null);
-      onOvertaken(now);
+      const cached = queries.getQueryData<{ readonly data: { readonly items: readonly AccessRuleDocument[] } }>(keys.accessRules());
+      const current = cached?.data.items.find((rule) => rule.name === name) ?? null;
+      setIsDeleted(current === null);
+      onConflict(current);
     },
   });
-  const conflict = isGone
+  const conflict = isDeleted
     ? 'Somebody else has just deleted it. Cancel to leave it so, or try again to create it anew.'
     : variables?.revision === null
       ? 'A rule with this name already exists.'
@@ -81,7 +79,7 @@ export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleD
   return {
     pending: isPending,
     error: isConfmanError(error, 'version-conflict') ? { title: 'The rule was not saved', body: conflict } : writeFailure(error),
-    toConfirm: isConfmanError(error, 'confirmation-needed'),
+    needsConfirmation: isConfmanError(error, 'confirmation-needed'),
     submit: mutate,
     reset,
   };

@@ -17,7 +17,7 @@ export interface NewKey {
   readonly secret: string | null;
 }
 
-export interface CreatingKey {
+export interface CreateKeyMutation {
   readonly pending: boolean;
   readonly error: FormError | null;
   readonly created: NewKey | null;
@@ -28,14 +28,14 @@ export interface CreatingKey {
 }
 
 /** Creates an API key. A repeated request keeps its idempotency key, so it creates at most one key. */
-export function useCreateKey(onCreated: () => void): CreatingKey {
-  const { reader } = useConsole();
+export function useCreateKey(onCreated: () => void): CreateKeyMutation {
+  const { api } = useConsole();
   const queries = useQueryClient();
   const [created, setCreated] = useState<NewKey | null>(null);
   const idempotent = useIdempotent();
   const mutation = useMutation({
     mutationFn: async (request: CreateKeyRequest) =>
-      idempotent(request, async (options) => fullClient(reader.client).keys.create(request, options)),
+      idempotent(request, async (options) => fullClient(api.client).keys.create(request, options)),
     onSuccess: ({ data }) => {
       setCreated({ name: data.name, secret: data.secret });
       onCreated();
@@ -57,19 +57,19 @@ export function useCreateKey(onCreated: () => void): CreatingKey {
   };
 }
 
-export interface RevokingKey {
+export interface RevokeKeyMutation {
   readonly pending: boolean;
   readonly error: FormError | null;
   readonly submit: (id: string) => void;
   readonly reset: () => void;
 }
 
-export function useRevokeKey(onRevoked: (id: string) => void): RevokingKey {
-  const { reader } = useConsole();
+export function useRevokeKey(onRevoked: (id: string) => void): RevokeKeyMutation {
+  const { api } = useConsole();
   const queries = useQueryClient();
   const mutation = useMutation({
-    mutationFn: async (id: string) => fullClient(reader.client).keys.revoke(id),
-    onSuccess: (_answer, id) => {
+    mutationFn: async (id: string) => fullClient(api.client).keys.revoke(id),
+    onSuccess: (_response, id) => {
       onRevoked(id);
       void showAcknowledged(queries, keys.apiKeys());
     },

@@ -49,7 +49,7 @@ const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.t
 
 /** The page's dialogs, and the changes that they submit. */
 function useUserChanges() {
-  const client = fullClient(useConsole().reader.client);
+  const client = fullClient(useConsole().api.client);
   const queries = useQueryClient();
   const idempotent = useIdempotent();
   // Users have access rules of their own, and leave keys and webhooks behind.
@@ -62,7 +62,7 @@ function useUserChanges() {
   const end = useMutation({
     mutationFn: async ({ id }: UserRow) => client.people.endSessions(id),
     onSuccess: (_, { name }) => toast({ title: `All sessions of ${name} have ended` }),
-    onError: (error) => toast({ title: error.message, look: 'bad' }),
+    onError: (error) => toast({ title: error.message, variant: 'bad' }),
   });
   const change = useMutation({
     mutationFn: async (run: () => Promise<void>) => run(),
@@ -107,18 +107,18 @@ function useUserChanges() {
 /** Opens the dialog once if the URL requests it. `canInvite` is undefined while the page loads. */
 function useInviteLink(canInvite: boolean | undefined, open: () => void): void {
   const { query, write } = useAddress();
-  const isAsked = query.get('invite') !== null && canInvite !== undefined;
+  const isRequested = query.get('invite') !== null && canInvite !== undefined;
   const follow = useEffectEvent(() => {
     write(paths.people);
     if (canInvite === true) open();
     else toast({ title: 'Local users are turned off. Give SSO users a role under Access rules' });
   });
-  useEffect(() => (isAsked ? follow() : undefined), [isAsked]);
+  useEffect(() => (isRequested ? follow() : undefined), [isRequested]);
 }
 
 /** Page with all users, and their permissions under the current rules. */
 export function UsersPage(): ReactElement {
-  const client = fullClient(useConsole().reader.client);
+  const client = fullClient(useConsole().api.client);
   const list = useQuery({
     queryKey: keys.people(),
     queryFn: async ({ signal }) => {
@@ -136,7 +136,7 @@ export function UsersPage(): ReactElement {
       lead="Local users, and everybody who has signed in with SSO."
       actions={
         list.data?.canInvite === true ? (
-          <Button look="primary" onClick={() => show('invite')}>
+          <Button variant="primary" onClick={() => show('invite')}>
             Invite user
           </Button>
         ) : null

@@ -2,7 +2,7 @@ import { type ImportRow, planImport } from '../../lib/changes/plan-import.ts';
 import type { Entry } from '../../lib/contract/model.ts';
 import { decodeText } from '../../lib/values/decode-text.ts';
 import type { ParsedEntry } from '../../lib/values/entry.ts';
-import { isLeftOut, typeOfFile, valueOfFile } from '../../lib/values/file-type.ts';
+import { isIgnoredName, typeOfFile, valueOfFile } from '../../lib/values/file-type.ts';
 import { entryOfPath, MANIFEST_NAME, parseManifest } from '../../lib/values/manifest.ts';
 import { unreadableOver } from '../../lib/values/unreadable-file.ts';
 import { checkValue } from '../ui/editor/check-value.ts';
@@ -29,7 +29,7 @@ export async function fileEntries(files: readonly TextFile[]): Promise<readonly 
       continue;
     }
     const listed = manifest?.files.get(path);
-    if ((manifest !== null && path === MANIFEST_NAME) || (listed === undefined && path.split('/').some(isLeftOut))) continue;
+    if ((manifest !== null && path === MANIFEST_NAME) || (listed === undefined && path.split('/').some(isIgnoredName))) continue;
     const { folder, key: name, type: stated, description } = entryOfPath(path, manifest);
     const key = (folder === '' ? name : `${folder}/${name}`).normalize('NFC');
     if (text === null || typeof fault === 'string') {

@@ -21,7 +21,7 @@ export interface ImportPreviewProps {
 
 /** Counts of an import, and the rows that it leaves out. The review lists the others. */
 export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPreviewProps): ReactElement | null {
-  if (fault !== null) return <Notice look="bad" live="assertive" title={fault} />;
+  if (fault !== null) return <Notice variant="bad" live="assertive" title={fault} />;
   if (plan === null) return comparing ? <output className="text-sm text-ink-soft">Comparing with existing keys</output> : null;
   const refused = plan.filter(({ kind }) => kind === 'refused');
   return (
@@ -37,7 +37,7 @@ export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPrev
         })}
       </div>
       {notes.length === 0 ? null : (
-        <Notice look="warn" title="Check the document">
+        <Notice variant="warn" title="Check the document">
           <ul className="break-words">
             {notes.slice(0, SHOWN).map(({ line, text }, at) => (
               <li key={at}>
@@ -50,7 +50,7 @@ export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPrev
         </Notice>
       )}
       {refused.length === 0 ? null : (
-        <Notice look="bad" title="These keys are invalid and will not be imported">
+        <Notice variant="bad" title="These keys are invalid and will not be imported">
           <ul className="break-words">
             {refused.slice(0, SHOWN).map(({ key, reason }, at) => (
               <li key={at}>

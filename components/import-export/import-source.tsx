@@ -44,7 +44,7 @@ export interface ImportSourceFieldsProps {
 export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps): ReactElement {
   const file = useRef<HTMLInputElement>(null);
   const folder = useRef<HTMLInputElement>(null);
-  const [over, setOver] = useState(false);
+  const [isDragOver, setDragOver] = useState(false);
 
   const take = async (chosen: readonly File[]): Promise<void> => {
     if (chosen.length === 0) return;
@@ -66,7 +66,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
 
   const drop = (event: DragEvent): void => {
     event.preventDefault();
-    setOver(false);
+    setDragOver(false);
     void take([...event.dataTransfer.files]);
   };
 
@@ -74,16 +74,16 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
     <div
       onDragOver={(event) => {
         event.preventDefault();
-        setOver(true);
+        setDragOver(true);
       }}
-      onDragLeave={() => setOver(false)}
+      onDragLeave={() => setDragOver(false)}
       onDrop={drop}
       className="flex flex-col gap-3"
     >
       <div
         className={cx(
           'flex flex-wrap items-center gap-2 rounded-lg border border-dashed px-3 py-3 text-sm text-ink-soft',
-          over ? 'border-accent bg-accent-wash' : 'border-line-strong/70',
+          isDragOver ? 'border-accent bg-accent-wash' : 'border-line-strong/70',
         )}
       >
         <Button onClick={() => file.current?.click()}>
@@ -94,7 +94,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
           <FolderUp aria-hidden />
           Choose a folder
         </Button>
-        <span>{over ? 'Drop the files here' : 'or drop files here, or paste below'}</span>
+        <span>{isDragOver ? 'Drop the files here' : 'or drop files here, or paste below'}</span>
         <input
           ref={file}
           type="file"

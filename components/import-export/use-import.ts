@@ -13,12 +13,12 @@ import { type ImportRow, planImport } from '../../lib/changes/plan-import.ts';
 import type { Entry } from '../../lib/contract/model.ts';
 import { usePolicies } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
-import { documentFault, parseDocument } from '../../lib/values/documents.ts';
+import { documentError, parseDocument } from '../../lib/values/documents.ts';
 
 /** Pause after typing before a pasted document is read. */
-const REST_MS = 400;
+const DEBOUNCE_MS = 400;
 
-export interface Importing extends Pick<Shape, 'separator'> {
+export interface ImportState extends Pick<Shape, 'separator'> {
   readonly source: ImportSource;
   readonly setSource: (source: ImportSource) => void;
   readonly plan: readonly ImportRow[] | null;
@@ -28,11 +28,11 @@ export interface Importing extends Pick<Shape, 'separator'> {
 }
 
 /** Plans an import whenever its source changes. `namespace` is null for one that does not exist yet. */
-export function useImport(namespace: string | null): Importing {
-  const { reader } = useConsole();
+export function useImport(namespace: string | null): ImportState {
+  const { api } = useConsole();
   const isLinked = usePolicies().get(namespace ?? '')?.inherits !== undefined;
   const [source, setSourceState] = useState<ImportSource>(emptySource);
-  const [result, setResult] = useState<Pick<Importing, 'plan' | 'fault' | 'notes'>>({ plan: null, fault: null });
+  const [result, setResult] = useState<Pick<ImportState, 'plan' | 'fault' | 'notes'>>({ plan: null, fault: null });
   const [comparing, setComparing] = useState(false);
 
   const setSource = (next: ImportSource): void => {
@@ -51,7 +51,7 @@ export function useImport(namespace: string | null): Importing {
           ? { kind: 'entries' as const, entries: await fileEntries(from.files), notes: [] }
           : await parseDocument(from.format, from.document, shapeOf(from));
       if (signal.aborted) return;
-      const unreadable = from.kind === 'files' ? null : documentFault(from.document, parsed);
+      const unreadable = from.kind === 'files' ? null : documentError(from.document, parsed);
       if (unreadable !== null) {
         setResult({ plan: null, fault: `This file cannot be imported: ${unreadable}` });
         return;
@@ -76,10 +76,10 @@ export function useImport(namespace: string | null): Importing {
 
   async function existing(signal: AbortSignal): Promise<readonly [own: readonly Entry[], inherited?: readonly Entry[]]> {
     if (namespace === null) return [[]];
-    const options = { ...reader.options(null), signal };
+    const options = { ...api.options(null), signal };
     try {
-      const own = await reader.client.config.list(namespace, { ...options, values: true, limit: 1000 }).all();
-      return [own, isLinked ? (await reader.client.inheritance.list(namespace, options)).data.items : []];
+      const own = await api.client.config.list(namespace, { ...options, values: true, limit: 1000 }).all();
+      return [own, isLinked ? (await api.client.inheritance.list(namespace, options)).data.items : []];
     } catch (error) {
       if (error instanceof ConfmanError && error.code === 'namespace-not-found') return [[]];
       throw error;
@@ -88,11 +88,11 @@ export function useImport(namespace: string | null): Importing {
 
   useEffect(() => {
     if (isEmpty(source)) return;
-    const ending = new AbortController();
-    const soon = setTimeout(() => void compare(source, ending.signal), REST_MS);
+    const controller = new AbortController();
+    const timer = setTimeout(() => void compare(source, controller.signal), DEBOUNCE_MS);
     return () => {
-      clearTimeout(soon);
-      ending.abort();
+      clearTimeout(timer);
+      controller.abort();
     };
   }, [source]);
 

@@ -11,7 +11,7 @@ import { type ReadState, readState } from '../shell/reads/read-state.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { type InheritedRead, POLL_MS, inheritedQuery } from './queries.ts';
 
-const Trouble = lazyPart(async () => (await import('./origin.tsx')).InheritedTrouble);
+const InheritedWarning = lazyPart(async () => (await import('./origin.tsx')).InheritedWarning);
 
 export interface Inherited {
   /** The entries that sources offer, by the `editId` of the consumer's key. Their `namespace` is their origin. */
@@ -19,13 +19,13 @@ export interface Inherited {
   /** Consumers whose entries are not loaded, so that a key without an own entry may exist or not. */
   readonly unknown: readonly string[];
   /** The first read that waits for a lagging node, or has failed. */
-  readonly troubled?: (ReadState & { readonly namespace: string; readonly queryKey: QueryKey }) | undefined;
+  readonly degraded?: (ReadState & { readonly namespace: string; readonly queryKey: QueryKey }) | undefined;
 }
 
 const NONE: Inherited = { entries: new Map(), unknown: [] };
 const Context = createContext(NONE);
 
-const isTroubled = ({ waiting, failure }: ReadState): boolean => waiting !== null || failure !== null;
+const isDegraded = ({ waiting, failure }: ReadState): boolean => waiting !== null || failure !== null;
 
 type ById = readonly (readonly [string, InheritedEntry])[];
 
@@ -46,17 +46,17 @@ function combine(results: readonly UseQueryResult<ById>[]): Combined {
 
 /** Reads what some namespaces inherit. Those without links cost no request. */
 export function useInheritedIn(namespaces: readonly string[]): Inherited {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const policies = usePolicies();
   const linked = namespaces.flatMap((namespace) => {
     const sources = policies.get(namespace)?.inherits;
-    return sources === undefined ? [] : { namespace, ...inheritedQuery(reader, namespace, sources, 'offered') };
+    return sources === undefined ? [] : { namespace, ...inheritedQuery(api, namespace, sources, 'offered') };
   });
   const { entries, reads } = useQueries({ queries: linked.map((one) => ({ ...one, refetchInterval: POLL_MS, select })), combine });
   if (linked.length === 0) return NONE;
   const states = linked.map((one, at) => ({ ...one, isLoaded: false, waiting: null, failure: null, ...reads[at] }));
   const unknown = states.filter(({ isLoaded }) => !isLoaded).map(({ namespace }) => namespace);
-  return { entries, unknown, troubled: states.find(isTroubled) };
+  return { entries, unknown, degraded: states.find(isDegraded) };
 }
 
 export function InheritedProvider({ value, children }: { readonly value: Inherited; readonly children: ReactNode }): ReactElement {
@@ -70,11 +70,11 @@ export function useInherited(): Inherited {
 
 /** Says that the inherited values of the surrounding page are absent or may be outdated, unless that is so of all its values. */
 export function InheritedNotices({ table }: { readonly table: ReadState | null }): ReactElement | null {
-  const { troubled, unknown } = useInherited();
-  if (troubled === undefined || (table !== null && isTroubled(table))) return null;
+  const { degraded, unknown } = useInherited();
+  if (degraded === undefined || (table !== null && isDegraded(table))) return null;
   return (
     <Suspense>
-      <Trouble {...troubled} isLoaded={!unknown.includes(troubled.namespace)} />
+      <InheritedWarning {...degraded} isLoaded={!unknown.includes(degraded.namespace)} />
     </Suspense>
   );
 }

@@ -57,13 +57,13 @@ export function Origin({ consumer, entry: { namespace, key }, isOverridden = fal
   );
 }
 
-interface TroubleProps extends ReadState {
+interface InheritedWarningProps extends ReadState {
   readonly namespace: string;
   readonly queryKey: QueryKey;
   readonly isLoaded: boolean;
 }
 
-export function InheritedTrouble({ namespace, queryKey, isLoaded, ...state }: TroubleProps): ReactElement {
+export function InheritedWarning({ namespace, queryKey, isLoaded, ...state }: InheritedWarningProps): ReactElement {
   return (
     <section aria-label={`Inherited values of ${namespace}`} className="flex flex-col gap-2 px-4 py-3 text-sm">
       The inherited values of {namespace} {isLoaded ? 'may be outdated' : 'are not shown'}.

@@ -2,7 +2,7 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { InheritedList } from '../../lib/contract/schemas/entries.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 
 /** Inherited values are polled, because a user who can read a consumer may get no events from its sources. */
@@ -14,7 +14,7 @@ export type InheritedKind = 'offered' | 'layers' | 'review';
 export type InheritedRead = Answer<InheritedList> & { readonly namespace: string };
 
 export function inheritedQuery(
-  reader: Reader,
+  api: ConsoleApi,
   namespace: string,
   sources: readonly string[],
   kind: InheritedKind,
@@ -22,10 +22,10 @@ export function inheritedQuery(
   return {
     queryKey: [...keys.inherited(), namespace, kind, sources],
     queryFn: async ({ client, queryKey, signal }) => {
-      const options = reader.options(kind === 'review' ? null : failuresOf(client, queryKey));
+      const options = api.options(kind === 'review' ? null : failuresOf(client, queryKey));
       return {
         namespace,
-        ...(await reader.client.inheritance.list(namespace, { ...options, layers: kind !== 'offered' || undefined, signal })),
+        ...(await api.client.inheritance.list(namespace, { ...options, layers: kind !== 'offered' || undefined, signal })),
       };
     },
   };

@@ -24,7 +24,7 @@ function useReach(
   namespace: string,
   keys: readonly string[] | undefined,
 ): { readonly reach: Reach | undefined; readonly error: Error | null } {
-  const { client } = useConsole().reader;
+  const { client } = useConsole().api;
   const enabled = usePolicies().get(namespace)?.sharedWith !== undefined;
   const { data, error } = useQuery({
     queryKey: [...queryKeys.inherited(), namespace, 'reach', keys],
@@ -69,12 +69,12 @@ interface ReachProps extends Pick<ResolvedEdits, 'outcomes'> {
 /** Shows whom a change of a source reaches, once the whole change is made. */
 export function ReachNotice({ namespace, changes, outcomes }: ReachProps): ReactElement | null {
   const keys = changes.map(({ key }) => key);
-  const { reach: now, error } = useReach(namespace, keys);
+  const { reach: current, error } = useReach(namespace, keys);
   const policies = usePolicies();
   if (error !== null)
-    return <Notice look="warn" title={`${namespace} is shared, and the reach of this change is unknown: ${error.message}`} />;
-  if (now === undefined) return null;
-  const consumers = now.consumers.map((consumer) => {
+    return <Notice variant="warn" title={`${namespace} is shared, and the reach of this change is unknown: ${error.message}`} />;
+  if (current === undefined) return null;
+  const consumers = current.consumers.map((consumer) => {
     const [outcome, layers] = [
       outcomes.get(consumer.namespace),
       [...(policies.get(consumer.namespace)?.inherits ?? []), consumer.namespace],
@@ -83,13 +83,13 @@ export function ReachNotice({ namespace, changes, outcomes }: ReachProps): React
     const overrides = keys.filter((key) => layers.indexOf(outcome.at(key).after?.namespace ?? '') > layers.indexOf(namespace));
     return { ...consumer, overrides, reached: overrides.length < keys.length };
   });
-  const reach = { ...now, consumers };
+  const reach = { ...current, consumers };
   const text = reachText(reach);
   if (text === null) return null;
   const deleted = changes.filter((change) => ('after' in change ? change.after === null : 'op' in change && change.op === 'delete'));
   const removes = consumers.some(({ overrides }) => deleted.some(({ key }) => !overrides.includes(key)));
   return (
-    <Notice look={removes ? 'warn' : 'info'} live="polite" title={text}>
+    <Notice variant={removes ? 'warn' : 'info'} live="polite" title={text}>
       {removes ? <p>They lose the deleted keys, unless another of their sources has them.</p> : null}
       <Consumers reach={reach} />
     </Notice>

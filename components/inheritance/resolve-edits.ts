@@ -41,16 +41,19 @@ export function resolveEdits(
   const masking = new ResolvedMasking(policyOf, [...entries, ...changes.flatMap(({ entry }) => entry ?? [])]);
   const shown = (edit: Edit, change: ResolvedChange<LinkedEntry> | undefined): ShownEdit => {
     const { namespace } = edit;
-    const [was, is] = [edit.before === null ? change?.before : null, edit.after === null ? change?.after : null].map((entry) =>
-      entry?.namespace === namespace ? null : entry,
-    );
-    if (change === undefined || (!was && !is)) return edit;
-    const instead = was ? `, instead of ${was.namespace}` : '';
+    const [inheritedBefore, inheritedAfter] = [
+      edit.before === null ? change?.before : null,
+      edit.after === null ? change?.after : null,
+    ].map((entry) => (entry?.namespace === namespace ? null : entry));
+    if (change === undefined || (!inheritedBefore && !inheritedAfter)) return edit;
+    const instead = inheritedBefore ? `, instead of ${inheritedBefore.namespace}` : '';
     return {
       ...edit,
-      before: was ? contentOf(was) : edit.before,
-      after: is ? contentOf(is) : edit.after,
-      origin: is ? `Then inherited from ${is.namespace}${instead}` : `Overrides the value of ${was?.namespace}`,
+      before: inheritedBefore ? contentOf(inheritedBefore) : edit.before,
+      after: inheritedAfter ? contentOf(inheritedAfter) : edit.after,
+      origin: inheritedAfter
+        ? `Then inherited from ${inheritedAfter.namespace}${instead}`
+        : `Overrides the value of ${inheritedBefore?.namespace}`,
       secret: edit.secret === true || masking.in(namespace, change) === 'whole',
       warning: edit.warning ?? masking.warning(namespace, change) ?? undefined,
     };

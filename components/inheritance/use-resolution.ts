@@ -56,7 +56,7 @@ function useResolved(loaded: Reads['loaded'], edits: readonly Edit[], others: re
  * @param enabled false if the present layers do not apply, as to a published request or the rename of a consumer
  */
 export function useResolution(edits: readonly Edit[], others = NO_EDITS, enabled = true): Resolution {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const policies = usePolicies();
   const mayRead = useMayRead();
   const sourcesOf = (namespace: string): readonly string[] => policies.get(namespace)?.inherits ?? [];
@@ -64,10 +64,10 @@ export function useResolution(edits: readonly Edit[], others = NO_EDITS, enabled
   const consumers = consumersOf(policies, edited);
   // What a consumer of one source gets is the diff of that source.
   const affected = consumers.filter((one) => sourcesOf(one).length > 1 && !edited.has(one) && mayRead(one));
-  const wanted = [...edited, ...affected.slice(0, EFFECTS_MAX)].filter((one) => sourcesOf(one).length > 0);
+  const toLoad = [...edited, ...affected.slice(0, EFFECTS_MAX)].filter((one) => sourcesOf(one).length > 0);
   const { loaded, isLoading, failure } = useQueries({
-    queries: wanted.map((namespace) => ({
-      ...inheritedQuery(reader, namespace, sourcesOf(namespace), 'review'),
+    queries: toLoad.map((namespace) => ({
+      ...inheritedQuery(api, namespace, sourcesOf(namespace), 'review'),
       gcTime: 0,
       ...(sourcesOf(namespace).every(mayRead) ? {} : { refetchInterval: POLL_MS }),
     })),
@@ -75,7 +75,7 @@ export function useResolution(edits: readonly Edit[], others = NO_EDITS, enabled
   });
   const resolved = useResolved(loaded, edits, others);
   const [unmet] = resolved.order.unmet;
-  const unread = isLoading ? [] : wanted.filter((one) => !resolved.outcomes.has(one));
+  const unread = isLoading ? [] : toLoad.filter((one) => !resolved.outcomes.has(one));
   const isUnordered = unmet !== undefined || unread.some((one) => edited.has(one) && consumers.includes(one));
   const lacking = [...unread, ...affected.slice(EFFECTS_MAX)];
   return {

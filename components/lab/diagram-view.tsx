@@ -42,7 +42,7 @@ function Drawing({
     <svg
       viewBox={`0 0 ${width} ${height}`}
       role="img"
-      aria-label={`Sequence diagram: a write on ${plan.writer}, then a ${plan.mode} read on ${plan.reader}. The steps are also listed below.`}
+      aria-label={`Sequence diagram: a write on ${plan.writeNode}, then a ${plan.mode} read on ${plan.readNode}. The steps are also listed below.`}
       className={cx('h-auto w-full', className)}
     >
       <defs>
@@ -55,7 +55,7 @@ function Drawing({
       {columns.map(({ id: column, x }) => (
         <g key={column}>
           <path d={`M${x} 36V${height - 6}`} className="stroke-line-strong/50" strokeWidth="1.25" strokeDasharray="3 4" />
-          <Head x={x} name={column} words={rolesOf(column, run)} leads={column === leader} narrow={width < 500} />
+          <Head x={x} name={column} roles={rolesOf(column, run)} isLeader={column === leader} narrow={width < 500} />
         </g>
       ))}
       {wait === null ? null : (
@@ -96,14 +96,14 @@ function Drawing({
 function Head({
   x,
   name,
-  words,
-  leads,
+  roles,
+  isLeader,
   narrow,
 }: {
   readonly x: number;
   readonly name: string;
-  readonly words: string;
-  readonly leads: boolean;
+  readonly roles: string;
+  readonly isLeader: boolean;
   readonly narrow: boolean;
 }): ReactElement {
   const half = narrow ? 29 : 58;
@@ -116,19 +116,19 @@ function Head({
         height="34"
         rx="8"
         strokeWidth="1.25"
-        className={name === YOU ? 'fill-ink stroke-ink' : leads ? 'fill-accent-wash stroke-accent' : 'fill-raised stroke-line-strong/60'}
+        className={name === YOU ? 'fill-ink stroke-ink' : isLeader ? 'fill-accent-wash stroke-accent' : 'fill-raised stroke-line-strong/60'}
       />
       <text
         x={x}
-        y={words === '' ? 24 : 17}
+        y={roles === '' ? 24 : 17}
         textAnchor="middle"
         className={cx('text-[13px] font-semibold', name === YOU ? 'fill-surface' : 'fill-ink')}
       >
         {name === YOU ? 'you' : name}
       </text>
-      {words === '' ? null : (
-        <text x={x} y="30" textAnchor="middle" className={cx('text-[10px]', leads ? 'fill-accent' : 'fill-ink-soft')}>
-          {words}
+      {roles === '' ? null : (
+        <text x={x} y="30" textAnchor="middle" className={cx('text-[10px]', isLeader ? 'fill-accent' : 'fill-ink-soft')}>
+          {roles}
         </text>
       )}
     </g>
@@ -139,8 +139,8 @@ function rolesOf(column: string, { plan, leader }: Run): string {
   if (column === YOU) return '';
   const roles = [
     ...(column === leader ? ['leads'] : []),
-    ...(column === plan.writer ? ['write'] : []),
-    ...(column === plan.reader ? ['read'] : []),
+    ...(column === plan.writeNode ? ['write'] : []),
+    ...(column === plan.readNode ? ['read'] : []),
   ];
   return roles.join(' · ');
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { diagramOf, layoutDiagram, YOU } from './diagram.ts';
 import { type ReadOutcome, type Run, indexOf } from './run.ts';
 
-const answered = (kind: 'new' | 'old', change: Partial<Extract<ReadOutcome, { kind: 'new' | 'old' }>> = {}): ReadOutcome => ({
+const valueOutcome = (kind: 'new' | 'old', change: Partial<Extract<ReadOutcome, { kind: 'new' | 'old' }>> = {}): ReadOutcome => ({
   kind,
   value: 'v',
   version: '5:42',
@@ -17,8 +17,8 @@ const answered = (kind: 'new' | 'old', change: Partial<Extract<ReadOutcome, { ki
 function run(change: Partial<Run> = {}, applied: number | null = 80): Run {
   const observe = (received: number, appliedAgo: number | null) => [
     {
-      askedMs: 100,
-      answeredMs: 100,
+      sentMs: 100,
+      respondedMs: 100,
       entry: {
         index: 42,
         term: 5,
@@ -30,14 +30,14 @@ function run(change: Partial<Run> = {}, applied: number | null = 80): Run {
     },
   ];
   return {
-    plan: { writer: 'n2', reader: 'n3', mode: 'read-your-writes', onTimeout: 'fail', waitMs: 5000 },
+    plan: { writeNode: 'n2', readNode: 'n3', mode: 'read-your-writes', onTimeout: 'fail', waitMs: 5000 },
     via: 'n2',
     leader: 'n1',
     value: 'v',
     version: '5:42',
     index: 42,
-    write: { sentMs: 0, answeredMs: 12 },
-    read: { sentMs: 12, answeredMs: 25, outcome: answered('new', { waitedMs: 7 }) },
+    write: { sentMs: 0, respondedMs: 12 },
+    read: { sentMs: 12, respondedMs: 25, outcome: valueOutcome('new', { waitedMs: 7 }) },
     observations: new Map([
       ['n1', observe(97, 92)],
       ['n2', observe(96, 90)],
@@ -47,14 +47,14 @@ function run(change: Partial<Run> = {}, applied: number | null = 80): Run {
   };
 }
 
-const said = (diagram: ReturnType<typeof diagramOf>): readonly string[] =>
+const labelsOf = (diagram: ReturnType<typeof diagramOf>): readonly string[] =>
   diagram.items.map(({ from, to, label }) => (from === to ? `${from}: ${label}` : `${from}>${to}: ${label}`));
 
 describe('the diagram', () => {
   test('lists the events of a run in chronological order', () => {
     const diagram = diagramOf(run());
     expect(diagram.columns).toEqual([YOU, 'n2', 'n1', 'n3']);
-    expect(said(diagram)).toEqual([
+    expect(labelsOf(diagram)).toEqual([
       'you>n2: write',
       'n2>n1: forwards it',
       'n1: appends to log',
@@ -83,8 +83,8 @@ describe('the diagram', () => {
     const diagram = diagramOf(
       run(
         {
-          plan: { writer: 'n1', reader: 'n3', mode: 'eventual', onTimeout: 'fail', waitMs: 5000 },
-          read: { sentMs: 12, answeredMs: 14, outcome: answered('old', { version: '5:41' }) },
+          plan: { writeNode: 'n1', readNode: 'n3', mode: 'eventual', onTimeout: 'fail', waitMs: 5000 },
+          read: { sentMs: 12, respondedMs: 14, outcome: valueOutcome('old', { version: '5:41' }) },
         },
         null,
       ),
@@ -98,21 +98,21 @@ describe('the diagram', () => {
   });
 
   test('shows the read-index request of a linearizable read without a time, since none was measured', () => {
-    const diagram = diagramOf(run({ plan: { writer: 'n1', reader: 'n3', mode: 'linearizable', onTimeout: 'fail', waitMs: 5000 } }));
-    const asked = diagram.items.findIndex(({ label }) => label === 'what is committed?');
-    expect(diagram.items[asked]).toMatchObject({ from: 'n3', to: 'n1', atMs: null });
-    expect(diagram.items[asked - 1]).toMatchObject({ from: YOU, to: 'n3', label: 'read the newest' });
+    const diagram = diagramOf(run({ plan: { writeNode: 'n1', readNode: 'n3', mode: 'linearizable', onTimeout: 'fail', waitMs: 5000 } }));
+    const requestIndex = diagram.items.findIndex(({ label }) => label === 'what is committed?');
+    expect(diagram.items[requestIndex]).toMatchObject({ from: 'n3', to: 'n1', atMs: null });
+    expect(diagram.items[requestIndex - 1]).toMatchObject({ from: YOU, to: 'n3', label: 'read the newest' });
   });
 
   test('shows a wait that timed out, and what is known when a node reports nothing', () => {
     const diagram = diagramOf(
       run({
-        read: { sentMs: 12, answeredMs: 5012, outcome: { kind: 'refused', code: 'version-not-reached', message: '' } },
+        read: { sentMs: 12, respondedMs: 5012, outcome: { kind: 'refused', code: 'version-not-reached', message: '' } },
         observations: new Map([['n3', []]]),
       }),
     );
     expect(diagram.wait).toMatchObject({ fromMs: 12, toMs: 5012 });
-    expect(said(diagram)).toEqual([
+    expect(labelsOf(diagram)).toEqual([
       'you>n2: write',
       'n2>n1: forwards it',
       'n2>you: saved at 5:42',
@@ -124,11 +124,11 @@ describe('the diagram', () => {
   test('works on a cluster of one', () => {
     const { observations } = run();
     const alone = run({
-      plan: { writer: 'n1', reader: 'n1', mode: 'eventual', onTimeout: 'fail', waitMs: 5000 },
+      plan: { writeNode: 'n1', readNode: 'n1', mode: 'eventual', onTimeout: 'fail', waitMs: 5000 },
       observations: new Map([['n1', observations.get('n1')!]]),
     });
     expect(diagramOf(alone).columns).toEqual([YOU, 'n1']);
-    expect(said(diagramOf(alone)).filter((line) => line.includes('forwards it'))).toEqual([]);
+    expect(labelsOf(diagramOf(alone)).filter((line) => line.includes('forwards it'))).toEqual([]);
   });
 });
 

@@ -2,7 +2,7 @@
  * Creates the sequence diagram of a run: the messages between the participants, in the order in which they were sent, and their positions.
  * Pure functions.
  */
-import { type Run, placeRun } from './run.ts';
+import { type Run, stepTimesOf } from './run.ts';
 import { formatDuration } from './timing.ts';
 
 /** Name of the browser's column. */
@@ -38,49 +38,49 @@ export interface Diagram {
 /** @param columnsMax maximum number of columns. If there are more nodes, those that neither wrote, led nor read are left out */
 export function diagramOf(run: Run, columnsMax = 7): Diagram {
   const { plan, leader, write, read } = run;
-  const placed = placeRun(run);
-  const actors = [...new Set([plan.writer, leader ?? plan.writer, plan.reader])];
+  const stepTimes = stepTimesOf(run);
+  const actors = [...new Set([plan.writeNode, leader ?? plan.writeNode, plan.readNode])];
   const others = [...run.observations.keys()].filter((node) => !actors.includes(node)).toSorted();
   const columns = [YOU, ...actors, ...others.slice(0, Math.max(0, columnsMax - 1 - actors.length))];
-  const lead = leader ?? plan.writer;
+  const lead = leader ?? plan.writeNode;
   const items: Item[] = [];
   const add = (item: Omit<Item, 'kind' | 'plusMinusMs' | 'tone'> & Partial<Item>): void => {
     items.push({ kind: item.from === item.to ? 'mark' : 'message', plusMinusMs: 0, tone: 'plain', ...item });
   };
 
-  add({ from: YOU, to: plan.writer, atMs: write.sentMs, label: 'write' });
-  if (plan.writer !== lead) add({ from: plan.writer, to: lead, atMs: null, label: 'forwards it' });
-  const sorted: Item[] = [];
-  const later = (item: Omit<Item, 'kind' | 'tone' | 'atMs'> & { readonly atMs: number | null; readonly tone?: Tone }): void => {
-    if (item.atMs !== null) sorted.push({ kind: item.from === item.to ? 'mark' : 'message', tone: 'plain', ...item });
+  add({ from: YOU, to: plan.writeNode, atMs: write.sentMs, label: 'write' });
+  if (plan.writeNode !== lead) add({ from: plan.writeNode, to: lead, atMs: null, label: 'forwards it' });
+  const timed: Item[] = [];
+  const addTimed = (item: Omit<Item, 'kind' | 'tone' | 'atMs'> & { readonly atMs: number | null; readonly tone?: Tone }): void => {
+    if (item.atMs !== null) timed.push({ kind: item.from === item.to ? 'mark' : 'message', tone: 'plain', ...item });
   };
-  const led = placed.get(lead);
-  if (led !== undefined) {
-    const { plusMinusMs } = led;
-    later({ from: lead, to: lead, atMs: led.received, plusMinusMs, label: 'appends to log' });
-    later({ from: lead, to: lead, atMs: led.committed, plusMinusMs, label: 'committed', tone: 'good' });
+  const leaderSteps = stepTimes.get(lead);
+  if (leaderSteps !== undefined) {
+    const { plusMinusMs } = leaderSteps;
+    addTimed({ from: lead, to: lead, atMs: leaderSteps.received, plusMinusMs, label: 'appends to log' });
+    addTimed({ from: lead, to: lead, atMs: leaderSteps.committed, plusMinusMs, label: 'committed', tone: 'good' });
   }
   for (const node of columns.slice(1)) {
-    const steps = placed.get(node);
+    const steps = stepTimes.get(node);
     if (steps === undefined) continue;
     const { plusMinusMs } = steps;
-    if (node !== lead) later({ from: lead, to: node, atMs: steps.received, plusMinusMs, label: 'replicates' });
-    later({ from: node, to: node, atMs: steps.durable, plusMinusMs, label: 'on disk' });
-    later({ from: node, to: node, atMs: steps.applied, plusMinusMs, label: 'applied', tone: 'good' });
+    if (node !== lead) addTimed({ from: lead, to: node, atMs: steps.received, plusMinusMs, label: 'replicates' });
+    addTimed({ from: node, to: node, atMs: steps.durable, plusMinusMs, label: 'on disk' });
+    addTimed({ from: node, to: node, atMs: steps.applied, plusMinusMs, label: 'applied', tone: 'good' });
   }
-  later({ from: plan.writer, to: YOU, atMs: write.answeredMs, plusMinusMs: 0, label: `saved at ${run.version}`, tone: 'good' });
-  later({ from: YOU, to: plan.reader, atMs: read.sentMs, plusMinusMs: 0, label: readLabel(run) });
-  later({ from: plan.reader, to: YOU, atMs: read.answeredMs, plusMinusMs: 0, ...answerOf(run) });
-  for (const item of sorted.toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0))) items.push(item);
+  addTimed({ from: plan.writeNode, to: YOU, atMs: write.respondedMs, plusMinusMs: 0, label: `saved at ${run.version}`, tone: 'good' });
+  addTimed({ from: YOU, to: plan.readNode, atMs: read.sentMs, plusMinusMs: 0, label: readLabel(run) });
+  addTimed({ from: plan.readNode, to: YOU, atMs: read.respondedMs, plusMinusMs: 0, ...responseOf(run) });
+  for (const item of timed.toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0))) items.push(item);
 
   // The time when this read-index request was sent is not measured. It follows immediately after the request that causes it.
-  if (plan.mode === 'linearizable' && plan.reader !== lead) {
-    const place = items.findIndex(
-      (item) => item.from === YOU && item.to === plan.reader && item.atMs === read.sentMs && item.label === readLabel(run),
+  if (plan.mode === 'linearizable' && plan.readNode !== lead) {
+    const readPosition = items.findIndex(
+      (item) => item.from === YOU && item.to === plan.readNode && item.atMs === read.sentMs && item.label === readLabel(run),
     );
-    items.splice(place + 1, 0, {
+    items.splice(readPosition + 1, 0, {
       kind: 'message',
-      from: plan.reader,
+      from: plan.readNode,
       to: lead,
       atMs: null,
       plusMinusMs: 0,
@@ -88,18 +88,18 @@ export function diagramOf(run: Run, columnsMax = 7): Diagram {
       tone: 'plain',
     });
   }
-  const held = placed.get(plan.reader);
-  if (held !== undefined && held.applied === null)
+  const readNodeSteps = stepTimes.get(plan.readNode);
+  if (readNodeSteps !== undefined && readNodeSteps.applied === null)
     items.push({
       kind: 'mark',
-      from: plan.reader,
-      to: plan.reader,
+      from: plan.readNode,
+      to: plan.readNode,
       atMs: null,
       plusMinusMs: 0,
       label: 'not applied yet',
       tone: 'bad',
     });
-  return { columns, items, wait: waitOf(run, held?.applied ?? null) };
+  return { columns, items, wait: waitOf(run, readNodeSteps?.applied ?? null) };
 }
 
 function readLabel({ plan, version }: Run): string {
@@ -107,7 +107,7 @@ function readLabel({ plan, version }: Run): string {
   return plan.mode === 'linearizable' ? 'read the newest' : 'read';
 }
 
-function answerOf({ read: { outcome } }: Run): { readonly label: string; readonly tone: Tone } {
+function responseOf({ read: { outcome } }: Run): { readonly label: string; readonly tone: Tone } {
   switch (outcome.kind) {
     case 'new':
       return { label: `new value, ${outcome.version}`, tone: 'good' };
@@ -122,16 +122,16 @@ function answerOf({ read: { outcome } }: Run): { readonly label: string; readonl
 
 /** Returns the wait that the reading node has reported. The wait ended when the node had applied the entry, or else when it answered. */
 function waitOf({ plan, read }: Run, appliedMs: number | null): Wait | null {
-  const { outcome, sentMs, answeredMs } = read;
+  const { outcome, sentMs, respondedMs } = read;
   if (outcome.kind === 'refused') {
     return outcome.code === 'version-not-reached' || outcome.code === 'read-index-timeout'
-      ? { node: plan.reader, fromMs: sentMs, toMs: answeredMs, label: 'timed out' }
+      ? { node: plan.readNode, fromMs: sentMs, toMs: respondedMs, label: 'timed out' }
       : null;
   }
   const waited = outcome.waitedMs ?? 0;
   if (waited < 1) return null;
-  const end = appliedMs !== null && appliedMs > sentMs && appliedMs <= answeredMs ? appliedMs : answeredMs;
-  return { node: plan.reader, fromMs: Math.max(sentMs, end - waited), toMs: end, label: `waited ${formatDuration(waited)}` };
+  const end = appliedMs !== null && appliedMs > sentMs && appliedMs <= respondedMs ? appliedMs : respondedMs;
+  return { node: plan.readNode, fromMs: Math.max(sentMs, end - waited), toMs: end, label: `waited ${formatDuration(waited)}` };
 }
 
 // ----------------------------------------------------------------------------------------------------------- layout

@@ -16,11 +16,11 @@ const CLOCK_LABELS = {
 
 /** Table of the faults that this page causes on the nodes: delayed entries, broken connections and wrong clocks. */
 export function FaultTable({ faults }: { readonly faults: Faults }): ReactElement {
-  const { nodes, asked, busy } = faults;
-  const anything = nodes.some(
-    ({ lab, cut }) => cut || (lab !== null && (lab.holdApply || lab.clockOffsetMs !== 0 || lab.dropPeers.length > 0)),
+  const { nodes, isLoaded, busy } = faults;
+  const hasFaults = nodes.some(
+    ({ lab, isolated }) => isolated || (lab !== null && (lab.holdApply || lab.clockOffsetMs !== 0 || lab.dropPeers.length > 0)),
   );
-  const heldLeader = nodes.find(({ leads, lab }) => leads && lab?.holdApply === true);
+  const pausedLeader = nodes.find(({ isLeader, lab }) => isLeader && lab?.holdApply === true);
   return (
     <>
       <Table label="Inject faults">
@@ -37,30 +37,32 @@ export function FaultTable({ faults }: { readonly faults: Faults }): ReactElemen
             <tr key={node.id}>
               <Td className="font-mono font-medium whitespace-nowrap">
                 {node.id}
-                {node.leads ? <span className="ml-2 font-sans text-xs font-normal text-accent max-sm:ml-0 max-sm:block">leads</span> : null}
+                {node.isLeader ? (
+                  <span className="ml-2 font-sans text-xs font-normal text-accent max-sm:ml-0 max-sm:block">leads</span>
+                ) : null}
               </Td>
               <Td>
                 {node.lab === null ? (
-                  <span className="text-xs text-ink-faint">{asked ? 'unreachable' : 'loading …'}</span>
+                  <span className="text-xs text-ink-faint">{isLoaded ? 'unreachable' : 'loading …'}</span>
                 ) : (
                   <Switch
                     label={`Applying on ${node.id}`}
                     checked={!node.lab.holdApply}
                     disabled={busy}
-                    onChange={(runs) => faults.hold(node.id, !runs)}
+                    onChange={(runs) => faults.setPaused(node.id, !runs)}
                     warns={node.lab.holdApply}
-                    words={node.lab.holdApply ? 'paused' : 'running'}
+                    stateText={node.lab.holdApply ? 'paused' : 'running'}
                   />
                 )}
               </Td>
               <Td>
                 <Switch
                   label={`Network of ${node.id}`}
-                  checked={!node.cut}
-                  disabled={busy || !asked}
-                  onChange={(connected) => faults.cut(node.id, !connected)}
-                  warns={node.cut}
-                  words={asked ? (node.cut ? 'cut off' : 'connected') : 'loading …'}
+                  checked={!node.isolated}
+                  disabled={busy || !isLoaded}
+                  onChange={(connected) => faults.setIsolated(node.id, !connected)}
+                  warns={node.isolated}
+                  stateText={isLoaded ? (node.isolated ? 'cut off' : 'connected') : 'loading …'}
                 />
               </Td>
               <Td>{node.lab === null ? null : <ClockChoice node={node.id} offsetMs={node.lab.clockOffsetMs} onClock={faults.clock} />}</Td>
@@ -70,9 +72,9 @@ export function FaultTable({ faults }: { readonly faults: Faults }): ReactElemen
       </Table>
       <div className="flex flex-wrap items-center justify-between gap-3 px-4 py-3">
         <p className="text-sm text-warn">
-          {heldLeader === undefined ? null : `${heldLeader.id} is the leader: while applying is paused there, no write is confirmed.`}
+          {pausedLeader === undefined ? null : `${pausedLeader.id} is the leader: while applying is paused there, no write is confirmed.`}
         </p>
-        <Button size="sm" onClick={faults.reset} disabled={busy || !asked || !anything}>
+        <Button size="sm" onClick={faults.reset} disabled={busy || !isLoaded || !hasFaults}>
           Remove all faults
         </Button>
       </div>

@@ -5,7 +5,7 @@ import { type ReactElement, Suspense, useState } from 'react';
 import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from '../cluster/node-labels.ts';
 import { firstGroup, isFresh } from '../shell/live/cluster-summary.ts';
 import { FaultTable } from './fault-table.tsx';
-import { PlanForm, whyNot } from './plan-form.tsx';
+import { PlanForm, denialReason } from './plan-form.tsx';
 import { ProgressView } from './progress-view.tsx';
 import { ResultView } from './result-view.tsx';
 import { LAB_NAMESPACE, type Plan } from './run.ts';
@@ -33,27 +33,27 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
   const { session } = useConsole();
   const { status } = useLive();
   const group = useLabGroup(status);
-  const mayBreak = useMayAct() && lab;
+  const mayInject = useMayAct() && lab;
   const nodes = planNodes(status, group);
   const [chosen, setChosen] = useState<Plan | null>(null);
   // By default, the experiment writes on the leader and reads on a follower.
-  const wanted: Plan = chosen ?? {
-    writer: group?.leader ?? via,
-    reader: nodes.find(({ id }) => id !== (group?.leader ?? via))?.id ?? via,
+  const requested: Plan = chosen ?? {
+    writeNode: group?.leader ?? via,
+    readNode: nodes.find(({ id }) => id !== (group?.leader ?? via))?.id ?? via,
     mode: 'read-your-writes',
     onTimeout: 'fail',
     waitMs: WAIT_MS,
   };
-  const plan: Plan = wanted.reader === via ? wanted : { ...wanted, onTimeout: 'fail' };
+  const plan: Plan = requested.readNode === via ? requested : { ...requested, onTimeout: 'fail' };
   const experiment = useExperiment(
     nodes.map(({ id }) => id),
     via,
     status,
   );
-  const faults = useFaults(status, via, mayBreak);
-  const refused = whyNot(session.role, session.scope, LAB_NAMESPACE);
+  const faults = useFaults(status, via, mayInject);
+  const refused = denialReason(session.role, session.scope, LAB_NAMESPACE);
   const running = experiment.state.kind === 'writing' || experiment.state.kind === 'reading' || experiment.state.kind === 'looking';
-  const far = [plan.writer, plan.reader].find((id) => nodes.find((node) => node.id === id)?.reachable === false);
+  const unreachable = [plan.writeNode, plan.readNode].find((id) => nodes.find((node) => node.id === id)?.reachable === false);
 
   usePageKeys((event) => {
     if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey) || running || refused !== null) return;
@@ -65,7 +65,7 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
     <ConsolePage title="Cluster" lead="Write on one node, read on another right away, and see what happens.">
       <div className="flex flex-col gap-4">
         {refused === null ? null : (
-          <Notice look="info" title="You can look, but not run experiments">
+          <Notice variant="info" title="You can look, but not run experiments">
             {refused}
           </Notice>
         )}
@@ -76,16 +76,20 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
             running={running}
             disabled={refused !== null}
             via={via}
-            warning={refused === null && far !== undefined ? `${far} cannot be reached right now, so the request would fail.` : null}
+            warning={
+              refused === null && unreachable !== undefined
+                ? `${unreachable} cannot be reached right now, so the request would fail.`
+                : null
+            }
             onChange={setChosen}
             onRun={() => experiment.run(plan)}
           />
         </Panel>
-        <LabFaults lab={lab} mayBreak={mayBreak} faults={faults} />
+        <LabFaults lab={lab} mayInject={mayInject} faults={faults} />
         <Panel title="Result">
-          <Outcome experiment={experiment} group={group} faults={mayBreak ? faults : null} />
+          <Outcome experiment={experiment} group={group} faults={mayInject ? faults : null} />
         </Panel>
-        <Cleaning />
+        <Cleanup />
       </div>
     </ConsolePage>
   );
@@ -93,9 +97,9 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
 
 /** Returns the group that contains the lab's namespace. */
 function useLabGroup(status: ClusterStatus | null): GroupStatus | undefined {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const several = status !== null && status.groups.length > 1;
-  const placement = useQuery({ ...placementQuery(reader, LAB_NAMESPACE), enabled: several });
+  const placement = useQuery({ ...placementQuery(api, LAB_NAMESPACE), enabled: several });
   if (status === null) return undefined;
   return status.groups.find(({ id }) => id === placement.data?.data.group) ?? firstGroup(status);
 }
@@ -112,11 +116,11 @@ function planNodes(status: ClusterStatus | null, group: GroupStatus | undefined)
 
 function LabFaults({
   lab,
-  mayBreak,
+  mayInject,
   faults,
 }: {
   readonly lab: boolean;
-  readonly mayBreak: boolean;
+  readonly mayInject: boolean;
   readonly faults: Faults;
 }): ReactElement {
   const { command } = useConsole();
@@ -132,7 +136,7 @@ function LabFaults({
         </pre>
       </Panel>
     );
-  if (!mayBreak)
+  if (!mayInject)
     return (
       <Panel title="Inject faults">
         <p className="text-sm text-ink-soft">This cluster runs in lab mode. Only administrators inject faults.</p>
@@ -145,7 +149,7 @@ function LabFaults({
         linearizable wait for the new one.
       </p>
       {faults.error === null ? null : (
-        <Notice look="bad" live="assertive" title="Something went wrong" className="mx-4 mb-3">
+        <Notice variant="bad" live="assertive" title="Something went wrong" className="mx-4 mb-3">
           {faults.error}
         </Notice>
       )}
@@ -170,7 +174,7 @@ function Outcome({
       return <p className="py-6 text-center text-sm text-ink-soft">Run the experiment to see who sent what to whom, and when.</p>;
     case 'failed':
       return (
-        <Notice look="bad" live="assertive" title="The experiment failed">
+        <Notice variant="bad" live="assertive" title="The experiment failed">
           {state.message} The write was not confirmed, so there was nothing to read.
         </Notice>
       );
@@ -178,19 +182,21 @@ function Outcome({
       return <ResultView run={state.run} />;
     case 'writing':
     case 'looking':
-      return <ProgressView words={state.kind === 'writing' ? `Writing on ${state.plan.writer}` : 'Asking the nodes for their timings'} />;
+      return (
+        <ProgressView label={state.kind === 'writing' ? `Writing on ${state.plan.writeNode}` : 'Asking the nodes for their timings'} />
+      );
     case 'reading': {
       const { plan, version, sinceMs } = state;
-      const replica = group?.members.find(({ node }) => node === plan.reader);
-      const held = faults?.nodes.find(({ id }) => id === plan.reader)?.lab?.holdApply === true;
+      const replica = group?.members.find(({ node }) => node === plan.readNode);
+      const isPaused = faults?.nodes.find(({ id }) => id === plan.readNode)?.lab?.holdApply === true;
       return (
         <ProgressView
-          words={`Reading on ${plan.reader}`}
-          wait={plan.mode === 'eventual' ? null : { node: plan.reader, version, sinceMs, appliedIndex: replica?.appliedIndex ?? null }}
+          label={`Reading on ${plan.readNode}`}
+          wait={plan.mode === 'eventual' ? null : { node: plan.readNode, version, sinceMs, appliedIndex: replica?.appliedIndex ?? null }}
           action={
-            held ? (
-              <Button size="sm" onClick={() => faults.hold(plan.reader, false)}>
-                Resume applying on {plan.reader}
+            isPaused ? (
+              <Button size="sm" onClick={() => faults.setPaused(plan.readNode, false)}>
+                Resume applying on {plan.readNode}
               </Button>
             ) : undefined
           }
@@ -200,18 +206,18 @@ function Outcome({
   }
 }
 
-function Cleaning(): ReactElement {
+function Cleanup(): ReactElement {
   const { session } = useConsole();
-  const [asking, setAsking] = useState(false);
+  const [confirming, setConfirming] = useState(false);
   return (
     <div className="flex flex-wrap items-center justify-between gap-3 text-sm text-ink-soft">
       <p>The experiment writes only to the namespace {LAB_NAMESPACE}, which you can delete at any time.</p>
       {session.role === 'admin' ? (
-        <Button size="sm" onClick={() => setAsking(true)}>
+        <Button size="sm" onClick={() => setConfirming(true)}>
           Delete that namespace
         </Button>
       ) : null}
-      <Suspense>{asking ? <RemoveDialog onClose={() => setAsking(false)} /> : null}</Suspense>
+      <Suspense>{confirming ? <RemoveDialog onClose={() => setConfirming(false)} /> : null}</Suspense>
     </div>
   );
 }

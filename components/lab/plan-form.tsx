@@ -61,14 +61,14 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
       <div className="grid gap-4 sm:grid-cols-2">
         <Field label="Write on">
           {(control) => (
-            <NativeSelect {...control} value={plan.writer} onChange={({ target }) => onChange({ ...plan, writer: target.value })}>
+            <NativeSelect {...control} value={plan.writeNode} onChange={({ target }) => onChange({ ...plan, writeNode: target.value })}>
               {options}
             </NativeSelect>
           )}
         </Field>
         <Field label="Then read on">
           {(control) => (
-            <NativeSelect {...control} value={plan.reader} onChange={({ target }) => onChange({ ...plan, reader: target.value })}>
+            <NativeSelect {...control} value={plan.readNode} onChange={({ target }) => onChange({ ...plan, readNode: target.value })}>
               {options}
             </NativeSelect>
           )}
@@ -86,9 +86,9 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
         <Field
           label={`If the node has not caught up after ${formatNumber(plan.waitMs / 1000)} s`}
           hint={
-            plan.reader === via
+            plan.readNode === via
               ? undefined
-              : `A request is forwarded only once. To let the leader answer, open this page on ${plan.reader}.`
+              : `A request is forwarded only once. To let the leader answer, open this page on ${plan.readNode}.`
           }
           className="max-w-md"
         >
@@ -99,7 +99,7 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
               onChange={({ target }) => onChange({ ...plan, onTimeout: target.value === 'forward' ? 'forward' : 'fail' })}
             >
               <option value="fail">return an error</option>
-              <option value="forward" disabled={plan.reader !== via}>
+              <option value="forward" disabled={plan.readNode !== via}>
                 let the leader answer
               </option>
             </NativeSelect>
@@ -107,7 +107,7 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
         </Field>
       )}
       <div className="flex flex-wrap items-center gap-3">
-        <Button type="submit" look="primary" size="lg" disabled={!hydrated} aria-disabled={running || disabled}>
+        <Button type="submit" variant="primary" size="lg" disabled={!hydrated} aria-disabled={running || disabled}>
           <Play aria-hidden />
           {running ? 'Running' : 'Write, then read'}
         </Button>
@@ -149,7 +149,7 @@ function ModeChoice({
 }
 
 /** Explains why the user may not run the experiment; null if they may. */
-export function whyNot(role: string, scope: readonly string[] | null, namespace: string): string | null {
+export function denialReason(role: string, scope: readonly string[] | null, namespace: string): string | null {
   if (role === 'viewer') return 'Experiments write an entry, which viewers may not do. Sign in with an editor or admin key to run one.';
   const covered = scope === null || covers(scope, namespace);
   return covered

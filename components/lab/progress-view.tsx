@@ -7,7 +7,7 @@ import { useNow } from '../ui/time.tsx';
 import { indexOf } from './run.ts';
 
 export interface ProgressViewProps {
-  readonly words: string;
+  readonly label: string;
   /** Information about a read that may be waiting: the version that it waits for, its start, and the progress of its node. */
   readonly wait?:
     | { readonly node: string; readonly version: string; readonly sinceMs: number; readonly appliedIndex: number | null }
@@ -21,7 +21,7 @@ const WAIT_MS = 400;
 const TICK_MS = 100;
 
 /** Progress of a run. If a read has to wait, it shows for what. */
-export function ProgressView({ words, wait = null, action }: ProgressViewProps): ReactElement {
+export function ProgressView({ label, wait = null, action }: ProgressViewProps): ReactElement {
   const nowMs = useNow(TICK_MS);
   const sinceMs = wait === null ? 0 : Math.max(0, nowMs - wait.sinceMs);
   const waits = wait !== null && sinceMs > WAIT_MS;
@@ -31,7 +31,7 @@ export function ProgressView({ words, wait = null, action }: ProgressViewProps):
     <div className="flex flex-col items-center gap-3 py-6 text-center">
       <output className="flex items-center gap-2 text-sm font-medium">
         <Hourglass className={waits ? 'size-4 text-warn motion-safe:animate-pulse' : 'size-4 text-ink-faint'} aria-hidden />
-        {waits ? waitingText(wait.node, applied, required) : words}
+        {waits ? waitingText(wait.node, applied, required) : label}
       </output>
       {waits ? (
         <>

@@ -12,12 +12,12 @@ import { writeFailure } from '../shell/writes/write-failure.ts';
 
 /** Dialog that deletes the entries of the experiments. */
 export function RemoveDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const removal = useMutation({
     mutationFn: async () => {
       try {
-        await reader.client.namespaces.delete(LAB_NAMESPACE);
+        await api.client.namespaces.delete(LAB_NAMESPACE);
       } catch (error) {
         // If the namespace is already deleted, there is nothing left to do.
         if (!isConfmanError(error, 'namespace-not-found')) throw error;
@@ -25,7 +25,7 @@ export function RemoveDialog({ onClose }: { readonly onClose: () => void }): Rea
     },
     onSuccess: () => {
       void queries.invalidateQueries({ queryKey: keys.namespaces() });
-      toast({ title: 'The lab namespace has been deleted.', look: 'ok' });
+      toast({ title: 'The lab namespace has been deleted.', variant: 'ok' });
       onClose();
     },
   });

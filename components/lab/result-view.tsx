@@ -14,7 +14,7 @@ const VERDICT_TITLES = {
   refused: 'The node refused to return an old value',
 } as const;
 
-const looks = { new: 'ok', old: 'bad', missing: 'bad', refused: 'wait' } as const;
+const variants = { new: 'ok', old: 'bad', missing: 'bad', refused: 'wait' } as const;
 
 /** Result of a run: its verdict, a diagram, and the same events as a list. */
 export function ResultView({ run }: { readonly run: Run }): ReactElement {
@@ -24,7 +24,7 @@ export function ResultView({ run }: { readonly run: Run }): ReactElement {
   const silent = [...run.observations].filter(([, seen]) => seen.length === 0).map(([node]) => node);
   return (
     <div className="flex flex-col gap-4">
-      <Notice look={looks[outcome.kind]} live="polite" title={VERDICT_TITLES[outcome.kind]}>
+      <Notice variant={variants[outcome.kind]} live="polite" title={VERDICT_TITLES[outcome.kind]}>
         {explain(run)}
       </Notice>
       <dl className="grid grid-cols-2 gap-x-6 gap-y-3 text-sm sm:grid-cols-4">
@@ -40,7 +40,7 @@ export function ResultView({ run }: { readonly run: Run }): ReactElement {
           </dd>
         </div>
         <Fact term="Wait reported by the node" value={waited === null ? '–' : waited < 0.5 ? 'not at all' : formatDuration(waited)} />
-        <Fact term="From write to answer" value={formatDuration(read.answeredMs - write.sentMs)} />
+        <Fact term="From write to answer" value={formatDuration(read.respondedMs - write.sentMs)} />
       </dl>
       <div className="rounded-md border bg-surface p-2 sm:p-4" data-testid="diagram">
         <p className="mb-4 max-w-[52rem] text-sm text-ink-soft">
@@ -56,7 +56,7 @@ export function ResultView({ run }: { readonly run: Run }): ReactElement {
           {diagramOf(run).items.map((item) => (
             <li key={`${item.from}/${item.to}/${item.label}`} className="flex flex-wrap gap-x-4 py-1">
               <span className="tnum w-32 shrink-0 font-mono text-xs text-ink-faint">{momentOf(item)}</span>
-              <span>{wordsOf(item)}</span>
+              <span>{describeItem(item)}</span>
             </li>
           ))}
         </ol>
@@ -87,15 +87,15 @@ function explain({ plan, version, read: { outcome } }: Run): string {
   switch (outcome.kind) {
     case 'refused':
       return outcome.code === 'version-not-reached' || outcome.code === 'read-index-timeout'
-        ? `${plan.reader} could not provide the version you asked for within ${formatNumber(seconds)} s, and returned an error instead of an old value.`
+        ? `${plan.readNode} could not provide the version you asked for within ${formatNumber(seconds)} s, and returned an error instead of an old value.`
         : outcome.message;
     case 'missing':
-      return `${plan.reader} answered at once with what it had, and it did not have the entry yet.`;
+      return `${plan.readNode} answered at once with what it had, and it did not have the entry yet.`;
     case 'old':
       return `${outcome.node} answered at once with what it had, ${outcome.version}. It did not know about your write ${version}. With your token, it would have waited.`;
     case 'new':
-      if (outcome.node !== plan.reader)
-        return `${plan.reader} did not catch up within ${formatNumber(seconds)} s, so the leader, ${outcome.node}, answered instead.`;
+      if (outcome.node !== plan.readNode)
+        return `${plan.readNode} did not catch up within ${formatNumber(seconds)} s, so the leader, ${outcome.node}, answered instead.`;
       if (plan.mode === 'eventual')
         return `${outcome.node} had already applied the write, so even an eventual read returned it. That was luck: pause applying on ${outcome.node}, and it will not.`;
       if (plan.mode === 'linearizable')
@@ -111,7 +111,7 @@ function momentOf({ atMs, plusMinusMs }: Item): string {
   return plusMinusMs < 0.05 ? formatTime(atMs) : `${formatTime(atMs)} ${formatUncertainty(plusMinusMs)}`;
 }
 
-function wordsOf({ kind, from, to, label }: Item): string {
+function describeItem({ kind, from, to, label }: Item): string {
   const name = (id: string): string => (id === YOU ? 'you' : id);
   return kind === 'mark' ? `${name(from)}: ${label}` : `${name(from)} → ${name(to)}: ${label}`;
 }

@@ -1,6 +1,6 @@
 /** Data of an experiment: a write on one node, an immediate read on another one, and what all nodes report about the entry. */
 import { DEFAULT_GROUP, parseToken, REGISTRY_GROUP } from '../../lib/contract/token.ts';
-import { type Observation, type PlacedSteps, placeSteps } from './timing.ts';
+import { type Observation, type StepTimes, estimateStepTimes } from './timing.ts';
 
 /** Namespace for experiments. It contains nothing else. */
 export const LAB_NAMESPACE = 'confman/lab';
@@ -10,8 +10,8 @@ export const LAB_MODES = ['eventual', 'read-your-writes', 'linearizable'] as con
 export type LabMode = (typeof LAB_MODES)[number];
 
 export interface Plan {
-  readonly writer: string;
-  readonly reader: string;
+  readonly writeNode: string;
+  readonly readNode: string;
   readonly mode: LabMode;
   /** What the reading node does if it has waited for `waitMs` without success. */
   readonly onTimeout: 'fail' | 'forward';
@@ -19,9 +19,9 @@ export interface Plan {
 }
 
 /** Times of a request by the browser's clock, in milliseconds since the start of the run. */
-export interface Sent {
+export interface RequestTimes {
   readonly sentMs: number;
-  readonly answeredMs: number;
+  readonly respondedMs: number;
 }
 
 export type ReadOutcome =
@@ -49,33 +49,36 @@ export interface Run {
   readonly value: string;
   readonly version: string;
   readonly index: number;
-  readonly write: Sent;
-  readonly read: Sent & { readonly outcome: ReadOutcome };
+  readonly write: RequestTimes;
+  readonly read: RequestTimes & { readonly outcome: ReadOutcome };
   readonly observations: ReadonlyMap<string, readonly Observation[]>;
 }
 
 /**
  * Returns when each node has taken which step. The leader comes first, because the others cannot have received the entry before it had it.
  */
-export function placeRun(run: Run): ReadonlyMap<string, PlacedSteps> {
-  const placed = new Map<string, PlacedSteps>();
+export function stepTimesOf(run: Run): ReadonlyMap<string, StepTimes> {
+  const stepTimes = new Map<string, StepTimes>();
   const { leader, write, read, observations, plan } = run;
-  const led =
+  const leaderSteps =
     leader === null
       ? null
-      : placeSteps(observations.get(leader) ?? [], { received: { notBefore: write.sentMs }, applied: { notAfter: write.answeredMs } });
-  if (leader !== null && led !== null) placed.set(leader, led);
+      : estimateStepTimes(observations.get(leader) ?? [], {
+          received: { notBefore: write.sentMs },
+          applied: { notAfter: write.respondedMs },
+        });
+  if (leader !== null && leaderSteps !== null) stepTimes.set(leader, leaderSteps);
   for (const [node, seen] of observations) {
     if (node === leader) continue;
-    const answers = run.read.outcome.kind === 'new' && run.read.outcome.node === node && node === plan.reader;
-    const steps = placeSteps(seen, {
-      received: { notBefore: led?.received ?? write.sentMs },
-      committed: { notBefore: led?.committed ?? write.sentMs },
-      ...(answers ? { applied: { notAfter: read.answeredMs } } : {}),
+    const servedRead = run.read.outcome.kind === 'new' && run.read.outcome.node === node && node === plan.readNode;
+    const steps = estimateStepTimes(seen, {
+      received: { notBefore: leaderSteps?.received ?? write.sentMs },
+      committed: { notBefore: leaderSteps?.committed ?? write.sentMs },
+      ...(servedRead ? { applied: { notAfter: read.respondedMs } } : {}),
     });
-    if (steps !== null) placed.set(node, steps);
+    if (steps !== null) stepTimes.set(node, steps);
   }
-  return placed;
+  return stepTimes;
 }
 
 /** Returns the version of the group that has answered, without the registry's part, which only says how the request was routed. */

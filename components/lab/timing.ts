@@ -14,12 +14,12 @@ export type Step = (typeof STEPS)[number];
 
 /** One report of a node about the entry, with the times of its request and response. */
 export interface Observation {
-  readonly askedMs: number;
-  readonly answeredMs: number;
+  readonly sentMs: number;
+  readonly respondedMs: number;
   readonly entry: EntrySteps;
 }
 
-export interface PlacedSteps extends Readonly<Record<Step, number | null>> {
+export interface StepTimes extends Readonly<Record<Step, number | null>> {
   /** Maximum error of the times. It is the same for all of them. */
   readonly plusMinusMs: number;
 }
@@ -28,7 +28,7 @@ export interface PlacedSteps extends Readonly<Record<Step, number | null>> {
 export type Bounds = Readonly<Partial<Record<Step, { readonly notBefore?: number; readonly notAfter?: number }>>>;
 
 /** @returns null if there are no observations, or if the entry was overwritten between two of them */
-export function placeSteps(observations: readonly Observation[], bounds: Bounds): PlacedSteps | null {
+export function estimateStepTimes(observations: readonly Observation[], bounds: Bounds): StepTimes | null {
   const last = observations.at(-1);
   if (last === undefined || last.entry.receivedAgoMs === null) return null;
   const receivedAgo = last.entry.receivedAgoMs;
@@ -39,9 +39,9 @@ export function placeSteps(observations: readonly Observation[], bounds: Bounds)
     // Rounding errors may leave an empty interval. The previous, wider one is kept then.
     if (nextLow <= nextHigh) [low, high] = [nextLow, nextHigh];
   };
-  for (const { askedMs, answeredMs, entry } of observations) {
+  for (const { sentMs, respondedMs, entry } of observations) {
     if (entry.term !== last.entry.term) return null;
-    if (entry.receivedAgoMs !== null) narrow(askedMs - entry.receivedAgoMs, answeredMs - entry.receivedAgoMs);
+    if (entry.receivedAgoMs !== null) narrow(sentMs - entry.receivedAgoMs, respondedMs - entry.receivedAgoMs);
   }
   const after = (step: Step): number | null => {
     const ago = agoOf(last.entry, step);

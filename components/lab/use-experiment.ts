@@ -9,10 +9,10 @@ import { ConfmanError, isConfmanError } from '../../lib/client/errors.ts';
 import { Session } from '../../lib/client/session.ts';
 
 /** Time limit for a request. It is longer than a node may hold one. */
-const CALL_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 /** Number of times that each node is polled. Every response makes the times of its steps more exact. */
-const LOOKS = 3;
-const LOOK_MS = 1_500;
+const POLL_COUNT = 3;
+const POLL_TIMEOUT_MS = 1_500;
 
 export type Experiment =
   | { readonly kind: 'idle' }
@@ -37,9 +37,9 @@ export interface ExperimentControls {
  */
 export function useExperiment(nodes: readonly string[], via: string, status: ClusterStatus | null): ExperimentControls {
   // The status at the end of a run is needed, and not the one at its start.
-  const statusNow = useRef(status);
+  const latestStatus = useRef(status);
   useEffect(() => {
-    statusNow.current = status;
+    latestStatus.current = status;
   }, [status]);
   const [state, setState] = useState<Experiment>({ kind: 'idle' });
   const busy = useRef(false);
@@ -49,7 +49,7 @@ export function useExperiment(nodes: readonly string[], via: string, status: Clu
         endpoints: [''],
         session: new Session(),
         retry: { attemptsMax: 1 },
-        timeouts: { totalMs: 60_000, attemptMs: CALL_MS },
+        timeouts: { totalMs: 60_000, attemptMs: REQUEST_TIMEOUT_MS },
       }),
     [],
   );
@@ -58,19 +58,19 @@ export function useExperiment(nodes: readonly string[], via: string, status: Clu
     const startMs = performance.now();
     const nowMs = (): number => performance.now() - startMs;
     setState({ kind: 'writing', plan });
-    const value = `written at ${new Date().toISOString()} on ${plan.writer}`;
+    const value = `written at ${new Date().toISOString()} on ${plan.writeNode}`;
     const written = await write(client, plan, value, nowMs);
     setState({ kind: 'reading', plan, version: written.version, sinceMs: Date.now() });
     const read = await readBack(client, plan, value, written.token, nowMs);
     setState({ kind: 'looking', plan });
     const group = groupOf(written.version);
-    const observations = await look(client, nodes, { group, index: indexOf(written.version) }, nowMs);
+    const observations = await pollNodes(client, nodes, { group, index: indexOf(written.version) }, nowMs);
     setState({
       kind: 'done',
       run: {
         plan,
         via,
-        leader: statusNow.current?.groups.find(({ id }) => id === group)?.leader ?? null,
+        leader: latestStatus.current?.groups.find(({ id }) => id === group)?.leader ?? null,
         value,
         version: written.version,
         index: indexOf(written.version),
@@ -98,15 +98,15 @@ export function useExperiment(nodes: readonly string[], via: string, status: Clu
 interface Written {
   readonly version: string;
   readonly token: string | null;
-  readonly sent: { readonly sentMs: number; readonly answeredMs: number };
+  readonly sent: { readonly sentMs: number; readonly respondedMs: number };
 }
 
 async function write(client: ConfmanClient, plan: Plan, value: string, nowMs: () => number): Promise<Written> {
   const body = { value, type: 'text', message: 'Consistency lab' } as const;
   const put = async (): Promise<Written> => {
     const sentMs = nowMs();
-    const { data, meta } = await client.config.put(LAB_NAMESPACE, LAB_KEY, body, { node: plan.writer });
-    return { version: data.version, token: meta.token, sent: { sentMs, answeredMs: nowMs() } };
+    const { data, meta } = await client.config.put(LAB_NAMESPACE, LAB_KEY, body, { node: plan.writeNode });
+    return { version: data.version, token: meta.token, sent: { sentMs, respondedMs: nowMs() } };
   };
   try {
     return await put();
@@ -123,10 +123,10 @@ async function readBack(client: ConfmanClient, plan: Plan, value: string, token:
   const outcome = async (): Promise<ReadOutcome> => {
     try {
       const { data, meta } = await client.config.get(LAB_NAMESPACE, LAB_KEY, {
-        node: plan.reader,
+        node: plan.readNode,
         session: false,
         consistency: plan.mode,
-        timeoutMs: plan.waitMs + CALL_MS,
+        timeoutMs: plan.waitMs + REQUEST_TIMEOUT_MS,
         ...(plan.mode === 'read-your-writes' && token !== null ? { minVersion: token } : {}),
         ...(plan.mode === 'eventual' ? {} : { maxWaitMs: plan.waitMs, onTimeout: plan.onTimeout }),
       });
@@ -136,7 +136,7 @@ async function readBack(client: ConfmanClient, plan: Plan, value: string, token:
         value: data.value,
         // This is the version of the state that was read, and not of the entry. It shows how far the node was.
         version: ownVersion(meta.version ?? data.version),
-        node: replica?.node ?? plan.reader,
+        node: replica?.node ?? plan.readNode,
         role: replica?.role ?? '',
         waitedMs: replica?.waitedMs ?? null,
         stale: replica?.stale ?? false,
@@ -149,11 +149,11 @@ async function readBack(client: ConfmanClient, plan: Plan, value: string, token:
     }
   };
   const found = await outcome();
-  return { sentMs, answeredMs: nowMs(), outcome: found };
+  return { sentMs, respondedMs: nowMs(), outcome: found };
 }
 
 /** Polls every node several times for the entry's step times. A node that does not respond has no observations. */
-async function look(
+async function pollNodes(
   client: ConfmanClient,
   nodes: readonly string[],
   { group, index }: { readonly group: string; readonly index: number },
@@ -162,11 +162,11 @@ async function look(
   const seen = await Promise.all(
     nodes.map(async (node): Promise<readonly [string, readonly Observation[]]> => {
       const observations: Observation[] = [];
-      for (let at = 0; at < LOOKS; at += 1) {
-        const askedMs = nowMs();
+      for (let at = 0; at < POLL_COUNT; at += 1) {
+        const sentMs = nowMs();
         try {
-          const { data } = await client.cluster.journal(group, { node, index, retry: false, timeoutMs: LOOK_MS });
-          if (data.entry !== null) observations.push({ askedMs, answeredMs: nowMs(), entry: data.entry });
+          const { data } = await client.cluster.journal(group, { node, index, retry: false, timeoutMs: POLL_TIMEOUT_MS });
+          if (data.entry !== null) observations.push({ sentMs, respondedMs: nowMs(), entry: data.entry });
         } catch (error) {
           if (!(error instanceof ConfmanError)) throw error;
           break;

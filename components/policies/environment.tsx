@@ -23,10 +23,10 @@ const PolicyOf = createContext((namespace: string): PolicyInForce => policyInFor
 
 /** Resolves each namespace once, because every cell of a table asks for it. */
 function resolver(policies: Policies): (namespace: string) => PolicyInForce {
-  const known = new Map<string, PolicyInForce>();
+  const cache = new Map<string, PolicyInForce>();
   return (namespace) => {
-    const policy = known.get(namespace) ?? policyInForce(namespace, (path) => policies.get(path));
-    known.set(namespace, policy);
+    const policy = cache.get(namespace) ?? policyInForce(namespace, (path) => policies.get(path));
+    cache.set(namespace, policy);
     return policy;
   };
 }

@@ -15,16 +15,21 @@ export interface MaskedDiffProps {
 
 /** Diff of a masked document in which only the secret fields are hidden; nothing if its whole value is secret. */
 export function MaskedDiff({ namespace, entryKey, before, after }: MaskedDiffProps): ReactElement | null {
-  const [old, young, oldType, youngType] = [before?.value ?? null, after?.value ?? null, before?.type ?? 'text', after?.type ?? 'text'];
-  const hasFields = secrecyOf(useMasks(namespace), entryKey, old, young) === 'fields';
+  const [oldValue, newValue, oldType, newType] = [
+    before?.value ?? null,
+    after?.value ?? null,
+    before?.type ?? 'text',
+    after?.type ?? 'text',
+  ];
+  const hasFields = secrecyOf(useMasks(namespace), entryKey, oldValue, newValue) === 'fields';
   const [parser, setParser] = useState<{ readonly maskFields: typeof maskFields } | null>(null);
   useEffect(() => {
     // Without the parser, the value stays masked as a whole.
     if (hasFields) import('../../lib/values/mask-fields.ts').then(setParser, () => undefined);
   }, [hasFields]);
   const masked = useMemo(
-    () => (hasFields ? parser?.maskFields({ type: oldType, value: old }, { type: youngType, value: young }) : null),
-    [hasFields, parser, old, young, oldType, youngType],
+    () => (hasFields ? parser?.maskFields({ type: oldType, value: oldValue }, { type: newType, value: newValue }) : null),
+    [hasFields, parser, oldValue, newValue, oldType, newType],
   );
   if (masked === null || masked === undefined) return null;
   return <DiffView before={masked.before ?? ''} after={masked.after ?? ''} beforeLabel="Before" afterLabel="After" type="text" />;

@@ -17,8 +17,8 @@ const MASK_ALL: ReadonlyMap<string, PolicyContent> = new Map([['', { secret: ['*
  * hidden.
  */
 export function PoliciesProvider({ children }: { readonly children: ReactNode }): ReactElement {
-  const { reader } = useConsole();
-  const { data, isPending } = useQuery(policiesQuery(reader));
+  const { api } = useConsole();
+  const { data, isPending } = useQuery(policiesQuery(api));
   const policies = useMemo(
     () => (isPending ? MASK_ALL : new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}]))),
     [data, isPending],

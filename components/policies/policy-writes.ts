@@ -1,10 +1,10 @@
 /** Changes policies without overwriting concurrent changes. */
 import type { PolicyWriteOptions } from '../../lib/client/resources/policies.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
-import { LATEST, type Reader } from '../shell/queries/reader.ts';
+import { LATEST, type ConsoleApi } from '../shell/queries/reader.ts';
 
 export async function updatePolicy(
-  { client }: Reader,
+  { client }: ConsoleApi,
   path: string,
   update: (policy: Policy) => Policy,
   options: PolicyWriteOptions = {},
@@ -18,9 +18,9 @@ export async function updatePolicy(
 }
 
 /** Adds a pattern to a list of a path's policy, and removes the opposite one. */
-export async function addPattern(reader: Reader, path: string, list: 'own' | 'secret', pattern: string): Promise<void> {
+export async function addPattern(api: ConsoleApi, path: string, list: 'own' | 'secret', pattern: string): Promise<void> {
   const opposite = pattern.startsWith('!') ? pattern.slice(1) : `!${pattern}`;
-  await updatePolicy(reader, path, (policy) => ({
+  await updatePolicy(api, path, (policy) => ({
     ...policy,
     [list]: [...new Set([...(policy[list] ?? []), pattern])].filter((each) => each !== opposite),
   }));

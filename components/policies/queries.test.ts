@@ -19,7 +19,7 @@ test('a saved policy is read back although the node is behind', async () => {
     policiesQuery({ client, options: (failures) => (failures === null ? {} : { maxWaitMs: 10 }) }),
   ];
   expect((await cache.query(query)).data.items).toEqual([]);
-  apis.cluster.engine('n2').holdApply(true);
+  apis.cluster.engine('n2').pauseApply(true);
   await client.policies.put('shop', { label: 'production' });
   expect((await cache.query(query)).data.items).toMatchObject([{ path: 'shop' }]);
 });

@@ -12,13 +12,13 @@ import { useEnvironment, usePolicyOf } from './environment.tsx';
 /** Text that is shown instead of a secret value. */
 export const MASK = '••••••••';
 
-interface Shown {
+interface RevealedSecrets {
   readonly names: ReadonlySet<string>;
   readonly show: (name: string) => void;
 }
 
 const nothing: ReadonlySet<string> = new Set();
-const Context = createContext<Shown>({ names: nothing, show: () => undefined });
+const Context = createContext<RevealedSecrets>({ names: nothing, show: () => undefined });
 
 /** Remembers which secrets the user has revealed, until another page is opened. */
 export function SecretsProvider({ page, children }: { readonly page: string; readonly children: ReactNode }): ReactElement {
@@ -100,7 +100,7 @@ export function SecretLine({ entryKey, tabIndex, children }: SecretLineProps): R
         tabIndex={tabIndex}
         aria-label={shown ? `Hide the value of ${entryKey}` : `Show the value of ${entryKey}`}
         onClick={() => setShown(!shown)}
-        className={cx(buttonStyle({ look: 'quiet', size: 'icon-xs' }), 'relative z-1')}
+        className={cx(buttonStyle({ variant: 'quiet', size: 'icon-xs' }), 'relative z-1')}
       >
         <Icon aria-hidden />
       </button>

@@ -32,7 +32,7 @@ export function Secret({
   children,
 }: SecretProps): ReactElement {
   const { masked, reveal } = useMasking(namespace, entryKey, values, always);
-  const [asked, setAsked] = useState(false);
+  const [revealed, setRevealed] = useState(false);
   if (masked) {
     return (
       <>
@@ -44,7 +44,7 @@ export function Secret({
             // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has opened this entry, and can continue by keyboard
             autoFocus={takesFocus}
             onClick={() => {
-              setAsked(true);
+              setRevealed(true);
               reveal();
               onReveal?.();
             }}
@@ -57,7 +57,7 @@ export function Secret({
       </>
     );
   }
-  if (!asked) return <>{children}</>;
+  if (!revealed) return <>{children}</>;
   return (
     // The focus stays in the place of the button.
     <div ref={focusOnce} tabIndex={-1} className="flex min-h-0 flex-1 flex-col outline-none">
@@ -66,6 +66,6 @@ export function Secret({
   );
 }
 
-function focusOnce(place: HTMLElement | null): void {
-  if (place?.contains(document.activeElement) === false) place.focus();
+function focusOnce(element: HTMLElement | null): void {
+  if (element?.contains(document.activeElement) === false) element.focus();
 }

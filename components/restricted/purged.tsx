@@ -16,7 +16,7 @@ export function PurgedTag(): ReactElement {
 /** Stands in for a diff with a purged revision. */
 export function PurgedNotice({ revision }: { readonly revision: number }): ReactElement {
   return (
-    <Notice look="info" title={`The value of revision ${formatNumber(revision)} was purged`}>
+    <Notice variant="info" title={`The value of revision ${formatNumber(revision)} was purged`}>
       It cannot be shown, compared or restored.
     </Notice>
   );

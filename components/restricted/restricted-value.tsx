@@ -19,7 +19,7 @@ export interface RestrictedValueProps {
 
 /** Fetches one restricted value on request. It stays in this component, and reaches neither the query cache nor any storage. */
 export function RestrictedValue({ of: { namespace, key, revision }, children }: RestrictedValueProps): ReactElement {
-  const { reader, session } = useConsole();
+  const { api, session } = useConsole();
   const [value, setValue] = useState<string | null>(null);
   const [error, setError] = useState<string | null>(null);
   const hydrated = useHydrated();
@@ -27,7 +27,7 @@ export function RestrictedValue({ of: { namespace, key, revision }, children }: 
   const toggle = async (): Promise<void> => {
     setError(null);
     try {
-      setValue(value === null ? (await reader.client.config.getRevision(namespace, key, revision)).data.value : null);
+      setValue(value === null ? (await api.client.config.getRevision(namespace, key, revision)).data.value : null);
     } catch (failure) {
       setError(failure instanceof Error ? failure.message : String(failure));
     }
@@ -55,7 +55,7 @@ export function RestrictedValue({ of: { namespace, key, revision }, children }: 
         ) : null}
         {children}
       </div>
-      {error === null ? null : <Notice look="bad" live="assertive" title={error} />}
+      {error === null ? null : <Notice variant="bad" live="assertive" title={error} />}
       {value === null ? null : <pre className="rounded-md bg-ground p-3 font-mono text-xs break-all whitespace-pre-wrap">{value}</pre>}
     </section>
   );

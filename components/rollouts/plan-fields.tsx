@@ -29,25 +29,25 @@ export function planInputOf({ plan, coverage }: RolloutPreview): PlanInput {
 const isWithinHours = (text: string, hours: number): boolean => planMs(text.trim()) >= 1000 && planMs(text.trim()) <= hours * 3_600_000;
 
 /** The limits of the API, checked before a review creates its change request. */
-function faultsOf({ stages, bake, timeout, maxUnavailable = '1' }: PlanInput): Partial<Record<Name, string>> {
-  const faults: Partial<Record<Name, string>> = {};
+function validatePlan({ stages, bake, timeout, maxUnavailable = '1' }: PlanInput): Partial<Record<Name, string>> {
+  const errors: Partial<Record<Name, string>> = {};
   try {
     const all = parseStages(stages);
     if (all.length > 10 || all.at(-1) !== 100 || all.some((one, at) => one <= (all[at - 1] ?? 0)))
-      faults.stages = 'Enter up to 10 rising percentages that end in 100%';
+      errors.stages = 'Enter up to 10 rising percentages that end in 100%';
   } catch (error) {
-    faults.stages = (error as Error).message;
+    errors.stages = (error as Error).message;
   }
-  if (bake.trim() !== 'manual' && !isWithinHours(bake, 6)) faults.bake = 'Enter a duration from 1s to 6h, or "manual"';
-  if (!isWithinHours(timeout, 1)) faults.timeout = 'Enter a duration from 1s to 1h';
+  if (bake.trim() !== 'manual' && !isWithinHours(bake, 6)) errors.bake = 'Enter a duration from 1s to 6h, or "manual"';
+  if (!isWithinHours(timeout, 1)) errors.timeout = 'Enter a duration from 1s to 1h';
   if (!/^(?:[1-9]\d{0,3}|10000|(?:[1-9]\d?|100) *%)$/.test(maxUnavailable.trim()))
-    faults.maxUnavailable = 'Enter a number of instances, or a percentage';
-  return faults;
+    errors.maxUnavailable = 'Enter a number of instances, or a percentage';
+  return errors;
 }
 
 /** Returns null for invalid input. */
 export function planOf(input: PlanInput): (RolloutPlan & { readonly stages: number[]; readonly bake: string }) | null {
-  if (Object.keys(faultsOf(input)).length > 0) return null;
+  if (Object.keys(validatePlan(input)).length > 0) return null;
   const maxUnavailable = input.maxUnavailable === undefined ? undefined : parseLimit(input.maxUnavailable.trim());
   return { stages: parseStages(input.stages), bake: input.bake.trim(), timeout: input.timeout.trim(), maxUnavailable };
 }
@@ -72,7 +72,7 @@ export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanC
       {input === null ? null : (
         <div ref={focusFirst} className="grid grid-cols-2 gap-3 md:grid-cols-4">
           {names.map((name) => (
-            <Field key={name} label={LABELS[name]} error={faultsOf(input)[name] ?? null}>
+            <Field key={name} label={LABELS[name]} error={validatePlan(input)[name] ?? null}>
               {(control) => (
                 <TextInput
                   {...control}

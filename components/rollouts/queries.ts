@@ -1,24 +1,24 @@
 import type { UseQueryOptions } from '@tanstack/react-query';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../lib/client/types.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { keys } from '../shell/queries/keys.ts';
 
-export function rolloutPreviewQuery(reader: Reader, namespace: string): UseQueryOptions<Answer<RolloutPreview>> {
+export function rolloutPreviewQuery(api: ConsoleApi, namespace: string): UseQueryOptions<Answer<RolloutPreview>> {
   return {
     queryKey: keys.rolloutPreview(namespace),
     staleTime: 0,
-    queryFn: async ({ signal }) => reader.client.changeRequests.previewRollout(namespace, { ...reader.options(null), signal }),
+    queryFn: async ({ signal }) => api.client.changeRequests.previewRollout(namespace, { ...api.options(null), signal }),
   };
 }
 
 /** Reports of instances cause no event, so an active rollout is polled. */
-export function rolloutQuery(reader: Reader, { namespace, number }: RequestName, limit = 20): UseQueryOptions<Answer<Rollout>> {
+export function rolloutQuery(api: ConsoleApi, { namespace, number }: RequestName, limit = 20): UseQueryOptions<Answer<Rollout>> {
   return {
     queryKey: keys.rollout(namespace, number, limit),
     refetchInterval: ({ state }) => (isActive(state.data?.data.state) ? 1000 : false),
-    queryFn: async ({ signal }) => reader.client.changeRequests.rollout({ namespace, number }, { ...reader.options(null), limit, signal }),
+    queryFn: async ({ signal }) => api.client.changeRequests.rollout({ namespace, number }, { ...api.options(null), limit, signal }),
   };
 }

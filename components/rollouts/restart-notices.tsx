@@ -41,7 +41,7 @@ export function RestartNotices({ namespace, restarts }: RestartNoticesProps): Re
       {holds.length > HOLDS_SHOWN_MAX ? <p className="text-xs text-ink-soft">and {holds.length - HOLDS_SHOWN_MAX} more holds</p> : null}
       {lines.length === 0 ? null : (
         <Notice
-          look={counts.fallback + counts.held > 0 ? 'warn' : 'wait'}
+          variant={counts.fallback + counts.held > 0 ? 'warn' : 'wait'}
           title={
             <Link href={paths.clients(namespace)} className="underline underline-offset-2">
               Not all instances of {namespace} run the published values
@@ -51,7 +51,7 @@ export function RestartNotices({ namespace, restarts }: RestartNoticesProps): Re
           {lines.join('. ')}.
         </Notice>
       )}
-      {down === null ? null : <Notice look={isFailing ? 'warn' : 'wait'} title={`${namespace}: ${down}`} />}
+      {down === null ? null : <Notice variant={isFailing ? 'warn' : 'wait'} title={`${namespace}: ${down}`} />}
       {restarts.sources?.map((source) => (
         <SourceNotice key={source.namespace} source={source} />
       ))}
@@ -63,9 +63,9 @@ export function RestartNotices({ namespace, restarts }: RestartNoticesProps): Re
 function SourceNotice({ source: { namespace, rollout, heldServices } }: { readonly source: SourceRestarts }): ReactElement | null {
   const isListed = useOpenRequests().some((one) => one.namespace === namespace && one.number === rollout);
   if (heldServices.length > 0)
-    return <Notice look="bad" title={`On hold after a change of ${namespace}: ${joinTruncated(heldServices, HOLDS_SHOWN_MAX)}`} />;
+    return <Notice variant="bad" title={`On hold after a change of ${namespace}: ${joinTruncated(heldServices, HOLDS_SHOWN_MAX)}`} />;
   if (rollout === null || isListed) return null;
-  return <Notice look="info" title={`${namespace} #${rollout} is being rolled out, so some instances may run other inherited values`} />;
+  return <Notice variant="info" title={`${namespace} #${rollout} is being rolled out, so some instances may run other inherited values`} />;
 }
 
 function HoldNotice({
@@ -75,7 +75,7 @@ function HoldNotice({
   readonly hold: RestartHold;
   readonly isBlocked: boolean;
 }): ReactElement {
-  const { client } = useConsole().reader;
+  const { client } = useConsole().api;
   const queries = useQueryClient();
   const { mutate, isPending, error } = useMutation({
     mutationFn: async () => client.restarts.release(namespace, { service }),
@@ -88,7 +88,7 @@ function HoldNotice({
     </Button>
   );
   return (
-    <Notice look="bad" title={`${namespace}: ${status}`} actions={useMay('editor', namespace) ? release : undefined}>
+    <Notice variant="bad" title={`${namespace}: ${status}`} actions={useMay('editor', namespace) ? release : undefined}>
       Write a fix, or release the hold, so that another instance tries the same values.
       {isBlocked ? ' None does while too many instances are down (Maximum unavailable).' : null}
       <p role="alert" className="font-medium text-bad empty:hidden">

@@ -4,10 +4,10 @@ import { useQueries } from '@tanstack/react-query';
 import { type ReactElement, Suspense } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { cx } from '../ui/cx.ts';
-import { sidePart } from '../ui/lazy-part.ts';
+import { optionalPart } from '../ui/lazy-part.ts';
 import { isNotable, restartsQuery } from './restarts-query.ts';
 
-const RestartNotices = sidePart(async () => (await import('./restart-notices.tsx')).RestartNotices);
+const RestartNotices = optionalPart(async () => (await import('./restart-notices.tsx')).RestartNotices);
 
 /** Each query asks all nodes. */
 const NAMESPACES_MAX = 12;
@@ -20,8 +20,8 @@ export function RestartsBar({
   readonly namespaces: readonly string[];
   readonly className?: string;
 }): ReactElement {
-  const { reader } = useConsole();
-  const results = useQueries({ queries: namespaces.slice(0, NAMESPACES_MAX).map((namespace) => restartsQuery(reader, namespace)) });
+  const { api } = useConsole();
+  const results = useQueries({ queries: namespaces.slice(0, NAMESPACES_MAX).map((namespace) => restartsQuery(api, namespace)) });
   return (
     <div className={cx('flex flex-col gap-2 not-has-[section>*]:hidden', className)}>
       <Suspense>

@@ -2,7 +2,7 @@
 import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { keys } from '../shell/queries/keys.ts';
 
 export const BUSY_MS = 2000;
@@ -19,7 +19,7 @@ export function isNotable(restarts: Restarts | undefined): restarts is Restarts 
  *
  * @param namespace undefined for all that the user may read
  */
-export function restartsQuery({ client }: Reader, namespace: string | undefined): UseQueryOptions<Answer<Restarts>> {
+export function restartsQuery({ client }: ConsoleApi, namespace: string | undefined): UseQueryOptions<Answer<Restarts>> {
   return {
     queryKey: keys.restarts(namespace),
     staleTime: 0,

@@ -20,7 +20,7 @@ export function RolloutNotices({ previews, entries }: RolloutNoticesProps): read
     ) : (
       <Notice
         key={namespace}
-        look="warn"
+        variant="warn"
         title={
           <Link href={paths.request({ namespace, number: latest.number })} className="underline underline-offset-2">
             A new value is being rolled out in request #{latest.number}

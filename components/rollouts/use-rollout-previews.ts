@@ -10,9 +10,9 @@ const NAMESPACES_MAX = 12;
 
 /** Loads the plans, instances and rollouts of namespaces whose change requests the user may see. */
 export function useRolloutPreviews(namespaces: readonly string[]): RolloutPreviews {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const names = [...new Set(namespaces)].slice(0, NAMESPACES_MAX);
-  const results = useQueries({ queries: names.map((name) => rolloutPreviewQuery(reader, name)) });
+  const results = useQueries({ queries: names.map((name) => rolloutPreviewQuery(api, name)) });
   return new Map(
     names.flatMap((name, at) => {
       const preview = results[at]?.data?.data;

@@ -82,14 +82,14 @@ export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFie
             <RuleFields rule={rule} set={set} />
             <Button
               size="sm"
-              look="quiet"
+              variant="quiet"
               className="ml-auto"
               disabled={rule.keys === '' || rule.keys.includes('*')}
               onClick={() => void replace(at, rule)}
             >
               Derive from value
             </Button>
-            <Button size="icon-sm" look="quiet" aria-label="Remove schema" onClick={() => onChange(rules.toSpliced(at, 1))}>
+            <Button size="icon-sm" variant="quiet" aria-label="Remove schema" onClick={() => onChange(rules.toSpliced(at, 1))}>
               <X aria-hidden />
             </Button>
           </fieldset>

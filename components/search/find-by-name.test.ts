@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ReadOptions } from '../../lib/client/types.ts';
 import { findQuery, searchedWord } from './find-by-name.ts';
 import { createQueryClient } from '../shell/queries/query-client.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 
 const stored = [
   ['payments/prod', 'features/new'],
@@ -14,7 +14,7 @@ const stored = [
 ] as const;
 
 /** Imitates a node that returns two entries per page. */
-const reader = {
+const api = {
   options: () => ({}),
   client: {
     search: ({ search, cursor }: ReadOptions & { search: string; cursor?: string }) => ({
@@ -26,10 +26,10 @@ const reader = {
       },
     }),
   },
-} as unknown as Reader;
+} as unknown as ConsoleApi;
 
 async function find(typed: string): Promise<readonly string[]> {
-  const found = await createQueryClient().query(findQuery(reader, typed, ['payments/prod', 'payments/staging', 'shop/prod'], 8));
+  const found = await createQueryClient().query(findQuery(api, typed, ['payments/prod', 'payments/staging', 'shop/prod'], 8));
   return found.map(({ namespace, key }) => `${namespace} ${key}`);
 }
 

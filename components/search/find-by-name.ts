@@ -1,10 +1,10 @@
 import { queryOptions } from '@tanstack/react-query';
 import type { Entry } from '../../lib/contract/model.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 
-const PAGE = 200;
+const PAGE_SIZE = 200;
 const PAGES_MAX = 5;
 
 /** Splits typed text into words, in lower case. */
@@ -16,13 +16,13 @@ export function wordsOf(typed: string): readonly string[] {
 }
 
 /** Whether all words occur in the entry's namespace and key: `prod pool` finds `db/pool` in `shop/prod`. */
-export function isNamedBy({ namespace, key }: Pick<Entry, 'namespace' | 'key'>, words: readonly string[]): boolean {
+export function matchesName({ namespace, key }: Pick<Entry, 'namespace' | 'key'>, words: readonly string[]): boolean {
   const name = `${namespace} ${key}`.toLowerCase();
   return words.every((word) => name.includes(word));
 }
 
 /** Ranks how well a key matches. The order is: the whole key, the start of a segment, any other place, and only the namespace. */
-export function nearnessOf(key: string, words: readonly string[]): number {
+export function matchRank(key: string, words: readonly string[]): number {
   const name = key.toLowerCase();
   const [last = ''] = words.slice(-1);
   if (name === last) return 0;
@@ -46,21 +46,21 @@ export function searchedWord(words: readonly string[], namespaces: readonly stri
  *
  * @param namespaces known namespaces, which help to choose the word to search for
  */
-export function findQuery(reader: Reader, typed: string, namespaces: readonly string[], count: number) {
+export function findQuery(api: ConsoleApi, typed: string, namespaces: readonly string[], count: number) {
   const words = wordsOf(typed);
   return queryOptions({
     queryKey: keys.find(typed, count),
     queryFn: async ({ client, queryKey, signal }): Promise<readonly Entry[]> => {
-      const options = { ...reader.options(failuresOf(client, queryKey)), values: false, limit: PAGE, signal };
+      const options = { ...api.options(failuresOf(client, queryKey)), values: false, limit: PAGE_SIZE, signal };
       const found: Entry[] = [];
       let cursor: string | undefined;
       for (let page = 0; page < PAGES_MAX; page += 1) {
-        const { data } = await reader.client.search({ ...options, search: searchedWord(words, namespaces), in: ['key'], cursor }).page();
-        found.push(...data.items.filter((entry) => isNamedBy(entry, words)));
+        const { data } = await api.client.search({ ...options, search: searchedWord(words, namespaces), in: ['key'], cursor }).page();
+        found.push(...data.items.filter((entry) => matchesName(entry, words)));
         if (found.length >= count * 4 || data.nextCursor === null) break;
         cursor = data.nextCursor;
       }
-      return found.toSorted((a, b) => nearnessOf(a.key, words) - nearnessOf(b.key, words)).slice(0, count);
+      return found.toSorted((a, b) => matchRank(a.key, words) - matchRank(b.key, words)).slice(0, count);
     },
   });
 }

@@ -11,7 +11,7 @@ import { Button } from '../ui/button.tsx';
 import { fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { useFocusAtStart } from '../ui/focus.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import type { SearchWhere } from '../entries/queries/search.ts';
+import type { SearchScope } from '../entries/queries/search.ts';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { SearchProgress } from './search-progress.tsx';
@@ -22,7 +22,7 @@ const SCOPE_LABELS = { both: 'Keys and values', key: 'Keys', value: 'Values' } a
 
 export interface SearchPageProps {
   readonly query: string;
-  readonly where: SearchWhere;
+  readonly where: SearchScope;
   readonly failure: FirstFailure | null;
 }
 
@@ -39,7 +39,7 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     resume();
-    router.push(paths.search(fieldText(form, 'q'), fieldText(form, 'in') as SearchWhere));
+    router.push(paths.search(fieldText(form, 'q'), fieldText(form, 'in') as SearchScope));
   };
 
   return (
@@ -66,7 +66,7 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
                 </option>
               ))}
             </NativeSelect>
-            <Button type="submit" look="primary">
+            <Button type="submit" variant="primary">
               <Search aria-hidden />
               Search
             </Button>

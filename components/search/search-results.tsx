@@ -26,7 +26,7 @@ export function SearchResults({ entries, query }: SearchResultsProps): ReactElem
               href={paths.entry(entry.namespace, entry.key)}
               className="min-w-0 font-mono text-[0.8125rem] font-medium break-all after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
             >
-              <Marked {...inKey(entry.key, query)} />
+              <Marked {...splitAtMatch(entry.key, query)} />
             </Link>
             <span className="min-w-0 text-xs break-all text-ink-soft">{entry.namespace}</span>
             <EnvironmentBadge namespace={entry.namespace} />
@@ -35,7 +35,7 @@ export function SearchResults({ entries, query }: SearchResultsProps): ReactElem
               <Ago time={entry.updatedAt} />
             </span>
           </div>
-          <Place entry={entry} query={query} />
+          <ValueMatch entry={entry} query={query} />
         </li>
       ))}
     </ul>
@@ -43,13 +43,13 @@ export function SearchResults({ entries, query }: SearchResultsProps): ReactElem
 }
 
 /** Splits a key around the text that was found in it. */
-function inKey(key: string, query: string): { readonly before: string; readonly found: string; readonly after: string } {
+function splitAtMatch(key: string, query: string): { readonly before: string; readonly found: string; readonly after: string } {
   const at = key.toLowerCase().indexOf(query.toLowerCase());
   if (at === -1) return { before: key, found: '', after: '' };
   return { before: key.slice(0, at), found: key.slice(at, at + query.length), after: key.slice(at + query.length) };
 }
 
-function Place({
+function ValueMatch({
   entry: { namespace, key, value = '', restricted },
   query,
 }: {

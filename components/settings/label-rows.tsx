@@ -57,7 +57,7 @@ export function LabelRows({
             >
               <ColourOptions />
             </NativeSelect>
-            <Button size="icon-sm" look="quiet" aria-label="Remove label" onClick={() => onChange(rules.toSpliced(at, 1))}>
+            <Button size="icon-sm" variant="quiet" aria-label="Remove label" onClick={() => onChange(rules.toSpliced(at, 1))}>
               <X aria-hidden />
             </Button>
           </fieldset>

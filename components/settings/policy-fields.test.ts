@@ -34,7 +34,7 @@ const FULL: Required<Policy> = {
 
 test('the form can write every field of a policy', () => {
   const draft = Object.fromEntries(FIELD_NAMES.map((name) => [name, { base: FIELDS[name].read({}), text: FIELDS[name].read(FULL) }]));
-  expect(merge({}, draft, 'shop')).toMatchObject({ policy: FULL, conflicts: [], faults: {} });
+  expect(merge({}, draft, 'shop')).toMatchObject({ policy: FULL, conflicts: [], errors: {} });
 });
 
 test('a concurrent change of another field stays, and one of the same field is a conflict', () => {
@@ -49,7 +49,7 @@ test.each([
   ['1.2', '1.8'],
 ])('the integer range from %s to %s is refused', (minimum, maximum) => {
   const text = JSON.stringify([{ ...EMPTY_RULE, keys: 'pool', minimum, maximum }]);
-  expect(merge({}, { schemas: { base: '[]', text } }, 'shop').faults.schemas).toContain('no value is between');
+  expect(merge({}, { schemas: { base: '[]', text } }, 'shop').errors.schemas).toContain('no value is between');
 });
 
 test.each(['50%, 100%', '50,100', ' 50 % 100 % '])('stages are read from "%s"', (text) => {

@@ -49,7 +49,7 @@ function keyList(name: 'own' | 'secret' | 'restricted' | 'required' | 'inherits'
   };
 }
 
-function ofReview<K extends keyof Review>(name: K, label: string, parse: (text: string, path: string) => Review[K]): PolicyField {
+function reviewField<K extends keyof Review>(name: K, label: string, parse: (text: string, path: string) => Review[K]): PolicyField {
   return {
     label,
     pointer: `/review/${name}`,
@@ -59,7 +59,7 @@ function ofReview<K extends keyof Review>(name: K, label: string, parse: (text: 
   };
 }
 
-function ofRollout<K extends keyof Rollout>(name: K, label: string, parse: (text: string) => Rollout[K]): PolicyField {
+function rolloutField<K extends keyof Rollout>(name: K, label: string, parse: (text: string) => Rollout[K]): PolicyField {
   return {
     label,
     pointer: `/rollout/${name}`,
@@ -77,21 +77,21 @@ function ofRollout<K extends keyof Rollout>(name: K, label: string, parse: (text
 
 function schemasOf(rules: readonly RuleForm[], { schemas: stored }: Policy): Policy['schemas'] {
   const schemas = rules.flatMap((rule, at) => {
-    const fault = (text: string): Error => new Error(`Schema ${at + 1}: ${text}`);
+    const schemaError = (text: string): Error => new Error(`Schema ${at + 1}: ${text}`);
     const patterns = listOf(
       rule.keys,
       stored?.map(({ keys }) => keys),
     );
-    if (patterns === undefined) throw fault('enter a key or pattern');
-    if (rule.kind === 'values' && listOf(rule.values) === undefined) throw fault('enter the allowed values');
+    if (patterns === undefined) throw schemaError('enter a key or pattern');
+    if (rule.kind === 'values' && listOf(rule.values) === undefined) throw schemaError('enter the allowed values');
     const round = (text: string, toInteger: (bound: number) => number): number =>
       text === '' ? Number.NaN : rule.integer ? toInteger(Number(text)) : Number(text);
     if (rule.kind === 'range' && round(rule.minimum, Math.ceil) > round(rule.maximum, Math.floor))
-      throw fault('no value is between this minimum and maximum');
+      throw schemaError('no value is between this minimum and maximum');
     try {
       return patterns.map((keys) => ({ keys, schema: schemaOf(rule) }));
     } catch (cause) {
-      throw fault(`it is not valid JSON: ${(cause as Error).message}`);
+      throw schemaError(`it is not valid JSON: ${(cause as Error).message}`);
     }
   });
   return schemas.length === 0 ? undefined : schemas;
@@ -105,26 +105,26 @@ export const FIELDS = {
     read: ({ review }) => (review === undefined ? '' : ON),
     write: (policy, text) => ({ ...policy, review: text === '' ? undefined : (policy.review ?? { approvals: 1 }) }),
   },
-  approvals: ofReview('approvals', 'Approvals', wholeNumber),
-  approvers: ofReview('approvers', 'Approvers', (text) => listOf(text)),
-  trusted: ofReview('trustedProposers', 'Trusted proposers', (text) => listOf(text)),
-  unreviewed: ofReview('except', 'Paths without approval', pathsOf),
+  approvals: reviewField('approvals', 'Approvals', wholeNumber),
+  approvers: reviewField('approvers', 'Approvers', (text) => listOf(text)),
+  trusted: reviewField('trustedProposers', 'Trusted proposers', (text) => listOf(text)),
+  unreviewed: reviewField('except', 'Paths without approval', pathsOf),
   emergency: {
     label: 'Administrators may publish in an emergency',
     pointer: '/emergency',
     read: ({ emergency }) => (emergency === false ? '' : ON),
     write: (policy, text) => ({ ...policy, emergency: text === '' ? false : undefined }),
   },
-  rollout: ofRollout('required', 'Require a rollout', () => true),
-  paceWrites: ofRollout('paceWrites', 'Restart instances in batches after direct writes', () => true),
-  requireHealthCheck: ofRollout('requireHealthCheck', 'Every instance needs a health check', () => true),
-  stages: ofRollout('stages', 'Stages', parseStages),
-  bake: ofRollout('bake', 'Bake time per stage', String),
-  timeout: ofRollout('timeout', 'Time to accept', String),
-  maxUnavailable: ofRollout('maxUnavailable', 'Maximum unavailable per service', parseLimit),
-  maxSilent: ofRollout('maxSilent', 'Instances that may stop reporting (%)', (text) => wholeNumber(text.replace(/%$/, ''))),
-  minInstances: ofRollout('minInstances', 'Minimum instances', wholeNumber),
-  healthUrl: ofRollout('healthUrl', 'Health URL', String),
+  rollout: rolloutField('required', 'Require a rollout', () => true),
+  paceWrites: rolloutField('paceWrites', 'Restart instances in batches after direct writes', () => true),
+  requireHealthCheck: rolloutField('requireHealthCheck', 'Every instance needs a health check', () => true),
+  stages: rolloutField('stages', 'Stages', parseStages),
+  bake: rolloutField('bake', 'Bake time per stage', String),
+  timeout: rolloutField('timeout', 'Time to accept', String),
+  maxUnavailable: rolloutField('maxUnavailable', 'Maximum unavailable per service', parseLimit),
+  maxSilent: rolloutField('maxSilent', 'Instances that may stop reporting (%)', (text) => wholeNumber(text.replace(/%$/, ''))),
+  minInstances: rolloutField('minInstances', 'Minimum instances', wholeNumber),
+  healthUrl: rolloutField('healthUrl', 'Health URL', String),
   schemas: {
     label: 'Schemas',
     pointer: '/schemas',
@@ -195,7 +195,7 @@ export interface Merged {
   readonly changed: readonly FieldName[];
   /** Those of them that somebody else has changed too. */
   readonly conflicts: readonly FieldName[];
-  readonly faults: Readonly<Partial<Record<FieldName, string>>>;
+  readonly errors: Readonly<Partial<Record<FieldName, string>>>;
 }
 
 /** Plans are not merged, so a path's first rollout rule has to start from the plan that it inherits, or it would replace it by the built-in one. */
@@ -210,15 +210,15 @@ export function merge(own: Policy, draft: PolicyDraft, path: string, inherited?:
   const stored = withPlan(own, inherited);
   let policy = stored;
   const changed = FIELD_NAMES.filter((name) => draft[name] !== undefined && draft[name].text !== FIELDS[name].read(stored));
-  const faults: Partial<Record<FieldName, string>> = {};
+  const errors: Partial<Record<FieldName, string>> = {};
   for (const name of changed) {
     const field: PolicyField = FIELDS[name];
     try {
       policy = field.write(policy, draft[name]?.text ?? '', path);
     } catch (error) {
-      faults[name] = (error as Error).message;
+      errors[name] = (error as Error).message;
     }
   }
   if (!changed.some((name) => FIELDS[name].pointer.startsWith('/rollout/'))) policy = { ...policy, rollout: own.rollout };
-  return { policy, changed, conflicts: changed.filter((name) => draft[name]?.base !== FIELDS[name].read(stored)), faults };
+  return { policy, changed, conflicts: changed.filter((name) => draft[name]?.base !== FIELDS[name].read(stored)), errors };
 }

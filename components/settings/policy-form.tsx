@@ -70,8 +70,8 @@ export interface PolicyFormProps {
 
 type ControlProps = PolicyFormProps & { readonly name: FieldName };
 
-function faultOf({ path, drafts, preview, name }: ControlProps): string | null {
-  return drafts.edited.find((one) => one.path === path)?.faults[name] ?? errorAt(preview?.error, FIELDS[name].pointer);
+function errorOf({ path, drafts, preview, name }: ControlProps): string | null {
+  return drafts.edited.find((one) => one.path === path)?.errors[name] ?? errorAt(preview?.error, FIELDS[name].pointer);
 }
 
 /** What each pattern of a field matches. */
@@ -97,7 +97,7 @@ function Text({ lines = false, ...props }: ControlProps & { readonly lines?: boo
   const input = { name, value: drafts.textOf(path, name), placeholder: PLACEHOLDERS[name], spellCheck: false, onChange };
   return (
     <div className="flex min-w-0 flex-col gap-1">
-      <Field label={FIELDS[name].label} hint={HINTS[name]} error={faultOf(props)}>
+      <Field label={FIELDS[name].label} hint={HINTS[name]} error={errorOf(props)}>
         {(control) => (lines ? <TextArea {...control} {...input} rows={2} className="font-mono" /> : <TextInput {...control} {...input} />)}
       </Field>
       <Matches {...props} />
@@ -125,13 +125,13 @@ function Check({ path, drafts, name, above = [] }: ControlProps & { readonly abo
 
 /** Rows that make up one field, with its error and its matches. */
 function Rows({ children, ...props }: ControlProps & { readonly children: ReactNode }): ReactElement {
-  const fault = faultOf(props);
+  const error = errorOf(props);
   return (
     <div className="col-span-full flex flex-col gap-2">
       {children}
-      {fault === null ? null : (
+      {error === null ? null : (
         <p role="alert" className="text-xs text-bad">
-          {fault}
+          {error}
         </p>
       )}
       <Matches {...props} />
@@ -148,7 +148,7 @@ function Schemas(props: PolicyFormProps): ReactElement {
     try {
       return formOf({ keys, schema: deriveSchema(await dataOf(keys.trim())) });
     } catch (cause) {
-      toast({ look: 'bad', title: (cause as Error).message });
+      toast({ variant: 'bad', title: (cause as Error).message });
       return null;
     }
   };
@@ -177,7 +177,7 @@ function SharedValues({ namespaces, ...props }: PolicyFormProps & { readonly nam
           ? [...policies].flatMap(([source, { sharedWith = [] }]) => (source !== namespace && covers(sharedWith, namespace) ? source : []))
           : undefined
       }
-      error={faultOf({ ...props, path: namespace, name, preview: namespace === path ? props.preview : undefined })}
+      error={errorOf({ ...props, path: namespace, name, preview: namespace === path ? props.preview : undefined })}
       onChange={(text) => drafts.set(namespace, name, text.replaceAll(', ', '\n'))}
     />
   );
@@ -187,7 +187,7 @@ function SharedValues({ namespaces, ...props }: PolicyFormProps & { readonly nam
       title="Shared values"
       summary={LINKS.map((name) => fieldSummary(name, namespaces.flatMap((one) => drafts.textOf(one, name) || []).join('\n')))}
       isEdited={drafts.edited.some(({ changed }) => LINKS.some((name) => changed.includes(name)))}
-      hasError={LINKS.some((name) => faultOf({ ...props, name }) !== null)}
+      hasError={LINKS.some((name) => errorOf({ ...props, name }) !== null)}
     >
       <p ref={lead} className="col-span-full text-xs text-ink-soft">
         Inherit from up to four namespaces, such as shared/prod, separated by commas. Values set here take priority, then later namespaces.
@@ -223,7 +223,7 @@ export function PolicyForm({ environments, ...props }: PolicyFormProps & { reado
   const stateOf = (...names: readonly FieldName[]) => ({
     summary: names.map((name) => fieldSummary(name, drafts.textOf(path, name))),
     isEdited: names.some((name) => drafts.textOf(path, name) !== drafts.storedText(path, name)),
-    hasError: names.some((name) => faultOf({ ...props, name }) !== null),
+    hasError: names.some((name) => errorOf({ ...props, name }) !== null),
   });
   const setBelow = (rule: 'review' | 'rollout', what: string): ReactNode => {
     const own = environments.filter((one) => drafts.policyOf(one)?.[rule] !== undefined);

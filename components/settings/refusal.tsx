@@ -17,13 +17,13 @@ import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 /** Why the policy of a path is refused. If a source has to change first, it offers that step. */
 export function Refusal({ path, message }: { readonly path: string; readonly message: string }): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const [queries, may] = [useQueryClient(), useMayIn()];
   const [, unshared] = /^(\S+) is not shared with /.exec(message) ?? [];
-  const [, consumer, demand, lax] = /^(.+?) requires (.+), and its source (\S+) would not/.exec(message) ?? [];
+  const [, consumer, requirement, weakerSource] = /^(.+?) requires (.+), and its source (\S+) would not/.exec(message) ?? [];
   const share = useMutation({
     mutationFn: async (source: string) => {
-      await updatePolicy(reader, source, (policy) => ({ ...policy, sharedWith: [...new Set([...(policy.sharedWith ?? []), path])] }));
+      await updatePolicy(api, source, (policy) => ({ ...policy, sharedWith: [...new Set([...(policy.sharedWith ?? []), path])] }));
       toast({ title: `${source} is shared with ${path}` });
       await showAcknowledged(queries, keys.policies());
       await queries.invalidateQueries({ queryKey: keys.policyPreviews() });
@@ -42,7 +42,7 @@ export function Refusal({ path, message }: { readonly path: string; readonly mes
       </Button>
     );
     return (
-      <Notice look="bad" live="polite" title={`${unshared} is not shared with ${path}`} actions={administers ? action : undefined}>
+      <Notice variant="bad" live="polite" title={`${unshared} is not shared with ${path}`} actions={administers ? action : undefined}>
         {share.error?.message ??
           (administers
             ? `Sharing takes effect at once. Once they are linked, readers of ${path} see its values.`
@@ -50,20 +50,20 @@ export function Refusal({ path, message }: { readonly path: string; readonly mes
       </Notice>
     );
   }
-  if (lax === undefined)
-    return <Notice look="bad" live="polite" title={inSettingsTerms(message.startsWith(path) ? message : `${path}: ${message}`)} />;
-  const step = `${demand} in ${lax}`;
-  const title = isWithin(lax, path) ? (
+  if (weakerSource === undefined)
+    return <Notice variant="bad" live="polite" title={inSettingsTerms(message.startsWith(path) ? message : `${path}: ${message}`)} />;
+  const step = `${requirement} in ${weakerSource}`;
+  const title = isWithin(weakerSource, path) ? (
     `Also require ${step}`
-  ) : may('admin', lax) ? (
-    <Link href={paths.settings(lax)} className="underline">
+  ) : may('admin', weakerSource) ? (
+    <Link href={paths.settings(weakerSource)} className="underline">
       Require {step} first
     </Link>
   ) : (
     `Ask an administrator to require ${step} first`
   );
   return (
-    <Notice look="bad" live="polite" title={title}>
+    <Notice variant="bad" live="polite" title={title}>
       It shares its values with {consumer}, so its rules have to be at least as strict.
     </Notice>
   );

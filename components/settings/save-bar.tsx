@@ -36,7 +36,7 @@ function Conflict({
     </>
   );
   return (
-    <Notice look="warn" live="assertive" title={`Somebody else has also changed “${FIELDS[name].label}” in ${path}`} actions={actions}>
+    <Notice variant="warn" live="assertive" title={`Somebody else has also changed “${FIELDS[name].label}” in ${path}`} actions={actions}>
       <span className="break-words">It is now: {shown.slice(0, TEXT_CHARS_MAX) || 'not set'}</span>
     </Notice>
   );
@@ -45,10 +45,10 @@ function Conflict({
 /** Lists the unsaved settings with their conflicts, errors and effects, and saves them. */
 export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; readonly saving: PolicySave }): ReactElement {
   const { edited } = drafts;
-  const { previews, findings, error, isPending, isBlocked, emergency, guarded, save } = saving;
-  const errors = [
-    ...edited.flatMap(({ faults }) =>
-      FIELD_NAMES.flatMap((name) => (faults[name] === undefined ? [] : [`Correct “${FIELDS[name].label}” first.`])),
+  const { previews, findings, error, isPending, isBlocked, emergency, confirmations, save } = saving;
+  const messages = [
+    ...edited.flatMap(({ errors }) =>
+      FIELD_NAMES.flatMap((name) => (errors[name] === undefined ? [] : [`Correct “${FIELDS[name].label}” first.`])),
     ),
     ...(error === null ? [] : [error.message]),
   ];
@@ -64,9 +64,9 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
           (one) =>
             one.error && !lacksLeader(one.error) && <Refusal key={one.edited.path} path={one.edited.path} message={one.error.message} />,
         )}
-        {errors.length === 0 ? null : <Notice look={error === null ? 'warn' : 'bad'} live="polite" title={errors.join(' ')} />}
+        {messages.length === 0 ? null : <Notice variant={error === null ? 'warn' : 'bad'} live="polite" title={messages.join(' ')} />}
         {findings.length === 0 ? null : (
-          <Notice look="warn" live="polite" title="Check this before saving">
+          <Notice variant="warn" live="polite" title="Check this before saving">
             <ul className="list-inside list-disc break-words">
               {findings.map((finding, at) => (
                 <li key={at}>{finding.replace(/^these /, 'These ')}</li>
@@ -82,14 +82,14 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
           )}
         </Field>
       )}
-      {guarded.map(({ path, why, typed, set }) => (
+      {confirmations.map(({ path, why, typed, set }) => (
         <TypedName key={path} label={`${why}. Type its name to confirm`} value={typed} onChange={set} />
       ))}
       <div className="flex flex-wrap items-center gap-2">
-        <Button look="primary" aria-disabled={isBlocked} onClick={save}>
+        <Button variant="primary" aria-disabled={isBlocked} onClick={save}>
           {isPending ? 'Saving' : findings.length === 0 ? 'Save' : 'Confirm and save'}
         </Button>
-        <Button look="quiet" disabled={isPending} onClick={() => edited.map(({ path }) => drafts.discard(path))}>
+        <Button variant="quiet" disabled={isPending} onClick={() => edited.map(({ path }) => drafts.discard(path))}>
           Discard
         </Button>
         <p className="min-w-0 text-xs break-words text-ink-soft">

@@ -42,12 +42,12 @@ function useRestrictParameter(path: string, { isLoaded, textOf, set }: PolicyDra
 
 /** Returns at least the namespaces at and below a path. It does not rely on the full list, which waits while the node is behind. */
 function useNamesAt(path: string): readonly string[] {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const all = useNamespaceNames();
   const { data = [] } = useQuery({
     queryKey: keys.settingsNamespaces(path),
     enabled: all === undefined,
-    queryFn: async ({ signal }) => reader.client.namespaces.list({ ...reader.options(null), prefix: path, limit: 1000, signal }).all(),
+    queryFn: async ({ signal }) => api.client.namespaces.list({ ...api.options(null), prefix: path, limit: 1000, signal }).all(),
   });
   return all ?? data.map(({ namespace }) => namespace);
 }
@@ -55,7 +55,7 @@ function useNamesAt(path: string): readonly string[] {
 /** The rules in force in the environments of a path, and the path's own policy. */
 export function SettingsPage({ path }: { readonly path: string }): ReactElement {
   const administers = useMay('admin', path);
-  const read = useQuery(policiesQuery(useConsole().reader)).data?.meta;
+  const read = useQuery(policiesQuery(useConsole().api)).data?.meta;
   const names = useNamesAt(path);
   const environments = environmentsOf(path, names);
   const drafts = usePolicyDrafts(path, administers);
@@ -82,7 +82,7 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
             </Panel>
           )}
           <InheritedRules rules={inheritedRules(path, drafts.storedOf)} />
-          {error === null ? null : <Notice look="bad" live="assertive" title={error.message} />}
+          {error === null ? null : <Notice variant="bad" live="assertive" title={error.message} />}
           <p className="-mb-1.5 text-xs text-ink-soft">
             {administers
               ? `The following applies to ${path} and everything below it.`

@@ -37,7 +37,7 @@ export interface PolicyDrafts {
 
 /** Unsaved changes to the policies of a path and of its environments. They follow concurrent changes, and survive a reload. */
 export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
-  const { client } = useConsole().reader;
+  const { client } = useConsole().api;
   const listed = usePolicies();
   const [saved, change] = useStoredDraft<Readonly<Record<string, PolicyDraft>>>(`settings/${page}`);
   const drafts = new Map(Object.entries(saved ?? {}));
@@ -50,9 +50,9 @@ export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
       staleTime: 0,
     })),
   });
-  const owns = new Map(paths.map((path, at) => [path, reads[at]?.data]));
+  const ownPolicies = new Map(paths.map((path, at) => [path, reads[at]?.data]));
   const storedOf = (path: string): Policy => {
-    const own = owns.get(path);
+    const own = ownPolicies.get(path);
     return own === undefined ? ((listed.get(path) as Policy | undefined) ?? {}) : (own?.policy ?? {});
   };
   // An environment starts from the plan that the page is about to save.
@@ -63,7 +63,7 @@ export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
       ?.value.rollout;
   const storedText = (path: string, name: FieldName): string => FIELDS[name].read(withPlan(storedOf(path), planAbove(path)));
   const merged = paths.map((path): EditedPolicy => {
-    const [own, stored] = [owns.get(path), storedOf(path)];
+    const [own, stored] = [ownPolicies.get(path), storedOf(path)];
     return { ...merge(stored, drafts.get(path) ?? {}, path, planAbove(path)), path, stored, revision: own?.policy ? own.revision : null };
   });
   const update = (path: string, next: (draft: PolicyDraft) => PolicyDraft): void =>
@@ -74,7 +74,7 @@ export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
       return left.length === 0 ? null : Object.fromEntries(left);
     });
   return {
-    isLoaded: owns.get(page) !== undefined,
+    isLoaded: ownPolicies.get(page) !== undefined,
     isComplete: reads.every(({ data }) => data !== undefined),
     error: reads.find(({ error }) => error !== null)?.error ?? null,
     edited: merged.filter(({ changed }) => changed.length > 0),

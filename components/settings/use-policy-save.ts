@@ -17,7 +17,7 @@ import { truncateList } from '../../lib/kernel/truncate.ts';
 import { inSettingsTerms } from '../policies/settings-terms.ts';
 
 /** Pause in typing before a dry run. */
-const REST_MS = 400;
+const DEBOUNCE_MS = 400;
 const RETRY_MS = 2000;
 
 /** The result of a policy's dry run. */
@@ -37,7 +37,7 @@ export interface PolicySave {
   /** The reason for a change of links that bypasses a review; null if none is needed. */
   readonly emergency: { readonly reason: string; readonly set: (reason: string) => void } | null;
   /** Namespaces whose names have to be typed. */
-  readonly guarded: readonly (Confirmation & { readonly typed: string; readonly set: (name: string) => void })[];
+  readonly confirmations: readonly (Confirmation & { readonly typed: string; readonly set: (name: string) => void })[];
   readonly save: () => void;
 }
 
@@ -80,8 +80,9 @@ interface Confirmation {
 }
 
 function confirmationOf({ edited: { path }, change }: Preview): readonly Confirmation[] {
-  const cut = change?.unlinked?.count;
-  if (cut !== undefined) return [{ path, why: `${pluralize(cut, 'namespace stops', 'namespaces stop')} inheriting from ${path} at once` }];
+  const unlinked = change?.unlinked?.count;
+  if (unlinked !== undefined)
+    return [{ path, why: `${pluralize(unlinked, 'namespace stops', 'namespaces stop')} inheriting from ${path} at once` }];
   return change?.links?.protected === true ? [{ path, why: `${path} is protected, and loses many keys` }] : [];
 }
 
@@ -91,14 +92,14 @@ function conditionOf({ revision }: EditedPolicy): { readonly ifNoneMatch: '*' } 
 
 /** Previews drafts while they are edited, and saves them. Only findings that the page has shown are confirmed. */
 export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): PolicySave {
-  const { policies } = useConsole().reader.client;
+  const { policies } = useConsole().api.client;
   const queries = useQueryClient();
   const isValid =
-    isComplete && edited.length > 0 && edited.every(({ faults, conflicts }) => Object.keys(faults).length + conflicts.length === 0);
+    isComplete && edited.length > 0 && edited.every(({ errors, conflicts }) => Object.keys(errors).length + conflicts.length === 0);
   const content = JSON.stringify(edited.map(({ path, policy, revision }) => [path, policy, revision]));
-  const [rested, setRested] = useState('');
+  const [debounced, setDebounced] = useState('');
   useEffect(() => {
-    const timer = setTimeout(() => setRested(content), REST_MS);
+    const timer = setTimeout(() => setDebounced(content), DEBOUNCE_MS);
     return () => clearTimeout(timer);
   }, [content]);
   const reload = async (): Promise<void> => queries.invalidateQueries({ queryKey: keys.policies() });
@@ -114,7 +115,7 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   const dryRuns = { queryKey: keys.policyPreview(content), queryFn: async () => Promise.all(edited.map(dryRun)), gcTime: 0 };
   const { data } = useQuery({
     ...dryRuns,
-    enabled: isValid && rested === content,
+    enabled: isValid && debounced === content,
     staleTime: Infinity,
     // The error of an outage must not outlast it.
     refetchInterval: ({ state }) => (state.data?.some(({ error }) => isConfmanError(error) && error.retryable) === true ? RETRY_MS : false),
@@ -124,8 +125,8 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   const isEmergency = previews.some(({ change }) => change?.links?.emergency === true || change?.unlinked?.emergency === true);
   const emergency = isEmergency ? reason.trim() : undefined;
   const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
-  const guarded = previews.flatMap(confirmationOf);
-  const isReady = isValid && emergency !== '' && guarded.every(({ path }) => typed.get(path) === path);
+  const confirmations = previews.flatMap(confirmationOf);
+  const isReady = isValid && emergency !== '' && confirmations.every(({ path }) => typed.get(path) === path);
   const mutation = useMutation({
     mutationFn: async () => {
       // Entries and other policies may have changed since the preview. Counts alone do not matter: scans have a time limit.
@@ -143,7 +144,7 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       const saved: string[] = [];
       // A rule that moves between paths is added before it is removed.
       for (const { edited: one, change } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
-        const isNamed = guarded.some(({ path }) => path === one.path);
+        const isNamed = confirmations.some(({ path }) => path === one.path);
         const unlink = (isNamed && change?.unlinked !== undefined) || undefined;
         const write = policies.put(one.path, one.policy, {
           ...conditionOf(one),
@@ -151,9 +152,9 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
           emergency,
           unlink,
         });
-        const { data: made } = await (saved.length === 0 ? write : afterSteps(`Saved: ${saved.join(', ')}. ${one.path}:`, write));
+        const { data: result } = await (saved.length === 0 ? write : afterSteps(`Saved: ${saved.join(', ')}. ${one.path}:`, write));
         saved.push(one.path);
-        for (const group of made.pending) lagging.add(group);
+        for (const group of result.pending) lagging.add(group);
         await showAcknowledged(queries, keys.policies());
         discard(one.path);
       }
@@ -171,7 +172,7 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
     findings: previews.flatMap((one) => [...findingsOf(one), ...valueChangesOf(one)]),
     isPending: mutation.isPending,
     isBlocked: !isReady || mutation.isPending,
-    guarded: guarded.map(({ path, why }) => ({
+    confirmations: confirmations.map(({ path, why }) => ({
       why,
       path,
       typed: typed.get(path) ?? '',

@@ -20,7 +20,7 @@ export interface SchemaHelp {
 
 /** What the entries below a path offer for writing their schemas. */
 export function useSchemaHelp(path: string): SchemaHelp {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const names = (useNamespaceNames() ?? [])
     .filter((name) => isWithin(name, path))
     .toSorted(byStage)
@@ -29,11 +29,11 @@ export function useSchemaHelp(path: string): SchemaHelp {
   const { data } = useQuery({
     queryKey: keys.keySuggestions(last),
     enabled: last !== undefined,
-    queryFn: async ({ signal }) => reader.client.config.list(last ?? '', { values: false, limit: SUGGESTIONS_MAX, signal }).page(),
+    queryFn: async ({ signal }) => api.client.config.list(last ?? '', { values: false, limit: SUGGESTIONS_MAX, signal }).page(),
   });
   const dataOf = async (key: string): Promise<unknown> => {
     const entries = await currentEntries(
-      reader,
+      api,
       names.map((namespace) => ({ namespace, key })),
     );
     const entry = entries.filter((each) => each !== null).findLast((each) => each.restricted !== true);

@@ -20,22 +20,22 @@ import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { outcomeOf } from '../entries/review/save-outcome.ts';
 
 /** Time limit for a change. It is longer than an election. */
-const CHANGE_MS = 20_000;
+const CHANGE_TIMEOUT_MS = 20_000;
 
 /** A change of the registry. The same request is used for the plan and for the change itself. */
 export interface ShardRequest {
   /** Id that is equal for equal requests, because a plan is valid only for its own request. */
   readonly id: string;
-  readonly ask: (shards: ConfmanClient['shards'], options: ShardOptions) => Promise<Answer<ShardOutcome>>;
+  readonly send: (shards: ConfmanClient['shards'], options: ShardOptions) => Promise<Answer<ShardOutcome>>;
 }
 
 export interface ChangeDialogProps {
   readonly title: string;
   readonly children: ReactNode;
-  /** Request for the change; null if the fields are invalid. `onAsk` then explains the problem. */
+  /** Request for the change; null if the fields are invalid. `onInvalid` then explains the problem. */
   readonly request: ShardRequest | null;
   /** Called when the user requests a plan while the fields are invalid; null if there are no fields, so that the plan is made at once. */
-  readonly onAsk: (() => void) | null;
+  readonly onInvalid: (() => void) | null;
   /** Whether there is no plan, because the change moves nothing. */
   readonly plain?: boolean | undefined;
   /** Text for a plan without moves, if it means that nothing would change. */
@@ -55,15 +55,15 @@ export interface ChangeDialogProps {
 
 /** Dialog for a change of where namespaces are stored. It first shows what would move, and then makes the change. */
 export function ChangeDialog(props: ChangeDialogProps): ReactElement {
-  const { title, children, request, onAsk, plain = false, idle, done, danger = false, confirm, marks, onClose } = props;
+  const { title, children, request, onInvalid, plain = false, idle, done, danger = false, confirm, marks, onClose } = props;
   const [typed, setTyped] = useState('');
   const plan = usePlan(props);
   const change = useChange(request, done, onClose);
-  const already = plan.error instanceof ConfmanError && plan.error.code === 'nothing-to-change';
-  const nothing = idle !== undefined && (already || plan.data?.moves.length === 0);
-  const ready = request !== null && (plain || (plan.data !== null && !nothing));
-  const may = ready && (confirm === undefined || typed.trim() === confirm.name);
-  const asks = !ready && !nothing && (onAsk !== null || plan.error !== null);
+  const isUnchanged = plan.error instanceof ConfmanError && plan.error.code === 'nothing-to-change';
+  const isNoOp = idle !== undefined && (isUnchanged || plan.data?.moves.length === 0);
+  const ready = request !== null && (plain || (plan.data !== null && !isNoOp));
+  const canSubmit = ready && (confirm === undefined || typed.trim() === confirm.name);
+  const needsPlan = !ready && !isNoOp && (onInvalid !== null || plan.error !== null);
 
   const submit = (): void => {
     if (ready) change.mutate();
@@ -77,11 +77,11 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
     <FormDialog
       title={title}
       initialFocus={props.initialFocus ?? 'cancel'}
-      submit={asks ? (plan.error === null ? 'Show the plan' : 'Try again') : props.submit}
+      submit={needsPlan ? (plan.error === null ? 'Show the plan' : 'Try again') : props.submit}
       cancel={props.submit.startsWith('Cancel') ? 'Close' : undefined}
       submitting={props.submitting}
-      danger={danger && !asks}
-      disabled={!may && !asks}
+      danger={danger && !needsPlan}
+      disabled={!canSubmit && !needsPlan}
       pending={change.isPending}
       error={change.error === null ? null : failureOf(change.error, false)}
       onSubmit={submit}
@@ -89,14 +89,14 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
     >
       {children}
       <div aria-live="polite" className="empty:hidden">
-        {nothing ? <Notice look="info" title={idle} /> : <PlanPart plan={plan} marks={marks} />}
+        {isNoOp ? <Notice variant="info" title={idle} /> : <PlanPart plan={plan} marks={marks} />}
       </div>
       {confirm === undefined || !ready ? null : <TypedName label={confirm.label} value={typed} onChange={setTyped} />}
     </FormDialog>
   );
 }
 
-interface Planning {
+interface PlanState {
   /** The plan; null if it was not requested, is still loading, or cannot be made. */
   readonly data: Extract<ShardOutcome, { readonly plan: true }> | null;
   readonly loading: boolean;
@@ -105,35 +105,35 @@ interface Planning {
 }
 
 /** Returns the plan of the current request. */
-function usePlan({ request, onAsk, plain = false, epoch }: ChangeDialogProps): Planning {
-  const { reader } = useConsole();
-  const [asked, setAsked] = useState<string | null>(onAsk === null && !plain ? (request?.id ?? null) : null);
-  const wanted = request !== null && asked === request.id;
+function usePlan({ request, onInvalid, plain = false, epoch }: ChangeDialogProps): PlanState {
+  const { api } = useConsole();
+  const [requestedId, setRequestedId] = useState<string | null>(onInvalid === null && !plain ? (request?.id ?? null) : null);
+  const isRequested = request !== null && requestedId === request.id;
   const { data, error, isFetching, refetch } = useQuery({
     queryKey: keys.shardPlan(request?.id ?? '', epoch),
     queryFn: async ({ signal }) => {
       if (request === null) return null;
-      return (await request.ask(reader.client.shards, { dryRun: true, idempotencyKey: null, timeoutMs: CHANGE_MS, signal })).data;
+      return (await request.send(api.client.shards, { dryRun: true, idempotencyKey: null, timeoutMs: CHANGE_TIMEOUT_MS, signal })).data;
     },
-    enabled: wanted,
+    enabled: isRequested,
     staleTime: 0,
     gcTime: 0,
     retry: false,
     refetchOnWindowFocus: false,
   });
   return {
-    data: wanted && !isFetching && data?.plan === true ? data : null,
-    loading: wanted && isFetching,
-    error: wanted && !isFetching ? error : null,
+    data: isRequested && !isFetching && data?.plan === true ? data : null,
+    loading: isRequested && isFetching,
+    error: isRequested && !isFetching ? error : null,
     show: () => {
-      if (request === null) onAsk?.();
-      else if (wanted) void refetch();
-      else setAsked(request.id);
+      if (request === null) onInvalid?.();
+      else if (isRequested) void refetch();
+      else setRequestedId(request.id);
     },
   };
 }
 
-function PlanPart({ plan, marks }: { readonly plan: Planning; readonly marks: ReadonlyMap<string, Mark> }): ReactElement | null {
+function PlanPart({ plan, marks }: { readonly plan: PlanState; readonly marks: ReadonlyMap<string, Mark> }): ReactElement | null {
   if (plan.data !== null) return <PlanView plan={plan.data} marks={marks} />;
   if (plan.error !== null) return <ErrorNotice error={failureOf(plan.error, true)} />;
   if (!plan.loading) return null;
@@ -146,17 +146,17 @@ function PlanPart({ plan, marks }: { readonly plan: Planning; readonly marks: Re
 
 /** Makes the change. A repeated request keeps its idempotency key, so it never makes the change twice, even if a response was lost. */
 function useChange(request: ShardRequest | null, done: string, onDone: () => void) {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const idempotent = useIdempotent();
   return useMutation({
     mutationFn: async () => {
       if (request === null) throw new TypeError('there is nothing to ask for');
-      return idempotent(request.id, async (options) => request.ask(reader.client.shards, { ...options, timeoutMs: CHANGE_MS }));
+      return idempotent(request.id, async (options) => request.send(api.client.shards, { ...options, timeoutMs: CHANGE_TIMEOUT_MS }));
     },
     onSuccess: () => {
       for (const queryKey of [keys.registry(), keys.placements()]) void showAcknowledged(queries, queryKey);
-      toast({ title: done, look: 'ok' });
+      toast({ title: done, variant: 'ok' });
       onDone();
     },
   });
@@ -165,7 +165,7 @@ function useChange(request: ShardRequest | null, done: string, onDone: () => voi
 function failureOf(error: Error, planning: boolean): FormError {
   if (!planning && outcomeOf(error).kind === 'unknown')
     return {
-      look: 'warn',
+      variant: 'warn',
       title: 'No response in time',
       body: 'The change may have been made. It is safe to try again: it is never made twice.',
     };

@@ -12,14 +12,14 @@ import { latencyText } from '../../lib/kernel/duration-text.ts';
 /** Maximum number of moves that are shown. Older ones are in the audit. */
 const SHOWN_MAX = 20;
 
-export interface DoneTableProps {
+export interface FinishedMovesTableProps {
   readonly ledger: Registry['ledger'];
   readonly marks: ReadonlyMap<string, Mark>;
   readonly times: Readonly<Record<string, MoveTimes>>;
 }
 
 /** Table of finished moves, the newest first: when each has ended, and how long writes had to wait. */
-export function FinishedMovesTable({ ledger, marks, times }: DoneTableProps): ReactElement {
+export function FinishedMovesTable({ ledger, marks, times }: FinishedMovesTableProps): ReactElement {
   const shown = ledger.toReversed().slice(0, SHOWN_MAX);
   return (
     <>
@@ -35,7 +35,7 @@ export function FinishedMovesTable({ ledger, marks, times }: DoneTableProps): Re
         </thead>
         <tbody>
           {shown.map(({ move, from, to, range }) => {
-            const told = times[move];
+            const timing = times[move];
             return (
               <tr key={move}>
                 <Td className="font-mono text-xs whitespace-nowrap">{move}</Td>
@@ -46,10 +46,10 @@ export function FinishedMovesTable({ ledger, marks, times }: DoneTableProps): Re
                   <RangeText range={range} />
                 </Td>
                 <Td className="text-xs whitespace-nowrap">
-                  {told === undefined ? '–' : <Moment time={new Date(told.doneAtMs).toISOString()} />}
+                  {timing === undefined ? '–' : <Moment time={new Date(timing.doneAtMs).toISOString()} />}
                 </Td>
                 <Td className="tnum text-right font-mono text-xs whitespace-nowrap">
-                  {told?.fenceMs === undefined || told.fenceMs === null ? '–' : latencyText(told.fenceMs)}
+                  {timing?.fenceMs === undefined || timing.fenceMs === null ? '–' : latencyText(timing.fenceMs)}
                 </Td>
               </tr>
             );

@@ -8,7 +8,7 @@ import { Table, Td, Th } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { PARTITIONS } from './ranges.ts';
-import { whyKept, GROUP_STATE_LABELS } from './preconditions.ts';
+import { retireBlocker, GROUP_STATE_LABELS } from './preconditions.ts';
 import { Panel } from '../ui/page.tsx';
 import type { ShardAction } from './shard-dialog.tsx';
 
@@ -17,12 +17,12 @@ export interface GroupsPanelProps {
   readonly status: ClusterStatus | null;
   readonly marks: ReadonlyMap<string, Mark>;
   /** Opens the dialog of a change; null if the user may not make changes, or none are possible. */
-  readonly onAction: ((work: ShardAction) => void) | null;
+  readonly onAction: ((action: ShardAction) => void) | null;
 }
 
 /** All groups that have replicas: their leaders, their nodes, and how much is routed to them. */
 export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelProps): ReactElement {
-  const ended = registry.groups.filter(({ state }) => state === 'retired').map(({ id }) => id);
+  const retired = registry.groups.filter(({ state }) => state === 'retired').map(({ id }) => id);
   const retiring = registry.groups.some(({ state }) => state === 'retiring');
   return (
     <Panel title="Groups" flush>
@@ -61,7 +61,7 @@ export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelPr
                 <Td className="tnum text-right text-xs">{group.routes}</Td>
                 {onAction === null ? null : (
                   <Td className="sticky right-0 min-w-32 bg-surface py-0.5 text-xs text-ink-faint">
-                    {whyKept(group, registry) ?? (
+                    {retireBlocker(group, registry) ?? (
                       <Button size="sm" aria-label={`Retire ${group.id}`} onClick={() => onAction({ kind: 'retire', group: group.id })}>
                         Retire
                       </Button>
@@ -73,10 +73,10 @@ export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelPr
         </tbody>
       </Table>
 
-      {retiring || ended.length > 0 ? (
+      {retiring || retired.length > 0 ? (
         <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
           {retiring ? 'No namespace uses this group any more. It will be removed once its history has been moved to default. ' : null}
-          {ended.length === 0 ? null : `Retired: ${ended.join(', ')}. Their names cannot be reused.`}
+          {retired.length === 0 ? null : `Retired: ${retired.join(', ')}. Their names cannot be reused.`}
         </p>
       ) : null}
     </Panel>
@@ -84,10 +84,10 @@ export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelPr
 }
 
 function Leader({ group, status }: { readonly group: string; readonly status: ClusterStatus | null }): ReactElement {
-  const known = status?.groups.find(({ id }) => id === group);
-  if (known === undefined) return <span className="font-sans text-ink-faint">unknown</span>;
-  if (known.leader === null) return <Badge tone="bad">no leader</Badge>;
-  return <span>{known.leader}</span>;
+  const groupStatus = status?.groups.find(({ id }) => id === group);
+  if (groupStatus === undefined) return <span className="font-sans text-ink-faint">unknown</span>;
+  if (groupStatus.leader === null) return <Badge tone="bad">no leader</Badge>;
+  return <span>{groupStatus.leader}</span>;
 }
 
 function Share({ group: { partitions } }: { readonly group: ShardGroup }): ReactElement {

@@ -5,7 +5,7 @@ import { type ReactElement, useState } from 'react';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import type { Mark } from './marks.ts';
 import { PartitionMap } from './partition-map.tsx';
-import { activeGroups, heldPartitions } from './preconditions.ts';
+import { activeGroups, movingPartitions } from './preconditions.ts';
 import { Button } from '../ui/button.tsx';
 import { Panel } from '../ui/page.tsx';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
@@ -21,7 +21,7 @@ export interface MapPanelProps {
   /** Partition that the user has searched for; null if there is none. */
   readonly found: number | null;
   /** Opens the dialog of a change; null if the user may not make changes. */
-  readonly onAction: ((work: ShardAction) => void) | null;
+  readonly onAction: ((action: ShardAction) => void) | null;
   /** Whether another change has to end first. */
   readonly moving: boolean;
 }
@@ -47,7 +47,7 @@ export function MapPanel({ registry, marks, found, onAction, moving }: MapPanelP
               {picked.size === 0 ? null : `${pluralize(picked.size, 'partition', 'partitions')} selected`}
             </output>
             {picked.size === 0 ? null : (
-              <Button size="sm" look="quiet" onClick={() => setPicked(NOTHING)}>
+              <Button size="sm" variant="quiet" onClick={() => setPicked(NOTHING)}>
                 Clear
               </Button>
             )}
@@ -72,7 +72,7 @@ export function MapPanel({ registry, marks, found, onAction, moving }: MapPanelP
       <div className="grid gap-x-8 gap-y-4 md:grid-cols-[minmax(0,32rem)_minmax(0,1fr)]">
         <PartitionMap
           partitions={partitions}
-          held={heldPartitions(registry)}
+          movingFrom={movingPartitions(registry)}
           marks={marks}
           found={found}
           picking={onAction === null ? null : { picked, onPick: setPicked }}
@@ -119,7 +119,7 @@ function MapLegend({ groups, partitions, marks, onPickAll }: MapLegendProps): Re
               </p>
             </div>
             {onPickAll === null || own.length === 0 ? null : (
-              <Button size="sm" look="quiet" aria-label={`Select all partitions of ${id}`} onClick={() => onPickAll(id)}>
+              <Button size="sm" variant="quiet" aria-label={`Select all partitions of ${id}`} onClick={() => onPickAll(id)}>
                 Select all
               </Button>
             )}

@@ -9,7 +9,7 @@ import { Step } from '../ui/step.tsx';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
-import { stayRequest, underWay, waitsFor } from './preconditions.ts';
+import { stayRequest, activeMove, waitsFor } from './preconditions.ts';
 import type { ShardAction } from './shard-dialog.tsx';
 
 const STEP_LABELS = {
@@ -24,7 +24,7 @@ export interface MovesListProps {
   readonly status: ClusterStatus | null;
   readonly marks: ReadonlyMap<string, Mark>;
   /** Opens the dialog of a change; null if the user may not make changes. */
-  readonly onAction: ((work: ShardAction) => void) | null;
+  readonly onAction: ((action: ShardAction) => void) | null;
 }
 
 /** List of unfinished moves: how far each is, and what it waits for. */
@@ -82,13 +82,13 @@ function Actions({
 }: {
   readonly move: ShardMove;
   readonly registry: Registry;
-  readonly onAction: (work: ShardAction) => void;
+  readonly onAction: (action: ShardAction) => void;
 }): ReactElement {
-  const moving = underWay(registry) !== null;
+  const moving = activeMove(registry) !== null;
   return (
     <div className="flex flex-wrap gap-1.5 pt-1 empty:hidden">
       {move.phase === 'announced' && !move.abort ? (
-        <Button size="sm" look="danger" aria-label={`Cancel ${move.id}`} onClick={() => onAction({ kind: 'abort', move })}>
+        <Button size="sm" variant="danger" aria-label={`Cancel ${move.id}`} onClick={() => onAction({ kind: 'abort', move })}>
           Cancel move
         </Button>
       ) : null}
@@ -111,12 +111,12 @@ function Actions({
 const order: readonly Exclude<MoveStep, 'voided'>[] = ['announced', 'copying', 'fenced', 'taken'];
 
 function Progress({ move: { id, step, rows, bytes } }: { readonly move: ShardMove }): ReactElement {
-  const at = step === null || step === 'voided' ? -1 : order.indexOf(step);
+  const current = step === null || step === 'voided' ? -1 : order.indexOf(step);
   return (
     <ol aria-label={`Progress of the move ${id}`} aria-live="polite" className="flex flex-col gap-1.5 text-sm">
-      {order.map((each, place) => {
+      {order.map((each, index) => {
         // A move in this list has already been announced, so this step is always done.
-        const state = at < 0 ? 'later' : place < at || each === 'announced' ? 'done' : place === at ? 'now' : 'later';
+        const state = current < 0 ? 'later' : index < current || each === 'announced' ? 'done' : index === current ? 'now' : 'later';
         return (
           <Step key={each} state={state}>
             {STEP_LABELS[each]}

@@ -12,7 +12,7 @@ export interface PartitionMapProps {
   /** Group to which each partition is routed. */
   readonly partitions: readonly string[];
   /** Group that still has the data of a partition, while a move has not taken it to the group to which it is routed. */
-  readonly held: ReadonlyMap<number, string>;
+  readonly movingFrom: ReadonlyMap<number, string>;
   readonly marks: ReadonlyMap<string, Mark>;
   /** Partition that the user has searched for; null if there is none. */
   readonly found: number | null;
@@ -20,31 +20,31 @@ export interface PartitionMapProps {
   readonly picking: { readonly picked: ReadonlySet<number>; readonly onPick: (picked: ReadonlySet<number>) => void } | null;
 }
 
-const keysBy: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -COLUMNS, ArrowDown: COLUMNS };
+const KEY_STEPS: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -COLUMNS, ArrowDown: COLUMNS };
 
 /**
  * Map of the partitions, with one square for each value of the first byte of the hash. Its upper half determines the row, and its lower
  * half the column. One cell is in the tab order. Arrows, Home and End move between cells, Space selects a cell, and Shift selects a range.
  */
-export function PartitionMap({ partitions, held, marks, found, picking }: PartitionMapProps): ReactElement {
+export function PartitionMap({ partitions, movingFrom, marks, found, picking }: PartitionMapProps): ReactElement {
   const grid = useRef<HTMLTableElement>(null);
   const [active, setActive] = useState(0);
-  const [looked, setLooked] = useState<number | null>(null);
+  const [hovered, setHovered] = useState<number | null>(null);
   const [anchor, setAnchor] = useState(0);
 
-  const said = (partition: number): string => {
-    const [group = '', from] = [partitions[partition], held.get(partition)];
+  const labelOf = (partition: number): string => {
+    const [group = '', from] = [partitions[partition], movingFrom.get(partition)];
     return from === undefined || from === group
       ? `Partition ${partition}, ${formatHex(partition)}: ${group}`
       : `Partition ${partition}, ${formatHex(partition)}: moving from ${from} to ${group}`;
   };
-  const pick = (partition: number, stretch: boolean): void => {
+  const pick = (partition: number, extend: boolean): void => {
     if (picking === null) return;
     const next = new Set(picking.picked);
-    if (stretch) {
+    if (extend) {
       for (let each = Math.min(anchor, partition); each <= Math.max(anchor, partition); each += 1) next.add(each);
     } else if (!next.delete(partition)) next.add(partition);
-    if (!stretch) setAnchor(partition);
+    if (!extend) setAnchor(partition);
     picking.onPick(next);
   };
   const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
@@ -54,7 +54,7 @@ export function PartitionMap({ partitions, held, marks, found, picking }: Partit
       pick(active, event.shiftKey);
       return;
     }
-    const step = keysBy[event.key];
+    const step = KEY_STEPS[event.key];
     const target = event.key === 'Home' ? 0 : event.key === 'End' ? PARTITIONS - 1 : step === undefined ? null : active + step;
     if (target === null) return;
     event.preventDefault();
@@ -80,9 +80,9 @@ export function PartitionMap({ partitions, held, marks, found, picking }: Partit
         aria-multiselectable={picking === null ? undefined : true}
         onKeyDown={onKeyDown}
         onClick={onClick}
-        onMouseOver={(event) => setLooked(partitionAt(event))}
-        onFocus={(event) => setLooked(partitionAt(event))}
-        onMouseLeave={() => setLooked(null)}
+        onMouseOver={(event) => setHovered(partitionAt(event))}
+        onFocus={(event) => setHovered(partitionAt(event))}
+        onMouseLeave={() => setHovered(null)}
         className="w-full table-fixed border-separate border-spacing-px select-none sm:border-spacing-0.5"
       >
         <tbody>
@@ -94,9 +94,9 @@ export function PartitionMap({ partitions, held, marks, found, picking }: Partit
                   <Cell
                     key={partition}
                     partition={partition}
-                    label={said(partition)}
+                    label={labelOf(partition)}
                     mark={marks.get(partitions[partition] ?? '')}
-                    from={held.has(partition) ? marks.get(held.get(partition) ?? '') : undefined}
+                    from={movingFrom.has(partition) ? marks.get(movingFrom.get(partition) ?? '') : undefined}
                     active={partition === active}
                     found={partition === found}
                     picked={picking === null ? null : picking.picked.has(partition)}
@@ -108,7 +108,7 @@ export function PartitionMap({ partitions, held, marks, found, picking }: Partit
         </tbody>
       </table>
       <p aria-hidden className="tnum mt-2 min-h-5 text-xs text-ink-soft">
-        {looked === null ? 'Point at a partition to see its group.' : said(looked)}
+        {hovered === null ? 'Point at a partition to see its group.' : labelOf(hovered)}
       </p>
     </div>
   );

@@ -12,7 +12,7 @@ import { Button, buttonStyle } from '../ui/button.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { namespaceFault } from '../../lib/contract/names.ts';
+import { namespaceError } from '../../lib/contract/names.ts';
 import type { ShardPlacement } from '../../lib/contract/schemas/shards.ts';
 import { placementQuery } from '../shell/queries/placement.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -20,25 +20,25 @@ import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { formatHex } from './ranges.ts';
 
-export interface WherePanelProps {
+export interface PlacementPanelProps {
   /** Namespace in the URL; null if there is none. */
   readonly namespace: string | null;
   readonly marks: ReadonlyMap<string, Mark>;
 }
 
 /** Shows which group stores a namespace, and why. The namespace is part of the URL. */
-export function PlacementPanel({ namespace, marks }: WherePanelProps): ReactElement {
-  const { reader } = useConsole();
-  const [fault, setFault] = useState<string | null>(null);
+export function PlacementPanel({ namespace, marks }: PlacementPanelProps): ReactElement {
+  const { api } = useConsole();
+  const [error, setError] = useState<string | null>(null);
   const { write } = useAddress();
-  const options = placementQuery(reader, namespace ?? '');
+  const options = placementQuery(api, namespace ?? '');
   const read = useQuery({ ...options, enabled: namespace !== null });
   const state = readState(read, null);
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const typed = fieldText(new FormData(event.currentTarget), 'namespace');
-    const found = namespaceFault(typed);
-    setFault(found);
+    const found = namespaceError(typed);
+    setError(found);
     if (found === null) write(paths.shards(typed));
   };
   return (
@@ -47,7 +47,7 @@ export function PlacementPanel({ namespace, marks }: WherePanelProps): ReactElem
         <Field
           label="Namespace"
           hint="This also works for namespaces that do not exist yet."
-          error={fault}
+          error={error}
           className="max-w-xl min-w-56 flex-1"
         >
           {(control) => (
@@ -82,7 +82,13 @@ export function PlacementPanel({ namespace, marks }: WherePanelProps): ReactElem
   );
 }
 
-function Placement({ placement, marks }: { readonly placement: ShardPlacement; readonly marks: WherePanelProps['marks'] }): ReactElement {
+function Placement({
+  placement,
+  marks,
+}: {
+  readonly placement: ShardPlacement;
+  readonly marks: PlacementPanelProps['marks'];
+}): ReactElement {
   const { namespace, group, by, prefix, partition, move } = placement;
   const why =
     by === 'prefix' && prefix !== null
@@ -95,7 +101,7 @@ function Placement({ placement, marks }: { readonly placement: ShardPlacement; r
       <span className="font-mono break-all">{namespace}</span>
       <span className="text-ink-soft">is stored in</span>
       <GroupName id={group} marks={marks} />
-      <Link href={paths.namespace(namespace)} className={buttonStyle({ size: 'sm', look: 'quiet', className: 'ml-auto' })}>
+      <Link href={paths.namespace(namespace)} className={buttonStyle({ size: 'sm', variant: 'quiet', className: 'ml-auto' })}>
         Open namespace
       </Link>
       <p className="w-full text-ink-soft">{why}</p>

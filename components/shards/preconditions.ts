@@ -10,7 +10,7 @@ export const GROUP_STATE_LABELS = { active: 'active', retiring: 'retiring', reti
 export const FIRST_GROUP = 'default';
 
 /** Whether all groups except `default` are retired, or there are no others. */
-export function isAlone({ groups }: Registry): boolean {
+export function hasSingleGroup({ groups }: Registry): boolean {
   return groups.every(({ id, state }) => id === FIRST_GROUP || state === 'retired');
 }
 
@@ -20,12 +20,12 @@ export function activeGroups({ groups }: Registry): readonly ShardGroup[] {
 }
 
 /** Returns the move that has to end before the next change; null if there is none. */
-export function underWay({ moves }: Registry): ShardMove | null {
+export function activeMove({ moves }: Registry): ShardMove | null {
   return moves.find(({ phase }) => phase === 'announced') ?? null;
 }
 
 /** Returns in words why a group cannot be retired; null if it can. */
-export function whyKept({ id, state, partitions, routes }: ShardGroup, { moves }: Registry): string | null {
+export function retireBlocker({ id, state, partitions, routes }: ShardGroup, { moves }: Registry): string | null {
   if (id === FIRST_GROUP) return 'built in';
   if (state !== 'active') return GROUP_STATE_LABELS[state];
   const moving = moves.filter(({ from, to }) => from === id || to === id).length;
@@ -36,10 +36,11 @@ export function whyKept({ id, state, partitions, routes }: ShardGroup, { moves }
  * Returns the partitions whose data has not yet moved to the group to which they are routed, with the group that has it. If several moves
  * cover a partition, the first one decides.
  */
-export function heldPartitions({ moves }: Registry): ReadonlyMap<number, string> {
-  const held = new Map<number, string>();
-  for (const { from, range } of moves) for (const partition of wholePartitions(range)) if (!held.has(partition)) held.set(partition, from);
-  return held;
+export function movingPartitions({ moves }: Registry): ReadonlyMap<number, string> {
+  const sources = new Map<number, string>();
+  for (const { from, range } of moves)
+    for (const partition of wholePartitions(range)) if (!sources.has(partition)) sources.set(partition, from);
+  return sources;
 }
 
 /** Returns what a move waits for, as far as is known; null if it makes progress. */

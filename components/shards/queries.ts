@@ -2,7 +2,7 @@ import { queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 
 /** Interval between reads while a move is under way, in case the event stream is lost. */
@@ -16,10 +16,10 @@ function isBusy({ moves, groups }: Registry): boolean {
 }
 
 /** Query for the groups, routes, partitions and moves. They are read more often while a change is under way. */
-export function registryQuery(reader: Reader) {
+export function registryQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.registry(),
-    queryFn: ({ signal }) => reader.client.shards.registry({ ...reader.options(null), signal }),
+    queryFn: ({ signal }) => api.client.shards.registry({ ...api.options(null), signal }),
     refetchInterval: ({ state }) => (state.data !== undefined && isBusy(state.data.data) ? BUSY_MS : IDLE_MS),
   });
 }
@@ -36,12 +36,12 @@ const ACTIONS: readonly AuditAction[] = ['range.fenced', 'move.completed'];
 const EVENTS_PER_ACTION = 100;
 
 /** Query for the end and fence time of finished moves, by move. */
-export function moveTimesQuery(reader: Reader) {
+export function moveTimesQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.moveTimes(),
     queryFn: async ({ client, queryKey, signal }): Promise<Readonly<Record<string, MoveTimes>>> => {
-      const options = { ...reader.options(failuresOf(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
-      const pages = await Promise.all(ACTIONS.map((action) => reader.client.audit({ ...options, action }).page()));
+      const options = { ...api.options(failuresOf(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
+      const pages = await Promise.all(ACTIONS.map((action) => api.client.audit({ ...options, action }).page()));
       return moveTimesOf(pages.flatMap(({ data }) => data.items));
     },
   });

@@ -19,15 +19,15 @@ export function partitionsText(partitions: readonly number[]): string {
 /** Parses partitions that the user has typed. Returns them, or the first part that is invalid. */
 export function partitionsOf(
   typed: string,
-): { readonly partitions: readonly number[]; readonly fault: null } | { readonly partitions: null; readonly fault: string } {
+): { readonly partitions: readonly number[]; readonly invalidPart: null } | { readonly partitions: null; readonly invalidPart: string } {
   const found = new Set<number>();
   for (const part of typed.split(/[,\s]+/).filter((each) => each !== '')) {
     const match = /^(\d{1,3})(?:[-–](\d{1,3}))?$/.exec(part);
     const [first, last] = [Number(match?.[1]), Number(match?.[2] ?? match?.[1])];
-    if (match === null || first > last || last >= PARTITIONS) return { partitions: null, fault: part };
+    if (match === null || first > last || last >= PARTITIONS) return { partitions: null, invalidPart: part };
     for (let partition = first; partition <= last; partition += 1) found.add(partition);
   }
-  return { partitions: [...found].toSorted((a, b) => a - b), fault: null };
+  return { partitions: [...found].toSorted((a, b) => a - b), invalidPart: null };
 }
 
 /** Describes a range in words, with a line for each part. */

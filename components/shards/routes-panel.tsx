@@ -14,7 +14,7 @@ export interface RoutesPanelProps {
   /** Whether another change has to end first. */
   readonly moving: boolean;
   /** Opens the dialog of a change; null if the user may not make changes. */
-  readonly onAction: ((work: ShardAction) => void) | null;
+  readonly onAction: ((action: ShardAction) => void) | null;
 }
 
 /** Prefixes that belong to a group regardless of their partition. */
@@ -65,7 +65,7 @@ export function RoutesPanel({ registry: { routes }, marks, moving, onAction }: R
                         </Button>
                         <Button
                           size="sm"
-                          look="danger"
+                          variant="danger"
                           aria-label={`Remove the route of ${route.prefix}`}
                           disabled={moving}
                           onClick={() => onAction({ kind: 'unroute', route })}

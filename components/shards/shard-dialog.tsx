@@ -6,7 +6,7 @@ import type { Mark } from './marks.ts';
 import { partitionsOf, partitionsText } from './ranges.ts';
 import { activeGroups, FIRST_GROUP, stayRequest } from './preconditions.ts';
 import { Field, NativeSelect, TextInput } from '../ui/field.tsx';
-import { namespaceFault } from '../../lib/contract/names.ts';
+import { namespaceError } from '../../lib/contract/names.ts';
 import type { Registry, ShardMove, ShardRoute } from '../../lib/contract/schemas/shards.ts';
 import { isGroupId } from '../../lib/contract/token.ts';
 import { ChangeDialog, type ChangeDialogProps, type ShardRequest } from './change-dialog.tsx';
@@ -24,7 +24,7 @@ export type ShardAction =
   | { readonly kind: 'stay'; readonly move: ShardMove };
 
 export interface ShardDialogProps {
-  readonly work: ShardAction;
+  readonly action: ShardAction;
   readonly registry: Registry;
   readonly nodes: readonly string[];
   readonly marks: ReadonlyMap<string, Mark>;
@@ -35,38 +35,43 @@ const plain = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono
 
 /** Dialog for any change. */
 export function ShardDialog(props: ShardDialogProps): ReactElement {
-  switch (props.work.kind) {
+  switch (props.action.kind) {
     case 'create':
       return <CreateDialog {...props} />;
     case 'route':
-      return <RouteDialog {...props} route={props.work.route} />;
+      return <RouteDialog {...props} route={props.action.route} />;
     case 'partitions':
-      return <PartitionsDialog {...props} picked={props.work.picked} />;
+      return <PartitionsDialog {...props} picked={props.action.picked} />;
     default:
-      return <AskDialog {...props} work={props.work} />;
+      return <PromptDialog {...props} action={props.action} />;
   }
 }
 
-type AskedWork = Exclude<ShardAction, { readonly kind: 'create' | 'route' | 'partitions' }>;
+type SimpleAction = Exclude<ShardAction, { readonly kind: 'create' | 'route' | 'partitions' }>;
 
-type Asked = Pick<ChangeDialogProps, 'title' | 'submit' | 'submitting' | 'done' | 'danger' | 'confirm' | 'idle' | 'plain' | 'request'> & {
+type Prompt = Pick<ChangeDialogProps, 'title' | 'submit' | 'submitting' | 'done' | 'danger' | 'confirm' | 'idle' | 'plain' | 'request'> & {
   readonly body: string;
 };
 
 /** Dialog for changes without fields. */
-function AskDialog({ work, registry, marks, onClose }: Omit<ShardDialogProps, 'work'> & { readonly work: AskedWork }): ReactElement {
-  const { body, ...asked } = askedOf(work, registry);
+function PromptDialog({
+  action,
+  registry,
+  marks,
+  onClose,
+}: Omit<ShardDialogProps, 'action'> & { readonly action: SimpleAction }): ReactElement {
+  const { body, ...prompt } = promptOf(action, registry);
   return (
-    <ChangeDialog {...asked} onAsk={null} epoch={registry.epoch} marks={marks} onClose={onClose}>
+    <ChangeDialog {...prompt} onInvalid={null} epoch={registry.epoch} marks={marks} onClose={onClose}>
       <Lead>{body}</Lead>
     </ChangeDialog>
   );
 }
 
-function askedOf(work: AskedWork, registry: Registry): Asked {
-  switch (work.kind) {
+function promptOf(action: SimpleAction, registry: Registry): Prompt {
+  switch (action.kind) {
     case 'retire': {
-      const { group } = work;
+      const { group } = action;
       return {
         title: `Retire ${group} for good?`,
         body: `${group} will be removed once its history has been moved to default. Its name can never be used again.`,
@@ -75,11 +80,11 @@ function askedOf(work: AskedWork, registry: Registry): Asked {
         done: `Retiring ${group}`,
         danger: true,
         confirm: { label: `Type ${group} to confirm`, name: group },
-        request: { id: `retire ${group}`, ask: (shards, options) => shards.deleteGroup(group, options) },
+        request: { id: `retire ${group}`, send: (shards, options) => shards.deleteGroup(group, options) },
       };
     }
     case 'unroute': {
-      const { prefix } = work.route;
+      const { prefix } = action.route;
       return {
         title: `Remove the route of ${prefix}?`,
         body: 'Its namespaces move to where a shorter prefix, or their partition, puts them.',
@@ -87,11 +92,11 @@ function askedOf(work: AskedWork, registry: Registry): Asked {
         submitting: 'Removing',
         done: `Route of ${prefix} removed`,
         danger: true,
-        request: { id: `unroute ${prefix}`, ask: (shards, options) => shards.deleteRoute(prefix, options) },
+        request: { id: `unroute ${prefix}`, send: (shards, options) => shards.deleteRoute(prefix, options) },
       };
     }
     case 'rebalance': {
-      const request: ShardRequest = { id: 'rebalance', ask: (shards, options) => shards.rebalance(options) };
+      const request: ShardRequest = { id: 'rebalance', send: (shards, options) => shards.rebalance(options) };
       return {
         title: 'Rebalance the partitions?',
         body: 'Every active group gets an equal share of the 256 partitions, with as few moves as possible. Prefix routes stay as they are.',
@@ -103,14 +108,14 @@ function askedOf(work: AskedWork, registry: Registry): Asked {
       };
     }
     default:
-      return askedOfMove(work, registry);
+      return movePromptOf(action, registry);
   }
 }
 
-function askedOfMove(work: Extract<AskedWork, { readonly kind: 'abort' | 'retry' | 'stay' }>, registry: Registry): Asked {
-  switch (work.kind) {
+function movePromptOf(action: Extract<SimpleAction, { readonly kind: 'abort' | 'retry' | 'stay' }>, registry: Registry): Prompt {
+  switch (action.kind) {
     case 'abort': {
-      const { id, from, to } = work.move;
+      const { id, from, to } = action.move;
       return {
         title: `Cancel the move ${id}?`,
         body: `The data stays in ${from}, unless ${to} has already taken over. No changes are lost either way.`,
@@ -119,13 +124,13 @@ function askedOfMove(work: Extract<AskedWork, { readonly kind: 'abort' | 'retry'
         done: `Cancelling ${id}`,
         danger: true,
         plain: true,
-        request: { id: `abort ${id}`, ask: (shards, options) => shards.abortMove(id, options) },
+        request: { id: `abort ${id}`, send: (shards, options) => shards.abortMove(id, options) },
       };
     }
     case 'retry': {
       const to = registry.partitions[0] ?? FIRST_GROUP;
       // The partition is already routed to this group, so nothing changes except that undone moves are announced again.
-      const request: ShardRequest = { id: 'retry', ask: (shards, options) => shards.movePartitions({ partitions: [0], to }, options) };
+      const request: ShardRequest = { id: 'retry', send: (shards, options) => shards.movePartitions({ partitions: [0], to }, options) };
       return {
         title: 'Try the move again?',
         body: 'The part of the last change that was reverted starts again.',
@@ -136,13 +141,13 @@ function askedOfMove(work: Extract<AskedWork, { readonly kind: 'abort' | 'retry'
       };
     }
     case 'stay': {
-      const { id, from } = work.move;
-      const stay = stayRequest(work.move, registry);
-      const ask: ShardRequest['ask'] = (shards, options) =>
+      const { id, from } = action.move;
+      const stay = stayRequest(action.move, registry);
+      const send: ShardRequest['send'] = (shards, options) =>
         stay !== null && 'prefix' in stay
           ? shards.putRoute({ prefix: stay.prefix, group: from }, options)
           : shards.movePartitions({ partitions: [...(stay?.partitions ?? [])], to: from }, options);
-      const request = stay === null ? null : { id: `stay ${id}`, ask };
+      const request = stay === null ? null : { id: `stay ${id}`, send };
       return {
         title: `Keep the data of ${id} in ${from}?`,
         body: `The routes are changed back, so that the data stays in ${from}.`,
@@ -162,12 +167,12 @@ function Lead({ children }: { readonly children: string }): ReactElement {
 function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): ReactElement {
   const field = useRef<HTMLInputElement>(null);
   const [id, setId] = useState('');
-  const [left, setLeft] = useState<ReadonlySet<string>>(new Set());
-  const [told, setTold] = useState(false);
+  const [excluded, setExcluded] = useState<ReadonlySet<string>>(new Set());
+  const [showErrors, setShowErrors] = useState(false);
   const name = id.trim();
-  const members = nodes.filter((node) => !left.has(node));
+  const members = nodes.filter((node) => !excluded.has(node));
   const taken = registry.groups.some((group) => group.id === name);
-  const faults = {
+  const errors = {
     id: taken
       ? `The name ${name} is taken, or belonged to a retired group`
       : isGroupId(name)
@@ -175,13 +180,13 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
         : 'Start with a lower-case letter, then use up to 31 characters from a-z, 0-9 and -',
     members: members.length === 0 ? 'Select at least one node' : null,
   };
-  const listed = left.size === 0 ? null : members;
+  const listed = excluded.size === 0 ? null : members;
   const request: ShardRequest | null =
-    faults.id !== null || faults.members !== null
+    errors.id !== null || errors.members !== null
       ? null
       : {
           id: `create ${name} ${listed?.join(',') ?? ''}`,
-          ask: (shards, options) => shards.createGroup({ id: name, ...(listed === null ? {} : { members: listed }) }, options),
+          send: (shards, options) => shards.createGroup({ id: name, ...(listed === null ? {} : { members: listed }) }, options),
         };
   return (
     <ChangeDialog
@@ -190,7 +195,7 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
       submitting="Creating"
       done={`Group ${name} created`}
       request={request}
-      onAsk={() => setTold(true)}
+      onInvalid={() => setShowErrors(true)}
       epoch={registry.epoch}
       marks={marks}
       initialFocus={field}
@@ -200,7 +205,7 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
       <Field
         label="Name"
         hint="Starts with a lower-case letter, followed by lower-case letters, digits and hyphens. It cannot be changed later."
-        error={told || taken ? faults.id : null}
+        error={showErrors || taken ? errors.id : null}
       >
         {(control) => (
           <TextInput {...control} {...plain} ref={field} value={id} maxLength={32} onChange={(event) => setId(event.target.value)} />
@@ -213,12 +218,12 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
             <label key={node} className="flex min-h-6 cursor-pointer items-center gap-2 font-mono text-sm">
               <input
                 type="checkbox"
-                checked={!left.has(node)}
+                checked={!excluded.has(node)}
                 onChange={({ target: { checked } }) => {
-                  const next = new Set(left);
+                  const next = new Set(excluded);
                   if (checked) next.delete(node);
                   else next.add(node);
-                  setLeft(next);
+                  setExcluded(next);
                 }}
                 className="size-4 accent-accent"
               />
@@ -226,9 +231,9 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
             </label>
           ))}
         </div>
-        <p className={faults.members === null ? 'mt-1 text-xs text-ink-faint' : 'mt-1 text-xs text-bad'}>
-          {faults.members ??
-            (left.size === 0
+        <p className={errors.members === null ? 'mt-1 text-xs text-ink-faint' : 'mt-1 text-xs text-bad'}>
+          {errors.members ??
+            (excluded.size === 0
               ? 'Groups on all nodes also extend to nodes that you add later.'
               : members.length < 3
                 ? `With ${pluralize(members.length, 'node', 'nodes')}, the group stops working if one of them fails.`
@@ -270,17 +275,17 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
   const field = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState('');
   const [group, setGroup] = useState('');
-  const [told, setTold] = useState(false);
+  const [showErrors, setShowErrors] = useState(false);
   const prefix = route?.prefix ?? typed.trim().replace(/^\//, '').replace(/\/\*$/, '');
-  const known = registry.routes.find((one) => one.prefix === prefix);
-  const faults = {
-    prefix: route === null ? namespaceFault(prefix) : null,
-    group: group === '' ? 'Choose a group' : known?.group === group ? `${prefix} is already routed to ${group}` : null,
+  const existing = registry.routes.find((one) => one.prefix === prefix);
+  const errors = {
+    prefix: route === null ? namespaceError(prefix) : null,
+    group: group === '' ? 'Choose a group' : existing?.group === group ? `${prefix} is already routed to ${group}` : null,
   };
   const request: ShardRequest | null =
-    faults.prefix !== null || faults.group !== null
+    errors.prefix !== null || errors.group !== null
       ? null
-      : { id: `route ${prefix} ${group}`, ask: (shards, options) => shards.putRoute({ prefix, group }, options) };
+      : { id: `route ${prefix} ${group}`, send: (shards, options) => shards.putRoute({ prefix, group }, options) };
   return (
     <ChangeDialog
       title={route === null ? 'Add route' : `Move ${route.prefix}`}
@@ -288,7 +293,7 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
       submitting="Routing"
       done={`${prefix} is now routed to ${group}`}
       request={request}
-      onAsk={() => setTold(true)}
+      onInvalid={() => setShowErrors(true)}
       epoch={registry.epoch}
       marks={marks}
       initialFocus={route === null ? field : undefined}
@@ -298,7 +303,7 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
         <Field
           label="Prefix"
           hint="Applies to this namespace and everything below it, for example teams/payments."
-          error={told ? faults.prefix : null}
+          error={showErrors ? errors.prefix : null}
         >
           {(control) => (
             <TextInput
@@ -315,7 +320,7 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
       <GroupSelect
         registry={registry}
         value={group}
-        error={told || (group !== '' && known?.group === group) ? faults.group : null}
+        error={showErrors || (group !== '' && existing?.group === group) ? errors.group : null}
         onChange={setGroup}
       />
     </ChangeDialog>
@@ -326,24 +331,24 @@ function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps
   const field = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState(partitionsText(picked));
   const [group, setGroup] = useState('');
-  const [told, setTold] = useState(false);
-  const { partitions, fault } = partitionsOf(typed);
-  const there = partitions !== null && partitions.length > 0 && partitions.every((each) => registry.partitions[each] === group);
-  const faults = {
+  const [showErrors, setShowErrors] = useState(false);
+  const { partitions, invalidPart } = partitionsOf(typed);
+  const isUnchanged = partitions !== null && partitions.length > 0 && partitions.every((each) => registry.partitions[each] === group);
+  const errors = {
     which:
-      fault === null
+      invalidPart === null
         ? partitions.length === 0
           ? 'Enter at least one partition'
           : null
-        : `${fault} is not a partition or a range of partitions`,
-    group: group === '' ? 'Choose a group' : there ? `${group} already has all of them` : null,
+        : `${invalidPart} is not a partition or a range of partitions`,
+    group: group === '' ? 'Choose a group' : isUnchanged ? `${group} already has all of them` : null,
   };
   const request: ShardRequest | null =
-    partitions === null || faults.which !== null || faults.group !== null
+    partitions === null || errors.which !== null || errors.group !== null
       ? null
       : {
           id: `partitions ${partitions.join(',')} ${group}`,
-          ask: (shards, options) => shards.movePartitions({ partitions: [...partitions], to: group }, options),
+          send: (shards, options) => shards.movePartitions({ partitions: [...partitions], to: group }, options),
         };
   return (
     <ChangeDialog
@@ -352,7 +357,7 @@ function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps
       submitting="Moving"
       done={`${pluralize(partitions?.length ?? 0, 'partition', 'partitions')} routed to ${group}`}
       request={request}
-      onAsk={() => setTold(true)}
+      onInvalid={() => setShowErrors(true)}
       epoch={registry.epoch}
       marks={marks}
       initialFocus={field}
@@ -361,11 +366,11 @@ function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps
       <Field
         label="Partitions"
         hint="Numbers and ranges from 0 to 255, for example 0-15, 32."
-        error={told || fault !== null ? faults.which : null}
+        error={showErrors || invalidPart !== null ? errors.which : null}
       >
         {(control) => <TextInput {...control} {...plain} ref={field} value={typed} onChange={(event) => setTyped(event.target.value)} />}
       </Field>
-      <GroupSelect registry={registry} value={group} error={told || there ? faults.group : null} onChange={setGroup} />
+      <GroupSelect registry={registry} value={group} error={showErrors || isUnchanged ? errors.group : null} onChange={setGroup} />
     </ChangeDialog>
   );
 }

@@ -11,13 +11,13 @@ import { GroupsPanel } from './groups-panel.tsx';
 import { type Mark, marksOf } from './marks.ts';
 import { MovesList } from './moves-list.tsx';
 import { RoutesPanel } from './routes-panel.tsx';
-import { isAlone, underWay } from './preconditions.ts';
+import { hasSingleGroup, activeMove } from './preconditions.ts';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { namespaceFault } from '../../lib/contract/names.ts';
+import { namespaceError } from '../../lib/contract/names.ts';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import { moveTimesQuery, registryQuery } from './queries.ts';
 import { placementQuery } from '../shell/queries/placement.ts';
@@ -37,28 +37,28 @@ const NO_MARKS: ReadonlyMap<string, Mark> = new Map();
 
 /** Page that shows which group stores which namespaces, what is moving, and which changes are possible. */
 export function ShardsPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
-  const { reader, session } = useConsole();
+  const { api, session } = useConsole();
   const { status } = useLive();
   const { query: address } = useAddress();
   const mayAct = useMayAct();
-  const [work, setWork] = useState<ShardAction | null>(null);
-  const options = registryQuery(reader);
+  const [action, setAction] = useState<ShardAction | null>(null);
+  const options = registryQuery(api);
   const read = useQuery({ ...options, enabled: session.scope === null });
   const state = readState(read, session.scope === null ? failure : null);
   const registry = read.data?.data ?? null;
   const groups = registry?.groups;
   const marks = useMemo(() => (groups === undefined ? NO_MARKS : marksOf(groups)), [groups]);
-  const asked = address.get('namespace');
-  const namespace = asked !== null && namespaceFault(asked) === null ? asked : null;
-  const alone = registry !== null && isAlone(registry);
+  const requested = address.get('namespace');
+  const namespace = requested !== null && namespaceError(requested) === null ? requested : null;
+  const isSingleGroup = registry !== null && hasSingleGroup(registry);
   return (
     <ConsolePage
       title="Cluster"
       lead="Which Raft group stores which namespaces."
       read={read.data?.meta}
       actions={
-        registry === null || !mayAct || alone ? null : (
-          <Button look="primary" onClick={() => setWork({ kind: 'create' })}>
+        registry === null || !mayAct || isSingleGroup ? null : (
+          <Button variant="primary" onClick={() => setAction({ kind: 'create' })}>
             <Plus aria-hidden />
             Create a group
           </Button>
@@ -70,12 +70,19 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
           <ReadNotices state={state} queryKey={options.queryKey} data={read.data} />
         </div>
         {session.scope === null ? null : (
-          <Notice look="info" title="Your key is limited to certain namespaces">
+          <Notice variant="info" title="Your key is limited to certain namespaces">
             Routes also name other namespaces, so they are hidden from you. You can still look up where your own namespaces are stored.
           </Notice>
         )}
         {registry !== null ? (
-          <Content registry={registry} alone={alone} marks={marks} namespace={namespace} mayAct={mayAct} onAction={setWork} />
+          <Content
+            registry={registry}
+            isSingleGroup={isSingleGroup}
+            marks={marks}
+            namespace={namespace}
+            mayAct={mayAct}
+            onAction={setAction}
+          />
         ) : state.failure === null && session.scope === null ? (
           <Panel>
             <SkeletonLines lines={8} />
@@ -83,18 +90,18 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
         ) : null}
         {registry === null ? (
           <PlacementPanel namespace={namespace} marks={marks} />
-        ) : alone ? null : (
+        ) : isSingleGroup ? null : (
           <p className="text-xs text-ink-faint">Routing epoch {formatNumber(registry.epoch)}</p>
         )}
       </div>
-      {work === null || registry === null ? null : (
+      {action === null || registry === null ? null : (
         <Suspense>
           <ShardDialog
-            work={work}
+            action={action}
             registry={registry}
             nodes={status?.nodes.map(({ id }) => id) ?? []}
             marks={marks}
-            onClose={() => setWork(null)}
+            onClose={() => setAction(null)}
           />
         </Suspense>
       )}
@@ -104,19 +111,19 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
 
 interface ContentProps {
   readonly registry: Registry;
-  readonly alone: boolean;
+  readonly isSingleGroup: boolean;
   readonly marks: ReadonlyMap<string, Mark>;
   readonly namespace: string | null;
   readonly mayAct: boolean;
-  readonly onAction: (work: ShardAction) => void;
+  readonly onAction: (action: ShardAction) => void;
 }
 
-function Content({ registry, alone, marks, namespace, mayAct, onAction }: ContentProps): ReactElement {
-  const { reader } = useConsole();
+function Content({ registry, isSingleGroup, marks, namespace, mayAct, onAction }: ContentProps): ReactElement {
+  const { api } = useConsole();
   const { status } = useLive();
-  const times = useQuery(moveTimesQuery(reader));
-  const placement = useQuery({ ...placementQuery(reader, namespace ?? ''), enabled: namespace !== null });
-  const moving = underWay(registry) !== null;
+  const times = useQuery(moveTimesQuery(api));
+  const placement = useQuery({ ...placementQuery(api, namespace ?? ''), enabled: namespace !== null });
+  const moving = activeMove(registry) !== null;
   const found = namespace !== null && placement.data?.data.by !== 'prefix' ? (placement.data?.data.partition ?? null) : null;
   return (
     <>
@@ -132,15 +139,15 @@ function Content({ registry, alone, marks, namespace, mayAct, onAction }: Conten
           <MovesList registry={registry} status={status} marks={marks} onAction={mayAct ? onAction : null} />
         </Panel>
       )}
-      {alone ? (
-        <Alone
-          raises={status !== null && status.cluster.level < SHARDS_LEVEL}
+      {isSingleGroup ? (
+        <SingleGroupPanel
+          raisesLevel={status !== null && status.cluster.level < SHARDS_LEVEL}
           onCreate={mayAct ? () => onAction({ kind: 'create' }) : null}
         />
       ) : null}
-      <GroupsPanel registry={registry} status={status} marks={marks} onAction={mayAct && !alone ? onAction : null} />
+      <GroupsPanel registry={registry} status={status} marks={marks} onAction={mayAct && !isSingleGroup ? onAction : null} />
       <PlacementPanel namespace={namespace} marks={marks} />
-      {alone ? null : (
+      {isSingleGroup ? null : (
         <>
           <MapPanel registry={registry} marks={marks} found={found} onAction={mayAct ? onAction : null} moving={moving} />
           <RoutesPanel registry={registry} marks={marks} moving={moving} onAction={mayAct ? onAction : null} />
@@ -156,7 +163,13 @@ function Content({ registry, alone, marks, namespace, mayAct, onAction }: Conten
 }
 
 /** Explains the purpose of groups while there is only one. */
-function Alone({ raises, onCreate }: { readonly raises: boolean; readonly onCreate: (() => void) | null }): ReactElement {
+function SingleGroupPanel({
+  raisesLevel,
+  onCreate,
+}: {
+  readonly raisesLevel: boolean;
+  readonly onCreate: (() => void) | null;
+}): ReactElement {
   return (
     <Panel title="One group stores everything">
       <div className="flex max-w-3xl flex-col gap-2 text-sm text-ink-soft">
@@ -167,7 +180,7 @@ function Alone({ raises, onCreate }: { readonly raises: boolean; readonly onCrea
         </p>
         <p>
           Batches never span namespaces, so everything that is atomic now stays atomic.{' '}
-          {raises ? 'Creating the first group raises the cluster level: nodes with older versions can no longer join.' : null}
+          {raisesLevel ? 'Creating the first group raises the cluster level: nodes with older versions can no longer join.' : null}
         </p>
         {onCreate === null ? null : (
           <Button className="mt-1 self-start" onClick={onCreate}>

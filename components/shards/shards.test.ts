@@ -5,7 +5,7 @@ import { moveTimesOf } from './queries.ts';
 import { statusOf } from '../shell/testing/status-fixture.ts';
 import { marksOf } from './marks.ts';
 import { partitionsOf, partitionsText, rangeLines } from './ranges.ts';
-import { heldPartitions, isAlone, stayRequest, underWay, waitsFor, whyKept } from './preconditions.ts';
+import { movingPartitions, hasSingleGroup, stayRequest, activeMove, waitsFor, retireBlocker } from './preconditions.ts';
 
 function move(more: Partial<ShardMove> = {}): ShardMove {
   return {
@@ -43,14 +43,14 @@ describe('partitions as text', () => {
   test('round-trip through formatting and parsing', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 0, max: 255 })), (partitions) => {
-        expect(partitionsOf(partitionsText(partitions))).toEqual({ partitions: partitions.toSorted((a, b) => a - b), fault: null });
+        expect(partitionsOf(partitionsText(partitions))).toEqual({ partitions: partitions.toSorted((a, b) => a - b), invalidPart: null });
       }),
     );
   });
 
   test('report the part that is invalid', () => {
-    expect(partitionsOf('0-3, 32 7')).toEqual({ partitions: [0, 1, 2, 3, 7, 32], fault: null });
-    expect(['256', '5-2', 'x', '1-', '-1'].map((typed) => partitionsOf(typed).fault)).toEqual(['256', '5-2', 'x', '1-', '-1']);
+    expect(partitionsOf('0-3, 32 7')).toEqual({ partitions: [0, 1, 2, 3, 7, 32], invalidPart: null });
+    expect(['256', '5-2', 'x', '1-', '-1'].map((typed) => partitionsOf(typed).invalidPart)).toEqual(['256', '5-2', 'x', '1-', '-1']);
   });
 
   test('are described together with prefixes in a range', () => {
@@ -74,17 +74,17 @@ test('groups have letters that never repeat', () => {
 describe('preconditions', () => {
   test('a group can be retired only if nothing is routed to it', () => {
     const shown = registry();
-    expect(shown.groups.map((group) => whyKept(group, shown))).toEqual(['built in', 'in use: 2 partitions']);
+    expect(shown.groups.map((group) => retireBlocker(group, shown))).toEqual(['built in', 'in use: 2 partitions']);
     const free = { ...(shown.groups[1] as Registry['groups'][number]), partitions: 0 };
-    expect(whyKept(free, shown)).toBeNull();
-    expect(whyKept(free, registry({ moves: [move({ phase: 'voided' })] }))).toBe('in use: 1 move');
-    expect(isAlone(shown)).toBe(false);
-    expect(isAlone(registry({ groups: [shown.groups[0] as never, { ...free, state: 'retired' }] }))).toBe(true);
+    expect(retireBlocker(free, shown)).toBeNull();
+    expect(retireBlocker(free, registry({ moves: [move({ phase: 'voided' })] }))).toBe('in use: 1 move');
+    expect(hasSingleGroup(shown)).toBe(false);
+    expect(hasSingleGroup(registry({ groups: [shown.groups[0] as never, { ...free, state: 'retired' }] }))).toBe(true);
   });
 
   test('a change waits for announced moves, but not for undone ones', () => {
-    expect(underWay(registry({ moves: [move({ phase: 'voided' })] }))).toBeNull();
-    expect(underWay(registry({ moves: [move({ phase: 'voided' }), move({ id: 'm3-2' })] }))?.id).toBe('m3-2');
+    expect(activeMove(registry({ moves: [move({ phase: 'voided' })] }))).toBeNull();
+    expect(activeMove(registry({ moves: [move({ phase: 'voided' }), move({ id: 'm3-2' })] }))?.id).toBe('m3-2');
   });
 
   test('the data of an undone move is kept in place by routing it back', () => {
@@ -96,7 +96,7 @@ describe('preconditions', () => {
 });
 
 test('moving partitions are listed with their source group', () => {
-  expect([...heldPartitions(registry({ moves: [move()] }))]).toEqual([
+  expect([...movingPartitions(registry({ moves: [move()] }))]).toEqual([
     [3, 'default'],
     [4, 'default'],
   ]);

@@ -12,7 +12,7 @@ export function ActionsMenu({ name, actions }: { readonly name: string; readonly
     <Menu
       parts={actions.flatMap((action) => (action === false ? [] : { kind: 'action', ...action }))}
       trigger={
-        <Button look="quiet" size="icon-sm" aria-label={`Actions for ${name}`}>
+        <Button variant="quiet" size="icon-sm" aria-label={`Actions for ${name}`}>
           <Ellipsis aria-hidden />
         </Button>
       }

@@ -8,7 +8,7 @@ import { Session } from '../../lib/client/session.ts';
 import type { Notice } from '../../lib/client/types.ts';
 import type { Session as SignedIn } from '../../lib/contract/schemas/access.ts';
 import { forwardingReads } from './reads/leader-reads.ts';
-import type { Reader } from './queries/reader.ts';
+import type { ConsoleApi } from './queries/reader.ts';
 import { type ReadingChoice, encodeReadingCookie, readingCookieName } from './reads/token-cookie.ts';
 import { nodeBehind, setNodeBehind } from './reads/node-behind.ts';
 import { sharingWaits } from './reads/shared-wait.ts';
@@ -30,7 +30,7 @@ export interface Console {
   /** Command that starts Confman: `./confman` in a checkout, and `confman` if it is installed. */
   readonly command: string;
   readonly session: SignedIn;
-  readonly reader: Reader;
+  readonly api: ConsoleApi;
   /** Lets the leader answer all reads, including those that are waiting, until this node has caught up. */
   readonly readFromLeader: (node: string) => Promise<void>;
   readonly choice: ReadingChoice;
@@ -39,7 +39,7 @@ export interface Console {
   readonly dropped: readonly Dropped[];
   readonly dismissDropped: () => void;
   /** Adds versions that the server's render has dropped. */
-  readonly takeDropped: (dropped: readonly Dropped[]) => void;
+  readonly addDropped: (dropped: readonly Dropped[]) => void;
 }
 
 const Context = createContext<Console | null>(null);
@@ -65,13 +65,13 @@ export function ConsoleProvider({
   clusterName,
   command,
   session,
-  choice: firstChoice,
+  choice: initialChoice,
   children,
 }: ConsoleProviderProps): ReactElement {
   const queries = useQueryClient();
   const [dropped, setDropped] = useState<readonly Dropped[]>([]);
-  const [choice, setChoice] = useState(firstChoice);
-  const choiceNow = useRef(choice);
+  const [choice, setChoice] = useState(initialChoice);
+  const latestChoice = useRef(choice);
   const [hasEnded, setEnded] = useState(false);
 
   // The server renders these components too, but reads nothing through them. It has no place to store a token.
@@ -120,10 +120,10 @@ export function ConsoleProvider({
       command,
       session,
       choice,
-      reader: {
+      api: {
         client,
         options: (failures) => {
-          const { mode, node } = choiceNow.current;
+          const { mode, node } = latestChoice.current;
           const options = { restricted: 'omit', ...(mode === 'session' ? {} : { consistency: mode }) } as const;
           if (failures === null || nodeBehind(clusterId) !== null) return options;
           const maxWaitMs = failures > 0 ? WAIT_MS : mode === 'linearizable' ? QUORUM_WAIT_MS : FIRST_WAIT_MS;
@@ -140,16 +140,16 @@ export function ConsoleProvider({
       setChoice: (next) => {
         cookieSlot(readingCookieName(clusterId)).write(encodeReadingCookie(next));
         setNodeBehind(clusterId, null);
-        choiceNow.current = next;
+        latestChoice.current = next;
         setChoice(next);
         void queries.invalidateQueries();
       },
       dropped,
       dismissDropped: () => setDropped([]),
-      takeDropped: (more) => {
+      addDropped: (more) => {
         // `drop` returns null if the session no longer contains the history, so the user is notified only once.
-        const news = more.filter(({ history }) => client.session.drop(history) !== null);
-        if (news.length > 0) setDropped((before) => [...before, ...news]);
+        const added = more.filter(({ history }) => client.session.drop(history) !== null);
+        if (added.length > 0) setDropped((before) => [...before, ...added]);
       },
     };
   }, [clusterId, clusterName, command, session, choice, client, queries, dropped]);
@@ -169,15 +169,15 @@ export function ConsoleProvider({
  */
 function shareToken(session: Session, clusterId: string): () => void {
   const slots = browserSlots(clusterId);
-  const takeUp = (): void => {
+  const mergeStored = (): void => {
     const state = tokenStorage(slots).load();
     if (state !== null) session.observe(state.token);
   };
   const onStorage = (event: StorageEvent): void => {
-    if (event.key === null || event.key.endsWith(clusterId)) takeUp();
+    if (event.key === null || event.key.endsWith(clusterId)) mergeStored();
   };
   const onVisible = (): void => {
-    if (document.visibilityState === 'visible') takeUp();
+    if (document.visibilityState === 'visible') mergeStored();
   };
   window.addEventListener('storage', onStorage);
   document.addEventListener('visibilitychange', onVisible);

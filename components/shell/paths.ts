@@ -6,7 +6,7 @@ type View = (typeof VIEWS)[number];
  * Returns the address of a page about a namespace, such as `/entry/shop/prod?key=db/url`. Some proxies refuse `%2F`, `%25` and similar
  * codes in paths. A namespace needs none of them, so it can be part of the path. A key may contain any character, so it is in the query.
  */
-function about(view: View, namespace: string, query: Readonly<Record<string, string | number | undefined>> = {}): string {
+function namespaceUrl(view: View, namespace: string, query: Readonly<Record<string, string | number | undefined>> = {}): string {
   const path = `/${view}/${namespace.split('/').map(encodeURIComponent).join('/')}`;
   const fields = Object.entries(query).flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${encodeURIComponent(value).replaceAll('%2F', '/')}`],
@@ -18,22 +18,22 @@ function about(view: View, namespace: string, query: Readonly<Record<string, str
 export const paths = {
   home: '/',
   signIn: (next?: string) => (next === undefined || next === '/' ? '/sign-in' : `/sign-in?next=${encodeURIComponent(next)}`),
-  namespace: (namespace: string) => about('namespace', namespace),
+  namespace: (namespace: string) => namespaceUrl('namespace', namespace),
   /** The environments below a path, side by side. */
-  service: (path: string) => about('service', path),
+  service: (path: string) => namespaceUrl('service', path),
   /** @param restrict a key to add to the restricted ones, as an unsaved change */
-  settings: (path: string, restrict?: string) => about('settings', path, { restrict }),
-  text: (namespace: string) => about('text', namespace),
-  clients: (namespace: string, key?: string) => about('clients', namespace, { key }),
+  settings: (path: string, restrict?: string) => namespaceUrl('settings', path, { restrict }),
+  text: (namespace: string) => namespaceUrl('text', namespace),
+  clients: (namespace: string, key?: string) => namespaceUrl('clients', namespace, { key }),
   /** One change, with its diff. */
-  change: (namespace: string, version: string) => about('history', namespace, { change: version }),
-  newEntry: (namespace: string, key?: string) => about('new', namespace, { key }),
-  entry: (namespace: string, key: string) => about('entry', namespace, { key }),
+  change: (namespace: string, version: string) => namespaceUrl('history', namespace, { change: version }),
+  newEntry: (namespace: string, key?: string) => namespaceUrl('new', namespace, { key }),
+  entry: (namespace: string, key: string) => namespaceUrl('entry', namespace, { key }),
   history: (namespace: string, key: string, compare?: { readonly from?: number | undefined; readonly to?: number | undefined }) =>
-    about('history', namespace, { key, ...compare }),
-  deleted: (namespace: string) => about('deleted', namespace),
+    namespaceUrl('history', namespace, { key, ...compare }),
+  deleted: (namespace: string) => namespaceUrl('deleted', namespace),
   /** History of a namespace, or its state at a version or time. */
-  changes: (namespace: string, at?: string) => about('history', namespace, { at }),
+  changes: (namespace: string, at?: string) => namespaceUrl('history', namespace, { at }),
   /** Comparison of two namespaces. */
   compare: (from?: string, to?: string) => {
     const named = [...(from === undefined ? [] : [`from=${from}`]), ...(to === undefined ? [] : [`to=${to}`])];
@@ -42,7 +42,8 @@ export const paths = {
   search: (query: string, where: 'both' | 'key' | 'value' = 'both') =>
     `/search?q=${encodeURIComponent(query)}${where === 'both' ? '' : `&in=${where}`}`,
   requests: '/requests',
-  request: ({ namespace, number }: { readonly namespace: string; readonly number: number }) => about('requests', namespace, { number }),
+  request: ({ namespace, number }: { readonly namespace: string; readonly number: number }) =>
+    namespaceUrl('requests', namespace, { number }),
   audit: '/audit',
   webhooks: '/webhooks',
   cluster: '/cluster',

@@ -6,7 +6,7 @@ export const buttonStyle = cva(
   'inline-flex shrink-0 items-center justify-center gap-1.5 rounded-md font-medium whitespace-nowrap transition-colors select-none disabled:opacity-50 aria-disabled:opacity-50 [&_svg]:size-4 [&_svg]:shrink-0',
   {
     variants: {
-      look: {
+      variant: {
         primary: 'bg-accent text-on-accent hover:bg-accent-strong disabled:hover:bg-accent',
         plain: 'border border-line bg-raised text-ink shadow-card hover:border-line-strong disabled:hover:border-line',
         quiet: 'text-ink-soft hover:bg-ink/6 hover:text-ink aria-expanded:bg-ink/6 aria-expanded:text-ink',
@@ -21,12 +21,12 @@ export const buttonStyle = cva(
         'icon-xs': 'size-6',
       },
     },
-    defaultVariants: { look: 'plain', size: 'md' },
+    defaultVariants: { variant: 'plain', size: 'md' },
   },
 );
 
 export type ButtonProps = ComponentProps<'button'> & VariantProps<typeof buttonStyle>;
 
-export function Button({ look, size, className, type = 'button', ...rest }: ButtonProps): ReactElement {
-  return <button type={type} className={cx(buttonStyle({ look, size }), className)} {...rest} />;
+export function Button({ variant, size, className, type = 'button', ...rest }: ButtonProps): ReactElement {
+  return <button type={type} className={cx(buttonStyle({ variant, size }), className)} {...rest} />;
 }

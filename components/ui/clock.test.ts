@@ -9,15 +9,15 @@ afterEach(() => {
 });
 
 test('notifies all listeners of the same time together, and a new listener at once', () => {
-  const told: string[] = [];
-  const first = listenToClock(1000, (nowMs) => told.push(`first ${nowMs}`));
+  const received: string[] = [];
+  const first = listenToClock(1000, (nowMs) => received.push(`first ${nowMs}`));
   vi.advanceTimersByTime(400);
-  const second = listenToClock(1000, (nowMs) => told.push(`second ${nowMs}`));
+  const second = listenToClock(1000, (nowMs) => received.push(`second ${nowMs}`));
   vi.advanceTimersByTime(600);
-  expect(told).toEqual(['first 0', 'first 400', 'second 400', 'first 1000', 'second 1000']);
+  expect(received).toEqual(['first 0', 'first 400', 'second 400', 'first 1000', 'second 1000']);
   first();
   vi.advanceTimersByTime(1000);
-  expect(told.at(-1)).toBe('second 2000');
+  expect(received.at(-1)).toBe('second 2000');
   second();
   expect(vi.getTimerCount()).toBe(0);
 });

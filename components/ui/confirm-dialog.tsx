@@ -42,11 +42,11 @@ export function ConfirmDialog({
       <DialogBody className="flex flex-col gap-3 text-ink-soft">{children}</DialogBody>
       <DialogNotices>{error === null ? null : <ErrorNotice error={error} />}</DialogNotices>
       <DialogFooter>
-        <Button ref={cancel} look="quiet" onClick={onClose} disabled={pending}>
+        <Button ref={cancel} variant="quiet" onClick={onClose} disabled={pending}>
           Cancel
         </Button>
         <Button
-          look={danger ? 'danger' : 'primary'}
+          variant={danger ? 'danger' : 'primary'}
           aria-disabled={pending || disabled}
           onClick={() => (pending || disabled ? undefined : onSubmit())}
         >

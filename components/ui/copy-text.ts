@@ -22,5 +22,7 @@ export async function writeClipboard(content: string): Promise<boolean> {
 
 /** Copies text to the clipboard, and says whether that worked. */
 export async function copyText(content: string): Promise<void> {
-  toast((await writeClipboard(content)) ? { title: 'Copied' } : { look: 'bad', title: 'The browser does not allow copying on this page' });
+  toast(
+    (await writeClipboard(content)) ? { title: 'Copied' } : { variant: 'bad', title: 'The browser does not allow copying on this page' },
+  );
 }

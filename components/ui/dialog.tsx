@@ -46,18 +46,18 @@ export function Dialog({
   keepsInput = false,
   children,
 }: DialogProps): ReactElement {
-  const over = useContext(NestedDialogContext);
-  const onOpen = over?.onOpen;
+  const nested = useContext(NestedDialogContext);
+  const onOpen = nested?.onOpen;
   useEffect(() => (open ? onOpen?.() : undefined), [open, onOpen]);
   const [typed, setTyped] = useState(false);
-  const [asking, setAsking] = useState(false);
+  const [confirming, setConfirming] = useState(false);
   const isGuarded = open && losesInput && typed;
-  useLeaveGuard(isGuarded || (open && keepsInput && typed), () => (isGuarded ? setAsking(true) : onOpenChange(false)));
+  useLeaveGuard(isGuarded || (open && keepsInput && typed), () => (isGuarded ? setConfirming(true) : onOpenChange(false)));
   return (
     <CSPProvider nonce={useNonce()}>
       <Base.Root
         open={open}
-        onOpenChange={(next) => (isGuarded && !next ? setAsking(!asking) : onOpenChange(next))}
+        onOpenChange={(next) => (isGuarded && !next ? setConfirming(!confirming) : onOpenChange(next))}
         onOpenChangeComplete={(opened) => (opened ? undefined : setTyped(false))}
         disablePointerDismissal={typed}
       >
@@ -67,7 +67,7 @@ export function Dialog({
             initialFocus={initialFocus}
             onInput={() => {
               setTyped(true);
-              setAsking(false);
+              setConfirming(false);
             }}
             className={cx(
               'fixed inset-x-0 bottom-0 z-50 flex max-h-[94dvh] flex-col overflow-hidden rounded-t-lg border bg-surface shadow-float transition duration-150 outline-none data-ending-style:translate-y-2 data-ending-style:opacity-0 data-starting-style:translate-y-2 data-starting-style:opacity-0 sm:inset-x-auto sm:bottom-auto sm:left-1/2 sm:-translate-x-1/2 sm:rounded-lg',
@@ -82,23 +82,23 @@ export function Dialog({
                   <Base.Description className="mt-0.5 text-sm text-ink-soft">{description}</Base.Description>
                 )}
               </div>
-              <Base.Close className={buttonStyle({ look: 'quiet', size: 'icon-sm' })} aria-label="Close">
+              <Base.Close className={buttonStyle({ variant: 'quiet', size: 'icon-sm' })} aria-label="Close">
                 <X aria-hidden />
               </Base.Close>
             </header>
-            {asking && isGuarded ? (
+            {confirming && isGuarded ? (
               <div role="alert" className="flex flex-wrap items-center gap-2 border-b border-warn/30 bg-warn-wash px-4 py-2 text-sm">
                 <span className="mr-auto font-medium max-sm:basis-full">Discard what you have entered?</span>
-                <Button size="sm" onClick={() => setAsking(false)}>
+                <Button size="sm" onClick={() => setConfirming(false)}>
                   Keep editing
                 </Button>
-                <Button size="sm" look="danger" onClick={() => onOpenChange(false)}>
+                <Button size="sm" variant="danger" onClick={() => onOpenChange(false)}>
                   Discard input
                 </Button>
               </div>
             ) : null}
             {children}
-            {over === null ? null : <NestedDialogContext value={null}>{over.dialog}</NestedDialogContext>}
+            {nested === null ? null : <NestedDialogContext value={null}>{nested.dialog}</NestedDialogContext>}
           </Base.Popup>
         </Base.Portal>
       </Base.Root>

@@ -30,16 +30,16 @@ export interface FieldProps {
 /** A control with its label, a hint, and an error if its value is wrong. */
 export function Field({ label, hint, error, className, children }: FieldProps): ReactElement {
   const id = useId();
-  const faulty = error !== null && error !== undefined;
-  const note = faulty ? error : hint;
+  const isInvalid = error !== null && error !== undefined;
+  const note = isInvalid ? error : hint;
   return (
     <div className={cx('flex flex-col gap-1', className)}>
       <label htmlFor={id} className="text-sm font-medium">
         {label}
       </label>
-      {children({ id, 'aria-describedby': note === undefined ? undefined : `${id}-note`, 'aria-invalid': faulty ? true : undefined })}
+      {children({ id, 'aria-describedby': note === undefined ? undefined : `${id}-note`, 'aria-invalid': isInvalid ? true : undefined })}
       {note === undefined ? null : (
-        <p id={`${id}-note`} className={cx('text-xs', faulty ? 'text-bad' : 'text-ink-faint')} role={faulty ? 'alert' : undefined}>
+        <p id={`${id}-note`} className={cx('text-xs', isInvalid ? 'text-bad' : 'text-ink-faint')} role={isInvalid ? 'alert' : undefined}>
           {note}
         </p>
       )}

@@ -9,7 +9,7 @@ export interface FormError {
   readonly title: string;
   readonly body?: string | undefined;
   /** `warn` if the change may have been made, or only has to be confirmed. */
-  readonly look?: 'bad' | 'warn' | undefined;
+  readonly variant?: 'bad' | 'warn' | undefined;
 }
 
 export interface FormDialogProps extends Pick<DialogProps, 'title' | 'description' | 'where' | 'size'> {
@@ -81,7 +81,7 @@ export function FormDialog(props: FormDialogProps): ReactElement {
             {cancel}
           </Button>
           {/* A button with `disabled` would lose the focus. */}
-          <Button type="submit" look={props.danger === true ? 'danger' : 'primary'} aria-disabled={blocked}>
+          <Button type="submit" variant={props.danger === true ? 'danger' : 'primary'} aria-disabled={blocked}>
             {pending ? submitting : submit}
           </Button>
         </DialogFooter>
@@ -90,9 +90,9 @@ export function FormDialog(props: FormDialogProps): ReactElement {
   );
 }
 
-export function ErrorNotice({ error: { title, body, look = 'bad' } }: { readonly error: FormError }): ReactElement {
+export function ErrorNotice({ error: { title, body, variant = 'bad' } }: { readonly error: FormError }): ReactElement {
   return (
-    <Notice look={look} live="assertive" title={title}>
+    <Notice variant={variant} live="assertive" title={title}>
       {body}
     </Notice>
   );

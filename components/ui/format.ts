@@ -1,8 +1,8 @@
-const whole = new Intl.NumberFormat('en');
+const numberFormat = new Intl.NumberFormat('en');
 
 /** `12,345`. */
 export function formatNumber(n: number): string {
-  return whole.format(n);
+  return numberFormat.format(n);
 }
 
 /** `1 entry`, `2 entries`. */

@@ -10,8 +10,8 @@ afterEach(() => {
 });
 
 test('a part that cannot be loaded is reported until an automatic or manual retry succeeds', async () => {
-  const said: boolean[] = [];
-  const stop = listenToMissing(() => said.push(isAnyMissing()));
+  const reports: boolean[] = [];
+  const stop = listenToMissing(() => reports.push(isAnyMissing()));
   let works = false;
   const load = vi.fn<() => Promise<string>>(() => (works ? Promise.resolve('part') : Promise.reject(new Error('gone'))));
   const coming = loadWithRetry(load, reportMissing);
@@ -22,6 +22,6 @@ test('a part that cannot be loaded is reported until an automatic or manual retr
   works = true;
   loadMissing();
   expect(await coming).toBe('part');
-  expect([load.mock.calls.length, said]).toEqual([3, [true, false]]);
+  expect([load.mock.calls.length, reports]).toEqual([3, [true, false]]);
   stop();
 });

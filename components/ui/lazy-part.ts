@@ -18,7 +18,7 @@ export function lazyPart<P extends object>(load: () => Promise<ComponentType<P>>
 }
 
 /** Creates a part that the page does not need. A failure to load it is not reported. */
-export function sidePart<P extends object>(load: () => Promise<ComponentType<P>>): LazyPart<P> {
+export function optionalPart<P extends object>(load: () => Promise<ComponentType<P>>): LazyPart<P> {
   return partOf(load, () => () => undefined);
 }
 
@@ -34,18 +34,18 @@ export async function loadQuietly<T>(load: () => Promise<T>): Promise<T> {
 
 /** Loads a part, however many attempts that takes. Each one begins after a pause, or when the user asks for it. */
 export async function loadWithRetry<T>(load: () => Promise<T>, report: typeof reportMissing): Promise<T> {
-  let hurry = (): void => undefined;
-  let takeBack: (() => void) | null = null;
+  let retryNow = (): void => undefined;
+  let clearReport: (() => void) | null = null;
   for (;;) {
     try {
       const loaded = await load();
-      takeBack?.();
+      clearReport?.();
       return loaded;
     } catch {
-      takeBack ??= report(() => hurry());
+      clearReport ??= report(() => retryNow());
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, PAUSE_MS);
-        hurry = () => {
+        retryNow = () => {
           clearTimeout(timer);
           resolve();
         };

@@ -12,7 +12,7 @@ export function MissingNotice(): ReactElement | null {
   return (
     <div className="fixed inset-x-3 bottom-3 z-60 mx-auto max-w-xl rounded-lg bg-raised shadow-float">
       <Notice
-        look="bad"
+        variant="bad"
         live="assertive"
         title="A part of this page could not be loaded"
         actions={
@@ -20,7 +20,7 @@ export function MissingNotice(): ReactElement | null {
             <Button size="sm" onClick={() => location.reload()}>
               Reload the page
             </Button>
-            <Button size="sm" look="primary" onClick={loadMissing}>
+            <Button size="sm" variant="primary" onClick={loadMissing}>
               Try again
             </Button>
           </>

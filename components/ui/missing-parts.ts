@@ -11,9 +11,9 @@ const listeners = new Set<() => void>();
  */
 export function reportMissing(retry: () => void): () => void {
   retries.add(retry);
-  tell();
+  notify();
   return () => {
-    if (retries.delete(retry)) tell();
+    if (retries.delete(retry)) notify();
   };
 }
 
@@ -31,6 +31,6 @@ export function listenToMissing(listener: () => void): () => void {
   return () => listeners.delete(listener);
 }
 
-function tell(): void {
+function notify(): void {
   for (const listener of listeners) listener();
 }

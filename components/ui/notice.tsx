@@ -2,7 +2,7 @@ import { CircleAlert, CircleCheck, Hourglass, Info, TriangleAlert } from 'lucide
 import type { ReactElement, ReactNode } from 'react';
 import { cx } from './cx.ts';
 
-const looks = {
+const variants = {
   info: { box: 'border-accent/30 bg-accent-wash', icon: 'text-accent', Icon: Info },
   ok: { box: 'border-ok/30 bg-ok-wash', icon: 'text-ok', Icon: CircleCheck },
   wait: { box: 'border-warn/30 bg-warn-wash', icon: 'text-warn', Icon: Hourglass },
@@ -11,7 +11,7 @@ const looks = {
 } as const;
 
 export interface NoticeProps {
-  readonly look: keyof typeof looks;
+  readonly variant: keyof typeof variants;
   readonly title: ReactNode;
   readonly children?: ReactNode;
   readonly actions?: ReactNode;
@@ -21,8 +21,8 @@ export interface NoticeProps {
 }
 
 /** A message that stays on the page: what happened, what helps, and buttons for it. */
-export function Notice({ look, title, children, actions, className, live }: NoticeProps): ReactElement {
-  const { box, icon, Icon } = looks[look];
+export function Notice({ variant, title, children, actions, className, live }: NoticeProps): ReactElement {
+  const { box, icon, Icon } = variants[variant];
   const role = live === 'assertive' ? 'alert' : live === 'polite' ? 'status' : undefined;
   return (
     <div role={role} className={cx('flex flex-wrap items-start gap-x-3 gap-y-2 rounded-lg border px-3 py-2.5 text-sm', box, className)}>

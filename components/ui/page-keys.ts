@@ -4,20 +4,20 @@ import { useEffectEvent, useLayoutEffect } from 'react';
 
 export interface PageKeysOptions {
   /** Whether the listener gets a key before the focused element does. */
-  readonly first?: boolean | undefined;
+  readonly capture?: boolean | undefined;
   /** Whether the listener is active; true by default. */
   readonly active?: boolean | undefined;
 }
 
 /** Listens to keys on the whole page. It starts as soon as the page is visible, because the next key may follow immediately. */
-export function usePageKeys(onKey: (event: KeyboardEvent) => void, { first = false, active = true }: PageKeysOptions = {}): void {
-  const hear = useEffectEvent(onKey);
+export function usePageKeys(onKey: (event: KeyboardEvent) => void, { capture = false, active = true }: PageKeysOptions = {}): void {
+  const handleKey = useEffectEvent(onKey);
   useLayoutEffect(() => {
     if (!active) return;
-    const onKeyDown = (event: KeyboardEvent): void => hear(event);
-    document.addEventListener('keydown', onKeyDown, { capture: first });
-    return () => document.removeEventListener('keydown', onKeyDown, { capture: first });
-  }, [active, first]);
+    const onKeyDown = (event: KeyboardEvent): void => handleKey(event);
+    document.addEventListener('keydown', onKeyDown, { capture });
+    return () => document.removeEventListener('keydown', onKeyDown, { capture });
+  }, [active, capture]);
 }
 
 /** Whether a key is meant for the page: it is pressed without Ctrl, Cmd or Alt, and not while typing a text. */

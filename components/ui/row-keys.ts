@@ -25,8 +25,8 @@ export interface RowKeys {
 export function useRowKeys({ count, rowPx, headPx, scroller, onChoose }: RowKeysOptions): RowKeys {
   const windowed = useWindowedRows(count, rowPx, scroller, headPx);
   const [current, setCurrent] = useState(0);
-  const focusRow = (wanted: number): void => {
-    const index = Math.max(0, Math.min(count - 1, wanted));
+  const focusRow = (requested: number): void => {
+    const index = Math.max(0, Math.min(count - 1, requested));
     setCurrent(index);
     windowed.focus(index);
   };

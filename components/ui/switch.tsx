@@ -8,14 +8,14 @@ export interface SwitchProps {
   readonly disabled?: boolean | undefined;
   readonly onChange: (checked: boolean) => void;
   /** Text beside the switch that describes its current state. */
-  readonly words: string;
+  readonly stateText: string;
   /** Whether the current state needs attention. */
   readonly warns?: boolean | undefined;
   readonly tabIndex?: number | undefined;
 }
 
 /** Switch for a setting that is on or off. */
-export function Switch({ label, checked, disabled = false, onChange, words, warns = false, tabIndex }: SwitchProps): ReactElement {
+export function Switch({ label, checked, disabled = false, onChange, stateText, warns = false, tabIndex }: SwitchProps): ReactElement {
   return (
     <span className="inline-flex items-center gap-x-2 gap-y-0.5 align-middle">
       <button
@@ -40,7 +40,7 @@ export function Switch({ label, checked, disabled = false, onChange, words, warn
           )}
         />
       </button>
-      <span className={cx('text-xs whitespace-nowrap', warns ? 'font-medium text-warn' : 'text-ink-soft')}>{words}</span>
+      <span className={cx('text-xs whitespace-nowrap', warns ? 'font-medium text-warn' : 'text-ink-soft')}>{stateText}</span>
     </span>
   );
 }

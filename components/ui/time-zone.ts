@@ -24,7 +24,7 @@ export function decodeZone(value: string | undefined): TimeZone {
     const [choice, zone = ''] = decodeURIComponent(value).split('~');
     if (choice === 'utc') return { choice, zone: 'UTC' };
     if (choice !== 'local') return defaultZone;
-    partsIn(zone);
+    formatFor(zone);
     return { choice, zone };
   } catch {
     return defaultZone;
@@ -34,9 +34,9 @@ export function decodeZone(value: string | undefined): TimeZone {
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 /** @throws RangeError if the zone does not exist */
-function partsIn(zone: string): Intl.DateTimeFormat {
-  const known = formats.get(zone);
-  if (known !== undefined) return known;
+function formatFor(zone: string): Intl.DateTimeFormat {
+  const cached = formats.get(zone);
+  if (cached !== undefined) return cached;
   const format = new Intl.DateTimeFormat('en', {
     timeZone: zone,
     year: 'numeric',
@@ -63,7 +63,7 @@ export function timeIn(zone: string, time: string): { readonly short: string; re
   const at = Date.parse(time);
   if (Number.isNaN(at)) return { short: time, exact: time };
   const parts = new Map(
-    partsIn(zone)
+    formatFor(zone)
       .formatToParts(at)
       .map(({ type, value }) => [type, value]),
   );

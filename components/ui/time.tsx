@@ -43,11 +43,11 @@ export function TimeProvider({ renderedAt, zone: first, children }: TimeProvider
     setZone(chosen);
   }, []);
   // The browser has not reported its time zone yet, or the zone has changed since.
-  const settle = useEffectEvent(() => {
+  const syncZone = useEffectEvent(() => {
     if (choice === 'local' && Intl.DateTimeFormat().resolvedOptions().timeZone !== zone) choose('local');
   });
   useEffect(() => {
-    const soon = setTimeout(settle);
+    const soon = setTimeout(syncZone);
     return () => clearTimeout(soon);
   }, []);
   const chosen = useMemo(() => ({ choice, choose }), [choice, choose]);

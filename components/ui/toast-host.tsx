@@ -8,12 +8,12 @@ const ToastList = lazyPart(async () => (await import('./toast-list.tsx')).ToastL
 
 /** Place where toasts appear. Their code is loaded with the first toast. */
 export function ToastHost(): ReactElement | null {
-  const [said, setSaid] = useState<readonly Toast[]>([]);
-  useEffect(() => listenToToasts((toast) => setSaid((before) => [...before, toast])), []);
-  if (said.length === 0) return null;
+  const [toasts, setToasts] = useState<readonly Toast[]>([]);
+  useEffect(() => listenToToasts((toast) => setToasts((before) => [...before, toast])), []);
+  if (toasts.length === 0) return null;
   return (
     <Suspense>
-      <ToastList said={said} />
+      <ToastList toasts={toasts} />
     </Suspense>
   );
 }

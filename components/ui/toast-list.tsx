@@ -12,15 +12,15 @@ const SHOWN_MS = 5000;
 const WITH_ACTION_MS = 15_000;
 
 /** Shows each toast once. */
-export function ToastList({ said }: { readonly said: readonly Toast[] }): ReactElement {
+export function ToastList({ toasts }: { readonly toasts: readonly Toast[] }): ReactElement {
   const [manager] = useState(() => Base.createToastManager());
   const shown = useRef(0);
   const show = useEffectEvent((all: readonly Toast[]) => {
-    for (const { title, detail, look, action } of all.slice(shown.current)) {
+    for (const { title, detail, variant, action } of all.slice(shown.current)) {
       const id: string = manager.add({
         title,
         description: detail,
-        type: look ?? 'ok',
+        type: variant ?? 'ok',
         timeout: action === undefined ? SHOWN_MS : WITH_ACTION_MS,
         ...(action && {
           actionProps: {
@@ -31,12 +31,12 @@ export function ToastList({ said }: { readonly said: readonly Toast[] }): ReactE
             },
           },
         }),
-        priority: look === 'bad' ? 'high' : 'low',
+        priority: variant === 'bad' ? 'high' : 'low',
       });
     }
     shown.current = all.length;
   });
-  useEffect(() => show(said), [said]);
+  useEffect(() => show(toasts), [toasts]);
   return (
     <CSPProvider nonce={useNonce()}>
       <Base.Provider toastManager={manager}>
@@ -75,7 +75,7 @@ function Toasts(): ReactElement {
             </div>
             {/* A toast with an action stays long, so it must not cover the next dialog. */}
             <Base.Action data-action className={buttonStyle({ size: 'sm' })} />
-            <Base.Close aria-label="Dismiss" className={buttonStyle({ look: 'quiet', size: 'icon-xs' })}>
+            <Base.Close aria-label="Dismiss" className={buttonStyle({ variant: 'quiet', size: 'icon-xs' })}>
               <X aria-hidden />
             </Base.Close>
           </Base.Content>

@@ -2,7 +2,7 @@
 export interface Toast {
   readonly title: string;
   readonly detail?: string | undefined;
-  readonly look?: 'ok' | 'bad' | undefined;
+  readonly variant?: 'ok' | 'bad' | undefined;
   /** Button of the toast, which then stays longer. */
   readonly action?: { readonly label: string; readonly run: () => void } | undefined;
 }
@@ -13,15 +13,15 @@ const waiting: Toast[] = [];
 let listener: Listener | null = null;
 
 /** Shows a toast for a few seconds, and announces it to screen readers. */
-export function toast(said: Toast): void {
-  if (listener === null) waiting.push(said);
-  else listener(said);
+export function toast(message: Toast): void {
+  if (listener === null) waiting.push(message);
+  else listener(message);
 }
 
 /** Passes all toasts to a listener, including those from before it started to listen. Only the single host of a page uses this. */
 export function listenToToasts(next: Listener): () => void {
   listener = next;
-  for (const said of waiting.splice(0)) next(said);
+  for (const message of waiting.splice(0)) next(message);
   return () => {
     if (listener === next) listener = null;
   };

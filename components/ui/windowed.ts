@@ -30,7 +30,7 @@ interface Range {
 }
 
 /** Returns the range of visible rows and a few more. It changes in steps, so that most scroll events change nothing. */
-function rangeInSight(element: HTMLElement, rowPx: number, before: Range | null): Range {
+function visibleRange(element: HTMLElement, rowPx: number, before: Range | null): Range {
   const from = Math.floor(element.scrollTop / rowPx);
   const shown = Math.ceil(element.clientHeight / rowPx);
   // Dragging the scrollbar replaces all rows in every frame, so rows out of sight would be wasted.
@@ -52,7 +52,7 @@ export function useWindowedRows(count: number, rowPx: number, scroller: RefObjec
   useEffect(() => {
     const element = scroller.current;
     if (element === null) return;
-    const measure = (): void => setRange((before) => rangeInSight(element, rowPx, before));
+    const measure = (): void => setRange((before) => visibleRange(element, rowPx, before));
     measure();
     const resized = new ResizeObserver(measure);
     resized.observe(element);
@@ -63,14 +63,14 @@ export function useWindowedRows(count: number, rowPx: number, scroller: RefObjec
     };
   }, [scroller, rowPx]);
 
-  const wanted = useRef<number | null>(null);
+  const pendingRow = useRef<number | null>(null);
   const measured = range !== null;
   const scrollTo = useCallback(
     (index: number): void => {
       const element = scroller.current;
       // Before the first measurement, the list has no height for the other rows, so it cannot scroll to them.
       if (element === null || !measured) {
-        wanted.current = index;
+        pendingRow.current = index;
         return;
       }
       const top = index * rowPx;
@@ -81,9 +81,9 @@ export function useWindowedRows(count: number, rowPx: number, scroller: RefObjec
     [scroller, rowPx, headPx, measured],
   );
   useLayoutEffect(() => {
-    if (!measured || wanted.current === null) return;
-    scrollTo(wanted.current);
-    wanted.current = null;
+    if (!measured || pendingRow.current === null) return;
+    scrollTo(pendingRow.current);
+    pendingRow.current = null;
   }, [measured, scrollTo]);
 
   const focus = useCallback(
@@ -93,7 +93,7 @@ export function useWindowedRows(count: number, rowPx: number, scroller: RefObjec
       scrollTo(index);
       // The scroll event arrives only with the next frame. Without this update, a key that is pressed before it would still go to the
       // previous row.
-      flushSync(() => setRange((before) => rangeInSight(element, rowPx, before)));
+      flushSync(() => setRange((before) => visibleRange(element, rowPx, before)));
       element.querySelector<HTMLElement>(`[data-row="${index}"] [data-main]`)?.focus();
     },
     [scroller, rowPx, scrollTo],

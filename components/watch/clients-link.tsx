@@ -15,8 +15,8 @@ import { readersQuery } from './queries.ts';
 
 /** Live list of the clients of a namespace or key, compared with at least `version`. */
 export function useClients(namespace: string, key: string | undefined, version: string | undefined): UseQueryResult<Answer<ReaderList>> {
-  const { reader } = useConsole();
-  const query = useQuery(readersQuery(reader, namespace, key, version));
+  const { api } = useConsole();
+  const query = useQuery(readersQuery(api, namespace, key, version));
   useLiveEvents((event, data) => {
     if (event === 'readers' || (event === 'change' && (data as WatchEvent).changes.some((change) => change.namespace === namespace)))
       void query.refetch();

@@ -50,7 +50,7 @@ export function ConnectDialog({
   readonly onClose: () => void;
 }): ReactElement {
   const {
-    reader: { client },
+    api: { client },
     command,
     session,
   } = useConsole();
@@ -114,7 +114,7 @@ export function ConnectDialog({
             className="min-w-48 flex-1"
           />
           {administers ? (
-            <Button look="primary" disabled={create.isPending || key !== ''} onClick={() => create.mutate()}>
+            <Button variant="primary" disabled={create.isPending || key !== ''} onClick={() => create.mutate()}>
               Create read-only key
             </Button>
           ) : session.actor.kind === 'person' ? (
@@ -131,8 +131,8 @@ export function ConnectDialog({
             onChange={administers ? setReveals : null}
           />
         )}
-        {create.error === null ? null : <Notice look="bad" live="assertive" title={create.error.message} />}
-        {create.data === key ? <Notice look="info" live="polite" title={newKeyHint(reveals)} /> : null}
+        {create.error === null ? null : <Notice variant="bad" live="assertive" title={create.error.message} />}
+        {create.data === key ? <Notice variant="info" live="polite" title={newKeyHint(reveals)} /> : null}
         <CodeBlock name="credentials" code={snippets.credentials} />
         <h3 className="mt-2 -mb-2 font-semibold">2. Read the configuration</h3>
         <Snippets snippets={snippets} namespace={namespace} />
@@ -173,7 +173,7 @@ interface RevealOfferProps {
 
 function RevealOffer({ patterns, reveals, locked, onChange }: RevealOfferProps): ReactElement {
   return (
-    <Notice look="warn" title={`Restricted here: ${patterns.join(', ')}`}>
+    <Notice variant="warn" title={`Restricted here: ${patterns.join(', ')}`}>
       {onChange === null
         ? 'An application that reads these keys needs the reveal permission. Without it, reading the environment is refused.'
         : 'An application that needs these keys has to have the reveal permission. Without it, the code below leaves them out.'}

@@ -1,7 +1,7 @@
 import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { ReaderList } from '../../lib/contract/schemas/readers.ts';
-import type { Reader } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/reader.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 import { keys } from '../shell/queries/keys.ts';
 
@@ -16,7 +16,7 @@ const ROLLOUT_MS = 10_000;
  * @param minVersion version that the page shows. Counts for an older version are never returned for it
  */
 export function readersQuery(
-  reader: Reader,
+  api: ConsoleApi,
   namespace: string,
   key: string | undefined,
   minVersion: string | undefined,
@@ -24,8 +24,8 @@ export function readersQuery(
   return {
     queryKey: keys.readersOf(namespace, key, minVersion),
     queryFn: ({ client, queryKey, signal }) =>
-      reader.client.readers.list(namespace, {
-        ...reader.options(failuresOf(client, queryKey)),
+      api.client.readers.list(namespace, {
+        ...api.options(failuresOf(client, queryKey)),
         consistency: 'read-your-writes',
         key,
         minVersion,

@@ -18,7 +18,7 @@ export function resultOf({ status, error }: WebhookDelivery): string {
 }
 
 function Payload({ name, id }: { readonly name: string; readonly id: string }): ReactElement {
-  const { webhooks } = fullClient(useConsole().reader.client);
+  const { webhooks } = fullClient(useConsole().api.client);
   const { data, error } = useQuery({ queryKey: keys.webhookPayload(name, id), queryFn: async () => webhooks.payload(name, id), gcTime: 0 });
   return (
     <pre className="font-mono text-xs break-all whitespace-pre-wrap">

@@ -43,7 +43,7 @@ const TONES: Readonly<Record<Webhook['state'], Tone>> = {
   'paused-after-restore': 'warn',
 };
 
-const onError = ({ message }: Error): void => toast({ title: 'The request failed', detail: message, look: 'bad' });
+const onError = ({ message }: Error): void => toast({ title: 'The request failed', detail: message, variant: 'bad' });
 
 export interface WebhookCardProps {
   readonly hook: Webhook;
@@ -52,7 +52,7 @@ export interface WebhookCardProps {
 }
 
 export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): ReactElement {
-  const { webhooks } = fullClient(useConsole().reader.client);
+  const { webhooks } = fullClient(useConsole().api.client);
   const { name, state, paused, host, format, events, namespaces } = hook;
   const test = useMutation({ mutationFn: async () => (await webhooks.test(name)).data, onError });
   const pause = useMutation({ mutationFn: (to: boolean) => webhooks.put(name, { paused: to }), onSuccess: onChanged, onError });
@@ -79,7 +79,7 @@ export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): Reac
               Retry now
             </Button>
           ) : null}
-          <Button size="sm" look="quiet" onClick={() => pause.mutate(!paused)}>
+          <Button size="sm" variant="quiet" onClick={() => pause.mutate(!paused)}>
             {paused ? 'Resume' : 'Pause'}
           </Button>
           <ActionsMenu

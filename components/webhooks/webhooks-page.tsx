@@ -45,7 +45,7 @@ type Open =
   | { readonly kind: 'secret'; readonly change: WebhookChange };
 
 export function WebhooksPage(): ReactElement {
-  const { webhooks } = fullClient(useConsole().reader.client);
+  const { webhooks } = fullClient(useConsole().api.client);
   const list = useQuery({ queryKey: QUERY_KEY, queryFn: ({ signal }) => webhooks.list({ signal }), refetchInterval: REFRESH_MS });
   const [open, setOpen] = useState<Open | null>(null);
   const queries = useQueryClient();
@@ -70,7 +70,7 @@ export function WebhooksPage(): ReactElement {
       lead="Notify Slack, a pipeline or your own service of changes. Events never contain values."
       read={list.data?.meta}
       actions={
-        <Button look="primary" onClick={() => show({ kind: 'edit', hook: null })}>
+        <Button variant="primary" onClick={() => show({ kind: 'edit', hook: null })}>
           <Plus aria-hidden />
           New webhook
         </Button>

@@ -30,7 +30,7 @@ export async function prepare(options: RealClusterOptions) {
     },
     /** Waits until no running node reports anything, and each of them accepts a write. */
     cleared: async (): Promise<void> => {
-      for (const node of cluster.nodes.filter(({ runs }) => runs))
+      for (const node of cluster.nodes.filter(({ isRunning }) => isRunning))
         await until(`${node.id} reports nothing`, async () => {
           expect(await reasonsAt(node)).toEqual([]);
           return (await cluster.put(node, 'shop', node.id, 'v')).status < 300;

@@ -73,10 +73,10 @@ function replaced(text: string, pairs: readonly (readonly [string, string])[]): 
  * Builds the current sources with one additional level. At that level a field in the header of a command has another name, so that the
  * current program cannot read the command. Commands of the current level stay the same.
  */
-export async function nextLevelBuild(today: number): Promise<Build> {
-  const next = today + 1;
+export async function nextLevelBuild(current: number): Promise<Build> {
+  const next = current + 1;
   const edits: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
-    'lib/contract/command-levels.ts': [[`COMMAND_LEVEL_MAX = ${today};`, `COMMAND_LEVEL_MAX = ${next};`]],
+    'lib/contract/command-levels.ts': [[`COMMAND_LEVEL_MAX = ${current};`, `COMMAND_LEVEL_MAX = ${next};`]],
     'server/state/codec.ts': [
       ['      requestId: command.requestId,\n', `      [level >= ${next} ? 'request' : 'requestId']: command.requestId,\n`],
       ["'header', names)", `'header', level < ${next} ? names : names.map((name) => (name === 'requestId' ? 'request' : name)))`],

@@ -6,14 +6,14 @@ import { withoutProgress } from '../../server/cli/testing/progress-lines.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 
-export interface CliEnding {
+export interface CliResult {
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
 }
 
 /** Runs one command until it ends, without a terminal. */
-export async function confman(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<CliEnding> {
+export async function confman(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<CliResult> {
   const clean = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(CONFMAN_|VITEST|NODE_OPTIONS|NODE_ENV)/.test(name)));
   const child = spawn(process.execPath, [join(ROOT, 'dist', 'cli.mjs'), ...args], {
     cwd: ROOT,

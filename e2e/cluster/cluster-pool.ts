@@ -12,15 +12,15 @@ export const SHORT_LOG: RealClusterOptions = {
   proxied: true,
   flags: ['--log-tail-entries', '2', '--checkpoint-interval', '500ms', '--history-keep', '3/1h', '--audit-keep', '1h'],
 };
-const USUAL: RealClusterOptions = {};
+const DEFAULTS: RealClusterOptions = {};
 
 /** Clusters that no test uses at the moment, by their settings. */
-const kept = new Map<RealClusterOptions, RealCluster[]>();
+const idle = new Map<RealClusterOptions, RealCluster[]>();
 
 /** Vitest ends its processes by this signal. */
 process.once('SIGTERM', () => {
-  for (const { nodes, folder } of [...kept.values()].flat()) {
-    for (const node of nodes) if (node.runs) process.kill(node.pid, 'SIGKILL');
+  for (const { nodes, folder } of [...idle.values()].flat()) {
+    for (const node of nodes) if (node.isRunning) process.kill(node.pid, 'SIGKILL');
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   }
   process.kill(process.pid, 'SIGTERM');
@@ -30,13 +30,13 @@ process.once('SIGTERM', () => {
 const RECOVERY_MS = 20_000;
 
 /** Whether a cluster is like one that was just started, apart from its data. */
-async function isAsNew(cluster: RealCluster): Promise<boolean> {
-  if (!cluster.nodes.every(({ runs }) => runs)) return false;
+async function isReusable(cluster: RealCluster): Promise<boolean> {
+  if (!cluster.nodes.every(({ isRunning }) => isRunning)) return false;
   const healthy = until(
     'all is well on every node',
     async () => {
-      const seen = await Promise.all(cluster.nodes.map(async (node) => cluster.status(node)));
-      return seen.every(({ cluster: { verdict, reasons } }) => verdict === 'healthy' && reasons.length === 0);
+      const statuses = await Promise.all(cluster.nodes.map(async (node) => cluster.status(node)));
+      return statuses.every(({ cluster: { verdict, reasons } }) => verdict === 'healthy' && reasons.length === 0);
     },
     RECOVERY_MS,
   );
@@ -47,12 +47,12 @@ async function isAsNew(cluster: RealCluster): Promise<boolean> {
 }
 
 /** Returns a cluster as `RealCluster.start()` does. Whoever takes it gives it back, or stops it. */
-export async function takeCluster(settings = USUAL): Promise<RealCluster> {
-  return kept.get(settings)?.pop() ?? RealCluster.start(settings);
+export async function takeCluster(settings = DEFAULTS): Promise<RealCluster> {
+  return idle.get(settings)?.pop() ?? RealCluster.start(settings);
 }
 
 /** Keeps a cluster of three nodes with these settings for the next file. If anything is wrong with it, it is stopped. */
-export async function releaseCluster(cluster: RealCluster, settings = USUAL): Promise<void> {
-  if (await isAsNew(cluster)) kept.set(settings, [...(kept.get(settings) ?? []), cluster]);
+export async function releaseCluster(cluster: RealCluster, settings = DEFAULTS): Promise<void> {
+  if (await isReusable(cluster)) idle.set(settings, [...(idle.get(settings) ?? []), cluster]);
   else await cluster.stop();
 }

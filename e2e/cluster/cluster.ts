@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
-import { type RawAnswer, type RawRequest, rawRequest } from './http.ts';
+import { type RawResponse, type RawRequest, rawRequest } from './http.ts';
 import { NodeProcess } from './node-process.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
@@ -43,7 +43,7 @@ export interface ApiRequest extends RawRequest {
   readonly key?: string | null | undefined;
 }
 
-function drawKey(): string {
+function randomKey(): string {
   return `confman_${randomBytes(24).toString('base64url')}`;
 }
 
@@ -73,7 +73,7 @@ export class RealCluster {
     joining = 0,
     flags = [],
     env = {},
-    adminKey = drawKey(),
+    adminKey = randomKey(),
     log,
     compares = log !== undefined,
     proxied = false,
@@ -95,22 +95,22 @@ export class RealCluster {
       .slice(0, founders)
       .map((id, at) => `${id}=${peerOf(at)}`)
       .join(',');
-    const doors = ids.slice(0, founders).map((_, at) => `http://127.0.0.1:${portOf(at, 0)}`);
+    const joinUrls = ids.slice(0, founders).map((_, at) => `http://127.0.0.1:${portOf(at, 0)}`);
     const processes = ids.map((id, at) => {
       const listen = `127.0.0.1:${portOf(at, 0)}`;
       const data = join(folder, id);
-      const way =
+      const membershipFlags =
         log !== undefined
           ? ['--log', log, '--advertise-peer', peerOf(at)]
           : at < founders
             ? ['--initial-cluster', list]
-            : ['--join', doors.join(','), '--advertise-peer', peerOf(at), '--advertise-url', `http://${listen}`];
+            : ['--join', joinUrls.join(','), '--advertise-peer', peerOf(at), '--advertise-url', `http://${listen}`];
       return new NodeProcess({
         id,
         url: `http://${listen}`,
         peer: peerOf(at),
         data,
-        flags: ['--id', id, '--data', data, '--listen', listen, '--peer-listen', ownPeer(at), ...way, ...flags],
+        flags: ['--id', id, '--data', data, '--listen', listen, '--peer-listen', ownPeer(at), ...membershipFlags, ...flags],
         env: { CONFMAN_CLUSTER_SECRET: secret, ...givenKey, ...password, CONFMAN_LAB: '1', CONFMAN_WEB: 'false', ...comparing, ...env },
         logFile: join(folder, `${id}.log`),
         program,
@@ -155,7 +155,7 @@ export class RealCluster {
     await Promise.all(
       nodes.map(async (node) =>
         until(`${node.id} is ready`, async () => {
-          if (!node.runs) throw new Error(`${node.id} ended: ${node.said.slice(-2000)}`);
+          if (!node.isRunning) throw new Error(`${node.id} ended: ${node.output.slice(-2000)}`);
           const { status, text } = await rawRequest(`${node.url}/health/ready`, { timeoutMs: 5_000, ca: node.spec.ca });
           if (status !== 200) throw new Error(text);
           return true;
@@ -165,7 +165,7 @@ export class RealCluster {
   }
 
   /** Sends a request to the API of a node. `path` is below `/api/v1` unless it starts with `/health` or `/metrics`. */
-  async api(node: NodeProcess, path: string, { key = this.adminKey, headers = {}, ...rest }: ApiRequest = {}): Promise<RawAnswer> {
+  async api(node: NodeProcess, path: string, { key = this.adminKey, headers = {}, ...rest }: ApiRequest = {}): Promise<RawResponse> {
     const authorization = key === null ? {} : { authorization: `Bearer ${key}` };
     return rawRequest(`${node.url}${/^\/(health|metrics|api)/.test(path) ? '' : '/api/v1'}${path}`, {
       ...rest,
@@ -174,20 +174,20 @@ export class RealCluster {
     });
   }
 
-  async put(node: NodeProcess, namespace: string, key: string, value: string, request: ApiRequest = {}): Promise<RawAnswer> {
+  async put(node: NodeProcess, namespace: string, key: string, value: string, request: ApiRequest = {}): Promise<RawResponse> {
     return this.api(node, entryPath(namespace, key), { ...request, method: 'PUT', body: { value } });
   }
 
-  async get(node: NodeProcess, namespace: string, key: string, headers: Readonly<Record<string, string>> = {}): Promise<RawAnswer> {
+  async get(node: NodeProcess, namespace: string, key: string, headers: Readonly<Record<string, string>> = {}): Promise<RawResponse> {
     return this.api(node, entryPath(namespace, key), { headers });
   }
 
   /** Reads an entry from a node that has reached a version. The read is repeated if the node needs longer than a single read may wait. */
-  async getAt(token: string, node: NodeProcess, namespace: string, key: string): Promise<RawAnswer> {
+  async getAt(token: string, node: NodeProcess, namespace: string, key: string): Promise<RawResponse> {
     return until(`${node.id} has ${token}`, async () => {
-      const answer = await this.get(node, namespace, key, { 'x-confman-min-version': token, 'x-confman-max-wait': '30s' });
-      if (answer.status === 503) throw new Error(answer.text);
-      return answer;
+      const response = await this.get(node, namespace, key, { 'x-confman-min-version': token, 'x-confman-max-wait': '30s' });
+      if (response.status === 503) throw new Error(response.text);
+      return response;
     });
   }
 
@@ -220,7 +220,7 @@ export class RealCluster {
   }
 
   /** Asks the node `by` to add a node with the addresses of its specification. */
-  async addMember(by: NodeProcess, { id, url, spec: { peer } }: NodeProcess, replaces?: string): Promise<RawAnswer> {
+  async addMember(by: NodeProcess, { id, url, spec: { peer } }: NodeProcess, replaces?: string): Promise<RawResponse> {
     return this.api(by, '/cluster/members', { method: 'POST', body: { id, peer, url, ...(replaces === undefined ? {} : { replaces }) } });
   }
 
@@ -232,7 +232,7 @@ export class RealCluster {
     await this.ready([node]);
   }
 
-  async removeMember(by: NodeProcess, id: string): Promise<RawAnswer> {
+  async removeMember(by: NodeProcess, id: string): Promise<RawResponse> {
     return this.api(by, `/cluster/members/${id}`, { method: 'DELETE' });
   }
 

@@ -11,7 +11,7 @@ export interface Content {
   readonly hash: string;
 }
 
-function readerOf(node: NodeProcess): SqliteStateReader {
+function openState(node: NodeProcess): SqliteStateReader {
   const dir = join(node.spec.data, 'state');
   const [pointer = ''] = readFileSync(join(dir, 'state-default.json'), 'utf8').split('\n');
   const { generation } = JSON.parse(pointer) as { readonly generation: number };
@@ -26,7 +26,7 @@ export async function contentsAtOneIndex(nodes: readonly NodeProcess[]): Promise
   return until('all replicas have applied the same index', () => {
     const readers: SqliteStateReader[] = [];
     try {
-      for (const node of nodes) readers.push(readerOf(node));
+      for (const node of nodes) readers.push(openState(node));
       // Hashing a state takes long, so it is done only if the states can be compared.
       if (new Set(readers.map((reader) => reader.applied().index)).size > 1) return null;
       const found = readers

@@ -14,7 +14,7 @@ export async function expectEqualContents(nodes: readonly NodeProcess[]): Promis
 
 /** Expects every acknowledged write on every node, once, with its version and in order, and no other writes. */
 export async function expectAllWritten(cluster: RealCluster, load: Load, nodes: readonly NodeProcess[] = cluster.nodes): Promise<void> {
-  expect(load.faults).toEqual([]);
+  expect(load.violations).toEqual([]);
   for (const { namespace, key, written } of load.entries()) {
     const token = written.at(-1)?.token ?? '';
     for (const node of nodes) {

@@ -14,7 +14,7 @@ export interface RawRequest {
   readonly ca?: string | undefined;
 }
 
-export interface RawAnswer {
+export interface RawResponse {
   readonly status: number;
   /** Headers with names in lower case. Repeated lines are joined by a comma. */
   readonly headers: Readonly<Record<string, string>>;
@@ -32,7 +32,7 @@ export interface RawAnswer {
 const REQUEST_MS_MAX = 40_000;
 
 /** @throws Error if there was no complete response, because the connection was refused or cut, or the request timed out or was aborted */
-export async function rawRequest(url: string, options: RawRequest = {}): Promise<RawAnswer> {
+export async function rawRequest(url: string, options: RawRequest = {}): Promise<RawResponse> {
   const { method = 'GET', headers = {}, body, signal, timeoutMs = REQUEST_MS_MAX } = options;
   const content = body === undefined ? null : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body));
   const all: OutgoingHttpHeaders = {
@@ -57,7 +57,7 @@ export async function rawRequest(url: string, options: RawRequest = {}): Promise
   });
 }
 
-async function collect(response: IncomingMessage): Promise<RawAnswer> {
+async function collect(response: IncomingMessage): Promise<RawResponse> {
   const chunks: Buffer[] = [];
   for await (const chunk of response) chunks.push(chunk as Buffer);
   const text = Buffer.concat(chunks).toString('utf8');

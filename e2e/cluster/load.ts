@@ -6,12 +6,12 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { RealCluster } from './cluster.ts';
-import type { RawAnswer } from './http.ts';
+import type { RawResponse } from './http.ts';
 
 const KEYS_PER_WRITER = 4;
 const RETRY_MS = 50;
 /** Pause between two writes. Without it, the writers starve restarting nodes of CPU. */
-const REST_MS = 10;
+const PAUSE_MS = 10;
 /** Number of characters that distinguish a value from all others. */
 const VALUE_START = 60;
 
@@ -33,44 +33,44 @@ class Writer {
   }
 
   async run(): Promise<void> {
-    for (let at = 0; this.#load.going; at += 1) {
+    for (let at = 0; this.#load.isRunning; at += 1) {
       const key = `k${at % KEYS_PER_WRITER}`;
       await this.#write(key, `${at}-${randomBytes(30).toString('hex')}${this.#load.padding}`);
       await this.#readBack(key);
-      await pause(this.#load.restMs);
+      await pause(this.#load.pauseMs);
     }
   }
 
   async #write(key: string, value: string): Promise<void> {
     const idempotencyKey = `${this.namespace} ${value.slice(0, VALUE_START)}`;
     for (;;) {
-      const answer = await this.#ask('PUT', key, { value }, { 'idempotency-key': idempotencyKey, 'x-confman-max-wait': '2s' });
-      if (answer?.status === 200 || answer?.status === 201) {
+      const response = await this.#send('PUT', key, { value }, { 'idempotency-key': idempotencyKey, 'x-confman-max-wait': '2s' });
+      if (response?.status === 200 || response?.status === 201) {
         const before = this.written.get(key) ?? [];
-        this.written.set(key, [...before, { value, version: String(answer.json['version']), token: answer.token }]);
-        if (answer.json['revision'] !== before.length + 1)
-          this.#load.blame(`revision ${String(answer.json['revision'])} instead of ${before.length + 1}`, answer);
+        this.written.set(key, [...before, { value, version: String(response.json['version']), token: response.token }]);
+        if (response.json['revision'] !== before.length + 1)
+          this.#load.addViolation(`revision ${String(response.json['revision'])} instead of ${before.length + 1}`, response);
         return;
       }
-      if (answer !== null && answer.status !== 503 && answer.status !== 421) this.#load.blame('a write was refused', answer);
-      await pause(Math.max(RETRY_MS, this.#load.restMs));
+      if (response !== null && response.status !== 503 && response.status !== 421) this.#load.addViolation('a write was refused', response);
+      await pause(Math.max(RETRY_MS, this.#load.pauseMs));
     }
   }
 
   /** Reads a key from any node with the token of its last write. The response must show this write, or say that the node cannot. */
   async #readBack(key: string): Promise<void> {
     const last = this.written.get(key)?.at(-1);
-    const answer = await this.#ask('GET', key, undefined, { 'x-confman-min-version': last?.token ?? '', 'x-confman-max-wait': '1s' });
-    if (answer === null || answer.status === 503 || answer.status === 421) return;
-    if (answer.status !== 200) this.#load.blame('a read with a token failed', answer);
-    else if (answer.json['value'] !== last?.value || answer.json['version'] !== last?.version)
-      this.#load.blame(`a read with token ${last?.token ?? ''} shows another state`, answer);
+    const response = await this.#send('GET', key, undefined, { 'x-confman-min-version': last?.token ?? '', 'x-confman-max-wait': '1s' });
+    if (response === null || response.status === 503 || response.status === 421) return;
+    if (response.status !== 200) this.#load.addViolation('a read with a token failed', response);
+    else if (response.json['value'] !== last?.value || response.json['version'] !== last?.version)
+      this.#load.addViolation(`a read with token ${last?.token ?? ''} shows another state`, response);
     else this.#load.readBack += 1;
   }
 
-  async #ask(method: string, key: string, body: unknown, headers: Readonly<Record<string, string>>): Promise<RawAnswer | null> {
+  async #send(method: string, key: string, body: unknown, headers: Readonly<Record<string, string>>): Promise<RawResponse | null> {
     try {
-      return await this.#load.cluster.api(this.#load.someNode(), entryPath(this.namespace, key), {
+      return await this.#load.cluster.api(this.#load.nextNode(), entryPath(this.namespace, key), {
         method,
         body,
         headers,
@@ -89,10 +89,10 @@ export class Load {
   readonly padding: string;
   readonly #writers: readonly Writer[];
   readonly #runs: readonly Promise<void>[];
-  readonly #faults: string[] = [];
+  readonly #violations: string[] = [];
   #turn = 0;
-  going = true;
-  restMs = REST_MS;
+  isRunning = true;
+  pauseMs = PAUSE_MS;
   /** Number of reads with a token that returned the correct value. */
   readBack = 0;
 
@@ -108,8 +108,8 @@ export class Load {
   }
 
   /** Responses that no injected fault can explain. */
-  get faults(): readonly string[] {
-    return this.#faults;
+  get violations(): readonly string[] {
+    return this.#violations;
   }
 
   get acknowledged(): number {
@@ -123,18 +123,18 @@ export class Load {
     for (const { namespace, written } of this.#writers) for (const [key, list] of written) yield { namespace, key, written: list };
   }
 
-  someNode(): RealCluster['nodes'][number] {
+  nextNode(): RealCluster['nodes'][number] {
     this.#turn += 1;
     return this.cluster.nodes[this.#turn % this.cluster.nodes.length] as RealCluster['nodes'][number];
   }
 
-  blame(what: string, answer: RawAnswer): void {
-    this.#faults.push(`${what}: ${answer.status} ${answer.version} ${answer.text.slice(0, 500)}`);
+  addViolation(what: string, response: RawResponse): void {
+    this.#violations.push(`${what}: ${response.status} ${response.version} ${response.text.slice(0, 500)}`);
   }
 
   /** Lets every writer finish its current write, so that the results of all writes are known. */
   async end(): Promise<void> {
-    this.going = false;
+    this.isRunning = false;
     await Promise.all(this.#runs);
   }
 }

@@ -34,7 +34,7 @@ export interface NodeSpec {
   readonly launcher?: readonly string[] | undefined;
 }
 
-export interface Ending {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
@@ -52,8 +52,8 @@ export class NodeProcess {
   /** Called with each piece of output as it arrives. */
   onOutput: ((text: string) => void) | null = null;
   #child: ChildProcess | null = null;
-  #ended: Promise<Ending> | null = null;
-  #said = '';
+  #ended: Promise<ExitStatus> | null = null;
+  #output = '';
   /** Base URLs through which the node joins; null if it is one of the nodes that form the cluster. */
   #join: string | null = null;
 
@@ -76,18 +76,18 @@ export class NodeProcess {
     return pid;
   }
 
-  get runs(): boolean {
+  get isRunning(): boolean {
     return this.#child !== null;
   }
 
   /** Output of the current process, or of the last one. */
-  get said(): string {
-    return this.#said;
+  get output(): string {
+    return this.#output;
   }
 
   /** Returns the log lines with this message from the current process, or from the last one. */
   logged(message: string): readonly LogLine[] {
-    return this.#said.split('\n').flatMap((line) => {
+    return this.#output.split('\n').flatMap((line) => {
       if (!line.startsWith('{')) return [];
       const parsed = JSON.parse(line) as LogLine;
       return parsed.msg === message ? [parsed] : [];
@@ -110,15 +110,15 @@ export class NodeProcess {
     });
     running.add(child);
     this.#child = child;
-    this.#said = '';
+    this.#output = '';
     const log = createWriteStream(this.spec.logFile, { flags: 'a' });
-    const hear = (chunk: Buffer): void => {
-      this.#said += chunk.toString();
+    const onData = (chunk: Buffer): void => {
+      this.#output += chunk.toString();
       log.write(chunk);
       this.onOutput?.(chunk.toString());
     };
-    child.stdout.on('data', hear);
-    child.stderr.on('data', hear);
+    child.stdout.on('data', onData);
+    child.stderr.on('data', onData);
     child.stdin.on('error', () => undefined);
     // `close` is emitted after all output has been read.
     this.#ended = once(child, 'close').then(([code, signal]: unknown[]) => {
@@ -147,12 +147,12 @@ export class NodeProcess {
   }
 
   /** Resolves when the process has ended, for whatever reason. */
-  async ended(): Promise<Ending> {
+  async ended(): Promise<ExitStatus> {
     if (this.#ended === null) throw new Error(`${this.id} was never started`);
     return this.#ended;
   }
 
-  async #signal(signal: NodeJS.Signals): Promise<Ending> {
+  async #signal(signal: NodeJS.Signals): Promise<ExitStatus> {
     this.#child?.kill(signal);
     return this.ended();
   }
@@ -163,7 +163,7 @@ export class NodeProcess {
   }
 
   /** Stops the process like an operator would. */
-  async terminate(): Promise<Ending> {
+  async terminate(): Promise<ExitStatus> {
     return this.#signal('SIGTERM');
   }
 

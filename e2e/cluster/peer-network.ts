@@ -132,11 +132,11 @@ export class PeerNetwork {
 
   /** Holds back all bytes from `from` to `to`. Connections stay open, and the nodes do not notice the cut directly. */
   cut(from: string, to: string): void {
-    this.#set(from, to, { ...this.#of(from, to), cut: true });
+    this.#set(from, to, { ...this.#conditionOf(from, to), cut: true });
   }
 
   delay(from: string, to: string, minMs: number, maxMs: number): void {
-    this.#set(from, to, { ...this.#of(from, to), delayMs: { min: minMs, max: maxMs } });
+    this.#set(from, to, { ...this.#conditionOf(from, to), delayMs: { min: minMs, max: maxMs } });
   }
 
   /** Puts a node into another region than the others, or cuts that region off. null stands for diallers that send no name. */
@@ -175,7 +175,7 @@ export class PeerNetwork {
     );
   }
 
-  #of(from: string | null, to: string | null): LinkCondition {
+  #conditionOf(from: string | null, to: string | null): LinkCondition {
     return this.#conditions.get(`${from} ${to}`) ?? OPEN;
   }
 
@@ -188,9 +188,9 @@ export class PeerNetwork {
     for (const { pipes } of this.#connections) for (const pipe of pipes) pipe.flush();
   }
 
-  #accept(acceptor: string, near: Socket, targetPort: number): void {
-    const far = connect({ port: targetPort, host: '127.0.0.1', noDelay: true, allowHalfOpen: true });
-    near.setNoDelay(true);
+  #accept(acceptor: string, inbound: Socket, targetPort: number): void {
+    const outbound = connect({ port: targetPort, host: '127.0.0.1', noDelay: true, allowHalfOpen: true });
+    inbound.setNoDelay(true);
     const onEnd = (): void => {
       if (connection.pipes.every(({ ended }) => ended)) connection.end();
     };
@@ -199,19 +199,31 @@ export class PeerNetwork {
       acceptor,
       // The name of the dialling node is in its first bytes. They pass without cuts or delays, because they contain nothing else of importance.
       pipes: [
-        new Pipe({ from: near, to: far, condition: () => this.#of(connection.dialler, acceptor), random: this.#random, onEnd }),
-        new Pipe({ from: far, to: near, condition: () => this.#of(acceptor, connection.dialler), random: this.#random, onEnd }),
+        new Pipe({
+          from: inbound,
+          to: outbound,
+          condition: () => this.#conditionOf(connection.dialler, acceptor),
+          random: this.#random,
+          onEnd,
+        }),
+        new Pipe({
+          from: outbound,
+          to: inbound,
+          condition: () => this.#conditionOf(acceptor, connection.dialler),
+          random: this.#random,
+          onEnd,
+        }),
       ],
       end: () => {
         this.#connections.delete(connection);
         for (const pipe of connection.pipes) pipe.stop();
-        near.destroy();
-        far.destroy();
+        inbound.destroy();
+        outbound.destroy();
       },
     };
     this.#connections.add(connection);
     let opening: Buffer | null = Buffer.alloc(0);
-    near.on('data', (bytes: Buffer) => {
+    inbound.on('data', (bytes: Buffer) => {
       if (opening !== null) {
         opening = Buffer.concat([opening, bytes]);
         connection.dialler = NAME.exec(opening.toString('latin1'))?.[1] ?? null;
@@ -219,12 +231,12 @@ export class PeerNetwork {
       }
       connection.pipes[0].push(bytes);
     });
-    far.on('data', (bytes: Buffer) => connection.pipes[1].push(bytes));
-    for (const [at, socket] of [near, far].entries()) {
-      const over = (): void => connection.pipes[at as 0 | 1].push(null);
-      socket.on('end', over);
-      socket.on('error', over);
-      socket.on('close', over);
+    outbound.on('data', (bytes: Buffer) => connection.pipes[1].push(bytes));
+    for (const [at, socket] of [inbound, outbound].entries()) {
+      const endPipe = (): void => connection.pipes[at as 0 | 1].push(null);
+      socket.on('end', endPipe);
+      socket.on('error', endPipe);
+      socket.on('close', endPipe);
     }
   }
 }

@@ -7,8 +7,8 @@ import { until } from '../../testing/harness/until.ts';
 export async function changeRegistry(cluster: RealCluster, path: string, method: 'POST' | 'PUT' | 'DELETE', body?: unknown): Promise<void> {
   await until(`${method} ${path}`, async () => {
     const request = { method, body, headers: { 'x-confman-max-wait': '20s' } };
-    const answer = await cluster.api(cluster.nodes[0] as NodeProcess, `/cluster${path}`, request);
-    if (answer.status >= 300) throw new Error(answer.text);
+    const response = await cluster.api(cluster.nodes[0] as NodeProcess, `/cluster${path}`, request);
+    if (response.status >= 300) throw new Error(response.text);
     return true;
   });
 }

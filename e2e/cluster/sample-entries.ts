@@ -13,9 +13,9 @@ export async function fill(cluster: RealCluster, namespace: string, nodes: reado
     // The idempotency key makes sure that each entry is written only once, even if the request is repeated because a leader was lost.
     const headers = { 'idempotency-key': `${namespace} ${at}` };
     const put = await until(`${namespace} ${at} is acknowledged`, async () => {
-      const answer = await cluster.put(nodes[at % nodes.length] as NodeProcess, namespace, String(at), `${namespace} ${at}`, { headers });
-      if (answer.status === 503) throw new Error(answer.text);
-      return answer;
+      const response = await cluster.put(nodes[at % nodes.length] as NodeProcess, namespace, String(at), `${namespace} ${at}`, { headers });
+      if (response.status === 503) throw new Error(response.text);
+      return response;
     });
     expect([put.status, put.text]).toEqual([201, expect.anything() as unknown]);
     last = put.token;

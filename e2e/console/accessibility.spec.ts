@@ -91,9 +91,9 @@ test('loads nothing from elsewhere, and runs nothing inline without its nonce', 
   const page = await as('viewer');
   const hosts = new Set<string>();
   page.on('request', (request) => hosts.add(new URL(request.url()).origin));
-  const answer = await page.goto(paths.home);
+  const response = await page.goto(paths.home);
   await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
-  const policy = answer?.headers()['content-security-policy'] ?? '';
+  const policy = response?.headers()['content-security-policy'] ?? '';
   expect(policy).toContain("script-src 'self' 'nonce-");
   expect(policy).not.toContain('unsafe');
   expect([...hosts]).toEqual([new URL(page.url()).origin]);

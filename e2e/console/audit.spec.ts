@@ -55,11 +55,11 @@ test('counts new events, and shows them only when asked', async ({ as, api, name
   await api.client.config.put(namespace, 'k', { value: 'two' });
   await api.client.config.put(`${namespace}/elsewhere`, 'k', { value: 'x' });
   await api.client.config.put('e2e-not-asked-for', 'k', { value: 'x' });
-  await expect(audit.fresh).toContainText('3 new events');
+  await expect(audit.newEvents).toContainText('3 new events');
   await expect(audit.events).toHaveCount(2);
-  await audit.fresh.click();
+  await audit.newEvents.click();
   await expect(audit.events).toHaveCount(5);
-  await expect(audit.fresh).toHaveCount(0);
+  await expect(audit.newEvents).toHaveCount(0);
 
   await audit.live.click();
   await expect(audit.live).toHaveAttribute('aria-checked', 'false');

@@ -3,7 +3,7 @@ import { paths } from '../../components/shell/paths.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectUsable, LOOKS } from '../support/appearance.ts';
+import { expectUsable, SCREENS } from '../support/appearance.ts';
 
 const dialogOf = (page: Page) => page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
 
@@ -27,7 +27,7 @@ test(
     const table = page.getByRole('table', { name: 'Comparison' });
     await expect(table.getByRole('button', { name: 'db/url: Environment-specific' })).toBeVisible();
     await expect(table.getByRole('button', { name: 'left/over: Only in prod' })).toBeVisible();
-    for (const view of LOOKS) {
+    for (const view of SCREENS) {
       await page.setViewportSize(view.viewport);
       await expectUsable(page, view);
     }

@@ -134,18 +134,18 @@ test('shows older revisions though the key changes while they are on their way',
   const history = new HistoryPage(page);
   await history.open(namespace, 'busy');
   await expect(history.timeline.getByRole('listitem')).toHaveCount(30);
-  const answered = new Promise<void>((resolve, reject) => {
-    const answer = async (route: Route): Promise<void> => {
+  const responded = new Promise<void>((resolve, reject) => {
+    const respond = async (route: Route): Promise<void> => {
       await api.client.config.put(namespace, 'busy', { value: '36' });
       // The page reads what it shows again, and gives this request up for that.
       await expect(history.revision(36)).toBeVisible();
       await route.abort();
     };
-    void page.route(/\/history\?.*cursor=/, async (route) => answer(route).then(resolve, reject), { times: 1 });
+    void page.route(/\/history\?.*cursor=/, async (route) => respond(route).then(resolve, reject), { times: 1 });
   });
   await history.timeline.getByRole('button', { name: 'Show older revisions' }).click();
   await expect(history.timeline.getByRole('listitem')).toHaveCount(36);
-  await answered;
+  await responded;
 });
 
 test('goes through revisions by keyboard', async ({ as, api, namespace }) => {

@@ -98,7 +98,7 @@ test(
     await config.choose('Import');
     await config.dialog.getByRole('textbox', { name: /^Document/ }).fill('same: x\nlimit: 20\nnew: true\n/bad: 1\n');
     const preview = config.dialog.getByRole('region', { name: 'Preview' });
-    for (const said of ['New 1', 'Changed 1', 'Unchanged 1', 'Invalid 1']) await expect(preview).toContainText(said);
+    for (const label of ['New 1', 'Changed 1', 'Unchanged 1', 'Invalid 1']) await expect(preview).toContainText(label);
     await config.dialog.getByRole('checkbox', { name: /^Overwrite/ }).uncheck();
     await config.dialog.getByRole('button', { name: 'Import 1 key' }).click();
     await expect(config.dialog).toHaveCount(0);
@@ -118,7 +118,7 @@ test(
     await api.client.config.delete(namespace, 'new');
     await config.choose('Import');
     await config.dialog.getByRole('textbox', { name: /^Document/ }).fill(content);
-    for (const said of ['New 1', 'Changed 1', 'Unchanged 1']) await expect(preview).toContainText(said);
+    for (const label of ['New 1', 'Changed 1', 'Unchanged 1']) await expect(preview).toContainText(label);
     await config.dialog.getByRole('button', { name: 'Import 2 keys' }).click();
     await expect(config.dialog).toHaveCount(0);
     expect(await api.entry(namespace, 'limit')).toMatchObject({ value: '10', type: 'number' });

@@ -1,7 +1,7 @@
 import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectUsable, LOOKS } from '../support/appearance.ts';
+import { expectUsable, SCREENS } from '../support/appearance.ts';
 
 test('shows what a namespace was, and goes back to it in one change', async ({ as, api, namespace }) => {
   test.slow();
@@ -32,7 +32,7 @@ test('shows what a namespace was, and goes back to it in one change', async ({ a
   for (const row of ['added: Added since', 'changed: Changed since', 'deleted: Deleted since'])
     await expect(table.getByRole('button', { name: row })).toBeVisible();
   await expect(table.getByRole('row')).toHaveCount(4);
-  for (const view of LOOKS) {
+  for (const view of SCREENS) {
     await page.setViewportSize(view.viewport);
     await expectUsable(page, view);
   }
@@ -55,8 +55,8 @@ test('shows what a namespace was, and goes back to it in one change', async ({ a
     ['deleted', 'first'],
     ['kept', 'first'],
   ]);
-  const [changed, deleted, kept] = items;
-  expect([changed?.version === deleted?.version, kept?.version]).toEqual([true, first.version]);
+  const [changed, deleted, unchanged] = items;
+  expect([changed?.version === deleted?.version, unchanged?.version]).toEqual([true, first.version]);
 });
 
 test('shows the past of a deleted namespace, and says when history ends', async ({ as, api, namespace }) => {

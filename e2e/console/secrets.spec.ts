@@ -7,7 +7,7 @@ import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';
 
 /** Every page that shows values, by its address. */
-const places = (namespace: string, needle: string): readonly string[] => [
+const valuePages = (namespace: string, needle: string): readonly string[] => [
   paths.namespace(namespace),
   paths.entry(namespace, 'db/password'),
   paths.history(namespace, 'db/password'),
@@ -29,10 +29,10 @@ test('hides secrets until they are revealed, wherever values are shown', async (
 
   const page = await as('editor');
   const shown = (on: Page) => on.getByRole('main').getByText(needle);
-  for (const place of places(namespace, needle)) {
-    await page.goto(place);
+  for (const url of valuePages(namespace, needle)) {
+    await page.goto(url);
     const reveal = page.getByRole('main').getByRole('button', { name: /^Show the value of/ });
-    if (place.startsWith('/compare')) {
+    if (url.startsWith('/compare')) {
       await expect(page.getByRole('button', { name: 'db/password: Different' })).toBeVisible();
       await expect(shown(page)).toHaveCount(0);
       // The details of one key are in a dialog.

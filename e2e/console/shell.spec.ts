@@ -107,16 +107,16 @@ test('shows times in local time or UTC, and remembers which', async ({ as, api, 
 
 test('requests a page on navigation, and does not prefetch it', async ({ as }) => {
   const page = await as('viewer');
-  const asked: string[] = [];
+  const requested: string[] = [];
   page.on('request', (request) => {
     const { pathname, searchParams } = new URL(request.url());
-    if (searchParams.has('_rsc')) asked.push(pathname);
+    if (searchParams.has('_rsc')) requested.push(pathname);
   });
   await page.goto(paths.home);
   await expect(new Shell(page).strip).toContainText('live');
   await page.getByRole('link', { name: 'Audit' }).click();
   await expect(page.getByRole('heading', { level: 1, name: 'Audit' })).toBeVisible();
-  expect(asked).toEqual(['/audit']);
+  expect(requested).toEqual(['/audit']);
 });
 
 test('has its pages in a drawer on a phone', async ({ as }) => {

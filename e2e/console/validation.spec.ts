@@ -29,8 +29,8 @@ test('a promotion skips detected secrets, and its review hides only the secret f
   await api.client.config.put(staging, 'db', { type: 'yaml', value: 'pool: 5000\npassword: hunter2\n' });
   await api.client.config.put(prod, 'db', { type: 'yaml', value: 'pool: 5\npassword: hunter3\n' });
   const page = await as('editor');
-  for (const place of [paths.namespace(staging), paths.namespace(namespace), paths.compare(staging, prod)]) {
-    await page.goto(place);
+  for (const url of [paths.namespace(staging), paths.namespace(namespace), paths.compare(staging, prod)]) {
+    await page.goto(url);
     await expect(page.getByRole('table')).toContainText('shop');
     await expect(page.getByRole('table')).not.toContainText(/hunter|0f1e/);
   }

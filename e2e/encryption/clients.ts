@@ -17,10 +17,10 @@ export async function expectNoDisruption(fixture: EncryptionFixture, work: () =>
   const writeAndRead = async (): Promise<void> => {
     for (let count = 0; !done.signal.aborted; count += 1) {
       const value = `count ${count}`;
-      const patient = { 'x-confman-max-wait': '30s' };
-      const written = await cluster.put(cluster.node(`n${1 + (count % running.length)}`), 'live', 'live', value, { headers: patient });
+      const longWait = { 'x-confman-max-wait': '30s' };
+      const written = await cluster.put(cluster.node(`n${1 + (count % running.length)}`), 'live', 'live', value, { headers: longWait });
       expect(written.status, written.text).toBe(200);
-      const headers = { ...patient, 'x-confman-min-version': written.token };
+      const headers = { ...longWait, 'x-confman-min-version': written.token };
       for (const { text } of await Promise.all(running.flatMap((node) => READS.map(async (path) => cluster.api(node, path, { headers })))))
         expect(text).toContain(`"${value}"`);
       for (const watch of watches)

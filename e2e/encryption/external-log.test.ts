@@ -64,8 +64,8 @@ for (const log of LOGS.filter((kind) => kind !== RAFT))
       await fixture.purge('shop', 'password', [1]);
       await until('the log is trimmed', () => fixture.running.every((other) => other.logged('scrub-done').length > 0));
       node.resume();
-      await until('the node has restarted or ended', () => node.logged('listening').length === 2 || !node.runs);
-      expect(node.runs, node.said).toBe(true);
+      await until('the node has restarted or ended', () => node.logged('listening').length === 2 || !node.isRunning);
+      expect(node.isRunning, node.output).toBe(true);
       await fixture.cluster.ready();
       expect((await fixture.cluster.get(node, 'shop', 'password', LATEST)).json['value']).toBe('replacement');
     });

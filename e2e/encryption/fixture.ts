@@ -10,7 +10,7 @@ import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts'
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { type ApiRequest, RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
-import { type RawAnswer, rawRequest } from '../cluster/http.ts';
+import { type RawResponse, rawRequest } from '../cluster/http.ts';
 import { Load } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
@@ -21,7 +21,7 @@ export const OLD_KEY = randomBytes(32);
 export const NEW_KEY = randomBytes(32);
 export const LATEST = { 'x-confman-consistency': 'linearizable', 'x-confman-max-wait': '30s' } as const;
 
-interface BedOptions extends RealClusterOptions {
+interface FixtureOptions extends RealClusterOptions {
   /** Keys with which the cluster is formed; no key file by default. */
   readonly keys?: readonly Buffer[];
 }
@@ -29,7 +29,7 @@ interface BedOptions extends RealClusterOptions {
 export class EncryptionFixture {
   readonly cluster: RealCluster;
   readonly store: Store | undefined;
-  readonly #held = new Set<NodeProcess>();
+  readonly #paused = new Set<NodeProcess>();
   #turn = 0;
 
   private constructor(cluster: RealCluster, store: Store | undefined) {
@@ -38,11 +38,12 @@ export class EncryptionFixture {
   }
 
   /** Starts the log store, but no node. */
-  static async prepare(log: LogKind, { keys, flags = [], ...options }: BedOptions = {}): Promise<EncryptionFixture> {
+  static async prepare(log: LogKind, { keys, flags = [], ...options }: FixtureOptions = {}): Promise<EncryptionFixture> {
     const store = await log.startStore?.();
     const cluster = await RealCluster.prepare({ ...options, log: store?.url, flags: ['--history-keep', '100000/90d', ...flags] });
     onTestFinished(async ({ task }) => {
-      if (task.result?.state === 'fail') for (const { id, said } of cluster.nodes) process.stderr.write(`${id}: ${said.slice(-2000)}\n`);
+      if (task.result?.state === 'fail')
+        for (const { id, output } of cluster.nodes) process.stderr.write(`${id}: ${output.slice(-2000)}\n`);
       await cluster.stop();
       await store?.remove();
     });
@@ -57,7 +58,7 @@ export class EncryptionFixture {
     return fixture;
   }
 
-  static async start(log: LogKind, options: BedOptions = {}): Promise<EncryptionFixture> {
+  static async start(log: LogKind, options: FixtureOptions = {}): Promise<EncryptionFixture> {
     const fixture = await EncryptionFixture.prepare(log, options);
     const { nodes } = fixture.cluster;
     await fixture.restart(nodes.slice(0, nodes.length - (options.joining ?? 0)));
@@ -66,13 +67,13 @@ export class EncryptionFixture {
 
   /** Nodes that run and apply their log. */
   get running(): readonly NodeProcess[] {
-    return this.cluster.nodes.filter((node) => node.runs && !this.#held.has(node));
+    return this.cluster.nodes.filter((node) => node.isRunning && !this.#paused.has(node));
   }
 
   async holdApply(node: NodeProcess, holdApply: boolean): Promise<void> {
     await this.cluster.lab(node, { holdApply });
-    if (holdApply) this.#held.add(node);
-    else this.#held.delete(node);
+    if (holdApply) this.#paused.add(node);
+    else this.#paused.delete(node);
   }
 
   async follower(): Promise<NodeProcess> {
@@ -103,7 +104,7 @@ export class EncryptionFixture {
 
   /** Replaces key files, and waits until the running nodes have loaded them. Those without a key file are restarted. */
   async distribute(keys: readonly Buffer[], nodes: readonly NodeProcess[] = this.cluster.nodes): Promise<void> {
-    const running = nodes.filter(({ runs }) => runs);
+    const running = nodes.filter(({ isRunning }) => isRunning);
     const without = running.filter(({ spec }) => !spec.flags.includes('--encryption-key-file'));
     for (const node of nodes) this.writeKeys(node, keys);
     await this.restart(without);
@@ -128,7 +129,7 @@ export class EncryptionFixture {
   }
 
   /** Sends a request to the running nodes in turn. Like a client, it retries a 503 or a lost connection under one idempotency key. */
-  async send(method: string, path: string, body?: unknown, more: ApiRequest['headers'] = {}): Promise<RawAnswer> {
+  async send(method: string, path: string, body?: unknown, more: ApiRequest['headers'] = {}): Promise<RawResponse> {
     const usual = method === 'GET' ? LATEST : { 'idempotency-key': randomUUID(), 'x-confman-max-wait': '30s' };
     const headers = { authorization: `Bearer ${this.cluster.adminKey}`, ...usual, ...more };
     return until(`${method} ${path}`, async () => {
@@ -139,18 +140,18 @@ export class EncryptionFixture {
     });
   }
 
-  async ok(...request: Parameters<EncryptionFixture['send']>): Promise<RawAnswer> {
+  async ok(...request: Parameters<EncryptionFixture['send']>): Promise<RawResponse> {
     const response = await this.send(...request);
     expect(response.status, `${request[1]} ${response.text}`).toBeLessThan(300);
     return response;
   }
 
   /** Activates a key as soon as all members have reported it and their level. */
-  async activate(key: Buffer, headers?: ApiRequest['headers']): Promise<RawAnswer> {
+  async activate(key: Buffer, headers?: ApiRequest['headers']): Promise<RawResponse> {
     return until('the key is activated', async () => this.ok('PUT', '/api/v1/cluster/encryption', { keyId: idOfKey(key) }, headers));
   }
 
-  async purge(namespace: string, key: string, revisions: readonly number[], headers?: ApiRequest['headers']): Promise<RawAnswer> {
+  async purge(namespace: string, key: string, revisions: readonly number[], headers?: ApiRequest['headers']): Promise<RawResponse> {
     return this.ok('POST', `${entryPath(namespace, key)}/purge?confirm=${namespace}`, { revisions }, headers);
   }
 
@@ -158,10 +159,10 @@ export class EncryptionFixture {
     return (await this.ok('GET', '/api/v1/cluster/encryption')).json as EncryptionStatus;
   }
 
-  async until(what: string, fits: (status: EncryptionStatus) => boolean): Promise<EncryptionStatus> {
+  async until(what: string, matches: (status: EncryptionStatus) => boolean): Promise<EncryptionStatus> {
     return until(what, async () => {
       const status = await this.status();
-      if (!fits(status)) throw new Error(JSON.stringify(status));
+      if (!matches(status)) throw new Error(JSON.stringify(status));
       return status;
     });
   }
@@ -189,7 +190,7 @@ export class EncryptionFixture {
   /** Starts writers whose values end with `padding`. */
   load(padding: string): Load {
     const load = Load.begin(this.cluster, 2, padding);
-    load.restMs = 50;
+    load.pauseMs = 50;
     onTestFinished(() => void load.end());
     return load;
   }

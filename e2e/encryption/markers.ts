@@ -5,7 +5,7 @@ import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { EntryType } from '../../lib/contract/model.ts';
 import { EventReader } from '../../server/http/testing/sse.ts';
 import { revisionHash } from '../../server/state/value-hash.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { until } from '../../testing/harness/until.ts';
 import type { EncryptionFixture } from './fixture.ts';
 import type { Trace } from './traces.ts';
@@ -90,7 +90,7 @@ export class Markers {
     return (await fixture.ok('GET', `${entryPath(this.#namespace, key)}/history`)).json['items'] as readonly Revision[];
   }
 
-  async put(key: string, name = key, headers: Readonly<Record<string, string>> = {}): Promise<RawAnswer> {
+  async put(key: string, name = key, headers: Readonly<Record<string, string>> = {}): Promise<RawResponse> {
     const body = this.#body(name, (value) => ({ value }));
     const response = await this.#fixture.ok('PUT', entryPath(this.#namespace, key), body, headers);
     await this.#written(key, name);
@@ -108,7 +108,7 @@ export class Markers {
     return this.#opened(await this.#fixture.ok('POST', `${this.#path}/change-requests`, this.#operations(key, name, { title: 'Change' })));
   }
 
-  #opened({ json }: RawAnswer): string {
+  #opened({ json }: RawResponse): string {
     const path = `${this.#path}/change-requests/${String(json['number'])}`;
     this.#requests.push(path);
     return path;

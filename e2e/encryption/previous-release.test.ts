@@ -105,8 +105,8 @@ describe.runIf(hasCommit(PRE_RELEASE))('with the git history of the previous rel
         await fixture.until('the running nodes have scrubbed', ({ nodes }) =>
           nodes.every(({ id, scrub }) => id === down.id || scrub === 'done'),
         );
-        const places = (await findStored(fixture, markers.traces)).map((line) => / in (\w+)/.exec(line)?.[1]);
-        expect(new Set(places)).toEqual(new Set([down.id]));
+        const locations = (await findStored(fixture, markers.traces)).map((line) => / in (\w+)/.exec(line)?.[1]);
+        expect(new Set(locations)).toEqual(new Set([down.id]));
         // With an external log, a node that stays away drops out of the member list.
         if (log === RAFT) expect((await fixture.status()).waitingFor).toEqual([expect.stringContaining(`${down.id} does not respond`)]);
 

@@ -6,7 +6,7 @@ import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EventReader } from '../../server/http/testing/sse.ts';
 import { connectReader } from '../../server/state/database.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { changeRegistry } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
@@ -17,7 +17,7 @@ import { envelopeTraces, findTraces } from './traces.ts';
 const PASSWORD = entryPath('shop', 'password');
 
 /** Writes the marker `leaked` as revisions 1 and 2, in a closed change request and in a refused write. */
-async function leak(fixture: EncryptionFixture, markers: Markers): Promise<{ readonly start: RawAnswer; readonly leaked: RawAnswer }> {
+async function leak(fixture: EncryptionFixture, markers: Markers): Promise<{ readonly start: RawResponse; readonly leaked: RawResponse }> {
   const start = await markers.put('kept');
   await markers.put('password', 'leaked');
   await fixture.ok('POST', `${await markers.propose('password', 'leaked')}/close`, {});

@@ -89,7 +89,7 @@ for (const log of logsOf(RAFT, POSTGRES))
       expect((await cluster.get(n2, 'shop', 'a', LATEST)).json['value']).toBe(markers.value('a'));
       await n2.kill();
       n2.start();
-      expect([(await n2.ended()).code, n2.said]).toEqual([2, expect.stringContaining('encryption-key-file')]);
+      expect([(await n2.ended()).code, n2.output]).toEqual([2, expect.stringContaining('encryption-key-file')]);
 
       fixture.writeKeys(n2, [NEW_KEY]);
       n2.start();

@@ -54,8 +54,8 @@ function usedPart(bytes: Buffer): Buffer {
   return bytes.subarray(0, end + ZEROS.length);
 }
 
-function matches(traces: readonly Trace[], place: string, content: Buffer): readonly string[] {
-  return traces.filter(({ bytes }) => content.includes(bytes)).map(({ kind, of }) => `${kind} of ${of} in ${place}`);
+function matches(traces: readonly Trace[], location: string, content: Buffer): readonly string[] {
+  return traces.filter(({ bytes }) => content.includes(bytes)).map(({ kind, of }) => `${kind} of ${of} in ${location}`);
 }
 
 /**

@@ -28,7 +28,7 @@ test.beforeAll(async () => {
   });
   provider = new ProviderProcess(cluster.nodes.map(({ url }) => `${url}/api/v1/session/callback`));
   provider.issuer = issuer;
-  provider.know({
+  provider.setClaims({
     cy: { name: 'Cy', groups: ['shop-team'] },
     di: { name: 'Di', groups: ['shop-team'] },
     ann: ANN,

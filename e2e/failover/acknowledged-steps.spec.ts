@@ -8,11 +8,11 @@ import { SettingsPage } from '../pages/settings-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect } from '../support/fixtures.ts';
 import { uniqueName } from '../support/names.ts';
-import { GONE, test } from '../support/processes.ts';
+import { NODE_DOWN_ERRORS, test } from '../support/processes.ts';
 
-test.use({ tolerated: GONE });
+test.use({ tolerated: NODE_DOWN_ERRORS });
 test.afterEach(async ({ api, cluster }) => {
-  for (const { id } of cluster.nodes) await api.holdApply(id, false);
+  for (const { id } of cluster.nodes) await api.pauseApply(id, false);
 });
 
 const click = async (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
@@ -36,7 +36,7 @@ test('a request shows each step that its node has not applied, or hides its acti
   const page = await as('admin', { node: follower, at: paths.request(data) });
   const { main } = new RequestPage(page);
   await expect(main).toContainText('Ready to publish');
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
 
   await page.getByRole('textbox', { name: 'Comment' }).fill('Looks fine');
   await click(page, 'Comment');
@@ -68,7 +68,7 @@ test('Settings, access and webhooks show what their node has not applied', async
     await dialog.getByRole('checkbox', { name: /^I have/ }).check();
     await click(page, 'Done');
   };
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
   await api.fill(`${namespace}/prod`, { pool: 30 });
 
   await new Shell(page).open(paths.settings(namespace));

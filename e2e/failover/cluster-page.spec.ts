@@ -1,6 +1,6 @@
 import { ClusterPage } from '../pages/cluster-page.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
-import { expectNothingMoved, expectUsable, LOOKS } from '../support/appearance.ts';
+import { expectNothingMoved, expectUsable, SCREENS } from '../support/appearance.ts';
 import { test } from '../support/processes.ts';
 import { Shell } from '../pages/shell.ts';
 
@@ -60,7 +60,7 @@ test('downloads a backup after saying what is in it', async ({ as }) => {
   await expect(cluster.dialog.getByRole('status')).toContainText('Downloaded, as of');
 });
 
-for (const view of LOOKS)
+for (const view of SCREENS)
   test(`is accessible, ${view.where}`, async ({ as }) => {
     test.slow();
     const page = await as('admin');

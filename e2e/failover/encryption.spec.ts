@@ -6,7 +6,7 @@ import { expect, expectAccessible } from '../support/fixtures.ts';
 import { testOnProcesses } from '../support/processes.ts';
 import { AuditPage } from '../pages/audit-page.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
-import { pagesAnswer } from '../support/cluster.ts';
+import { untilPagesServed } from '../support/cluster.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
 const [FIRST, SECOND] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
@@ -134,7 +134,7 @@ test('a node that lacks a key says so, and its cluster page names the key', asyn
   const node = processes.node('n1');
   await node.kill();
   node.start();
-  await expect(async () => pagesAnswer(node)).toPass();
+  await expect(async () => untilPagesServed(node)).toPass();
   await page.goto(paths.cluster);
   await expect(active).toContainText('n1');
   for (const path of [paths.service('e2e'), paths.namespace(namespace), paths.history(namespace, 'host'), paths.entry(namespace, 'host')]) {

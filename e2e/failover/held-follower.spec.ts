@@ -16,13 +16,13 @@ async function follow(page: Page, path: string): Promise<void> {
 
 /** Returns a function that lists the paths on which a text has appeared from now on, however briefly. */
 async function watchFor(page: Page, text: string): Promise<() => Promise<readonly string[]>> {
-  const seen = await page.evaluateHandle((wanted) => {
+  const seen = await page.evaluateHandle((expected) => {
     const found = new Set<string>();
     new MutationObserver(() => {
       const main = document.querySelector('main')?.cloneNode(true) as Element | undefined;
       // An entry's list of revisions rightly has old values below the first one.
       for (const past of main?.querySelectorAll('li + li a[href*="change="]') ?? []) past.remove();
-      if (main?.textContent.includes(wanted) === true) found.add(location.pathname);
+      if (main?.textContent.includes(expected) === true) found.add(location.pathname);
     }).observe(document.body, { subtree: true, childList: true, characterData: true });
     return found;
   }, text);
@@ -40,7 +40,7 @@ test(
     await entry.open(namespace, 'limit');
     await expect(entry.editor).toHaveText('old');
 
-    await api.holdApply(follower, true);
+    await api.pauseApply(follower, true);
     try {
       await entry.replaceValue('new');
       await entry.reviewAndSave();
@@ -64,12 +64,12 @@ test(
       await expect(entry.waiting).toBeVisible();
       await expect(entry.editor).toHaveCount(0);
 
-      await api.holdApply(follower, false);
+      await api.pauseApply(follower, false);
       await expect(entry.editor).toHaveText('new');
       await expect(entry.waiting).toHaveCount(0);
       await expect(entry.freshness).toContainText(follower);
     } finally {
-      await api.holdApply(follower, false);
+      await api.pauseApply(follower, false);
     }
   },
 );
@@ -83,19 +83,19 @@ test('after a save on a lagging node, shows neither old client counts nor an old
   const [entry, service] = [new EntryPage(page), new ServicePage(page)];
   await expect(page.getByTestId('readers')).toHaveText('1 up to date');
   try {
-    await api.holdApply(follower, true);
+    await api.pauseApply(follower, true);
     await entry.replaceValue('new');
     await entry.reviewAndSave();
     await expect(page.getByText('revision 2')).toBeVisible();
     await expect(page.getByText('Checking clients')).toBeVisible();
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
     await page.getByRole('link', { name: 'View all: Clients' }).click();
     await expect(page.getByRole('table', { name: 'Clients' })).toContainText(/Revision 1/);
     await expectAccessible(page);
 
     await page.getByRole('heading', { level: 1 }).getByRole('link').click();
     await service.edit('limit in prod', 'newer');
-    await api.holdApply(follower, true);
+    await api.pauseApply(follower, true);
     await service.review.click();
     await service.save.click();
     await expect(entry.freshness).toContainText(/Includes your change .+ other values from version/);
@@ -103,7 +103,7 @@ test('after a save on a lagging node, shows neither old client counts nor an old
     await expect(entry.waiting).toBeVisible();
     await expect(page.getByRole('table')).toHaveCount(0);
   } finally {
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
   }
   await expect(service.cell('limit in prod')).toHaveText('newer');
   const { version } = await api.entry(prod, 'limit');
@@ -127,7 +127,7 @@ test('never shows the value from before its own save, on any page or tab that ha
     await follow(page, path);
     await expect(main).toContainText('outdated');
   }
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
   try {
     await service.edit('limit in prod', 'current');
     await service.edit('pool in dev', 'added');
@@ -160,7 +160,7 @@ test('never shows the value from before its own save, on any page or tab that ha
     }
     expect(await outdated()).toEqual([]);
   } finally {
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
     await tab.close();
   }
 });
@@ -176,7 +176,7 @@ test('shows a restore, a deletion and a new namespace that its node has not appl
   await expect(config.table).toContainText('second');
   await follow(page, paths.history(namespace, 'limit', { to: 1 }));
   await history.restoreButton.click();
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
   try {
     await history.submit.click();
     await expect(history.revision(3)).toBeVisible();
@@ -202,7 +202,7 @@ test('shows a restore, a deletion and a new namespace that its node has not appl
     await config.createNamespace(`${namespace}-new`, 'Made on a lagging node');
     await expect(page.getByRole('main')).toContainText('Made on a lagging node');
   } finally {
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
   }
 });
 
@@ -213,15 +213,15 @@ test('reads from the leader after one click, on every page, until its node has c
   const page = await as('editor', { node: follower, at: paths.service(namespace) });
   const [entry, service, shell] = [new EntryPage(page), new ServicePage(page), new Shell(page)];
   const detour = page.getByText(`Reading from the leader until ${follower} has caught up`);
-  const expectLagsToAgree = async (...places: readonly Locator[]): Promise<void> =>
+  const expectLagsToAgree = async (...locators: readonly Locator[]): Promise<void> =>
     expect(async () => {
       const [lag] = /^[1-9]\d*/.exec((await shell.lag.innerText()).trim()) ?? ['none'];
-      for (const place of places)
-        expect(await place.innerText()).toMatch(new RegExp(`commit lag ${lag}\\b|is ${lag} changes? behind`, 'i'));
+      for (const locator of locators)
+        expect(await locator.innerText()).toMatch(new RegExp(`commit lag ${lag}\\b|is ${lag} changes? behind`, 'i'));
     }).toPass({ timeout: 30_000 });
   const notice = page.getByRole('status').filter({ has: entry.waiting });
   await service.edit('limit in prod', 'current');
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
   try {
     await service.review.click();
     await service.save.click();
@@ -251,7 +251,7 @@ test('reads from the leader after one click, on every page, until its node has c
     expect(await (await page.goto(paths.namespace(prod)))?.text()).toContain('>current<');
     await expect(detour).toBeVisible();
   } finally {
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
   }
   await expect(detour).toHaveCount(0);
   await page.reload();
@@ -268,7 +268,7 @@ test('leaves a chosen node that is behind for the leader', async ({ as, api, nam
   await new Shell(page).readFrom(follower);
   await page.keyboard.press('Escape');
   await expect(entry.freshness).toContainText(follower);
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
   try {
     await entry.replaceValue('new');
     await entry.reviewAndSave();
@@ -278,7 +278,7 @@ test('leaves a chosen node that is behind for the leader', async ({ as, api, nam
     await expect(entry.editor).toHaveText('new');
     await expect(entry.freshness).toContainText(leader);
   } finally {
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
   }
 });
 
@@ -287,7 +287,7 @@ test('takes what one tab has saved as seen by all tabs', async ({ as, api, names
   const { follower, leader } = await api.roles();
   const writer = await as('editor', { node: leader });
   await new EntryPage(writer).open(namespace, 'limit');
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
   try {
     const entry = new EntryPage(writer);
     await entry.replaceValue('new');
@@ -296,10 +296,10 @@ test('takes what one tab has saved as seen by all tabs', async ({ as, api, names
     const other = await as('editor', { node: follower, context: writer.context(), at: paths.entry(namespace, 'limit') });
     const seen = new EntryPage(other);
     await expect(seen.waiting).toBeVisible();
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
     await expect(seen.editor).toHaveText('new');
   } finally {
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
   }
 });
 
@@ -307,14 +307,14 @@ test('shows the commit lag as it grows and shrinks', async ({ as, api, namespace
   const { follower, leader } = await api.roles();
   const page = await as('viewer', { node: leader, at: paths.home });
   const shell = new Shell(page);
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
   try {
     for (let count = 1; count <= 5; count += 1) await api.client.config.put(namespace, 'counter', { value: String(count), type: 'number' });
     // The cluster writes entries of its own meanwhile, such as the use of keys.
     await expect(shell.lag).toHaveText(/(?:[5-9]|\d\d+) changes behind/);
     await expect(shell.node(follower)).toHaveAccessibleName(/(?:[5-9]|\d\d+) changes behind/);
   } finally {
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
   }
   // Quiet again: a word in the bar.
   await expect(shell.lag).toHaveCount(0);

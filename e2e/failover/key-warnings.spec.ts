@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { paths } from '../../components/shell/paths.ts';
-import { pagesAnswer } from '../support/cluster.ts';
+import { untilPagesServed } from '../support/cluster.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
 import { testOnProcesses } from '../support/processes.ts';
 
@@ -32,7 +32,7 @@ test('a backup warns of a key that only memory has, and the cluster is unavailab
   const node = processes.node('n1');
   await node.kill();
   node.start();
-  await expect(async () => pagesAnswer(node)).toPass();
+  await expect(async () => untilPagesServed(node)).toPass();
   await page.goto(paths.cluster);
   await expect(page.getByRole('region', { name: 'Unavailable' })).toContainText('needs a node that has the encryption key');
 });

@@ -17,8 +17,8 @@ test('shows what each mode does on a follower whose applying is paused', async (
   await expect(lab.verdict('The read returned the new value')).toBeVisible();
   await expect(lab.diagram).toBeVisible();
   try {
-    await lab.hold(follower).click();
-    await expect(lab.hold(follower)).not.toBeChecked();
+    await lab.applySwitch(follower).click();
+    await expect(lab.applySwitch(follower)).not.toBeChecked();
 
     await lab.plan(leader, follower, 'eventual');
     await lab.run.click();
@@ -30,12 +30,12 @@ test('shows what each mode does on a follower whose applying is paused', async (
     await lab.plan(leader, follower, 'read-your-writes');
     await lab.run.click();
     await expect(lab.waiting).toContainText(follower);
-    await lab.release(follower).click();
+    await lab.resumeButton(follower).click();
     await expect(lab.verdict('The read returned the new value')).toContainText('until it had applied your write');
 
     // Paused again, with the read forwarded to the leader, which never returns the old value.
-    await lab.hold(follower).click();
-    await expect(lab.hold(follower)).not.toBeChecked();
+    await lab.applySwitch(follower).click();
+    await expect(lab.applySwitch(follower)).not.toBeChecked();
     await lab.plan(leader, follower, 'linearizable');
     await expect(page.getByLabel(/^If the node has not caught up/).getByRole('option', { name: 'let the leader answer' })).toBeDisabled();
     const there = await as('admin', { node: follower, context: page.context(), at: paths.lab });
@@ -45,7 +45,7 @@ test('shows what each mode does on a follower whose applying is paused', async (
     await labThere.run.click();
     await expect(labThere.verdict('The read returned the new value')).toContainText(`the leader, ${leader}, answered instead`);
   } finally {
-    await api.holdApply(follower, false);
+    await api.pauseApply(follower, false);
   }
 });
 
@@ -55,12 +55,12 @@ test('isolates a node and reconnects it, from the page', { tag: '@quick:lab' }, 
   const lab = new LabPage(page);
   await lab.open();
   try {
-    await lab.cut(follower).click();
+    await lab.networkSwitch(follower).click();
     await expect(new Shell(page).strip).toContainText('Degraded');
-    await expect(lab.cut(follower)).not.toBeChecked();
+    await expect(lab.networkSwitch(follower)).not.toBeChecked();
     await lab.undoAll.click();
     await expect(new Shell(page).strip).toContainText('Healthy');
-    await expect(lab.cut(follower)).toBeChecked();
+    await expect(lab.networkSwitch(follower)).toBeChecked();
   } finally {
     await api.cutAll(false);
   }

@@ -31,7 +31,7 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
   test.slow();
   const { follower } = await api.roles();
   const { url } = api.cluster.node(follower);
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
   const applied = async (): Promise<number | undefined> =>
     (await api.status()).groups[0]?.members.find(({ node }) => node === follower)?.appliedIndex;
   const appliedAtStart = await applied();
@@ -196,7 +196,7 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
 
 test('holds, namespaces, shards and members show steps that their node has not applied', async ({ as, api, processes, namespace }) => {
   test.slow();
-  for (const { id } of api.cluster.nodes) await api.holdApply(id, false);
+  for (const { id } of api.cluster.nodes) await api.pauseApply(id, false);
   const { follower, leader } = await api.roles();
   await api.fill(namespace, { region: 'eu' });
   await api.client.policies.put(namespace, { rollout: { paceWrites: true } });
@@ -214,7 +214,7 @@ test('holds, namespaces, shards and members show steps that their node has not a
   } finally {
     view.close();
   }
-  await api.holdApply(follower, true);
+  await api.pauseApply(follower, true);
   await release.click();
   await expect(release).toHaveCount(0);
 

@@ -33,8 +33,8 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
   try {
     const outage = 'Cannot save: 2 of 3 nodes are unreachable';
     await expect(shell.strip).toContainText('Unavailable');
-    for (const place of [settings.unsaved, invite.getByRole('dialog'), request.getByRole('main'), page.getByRole('main')])
-      await expect(place).toContainText(outage);
+    for (const locator of [settings.unsaved, invite.getByRole('dialog'), request.getByRole('main'), page.getByRole('main')])
+      await expect(locator).toContainText(outage);
     await expect(entry.freshness).toHaveText(/^n1 has no leader; values may be (?:outdated|[1-9]\d* s old)/);
     await expect(signIn.getByText('n1 has no leader')).toBeVisible();
     for (const [at, each] of [page, request, settings.page, signIn].entries())

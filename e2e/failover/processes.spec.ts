@@ -5,18 +5,18 @@ import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
-import { GONE, test } from '../support/processes.ts';
+import { NODE_DOWN_ERRORS, test } from '../support/processes.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
-test.use({ tolerated: GONE });
+test.use({ tolerated: NODE_DOWN_ERRORS });
 
 /** Longer than an election and than starting a node on a busy machine. */
 const LONG = { timeout: 60_000 };
 
 /** Starts a node that was killed, and waits until all are well. */
-async function backAgain(processes: RealCluster, id: string): Promise<void> {
+async function restart(processes: RealCluster, id: string): Promise<void> {
   const node = processes.node(id);
-  if (!node.runs) node.start();
+  if (!node.isRunning) node.start();
   await processes.ready([node]);
 }
 
@@ -54,7 +54,7 @@ test('reports the outcome of a save correctly when the leader dies in the middle
     await expect(new Shell(page).strip).toContainText('Degraded');
     await expect(entry.committed).toContainText('on 2 of 3 nodes');
   } finally {
-    await backAgain(processes, leader);
+    await restart(processes, leader);
   }
   await expect(entry.committed).toContainText('on 3 of 3 nodes', LONG);
   expect(await api.entry(namespace, 'limit')).toMatchObject({ value: 'new', revision: 2 });
@@ -87,7 +87,7 @@ test('loses nothing that is typed when the node of its page is killed, and goes 
     await expect(entry.review.getByRole('alert')).toContainText('Check whether it was saved', LONG);
     await expect(entry.diff).toContainText('typed before and while it was gone');
   } finally {
-    await backAgain(processes, leader);
+    await restart(processes, leader);
   }
   await expect(shell.strip).toContainText('live', LONG);
   await entry.settle();

@@ -1,10 +1,10 @@
 import { ShardsPage } from '../pages/shards-page.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
-import { GONE, testOnProcesses } from '../support/processes.ts';
+import { NODE_DOWN_ERRORS, testOnProcesses } from '../support/processes.ts';
 
 const test = testOnProcesses({ nodes: 3 });
-test.use({ tolerated: GONE });
+test.use({ tolerated: NODE_DOWN_ERRORS });
 
 test('shows a move that waits for its target, and cancels it', async ({ as, api, processes, namespace }) => {
   await api.fill(namespace, { pool: 5 });

@@ -6,11 +6,11 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { ShardsPage } from '../pages/shards-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
-import { expectNoSidewaysScroll, expectUsable, expectUsableEverywhere, LOOKS, PHONE } from '../support/appearance.ts';
-import { GONE, test } from '../support/processes.ts';
+import { expectNoSidewaysScroll, expectUsable, expectUsableEverywhere, SCREENS, PHONE } from '../support/appearance.ts';
+import { NODE_DOWN_ERRORS, test } from '../support/processes.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
-test.use({ tolerated: GONE });
+test.use({ tolerated: NODE_DOWN_ERRORS });
 
 /** Time limit for a move on a busy machine. */
 const LONG = { timeout: 60_000 };
@@ -184,7 +184,7 @@ test('has an accessible shards page, on a desktop and on a phone', { tag: '@quic
   await shards.open(NAMESPACE);
   await expect(page.getByText('It matches the route teams/payments.')).toBeVisible();
   await expect(shards.map).toBeVisible();
-  for (const view of LOOKS) {
+  for (const view of SCREENS) {
     await page.setViewportSize(view.viewport);
     await expectUsable(page, view);
   }

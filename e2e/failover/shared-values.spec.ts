@@ -169,7 +169,7 @@ for (const [where, source] of [
     await config.treeFilter.fill(source);
     await config.inTree(source).click();
     await expect(table.cell('broker')).toBeVisible();
-    await api.holdApply(node, true);
+    await api.pauseApply(node, true);
     try {
       await table.edit('broker', 'amqp://new');
       await table.review.click();
@@ -203,6 +203,6 @@ for (const [where, source] of [
       await page.goto(paths.compare(source, consumer));
       await expect(page.getByRole('row', { name: /broker/ })).toContainText('amqp://newamqp://own');
     } finally {
-      await api.holdApply(node, false);
+      await api.pauseApply(node, false);
     }
   });

@@ -3,12 +3,12 @@ import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { pagesAnswer } from '../support/cluster.ts';
+import { untilPagesServed } from '../support/cluster.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
-import { GONE, testOnProcesses } from '../support/processes.ts';
+import { NODE_DOWN_ERRORS, testOnProcesses } from '../support/processes.ts';
 
 const test = testOnProcesses({ nodes: 4, joining: 1 });
-test.use({ tolerated: GONE });
+test.use({ tolerated: NODE_DOWN_ERRORS });
 
 test('the cluster page keeps its events while a member is silent, and names only that member', async ({ as, api, processes }) => {
   const page = await as('admin', { at: paths.cluster });
@@ -36,7 +36,7 @@ test('an open page says that its node is stale, whatever the cause, and recovers
   test.slow();
   const replica = processes.node('n4');
   await processes.addReadReplica(processes.node('n1'), replica);
-  await pagesAnswer(replica);
+  await untilPagesServed(replica);
   const prod = `${namespace}/prod`;
   await api.fill(prod, { limit: 'old' });
   const page = await as('editor', { node: 'n4', at: paths.service(namespace) });

@@ -5,7 +5,7 @@ import { AGENT_ROUTES, type AgentRoute, routeOf } from '../../server/cli/command
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { type RawAnswer, rawRequest } from '../cluster/http.ts';
+import { type RawResponse, rawRequest } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -60,12 +60,12 @@ interface Expected {
   readonly required: string | null;
 }
 
-function valueIn({ text }: RawAnswer): string | undefined {
+function valueIn({ text }: RawResponse): string | undefined {
   const decoded = text.replaceAll(/"Value":"([^"]*)"/g, (_, value: string) => atob(value));
   return /\b(?:good|bad|newer)\b/.exec(decoded)?.[0];
 }
 
-function isStale({ headers }: RawAnswer): boolean {
+function isStale({ headers }: RawResponse): boolean {
   return String(headers['x-confman-replica']).includes('stale=?1') || headers['x-consul-knownleader'] === 'false';
 }
 
@@ -75,7 +75,7 @@ async function stateOf(url: string): Promise<{ readonly state: string; readonly 
 
 async function expectRoutes(url: string, namespace: string, { token, state, served, required }: Expected): Promise<void> {
   const check = async ({ path, shows, headers, method }: Request): Promise<void> => {
-    const send = async (more: Request['headers'] = {}, query = ''): Promise<RawAnswer> =>
+    const send = async (more: Request['headers'] = {}, query = ''): Promise<RawResponse> =>
       rawRequest(url + path.replace('NS', namespace) + query, { method, headers: { ...headers, ...more } });
     const plain = await send();
     expect([path, plain.status, valueIn(plain)]).toEqual([path, method === 'POST' ? 409 : 200, shows === 'value' ? served : undefined]);
@@ -133,7 +133,7 @@ describe.for([RAFT, POSTGRES])('$title', ({ isInstalled, startStore }) => {
     await client.config.put(namespace, 'a', { value: 'first page' });
     // A switch keeps its permit until the application has fetched the values.
     const agents = [await fleet.agent(['--fetch-timeout', '1h']), await fleet.agent(['--fetch-timeout', '1h'])];
-    const read = async (url: string, rest: string): Promise<RawAnswer> => rawRequest(url + REST.replace('NS', namespace) + rest);
+    const read = async (url: string, rest: string): Promise<RawResponse> => rawRequest(url + REST.replace('NS', namespace) + rest);
     await fleet.connected();
     await fleet.start('bad', { stages: [100], bake: 'manual', maxUnavailable: 1 });
     await until('both have accepted the candidate', async () => {

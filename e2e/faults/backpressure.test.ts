@@ -5,7 +5,7 @@ import { type Socket, connect } from 'node:net';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { releaseCluster, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -42,7 +42,7 @@ async function heartbeats(count: number): Promise<void> {
   await until(`${count} heartbeats pass`, async () => (await cluster.metric(follower, name)) >= goal);
 }
 
-async function heldWrite(key: string): Promise<{ readonly old: RawAnswer; readonly put: RawAnswer }> {
+async function writeWhilePaused(key: string): Promise<{ readonly old: RawResponse; readonly put: RawResponse }> {
   const old = await cluster.put(leader, NAMESPACE, key, 'old');
   expect((await cluster.get(follower, NAMESPACE, key, { 'x-confman-min-version': old.token })).json['value']).toBe('old');
   await cluster.lab(follower, { holdApply: true });
@@ -50,7 +50,7 @@ async function heldWrite(key: string): Promise<{ readonly old: RawAnswer; readon
 }
 
 test('sends no request to the leader for reads that wait, and serves all of them at once when it applies', async () => {
-  const { put } = await heldWrite('many');
+  const { put } = await writeWhilePaused('many');
   const rounds = 'confman_raft_read_rounds_total';
   const earlier = await cluster.metric(follower, rounds);
   const headers = { 'x-confman-min-version': put.token, 'x-confman-max-wait': '30s' };
@@ -65,13 +65,13 @@ test('sends no request to the leader for reads that wait, and serves all of them
   expect(before - earlier).toBeLessThan(WAITERS / 4);
 
   await cluster.lab(follower, { holdApply: false });
-  const answers = await Promise.all(reads);
-  expect(new Set(answers.map(({ status, json }) => `${status} ${String(json['value'])}`))).toEqual(new Set(['200 new']));
+  const responses = await Promise.all(reads);
+  expect(new Set(responses.map(({ status, json }) => `${status} ${String(json['value'])}`))).toEqual(new Set(['200 new']));
   await waiting(0);
 });
 
 test('releases reads whose clients have disconnected', async () => {
-  const { put } = await heldWrite('gone');
+  const { put } = await writeWhilePaused('gone');
   const leaving = Array.from({ length: 40 }, () => new AbortController());
   const kinds = [
     { 'x-confman-min-version': put.token, 'x-confman-max-wait': '30s' },
@@ -141,13 +141,13 @@ test('memory does not grow with what clients do not read, and little with how ma
 });
 
 test('ends reads that wait when the node stops, each with a response', async () => {
-  const { put } = await heldWrite('stop');
+  const { put } = await writeWhilePaused('stop');
   const headers = { 'x-confman-min-version': put.token, 'x-confman-max-wait': '30s' };
   const reads = Array.from({ length: 10 }, async () => cluster.get(follower, NAMESPACE, 'stop', headers));
   await waiting(10);
   const ended = follower.terminate();
-  const answers = await Promise.all(reads);
-  expect(new Set(answers.map(({ status, code }) => `${status} ${code}`))).toEqual(new Set(['503 node-stopping']));
+  const responses = await Promise.all(reads);
+  expect(new Set(responses.map(({ status, code }) => `${status} ${code}`))).toEqual(new Set(['503 node-stopping']));
   expect(await ended).toEqual({ code: 0, signal: null });
   follower.start();
   await cluster.ready();

@@ -1,14 +1,14 @@
 /** One order over several groups on real processes whose clocks disagree by seconds. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
 
 /** By the group that leads them, for most of the test: each group has a leader with another clock. */
-const PLACES = [
+const PLACEMENTS = [
   { group: 'default', namespace: 'rest', leader: 'n1' },
   { group: 'g1', namespace: 'one', leader: 'n2' },
   { group: 'g2', namespace: 'two', leader: 'n3' },
@@ -26,17 +26,17 @@ async function lead(group: string, node: string): Promise<void> {
 }
 
 /** A write by somebody who has seen `clock`. */
-async function write(by: NodeProcess, namespace: string, message: string, clock: string | null): Promise<RawAnswer> {
+async function write(by: NodeProcess, namespace: string, message: string, clock: string | null): Promise<RawResponse> {
   return until(`${message} is acknowledged`, async () => {
     const headers = { 'x-confman-max-wait': '20s', 'idempotency-key': message, ...(clock === null ? {} : { 'x-confman-clock': clock }) };
-    const answer = await cluster.put(by, namespace, 'k', message, { headers });
-    if (answer.status >= 300) throw new Error(answer.text);
-    return answer;
+    const response = await cluster.put(by, namespace, 'k', message, { headers });
+    if (response.status >= 300) throw new Error(response.text);
+    return response;
   });
 }
 
-function clockOf(answer: RawAnswer): string {
-  const { 'x-confman-clock': clock = '' } = answer.headers;
+function clockOf(response: RawResponse): string {
+  const { 'x-confman-clock': clock = '' } = response.headers;
   expect(clock).toMatch(/^\d{13}-[0-9a-f]{4}-n[123]$/);
   return clock;
 }
@@ -60,7 +60,7 @@ async function audited(by: NodeProcess, count: number): Promise<readonly string[
 
 beforeAll(async () => {
   cluster = await takeCluster();
-  for (const { group, namespace } of PLACES.slice(1)) {
+  for (const { group, namespace } of PLACEMENTS.slice(1)) {
     await changeRegistry(cluster, '/groups', 'POST', { id: group });
     await changeRegistry(cluster, '/routes', 'PUT', { prefix: namespace, group });
     await movesEnd(cluster, cluster.node('n1'));
@@ -72,7 +72,7 @@ afterAll(async () => {
 });
 
 test('puts a chain of writes over three groups and gateways in its order, the same from every node, with clocks seconds apart', async () => {
-  for (const { group, leader } of PLACES) await lead(group, leader);
+  for (const { group, leader } of PLACEMENTS) await lead(group, leader);
   await cluster.lab(cluster.node('n1'), { clockOffsetMs: 5_000 });
   await cluster.lab(cluster.node('n2'), { clockOffsetMs: -5_000 });
   const chain: string[] = [];
@@ -83,13 +83,13 @@ test('puts a chain of writes over three groups and gateways in its order, the sa
       await cluster.lab(cluster.node('n1'), { clockOffsetMs: -5_000 });
       await cluster.lab(cluster.node('n3'), { clockOffsetMs: 5_000 });
     }
-    const place = PLACES[(at * 2 + Math.floor(at / 3)) % PLACES.length] ?? PLACES[0];
+    const placement = PLACEMENTS[(at * 2 + Math.floor(at / 3)) % PLACEMENTS.length] ?? PLACEMENTS[0];
     const by = cluster.nodes[at % 3] as NodeProcess;
-    const answer = await write(by, place.namespace, `chain ${at}`, clock);
-    const next = clockOf(answer);
+    const response = await write(by, placement.namespace, `chain ${at}`, clock);
+    const next = clockOf(response);
     if (clock !== null) expect(next > clock).toBe(true);
     clock = next;
-    chain.push(String(answer.json['version']));
+    chain.push(String(response.json['version']));
   }
   expect(new Set(chain.map((version) => version.split('=')[0])).size).toBeGreaterThan(2);
   for (const node of cluster.nodes) expect(await audited(node, chain.length)).toEqual(chain.toReversed());
@@ -99,19 +99,19 @@ test('does not follow a node whose clock is an hour ahead', async () => {
   const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
   for (const node of cluster.nodes) await cluster.lab(node, { clockOffsetMs: 0 });
   // A log adopts the timestamps of its own leader, so this node must not lead a group.
-  for (const { group } of PLACES) await lead(group, 'n1');
+  for (const { group } of PLACEMENTS) await lead(group, 'n1');
   const ignored = await cluster.metric(n1, 'confman_clock_ignored_total');
   await cluster.lab(n3, { clockOffsetMs: 3_600_000 });
   await until('its clock was ignored', async () => (await cluster.metric(n1, 'confman_clock_ignored_total')) > ignored);
   for (const [at, by] of [n3, n1, n2, n3].entries()) {
-    const answer = await write(by, 'one', `ahead ${at}`, null);
+    const response = await write(by, 'one', `ahead ${at}`, null);
     // Seconds at most: what the clocks of the test before have left.
-    expect(msOf(clockOf(answer))).toBeLessThan(Date.now() + 60_000);
+    expect(msOf(clockOf(response))).toBeLessThan(Date.now() + 60_000);
   }
   const far = `${Date.now() + 3_600_000}-0000-n3`;
-  const told = await write(n2, 'two', 'far ahead', far);
-  expect(told.headers['x-confman-clock-status']).toBe('ignored');
-  expect(msOf(clockOf(told))).toBeLessThan(Date.now() + 60_000);
+  const withClock = await write(n2, 'two', 'far ahead', far);
+  expect(withClock.headers['x-confman-clock-status']).toBe('ignored');
+  expect(msOf(clockOf(withClock))).toBeLessThan(Date.now() + 60_000);
   await cluster.lab(n3, { clockOffsetMs: 0 });
 });
 

@@ -71,21 +71,21 @@ test('a running client says why it cannot verify a node, and recovers when its C
     client.kill();
     await closed;
   });
-  let said = '';
-  for (const stream of [client.stdout, client.stderr]) stream.on('data', (chunk: Buffer) => (said += chunk.toString()));
-  await until('the program runs', () => said.includes('before'));
+  let output = '';
+  for (const stream of [client.stdout, client.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  await until('the program runs', () => output.includes('before'));
 
   await node.terminate();
-  await until('the outage is logged', () => said.includes('receiving no updates'));
+  await until('the outage is logged', () => output.includes('receiving no updates'));
   install(next.issue('n1'));
   node.spec = { ...node.spec, ca: next.ca };
   node.start();
   await cluster.ready();
   await cluster.put(node, 'shop', 'V', 'after');
-  await until('the certificate is named', () => said.includes('certificate'));
+  await until('the certificate is named', () => output.includes('certificate'));
   writeFileSync(caFile, old.ca + next.ca);
-  await until('the program has the new value', () => /^after$/m.test(said));
-  expect(said).toContain('receiving updates again');
+  await until('the program has the new value', () => /^after$/m.test(output));
+  expect(output).toContain('receiving updates again');
 });
 
 test('an expired certificate or authority is in the status until its files are replaced, without a restart', async () => {

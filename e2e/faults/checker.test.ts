@@ -18,7 +18,7 @@ const read = (call: number, answer: Record<string, unknown>, rest: Record<string
   operation({ op: 'read', mode: 'linearizable', call, answer: { at: call + 1, ...answer }, ...rest });
 
 /** v1, then v2 and w in one batch, a deletion, and one write with an unknown outcome that took effect. */
-function honest(): Evidence {
+function validRun(): Evidence {
   return {
     operations: [
       put('v1', 10, '1:4'),
@@ -100,7 +100,7 @@ const also = (evidence: Evidence, ...records: readonly RecordedOperation[]): Evi
 });
 
 test('finds nothing in a valid run', () => {
-  expect(checkEvidence(honest())).toEqual([]);
+  expect(checkEvidence(validRun())).toEqual([]);
 });
 
 describe('finds', () => {
@@ -195,7 +195,7 @@ describe('finds', () => {
   ];
 
   test.each(mistakes)('%s', (_name, rule, text, change) => {
-    const findings = checkEvidence(change(honest())).filter((finding) => finding.rule === rule);
+    const findings = checkEvidence(change(validRun())).filter((finding) => finding.rule === rule);
     expect(findings.map((finding) => finding.text).join('\n')).toMatch(text);
   });
 });

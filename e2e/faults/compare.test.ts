@@ -39,7 +39,7 @@ describe('replicas', () => {
       nodes.every((node) => node.logged('states-equal').some((line) => String(line['nodes']) === 'n1,n2,n3')),
     );
     await load.end();
-    expect(load.faults).toEqual([]);
+    expect(load.violations).toEqual([]);
 
     const [odd] = cluster.others(await cluster.leader()) as [NodeProcess];
     await odd.terminate();

@@ -42,7 +42,7 @@ describe('the npm client of Consul', () => {
 
   test('sees every last value, and never an older one, while a leader dies and the namespace moves to another group and back', async () => {
     const seen = cluster.nodes.map(() => [] as { readonly value: number; readonly index: number }[]);
-    const faults: string[] = [];
+    const violations: string[] = [];
     const leader = await cluster.leader();
     const [writer = leader] = cluster.others(leader);
     let value = 0;
@@ -51,8 +51,8 @@ describe('the npm client of Consul', () => {
       // Applied once however often it is retried: the outcome of a write to a leader that died is unknown.
       const headers = { 'x-confman-max-wait': '20s', 'idempotency-key': `count ${value}` };
       await until(`${value} is acknowledged`, async () => {
-        const answer = await cluster.put(writer, 'followed', 'count', String(value), { headers });
-        if (answer.status >= 300) throw new Error(answer.text);
+        const response = await cluster.put(writer, 'followed', 'count', String(value), { headers });
+        if (response.status >= 300) throw new Error(response.text);
         return true;
       });
     };
@@ -69,17 +69,17 @@ describe('the npm client of Consul', () => {
         const next = { value: Number(data.Value), index: Number(response.headers['x-consul-index']) };
         const last = seen[at]?.at(-1);
         if (last !== undefined && (next.value < last.value || next.index < last.index))
-          faults.push(`${each.id}: ${JSON.stringify([last, next])}`);
+          violations.push(`${each.id}: ${JSON.stringify([last, next])}`);
         seen[at]?.push(next);
       });
       // The client itself retries a node that is down.
       watch.on('error', () => undefined);
       return watch;
     });
-    const everybodyHas = async (wanted: number): Promise<void> =>
-      until(`every watch has ${wanted}`, async () => {
+    const everybodyHas = async (expected: number): Promise<void> =>
+      until(`every watch has ${expected}`, async () => {
         const last = seen.map((values) => values.at(-1)?.value);
-        if (last.some((each) => each !== wanted)) throw new Error(JSON.stringify(last));
+        if (last.some((each) => each !== expected)) throw new Error(JSON.stringify(last));
         return true;
       }).then(() => undefined);
     try {
@@ -99,6 +99,6 @@ describe('the npm client of Consul', () => {
     } finally {
       for (const watch of watches) watch.end();
     }
-    expect(faults).toEqual([]);
+    expect(violations).toEqual([]);
   });
 });

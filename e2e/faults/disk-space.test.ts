@@ -18,7 +18,7 @@ function bytesIn(folder: string, names = /./): number {
   return files.reduce((sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
-async function alone(...flags: readonly string[]): Promise<readonly [RealCluster, NodeProcess]> {
+async function singleNode(...flags: readonly string[]): Promise<readonly [RealCluster, NodeProcess]> {
   const cluster = await RealCluster.prepare({ nodes: 1, flags });
   onTestFinished(async () => cluster.stop());
   return [cluster, cluster.node('n1')];
@@ -53,7 +53,7 @@ async function deleteAsDocumented(cluster: RealCluster, node: NodeProcess, limit
 }
 
 test('a store at state-bytes-max accepts writes again once the limit is raised, or its entries are deleted', async () => {
-  const [cluster, node] = await alone('--state-bytes-max', '5MiB');
+  const [cluster, node] = await singleNode('--state-bytes-max', '5MiB');
   const isFull = async (): Promise<boolean> => (await cli(cluster, 'status')).out.includes('state-bytes-max');
   await start(cluster, node);
   let count = 0;
@@ -68,26 +68,26 @@ test('a store at state-bytes-max accepts writes again once the limit is raised, 
 });
 
 test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reuses and returns the space of deleted entries', async () => {
-  const [cluster, node] = await alone('--disk-reserve', '64MiB');
+  const [cluster, node] = await singleNode('--disk-reserve', '64MiB');
   const volume = await mountVolume(node, 420);
   onTestFinished(() => volume.close());
   const [log, state, ballast] = [join(volume.path, 'log'), join(volume.path, 'state'), join(volume.path, 'ballast')];
   const freeBytes = (): number => statfsSync(volume.path).bavail * statfsSync(volume.path).bsize;
-  const hasLooked = async (withinBytes = MIB / 4): Promise<boolean> =>
+  const hasMeasured = async (withinBytes = MIB / 4): Promise<boolean> =>
     Math.abs((await cluster.metric(node, 'confman_disk_free_bytes')) - freeBytes()) < withinBytes;
   const hasShortLogs = (): boolean => bytesIn(log) <= 64 * MIB && bytesIn(state, /\.db-wal$/) === 0;
   const leaveFree = async (mebibytes: number): Promise<void> => {
     const bytes = statSync(ballast).size + freeBytes() - mebibytes * MIB;
     if (bytes < statSync(ballast).size) truncateSync(ballast, bytes);
     else appendFileSync(ballast, Buffer.alloc(bytes - statSync(ballast).size));
-    await until('the node has measured', async () => (await hasLooked()) || node.logged('state-shrunk').length > 0);
+    await until('the node has measured', async () => (await hasMeasured()) || node.logged('state-shrunk').length > 0);
   };
   const written: string[] = [];
   /** Writes until a write is refused. @returns whether any was accepted */
   const fill = async (): Promise<boolean> => {
     for (let isFirst = true; ; isFirst = false) {
       // The node measures twice a second, and memory is fast enough to fill so small a reserve in between.
-      await until('the node has measured', async () => hasLooked(8 * MIB));
+      await until('the node has measured', async () => hasMeasured(8 * MIB));
       const key = `k${written.length}`;
       const { status, text } = await cluster.put(node, 'big', key, large(written.length));
       if (status === 507) return !isFirst;
@@ -107,7 +107,7 @@ test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reu
   }
   await until('it stays full with short logs', async () => {
     await fill();
-    return hasShortLogs() && (await hasLooked()) && !(await fill());
+    return hasShortLogs() && (await hasMeasured()) && !(await fill());
   });
   for (const [number, key] of written.entries()) expect((await cluster.get(node, 'big', key)).json['value'] === large(number)).toBe(true);
 
@@ -126,7 +126,7 @@ test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reu
 });
 
 test('the log has a bound in bytes', async () => {
-  const [cluster, node] = await alone('--history-keep', '1/1s');
+  const [cluster, node] = await singleNode('--history-keep', '1/1s');
   await start(cluster, node);
   const folder = join(node.spec.data, 'log');
   const logBytes = (): number =>

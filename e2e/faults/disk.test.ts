@@ -30,7 +30,7 @@ async function expectWiped(node: NodeProcess): Promise<void> {
   expect((await cluster.api(node, '/health', { key: null })).status).toBe(200);
   const read = await cluster.get(node, 'before', '0');
   expect([read.status, read.text]).toEqual([503, expect.stringContaining('wiped') as unknown]);
-  expect(node.runs).toBe(true);
+  expect(node.isRunning).toBe(true);
 }
 
 /** As an operator repairs it: with an empty disk the node replaces itself as a new member. */

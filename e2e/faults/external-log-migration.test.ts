@@ -27,7 +27,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     rmSync(folder, { recursive: true, force: true });
   });
 
-  async function written(cluster: RealCluster, count: number): Promise<Load> {
+  async function writeLoad(cluster: RealCluster, count: number): Promise<Load> {
     const load = Load.begin(cluster, 3);
     await until(`${count} writes are acknowledged`, () => load.acknowledged > count);
     await load.end();
@@ -44,7 +44,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
   test('a cluster goes on in the log of a store, and comes back from there', async () => {
     const own = await takeCluster();
     clusters.push(own);
-    const first = await written(own, 60);
+    const first = await writeLoad(own, 60);
     const key = await newKey(own);
     for (const node of own.nodes) await node.terminate();
 
@@ -56,7 +56,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     clusters.push(shared);
     await expectAllWritten(shared, first);
     for (const node of shared.nodes) expect((await shared.api(node, '/namespaces', { key })).status).toBe(200);
-    const second = await written(shared, 60);
+    const second = await writeLoad(shared, 60);
     await expectAllWritten(shared, second);
 
     const file = join(folder, 'all.confman-backup');
@@ -70,7 +70,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     await back.ready();
     for (const load of [first, second]) await expectAllWritten(back, load);
     expect((await back.api(one(back), '/namespaces', { key })).status).toBe(200);
-    expect((await written(back, 10)).faults).toEqual([]);
+    expect((await writeLoad(back, 10)).violations).toEqual([]);
 
     // The database is lost with its log: another one goes on from what a node has.
     for (const node of shared.nodes) await node.terminate();

@@ -87,7 +87,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
         await until(`${node.id} writes`, async () => (await cluster.put(node, 'shop', node.id, cause)).status < 300);
         await until(
           `${node.id} logs the recovery`,
-          () => node.said.lastIndexOf('store-recovered') > node.said.lastIndexOf(`"msg":"${code}"`),
+          () => node.output.lastIndexOf('store-recovered') > node.output.lastIndexOf(`"msg":"${code}"`),
         );
       }
     },
@@ -110,7 +110,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
 
   test('changes addresses, names, disks and the cluster secret by rolling restarts under load', async () => {
     const load = Load.begin(cluster, 1);
-    load.restMs = 200;
+    load.pauseMs = 200;
     const [one, two] = cluster.nodes as [NodeProcess, NodeProcess];
     const { env } = one.spec;
     const [old = '', next] = [env['CONFMAN_CLUSTER_SECRET'], 'the next secret of the cluster'];

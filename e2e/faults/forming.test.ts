@@ -39,9 +39,9 @@ async function expectOneCluster(formed: RealCluster): Promise<void> {
 async function expectStrangerRefused(formed: RealCluster, node: NodeProcess): Promise<void> {
   const others = formed.others(node);
   const own = `${node.id}=${node.spec.peer}`;
-  const kept = `${node.spec.data}-kept`;
+  const savedData = `${node.spec.data}-kept`;
   await node.terminate();
-  await rename(node.spec.data, kept);
+  await rename(node.spec.data, savedData);
   node.start({ '--initial-cluster': own, '--cluster-name': 'elsewhere' });
   await formed.ready([node]);
   const foreign = await formed.put(node, 'forming', 'k', 'foreign');
@@ -52,12 +52,12 @@ async function expectStrangerRefused(formed: RealCluster, node: NodeProcess): Pr
   await formed.leader(others);
   for (const other of others) {
     expect((await formed.get(other, 'forming', 'k', LINEARIZABLE)).json['value']).toBe('v');
-    const judged = await formed.get(other, 'forming', 'k', { 'x-confman-min-version': foreign.token });
-    expect([judged.status, judged.code]).toEqual([409, expect.stringMatching(/^version-of/) as unknown]);
+    const foreignRead = await formed.get(other, 'forming', 'k', { 'x-confman-min-version': foreign.token });
+    expect([foreignRead.status, foreignRead.code]).toEqual([409, expect.stringMatching(/^version-of/) as unknown]);
   }
   await node.kill();
   await node.wipe();
-  await rename(kept, node.spec.data);
+  await rename(savedData, node.spec.data);
   node.start();
   await formed.ready();
   expect((await formed.get(node, 'forming', 'k', LINEARIZABLE)).json['value']).toBe('v');
@@ -84,11 +84,11 @@ describe('a list of three nodes', () => {
     expect(early.status).toBe(503);
     const list = n2.spec.flags[n2.spec.flags.indexOf('--initial-cluster') + 1] ?? '';
     n2.start({ '--initial-cluster': list.replace(/n3=[^,]+/, 'n3=127.0.0.1:9') });
-    const [said] = await until('n1 refuses', () => {
+    const [logLine] = await until('n1 refuses', () => {
       const lines = n1.logged('forming-refused');
       return lines.length > 0 ? lines : null;
     });
-    expect(said?.['reason']).toMatch(/initial-cluster differs at n2/);
+    expect(logLine?.['reason']).toMatch(/initial-cluster differs at n2/);
     await n2.kill();
   });
 
@@ -127,11 +127,11 @@ test('shows the first key of a cluster that was started without one, also when t
   node.start();
   // The log has the key by then, and nobody has seen it.
   expect((await node.ended()).code).toBe(1);
-  expect(node.said).toContain('EADDRINUSE');
+  expect(node.output).toContain('EADDRINUSE');
   other.close();
   await once(other, 'close');
   node.start();
   await cluster.ready();
-  const key = await until('the key is shown', () => /shown only now: (confman_\S+)/.exec(node.said)?.[1] ?? null);
+  const key = await until('the key is shown', () => /shown only now: (confman_\S+)/.exec(node.output)?.[1] ?? null);
   expect((await cluster.api(node, '/session', { key })).json['role']).toBe('admin');
 });

@@ -1,7 +1,7 @@
 /** Members that come, go and get new disks in a cluster of several groups, some of which are on chosen nodes only. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -24,7 +24,7 @@ afterAll(async () => {
 });
 
 /** Every group that is on all nodes has a leader, and these nodes as voters that have applied all of it. */
-async function expectWhole(seenBy: NodeProcess, voters: readonly string[]): Promise<void> {
+async function expectCaughtUp(seenBy: NodeProcess, voters: readonly string[]): Promise<void> {
   await until(`${voters.join(', ')} vote in every group`, async () => {
     const groups = (await cluster.status(seenBy)).groups.filter(({ id }) => !(id in CHOSEN));
     expect(groups.map(({ id }) => id)).toEqual(['default', ...EVERYWHERE]);
@@ -38,7 +38,7 @@ async function expectWhole(seenBy: NodeProcess, voters: readonly string[]): Prom
 }
 
 /** Retries a change while there is no leader, as an administrator would. */
-async function changed(what: string, change: () => Promise<RawAnswer>): Promise<void> {
+async function retryChange(what: string, change: () => Promise<RawResponse>): Promise<void> {
   await until(what, async () => {
     const { status, text } = await change();
     if (status >= 300) throw new Error(text);
@@ -51,14 +51,14 @@ test('groups are kept when all nodes are killed at once, and follow a node that 
   for (const each of founders) each.start();
   await cluster.ready(founders);
   for (const id of EVERYWHERE) await changeRegistry(cluster, '/groups', 'POST', { id });
-  await expectWhole(node('n3'), ['n1', 'n2', 'n3']);
+  await expectCaughtUp(node('n3'), ['n1', 'n2', 'n3']);
   await Promise.all(founders.map(async (each) => each.kill()));
   for (const each of founders) each.start();
   await cluster.ready(founders);
-  await expectWhole(node('n1'), ['n1', 'n2', 'n3']);
+  await expectCaughtUp(node('n1'), ['n1', 'n2', 'n3']);
   node('n4').start();
-  await changed('n4 is added', async () => cluster.addMember(node('n1'), node('n4')));
-  await expectWhole(node('n2'), ['n1', 'n2', 'n3', 'n4']);
+  await retryChange('n4 is added', async () => cluster.addMember(node('n1'), node('n4')));
+  await expectCaughtUp(node('n2'), ['n1', 'n2', 'n3', 'n4']);
   await cluster.ready();
   expect(await cluster.voters(node('n4'))).toEqual(['n1', 'n2', 'n3', 'n4']);
 });
@@ -73,7 +73,7 @@ describe('with groups on chosen nodes, a cluster', () => {
   });
 
   async function write(group: Chosen, value: string, by: NodeProcess): Promise<void> {
-    await changed(`${group} takes ${value}`, async () =>
+    await retryChange(`${group} takes ${value}`, async () =>
       cluster.put(by, group, 'key', value, { headers: { 'x-confman-max-wait': '10s' } }),
     );
   }
@@ -113,23 +113,23 @@ describe('with groups on chosen nodes, a cluster', () => {
     await write('trio', 'before', node('n4'));
     await node('n2').kill();
     await node('n2').wipe();
-    await changed('n2 is replaced', async () => cluster.addMember(node('n1'), node('n2'), 'n2'));
+    await retryChange('n2 is replaced', async () => cluster.addMember(node('n1'), node('n2'), 'n2'));
     node('n2').start();
     await cluster.ready();
     await votersAre('trio', CHOSEN.trio, node('n1'));
     await write('trio', 'after', node('n4'));
     await expectRead('trio', 'after', node('n2'));
-    await expectWhole(node('n1'), ['n1', 'n2', 'n3', 'n4']);
+    await expectCaughtUp(node('n1'), ['n1', 'n2', 'n3', 'n4']);
     expect(await cluster.voters(node('n1'))).toEqual(['n1', 'n2', 'n3', 'n4']);
   });
 
   test('removes a node from all groups, even from a group of two that the contacted node has no replica of, which still takes writes', async () => {
     await write('pair', 'before', node('n2'));
-    await changed('n4 is removed', async () => cluster.removeMember(node('n2'), 'n4'));
+    await retryChange('n4 is removed', async () => cluster.removeMember(node('n2'), 'n4'));
     expect(await node('n4').ended()).toEqual({ code: EXIT_REMOVED, signal: null });
     await expectRead('pair', 'before', node('n3'));
     await write('pair', 'after', node('n2'));
     await votersAre('pair', ['n1'], node('n1'));
-    await expectWhole(node('n3'), ['n1', 'n2', 'n3']);
+    await expectCaughtUp(node('n3'), ['n1', 'n2', 'n3']);
   });
 });

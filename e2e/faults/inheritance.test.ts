@@ -8,7 +8,7 @@ import { startAgent } from '../../server/cli/commands/applications/agent/testing
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import type { View } from '../../lib/client/view/view.ts';
 import { inUse } from '../../server/cli/commands/applications/subscription/usage.ts';
-import { compareWithModel, linkMany, routesWith } from '../../server/features/inheritance/testing/acceptance.ts';
+import { compareWithModel, linkMany, routesExposing } from '../../server/features/inheritance/testing/acceptance.ts';
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { confman } from '../cluster/cli.ts';
@@ -22,7 +22,7 @@ import { CLI } from '../rollouts/fleet.ts';
 const SOURCE = 'shared/prod';
 const [CART, SEARCH, WEB, OWN] = ['cart/prod', 'search/prod', 'web/prod', 'own/prod'] as const;
 
-let bed: TestWorkspace;
+let workspace: TestWorkspace;
 let cluster: RealCluster;
 let viewerKey: string;
 
@@ -30,10 +30,10 @@ const node = (at = 0): NodeProcess => cluster.nodes[at] as NodeProcess;
 const envOf = (key = cluster.adminKey, at = 0): Record<string, string> => ({ CONFMAN_ENDPOINT: node(at).url, CONFMAN_KEY: key });
 const clientOf = (key = cluster.adminKey, at = 0): ConfmanClient =>
   createClient({ endpoints: [node(at).url], key, onNotice: () => undefined });
-const keyFlags = (): readonly string[] => ['--encryption-key-file', join(bed.cwd, 'keys')];
+const keyFlags = (): readonly string[] => ['--encryption-key-file', join(workspace.cwd, 'keys')];
 
 async function cli(...argv: string[]): Promise<string> {
-  const { code, stdout, stderr } = await bed.run(argv, { env: envOf() });
+  const { code, stdout, stderr } = await workspace.run(argv, { env: envOf() });
   return `${code === 0 ? 'ok' : 'refused'} ${stdout}${stderr}`;
 }
 
@@ -44,8 +44,8 @@ async function ok(...argv: string[]): Promise<string> {
 }
 
 async function start(store: Store | undefined): Promise<void> {
-  bed = new TestWorkspace();
-  const keyId = /\b[0-9a-f]{16}\b/.exec((await confman(['encryption', 'keygen', join(bed.cwd, 'keys')])).out)?.[0] ?? '';
+  workspace = new TestWorkspace();
+  const keyId = /\b[0-9a-f]{16}\b/.exec((await confman(['encryption', 'keygen', join(workspace.cwd, 'keys')])).out)?.[0] ?? '';
   if (store !== undefined) await confman(['log', 'create', '--log', store.url], { CONFMAN_LOG_PASSWORD: STORE_PASSWORD });
   cluster = await RealCluster.start({ log: store?.url, flags: keyFlags() });
   await until('values are encrypted', async () => ok('encryption', 'activate', keyId, '--yes'));
@@ -64,7 +64,7 @@ async function start(store: Store | undefined): Promise<void> {
 }
 
 /** Stops the last node from applying. It must lead no group, or no write would finish. */
-async function holdLate(): Promise<void> {
+async function pauseLateNode(): Promise<void> {
   await until('n3 leads no group', async () => {
     const led = (await cluster.status(node())).groups.filter(({ leader }) => leader === node(2).id);
     for (const { id } of led) await clientOf().cluster.transferLeader(id, node().id);
@@ -77,7 +77,7 @@ async function holdLate(): Promise<void> {
 function run(namespace: string, at: number): () => string {
   const program = ['sh', '-c', 'echo "$V"; [ "$V" != bad ] && exec cat'];
   const flags = ['-n', namespace, '--service', 'app', '--name', `app-${at}`, '--min-uptime', '1s', '--no-state'];
-  const env = { PATH: process.env['PATH'], HOME: bed.cwd, ...envOf(viewerKey, at % 3) } as unknown as NodeJS.ProcessEnv;
+  const env = { PATH: process.env['PATH'], HOME: workspace.cwd, ...envOf(viewerKey, at % 3) } as unknown as NodeJS.ProcessEnv;
   const child = spawn(process.execPath, [CLI, 'run', ...flags, '--', ...program], { env, stdio: ['pipe', 'pipe', 'ignore'] });
   onTestFinished(() => void child.kill());
   let output = '';
@@ -92,7 +92,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
     afterAll(async () => {
       await cluster.stop();
       await store?.remove();
-      bed.remove();
+      workspace.remove();
     });
 
     test('a token of the source holds at a lagging node, across a move and a change of leader', async () => {
@@ -110,7 +110,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
         });
       for (const [at, event] of [lead('n1'), ...(store === undefined ? [move] : []), lead('n2')].entries()) {
         await event();
-        await holdLate();
+        await pauseLateNode();
         const value = `v${at}`;
         const token = (await clientOf().config.put(SOURCE, 'v', { value })).meta.token ?? '';
         const headers = { 'x-confman-min-version': token, 'x-confman-max-wait': '30s' };
@@ -185,7 +185,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
       expect(await ok('promote', CART, 'cart/dev', '--yes')).toContain('promoted only when named; skipped: v');
       expect((await fetch(`${node().url}/v1/kv/${CART}/v`, { headers: { 'x-consul-token': viewerKey } })).status).toBe(404);
 
-      const agent = await startAgent(bed.cwd, envOf(viewerKey, 1), ['-n', OWN]);
+      const agent = await startAgent(workspace.cwd, envOf(viewerKey, 1), ['-n', OWN]);
       onTestFinished(async () => void (await agent.stop()));
       const path = `/api/v1/namespaces/${encodeURIComponent(OWN)}/resolved`;
       const texts = await Promise.all(
@@ -194,10 +194,10 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
         ),
       );
       expect(texts).toEqual([expect.stringContaining('"overrides":["shared/prod"]'), texts[0]]);
-      writeFileSync(join(bed.cwd, 'own.json'), '{"port":"81"}');
+      writeFileSync(join(workspace.cwd, 'own.json'), '{"port":"81"}');
       expect(await ok('apply', 'own.json', '-n', OWN, '--prune', '--yes')).toContain('~ v (text, own -> shared/prod): "80" -> "better"');
       expect(await (await fetch(`${agent.url}/v1/kv/${OWN}/v?raw&consistent`)).text()).toBe('better');
-      writeFileSync(join(bed.cwd, 'shared.json'), '{"v":"planned"}');
+      writeFileSync(join(workspace.cwd, 'shared.json'), '{"v":"planned"}');
       expect(await ok('plan', 'shared.json', '-n', SOURCE)).toMatch(/Reaches 3 inheriting namespaces[^]*own\/prod: 1 instance/);
     });
 
@@ -207,7 +207,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
       await policies.put('needy/prod', { inherits: [SOURCE], required: ['v', 'port'] });
       onTestFinished(async () => void (await policies.delete('needy/prod')));
       const plan = async (content: object): Promise<string> => {
-        writeFileSync(join(bed.cwd, 'needy.json'), JSON.stringify(content));
+        writeFileSync(join(workspace.cwd, 'needy.json'), JSON.stringify(content));
         return cli('plan', 'needy.json', '-n', 'needy/prod', '--prune', '--read-only');
       };
       expect(await plan({ name: 'own', v: 'own' })).toMatch(/^refused[^]*requires port[^]*required-key/);
@@ -236,8 +236,8 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
 
     test('views and reads at a lagging node equal a plain merge, through changes of leader', async () => {
       expect.hasAssertions();
-      const hold = async () => {
-        await holdLate();
+      const pause = async () => {
+        await pauseLateNode();
         return async () => cluster.lab(node(2), { holdApply: false });
       };
       const leaders = ['n1', 'n2', 'n1'];
@@ -245,7 +245,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
         const id = leaders.shift() ?? '';
         return until(`${id} leads`, async () => clientOf().cluster.transferLeader('default', id));
       };
-      const late = { url: node(2).url, key: cluster.adminKey, client: clientOf(undefined, 2), hold, disturb };
+      const late = { url: node(2).url, key: cluster.adminKey, client: clientOf(undefined, 2), pause, disturb };
       await compareWithModel(clientOf(), { ...late, waiters: async () => cluster.metric(node(2), 'confman_read_waiters') }, 1);
     });
 
@@ -256,12 +256,12 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
       await policies.put('shared', { sharedWith: ['shop', 'many'] });
       await policies.put('shop', { inherits: ['shared'] });
       const viewer = { url: node().url, key: (await keys.create({ name: 'shop', role: 'viewer', scope: ['shop'] })).data.secret ?? '' };
-      expect([await routesWith(viewer, 'now-marker'), await routesWith(viewer, 'past-marker')]).toEqual([
+      expect([await routesExposing(viewer, 'now-marker'), await routesExposing(viewer, 'past-marker')]).toEqual([
         ['compareNamespaces', 'getResolved', 'listInherited'],
         [],
       ]);
       await policies.delete('shop');
-      expect(await routesWith(viewer, 'now-marker')).toEqual([]);
+      expect(await routesExposing(viewer, 'now-marker')).toEqual([]);
     });
 
     test('with 500 consumers, a write to the source is one log entry', async () => {
@@ -282,7 +282,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
       await ok('backup', 'all.confman-backup');
       await cluster.stop();
       cluster = await RealCluster.prepare({ nodes: 1, adminKey: cluster.adminKey, flags: keyFlags() });
-      expect((await confman(['restore-backup', join(bed.cwd, 'all.confman-backup'), ...node().spec.flags])).code).toBe(0);
+      expect((await confman(['restore-backup', join(workspace.cwd, 'all.confman-backup'), ...node().spec.flags])).code).toBe(0);
       node().start();
       await cluster.ready();
       const view = await clientOf(viewerKey).subscribe(WEB);

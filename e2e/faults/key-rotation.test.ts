@@ -27,10 +27,10 @@ async function service() {
       await closed;
     };
     onTestFinished(stop);
-    let said = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (said += chunk.toString()));
+    let output = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
     const runsWith = async (value: string) =>
-      until(`the program runs with ${value}`, () => said.includes(`V=${value}\n`) || expect.unreachable(said));
+      until(`the program runs with ${value}`, () => output.includes(`V=${value}\n`) || expect.unreachable(output));
     return { stop, runsWith };
   };
   const settings = join(cluster.folder, 'confman', 'settings');

@@ -53,12 +53,12 @@ test('serves no stale value as current after it was paused', async () => {
   const leader = await successor();
   const token = await written(leader, 'k', 'second');
   // These requests wait in its sockets during the pause, so it handles them first.
-  const asked = Array.from({ length: 20 }, async () => cluster.get(old, namespace, 'k', LINEARIZABLE));
+  const queuedReads = Array.from({ length: 20 }, async () => cluster.get(old, namespace, 'k', LINEARIZABLE));
   const write = cluster.put(old, namespace, 'by-old', 'v', { headers: { 'x-confman-max-wait': '3s', 'idempotency-key': 'by-old' } });
   old.resume();
   const more = Array.from({ length: 20 }, async () => cluster.get(old, namespace, 'k', LINEARIZABLE));
-  for (const answer of await Promise.all([...asked, ...more])) {
-    if (answer.status !== 503) expect([answer.status, answer.json['value']]).toEqual([200, 'second']);
+  for (const response of await Promise.all([...queuedReads, ...more])) {
+    if (response.status !== 503) expect([response.status, response.json['value']]).toEqual([200, 'second']);
   }
   // A deposed leader acknowledges nothing of its own: either the new one took it, or nobody did.
   const { status, token: own } = await write;
@@ -80,10 +80,10 @@ test('goes on reading and stops writing when the majority is lost', async () => 
   const later = await cluster.put(old, namespace, 'never', 'v', { headers: { 'x-confman-max-wait': '1s' } });
   expect([later.status, later.headers['retry-after']]).toEqual([503, expect.stringMatching(/^\d+$/) as unknown]);
 
-  for (const wanted of [{}, { 'x-confman-min-version': token }]) {
+  for (const readHeaders of [{}, { 'x-confman-min-version': token }]) {
     const read = await until('it calls itself stale', async () => {
-      const answer = await cluster.get(old, namespace, 'k', wanted);
-      return answer.headers['x-confman-replica']?.includes(';stale=?1') === true ? answer : null;
+      const response = await cluster.get(old, namespace, 'k', readHeaders);
+      return response.headers['x-confman-replica']?.includes(';stale=?1') === true ? response : null;
     });
     expect([read.status, read.json['value'], read.headers['x-confman-replica']?.includes(';lag=')]).toEqual([200, 'v', false]);
   }

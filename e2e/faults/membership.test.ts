@@ -3,7 +3,7 @@ import { cp } from 'node:fs/promises';
 import { afterEach, beforeEach, expect, onTestFailed, test } from 'vitest';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -19,7 +19,7 @@ const SHOWN_MAX = 6_000;
 beforeEach(() => {
   cluster = null;
   onTestFailed(() => {
-    for (const { id, said } of cluster?.nodes ?? []) console.error(`${id} said at last:\n${said.slice(-SHOWN_MAX)}`);
+    for (const { id, output } of cluster?.nodes ?? []) console.error(`${id} said at last:\n${output.slice(-SHOWN_MAX)}`);
   });
 });
 afterEach(async () => {
@@ -27,7 +27,7 @@ afterEach(async () => {
 });
 
 /** Retries a change, as an administrator would, if a leader was just elected or the response was lost. */
-async function ask(what: string, change: () => Promise<{ readonly status: number; readonly text: string }>): Promise<void> {
+async function retryChange(what: string, change: () => Promise<{ readonly status: number; readonly text: string }>): Promise<void> {
   await until(what, async () => {
     const { status, text } = await change();
     if (status === 503) throw new Error(text);
@@ -37,10 +37,10 @@ async function ask(what: string, change: () => Promise<{ readonly status: number
 }
 
 /** Returns the response to a change once there is a leader to decide on it. */
-async function answered(what: string, change: () => Promise<RawAnswer>): Promise<RawAnswer> {
+async function leaderResponse(what: string, change: () => Promise<RawResponse>): Promise<RawResponse> {
   return until(what, async () => {
-    const answer = await change();
-    return answer.status === 503 ? null : answer;
+    const response = await change();
+    return response.status === 503 ? null : response;
   });
 }
 
@@ -52,10 +52,10 @@ async function expectVoters(real: RealCluster, seenBy: NodeProcess, names: reado
 async function expectRemoved(node: NodeProcess): Promise<void> {
   const why = new RegExp(`${node.id} was removed from the cluster`);
   expect(await node.ended()).toEqual({ code: EXIT_REMOVED, signal: null });
-  expect(node.said).toMatch(why);
+  expect(node.output).toMatch(why);
   node.start();
   expect(await node.ended()).toEqual({ code: EXIT_REMOVED, signal: null });
-  expect(node.said).toMatch(why);
+  expect(node.output).toMatch(why);
 }
 
 async function waitsFor(node: NodeProcess, detail: RegExp): Promise<void> {
@@ -81,15 +81,15 @@ test('grows from one node to three and shrinks to one while clients write, and l
   n2.start();
   await waitsFor(n2, /n2 is not a member of this cluster yet/);
   expect((await real.api(n2, '/cluster', {})).status).toBe(503);
-  await ask('n2 is added', async () => real.addMember(n1, n2));
+  await retryChange('n2 is added', async () => real.addMember(n1, n2));
   n3.start({ '--cluster-secret': 'a-secret-of-somewhere-else' });
   await waitsFor(n3, /n3 does not know the secret of this cluster/);
   await n3.kill();
   await expectVoters(real, n1, ['n1', 'n2']);
 
-  await ask('n3 is added', async () => real.addMember(n2, n3));
-  expect((await answered('n3 is added once', async () => real.addMember(n1, n3))).status).toBe(200);
-  const taken = await answered('n2 is taken', async () =>
+  await retryChange('n3 is added', async () => real.addMember(n2, n3));
+  expect((await leaderResponse('n3 is added once', async () => real.addMember(n1, n3))).status).toBe(200);
+  const taken = await leaderResponse('n2 is taken', async () =>
     real.api(n1, '/cluster/members', { method: 'POST', body: { id: 'n2', peer: '127.0.0.1:9', url: 'http://127.0.0.1:9' } }),
   );
   expect([taken.status, taken.code]).toEqual([409, 'member-exists']);
@@ -103,16 +103,16 @@ test('grows from one node to three and shrinks to one while clients write, and l
   const leader = await real.leader();
   const [cut, last] = real.others(leader) as [NodeProcess, NodeProcess];
   await real.lab(cut, { dropPeers: [leader.id, last.id] });
-  await ask('the one that is cut off is removed', async () => real.removeMember(leader, cut.id));
+  await retryChange('the one that is cut off is removed', async () => real.removeMember(leader, cut.id));
   await expectVoters(real, leader, [leader.id, last.id]);
   await real.lab(cut, { dropPeers: [] });
   await expectRemoved(cut);
 
   // The request goes to another node, because the removed one may exit before it responds.
-  await ask('the leader is removed', async () => real.removeMember(last, leader.id));
+  await retryChange('the leader is removed', async () => real.removeMember(last, leader.id));
   await expectRemoved(leader);
   await expectVoters(real, last, [last.id]);
-  const none = await answered('the last one answers', async () => real.removeMember(last, last.id));
+  const none = await leaderResponse('the last one answers', async () => real.removeMember(last, last.id));
   expect([none.status, none.code]).toEqual([409, 'last-voter']);
 
   await load.end();
@@ -126,19 +126,19 @@ test('replaces a killed and wiped node in one change, and lets its old disk neve
   const load = Load.begin(real, 3);
   const leader = await real.leader();
   const [lost, other] = real.others(leader) as [NodeProcess, NodeProcess];
-  const alive = await answered('it is alive', async () => real.addMember(leader, lost, lost.id));
+  const alive = await leaderResponse('it is alive', async () => real.addMember(leader, lost, lost.id));
   expect([alive.status, alive.code]).toEqual([409, 'member-alive']);
 
   await lost.kill();
-  const kept = `${lost.spec.data}-old`;
-  await cp(lost.spec.data, kept, { recursive: true });
+  const oldData = `${lost.spec.data}-old`;
+  await cp(lost.spec.data, oldData, { recursive: true });
   await lost.wipe();
-  const risky = await answered('the other one is needed', async () => real.removeMember(leader, other.id));
+  const risky = await leaderResponse('the other one is needed', async () => real.removeMember(leader, other.id));
   expect([risky.status, risky.code]).toEqual([409, 'quorum-at-risk']);
   // Started with its usual flags, it may not return under the old identity. Once it is replaced, it joins by itself.
   lost.start();
   await until('it is refused', () => lost.logged('wiped-node').length > 0);
-  await ask('it is replaced', async () => real.addMember(leader, lost, lost.id));
+  await retryChange('it is replaced', async () => real.addMember(leader, lost, lost.id));
   await expectVoters(real, leader, ['n1', 'n2', 'n3']);
   await real.ready();
   const [added, removed] = await Promise.all(['member.added', 'member.removed'].map(async (action) => lastAudited(real, leader, action)));
@@ -146,12 +146,12 @@ test('replaces a killed and wiped node in one change, and lets its old disk neve
 
   await lost.terminate();
   await lost.wipe();
-  await cp(kept, lost.spec.data, { recursive: true });
+  await cp(oldData, lost.spec.data, { recursive: true });
   lost.start();
   await expectRemoved(lost);
 
   // The replacement is lost with the second disk, and is abandoned.
-  await ask('the lost one is removed', async () => real.removeMember(leader, lost.id));
+  await retryChange('the lost one is removed', async () => real.removeMember(leader, lost.id));
   await load.end();
   await expectAllWritten(real, load, [leader, other]);
 });

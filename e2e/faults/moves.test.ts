@@ -26,8 +26,8 @@ test('takes a namespace to another group and back under load, and loses nothing 
   const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
   for (let i = 0; i < 40; i += 1) expect((await cluster.put(n1, 'teams/a', `k${i}`, `v${i}`)).status).toBe(201);
   const created = await until('the level has risen', async () => {
-    const answer = await cluster.api(n2, '/cluster/groups', { method: 'POST', body: { id: 'g' } });
-    return answer.status < 300 ? answer : null;
+    const response = await cluster.api(n2, '/cluster/groups', { method: 'POST', body: { id: 'g' } });
+    return response.status < 300 ? response : null;
   });
   expect(created.json).toMatchObject({ epoch: 1 });
 
@@ -36,11 +36,11 @@ test('takes a namespace to another group and back under load, and loses nothing 
   const client = async (): Promise<void> => {
     for (let i = 0; !load.signal.aborted; i += 1) {
       const node = cluster.nodes[i % 3] as NodeProcess;
-      if (!node.runs) continue;
-      const answer = await cluster
+      if (!node.isRunning) continue;
+      const response = await cluster
         .put(node, 'teams/a', 'counter', `${i}`, { headers: { 'x-confman-max-wait': '20s' }, timeoutMs: 25_000 })
         .catch(() => null);
-      if (answer !== null && answer.status < 300) written.push(`${answer.json['revision'] as number}:${i}`);
+      if (response !== null && response.status < 300) written.push(`${response.json['revision'] as number}:${i}`);
     }
   };
   const writing = client();
@@ -83,16 +83,16 @@ test('takes a namespace to another group and back under load, and loses nothing 
   let checked = 0;
   for (const one of written) {
     const [revision, value] = one.split(':') as [string, string];
-    const kept = history.get(Number(revision));
-    if (kept === undefined) continue;
-    expect(kept).toBe(value);
+    const retained = history.get(Number(revision));
+    if (retained === undefined) continue;
+    expect(retained).toBe(value);
     checked += 1;
   }
   expect(checked).toBeGreaterThan(5);
 });
 
 test('ends a group that nothing is routed to, also when the driver dies, and finds its history afterwards', async () => {
-  for (const node of cluster.nodes) if (!node.runs) node.start();
+  for (const node of cluster.nodes) if (!node.isRunning) node.start();
   await cluster.ready();
   const audit = async (node: NodeProcess): Promise<readonly { readonly id: string; readonly group: string }[]> => {
     const { status, json, text } = await cluster.api(node, '/audit?namespace=teams%2Fa&limit=1000&consistency=linearizable');
@@ -102,8 +102,8 @@ test('ends a group that nothing is routed to, also when the driver dies, and fin
   const [n1] = cluster.nodes as [NodeProcess];
   const before = await audit(n1);
   expect(before.filter(({ group }) => group === 'g').length).toBeGreaterThan(5);
-  const asked = await cluster.api(n1, '/cluster/groups/g', { method: 'DELETE' });
-  expect([asked.status, asked.text]).toEqual([200, asked.text]);
+  const deletion = await cluster.api(n1, '/cluster/groups/g', { method: 'DELETE' });
+  expect([deletion.status, deletion.text]).toEqual([200, deletion.text]);
   const leader = await cluster.leader();
   await leader.kill();
   leader.start();

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest
 import { entryPath, namespacePath } from '../../lib/contract/api-paths.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { SHORT_LOG, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -57,7 +57,7 @@ function cutOff(node: NodeProcess): void {
 }
 
 /** Lets time pass without a clock: waits until the node has received `count` more messages. */
-async function heardMore(node: NodeProcess, count: number): Promise<void> {
+async function receivedMore(node: NodeProcess, count: number): Promise<void> {
   const goal = (await cluster.metric(node, RECEIVED)) + count;
   await until(`${node.id} hears ${count} more messages`, async () => (await cluster.metric(node, RECEIVED)) >= goal);
 }
@@ -71,7 +71,7 @@ test('needs no election when two followers do not reach each other', async () =>
   const before = await term(leader);
   cluster.network.cut(a.id, b.id);
   cluster.network.cut(b.id, a.id);
-  await heardMore(leader, 60);
+  await receivedMore(leader, 60);
   for (const node of [a, b, leader]) await acknowledged(node, 'k', `by ${node.id}`);
   for (const node of [a, b]) {
     expect((await cluster.get(node, namespace, 'k', LINEARIZABLE)).json['value']).toBe(`by ${leader.id}`);
@@ -88,7 +88,7 @@ test('goes on when the leader loses one follower, which disturbs nobody and serv
   // It stands for election again and again, and the one that hears the leader grants nothing.
   await until('the follower has lost its leader', async () => (await cluster.metric(a, 'confman_raft_has_leader')) === 0);
   const token = await acknowledged(b, 'k', 'new');
-  await heardMore(leader, 40);
+  await receivedMore(leader, 40);
   expect([await term(leader), (await cluster.leader([leader, b])).id]).toEqual([before, leader.id]);
   const short = { 'x-confman-max-wait': '500ms' };
   const linearizable = await cluster.get(a, namespace, 'k', { ...LINEARIZABLE, ...short });
@@ -121,12 +121,12 @@ test('shows the last acknowledged write at every node right after the leader die
     await acknowledged(old, 'k', `round ${round}`);
     await old.kill();
     // The reads are sent before there is a new leader, so the first responses come from one that has just been elected.
-    const asked = cluster
+    const reads = cluster
       .others(old)
       .flatMap((node) => Array.from({ length: 10 }, async () => cluster.get(node, namespace, 'k', LINEARIZABLE)));
-    const answers = await Promise.all(asked);
-    for (const { status, json } of answers) if (status !== 503) expect([status, json['value']]).toEqual([200, `round ${round}`]);
-    expect(answers.some(({ status }) => status === 200)).toBe(true);
+    const responses = await Promise.all(reads);
+    for (const { status, json } of responses) if (status !== 503) expect([status, json['value']]).toEqual([200, `round ${round}`]);
+    expect(responses.some(({ status }) => status === 200)).toBe(true);
     old.start();
     await cluster.ready();
   }
@@ -141,8 +141,8 @@ test('reads nothing stale through a follower whose two connections have differen
     // Written through the others, so the follower learns of it only by what is delayed.
     const token = await acknowledged(round % 2 === 0 ? leader : b, 'k', `round ${round}`);
     const kinds = [LINEARIZABLE, { 'x-confman-min-version': token, 'x-confman-max-wait': '20s' }];
-    for (const answer of await Promise.all(kinds.map(async (headers) => cluster.get(a, namespace, 'k', headers))))
-      expect([answer.status, answer.json['value']]).toEqual([200, `round ${round}`]);
+    for (const response of await Promise.all(kinds.map(async (headers) => cluster.get(a, namespace, 'k', headers))))
+      expect([response.status, response.json['value']]).toEqual([200, `round ${round}`]);
   }
 });
 
@@ -173,8 +173,8 @@ test('installs a snapshot over a log that has diverged', async () => {
   expect([read.status, String(read.json['value']).length]).toEqual([200, 10_000]);
   expect(await cluster.metric(leader, 'confman_raft_snapshots_installed_total')).toBeGreaterThan(installed);
   for (const node of cluster.nodes) {
-    const gone = await cluster.get(node, namespace, 'lost-0', { 'x-confman-min-version': token, 'x-confman-max-wait': '20s' });
-    expect([node.id, gone.status]).toEqual([node.id, 404]);
+    const lostRead = await cluster.get(node, namespace, 'lost-0', { 'x-confman-min-version': token, 'x-confman-max-wait': '20s' });
+    expect([node.id, lostRead.status]).toEqual([node.id, 404]);
   }
   await expectEqualContents(cluster.nodes);
 });
@@ -206,14 +206,14 @@ test('drops history and audit events of long ago through the log, on every repli
   const headers = { 'idempotency-key': `${namespace} late` };
   const late = await cluster.put(leader, namespace, 'late', 'v', { headers });
   expect(late.status).toBe(201);
-  const list = async (node: NodeProcess, path: string): Promise<RawAnswer> =>
+  const list = async (node: NodeProcess, path: string): Promise<RawResponse> =>
     cluster.api(node, path, { headers: { 'x-confman-min-version': late.token, 'x-confman-max-wait': '20s' } });
   const audited = async (node: NodeProcess): Promise<string> => {
     const { json } = await list(node, `${namespacePath(namespace)}/audit?limit=1000`);
     return (json['items'] as readonly { readonly key: string }[]).map(({ key }) => key).join();
   };
-  const gone = 'only what was done after that day is left in the audit log';
-  await until(gone, async () => (await audited(leader)) === 'late', RETENTION_MS_MAX);
+  const condition = 'only what was done after that day is left in the audit log';
+  await until(condition, async () => (await audited(leader)) === 'late', RETENTION_MS_MAX);
   // Records of requests are kept a day and ten thousand requests: this one is among them.
   const again = await cluster.put(a, namespace, 'late', 'v', { headers });
   expect([again.headers['idempotent-replayed'], again.version]).toEqual(['true', late.version]);

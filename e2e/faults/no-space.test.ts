@@ -61,8 +61,9 @@ test('a snapshot that does not fit on its sender or receiver is refused, and arr
   await until('n2 is added', async () => (await cluster.api(n1, '/cluster/members', { method: 'POST', body })).status < 300);
   n2.start();
   const refused = async (whose: string): Promise<void> => {
-    const says = ({ error }: Readonly<Record<string, unknown>>): boolean => String(error).includes(`free disk space on the ${whose}`);
-    await until(`the ${whose} refuses`, () => n1.logged('snapshot-not-sent').some(says));
+    const reportsNoSpace = ({ error }: Readonly<Record<string, unknown>>): boolean =>
+      String(error).includes(`free disk space on the ${whose}`);
+    await until(`the ${whose} refuses`, () => n1.logged('snapshot-not-sent').some(reportsNoSpace));
     expect((await cluster.put(n1, 'small', whose, 'v')).status).toBe(201);
   };
 
@@ -88,12 +89,12 @@ test('a backup that does not fit deletes no older one, leaves nothing behind, an
   await writeLarge(cluster, node, 4);
   // Three fit, and five are taken.
   for (let round = 0; round < 5; round++) expect(await backup()).toMatchObject({ code: 0 });
-  const kept = readdirSync(path);
-  expect(kept).toHaveLength(2);
+  const retained = readdirSync(path);
+  expect(retained).toHaveLength(2);
   await writeLarge(cluster, node, 4);
   expect(await backup()).toMatchObject({ code: 1, err: expect.stringContaining('delete the oldest backups') as string });
-  expect(readdirSync(path)).toEqual(kept);
-  rmSync(join(path, kept.toSorted()[0] ?? ''));
+  expect(readdirSync(path)).toEqual(retained);
+  rmSync(join(path, retained.toSorted()[0] ?? ''));
   expect(await backup()).toMatchObject({ code: 0 });
 });
 
@@ -114,7 +115,7 @@ test('a kill during a shrink loses nothing, and leaves no file behind', async ()
   const deleted: string[] = [];
   /** Below the reserve, deletes are the only writes. */
   const deleteWhileItRuns = async (): Promise<void> => {
-    while (node.runs) {
+    while (node.isRunning) {
       const key = keys.at(-1) ?? 'none';
       const { status } = await cluster.api(node, entryPath('small', key), { method: 'DELETE' }).catch(() => ({ status: 0 }));
       if (status === 200) deleted.push(key);
@@ -134,7 +135,7 @@ test('a kill during a shrink loses nothing, and leaves no file behind', async ()
       if (file !== live && name.test(file ?? '')) void node.kill();
     });
     node.start(short());
-    await until('it listens', () => !node.runs || node.logged('listening').length > 0);
+    await until('it listens', () => !node.isRunning || node.logged('listening').length > 0);
     await deleteWhileItRuns();
     watcher.close();
     await once(watcher, 'close');
@@ -182,7 +183,7 @@ test.runIf(hasPostgres)(
     await until('the status names the full node', hasFullNode);
     await writeLarge(cluster, n2, 20);
     expect(await n1.ended()).toMatchObject({ code: 1 });
-    expect(n1.said).toContain('writing the state failed');
+    expect(n1.output).toContain('writing the state failed');
 
     volume.free();
     n1.start();

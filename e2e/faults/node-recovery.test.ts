@@ -42,9 +42,9 @@ test('refuses a second process on the same data, with a message', async () => {
   try {
     second.start();
     const ending = await second.ended();
-    expect([ending.code, second.said]).toEqual([1, expect.stringMatching(/confman node: .*(in use|locked|held).*/) as unknown]);
-    expect(second.said).toContain(node.spec.data);
-    expect(second.said).not.toMatch(/^\s+at /m);
+    expect([ending.code, second.output]).toEqual([1, expect.stringMatching(/confman node: .*(in use|locked|held).*/) as unknown]);
+    expect(second.output).toContain(node.spec.data);
+    expect(second.output).not.toMatch(/^\s+at /m);
   } finally {
     await second.kill();
   }
@@ -70,9 +70,9 @@ test('a full leader hands over, and writes are refused only when no node with sp
     expect(await cluster.metric(node, `confman_cluster_reason{code="storage-full",member="${node.id}"}`)).toBe(1);
   }
   await expectFilled(cluster, leader, 'mishaps/before', { 'x-confman-consistency': 'linearizable' });
-  const gone = await cluster.api(leader, entryPath('mishaps/before', '0'), { method: 'DELETE' });
-  expect(gone.status).toBe(200);
-  expect((await cluster.get(leader, 'mishaps/before', '0', { 'x-confman-min-version': gone.token })).status).toBe(404);
+  const deletion = await cluster.api(leader, entryPath('mishaps/before', '0'), { method: 'DELETE' });
+  expect(deletion.status).toBe(200);
+  expect((await cluster.get(leader, 'mishaps/before', '0', { 'x-confman-min-version': deletion.token })).status).toBe(404);
 
   spare.start();
   await until('the node with space leads', async () => (await cluster.leader()) === spare);

@@ -25,13 +25,13 @@ type Protection = keyof typeof PROTECTIONS;
 const protections = Object.keys(PROTECTIONS) as Protection[];
 
 /** The entries below `SERVICE/prod/db`, where `SERVICE/prod` has the policy. `prefix` is the start of their keys. */
-interface Place {
+interface Location {
   readonly service: string;
   readonly namespace: string;
   readonly prefix: string;
 }
 
-const bed = new TestWorkspace();
+const workspace = new TestWorkspace();
 const clusters: RealCluster[] = [];
 let viewerKey: string;
 let services = 0;
@@ -50,7 +50,7 @@ async function send(method: string, path: string, body?: unknown, key: string = 
 }
 
 async function run(...argv: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await bed.run(argv, { env: { CONFMAN_ENDPOINT: node().url, CONFMAN_KEY: cluster().adminKey } });
+  const { code, stdout, stderr } = await workspace.run(argv, { env: { CONFMAN_ENDPOINT: node().url, CONFMAN_KEY: cluster().adminKey } });
   return `${code === 0 ? 'ok' : 'refused'} ${stdout}${stderr}`;
 }
 
@@ -59,11 +59,11 @@ async function batch(namespace: string, ...operations: readonly object[]): Promi
 }
 
 function file(content: object): string {
-  writeFileSync(join(bed.cwd, 'values.json'), JSON.stringify(content));
+  writeFileSync(join(workspace.cwd, 'values.json'), JSON.stringify(content));
   return 'values.json';
 }
 
-async function prepare(protection: Protection, parent: string = ''): Promise<readonly Place[]> {
+async function prepare(protection: Protection, parent: string = ''): Promise<readonly Location[]> {
   return Promise.all(
     (
       [
@@ -74,30 +74,30 @@ async function prepare(protection: Protection, parent: string = ''): Promise<rea
     ).map(async ([below, prefix]) => {
       const service = `${parent}s${(services += 1)}`;
       const namespace = service + below;
-      const answers = [
+      const responses = [
         await batch(namespace, put(`${prefix}pin`, PIN), ...OTHERS.map((key) => put(prefix + key, '1'))),
         await batch(namespace, put(`${prefix}pin`, '5')),
         await send('PUT', `${at(`${service}/prod`)}/policy?confirm=true`, PROTECTIONS[protection].policy),
       ];
-      for (const answer of answers) expect(answer).toMatch(/^ok/);
+      for (const response of responses) expect(response).toMatch(/^ok/);
       return { service, namespace, prefix };
     }),
   );
 }
 
-interface Way {
+interface EntryPoint {
   /** Tries to store `PIN`. */
-  write(place: Place): Promise<string>;
+  write(location: Location): Promise<string>;
   /** Tries to delete the other keys. */
-  remove(place: Place): Promise<string>;
+  remove(location: Location): Promise<string>;
 }
 
-const rest: Way = {
+const rest: EntryPoint = {
   write: async ({ namespace, prefix }) => send('PUT', `${at(namespace)}/config/${encodeURIComponent(`${prefix}pin`)}`, { value: PIN }),
   remove: async ({ namespace }) => send('DELETE', at(namespace)),
 };
 
-const WAYS: Readonly<Record<string, Way>> = {
+const ENTRY_POINTS: Readonly<Record<string, EntryPoint>> = {
   REST: rest,
   batch: {
     write: async ({ namespace, prefix }) => batch(namespace, put('unrelated', '1'), put(`${prefix}pin`, PIN)),
@@ -139,7 +139,7 @@ const WAYS: Readonly<Record<string, Way>> = {
   },
 };
 
-async function expectHidden({ service, namespace, prefix }: Place): Promise<void> {
+async function expectHidden({ service, namespace, prefix }: Location): Promise<void> {
   const entry = `${at(namespace)}/config/${encodeURIComponent(`${prefix}pin`)}`;
   for (const path of [entry, `${entry}/history`, `/v1/kv/${service}/prod/db/pin?raw`, `/v1/kv/${service}/?recurse`])
     expect(await send('GET', path, undefined, viewerKey), path).toMatch(/^refused .*reveal permission/);
@@ -149,25 +149,26 @@ async function expectHidden({ service, namespace, prefix }: Place): Promise<void
   expect(await send('GET', entry)).toContain(PIN);
 }
 
-async function expectHeld(protection: Protection, way: Way, place: Place): Promise<void> {
+async function expectEnforced(protection: Protection, entryPoint: EntryPoint, location: Location): Promise<void> {
   if (protection === 'restricted') {
-    expect(await way.write(place)).toMatch(/^ok/);
-    return expectHidden(place);
+    expect(await entryPoint.write(location)).toMatch(/^ok/);
+    return expectHidden(location);
   }
-  const stored = async (): Promise<string> => send('GET', `${at(place.namespace)}/config`);
+  const stored = async (): Promise<string> => send('GET', `${at(location.namespace)}/config`);
   const before = await stored();
-  const answers = [
-    ...(protection === 'protected' ? [] : [await way.write(place)]),
-    ...(protection === 'schema' ? [] : [await way.remove(place)]),
+  const responses = [
+    ...(protection === 'protected' ? [] : [await entryPoint.write(location)]),
+    ...(protection === 'schema' ? [] : [await entryPoint.remove(location)]),
   ];
-  for (const answer of answers) expect(answer, place.namespace).toMatch(new RegExp(`^refused [^]*${PROTECTIONS[protection].refusal}`));
+  for (const response of responses)
+    expect(response, location.namespace).toMatch(new RegExp(`^refused [^]*${PROTECTIONS[protection].refusal}`));
   expect(await stored()).toBe(before);
 }
 
 async function backUpAndRestore(): Promise<void> {
   expect(await run('backup', 'all.confman-backup')).toMatch(/^ok/);
   clusters.push(await RealCluster.prepare({ nodes: 1, adminKey: cluster().adminKey }));
-  expect((await confman(['restore-backup', join(bed.cwd, 'all.confman-backup'), ...node().spec.flags])).code).toBe(0);
+  expect((await confman(['restore-backup', join(workspace.cwd, 'all.confman-backup'), ...node().spec.flags])).code).toBe(0);
   node().start();
   await cluster().ready();
   await until('every group has a leader', async () => (await cluster().status(node())).groups.every(({ leader }) => leader !== null));
@@ -179,19 +180,19 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await Promise.all(clusters.map(async (each) => each.stop()));
-  bed.remove();
+  workspace.remove();
 });
 
-describe.each(Object.entries(WAYS))('through %s', (_, way) => {
+describe.each(Object.entries(ENTRY_POINTS))('through %s', (_, entryPoint) => {
   test.each(protections)('%s holds', async (protection) => {
     expect.hasAssertions();
-    for (const place of await prepare(protection)) await expectHeld(protection, way, place);
+    for (const location of await prepare(protection)) await expectEnforced(protection, entryPoint, location);
   });
 });
 
 describe('through inheritance', () => {
   test.each(protections)('%s holds', async (protection) => {
-    const [{ service, namespace }] = (await prepare(protection)) as [Place];
+    const [{ service, namespace }] = (await prepare(protection)) as [Location];
     const source = `${service}-shared`;
     const { policy, refusal } = PROTECTIONS[protection];
     const link = async (): Promise<string> => send('PUT', `${at(namespace)}/policy?confirm=true`, { ...policy, inherits: [source] });
@@ -227,15 +228,15 @@ describe.each([
   ],
   ['a backup and its restore', 'moved/saved', backUpAndRestore],
 ])('after %s', (_, parent, relocate) => {
-  const places = new Map<Protection, readonly Place[]>();
+  const locations = new Map<Protection, readonly Location[]>();
   beforeAll(async () => {
-    for (const protection of protections) places.set(protection, await prepare(protection, `${parent}/`));
+    for (const protection of protections) locations.set(protection, await prepare(protection, `${parent}/`));
     await relocate();
   });
 
   test.each(protections)('%s holds', async (protection) => {
-    expect(places.get(protection)).toHaveLength(3);
-    for (const place of places.get(protection) ?? []) await expectHeld(protection, rest, place);
+    expect(locations.get(protection)).toHaveLength(3);
+    for (const location of locations.get(protection) ?? []) await expectEnforced(protection, rest, location);
   });
 });
 
@@ -245,9 +246,9 @@ test.each(protections.filter((one) => one !== 'protected'))(
     const service = `new-${protection}`;
     const policy = protection === 'schema' ? { schemas: [{ keys: 'db/pin', schema: { maxLength: 3 } }] } : PROTECTIONS[protection].policy;
     expect(await send('PUT', `${at(`${service}/prod`)}/policy?confirm=true`, policy)).toMatch(/^ok/);
-    const answer = await send('PUT', `/v1/kv/${service}/prod/db/pin`, Number(PIN));
+    const response = await send('PUT', `/v1/kv/${service}/prod/db/pin`, Number(PIN));
     expect(await send('PUT', `/v1/kv/${service}/dev/db/pin`, 1)).toBe('ok true');
     if (protection === 'restricted') await expectHidden({ service, namespace: service, prefix: 'prod/db/' });
-    else expect(answer).toMatch(new RegExp(`^refused .*policy of ${service}/prod`));
+    else expect(response).toMatch(new RegExp(`^refused .*policy of ${service}/prod`));
   },
 );

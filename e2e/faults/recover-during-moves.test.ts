@@ -60,7 +60,7 @@ beforeAll(async () => {
 afterAll(async () => cluster.stop());
 
 /** Gives the survivor its saved disk, with each log ending before the last command of a type, or an earlier one (`type-1`, `type-2`). */
-async function cutBefore(cuts: Readonly<Record<string, string>>): Promise<void> {
+async function truncateBefore(cuts: Readonly<Record<string, string>>): Promise<void> {
   await survivor.wipe();
   cpSync(saved, survivor.spec.data, { recursive: true });
   rmSync(join(survivor.spec.data, 'log'), { recursive: true });
@@ -107,7 +107,7 @@ test.each([
   { default: 'write', kept: 'fence-range', in: 'v', out: LOST },
   { default: 'write', kept: 'own-range', in: LOST, out: LOST },
 ])('default ends before $default, and the other survivor before $kept', async ({ default: main, kept, ...expected }) => {
-  await cutBefore({ default: main, kept });
+  await truncateBefore({ default: main, kept });
   const done = await confman(['recover', '--data', survivor.spec.data, '--yes', '--recreate-empty', 'lost']);
   expect(done.code, done.err).toBe(0);
   for (const [prefix, outcome] of Object.entries(expected)) if (outcome === LOST) expect(done.err).toContain(`prefix ${prefix}`);
@@ -131,7 +131,7 @@ test.each([
   { default: 'fence-range', kept: 'fence-range', disagrees: true, value: 'v' },
   { default: 'flip-move-1', kept: 'own-range-1', disagrees: true, value: undefined },
 ])('a move between survivors: default ends before $default, and the other before $kept', async ({ default: main, kept, ...expected }) => {
-  await cutBefore({ default: main, kept });
+  await truncateBefore({ default: main, kept });
   const recover = async (groups: string): ReturnType<typeof confman> =>
     confman(['recover', '--data', survivor.spec.data, '--yes', '--recreate-empty', groups]);
   const refused = await recover(expected.disagrees ? 'lost' : 'lost,kept');
@@ -146,7 +146,7 @@ test.each([
 });
 
 test('a disk is refused if its registry has not heard of a move that another group has finished', async () => {
-  await cutBefore({ default: 'change-routes', kept: 'write' });
+  await truncateBefore({ default: 'change-routes', kept: 'write' });
   const refused = await confman(['recover', '--data', survivor.spec.data, '--yes', '--recreate-empty', 'lost']);
   expect([refused.code, refused.err]).toEqual([1, expect.stringMatching(/nothing was changed.*disagree.*restore a backup/s)]);
 });

@@ -44,8 +44,8 @@ test('names what is lost, recreates the group empty, and refuses the versions of
   await write('app');
   await succeeds(voter, 'policy', 'set', 'eu/shared', 'sharedWith=app', '--yes');
   await succeeds(voter, 'policy', 'set', 'app', 'inherits=eu/shared', '--yes');
-  const kept = await write('app');
-  await cluster.getAt(kept, replica, 'app', 'k');
+  const surviving = await write('app');
+  await cluster.getAt(surviving, replica, 'app', 'k');
   const backup = join(cluster.folder, 'before.confman-backup');
   await succeeds(voter, 'backup', backup);
   await Promise.all(cluster.nodes.map(async (node) => node.kill()));
@@ -60,16 +60,16 @@ test('names what is lost, recreates the group empty, and refuses the versions of
   replica.start();
   await until('it is healthy', async () => (await cluster.status(replica)).cluster.verdict === 'healthy');
 
-  const expectVersionsJudged = async (): Promise<void> => {
+  const expectVersionsValidated = async (): Promise<void> => {
     const bare = (token: string): string => token.replaceAll(/[0-9a-f]{8}\.[0-9a-f]{8}[^a-z0-9]/g, '');
     for (const form of [String, bare]) {
       expect([await read('eu/early', form(beforeMove)), await read('eu/shared', form(inGroup))]).toEqual([LOST, LOST]);
-      expect([await read('app', form(kept)), await read('left', form(movedOut))]).toEqual(['app', 'left']);
+      expect([await read('app', form(surviving)), await read('left', form(movedOut))]).toEqual(['app', 'left']);
     }
-    for (const token of [kept, inGroup])
+    for (const token of [surviving, inGroup])
       expect((await cluster.api(replica, '/namespaces/app/resolved', { headers: { 'x-confman-min-version': token } })).code).toBe(LOST);
   };
-  await expectVersionsJudged();
+  await expectVersionsValidated();
   for (const path of ['/namespaces', `/watch?namespace=eu/early&since=${beforeMove}`])
     expect((await cluster.api(replica, path, { headers: { 'x-confman-min-version': beforeMove } })).code).toBe(LOST);
   expect(await succeeds(replica, 'ls')).not.toContain('eu/');
@@ -95,7 +95,7 @@ test('names what is lost, recreates the group empty, and refuses the versions of
   await movesEnd(cluster, replica);
   await changeRegistry(cluster, '/groups/eu', 'DELETE');
   await until('the group has ended', async () => (await cluster.status(replica)).groups.length === 1);
-  await expectVersionsJudged();
+  await expectVersionsValidated();
   expect(await succeeds(voter, 'get', 'eu/shared', 'again')).toContain('new');
 });
 

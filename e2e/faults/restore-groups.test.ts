@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -22,8 +22,8 @@ let source: RealCluster;
 let restored: RealCluster | null = null;
 let load: Load;
 /** Written before the backup and after it, by namespace. */
-const before = new Map<string, RawAnswer>();
-const lost = new Map<string, RawAnswer>();
+const before = new Map<string, RawResponse>();
+const lost = new Map<string, RawResponse>();
 /** Ids of audit events of the group that ended. */
 let ended: readonly string[];
 let indexes: ReadonlyMap<string, number>;
@@ -35,13 +35,13 @@ async function change(path: string, method: 'POST' | 'PUT' | 'DELETE', body?: un
   await movesEnd(source, one(source));
 }
 
-async function write(cluster: RealCluster, namespace: string, key: string, value: string): Promise<RawAnswer> {
-  const answer = await cluster.put(one(cluster), namespace, key, value, { headers: { 'x-confman-max-wait': '20s' } });
-  expect([namespace, answer.status, answer.text]).toEqual([namespace, 201, answer.text]);
-  return answer;
+async function write(cluster: RealCluster, namespace: string, key: string, value: string): Promise<RawResponse> {
+  const response = await cluster.put(one(cluster), namespace, key, value, { headers: { 'x-confman-max-wait': '20s' } });
+  expect([namespace, response.status, response.text]).toEqual([namespace, 201, response.text]);
+  return response;
 }
 
-async function read(cluster: RealCluster, by: NodeProcess, namespace: string, min: string): Promise<RawAnswer> {
+async function read(cluster: RealCluster, by: NodeProcess, namespace: string, min: string): Promise<RawResponse> {
   return cluster.get(by, namespace, 'before', { 'x-confman-min-version': min, 'x-confman-max-wait': '20s' });
 }
 
@@ -58,13 +58,13 @@ async function expectWhole(cluster: RealCluster, by: NodeProcess): Promise<void>
   expect(status.groups.map(({ id, leader }) => [id, leader])).toEqual(GROUPS.map((id) => [id, by.id]));
   expect(await auditOfEnded(cluster, by)).toEqual(ended);
   for (const namespace of NAMESPACES) {
-    const kept = before.get(namespace);
-    const answer = await read(cluster, by, namespace, kept?.token ?? '');
-    expect([namespace, answer.status, answer.json['value']]).toEqual([namespace, 200, namespace]);
+    const backedUp = before.get(namespace);
+    const response = await read(cluster, by, namespace, backedUp?.token ?? '');
+    expect([namespace, response.status, response.json['value']]).toEqual([namespace, 200, namespace]);
     const next = await cluster.put(by, namespace, 'next', 'v', { headers: { 'x-confman-max-wait': '20s' } });
     expect([next.status, next.text]).toEqual([201, next.text]);
     // A new lineage of the same cluster.
-    expect(next.token.slice(0, 8)).toBe(kept?.token.slice(0, 8));
+    expect(next.token.slice(0, 8)).toBe(backedUp?.token.slice(0, 8));
   }
 }
 
@@ -102,7 +102,7 @@ afterAll(async () => {
 
 describe('a cluster of several groups', () => {
   test('is restored whole: every group as of the backup, what was lost refused in each', async () => {
-    expect(load.faults).toEqual([]);
+    expect(load.violations).toEqual([]);
     expect([...indexes.keys()].toSorted()).toEqual(GROUPS);
     expect((await confman(['verify-backup', file])).out).toMatch(new RegExp(`,g1=\\d+:${indexes.get('g1')},`));
     const cluster = await RealCluster.prepare({ nodes: 1, adminKey: source.adminKey });
@@ -118,10 +118,10 @@ describe('a cluster of several groups', () => {
     }
     for (const { namespace, key, written } of load.entries()) {
       const fork = indexes.get('g1') ?? 0;
-      const kept = written.filter(({ version }) => Number(version.split(':')[1]) <= fork);
+      const backedUp = written.filter(({ version }) => Number(version.split(':')[1]) <= fork);
       const { items } = await cluster.history(one(cluster), namespace, key);
       expect(items.map(({ version, value }) => ({ version, value }))).toEqual(
-        kept.map(({ version, value }) => ({ version, value })).toReversed(),
+        backedUp.map(({ version, value }) => ({ version, value })).toReversed(),
       );
     }
     await expectWhole(cluster, one(cluster));

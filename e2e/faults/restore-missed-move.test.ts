@@ -44,14 +44,14 @@ async function prepare() {
 
 test('a version that was lost with one group is refused after its namespace has moved to a second', async () => {
   const { cluster, route, write, read, backUp, restore } = await prepare();
-  const kept = await write('shop', 'old');
+  const backedUp = await write('shop', 'old');
   await backUp();
   const lost = await write('shop', 'lost');
   await restore();
   const later = await write('shop/other', 'new');
   await changeRegistry(cluster, '/groups', 'POST', { id: 'eu' });
   await route('shop', 'eu');
-  expect([await read('shop', lost), await read('shop', [...kept, ...later])]).toEqual([[LOST], ['old']]);
+  expect([await read('shop', lost), await read('shop', [...backedUp, ...later])]).toEqual([[LOST], ['old']]);
 });
 
 test('versions of lost writes are refused wherever their namespaces are now, and others are not', async () => {
@@ -60,7 +60,7 @@ test('versions of lost writes are refused wherever their namespaces are now, and
   await route('stays', 'eu');
   await route('returns', 'eu');
   for (const namespace of ['goes', 'goes-further', 'returns', 'unrelated']) await write(namespace, 'old');
-  const kept = await write('stays', 'old');
+  const backedUp = await write('stays', 'old');
   await backUp();
 
   const stays = await write('stays', 'lost');
@@ -81,10 +81,10 @@ test('versions of lost writes are refused wherever their namespaces are now, and
   expect(await read('returns', returns)).toEqual([LOST]);
   for (const namespace of ['goes-further', 'other']) expect(await read(namespace, further)).toEqual([LOST]);
   // A client merges the version from a webhook with the routes that it has seen.
-  expect(await read('goes', [`${goes[1]},${kept[0]?.split(',').find((element) => element.includes('registry'))}`])).toEqual([LOST]);
-  expect(await read('unrelated', [...kept, ...(await write('stays/other', 'new')), ...(await write('other', 'new'))])).toEqual(['old']);
+  expect(await read('goes', [`${goes[1]},${backedUp[0]?.split(',').find((element) => element.includes('registry'))}`])).toEqual([LOST]);
+  expect(await read('unrelated', [...backedUp, ...(await write('stays/other', 'new')), ...(await write('other', 'new'))])).toEqual(['old']);
 
   await route('stays', 'default');
   expect(await read('stays', stays)).toEqual([LOST]);
-  expect(await read('stays', kept)).toEqual(['old']);
+  expect(await read('stays', backedUp)).toEqual(['old']);
 });

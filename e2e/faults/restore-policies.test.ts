@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { confman } from '../cluster/cli.ts';
 import { type ApiRequest, RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -23,14 +23,14 @@ test('a viewer reads no password that was restricted for as long as it was store
     await source.stop();
     rmSync(folder, { recursive: true, force: true });
   });
-  const send = async (path: string, request: ApiRequest): Promise<RawAnswer> => {
-    const answer = await until(path, async () => {
+  const send = async (path: string, request: ApiRequest): Promise<RawResponse> => {
+    const response = await until(path, async () => {
       const attempt = await source.api(source.node('n1'), path, request);
       // Changes of policies overtake each other, which asks for a retry.
       return attempt.code !== 'rules-changed' && attempt;
     });
-    expect(answer.status, answer.text).toBeLessThan(300);
-    return answer;
+    expect(response.status, response.text).toBeLessThan(300);
+    return response;
   };
   for (const id of GROUPS) {
     await changeRegistry(source, '/groups', 'POST', { id });
@@ -71,7 +71,7 @@ test('a viewer reads no password that was restricted for as long as it was store
   await until('every group has a leader', async () => (await restored.status(node)).groups.every(({ leader }) => leader !== null));
   const statuses = new Map<string, number>();
   for (const namespace of namespaces) statuses.set(namespace, (await restored.api(node, passwordIn(namespace), { key: viewer })).status);
-  const withStatus = (wanted: number): readonly string[] => namespaces.filter((namespace) => statuses.get(namespace) === wanted);
+  const withStatus = (expected: number): readonly string[] => namespaces.filter((namespace) => statuses.get(namespace) === expected);
   expect(withStatus(200)).toEqual([]);
   expect(new Set(withStatus(403).map((namespace) => namespace.split('/')[0]))).toEqual(new Set(GROUPS));
   // What was lifted before the backup stays lifted.

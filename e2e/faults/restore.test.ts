@@ -9,7 +9,7 @@ import type { Notice } from '../../lib/client/types.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -22,7 +22,7 @@ let source: RealCluster;
 let [restored, again]: [RealCluster, RealCluster] = [null as never, null as never];
 let load: Load;
 /** Written before the backup, and after it. */
-let [before, lost]: [RawAnswer, RawAnswer] = [null as never, null as never];
+let [before, lost]: [RawResponse, RawResponse] = [null as never, null as never];
 /** Last index that the backup holds. */
 let fork: number;
 /** Session from before the backup. */
@@ -30,7 +30,7 @@ let cookie: string;
 
 const one = (cluster: RealCluster): NodeProcess => cluster.nodes[0] as NodeProcess;
 
-async function read(cluster: RealCluster, key: string, min: string, wait = '20s'): Promise<RawAnswer> {
+async function read(cluster: RealCluster, key: string, min: string, wait = '20s'): Promise<RawResponse> {
   return cluster.get(one(cluster), 'drill', key, { 'x-confman-min-version': min, 'x-confman-max-wait': wait });
 }
 
@@ -90,15 +90,15 @@ describe('a restored cluster', () => {
   });
 
   test('holds exactly what the backup held, from a file that is for its owner alone', async () => {
-    expect(load.faults).toEqual([]);
+    expect(load.violations).toEqual([]);
     expect(fork).toBeGreaterThanOrEqual(before.index);
     expect(statSync(file).mode & 0o777).toBe(0o600);
     for (const { namespace, key, written } of load.entries()) {
-      const kept = written.filter(({ version }) => Number(version.split(':')[1]) <= fork);
+      const backedUp = written.filter(({ version }) => Number(version.split(':')[1]) <= fork);
       const { status, items } = await restored.history(one(restored), namespace, key);
       expect([status, items.map(({ version, value }) => ({ version, value }))]).toEqual([
-        kept.length === 0 ? 404 : 200,
-        kept.map(({ version, value }) => ({ version, value })).toReversed(),
+        backedUp.length === 0 ? 404 : 200,
+        backedUp.map(({ version, value }) => ({ version, value })).toReversed(),
       ]);
     }
     const { cluster } = await restored.status(one(restored));
@@ -113,8 +113,8 @@ describe('a restored cluster', () => {
 
   test('serves versions from before the backup, and refuses those of lost writes', async () => {
     for (const min of [before.token, before.version]) {
-      const answer = await read(restored, 'before', min);
-      expect([min, answer.status, answer.json['value']]).toEqual([min, 200, 'kept']);
+      const response = await read(restored, 'before', min);
+      expect([min, response.status, response.json['value']]).toEqual([min, 200, 'kept']);
     }
     const refused = await read(restored, 'before', lost.token);
     expect([refused.status, refused.code]).toEqual([409, 'version-lost-in-restore']);
@@ -133,8 +133,8 @@ describe('a restored cluster', () => {
       [again, a.token],
       [restored, b.token],
     ] as const) {
-      const answer = await read(cluster, 'before', token);
-      expect([answer.status, answer.code]).toEqual([409, 'version-of-another-lineage']);
+      const response = await read(cluster, 'before', token);
+      expect([response.status, response.code]).toEqual([409, 'version-of-another-lineage']);
     }
     expect(a.version.split(':')[0]).not.toBe(b.version.split(':')[0]);
     for (const cluster of [restored, again]) expect((await read(cluster, 'before', before.token)).status).toBe(200);
@@ -178,8 +178,8 @@ test('a restored cluster becomes three nodes again, each of which knows what was
   await until('one may be lost', async () => (await restored.status(first)).cluster.canLose === 1);
   for (const node of joining) {
     const headers = (min: string) => ({ 'x-confman-min-version': min, 'x-confman-max-wait': '20s' });
-    const kept = await restored.get(node, 'drill', 'before', headers(before.token));
-    expect([kept.status, kept.json['value']]).toEqual([200, 'kept']);
+    const backedUp = await restored.get(node, 'drill', 'before', headers(before.token));
+    expect([backedUp.status, backedUp.json['value']]).toEqual([200, 'kept']);
     const refused = await restored.get(node, 'drill', 'before', headers(lost.token));
     expect([refused.status, refused.code]).toEqual([409, 'version-lost-in-restore']);
   }
@@ -209,13 +209,13 @@ describe('an invalid backup', () => {
     ['damaged in its header', () => flipped(60), /damaged/],
     ['of a newer format', () => Buffer.concat([Buffer.from('CONFMAN BACKUP 3\n'), bytes().subarray(17)]), /newer version of Confman/],
     ['something else', () => Buffer.from('SQLite format 3\0'), /not a backup made by Confman/],
-  ])('because it is %s is refused, and nothing is changed', async (_name, content, said) => {
+  ])('because it is %s is refused, and nothing is changed', async (_name, content, message) => {
     const bad = join(folder, 'bad');
     writeFileSync(bad, content());
     const data = join(folder, 'none');
     const ended = await confman(['restore-backup', bad, '--data', data]);
     expect([ended.code, ended.out]).toEqual([1, '']);
-    expect(ended.err).toMatch(said);
+    expect(ended.err).toMatch(message);
     expect(existsSync(data)).toBe(false);
   });
 
@@ -241,16 +241,16 @@ describe('a survivor of a lost majority', () => {
     expect([running.code, running.err]).toEqual([1, expect.stringContaining('in use')]);
     await Promise.all(source.nodes.map(async (node) => node.kill()));
 
-    const asked = await confman(['recover', '--data', data]);
-    expect([asked.code, asked.out]).toEqual([1, '']);
-    expect(asked.err).toMatch(/WARNING[^]*are lost, acknowledged ones too[^]*needs --yes/);
+    const unconfirmed = await confman(['recover', '--data', data]);
+    expect([unconfirmed.code, unconfirmed.out]).toEqual([1, '']);
+    expect(unconfirmed.err).toMatch(/WARNING[^]*are lost, acknowledged ones too[^]*needs --yes/);
     const done = await confman(['recover', '--data', data, '--yes']);
     expect([done.code, done.out]).toEqual([0, expect.stringContaining('new lineage')]);
     survivor.start();
     await source.ready([survivor]);
 
-    const answer = await source.get(survivor, 'drill', 'last', { 'x-confman-min-version': last.token });
-    expect([answer.status, answer.json['value']]).toEqual([200, 'acknowledged']);
+    const response = await source.get(survivor, 'drill', 'last', { 'x-confman-min-version': last.token });
+    expect([response.status, response.json['value']]).toEqual([200, 'acknowledged']);
     const next = await source.put(survivor, 'drill', 'next', 'v');
     expect([next.status, next.token.slice(0, 8), next.token.startsWith(last.token.slice(0, 17))]).toEqual([
       201,

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { joinKey, questionProof, recoveryProof } from '../../server/auth/join-proof.ts';
+import { joinKey, requestProof, recoveryProof } from '../../server/auth/join-proof.ts';
 import { hashSecret } from '../../server/auth/secret.ts';
 import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
@@ -94,13 +94,13 @@ async function signIn(node: NodeProcess): Promise<string> {
 
 /** Response statuses for everything that derives from a secret: a session, a join, a key recovery. */
 async function uses(node: NodeProcess, secret: string, cookie: string): Promise<readonly number[]> {
-  const question = { id: 'n4', nonce: 'ab'.repeat(32) };
+  const request = { id: 'n4', nonce: 'ab'.repeat(32) };
   const key = { name: `recovered-${node.id}`, secretHash: hashSecret(`${node.id} ${secret}`) };
   const post = async (path: string, body: object): Promise<number> =>
     (await cluster.api(node, path, { method: 'POST', key: null, body })).status;
   return [
     (await cluster.api(node, '/session', { key: null, headers: { cookie } })).status,
-    await post('/cluster/join', { ...question, proof: questionProof(joinKey(secret), question) }),
+    await post('/cluster/join', { ...request, proof: requestProof(joinKey(secret), request) }),
     await post('/keys/recover', { ...key, proof: recoveryProof(joinKey(secret), key) }),
   ];
 }

@@ -16,7 +16,7 @@ afterAll(async () => {
 });
 
 /** Sends bytes that the port cannot parse. */
-async function shout(address: string, bytes: string): Promise<void> {
+async function sendGarbage(address: string, bytes: string): Promise<void> {
   const [host = '', port = ''] = address.split(':');
   await new Promise<void>((resolve) => {
     const socket = connect(Number(port), host, () => socket.end(bytes));
@@ -27,7 +27,7 @@ async function shout(address: string, bytes: string): Promise<void> {
 
 test('logs no key, no cookie, no secret of the cluster and no value, at the most verbose level and while things fail', async () => {
   const [first, second, third] = cluster.nodes as [RealCluster['nodes'][0], RealCluster['nodes'][0], RealCluster['nodes'][0]];
-  const said = new Map(cluster.nodes.map((node) => [node.id, '']));
+  const outputs = new Map(cluster.nodes.map((node) => [node.id, '']));
   const value = `value-${randomBytes(12).toString('hex')}`;
   const wrong = `confman_wrong-${randomBytes(12).toString('hex')}`;
 
@@ -54,12 +54,15 @@ test('logs no key, no cookie, no secret of the cluster and no value, at the most
     await cluster.put(node, 'secrets', `k-${node.id}`, value, { headers: { 'idempotency-key': `i-${node.id}` } });
     await cluster.api(node, entryPath('secrets', 'k-n1'), { headers: { 'x-confman-node': second.id } });
     await cluster.api(node, entryPath('secrets', 'k-n1'), { headers: { 'x-confman-min-version': '9:9999', 'x-confman-max-wait': '50ms' } });
-    await shout(new URL(node.url).host, `GET /api/v1/keys HTTP/1.1\r\nAuthorization: Bearer ${key}\r\nX: ${'y'.repeat(40_000)}\r\n\r\n`);
-    await shout(new URL(node.url).host, `PUT ${entryPath('secrets', 'x')} HTTP/9.9\r\nCookie: ${cookie}\r\n\r\n${value}`);
-    await shout(node.spec.peer, `${cluster.adminKey} ${key} ${value}\n`);
+    await sendGarbage(
+      new URL(node.url).host,
+      `GET /api/v1/keys HTTP/1.1\r\nAuthorization: Bearer ${key}\r\nX: ${'y'.repeat(40_000)}\r\n\r\n`,
+    );
+    await sendGarbage(new URL(node.url).host, `PUT ${entryPath('secrets', 'x')} HTTP/9.9\r\nCookie: ${cookie}\r\n\r\n${value}`);
+    await sendGarbage(node.spec.peer, `${cluster.adminKey} ${key} ${value}\n`);
   }
   await third.kill();
-  said.set(third.id, third.said);
+  outputs.set(third.id, third.output);
   third.start();
   await cluster.ready();
   expect((await cluster.api(first, `/keys/${String(made.json['id'])}`, { method: 'DELETE' })).status).toBe(200);
@@ -68,7 +71,7 @@ test('logs no key, no cookie, no secret of the cluster and no value, at the most
   for (const node of cluster.nodes) await node.terminate();
   const secret = first.spec.env['CONFMAN_CLUSTER_SECRET'] ?? '';
   for (const node of cluster.nodes) {
-    const all = `${said.get(node.id) ?? ''}${node.said}`;
+    const all = `${outputs.get(node.id) ?? ''}${node.output}`;
     expect(all).toContain('"level":20');
     for (const [what, text] of Object.entries({ admin: cluster.adminKey, key, wrong, sealed, secret, value })) {
       expect(text.length).toBeGreaterThan(16);

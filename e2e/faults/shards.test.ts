@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
 import { formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
@@ -16,7 +16,7 @@ let cluster: RealCluster;
 /** Token that covers every write. */
 let token = '0:0';
 /** Token from before the first move. */
-let early: RawAnswer;
+let early: RawResponse;
 
 const node = (at: number): NodeProcess => cluster.nodes[at] as NodeProcess;
 const seen = (): { readonly headers: Record<string, string> } => ({
@@ -27,8 +27,8 @@ async function change(path: string, method: 'POST' | 'PUT', body?: unknown): Pro
   await changeRegistry(cluster, path, method, body);
 }
 
-function keep(answer: RawAnswer): void {
-  token = formatToken(mergeTokens(parseToken(token), parseToken(answer.token)));
+function recordToken(response: RawResponse): void {
+  token = formatToken(mergeTokens(parseToken(token), parseToken(response.token)));
 }
 
 /** Every item of a list, page by page. */
@@ -36,7 +36,7 @@ async function all(by: NodeProcess, path: string, limit: number): Promise<readon
   const items: Record<string, unknown>[] = [];
   let cursor: string | null = null;
   do {
-    const page: RawAnswer = await cluster.api(by, `${path}limit=${limit}${cursor === null ? '' : `&cursor=${cursor}`}`, seen());
+    const page: RawResponse = await cluster.api(by, `${path}limit=${limit}${cursor === null ? '' : `&cursor=${cursor}`}`, seen());
     expect([page.status, page.text]).toEqual([200, page.text]);
     items.push(...(page.json['items'] as Record<string, unknown>[]));
     cursor = page.json['nextCursor'] as string | null;
@@ -65,20 +65,22 @@ describe('eight groups on three nodes', () => {
     await Promise.all(
       NAMESPACES.map(async (namespace, at) => {
         const operations = ['a', 'b', 'c'].map((key) => ({ op: 'put', key, value: `${namespace} ${key}` }));
-        const answer = await cluster.api(node(at % 3), `${namespacePath(namespace)}/batch`, {
+        const response = await cluster.api(node(at % 3), `${namespacePath(namespace)}/batch`, {
           method: 'POST',
           body: { operations },
           headers: { 'x-confman-max-wait': '20s' },
         });
-        expect([answer.status, answer.text]).toEqual([200, answer.text]);
-        keep(answer);
+        expect([response.status, response.text]).toEqual([200, response.text]);
+        recordToken(response);
       }),
     );
     expect(parseToken(token).length).toBeGreaterThan(GROUPS.length);
     for (const by of cluster.nodes) {
-      const answers = await Promise.all(NAMESPACES.map(async (namespace) => cluster.api(by, `${namespacePath(namespace)}/config`, seen())));
-      for (const [at, answer] of answers.entries()) {
-        const values = (answer.json['items'] as { readonly value: string }[]).map(({ value }) => value);
+      const responses = await Promise.all(
+        NAMESPACES.map(async (namespace) => cluster.api(by, `${namespacePath(namespace)}/config`, seen())),
+      );
+      for (const [at, response] of responses.entries()) {
+        const values = (response.json['items'] as { readonly value: string }[]).map(({ value }) => value);
         const namespace = NAMESPACES[at] ?? '';
         expect(values).toEqual(expect.arrayContaining(['a', 'b', 'c'].map((key) => `${namespace} ${key}`)));
       }
@@ -86,12 +88,12 @@ describe('eight groups on three nodes', () => {
   });
 
   test('are listed, searched and audited as one, the same from every node', async () => {
-    const wanted = NAMESPACES.toSorted();
+    const expected = NAMESPACES.toSorted();
     const orders = new Set<string>();
     for (const by of cluster.nodes) {
-      expect((await all(by, '/namespaces?', 7)).map(({ namespace }) => namespace)).toEqual(wanted);
+      expect((await all(by, '/namespaces?', 7)).map(({ namespace }) => namespace)).toEqual(expected);
       const found = await all(by, '/configs?search=%20b&in=value&', 11);
-      expect(found.map(({ namespace }) => namespace)).toEqual(wanted);
+      expect(found.map(({ namespace }) => namespace)).toEqual(expected);
       const audit = await all(by, '/audit?action=config.created&', 100);
       expect(audit).toHaveLength(3 * NAMESPACES.length + 1);
       orders.add(audit.map(({ id }) => id).join(' '));
@@ -112,7 +114,7 @@ describe('moves under load', () => {
     const [near, late, namespace] = [node(0), node(2), 'team0/moving'];
     for (const id of ['default', 'g1', 'g2']) await change(`/groups/${id}/leader`, 'POST', { node: near.id });
     const old = await cluster.put(near, namespace, 'k', 'old');
-    const read = async (version: string, maxWait: string): Promise<RawAnswer> =>
+    const read = async (version: string, maxWait: string): Promise<RawResponse> =>
       cluster.get(late, namespace, 'k', { 'x-confman-min-version': version, 'x-confman-max-wait': maxWait });
     expect((await read(old.token, '20s')).json['value']).toBe('old');
     await cluster.lab(late, { holdApply: true });
@@ -138,8 +140,8 @@ describe('moves under load', () => {
       const by = node(round % 3);
       const before = load.acknowledged;
       await until('the change is taken', async () => {
-        const answer = await cluster.api(by, '/cluster/routes', { method: 'PUT', body: { prefix: 'load', group } });
-        if (answer.status >= 300) throw new Error(answer.text);
+        const response = await cluster.api(by, '/cluster/routes', { method: 'PUT', body: { prefix: 'load', group } });
+        if (response.status >= 300) throw new Error(response.text);
         return true;
       });
       // The first move runs undisturbed. Then the leader of `default`, which drives moves, is killed, and then another node.
@@ -153,11 +155,11 @@ describe('moves under load', () => {
       await movesEnd(cluster, by);
       await until('writes go on', () => load.acknowledged > before + 20);
       const [some] = load.entries();
-      const place = await cluster.api(by, `/cluster/placement?namespace=${encodeURIComponent(some?.namespace ?? '')}`);
-      expect(place.json['group']).toBe(group);
+      const placement = await cluster.api(by, `/cluster/placement?namespace=${encodeURIComponent(some?.namespace ?? '')}`);
+      expect(placement.json['group']).toBe(group);
     }
     await load.end();
-    expect(load.faults).toEqual([]);
+    expect(load.violations).toEqual([]);
     for (const { namespace, key, written } of load.entries()) {
       for (const by of cluster.nodes) {
         const last = written.at(-1);

@@ -11,7 +11,7 @@ test('SIGUSR1 opens no debugger in a node', async () => {
   const node = cluster.nodes[0] as NodeProcess;
   process.kill(node.pid, 'SIGUSR1');
   expect((await cluster.put(node, 'shop', 'k', 'v')).status).toBe(201);
-  expect([(await node.terminate()).code, node.said.includes('Debugger listening')]).toEqual([0, false]);
+  expect([(await node.terminate()).code, node.output.includes('Debugger listening')]).toEqual([0, false]);
 });
 
 test('SIGUSR1 opens no debugger in a command', async () => {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { releaseCluster, SHORT_LOG, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -22,8 +22,8 @@ afterAll(async () => {
   await releaseCluster(cluster, SHORT_LOG);
 });
 
-async function writeMuch(node: NodeProcess, round: string): Promise<RawAnswer> {
-  let last: RawAnswer | null = null;
+async function writeMuch(node: NodeProcess, round: string): Promise<RawResponse> {
+  let last: RawResponse | null = null;
   for (let batch = 0; batch < BATCHES; batch += 1) {
     const operations = Array.from({ length: VALUES_PER_BATCH }, (_, at) => ({
       op: 'put',
@@ -33,7 +33,7 @@ async function writeMuch(node: NodeProcess, round: string): Promise<RawAnswer> {
     last = await cluster.api(node, `${namespacePath(NAMESPACE)}/batch`, { method: 'POST', body: { operations } });
     expect(last.status).toBe(200);
   }
-  return last as RawAnswer;
+  return last as RawResponse;
 }
 
 /** Waits until the leader gives up on the follower. It retains the log for one that has responded recently. */

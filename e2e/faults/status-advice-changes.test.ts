@@ -19,7 +19,7 @@ test('member-joining, for a learner beyond max-voters', async () => {
   await until('it has caught up', async () => (await reports(n2, 'member-joining')).text.includes('n4 is catching up, 0 changes behind'));
   expect((await reports(n2, 'member-joining')).help).toContain('max-voters');
   await run(n1, 'members', 'rm', n3.id, '--yes');
-  await until('the removed node has exited', () => !n3.runs);
+  await until('the removed node has exited', () => !n3.isRunning);
   await cleared();
   expect(await cluster.voters(n1)).toEqual(['n1', 'n2', 'n4']);
 });

@@ -191,6 +191,6 @@ test.each(cases)('the status names the cause, and is unavailable while writes fa
   } finally {
     cluster.network.healAll();
     await fault.heal?.(roles);
-    for (const node of cluster.nodes) if (!node.runs) node.start();
+    for (const node of cluster.nodes) if (!node.isRunning) node.start();
   }
 });

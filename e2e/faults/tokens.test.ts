@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { releaseCluster, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -12,7 +12,7 @@ const NODES = ['n1', 'n2', 'n3'] as const;
 
 let cluster: RealCluster;
 /** Belongs to the write that every test reads. */
-let put: RawAnswer;
+let put: RawResponse;
 let history: string;
 let term: bigint;
 
@@ -30,7 +30,7 @@ async function read(
   node: NodeProcess,
   min: string | readonly string[],
   headers: Readonly<Record<string, string>> = {},
-): Promise<RawAnswer> {
+): Promise<RawResponse> {
   return cluster.api(node, PATH, {
     headers: { 'x-confman-min-version': typeof min === 'string' ? min : [...min], 'x-confman-max-wait': '300ms', ...headers },
   });
@@ -63,9 +63,9 @@ describe.each(NODES)('on %s', (id) => {
     'Default=5:42',
     'DEADBEEF.00000000/5:42',
   ])('cannot read %j', async (min) => {
-    const answer = await read(node(), min);
-    expect([answer.status, answer.code]).toEqual([400, 'invalid-version-token']);
-    expect((answer.json['errors'] as readonly unknown[])[0]).toMatchObject({
+    const response = await read(node(), min);
+    expect([response.status, response.code]).toEqual([400, 'invalid-version-token']);
+    expect((response.json['errors'] as readonly unknown[])[0]).toMatchObject({
       element: expect.any(Number) as unknown,
       offset: expect.any(Number) as unknown,
     });
@@ -81,21 +81,21 @@ describe.each(NODES)('on %s', (id) => {
       [`${clusterId}.${other(lineageId)}/${put.version}`, 'version-of-another-lineage'],
       [`${put.token}, ${other(clusterId)}.${lineageId}/1:1`, 'version-of-another-cluster'],
     ] as const) {
-      const answer = await read(node(), min, { 'x-confman-max-wait': '30s' });
-      expect([min, answer.status, answer.code]).toEqual([min, 409, code]);
+      const response = await read(node(), min, { 'x-confman-max-wait': '30s' });
+      expect([min, response.status, response.code]).toEqual([min, 409, code]);
       await expectSameHead(node(), min, 409);
     }
   });
 
   test('serves what it has applied under the right term only', async () => {
     for (const min of [put.version, put.token, `default=${put.version}`, `0:0, ${put.token}`]) {
-      const answer = await read(node(), min, { 'x-confman-max-wait': '20s' });
-      expect([min, answer.status, answer.json['value']]).toEqual([min, 200, 'v']);
-      expect(answer.index).toBeGreaterThanOrEqual(put.index);
+      const response = await read(node(), min, { 'x-confman-max-wait': '20s' });
+      expect([min, response.status, response.json['value']]).toEqual([min, 200, 'v']);
+      expect(response.index).toBeGreaterThanOrEqual(put.index);
     }
     for (const min of [`${term + 1n}:${put.index}`, `${history}/9223372036854775807:${put.index}`, `${term + 1n}:2`]) {
-      const answer = await read(node(), min);
-      expect([min, answer.status, answer.code]).toEqual([min, 409, 'version-of-another-history']);
+      const response = await read(node(), min);
+      expect([min, response.status, response.code]).toEqual([min, 409, 'version-of-another-history']);
       await expectSameHead(node(), min, 409);
     }
   });
@@ -143,8 +143,8 @@ describe.each(NODES)('on %s', (id) => {
     const next = await cluster.put(node(), 'tokens', key, 'v', { headers: { 'x-confman-min-version': put.token } });
     expect(next.status).toBe(201);
     for (const other of cluster.nodes) {
-      const answer = await cluster.get(other, 'tokens', key, { 'x-confman-min-version': next.token, 'x-confman-max-wait': '20s' });
-      expect([other.id, answer.status, answer.json['version']]).toEqual([other.id, 200, next.version]);
+      const response = await cluster.get(other, 'tokens', key, { 'x-confman-min-version': next.token, 'x-confman-max-wait': '20s' });
+      expect([other.id, response.status, response.json['version']]).toEqual([other.id, 200, next.version]);
     }
     const refused = await cluster.put(node(), 'tokens', key, 'w', { headers: { 'x-confman-min-version': `${history}/${term}:999999999` } });
     expect([refused.status, refused.code]).toEqual([409, 'version-from-the-future']);

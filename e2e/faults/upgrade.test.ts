@@ -74,7 +74,7 @@ async function levelAt(node: NodeProcess): Promise<number> {
   return (await cluster.status(node)).cluster.level;
 }
 
-async function raisings(node: NodeProcess): Promise<readonly unknown[]> {
+async function levelRaises(node: NodeProcess): Promise<readonly unknown[]> {
   const { json } = await cluster.api(node, '/audit?action=cluster.level-raised', { headers: { 'x-confman-consistency': 'linearizable' } });
   return (json['items'] as readonly Record<string, unknown>[]).map(({ message }) => message);
 }
@@ -83,7 +83,7 @@ async function raisings(node: NodeProcess): Promise<readonly unknown[]> {
 async function relayToRelease(node: NodeProcess): Promise<void> {
   const others = cluster.others(node);
   const expectRunning = (after: string): void => {
-    for (const other of others) expect(other.runs, `${after}: ${other.said.slice(-1000)}`).toBe(true);
+    for (const other of others) expect(other.isRunning, `${after}: ${other.output.slice(-1000)}`).toBe(true);
   };
   const leader = others[0] as NodeProcess;
   const transfer = { method: 'POST', body: { node: leader.id } };
@@ -125,7 +125,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
       for (const node of cluster.nodes) {
         await moreWritten(load, 25);
         // A member still runs the old program, so nobody may propose what it would not understand.
-        expect(await raisings(node)).not.toContain(`to level ${NEXT}`);
+        expect(await levelRaises(node)).not.toContain(`to level ${NEXT}`);
         expect((await node.terminate()).code).toBe(0);
         if (node === last) await cp(node.spec.data, aside(node), { recursive: true });
         node.program = next.program;
@@ -148,7 +148,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
       await load.end();
     }
     // This level is reached once. Lower levels may have been reached earlier, right after the cluster formed.
-    expect((await raisings(last)).filter((message) => message === `to level ${NEXT}`)).toHaveLength(1);
+    expect((await levelRaises(last)).filter((message) => message === `to level ${NEXT}`)).toHaveLength(1);
     await until('every node shows its new version', async () =>
       (await cluster.status(last)).nodes.every(({ version }) => version === next.version),
     );
@@ -175,7 +175,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
 
     node.start();
     expect((await node.ended()).code).toBe(1);
-    expect(node.said).toContain(
+    expect(node.output).toContain(
       `this cluster has risen to level ${NEXT}, this program knows levels up to ${COMMAND_LEVEL_MAX}: start a newer version of Confman`,
     );
 
@@ -184,7 +184,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
     await rename(aside(node), node.spec.data);
     node.start();
     expect((await node.ended()).code).toBe(1);
-    expect(node.said).toMatch(
+    expect(node.output).toMatch(
       new RegExp(`the cluster has risen to level ${NEXT}, as n[12] says.*: start a newer version of Confman on this data`),
     );
 

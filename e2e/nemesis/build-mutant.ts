@@ -11,12 +11,12 @@ const ROOT = join(import.meta.dirname, '..', '..');
 const CACHE = join(ROOT, 'node_modules/.cache/confman-faults');
 
 /** @returns the program that is run instead of `dist/node.mjs` */
-export async function buildMutant(mutant: ProcessMutant, place: number): Promise<string> {
-  const outDir = join(CACHE, `mutant-${place}`);
+export async function buildMutant(mutant: ProcessMutant, index: number): Promise<string> {
+  const outDir = join(CACHE, `mutant-${index}`);
   mkdirSync(outDir, { recursive: true });
   const entries = JSON.parse(readFileSync(join(ROOT, 'scripts/entry-points.json'), 'utf8')) as Record<string, string>;
   let isChanged = false;
-  const mistake: Plugin = {
+  const mutation: Plugin = {
     name: 'mutant',
     setup: (bundle) => {
       bundle.onLoad({ filter: /\.ts$/ }, ({ path }) => {
@@ -26,7 +26,7 @@ export async function buildMutant(mutant: ProcessMutant, place: number): Promise
       });
     },
   };
-  const { outputFiles } = await bundleServer({ root: ROOT, entries, outDir, plugins: [mistake] });
+  const { outputFiles } = await bundleServer({ root: ROOT, entries, outDir, plugins: [mutation] });
   for (const { path, contents } of outputFiles) writeFileSync(path, contents);
   if (!isChanged) throw new Error(`${mutant.file} is no part of the program`);
   return join(outDir, 'node.mjs');

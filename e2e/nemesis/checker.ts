@@ -67,19 +67,19 @@ function versionOf(token: string): string {
   return element === undefined ? '' : `${element.term}:${element.index}`;
 }
 
-const notOnce = (text: string): Finding => ({ rule: 'exactly-once', text });
+const exactlyOnceFinding = (text: string): Finding => ({ rule: 'exactly-once', text });
 
 /** Finds the key and version of each value and each deletion, and checks that the histories are consistent in themselves. */
-function* placed(histories: Evidence['histories'], values: Map<string, string>, deletions: Set<string>): Iterable<Finding> {
+function* indexHistories(histories: Evidence['histories'], values: Map<string, string>, deletions: Set<string>): Iterable<Finding> {
   for (const [key, revisions] of histories) {
     for (const [at, { revision, version, value }] of revisions.entries()) {
-      const place = `${key} ${version}`;
-      if (revision !== at + 1) yield notOnce(`${key}: revision ${revision} where ${at + 1} is due`);
-      if (value === null) deletions.add(place);
+      const location = `${key} ${version}`;
+      if (revision !== at + 1) yield exactlyOnceFinding(`${key}: revision ${revision} where ${at + 1} is due`);
+      if (value === null) deletions.add(location);
       else {
         const before = values.get(value);
-        if (before !== undefined) yield notOnce(`${value} was written twice: as ${before} and as ${place}`);
-        values.set(value, place);
+        if (before !== undefined) yield exactlyOnceFinding(`${value} was written twice: as ${before} and as ${location}`);
+        values.set(value, location);
       }
     }
   }
@@ -97,12 +97,13 @@ function* putsOnce({ operations, refused }: Evidence, values: ReadonlyMap<string
     const found = values.get(value);
     explained.add(value);
     if (answer?.outcome === 'written' && found !== `${key} ${versionOf(answer.token)}`)
-      yield notOnce(`${value} was acknowledged as ${key} ${versionOf(answer.token)} and is ${found ?? 'nowhere'}`);
-    if (answer?.outcome === 'conflict' && found !== undefined) yield notOnce(`${value} was refused by its precondition and is ${found}`);
+      yield exactlyOnceFinding(`${value} was acknowledged as ${key} ${versionOf(answer.token)} and is ${found ?? 'nowhere'}`);
+    if (answer?.outcome === 'conflict' && found !== undefined)
+      yield exactlyOnceFinding(`${value} was refused by its precondition and is ${found}`);
   }
-  for (const [value, place] of values) {
-    if (refused.has(value)) yield notOnce(`${value} was refused for certain and is ${place}`);
-    else if (!explained.has(value)) yield notOnce(`${value} is ${place}, and nobody wrote it`);
+  for (const [value, location] of values) {
+    if (refused.has(value)) yield exactlyOnceFinding(`${value} was refused for certain and is ${location}`);
+    else if (!explained.has(value)) yield exactlyOnceFinding(`${value} is ${location}, and nobody wrote it`);
   }
 }
 
@@ -117,14 +118,14 @@ function* deletionsOnce({ operations }: Evidence, deletions: Set<string>): Itera
     const { answer, key, session } = record;
     if (answer === null) inDoubt.set(key, (inDoubt.get(key) ?? 0) + 1);
     else if (answer.outcome === 'written' && !deletions.delete(`${key} ${versionOf(answer.token)}`))
-      yield notOnce(
+      yield exactlyOnceFinding(
         `the deletion ${versionOf(answer.token)} of ${key} was acknowledged to ${session} and is not in its history, or was told twice`,
       );
   }
-  for (const place of deletions) {
-    const key = place.slice(0, place.lastIndexOf(' '));
+  for (const location of deletions) {
+    const key = location.slice(0, location.lastIndexOf(' '));
     const left = inDoubt.get(key) ?? 0;
-    if (left === 0) yield notOnce(`nobody has asked for the deletion ${place}`);
+    if (left === 0) yield exactlyOnceFinding(`nobody has asked for the deletion ${location}`);
     inDoubt.set(key, left - 1);
   }
 }
@@ -132,35 +133,36 @@ function* deletionsOnce({ operations }: Evidence, deletions: Set<string>): Itera
 function* exactlyOnce(evidence: Evidence): Iterable<Finding> {
   const values = new Map<string, string>();
   const deletions = new Set<string>();
-  yield* placed(evidence.histories, values, deletions);
+  yield* indexHistories(evidence.histories, values, deletions);
   yield* putsOnce(evidence, values);
   yield* deletionsOnce(evidence, deletions);
 }
 
 /** Checks that the audit contains exactly one event for each revision. */
 function* audited({ histories, audit }: Evidence): Iterable<Finding> {
-  const due = new Map<string, string>();
+  const expectedEvents = new Map<string, string>();
   for (const [key, revisions] of histories) {
     let before: FinalRevision | null = null;
     for (const revision of revisions) {
       const action = revision.value === null ? 'deleted' : before === null || before.value === null ? 'created' : 'updated';
-      due.set(`${key} ${revision.version}`, `config.${action} ${revision.revision}`);
+      expectedEvents.set(`${key} ${revision.version}`, `config.${action} ${revision.revision}`);
       before = revision;
     }
   }
   for (const { action, key, version, newRevision } of audit) {
-    const place = `${key} ${version}`;
-    const expected = due.get(place);
+    const location = `${key} ${version}`;
+    const expected = expectedEvents.get(location);
     // A deletion event contains no new revision.
-    const said = action === 'config.deleted' ? action : `${action} ${newRevision ?? '?'}`;
-    if (expected === undefined) yield { rule: 'audit', text: `an event too many: ${said} of ${place}` };
-    else if (!expected.startsWith(said)) yield { rule: 'audit', text: `${place} is ${said} in the audit log, but ${expected} in history` };
-    due.delete(place);
+    const actual = action === 'config.deleted' ? action : `${action} ${newRevision ?? '?'}`;
+    if (expected === undefined) yield { rule: 'audit', text: `an event too many: ${actual} of ${location}` };
+    else if (!expected.startsWith(actual))
+      yield { rule: 'audit', text: `${location} is ${actual} in the audit log, but ${expected} in history` };
+    expectedEvents.delete(location);
   }
-  for (const [place, expected] of due) yield { rule: 'audit', text: `no event for ${expected} of ${place}` };
+  for (const [location, expected] of expectedEvents) yield { rule: 'audit', text: `no event for ${expected} of ${location}` };
 }
 
-function* batchesWhole({ batches, histories }: Evidence): Iterable<Finding> {
+function* batchesAtomic({ batches, histories }: Evidence): Iterable<Finding> {
   const versions = new Map<string, string>();
   for (const [key, revisions] of histories) for (const { value, version } of revisions) versions.set(`${key} ${value ?? ''}`, version);
   for (const [name, puts] of batches) {
@@ -182,7 +184,7 @@ function* watchedAll({ watched, histories }: Evidence): Iterable<Finding> {
     }
     const inOrder = [...commands].toSorted(([a], [b]) => indexOf(a) - indexOf(b));
     const start = indexOf(versionOf(since));
-    const due = inOrder
+    const expected = inOrder
       .filter(([version]) => indexOf(version) > start)
       .map(([version, lines]) => `${version} ${lines.toSorted().join(', ')}`);
     const seen = events.map(
@@ -192,13 +194,14 @@ function* watchedAll({ watched, histories }: Evidence): Iterable<Finding> {
           .toSorted()
           .join(', ')}`,
     );
-    const at = due.findIndex((line, place) => line !== seen[place]);
+    const at = expected.findIndex((line, index) => line !== seen[index]);
     if (at !== -1)
       yield {
         rule: 'watch',
-        text: `${consumer} got ${seen[at] ?? 'nothing'} as event ${at + 1} of ${due.length}, where ${due[at] ?? ''} is due`,
+        text: `${consumer} got ${seen[at] ?? 'nothing'} as event ${at + 1} of ${expected.length}, where ${expected[at] ?? ''} is due`,
       };
-    else if (seen.length > due.length) yield { rule: 'watch', text: `${consumer} got an event too many: ${seen[due.length] ?? ''}` };
+    else if (seen.length > expected.length)
+      yield { rule: 'watch', text: `${consumer} got an event too many: ${seen[expected.length] ?? ''}` };
   }
 }
 
@@ -212,7 +215,7 @@ function* replicasEqual({ contents }: Evidence): Iterable<Finding> {
       };
 }
 
-const RULES: readonly Rule[] = [linearizable, sessions, exactlyOnce, audited, batchesWhole, watchedAll, replicasEqual];
+const RULES: readonly Rule[] = [linearizable, sessions, exactlyOnce, audited, batchesAtomic, watchedAll, replicasEqual];
 
 /** Returns every broken promise. A good run has none. */
 export function checkEvidence(evidence: Evidence): readonly Finding[] {

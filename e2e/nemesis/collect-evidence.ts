@@ -11,7 +11,7 @@ import { OWN, SHARED } from './workload.ts';
 type Item = Readonly<Record<string, unknown>>;
 
 /** Returns all pages of a list from a state that includes at least this version. */
-async function all(cluster: RealCluster, node: NodeProcess, path: string, token: string): Promise<readonly Item[]> {
+async function allPages(cluster: RealCluster, node: NodeProcess, path: string, token: string): Promise<readonly Item[]> {
   const items: Item[] = [];
   let cursor: string | null = null;
   do {
@@ -37,13 +37,13 @@ export async function collectEvidence(
   nodes: readonly NodeProcess[],
   token: string,
 ): Promise<Evidence> {
-  const [asked] = nodes;
-  if (asked === undefined) throw new Error('no node is left to ask');
+  const [source] = nodes;
+  if (source === undefined) throw new Error('no node is left to ask');
   const names = new Set(recorder.operations.map(({ key }) => key));
   const histories = new Map<string, readonly FinalRevision[]>();
   for (const name of names) {
     const [namespace = '', key = ''] = name.split(' ');
-    const items = await all(cluster, asked, `${entryPath(namespace, key)}/history`, token);
+    const items = await allPages(cluster, source, `${entryPath(namespace, key)}/history`, token);
     histories.set(
       name,
       items.toReversed().map(({ revision, version, value }) => ({ revision, version, value }) as FinalRevision),
@@ -51,7 +51,7 @@ export async function collectEvidence(
   }
   const audit: FinalAudit[] = [];
   for (const namespace of [OWN, SHARED]) {
-    const items = await all(cluster, asked, `${namespacePath(namespace)}/audit`, token);
+    const items = await allPages(cluster, source, `${namespacePath(namespace)}/audit`, token);
     for (const { action, key, version, newRevision } of items)
       if (String(action).startsWith('config.'))
         audit.push({ action, key: keyName(namespace, String(key)), version, newRevision } as FinalAudit);
@@ -72,13 +72,14 @@ export async function collectEvidence(
  * Returns messages of processes that failed a request, or that ended themselves or were quarantined without a reason. Reasons are a write
  * error that `disk-fails` has caused, and a lost disk or a removal (`struck`).
  */
-export function* unexpectedEnds(cluster: RealCluster, struck: ReadonlySet<NodeProcess>): Iterable<Finding> {
+export function* unexpectedExits(cluster: RealCluster, struck: ReadonlySet<NodeProcess>): Iterable<Finding> {
   for (const node of cluster.nodes) {
     if (!existsSync(node.spec.logFile)) continue;
     for (const line of readFileSync(node.spec.logFile, 'utf8').split('\n')) {
-      const isFair =
+      const isExpected =
         /EFBIG|file too large|disk I\/O error/i.test(line) || (struck.has(node) && line.includes('was removed from the cluster'));
-      if (line.startsWith('confman node:') && !isFair) yield { rule: 'processes', text: `${node.id} ended itself: ${line.slice(0, 300)}` };
+      if (line.startsWith('confman node:') && !isExpected)
+        yield { rule: 'processes', text: `${node.id} ended itself: ${line.slice(0, 300)}` };
       // A response with the status 500 does not say why.
       if (line.includes('"msg":"a request failed"')) yield { rule: 'answers', text: `${node.id} logged: ${line.slice(0, 1_000)}` };
       if (line.includes('"msg":"replica-quarantined"') && !struck.has(node))

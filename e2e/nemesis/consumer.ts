@@ -39,15 +39,15 @@ export class Consumer {
   readonly #options: ConsumerOptions;
   readonly #watched: Watched;
   readonly #run: Promise<void>;
-  #last: string;
-  #going = true;
-  #stay = new AbortController();
+  #lastEventId: string;
+  #isRunning = true;
+  #streamAbort = new AbortController();
 
   private constructor(options: ConsumerOptions) {
     this.#options = options;
     this.#watched = { consumer: options.name, filter: options.filter, events: [], since: options.since, resumed: 0 };
     options.recorder.watched.push(this.#watched);
-    this.#last = options.since;
+    this.#lastEventId = options.since;
     this.#run = this.#follow();
   }
 
@@ -56,8 +56,8 @@ export class Consumer {
   }
 
   abandon(): void {
-    this.#going = false;
-    this.#stay.abort();
+    this.#isRunning = false;
+    this.#streamAbort.abort();
   }
 
   async end(version: string): Promise<void> {
@@ -65,10 +65,10 @@ export class Consumer {
       const { filter, events } = this.#watched;
       const indexOf = (token: string): number => Number(token.slice(token.lastIndexOf(':') + 1));
       const seen = (): boolean =>
-        filter === undefined ? events.some((event) => event.version === version) : indexOf(this.#last) >= indexOf(version);
+        filter === undefined ? events.some((event) => event.version === version) : indexOf(this.#lastEventId) >= indexOf(version);
       // A new stream has a bookmark at once.
-      if (!seen()) this.#stay.abort();
-      await until(`${this.#watched.consumer} has seen ${version}, having seen ${this.#last}`, seen, CATCH_UP_MS_MAX);
+      if (!seen()) this.#streamAbort.abort();
+      await until(`${this.#watched.consumer} has seen ${version}, having seen ${this.#lastEventId}`, seen, CATCH_UP_MS_MAX);
     } finally {
       this.abandon();
       await this.#run;
@@ -77,11 +77,11 @@ export class Consumer {
 
   async #follow(): Promise<void> {
     const { cluster, seeded, first, recorder, filter } = this.#options;
-    for (let turn = first; this.#going; turn += 1) {
+    for (let turn = first; this.#isRunning; turn += 1) {
       const node = cluster.nodes[turn % cluster.nodes.length] as NodeProcess;
-      this.#stay = new AbortController();
+      this.#streamAbort = new AbortController();
       const signal =
-        filter === undefined ? AbortSignal.timeout(STREAM_MS.min + seeded.below(STREAM_MS.max - STREAM_MS.min)) : this.#stay.signal;
+        filter === undefined ? AbortSignal.timeout(STREAM_MS.min + seeded.below(STREAM_MS.max - STREAM_MS.min)) : this.#streamAbort.signal;
       try {
         await this.#stream(node, signal);
       } catch {
@@ -97,33 +97,33 @@ export class Consumer {
 
   async #stream(node: NodeProcess, signal: AbortSignal): Promise<void> {
     const { cluster, recorder, filter } = this.#options;
-    const asked = filter === undefined ? { values: 'true' } : { ...filter, values: String(filter.values), subtree: 'false' };
-    const response = await fetch(`${node.url}/api/v1/watch?${new URLSearchParams(asked).toString()}&maxWait=1s`, {
-      headers: { authorization: `Bearer ${cluster.adminKey}`, 'last-event-id': this.#last },
+    const query = filter === undefined ? { values: 'true' } : { ...filter, values: String(filter.values), subtree: 'false' };
+    const response = await fetch(`${node.url}/api/v1/watch?${new URLSearchParams(query).toString()}&maxWait=1s`, {
+      headers: { authorization: `Bearer ${cluster.adminKey}`, 'last-event-id': this.#lastEventId },
       signal,
     });
     if (response.status !== 200 || response.body === null) {
       if (response.status !== 503)
-        recorder.unlikely(
+        recorder.reportUnexpected(
           `${this.#watched.consumer} at ${node.id} was answered with ${response.status}: ${(await response.text()).slice(0, 300)}`,
         );
       await response.body?.cancel();
       return;
     }
-    const parser = createParser({ onEvent: ({ event, id, data }) => this.#take(node, event ?? '', id ?? '', data) });
+    const parser = createParser({ onEvent: ({ event, id, data }) => this.#onEvent(node, event ?? '', id ?? '', data) });
     const text = new TextDecoder();
     for await (const bytes of response.body as unknown as AsyncIterable<Uint8Array>) {
       parser.feed(text.decode(bytes, { stream: true }));
-      if (!this.#going) return;
+      if (!this.#isRunning) return;
     }
   }
 
-  #take(node: NodeProcess, event: string, id: string, data: string): void {
+  #onEvent(node: NodeProcess, event: string, id: string, data: string): void {
     const { recorder } = this.#options;
     recorder.count(`watch ${event}`);
-    if (event === 'bookmark') this.#last = id === '' ? this.#last : id;
+    if (event === 'bookmark') this.#lastEventId = id === '' ? this.#lastEventId : id;
     else if (event === 'change') {
-      this.#last = id;
+      this.#lastEventId = id;
       const { version, changes } = JSON.parse(data) as ChangeData;
       this.#watched.events.push({
         version,
@@ -133,6 +133,6 @@ export class Consumer {
           revision,
         })),
       });
-    } else recorder.unlikely(`${this.#watched.consumer} at ${node.id} got ${event}: ${data.slice(0, 200)}`);
+    } else recorder.reportUnexpected(`${this.#watched.consumer} at ${node.id} got ${event}: ${data.slice(0, 200)}`);
   }
 }

@@ -65,12 +65,12 @@ class LossRun {
       await load.end();
     }
     this.acknowledged = load.acknowledged;
-    this.findings.push(...load.faults);
+    this.findings.push(...load.violations);
     const refilled = await Promise.all(
       this.#cluster.nodes.map(async (node) => this.#cluster.metric(node, 'confman_shared_log_refilled_total')),
     );
     if (refilled.every((count) => count === 0)) this.findings.push('nobody has written anything again');
-    await this.#allWritten(load);
+    await this.#checkAllWritten(load);
   }
 
   async lost(kind: 'forgotten' | 'overwritten'): Promise<void> {
@@ -94,8 +94,8 @@ class LossRun {
     if (behind === null) await this.#accept();
     else await this.#overwrite(behind, ahead);
     await cluster.ready();
-    await this.#allWritten(safe);
-    await this.#nothingBack(risky);
+    await this.#checkAllWritten(safe);
+    await this.#checkStaysLost(risky);
   }
 
   /**
@@ -105,7 +105,7 @@ class LossRun {
   async #accept(): Promise<void> {
     const cluster = this.#cluster;
     for (const node of cluster.nodes) node.start();
-    for (const node of cluster.nodes) await this.#says(node, 'store-went-back');
+    for (const node of cluster.nodes) await this.#untilReported(node, 'store-went-back');
     for (const node of cluster.nodes) {
       const written = await cluster.put(node, 'load', 'more', 'than nothing', { headers: { 'x-confman-max-wait': WAIT } });
       if (written.status !== 503)
@@ -140,32 +140,32 @@ class LossRun {
       if (status !== 201) this.findings.push(`${behind.id} does not go on: ${status} ${text}`);
     }
     for (const node of ahead) node.start();
-    for (const node of ahead) await this.#says(node, 'writes-lost');
+    for (const node of ahead) await this.#untilReported(node, 'writes-lost');
   }
 
-  async #says(node: NodeProcess, code: string): Promise<void> {
+  async #untilReported(node: NodeProcess, code: string): Promise<void> {
     await until(`the status of ${node.id} says ${code}`, async () =>
       (await this.#cluster.status(node)).cluster.reasons.some((reason) => reason.code === code && reason.node === node.id),
     );
   }
 
   /** Checks that every acknowledged write of a load exists once, and that all nodes have the same content. */
-  async #allWritten(load: Load): Promise<void> {
-    const [asked] = this.#cluster.nodes as [NodeProcess];
+  async #checkAllWritten(load: Load): Promise<void> {
+    const [source] = this.#cluster.nodes as [NodeProcess];
     for (const { namespace, key, written } of load.entries()) {
       const headers = { 'x-confman-min-version': written.at(-1)?.token ?? '', 'x-confman-max-wait': '20s' };
-      const { status, items } = await this.#cluster.history(asked, namespace, key, headers);
+      const { status, items } = await this.#cluster.history(source, namespace, key, headers);
       const found = items.map(({ value, version }) => `${String(version)} ${String(value)}`).toReversed();
-      const due = written.map(({ value, version }) => `${version} ${value}`);
-      if (status !== 200 || JSON.stringify(found) !== JSON.stringify(due))
-        this.findings.push(`${namespace} ${key}: ${due.length} writes were acknowledged, and ${status} shows ${found.length}`);
+      const expected = written.map(({ value, version }) => `${version} ${value}`);
+      if (status !== 200 || JSON.stringify(found) !== JSON.stringify(expected))
+        this.findings.push(`${namespace} ${key}: ${expected.length} writes were acknowledged, and ${status} shows ${found.length}`);
     }
     const contents = await contentsAtOneIndex(this.#cluster.nodes);
     if (new Set(contents.map(({ hash }) => hash)).size > 1) this.findings.push(`the nodes differ: ${JSON.stringify(contents)}`);
   }
 
   /** Checks that no lost write is shown, and that no node claims to have reached its version. */
-  async #nothingBack(load: Load): Promise<void> {
+  async #checkStaysLost(load: Load): Promise<void> {
     const lost = [...load.entries()];
     for (const node of this.#cluster.nodes)
       await Promise.all(

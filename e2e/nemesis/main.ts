@@ -108,13 +108,13 @@ async function main(argv: readonly string[]): Promise<number> {
   const total = new Map<string, number>();
   for (const seed of seeds) {
     const result = await runSeed({ seed, seconds, without, only, standby, readReplicas });
-    const same = [
+    const replayFlags = [
       ...(without === undefined ? [] : [`--without ${without.join(',')}`]),
       ...(only === undefined ? [] : [`--only ${only.join(',')}`]),
       ...(standby === null ? [] : [`--standby ${standby}`]),
       ...(readReplicas === 0 ? [] : [`--read-replicas ${readReplicas}`]),
     ];
-    process.stdout.write(formatRun(result, ['npm run faults --', `--seed ${seed}`, `--seconds ${seconds}`, ...same].join(' ')));
+    process.stdout.write(formatRun(result, ['npm run faults --', `--seed ${seed}`, `--seconds ${seconds}`, ...replayFlags].join(' ')));
     for (const { kind } of result.faults) total.set(kind, (total.get(kind) ?? 0) + 1);
     if (result.findings.length > 0) failed.push(seed);
   }

@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
@@ -14,7 +14,7 @@ const EXIT_REMOVED = 6;
 const CHANGE_MS_MAX = 120_000;
 
 /** Sends a request to the other nodes in turn until the status of a response is in `done`. */
-async function insist(
+async function retryRequest(
   cluster: RealCluster,
   node: NodeProcess,
   what: string,
@@ -27,10 +27,10 @@ async function insist(
     what,
     async () => {
       turn += 1;
-      const asked = others[turn % others.length] as NodeProcess;
+      const target = others[turn % others.length] as NodeProcess;
       const { path, ...rest } = request;
-      const answer: RawAnswer = await cluster.api(asked, path, { ...rest, headers: { 'x-confman-max-wait': '2s' }, timeoutMs: 3_000 });
-      if (!done.includes(answer.status)) throw new Error(`${asked.id} answers ${answer.status}: ${answer.text}`);
+      const response: RawResponse = await cluster.api(target, path, { ...rest, headers: { 'x-confman-max-wait': '2s' }, timeoutMs: 3_000 });
+      if (!done.includes(response.status)) throw new Error(`${target.id} answers ${response.status}: ${response.text}`);
       return true;
     },
     CHANGE_MS_MAX,
@@ -40,7 +40,7 @@ async function insist(
 /** Adds a node with an empty disk as a new member, or as the replacement of `replaces`. */
 export async function add(cluster: RealCluster, node: NodeProcess, replaces?: string): Promise<void> {
   const body = { id: node.id, peer: node.spec.peer, url: node.url, ...(replaces === undefined ? {} : { replaces }) };
-  await insist(cluster, node, `${node.id} is added`, { path: '/cluster/members', method: 'POST', body }, [200, 201]);
+  await retryRequest(cluster, node, `${node.id} is added`, { path: '/cluster/members', method: 'POST', body }, [200, 201]);
   node.joinBy(cluster.others(node).map(({ url }) => url));
 }
 
@@ -49,15 +49,15 @@ export async function add(cluster: RealCluster, node: NodeProcess, replaces?: st
  * response was lost.
  */
 export async function remove(cluster: RealCluster, node: NodeProcess): Promise<void> {
-  await insist(cluster, node, `${node.id} is removed`, { path: `/cluster/members/${node.id}`, method: 'DELETE' }, [200, 404]);
-  const over = new AbortController();
-  const ending = await Promise.race([node.ended(), pause(CHANGE_MS_MAX, null, { signal: over.signal }).catch(() => null)]);
-  over.abort();
-  if (ending?.code !== EXIT_REMOVED) throw new Error(`${node.id} was removed and ends with ${JSON.stringify(ending)}`);
+  await retryRequest(cluster, node, `${node.id} is removed`, { path: `/cluster/members/${node.id}`, method: 'DELETE' }, [200, 404]);
+  const timer = new AbortController();
+  const exit = await Promise.race([node.ended(), pause(CHANGE_MS_MAX, null, { signal: timer.signal }).catch(() => null)]);
+  timer.abort();
+  if (exit?.code !== EXIT_REMOVED) throw new Error(`${node.id} was removed and ends with ${JSON.stringify(exit)}`);
 }
 
 /** Resolves when the node votes. Until then, no other disk may be lost. */
-export async function voting(cluster: RealCluster, node: NodeProcess): Promise<void> {
+export async function untilVoter(cluster: RealCluster, node: NodeProcess): Promise<void> {
   const others = cluster.others(node);
   let turn = 0;
   await until(

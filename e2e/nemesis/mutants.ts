@@ -1,5 +1,5 @@
 /**
- * Deliberate mistakes in the product, which the judgement of a run must find. Each changes the text of one file, and is built and run as
+ * Deliberate mistakes in the product, which the checks of a run must find. Each changes the text of one file, and is built and run as
  * real processes. The mistakes in the Raft core are in `testing/sim/mutants.ts`, where a simulated disk can lose data.
  */
 import type { Mutant } from '../../testing/sim/mutants.ts';
@@ -19,7 +19,7 @@ export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
   {
     name: 'a linearizable read that asks no quorum',
     file: 'server/services/routing/replica-reads.ts',
-    find: 'const quorumIndex = needsQuorum ? await this.#quorumIndex(place, call, deadlineMs) : 0;',
+    find: 'const quorumIndex = needsQuorum ? await this.#quorumIndex(placement, call, deadlineMs) : 0;',
     put: 'const quorumIndex = 0;',
     kinds: ['hold-apply', 'isolate', 'pause'],
     found: ['linearizable', 'session'],
@@ -47,7 +47,7 @@ export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
   {
     name: 'a repeated request that happens again',
     file: 'server/state/apply/command.ts',
-    find: 'if (idempotency !== null && isAnswer(result)) {',
+    find: 'if (idempotency !== null && isFinal(result)) {',
     put: 'if (idempotency === undefined) {',
     kinds: ['reset', 'transfer', 'delay'],
     found: ['exactly-once'],

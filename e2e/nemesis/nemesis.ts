@@ -7,7 +7,7 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import { SeededRandom } from '../cluster/seeded-random.ts';
 import { until } from '../../testing/harness/until.ts';
 import { limitFiles } from './file-limit.ts';
-import { add, remove, voting } from './member-faults.ts';
+import { add, remove, untilVoter } from './member-faults.ts';
 import { type FaultKind, isStoreFault, type Profile, type StoreFault } from './profile.ts';
 import { StoreFaults } from './store-faults.ts';
 
@@ -26,7 +26,7 @@ export interface NemesisOptions {
   readonly store: StandbyStore | null;
 }
 
-const CALM_EVERY_MS = 500;
+const RESUME_APPLY_EVERY_MS = 500;
 const FULL = { '--disk-reserve': '500TiB' };
 const PAUSE_MS = { min: 60, max: 900 };
 const JUMPS_MS = [-7_200_000, -4_000, -300, 300, 4_000, 7_200_000];
@@ -38,7 +38,7 @@ export class Nemesis {
   /** Nodes that have lost a disk or were removed at any time. Their logs may contain messages about it. */
   readonly struck = new Set<NodeProcess>();
   /** Whether a disk is lost. Only one may be lost at a time, because a replacement may not have caught up yet. */
-  #spent = false;
+  #isDiskLost = false;
   readonly #options: NemesisOptions;
   readonly #store: StoreFaults | null;
   readonly #seeded: SeededRandom;
@@ -46,9 +46,9 @@ export class Nemesis {
   readonly #busy = new Set<NodeProcess>();
   /** Faults that have not ended yet. */
   readonly #pending = new Set<Promise<void>>();
-  #over = false;
-  #hurry: () => void = () => undefined;
-  readonly #hurried = new Promise<void>((resolve) => (this.#hurry = resolve));
+  #isHealing = false;
+  #endWaits: () => void = () => undefined;
+  readonly #waitsEnded = new Promise<void>((resolve) => (this.#endWaits = resolve));
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -74,34 +74,34 @@ export class Nemesis {
       const node = this.#seeded.pick(this.#nodes);
       const other = this.#seeded.pick(this.#options.cluster.others(node));
       // Each fault draws the same number of random numbers, even if it does not happen, so that all later faults stay the same.
-      const [a, b] = [this.#seeded.below(1_000), this.#seeded.below(1_000)];
-      this.#strike(kind, node, other, a / 1_000, b / 1_000);
+      const [durationDraw, draw] = [this.#seeded.below(1_000), this.#seeded.below(1_000)];
+      this.#inject(kind, node, other, durationDraw / 1_000, draw / 1_000);
     }
   }
 
   /** Ends every fault. Afterwards all nodes run that still can, all links are open, and all clocks are right. */
   async heal(): Promise<void> {
     const { cluster } = this.#options;
-    this.#over = true;
-    this.#hurry();
+    this.#isHealing = true;
+    this.#endWaits();
     this.#note('heal', 'everything');
     cluster.network.healAll();
     for (const node of this.#nodes) node.resume();
     while (this.#pending.size > 0) {
       // Unfinished faults may need a node that is still holding back entries.
       await Promise.all(
-        this.#nodes.filter(({ runs }) => runs).map(async (node) => this.#lab(node, { holdApply: false }).catch(() => null)),
+        this.#nodes.filter(({ isRunning }) => isRunning).map(async (node) => this.#lab(node, { holdApply: false }).catch(() => null)),
       );
-      await Promise.race([Promise.all(this.#pending), pause(CALM_EVERY_MS)]);
+      await Promise.race([Promise.all(this.#pending), pause(RESUME_APPLY_EVERY_MS)]);
     }
     for (const node of this.#nodes) {
       node.resume();
-      if (!node.runs) {
+      if (!node.isRunning) {
         this.#note('ended', `${node.id} by itself, though nothing had been done to it`);
         node.start();
       } else if (!this.lost.has(node)) {
-        const calm = { holdApply: false, clockOffsetMs: 0 };
-        await until(`${node.id} takes the lab's orders`, async () => (await this.#lab(node, calm)) === 200);
+        const defaults = { holdApply: false, clockOffsetMs: 0 };
+        await until(`${node.id} takes the lab's orders`, async () => (await this.#lab(node, defaults)) === 200);
       }
     }
   }
@@ -113,22 +113,22 @@ export class Nemesis {
   /** Resolves after some time, or as soon as the cluster is healed. */
   async #wait(ms: number): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
-    const over = new Promise<void>((resolve) => (timer = setTimeout(resolve, ms)));
-    await Promise.race([over, this.#hurried]);
+    const elapsed = new Promise<void>((resolve) => (timer = setTimeout(resolve, ms)));
+    await Promise.race([elapsed, this.#waitsEnded]);
     clearTimeout(timer);
   }
 
-  #later(work: () => Promise<void>): void {
+  #inBackground(work: () => Promise<void>): void {
     const promise = work()
       .catch((error: unknown) => this.#note('ended', `a fault could not be carried out: ${String(error)}`))
       .finally(() => this.#pending.delete(promise));
     this.#pending.add(promise);
   }
 
-  #strike(kind: FaultKind, node: NodeProcess, other: NodeProcess, a: number, b: number): void {
-    const durationMs = 150 + a * 1_800;
+  #inject(kind: FaultKind, node: NodeProcess, other: NodeProcess, durationDraw: number, draw: number): void {
+    const durationMs = 150 + durationDraw * 1_800;
     if (isStoreFault(kind)) {
-      this.#later(async () => this.#store?.strike(kind, durationMs));
+      this.#inBackground(async () => this.#store?.inject(kind, durationMs));
       return;
     }
     switch (kind) {
@@ -142,47 +142,47 @@ export class Nemesis {
       case 'disk-full':
       case 'disk-fails':
       case 'pause':
-        if (!this.#busy.has(node)) this.#occupy(node, async () => this.#onProcess(kind, node, durationMs, b));
+        if (!this.#busy.has(node)) this.#occupy(node, async () => this.#onProcess(kind, node, durationMs, draw));
         return;
       case 'kill-all':
         this.#note(kind, 'all that run');
-        for (const each of this.#nodes) if (!this.#busy.has(each)) this.#occupy(each, async () => this.#restart(each, b * 300));
+        for (const each of this.#nodes) if (!this.#busy.has(each)) this.#occupy(each, async () => this.#restart(each, draw * 300));
         return;
       case 'isolate':
-        this.#part(kind, `${node.id} from all`, (from, to) => from === node || to === node, durationMs, b);
+        this.#partition(kind, `${node.id} from all`, (from, to) => from === node || to === node, durationMs, draw);
         return;
       case 'one-way':
-        if (b < 0.5) this.#part(kind, `nothing reaches ${node.id}`, (_, to) => to === node, durationMs, b);
-        else this.#part(kind, `nothing leaves ${node.id}`, (from) => from === node, durationMs, b);
+        if (draw < 0.5) this.#partition(kind, `nothing reaches ${node.id}`, (_, to) => to === node, durationMs, draw);
+        else this.#partition(kind, `nothing leaves ${node.id}`, (from) => from === node, durationMs, draw);
         return;
       case 'partial':
-        this.#part(
+        this.#partition(
           kind,
           `${node.id} and ${other.id}`,
           (from, to) => [from, to].includes(node) && [from, to].includes(other),
           durationMs,
-          b,
+          draw,
         );
         return;
       case 'delay':
-        this.#delay(node, durationMs, b);
+        this.#delay(node, durationMs, draw);
         return;
       case 'reset':
         this.#note(kind, `${node.id} and ${other.id}`);
         this.#options.cluster.network.reset(node.id, other.id);
         return;
       case 'clock':
-        this.#later(async () => this.#ask(kind, node, { clockOffsetMs: JUMPS_MS[Math.floor(b * JUMPS_MS.length)] ?? 0 }));
+        this.#inBackground(async () => this.#injectByLab(kind, node, { clockOffsetMs: JUMPS_MS[Math.floor(draw * JUMPS_MS.length)] ?? 0 }));
         return;
       case 'hold-apply':
-        this.#later(async () => {
-          await this.#ask(kind, node, { holdApply: true });
+        this.#inBackground(async () => {
+          await this.#injectByLab(kind, node, { holdApply: true });
           await this.#wait(durationMs);
-          await this.#ask(kind, node, { holdApply: false });
+          await this.#injectByLab(kind, node, { holdApply: false });
         });
         return;
       case 'transfer':
-        this.#later(async () => this.#transfer(node, other));
+        this.#inBackground(async () => this.#transfer(node, other));
         return;
       default:
         throw new Error(`a fault of unknown kind: ${String(kind)}`);
@@ -191,7 +191,7 @@ export class Nemesis {
 
   #occupy(node: NodeProcess, work: () => Promise<void>): void {
     this.#busy.add(node);
-    this.#later(async () => work().finally(() => this.#busy.delete(node)));
+    this.#inBackground(async () => work().finally(() => this.#busy.delete(node)));
   }
 
   async #restart(node: NodeProcess, waitMs: number): Promise<void> {
@@ -200,7 +200,7 @@ export class Nemesis {
     node.start();
   }
 
-  async #onProcess(kind: FaultKind, node: NodeProcess, durationMs: number, b: number): Promise<void> {
+  async #onProcess(kind: FaultKind, node: NodeProcess, durationMs: number, draw: number): Promise<void> {
     switch (kind) {
       case 'pause':
         this.#note(kind, `${node.id} for ${Math.round(2 * durationMs)} ms`);
@@ -229,7 +229,7 @@ export class Nemesis {
         return;
       case 'flip':
       case 'wipe':
-        return this.#lose(kind, node, durationMs, b);
+        return this.#loseDisk(kind, node, durationMs, draw);
       case 'replace':
         return this.#replace(node, durationMs);
       case 'rejoin':
@@ -237,29 +237,29 @@ export class Nemesis {
       case 'disk-full':
         return this.#fillDisk(node, durationMs);
       default:
-        return this.#failDisk(node, durationMs, b);
+        return this.#failDisk(node, durationMs, draw);
     }
   }
 
   /** Damages or wipes the disk of one node. Only one disk may be lost at a time, so that two complete ones are left. */
-  async #lose(kind: 'flip' | 'wipe', node: NodeProcess, durationMs: number, b: number): Promise<void> {
-    if (this.#spent) return;
-    this.#spent = true;
+  async #loseDisk(kind: 'flip' | 'wipe', node: NodeProcess, durationMs: number, draw: number): Promise<void> {
+    if (this.#isDiskLost) return;
+    this.#isDiskLost = true;
     this.lost.add(node);
     this.struck.add(node);
     // After a kill, a flipped bit in the last record would look like an interrupted write. Therefore the node must first end normally. If
     // it does not, its disk is not damaged.
     if (kind === 'flip' && (await node.terminate()).code !== 0) {
       this.lost.delete(node);
-      this.#spent = false;
+      this.#isDiskLost = false;
       node.start();
       return;
     }
     await node.kill();
     if (kind === 'wipe') await node.wipe();
-    else if (b < 0.5) damageLog(node);
+    else if (draw < 0.5) damageLog(node);
     else damageState(node);
-    this.#note(kind, kind === 'wipe' ? node.id : `${node.id}, ${b < 0.5 ? 'log' : 'state'}`);
+    this.#note(kind, kind === 'wipe' ? node.id : `${node.id}, ${draw < 0.5 ? 'log' : 'state'}`);
     await this.#wait(durationMs / 2);
     node.start();
   }
@@ -269,8 +269,8 @@ export class Nemesis {
    * cluster is healed, it finishes then.
    */
   async #replace(node: NodeProcess, durationMs: number): Promise<void> {
-    if (this.#spent && !this.lost.has(node)) return;
-    this.#spent = true;
+    if (this.#isDiskLost && !this.lost.has(node)) return;
+    this.#isDiskLost = true;
     this.lost.add(node);
     this.struck.add(node);
     this.#note('replace', node.id);
@@ -278,31 +278,31 @@ export class Nemesis {
     await node.wipe();
     await this.#wait(durationMs / 4);
     await add(this.#options.cluster, node, node.id);
-    this.#comes('replace', node);
+    this.#startAdded('replace', node);
   }
 
   /** Removes a healthy node, which then ends by itself, and adds it again as a new member with the same name and an empty disk. */
   async #rejoin(node: NodeProcess, durationMs: number): Promise<void> {
-    if (this.#spent) return;
-    this.#spent = true;
+    if (this.#isDiskLost) return;
+    this.#isDiskLost = true;
     this.struck.add(node);
     this.#note('rejoin', `${node.id} is to go`);
     await remove(this.#options.cluster, node);
     await node.wipe();
     await this.#wait(durationMs / 4);
     await add(this.#options.cluster, node);
-    this.#comes('rejoin', node);
+    this.#startAdded('rejoin', node);
   }
 
   /** Starts a node that was added. From now on it can have any fault. The next disk may be lost as soon as the node votes. */
-  #comes(kind: FaultKind, node: NodeProcess): void {
+  #startAdded(kind: FaultKind, node: NodeProcess): void {
     this.#note(kind, `${node.id} may join`);
     node.start();
     this.lost.delete(node);
-    this.#later(async () => {
-      await voting(this.#options.cluster, node);
+    this.#inBackground(async () => {
+      await untilVoter(this.#options.cluster, node);
       this.#note(kind, `${node.id} votes`);
-      this.#spent = false;
+      this.#isDiskLost = false;
     });
   }
 
@@ -319,35 +319,35 @@ export class Nemesis {
   }
 
   /** Lets all writes beyond a certain size of a file fail. The process must end itself, and is started again without the limit. */
-  async #failDisk(node: NodeProcess, durationMs: number, b: number): Promise<void> {
+  async #failDisk(node: NodeProcess, durationMs: number, draw: number): Promise<void> {
     this.#note('disk-fails', node.id);
-    limitFiles(node.pid, Math.floor(b * 300_000));
+    limitFiles(node.pid, Math.floor(draw * 300_000));
     await Promise.race([node.ended(), this.#wait(3 * durationMs)]);
     await this.#restart(node, durationMs / 4);
   }
 
-  #part(kind: FaultKind, what: string, cut: (from: NodeProcess, to: NodeProcess) => boolean, durationMs: number, b: number): void {
+  #partition(kind: FaultKind, what: string, cut: (from: NodeProcess, to: NodeProcess) => boolean, durationMs: number, draw: number): void {
     const { network } = this.#options.cluster;
     const links = this.#nodes.flatMap((from) => this.#nodes.filter((to) => to !== from && cut(from, to)).map((to) => [from, to] as const));
     this.#note(kind, `${what} for ${Math.round(2 * durationMs)} ms`);
     for (const [from, to] of links) network.cut(from.id, to.id);
-    this.#later(async () => {
+    this.#inBackground(async () => {
       await this.#wait(2 * durationMs);
       // Either the bytes that were held back arrive late, or the connections are reset and the bytes are lost.
-      if (b % 0.1 < 0.05) for (const [from, to] of links) network.reset(from.id, to.id);
+      if (draw % 0.1 < 0.05) for (const [from, to] of links) network.reset(from.id, to.id);
       for (const [from, to] of links) network.heal(from.id, to.id);
     });
   }
 
-  #delay(node: NodeProcess, durationMs: number, b: number): void {
+  #delay(node: NodeProcess, durationMs: number, draw: number): void {
     const { network, others } = { network: this.#options.cluster.network, others: this.#options.cluster.others(node) };
-    const maxMs = Math.round(10 + b * 400);
+    const maxMs = Math.round(10 + draw * 400);
     this.#note('delay', `${node.id} by up to ${maxMs} ms for ${Math.round(3 * durationMs)} ms`);
     for (const other of others) {
       network.delay(other.id, node.id, 0, maxMs);
       network.delay(node.id, other.id, 0, maxMs);
     }
-    this.#later(async () => {
+    this.#inBackground(async () => {
       await this.#wait(3 * durationMs);
       for (const other of others) {
         network.heal(other.id, node.id);
@@ -357,16 +357,16 @@ export class Nemesis {
   }
 
   /** Requests a transfer of leadership from any node. A cluster without a leader refuses it. */
-  async #transfer(node: NodeProcess, asked: NodeProcess): Promise<void> {
+  async #transfer(node: NodeProcess, via: NodeProcess): Promise<void> {
     this.#note('transfer', `to ${node.id}`);
     await this.#options.cluster
-      .api(asked, '/cluster/groups/default/leader', { method: 'POST', body: { node: node.id }, timeoutMs: 2_000 })
+      .api(via, '/cluster/groups/default/leader', { method: 'POST', body: { node: node.id }, timeoutMs: 2_000 })
       .catch(() => null);
   }
 
   /** Changes a setting of the lab. A node that is stopped or paused does not receive the request. */
-  async #ask(kind: FaultKind, node: NodeProcess, change: Readonly<Record<string, unknown>>): Promise<void> {
-    if (this.#over) return;
+  async #injectByLab(kind: FaultKind, node: NodeProcess, change: Readonly<Record<string, unknown>>): Promise<void> {
+    if (this.#isHealing) return;
     this.#note(kind, `${node.id} ${JSON.stringify(change)}`);
     await this.#lab(node, change).catch(() => null);
   }

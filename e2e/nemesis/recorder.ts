@@ -41,7 +41,7 @@ export class Recorder {
   readonly #counts = new Map<string, number>();
   readonly #startMs = performance.now();
   /** The newest token that any client has received. Clients can take it over. */
-  shared = '';
+  sharedToken = '';
 
   /** Milliseconds since the start of the run. */
   get now(): number {
@@ -56,7 +56,7 @@ export class Recorder {
     return Object.fromEntries([...this.#counts].toSorted(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  unlikely(what: string): void {
+  reportUnexpected(what: string): void {
     this.unexpected.push(what);
   }
 }

@@ -4,13 +4,13 @@ import { PROCESS_MUTANTS, type ProcessMutant } from './mutants.ts';
 import { runSeed } from './run.ts';
 
 /** @returns the rule that has found the mistake, and the number of the run; null if no run has found it */
-async function findMistake(mutant: ProcessMutant, seconds: number, say: (line: string) => void): Promise<string | null> {
+async function findMistake(mutant: ProcessMutant, seconds: number, print: (line: string) => void): Promise<string | null> {
   const program = await buildMutant(mutant, PROCESS_MUTANTS.indexOf(mutant));
   for (let seed = 1; seed <= mutant.runsMax; seed += 1) {
     const { findings } = await runSeed({ seed, seconds, only: mutant.kinds, program });
     const finding = findings.find(({ rule }) => mutant.found.includes(rule));
     for (const { rule, text } of finding === undefined ? findings : [])
-      say(`  seed ${seed}, of another rule: ${rule}: ${text.split('\n')[0] ?? ''}`);
+      print(`  seed ${seed}, of another rule: ${rule}: ${text.split('\n')[0] ?? ''}`);
     if (finding !== undefined) return `seed ${seed}, rule ${finding.rule}: ${finding.text.split('\n')[0] ?? ''}`;
   }
   return null;
@@ -20,13 +20,13 @@ async function findMistake(mutant: ProcessMutant, seconds: number, say: (line: s
  * @param names parts of the names of mistakes; all mistakes are tried if there are none
  * @returns number of mistakes that were not found
  */
-export async function runMutants(names: readonly string[], seconds: number, say: (line: string) => void): Promise<number> {
+export async function runMutants(names: readonly string[], seconds: number, print: (line: string) => void): Promise<number> {
   let missed = 0;
   for (const mutant of PROCESS_MUTANTS) {
     if (names.length > 0 && !names.some((name) => mutant.name.includes(name))) continue;
-    const found = await findMistake(mutant, seconds, say);
+    const found = await findMistake(mutant, seconds, print);
     if (found === null) missed += 1;
-    say(`${found === null ? 'MISSED' : 'found'}  ${mutant.name}${found === null ? '' : `: ${found}`}`);
+    print(`${found === null ? 'MISSED' : 'found'}  ${mutant.name}${found === null ? '' : `: ${found}`}`);
   }
   return missed;
 }

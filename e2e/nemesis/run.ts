@@ -11,7 +11,7 @@ import type { StandbyStore } from '../../server/external-log/testing/standby-sto
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
-import { collectEvidence, leftovers, unexpectedEnds } from './collect-evidence.ts';
+import { collectEvidence, leftovers, unexpectedExits } from './collect-evidence.ts';
 import { type Evidence, type Finding, checkEvidence } from './checker.ts';
 import { type Fault, Nemesis } from './nemesis.ts';
 import { type Profile, type ProfileOptions, drawProfile } from './profile.ts';
@@ -37,7 +37,13 @@ export interface RunResult {
 }
 
 /** Repeats a write until it is acknowledged. */
-async function written(cluster: RealCluster, node: NodeProcess, recorder: Recorder, namespace: string, key: string): Promise<string> {
+async function writeUntilAcknowledged(
+  cluster: RealCluster,
+  node: NodeProcess,
+  recorder: Recorder,
+  namespace: string,
+  key: string,
+): Promise<string> {
   const value = `${namespace} ${key} through ${node.id}`;
   return until(`${node.id} takes ${key}`, async () => {
     const call = recorder.now;
@@ -68,14 +74,14 @@ class Run {
   }
 
   /** Returns processes that ended by themselves or were quarantined, although no fault can explain it. */
-  ends(): readonly Finding[] {
-    return [...unexpectedEnds(this.#cluster, this.#nemesis.struck)];
+  unexpectedExits(): readonly Finding[] {
+    return [...unexpectedExits(this.#cluster, this.#nemesis.struck)];
   }
 
-  async carryOut({ alongside }: RunOptions): Promise<readonly Finding[]> {
+  async execute({ alongside }: RunOptions): Promise<readonly Finding[]> {
     const [first] = this.#cluster.nodes as [NodeProcess];
-    const since = await written(this.#cluster, first, this.recorder, OWN, 'begin');
-    await written(this.#cluster, first, this.recorder, SHARED, 'begin');
+    const since = await writeUntilAcknowledged(this.#cluster, first, this.recorder, OWN, 'begin');
+    await writeUntilAcknowledged(this.#cluster, first, this.recorder, SHARED, 'begin');
     const work = await alongside?.(this.#cluster);
     const workload = Workload.start(this.#cluster, this.recorder, this.profile.seed, since);
     const healed = new AbortController();
@@ -87,7 +93,7 @@ class Run {
       await this.#nemesis.heal();
       healed.abort();
       await additional;
-      return [...(await status), ...(await this.#afterwards(workload))];
+      return [...(await status), ...(await this.#verify(workload))];
     } finally {
       healed.abort();
       workload.abandon();
@@ -95,27 +101,27 @@ class Run {
   }
 
   /** After the cluster is healed, checks that it makes progress, ends all clients, and verifies the run. */
-  async #afterwards(workload: Workload): Promise<readonly Finding[]> {
+  async #verify(workload: Workload): Promise<readonly Finding[]> {
     const cluster = this.#cluster;
     const { lost } = this.#nemesis;
-    const whole = cluster.nodes.filter((node) => !lost.has(node));
-    await cluster.ready(whole);
+    const intact = cluster.nodes.filter((node) => !lost.has(node));
+    await cluster.ready(intact);
     await workload.end();
     // An entry is written through every node, and all nodes must show the last one.
     let token = '';
-    for (const node of whole) token = await written(cluster, node, this.recorder, OWN, `end-${node.id}`);
-    for (const node of whole) {
+    for (const node of intact) token = await writeUntilAcknowledged(cluster, node, this.recorder, OWN, `end-${node.id}`);
+    for (const node of intact) {
       const headers = { 'x-confman-min-version': token, 'x-confman-max-wait': '20s' };
-      const read = await cluster.get(node, OWN, `end-${whole.at(-1)?.id ?? ''}`, headers);
+      const read = await cluster.get(node, OWN, `end-${intact.at(-1)?.id ?? ''}`, headers);
       if (read.status !== 200) throw new Error(`${node.id} does not get as far as ${token}: ${read.status} ${read.text}`);
     }
     const behind = await workload.endConsumers(token.slice(token.lastIndexOf('/') + 1));
-    this.evidence = await collectEvidence(cluster, this.recorder, whole, token);
+    this.evidence = await collectEvidence(cluster, this.recorder, intact, token);
     const watch = behind.map((text): Finding => ({ rule: 'watch', text }));
-    return [...watch, ...checkEvidence(this.evidence), ...(await this.#otherwise(whole))];
+    return [...watch, ...checkEvidence(this.evidence), ...(await this.#otherFindings(intact))];
   }
 
-  async #otherwise(whole: readonly NodeProcess[]): Promise<readonly Finding[]> {
+  async #otherFindings(intact: readonly NodeProcess[]): Promise<readonly Finding[]> {
     const cluster = this.#cluster;
     const { lost } = this.#nemesis;
     const findings: Finding[] = this.recorder.unexpected.map((text) => ({ rule: 'answers', text }));
@@ -127,22 +133,22 @@ class Run {
         findings.push({ rule: 'answers', text: `${node.id} has lost its disk and answers ${status}: ${text.slice(0, 300)}` });
     }
     const engine = this.profile.standby === null ? 'raft' : 'shared_log';
-    for (const node of whole) {
+    for (const node of intact) {
       for (const gauge of ['confman_read_waiters', `confman_${engine}_proposals_pending`, `confman_${engine}_reads_pending`])
         await until(`${gauge} of ${node.id} is back at 0`, async () => (await cluster.metric(node, gauge)) === 0);
     }
-    for (const [at, ending] of (await Promise.all(cluster.nodes.map(async (node) => node.terminate()))).entries())
-      if (ending.code !== 0)
+    for (const [at, exit] of (await Promise.all(cluster.nodes.map(async (node) => node.terminate()))).entries())
+      if (exit.code !== 0)
         findings.push({
           rule: 'processes',
-          text: `${cluster.nodes[at]?.id ?? ''} ended with ${JSON.stringify(ending)} when it was told to stop`,
+          text: `${cluster.nodes[at]?.id ?? ''} ended with ${JSON.stringify(exit)} when it was told to stop`,
         });
-    return [...findings, ...this.ends(), ...leftovers(cluster.folder)];
+    return [...findings, ...this.unexpectedExits(), ...leftovers(cluster.folder)];
   }
 }
 
 /** Keeps the evidence of a failed run. @returns its folder */
-function keepEvidence(run: Run, cluster: RealCluster, findings: readonly Finding[]): string {
+function saveEvidence(run: Run, cluster: RealCluster, findings: readonly Finding[]): string {
   const folder = join(tmpdir(), 'confman-faults', `seed-${run.profile.seed}`);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
@@ -157,7 +163,7 @@ function keepEvidence(run: Run, cluster: RealCluster, findings: readonly Finding
 }
 
 /** Carries out a run on a cluster that is ready, and then ends the cluster's processes. */
-async function carryOut(run: Run, cluster: RealCluster, options: RunOptions): Promise<readonly Finding[]> {
+async function execute(run: Run, cluster: RealCluster, options: RunOptions): Promise<readonly Finding[]> {
   let stage = 'before any fault';
   try {
     const voters = cluster.nodes.slice(0, 3);
@@ -165,10 +171,10 @@ async function carryOut(run: Run, cluster: RealCluster, options: RunOptions): Pr
     await cluster.ready(voters);
     for (const node of cluster.others(...voters)) await cluster.addReadReplica(cluster.node('n1'), node);
     stage = 'after healing';
-    return await run.carryOut(options);
+    return await run.execute(options);
   } catch (error) {
     // If a run does not continue, the reason is often a process that has ended.
-    return [...run.ends(), { rule: 'answers', text: `${stage}: ${error instanceof Error ? error.message : String(error)}` }];
+    return [...run.unexpectedExits(), { rule: 'answers', text: `${stage}: ${error instanceof Error ? error.message : String(error)}` }];
   } finally {
     for (const node of cluster.nodes) node.resume();
     await Promise.all(cluster.nodes.map(async (node) => node.kill()));
@@ -189,8 +195,8 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const cluster = await RealCluster.prepare({ ...size, proxied: true, compares: true, flags: profile.flags, program, log: store?.url });
   try {
     const run = new Run(profile, cluster, store);
-    const findings = await carryOut(run, cluster, options);
-    const evidence = findings.length === 0 ? null : keepEvidence(run, cluster, findings);
+    const findings = await execute(run, cluster, options);
+    const evidence = findings.length === 0 ? null : saveEvidence(run, cluster, findings);
     return { profile, faults: run.faults, counts: run.recorder.counts(), findings, evidence };
   } finally {
     await cluster.stop();

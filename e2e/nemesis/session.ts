@@ -3,7 +3,7 @@ import { entryPath, namespacePath } from '../../lib/contract/api-paths.ts';
 import { formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
 import type { RecordedOperation, RecordedRead, RecordedWrite } from '../../testing/history/record.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawAnswer } from '../cluster/http.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import type { SeededRandom } from '../cluster/seeded-random.ts';
 import { type Recorder, keyName } from './recorder.ts';
@@ -23,7 +23,10 @@ export interface Write {
 }
 
 /** Result of a request: a response, a definite refusal, or unknown. */
-type Fate = { readonly kind: 'answer'; readonly answer: RawAnswer } | { readonly kind: 'refused' } | { readonly kind: 'unknown' };
+type RequestResult =
+  | { readonly kind: 'answer'; readonly response: RawResponse }
+  | { readonly kind: 'refused' }
+  | { readonly kind: 'unknown' };
 
 /**
  * Codes which guarantee that the write was not proposed. Every other write without a known result is answered with `write-outcome-unknown`.
@@ -44,7 +47,7 @@ export interface SessionOptions {
   readonly recorder: Recorder;
   readonly seeded: SeededRandom;
   /** Returns whether the client should continue. It is called before every request and every repetition. */
-  readonly going: () => boolean;
+  readonly isRunning: () => boolean;
 }
 
 export class Session {
@@ -52,22 +55,22 @@ export class Session {
   readonly seeded: SeededRandom;
   readonly #cluster: RealCluster;
   readonly #recorder: Recorder;
-  readonly #going: () => boolean;
+  readonly #isRunning: () => boolean;
   /** Last known version of each entry; null if the entry does not exist. */
   readonly #known = new Map<string, string | null>();
   #token = '';
   #serial = 0;
 
-  constructor({ name, cluster, recorder, seeded, going }: SessionOptions) {
+  constructor({ name, cluster, recorder, seeded, isRunning }: SessionOptions) {
     this.name = name;
     this.seeded = seeded;
     this.#cluster = cluster;
     this.#recorder = recorder;
-    this.#going = going;
+    this.#isRunning = isRunning;
   }
 
-  get going(): boolean {
-    return this.#going();
+  get isRunning(): boolean {
+    return this.#isRunning();
   }
 
   /** Returns a value that no other client writes. */
@@ -85,8 +88,8 @@ export class Session {
   }
 
   /** Continues with a token that another client has received. */
-  takeOver(token: string): void {
-    if (token !== '') this.#hear(token);
+  adoptToken(token: string): void {
+    if (token !== '') this.#mergeToken(token);
   }
 
   /**
@@ -94,7 +97,7 @@ export class Session {
    *
    * @param repeat whether the request is repeated at any node until the result is known
    */
-  async write(write: Write, repeat: boolean): Promise<RawAnswer | null> {
+  async write(write: Write, repeat: boolean): Promise<RawResponse | null> {
     const { namespace, key, value, ifMatch, ifNoneMatch } = write;
     const node = this.someNode();
     const record = {
@@ -105,7 +108,7 @@ export class Session {
       ...(ifNoneMatch === true ? { ifNoneMatch: '*' as const } : {}),
     };
     const call = this.#recorder.now;
-    const fate = await this.#settle(
+    const result = await this.#sendWithRetries(
       node,
       value === null ? 'DELETE' : 'PUT',
       entryPath(namespace, key),
@@ -117,57 +120,59 @@ export class Session {
       repeat,
     );
     const kind = value === null ? 'delete' : `put${ifMatch === undefined && ifNoneMatch !== true ? '' : '-if'}`;
-    return this.#recordWrite({ kind, call, at: this.#recorder.now, record, value, fate });
+    return this.#recordWrite({ kind, call, at: this.#recorder.now, record, value, result });
   }
 
-  #recordWrite(of: {
+  #recordWrite(write: {
     readonly kind: string;
     readonly call: number;
     readonly at: number;
     readonly record: Pick<RecordedWrite, 'session' | 'node' | 'key' | 'ifMatch' | 'ifNoneMatch'>;
     readonly value: string | null;
-    readonly fate: Fate;
-  }): RawAnswer | null {
-    const { kind, call, at, record, value, fate } = of;
-    this.#recorder.count(`${kind} ${fate.kind === 'answer' ? fate.answer.status : fate.kind}`);
-    if (fate.kind === 'refused') {
+    readonly result: RequestResult;
+  }): RawResponse | null {
+    const { kind, call, at, record, value, result } = write;
+    this.#recorder.count(`${kind} ${result.kind === 'answer' ? result.response.status : result.kind}`);
+    if (result.kind === 'refused') {
       if (value !== null) this.#recorder.refused.set(value, record.key);
       return null;
     }
     const request = value === null ? { op: 'delete' as const } : { op: 'put' as const, value };
-    if (fate.kind === 'unknown') {
-      this.#keep({ ...record, ...request, call, answer: null });
+    if (result.kind === 'unknown') {
+      this.#record({ ...record, ...request, call, answer: null });
       return null;
     }
-    const { status, token, version } = fate.answer;
+    const { status, token, version } = result.response;
     const outcome = ({ 200: 'written', 201: 'written', 412: 'conflict', 404: 'absent' } as const)[status as 200 | 201 | 412 | 404];
-    this.#keep({ ...record, ...request, call, answer: { outcome, at, token } } as RecordedOperation);
+    this.#record({ ...record, ...request, call, answer: { outcome, at, token } } as RecordedOperation);
     if (outcome === 'written') this.#known.set(record.key, value === null ? null : version);
     else if (outcome === 'conflict' && value !== null) this.#recorder.refused.set(value, record.key);
-    this.#hear(token);
-    return fate.answer;
+    this.#mergeToken(token);
+    return result.response;
   }
 
   /** Sends the same write to all nodes at once, with one idempotency key. It must happen only once, and all responses must be the same. */
-  async stutter(namespace: string, key: string): Promise<void> {
+  async writeToAll(namespace: string, key: string): Promise<void> {
     const value = this.freshValue();
     this.#serial += 1;
     const headers = { 'idempotency-key': `${this.name} ${this.#serial}`, 'x-confman-max-wait': WAIT };
     const record = { session: this.name, node: 'all', key: keyName(namespace, key) };
     const call = this.#recorder.now;
-    const fates = await Promise.all(
+    const results = await Promise.all(
       this.#cluster.nodes.map(async (node) => {
-        const fate = await this.#ask(node, 'PUT', entryPath(namespace, key), { value }, headers);
-        return { fate, at: this.#recorder.now };
+        const result = await this.#send(node, 'PUT', entryPath(namespace, key), { value }, headers);
+        return { result, at: this.#recorder.now };
       }),
     );
-    const answers = fates.flatMap(({ fate, at }) => (fate.kind === 'answer' ? [{ answer: fate.answer, at }] : []));
-    const versions = new Set(answers.map(({ answer }) => answer.version));
-    if (versions.size > 1) this.#recorder.unlikely(`${this.name}: one idempotency key was answered with ${[...versions].join(' and ')}`);
-    const [first] = answers.toSorted((a, b) => a.at - b.at);
-    const isUnknown = fates.some(({ fate }) => fate.kind === 'unknown');
-    const fate: Fate = first === undefined ? { kind: isUnknown ? 'unknown' : 'refused' } : { kind: 'answer', answer: first.answer };
-    this.#recordWrite({ kind: 'put-everywhere', call, at: first?.at ?? this.#recorder.now, record, value, fate });
+    const responses = results.flatMap(({ result: fate, at }) => (fate.kind === 'answer' ? [{ response: fate.response, at }] : []));
+    const versions = new Set(responses.map(({ response }) => response.version));
+    if (versions.size > 1)
+      this.#recorder.reportUnexpected(`${this.name}: one idempotency key was answered with ${[...versions].join(' and ')}`);
+    const [first] = responses.toSorted((a, b) => a.at - b.at);
+    const isUnknown = results.some(({ result: fate }) => fate.kind === 'unknown');
+    const result: RequestResult =
+      first === undefined ? { kind: isUnknown ? 'unknown' : 'refused' } : { kind: 'answer', response: first.response };
+    this.#recordWrite({ kind: 'put-everywhere', call, at: first?.at ?? this.#recorder.now, record, value, result });
   }
 
   /**
@@ -183,22 +188,22 @@ export class Session {
       puts.map(({ key, value }) => ({ key: keyName(namespace, key), value })),
     );
     const call = this.#recorder.now;
-    const fate = await this.#settle(node, 'POST', `${namespacePath(namespace)}/batch`, { operations }, {}, repeat);
+    const result = await this.#sendWithRetries(node, 'POST', `${namespacePath(namespace)}/batch`, { operations }, {}, repeat);
     const at = this.#recorder.now;
-    this.#recorder.count(`batch ${fate.kind === 'answer' ? fate.answer.status : fate.kind}`);
-    const answer = fate.kind === 'answer' ? fate.answer : null;
-    if (fate.kind === 'refused' || answer?.status === 412) {
+    this.#recorder.count(`batch ${result.kind === 'answer' ? result.response.status : result.kind}`);
+    const response = result.kind === 'answer' ? result.response : null;
+    if (result.kind === 'refused' || response?.status === 412) {
       for (const { key, value } of puts) this.#recorder.refused.set(value, keyName(namespace, key));
-      if (answer !== null) this.#hear(answer.token);
+      if (response !== null) this.#mergeToken(response.token);
       return;
     }
     for (const { key, value } of puts) {
       const record = { session: this.name, node: node.id, key: keyName(namespace, key), op: 'put' as const, value, call };
       const condition = ifMatch[key] === undefined ? {} : { ifMatch: ifMatch[key] };
-      this.#keep({ ...record, ...condition, answer: answer === null ? null : { outcome: 'written', at, token: answer.token } });
-      if (answer !== null) this.#known.set(record.key, answer.version);
+      this.#record({ ...record, ...condition, answer: response === null ? null : { outcome: 'written', at, token: response.token } });
+      if (response !== null) this.#known.set(record.key, response.version);
     }
-    if (answer !== null) this.#hear(answer.token);
+    if (response !== null) this.#mergeToken(response.token);
   }
 
   async read(namespace: string, key: string, mode: RecordedRead['mode'], withToken: boolean): Promise<void> {
@@ -210,22 +215,22 @@ export class Session {
       'x-confman-max-wait': WAIT,
       ...(minVersion === undefined ? {} : { 'x-confman-min-version': minVersion }),
     };
-    const fate = await this.#ask(node, 'GET', entryPath(namespace, key), undefined, headers);
+    const result = await this.#send(node, 'GET', entryPath(namespace, key), undefined, headers);
     this.#recorder.count(
-      `read-${mode}${minVersion === undefined ? '' : '-token'} ${fate.kind === 'answer' ? fate.answer.status : fate.kind}`,
+      `read-${mode}${minVersion === undefined ? '' : '-token'} ${result.kind === 'answer' ? result.response.status : result.kind}`,
     );
-    if (fate.kind !== 'answer') return;
-    const { answer } = fate;
-    const given = answer.headers['x-confman-consistency'] as RecordedRead['mode'];
+    if (result.kind !== 'answer') return;
+    const { response } = result;
+    const given = response.headers['x-confman-consistency'] as RecordedRead['mode'];
     const rank = { eventual: 0, 'read-your-writes': minVersion === undefined ? 0 : 1, linearizable: 2 };
     if (rank[given] < rank[mode])
-      this.#recorder.unlikely(`a read asked for ${mode} with token ${String(minVersion)} and was given ${given}`);
+      this.#recorder.reportUnexpected(`a read asked for ${mode} with token ${String(minVersion)} and was given ${given}`);
     const at = this.#recorder.now;
     const shown =
-      answer.status === 404
+      response.status === 404
         ? ({ outcome: 'absent' } as const)
-        : ({ outcome: 'found', value: String(answer.json['value']), version: String(answer.json['version']) } as const);
-    this.#keep({
+        : ({ outcome: 'found', value: String(response.json['value']), version: String(response.json['version']) } as const);
+    this.#record({
       op: 'read',
       session: this.name,
       node: node.id,
@@ -233,22 +238,22 @@ export class Session {
       mode: given,
       ...(minVersion === undefined ? {} : { minVersion }),
       call,
-      answer: { ...shown, at, token: answer.token },
+      answer: { ...shown, at, token: response.token },
     });
     this.#known.set(keyName(namespace, key), shown.outcome === 'absent' ? null : shown.version);
-    this.#hear(answer.token);
+    this.#mergeToken(response.token);
   }
 
-  #keep(record: RecordedOperation): void {
+  #record(record: RecordedOperation): void {
     this.#recorder.operations.push(record);
   }
 
-  #hear(token: string): void {
+  #mergeToken(token: string): void {
     try {
       this.#token = formatToken(mergeTokens(parseToken(this.#token === '' ? token : this.#token), parseToken(token)));
-      this.#recorder.shared = this.#token;
+      this.#recorder.sharedToken = this.#token;
     } catch (error) {
-      this.#recorder.unlikely(`${this.name} cannot merge ${this.#token} and ${token}: ${String(error)}`);
+      this.#recorder.reportUnexpected(`${this.name} cannot merge ${this.#token} and ${token}: ${String(error)}`);
     }
   }
 
@@ -256,47 +261,55 @@ export class Session {
    * Sends a request with one idempotency key. If the result is unknown, the request is repeated at any node during the run, and for some
    * time after it.
    */
-  async #settle(
+  async #sendWithRetries(
     node: NodeProcess,
     method: string,
     path: string,
     body: unknown,
     headers: Readonly<Record<string, string>>,
     repeat: boolean,
-  ): Promise<Fate> {
+  ): Promise<RequestResult> {
     this.#serial += 1;
     const all = { ...headers, 'idempotency-key': `${this.name} ${this.#serial}`, 'x-confman-max-wait': WAIT };
-    let at = node;
+    let target = node;
     let isUnknown = false;
     for (let tries = 0; ; tries += 1) {
-      const fate = await this.#ask(at, method, path, body, all);
-      if (fate.kind === 'answer') return fate;
-      isUnknown ||= fate.kind === 'unknown';
+      const result = await this.#send(target, method, path, body, all);
+      if (result.kind === 'answer') return result;
+      isUnknown ||= result.kind === 'unknown';
       // If one attempt may have succeeded, a later refusal does not mean that the write has not happened.
-      if (!repeat || tries >= REPEATS_MAX || !(this.going || isUnknown)) return { kind: isUnknown ? 'unknown' : 'refused' };
+      if (!repeat || tries >= REPEATS_MAX || !(this.isRunning || isUnknown)) return { kind: isUnknown ? 'unknown' : 'refused' };
       this.#recorder.count('repeated');
       await this.pause(RETRY_MS);
-      at = this.someNode();
+      target = this.someNode();
     }
   }
 
-  async #ask(node: NodeProcess, method: string, path: string, body: unknown, headers: Readonly<Record<string, string>>): Promise<Fate> {
-    let answer: RawAnswer;
+  async #send(
+    node: NodeProcess,
+    method: string,
+    path: string,
+    body: unknown,
+    headers: Readonly<Record<string, string>>,
+  ): Promise<RequestResult> {
+    let response: RawResponse;
     try {
-      answer = await this.#cluster.api(node, path, { method, body, headers, timeoutMs: REQUEST_MS_MAX });
+      response = await this.#cluster.api(node, path, { method, body, headers, timeoutMs: REQUEST_MS_MAX });
     } catch (error) {
       // If the connection was refused, the request was not sent. After any other error it may have arrived.
       return { kind: error instanceof Error && 'code' in error && error.code === 'ECONNREFUSED' ? 'refused' : 'unknown' };
     }
-    const { status, code } = answer;
+    const { status, code } = response;
     const isRead = method === 'GET';
-    if (status === 200 || (status === 404 && code === 'entry-not-found')) return { kind: 'answer', answer };
-    if (!isRead && (status === 201 || status === 412)) return { kind: 'answer', answer };
+    if (status === 200 || (status === 404 && code === 'entry-not-found')) return { kind: 'answer', response };
+    if (!isRead && (status === 201 || status === 412)) return { kind: 'answer', response };
     if (status === 503 || status === 507) {
       if (code !== null) this.#recorder.count(`code ${code}`);
       return { kind: isRead || NOT_PROPOSED.has(code ?? '') ? 'refused' : 'unknown' };
     }
-    this.#recorder.unlikely(`${this.name}: ${method} ${path} at ${node.id} was answered with ${status}: ${answer.text.slice(0, 300)}`);
+    this.#recorder.reportUnexpected(
+      `${this.name}: ${method} ${path} at ${node.id} was answered with ${status}: ${response.text.slice(0, 300)}`,
+    );
     return { kind: 'unknown' };
   }
 

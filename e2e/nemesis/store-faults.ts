@@ -17,17 +17,17 @@ export class StoreFaults {
     this.#options = options;
   }
 
-  async strike(kind: StoreFault, durationMs: number): Promise<void> {
+  async inject(kind: StoreFault, durationMs: number): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
     try {
-      await this.#strike(kind, durationMs);
+      await this.#inject(kind, durationMs);
     } finally {
       this.#isBusy = false;
     }
   }
 
-  async #strike(kind: StoreFault, durationMs: number): Promise<void> {
+  async #inject(kind: StoreFault, durationMs: number): Promise<void> {
     const { store, note, wait } = this.#options;
     switch (kind) {
       case 'fail-over':

@@ -40,34 +40,34 @@ const contend: Script = async (session) => {
 };
 
 /** Writes only its own key, repeats each write until it is acknowledged, and reads the key from any node. */
-const insist: Script = async (session) => {
+const writeOwnKey: Script = async (session) => {
   await session.write({ namespace: OWN, key: session.name, value: session.freshValue() }, true);
   await session.read(OWN, session.name, 'read-your-writes', true);
 };
 
 /** Writes several keys in one command. Other clients write the same keys. */
-const bundle: Script = async (session) => {
+const writeBatch: Script = async (session) => {
   const first = session.seeded.below(SHARED_KEYS.length);
   const keys = [0, 1, 2].map((step) => SHARED_KEYS[(first + step) % SHARED_KEYS.length] as string);
-  const [judged = ''] = keys;
-  const known = session.known(SHARED, judged);
-  const ifMatch: Record<string, string> = typeof known === 'string' && session.seeded.below(2) === 0 ? { [judged]: known } : {};
+  const [conditionKey = ''] = keys;
+  const known = session.known(SHARED, conditionKey);
+  const ifMatch: Record<string, string> = typeof known === 'string' && session.seeded.below(2) === 0 ? { [conditionKey]: known } : {};
   await session.batch(SHARED, keys, ifMatch, session.seeded.below(2) === 0);
-  await session.read(SHARED, judged, 'read-your-writes', true);
+  await session.read(SHARED, conditionKey, 'read-your-writes', true);
 };
 
 /** Reads in every mode, from every node, with and without a token, and sometimes with the token of another client. */
-function look(recorder: Recorder): Script {
+function readAnywhere(recorder: Recorder): Script {
   return async (session) => {
-    if (session.seeded.below(3) === 0) session.takeOver(recorder.shared);
+    if (session.seeded.below(3) === 0) session.adoptToken(recorder.sharedToken);
     const mode = session.seeded.pick(MODES);
     await session.read(SHARED, session.seeded.pick(SHARED_KEYS), mode, session.seeded.below(2) === 0);
   };
 }
 
 /** Sends the same request to several nodes at once, with one idempotency key, like a client that repeats requests carelessly. */
-const stutter: Script = async (session) => {
-  await session.stutter(OWN, session.name);
+const writeToAll: Script = async (session) => {
+  await session.writeToAll(OWN, session.name);
   await session.read(OWN, session.name, 'linearizable', session.seeded.below(2) === 0);
 };
 
@@ -75,22 +75,22 @@ export class Workload {
   readonly recorder: Recorder;
   readonly #sessions: readonly Promise<void>[];
   readonly #consumers: readonly Consumer[];
-  #going = true;
+  #isRunning = true;
 
   private constructor(cluster: RealCluster, recorder: Recorder, seed: number, since: string) {
     this.recorder = recorder;
     const scripts: readonly (readonly [string, Script, number])[] = [
       ['contend', contend, 3],
-      ['insist', insist, 2],
-      ['bundle', bundle, 1],
-      ['look', look(recorder), 3],
-      ['stutter', stutter, 1],
+      ['insist', writeOwnKey, 2],
+      ['bundle', writeBatch, 1],
+      ['look', readAnywhere(recorder), 3],
+      ['stutter', writeToAll, 1],
     ];
     this.#sessions = scripts.flatMap(([name, script, count], kind) =>
       Array.from({ length: count }, async (_, at) => {
-        const options = { name: `${name}${at}`, cluster, recorder, going: () => this.#going };
+        const options = { name: `${name}${at}`, cluster, recorder, isRunning: () => this.#isRunning };
         const session = new Session({ ...options, seeded: new SeededRandom(seed * 1_000 + kind * 10 + at) });
-        while (this.#going) {
+        while (this.#isRunning) {
           await script(session);
           await session.pause(session.seeded.below(PAUSE_MS_MAX));
         }
@@ -116,7 +116,7 @@ export class Workload {
 
   /** Lets every client finish its current operation. */
   async end(): Promise<void> {
-    this.#going = false;
+    this.#isRunning = false;
     await Promise.all(this.#sessions);
   }
 
@@ -128,7 +128,7 @@ export class Workload {
 
   /** Ends consumers that are still waiting. */
   abandon(): void {
-    this.#going = false;
+    this.#isRunning = false;
     for (const consumer of this.#consumers) consumer.abandon();
   }
 }

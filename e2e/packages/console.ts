@@ -69,13 +69,13 @@ export class Console {
     const headers = address.startsWith('/sign-in') ? {} : { cookie: this.#cookie };
     const page = await rawRequest(`${this.#url}${address}`, { headers });
     if (page.status !== 200) throw new Error(`${address} is answered with ${page.status}: ${page.text.slice(0, 200)}`);
-    const parts = new Set(page.text.match(/\/_next\/static\/[\w./~-]+\.(?:js|css|woff2)/g));
-    if (parts.size === 0) throw new Error(`${address} loads no script`);
-    for (const part of parts) {
-      if (this.#loaded.has(part)) continue;
-      const { status } = await rawRequest(`${this.#url}${part}`);
-      if (status !== 200) throw new Error(`${address} wants ${part}, and that is answered with ${status}`);
-      this.#loaded.add(part);
+    const assets = new Set(page.text.match(/\/_next\/static\/[\w./~-]+\.(?:js|css|woff2)/g));
+    if (assets.size === 0) throw new Error(`${address} loads no script`);
+    for (const asset of assets) {
+      if (this.#loaded.has(asset)) continue;
+      const { status } = await rawRequest(`${this.#url}${asset}`);
+      if (status !== 200) throw new Error(`${address} wants ${asset}, and that is answered with ${status}`);
+      this.#loaded.add(asset);
     }
     return page.text;
   }
@@ -84,7 +84,7 @@ export class Console {
    * Returns why a page does not show a text; empty if it does. Data that a node does not have at once, such as the state of the cluster, is
    * in the page when it is requested again.
    */
-  async #faultOf(address: string, shows: string): Promise<string> {
+  async #problemOf(address: string, shows: string): Promise<string> {
     try {
       await until(`it shows "${shows}"`, async () => (await this.open(address)).includes(shows), SHOW_MS);
       return '';
@@ -105,7 +105,7 @@ export class Console {
     for (const route of routes) {
       const [address, shows] = PAGES[route] ?? [];
       if (address === undefined || shows === undefined) found[route] = 'no address is known for it';
-      else found[route] = await this.#faultOf(address, shows);
+      else found[route] = await this.#problemOf(address, shows);
     }
     return found;
   }

@@ -26,7 +26,7 @@ const NODE_HEADERS = execFileSync('npm', ['config', 'get', 'nodedir'], { encodin
 /** Id of the user `nobody`. */
 const NOBODY = 65_534;
 
-export interface Ending {
+export interface RunResult {
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
@@ -35,7 +35,7 @@ export interface Ending {
 /** Whether this process can switch to another user. If it cannot, it is not root itself. */
 const isRoot = process.getuid?.() === 0;
 
-function giveAway(path: string): void {
+function chownToNobody(path: string): void {
   if (isRoot) chownSync(path, NOBODY, NOBODY);
 }
 
@@ -52,7 +52,7 @@ function link(source: string, target: string): void {
 function linkTree(from: string, to: string): void {
   mkdirSync(to, { recursive: true });
   // npm must be able to remove packages that the project does not need.
-  giveAway(to);
+  chownToNobody(to);
   for (const entry of readdirSync(from, { withFileTypes: true })) {
     const [source, target] = [join(from, entry.name), join(to, entry.name)];
     if (entry.isDirectory()) linkTree(source, target);
@@ -86,9 +86,9 @@ export class InstallDirectory {
     chmodSync(outer, 0o755);
     this.dir = join(outer, 'a place');
     mkdirSync(this.dir);
-    giveAway(this.dir);
+    chownToNobody(this.dir);
     mkdirSync(this.#cache, { recursive: true });
-    giveAway(this.#cache);
+    chownToNobody(this.#cache);
   }
 
   /** Creates a folder, or a file if `content` is given. */
@@ -96,7 +96,7 @@ export class InstallDirectory {
     const target = join(this.dir, path);
     if (content === undefined) mkdirSync(target, { recursive: true });
     else writeFileSync(target, content);
-    giveAway(target);
+    chownToNobody(target);
     return target;
   }
 
@@ -108,7 +108,7 @@ export class InstallDirectory {
     this.put(`${path}/node_modules`);
     for (const folder of packagesBeside()) {
       linkTree(join(ROOT, folder), join(this.dir, path, folder));
-      giveAway(dirname(join(this.dir, path, folder)));
+      chownToNobody(dirname(join(this.dir, path, folder)));
     }
   }
 
@@ -146,13 +146,13 @@ export class InstallDirectory {
   }
 
   start(program: string, args: readonly string[], options: { cwd?: string; env?: Record<string, string> } = {}): ChildProcess {
-    const kept = Object.fromEntries(
+    const inherited = Object.fromEntries(
       Object.entries(process.env).filter(([name]) => !/^(CONFMAN_|VITEST|NODE_(?!EXTRA_CA_CERTS)|npm_|INIT_CWD|CI$|XDG_|HOME$)/.test(name)),
     );
     return spawn(program, args, {
       cwd: join(this.dir, options.cwd ?? '.'),
       env: {
-        ...kept,
+        ...inherited,
         PATH: [...this.#commands, process.env['PATH']].join(delimiter),
         HOME: this.dir,
         npm_config_cache: this.#cache,
@@ -166,7 +166,7 @@ export class InstallDirectory {
     });
   }
 
-  async run(program: string, args: readonly string[], options: { cwd?: string; env?: Record<string, string> } = {}): Promise<Ending> {
+  async run(program: string, args: readonly string[], options: { cwd?: string; env?: Record<string, string> } = {}): Promise<RunResult> {
     const child = this.start(program, args, options);
     const [out, err, [code]] = await Promise.all([
       text(child.stdout!),
@@ -192,11 +192,11 @@ export interface Up {
 
 /** @param program the command, in the form that somebody would type in this directory */
 export async function startUp(
-  place: InstallDirectory,
+  directory: InstallDirectory,
   program: string,
   args: readonly string[],
   env: Record<string, string> = {},
 ): Promise<Up> {
-  const { adminKey, nodes, stop } = await launchUp((up) => place.start(program, [...up, ...args], { env }));
+  const { adminKey, nodes, stop } = await launchUp((up) => directory.start(program, [...up, ...args], { env }));
   return { adminKey, urls: nodes.map(({ url }) => url), stop };
 }

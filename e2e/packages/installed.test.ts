@@ -16,31 +16,31 @@ const QUIETLY = ['--ignore-scripts', '--no-audit', '--no-fund'];
 /** The lines of Node.js other than the running one. They are installed before the tests are listed, which leaves out those without one. */
 const others = await Promise.all(OTHER_LINES.map(async (line) => ({ line, node: await ensureNode(line) })));
 
-let place: InstallDirectory;
+let directory: InstallDirectory;
 let files: { product: string; client: string };
 let up: Up;
-const confman = (): string => join(place.dir, CONFMAN);
-const installed = (): string => join(place.dir, 'project/node_modules/@confman/confman');
+const confman = (): string => join(directory.dir, CONFMAN);
+const installed = (): string => join(directory.dir, 'project/node_modules/@confman/confman');
 
 beforeAll(async () => {
-  place = new InstallDirectory();
-  files = await makePackages(place.put('files'));
-  place.project('project');
-  const ending = await place.run('npm', ['install', ...QUIETLY, files.product, files.client], { cwd: 'project' });
+  directory = new InstallDirectory();
+  files = await makePackages(directory.put('files'));
+  directory.project('project');
+  const ending = await directory.run('npm', ['install', ...QUIETLY, files.product, files.client], { cwd: 'project' });
   if (ending.code !== 0) throw new Error(`the packages could not be installed: ${ending.err}`);
-  up = await startUp(place, confman(), ['--data', join(place.dir, 'project', '.confman')]);
+  up = await startUp(directory, confman(), ['--data', join(directory.dir, 'project', '.confman')]);
 });
 afterAll(async () => {
   await up.stop();
-  place.remove();
+  directory.remove();
 });
 
 describe('the installed product', () => {
   test('does what the first screen of the README does', async () => {
-    const put = await place.run(confman(), ['put', 'shop', 'greeting', 'hello'], { cwd: 'project' });
+    const put = await directory.run(confman(), ['put', 'shop', 'greeting', 'hello'], { cwd: 'project' });
     expect(put).toMatchObject({ code: 0, err: '' });
     expect(put.out).toContain('shop greeting: created, revision 1');
-    const read = await place.run(confman(), ['get', 'shop', 'greeting', '--endpoint', up.urls[2]!], { cwd: 'project' });
+    const read = await directory.run(confman(), ['get', 'shop', 'greeting', '--endpoint', up.urls[2]!], { cwd: 'project' });
     expect(read).toMatchObject({ code: 0, out: 'hello' });
   });
 
@@ -86,30 +86,30 @@ describe('the package of the client', () => {
     { project: 'bundler', run: 'main.js' },
     { project: 'commonjs', run: 'main.cjs' },
   ])('compiles and runs in a project with $project', async ({ project, run }) => {
-    cpSync(join(import.meta.dirname, 'projects', project), place.put(`project/${project}`), { recursive: true });
-    const compiled = await place.run(process.execPath, [bin('tsc'), '-p', '.', '--outDir', place.put(`project/${project}/out`)], {
+    cpSync(join(import.meta.dirname, 'projects', project), directory.put(`project/${project}`), { recursive: true });
+    const compiled = await directory.run(process.execPath, [bin('tsc'), '-p', '.', '--outDir', directory.put(`project/${project}/out`)], {
       cwd: `project/${project}`,
     });
     expect(compiled, compiled.out).toMatchObject({ code: 0 });
     const env = { CONFMAN_ENDPOINTS: up.urls.join(), CONFMAN_KEY: up.adminKey };
-    const ran = await place.run(process.execPath, [join('out', run)], { cwd: `project/${project}`, env });
+    const ran = await directory.run(process.execPath, [join('out', run)], { cwd: `project/${project}`, env });
     expect(ran, ran.err).toMatchObject({ code: 0, out: `${project} has written and read 40\n` });
   });
 
   test('goes into a bundle for browsers, without what only Node.js has', async () => {
-    const entry = place.put('project/page.js', "import { createClient } from '@confman/client';\nglobalThis.client = createClient;\n");
+    const entry = directory.put('project/page.js', "import { createClient } from '@confman/client';\nglobalThis.client = createClient;\n");
     const args = [entry, '--bundle', '--minify', '--format=esm', '--platform=browser', '--log-level=warning'];
-    const bundled = await place.run(bin('esbuild'), args, { cwd: 'project' });
+    const bundled = await directory.run(bin('esbuild'), args, { cwd: 'project' });
     expect(bundled, bundled.err).toMatchObject({ code: 0, err: '' });
     expect(bundled.out).not.toMatch(/undici|\brequire\b|(?:from|import)\s*\(?\s*["']/);
   });
 
   test('is sound to publint and to "are the types wrong"', async () => {
     const folder = 'project/node_modules/@confman/client';
-    const lint = await place.run(bin('publint'), ['--strict', '--pack', 'false'], { cwd: folder });
+    const lint = await directory.run(bin('publint'), ['--strict', '--pack', 'false'], { cwd: folder });
     expect(lint, lint.out).toMatchObject({ code: 0 });
     expect(lint.out).toContain('All good');
-    const types = await place.run(bin('attw'), [files.client, '--no-color', '--format', 'ascii']);
+    const types = await directory.run(bin('attw'), [files.client, '--no-color', '--format', 'ascii']);
     expect(types, types.out).toMatchObject({ code: 0 });
     expect(types.out).toContain('No problems found');
   });

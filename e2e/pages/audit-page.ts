@@ -34,7 +34,7 @@ export class AuditPage {
     return this.page.getByRole('switch', { name: 'Live' });
   }
 
-  get fresh(): Locator {
+  get newEvents(): Locator {
     return this.page.getByRole('button', { name: /new events?/ });
   }
 

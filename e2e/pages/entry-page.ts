@@ -93,7 +93,7 @@ export class EntryPage {
   }
 
   /** Shown when a save has failed, or its outcome is unknown. */
-  get again(): Locator {
+  get retryButton(): Locator {
     return this.review.getByRole('button', { name: /Try again|Check again/ });
   }
 
@@ -102,22 +102,22 @@ export class EntryPage {
    *
    * @param check inspects the review before each retry
    */
-  async settle(look: () => Promise<void> = async () => undefined): Promise<void> {
+  async settle(check: () => Promise<void> = async () => undefined): Promise<void> {
     const long = { timeout: 60_000 };
-    await expect(this.committed.or(this.again)).toBeVisible(long);
+    await expect(this.committed.or(this.retryButton)).toBeVisible(long);
     // Neither disappears until the user acts.
-    while (await this.again.isVisible()) {
-      await look();
-      await this.again.click();
-      await expect(this.committed.or(this.again)).toBeVisible(long);
+    while (await this.retryButton.isVisible()) {
+      await check();
+      await this.retryButton.click();
+      await expect(this.committed.or(this.retryButton)).toBeVisible(long);
     }
   }
 
   /** Version of the last save: `5:42`. */
   async committedVersion(): Promise<string> {
-    const said = (await this.committed.getAttribute('title')) ?? '';
-    const version = /^Version (\S+)$/.exec(said)?.[1];
-    if (version === undefined) throw new Error(`no version in: ${said}`);
+    const title = (await this.committed.getAttribute('title')) ?? '';
+    const version = /^Version (\S+)$/.exec(title)?.[1];
+    if (version === undefined) throw new Error(`no version in: ${title}`);
     return version;
   }
 }

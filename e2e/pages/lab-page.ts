@@ -45,15 +45,15 @@ export class LabPage {
     return this.#page.getByText(/the read waits/);
   }
 
-  hold(node: string): Locator {
+  applySwitch(node: string): Locator {
     return this.#page.getByRole('switch', { name: `Applying on ${node}` });
   }
 
-  cut(node: string): Locator {
+  networkSwitch(node: string): Locator {
     return this.#page.getByRole('switch', { name: `Network of ${node}` });
   }
 
-  release(node: string): Locator {
+  resumeButton(node: string): Locator {
     return this.#page.getByRole('button', { name: `Resume applying on ${node}` });
   }
 

@@ -5,7 +5,7 @@ import { isConfmanError } from '../../lib/client/errors.ts';
 import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
-import type { CliEnding } from '../cluster/cli.ts';
+import type { CliResult } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { SHARED } from '../nemesis/workload.ts';
@@ -85,7 +85,7 @@ test.concurrent('without a quorum, the commands of a rollout say so', async ({ e
   expect(await fleet.cli('rollout', 'status', fleet.namespace)).toMatchObject({ code: 0, out: expect.stringContaining('#1') as unknown });
   const leader = await cluster.leader();
   await Promise.all(cluster.others(leader).map(async (node) => node.kill()));
-  const cli = async (action: string): Promise<CliEnding> => fleet.cli('rollout', action, fleet.namespace, '--endpoint', leader.url);
+  const cli = async (action: string): Promise<CliResult> => fleet.cli('rollout', action, fleet.namespace, '--endpoint', leader.url);
   const [status, rollback] = await Promise.all([cli('status'), cli('rollback')]);
   expect([status.code, status.err]).toEqual([0, expect.stringContaining('may be out of date; without a quorum')]);
   expect([rollback.code, rollback.err]).toEqual([5, expect.stringMatching(/^.*\n {2}without a quorum.*\n$/)]);

@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { type NodeClient, createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import type { RolloutAction } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPlan } from '../../lib/contract/schemas/rollouts.ts';
-import { type CliEnding, confman } from '../cluster/cli.ts';
+import { type CliResult, confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 
@@ -94,11 +94,11 @@ export class Fleet {
     });
   }
 
-  async cli(...args: readonly string[]): Promise<CliEnding> {
+  async cli(...args: readonly string[]): Promise<CliResult> {
     return confman(args, this.env);
   }
 
-  async put(value: string, ...flags: readonly string[]): Promise<CliEnding> {
+  async put(value: string, ...flags: readonly string[]): Promise<CliResult> {
     return this.cli('put', this.namespace, this.#key, value, '--rollout', ...flags);
   }
 
@@ -112,13 +112,13 @@ export class Fleet {
   }
 
   /** Waits until the rollout of the latest `start` matches, or is no longer running. */
-  async until(fits: (rollout: Rollout) => boolean = () => false): Promise<Rollout> {
+  async until(matches: (rollout: Rollout) => boolean = () => false): Promise<Rollout> {
     return until('the rollout gets there', async () => {
       const { data } = await this.client.changeRequests.rollout(
         { namespace: this.namespace, number: this.#number },
         { consistency: 'linearizable' },
       );
-      return (data.state !== 'running' || fits(data)) && data;
+      return (data.state !== 'running' || matches(data)) && data;
     });
   }
 

@@ -4,7 +4,7 @@ import type { Outage } from './outages.ts';
 import { get, type Pod } from './pod.ts';
 
 /** Time until a change of readiness has reached the Service. */
-export const SPREAD_MS = 1500;
+export const PROPAGATION_MS = 1500;
 const PAUSE_MS = 20;
 
 export interface Traffic {
@@ -26,9 +26,9 @@ export function sendToReady(pods: readonly Pod[], onEnd: (stop: () => void) => v
     let routedUntilMs = 0;
     for (let absence: Outage | null = null; !stopped.signal.aborted; await delay(PAUSE_MS)) {
       const sentMs = performance.now();
-      if ((await get(`${pod.spec.livenessUrl}ready`)) !== null) [routedUntilMs, absence] = [sentMs + SPREAD_MS, null];
+      if ((await get(`${pod.spec.livenessUrl}ready`)) !== null) [routedUntilMs, absence] = [sentMs + PROPAGATION_MS, null];
       else if (absence === null) traffic.absences.push((absence = { pod, fromMs: performance.now(), toMs: 0 }));
-      else absence.toMs = sentMs + SPREAD_MS;
+      else absence.toMs = sentMs + PROPAGATION_MS;
       if (performance.now() >= routedUntilMs) continue;
       if ((await get(pod.spec.url)) !== null) traffic.served++;
       else if (performance.now() < routedUntilMs) traffic.lost++;

@@ -14,7 +14,7 @@ import { Deployment, HTTP_PROBE, setFault, trigger } from './deployment.ts';
 import { CLI, Fleet } from './fleet.ts';
 import { mostAtOnce } from './outages.ts';
 import { get, type Pod } from './pod.ts';
-import { sendToReady, SPREAD_MS } from './service.ts';
+import { sendToReady, PROPAGATION_MS } from './service.ts';
 
 let cluster: RealCluster;
 beforeAll(async () => {
@@ -106,7 +106,7 @@ test.concurrent('of two pods behind a Service, one is always in it, and no reque
   const web = await Deployment.open(cluster, onTestFinished);
   const { fleet } = web;
   // The drain does not count against the shorter grace period.
-  await web.add(2, { flags: [...draining(`${SPREAD_MS + 500}ms`), '--grace', '1s'] });
+  await web.add(2, { flags: [...draining(`${PROPAGATION_MS + 500}ms`), '--grace', '1s'] });
   const stop = sendToReady(web.pods, onTestFinished);
 
   await fleet.start('better', { stages: [100], bake: 'manual' });

@@ -53,8 +53,8 @@ function startClient(cluster: Cluster, name: string): () => Promise<void> {
 }
 
 const only = parseArgs({ options: { only: { type: 'string' } } }).values.only?.split(',');
-const wanted = SCREENSHOTS.filter(({ name }) => only?.some((start) => name === start || name.startsWith(`${start}-`)) ?? true);
-if (wanted.length === 0) throw new Error(`the screenshots are ${SCREENSHOTS.map(({ name }) => name).join(', ')}`);
+const selected = SCREENSHOTS.filter(({ name }) => only?.some((start) => name === start || name.startsWith(`${start}-`)) ?? true);
+if (selected.length === 0) throw new Error(`the screenshots are ${SCREENSHOTS.map(({ name }) => name).join(', ')}`);
 const executablePath = systemChromium();
 const browser = await chromium.launch({
   args: ['--no-sandbox', '--disable-quic', '--disable-background-networking'],
@@ -67,7 +67,7 @@ try {
   await loadDemo(client);
   await loadDemoReview(client);
   stops.push(...['checkout-1', 'checkout-2'].map((name) => startClient(cluster, name)));
-  for (const screenshot of wanted) await take(browser, cluster, screenshot);
+  for (const screenshot of selected) await take(browser, cluster, screenshot);
 } finally {
   await Promise.all(stops.map(async (stop) => stop()));
   await browser.close();

@@ -8,7 +8,7 @@ import { until } from '../../testing/harness/until.ts';
 export interface Stage {
   readonly cluster: RealCluster;
   /** Lets the outage last. With a reason, the status of these nodes has to show it all the time. */
-  readonly hold: (reason: string | null, nodes?: readonly NodeProcess[]) => Promise<void>;
+  readonly sustain: (reason: string | null, nodes?: readonly NodeProcess[]) => Promise<void>;
   /** Called right after a promotion or an election: measures the time until each of these nodes has acknowledged a write. */
   readonly promoted: (nodes?: readonly NodeProcess[]) => Promise<void>;
 }
@@ -24,10 +24,10 @@ export interface Subject {
 async function postgres(): Promise<Subject> {
   const pair = await PostgresPair.start('synchronous', 'confman');
   let hasPrimary = true;
-  const failOver = async ({ hold, promoted }: Stage, strike: () => Promise<void>): Promise<void> => {
+  const failOver = async ({ sustain, promoted }: Stage, inject: () => Promise<void>): Promise<void> => {
     hasPrimary = false;
-    await strike();
-    await hold('store-unreachable');
+    await inject();
+    await sustain('store-unreachable');
     // As a failover manager does: the new primary runs alone until it has a standby again.
     pair.standby.set('synchronous_standby_names', '');
     pair.promote();
@@ -41,9 +41,9 @@ async function postgres(): Promise<Subject> {
     sessions: () => (hasPrimary ? pair.primary.sessions() : null),
     remove: () => pair.remove(),
     outages: {
-      'standby stopped': async ({ hold }) => {
+      'standby stopped': async ({ sustain }) => {
         await pair.standby.end('SIGINT');
-        await hold('store-standby-missing');
+        await sustain('store-standby-missing');
         await pair.standby.boot();
       },
       'primary frozen': (stage) => failOver(stage, () => pair.pause()),
@@ -58,35 +58,35 @@ async function etcd(): Promise<Subject> {
     url: members.url,
     remove: () => members.remove(),
     outages: {
-      'all members killed': async ({ hold }) => {
+      'all members killed': async ({ sustain }) => {
         await members.crash();
-        await hold('store-unreachable');
+        await sustain('store-unreachable');
         await members.boot();
       },
-      'leader frozen': async ({ hold, promoted }) => {
+      'leader frozen': async ({ sustain, promoted }) => {
         await members.pause();
         await members.elected();
         await promoted();
-        await hold(null);
+        await sustain(null);
         members.resume();
       },
-      'leader killed': async ({ hold, promoted }) => {
+      'leader killed': async ({ sustain, promoted }) => {
         await members.failOver(() => members.elected());
         await promoted();
-        await hold(null);
+        await sustain(null);
         await members.restore();
       },
     },
   };
 }
 
-async function withoutLeader({ cluster, hold, promoted }: Stage, leader: NodeProcess): Promise<void> {
+async function withoutLeader({ cluster, sustain, promoted }: Stage, leader: NodeProcess): Promise<void> {
   const others = cluster.others(leader);
   await until('another node leads', async () =>
     (await Promise.all(others.map((node) => cluster.metric(node, 'confman_raft_is_leader')))).includes(1),
   );
   await promoted(others);
-  await hold('node-unreachable', others);
+  await sustain('node-unreachable', others);
 }
 
 async function raft(): Promise<Subject> {
@@ -104,10 +104,10 @@ async function raft(): Promise<Subject> {
         await withoutLeader(stage, leader);
         leader.resume();
       },
-      'majority frozen': async ({ cluster, hold }) => {
+      'majority frozen': async ({ cluster, sustain }) => {
         const leader = await cluster.leader();
         for (const node of cluster.others(leader)) node.pause();
-        await hold('no-leader', [leader]);
+        await sustain('no-leader', [leader]);
         for (const node of cluster.others(leader)) node.resume();
       },
     },

@@ -9,7 +9,7 @@ import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import type { Subject } from './outages.ts';
-import { heapMiBOf, levels, socketsOf, type Usage } from './usage.ts';
+import { heapMiBOf, checkGrowth, socketsOf, type Usage } from './usage.ts';
 
 /** Three outages, and a calm period before and after each. */
 const PERIODS = 7;
@@ -52,7 +52,7 @@ export class Soak {
     try {
       await this.#stages(cluster);
     } catch (error) {
-      for (const { id, said } of cluster.nodes) this.#options.report(`end of the log of ${id}:\n${said.slice(-2_000)}`);
+      for (const { id, output } of cluster.nodes) this.#options.report(`end of the log of ${id}:\n${output.slice(-2_000)}`);
       throw error;
     } finally {
       await cluster.stop();
@@ -63,13 +63,13 @@ export class Soak {
   async #stages(cluster: RealCluster): Promise<void> {
     const { subject, report } = this.#options;
     const load = Load.begin(cluster, WRITERS);
-    load.restMs = REST_MS;
+    load.pauseMs = REST_MS;
     const first = await this.#period(cluster, 'calm');
     let last = first;
     for (const [name, outage] of Object.entries(subject.outages)) {
       await outage({
         cluster,
-        hold: (reason, nodes = cluster.nodes) => this.#hold(cluster, name, reason, nodes),
+        sustain: (reason, nodes = cluster.nodes) => this.#sustain(cluster, name, reason, nodes),
         promoted: async (nodes = cluster.nodes) => {
           const ms = await timeToWrite(cluster, nodes);
           report(`${name}: all nodes wrote again ${ms} ms after the promotion`, ms <= RESUME_MS_MAX);
@@ -81,13 +81,13 @@ export class Soak {
       last = await this.#period(cluster, 'calm');
     }
     await load.end();
-    for (const { text, ok } of levels(first, last, this.#samples)) report(text, ok);
-    for (const fault of load.faults) report(fault, false);
+    for (const { text, ok } of checkGrowth(first, last, this.#samples)) report(text, ok);
+    for (const error of load.violations) report(error, false);
     const wrong = await wrongHistories(cluster, load);
     report(`${load.acknowledged} writes acknowledged, ${wrong} histories differ from them`, load.acknowledged > 0 && wrong === 0);
   }
 
-  async #hold(cluster: RealCluster, name: string, reason: string | null, nodes: readonly NodeProcess[]): Promise<void> {
+  async #sustain(cluster: RealCluster, name: string, reason: string | null, nodes: readonly NodeProcess[]): Promise<void> {
     if (reason === null) return void (await this.#period(cluster, name));
     const isShown = async (): Promise<boolean> =>
       (await Promise.all(nodes.map((node) => cluster.status(node)))).every(
@@ -107,7 +107,7 @@ export class Soak {
     const from = this.#samples.length;
     for (let left = Math.ceil(this.#periodMs / this.#sampleMs); left > 0; left -= 1) {
       await pause(this.#sampleMs, undefined, { signal });
-      const pids = cluster.nodes.filter(({ runs }) => runs).map(({ pid }) => pid);
+      const pids = cluster.nodes.filter(({ isRunning }) => isRunning).map(({ pid }) => pid);
       this.#samples.push({
         heapMiB: Math.max(...pids.map((pid) => heapMiBOf(pid, this.#heapDir, 1.5 * this.#sampleMs))),
         sockets: Math.max(...pids.map(socketsOf)),

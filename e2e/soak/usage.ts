@@ -16,7 +16,7 @@ const GROWTH: Readonly<Record<keyof Usage, { readonly end: number; readonly peak
 };
 
 /** Reads something that may vanish meanwhile. */
-function unlessGone(read: () => number): number {
+function zeroIfMissing(read: () => number): number {
   try {
     return read();
   } catch (error) {
@@ -27,17 +27,17 @@ function unlessGone(read: () => number): number {
 
 export function socketsOf(pid: number): number {
   const dir = `/proc/${pid}/fd`;
-  return readdirSync(dir).reduce((sum, fd) => sum + unlessGone(() => Number(readlinkSync(join(dir, fd)).startsWith('socket:'))), 0);
+  return readdirSync(dir).reduce((sum, fd) => sum + zeroIfMissing(() => Number(readlinkSync(join(dir, fd)).startsWith('socket:'))), 0);
 }
 
 /** Sums the reports of `heap-probe.mjs`. Older ones are from threads that were terminated. */
 export function heapMiBOf(pid: number, dir: string, ageMsMax: number): number {
   const files = readdirSync(dir).filter((name) => name.startsWith(`${pid}-`) && name.endsWith('.bytes'));
   const bytesIn = (path: string): number => (Date.now() - statSync(path).mtimeMs > ageMsMax ? 0 : Number(readFileSync(path, 'utf8')));
-  return Number((files.reduce((sum, name) => sum + unlessGone(() => bytesIn(join(dir, name))), 0) / 2 ** 20).toFixed(1));
+  return Number((files.reduce((sum, name) => sum + zeroIfMissing(() => bytesIn(join(dir, name))), 0) / 2 ** 20).toFixed(1));
 }
 
-export function levels(
+export function checkGrowth(
   first: readonly Usage[],
   last: readonly Usage[],
   all: readonly Usage[],

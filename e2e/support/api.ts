@@ -63,7 +63,7 @@ export class Api {
   }
 
   /** The cookie that makes a browser read at least what this client has seen or written; null while the client has no token. */
-  seen(): { readonly name: string; readonly value: string } | null {
+  tokenCookie(): { readonly name: string; readonly value: string } | null {
     const [cluster] = historiesOf(this.client.session.token).flatMap((history) => history?.split('.')[0] ?? []);
     return cluster === undefined
       ? null
@@ -111,7 +111,7 @@ export class Api {
   }
 
   /** Keeps a node from applying what is committed, or lets it go on. */
-  async holdApply(node: string, holdApply: boolean): Promise<void> {
+  async pauseApply(node: string, holdApply: boolean): Promise<void> {
     await createClient({ endpoints: [this.cluster.node(node).url], key: this.cluster.adminKey }).lab.set({ holdApply });
   }
 }

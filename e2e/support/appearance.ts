@@ -5,7 +5,7 @@ import { COLOUR_RULES, expect, expectAccessible } from './fixtures.ts';
 export const PHONE = { width: 390, height: 844 };
 
 /** Viewports and themes in which every page has to be usable. */
-export const LOOKS = [
+export const SCREENS = [
   { where: 'at a desk, light and dark', viewport: { width: 1280, height: 800 }, inLight: true, columns: 2 },
   { where: 'on a phone, dark', viewport: PHONE, inLight: false, columns: 1 },
 ] as const;
@@ -20,7 +20,7 @@ export async function expectNoSidewaysScroll(page: Page): Promise<void> {
  * Checks a page, or a part of it, on a desktop or a phone. On a desktop only colours depend on the theme, so only they are checked in the
  * dark theme. The phone, which shows other elements, is checked in the dark theme alone.
  */
-export async function expectUsable(page: Page, { inLight }: (typeof LOOKS)[number], within?: 'dialog'): Promise<void> {
+export async function expectUsable(page: Page, { inLight }: (typeof SCREENS)[number], within?: 'dialog'): Promise<void> {
   await expectNoSidewaysScroll(page);
   if (inLight) await expectAccessible(page, within);
   await inTheme(page, 'dark');
@@ -29,13 +29,13 @@ export async function expectUsable(page: Page, { inLight }: (typeof LOOKS)[numbe
 }
 
 /**
- * Checks a page, or at a part of it, in all of `LOOKS`. What a page shows follows the width of its window, so it is loaded only once.
+ * Checks a page, or at a part of it, in all of `SCREENS`. What a page shows follows the width of its window, so it is loaded only once.
  * Afterwards the window has the size of the phone.
  *
  * @param comparison of two texts, which is drawn again in other columns when the width changes
  */
 export async function expectUsableEverywhere(page: Page, within?: 'dialog', comparison?: Locator): Promise<void> {
-  for (const view of LOOKS) {
+  for (const view of SCREENS) {
     await page.setViewportSize(view.viewport);
     if (comparison !== undefined) await expect(comparison.locator('.cm-content')).toHaveCount(view.columns);
     await expectUsable(page, view, within);

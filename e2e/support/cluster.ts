@@ -40,7 +40,7 @@ export class Cluster {
         startMs: START_MS,
         stopMs: STOP_MS,
       });
-      await Promise.all(up.nodes.map(pagesAnswer));
+      await Promise.all(up.nodes.map(untilPagesServed));
       return new Cluster(up, folder);
     } catch (error) {
       await up?.stop();
@@ -62,12 +62,12 @@ export class Cluster {
 }
 
 /** Resolves when a node serves pages: it serves the API a little earlier. */
-export async function pagesAnswer({ url }: Pick<ClusterNode, 'url'>): Promise<void> {
-  const late = AbortSignal.timeout(START_MS);
+export async function untilPagesServed({ url }: Pick<ClusterNode, 'url'>): Promise<void> {
+  const timeout = AbortSignal.timeout(START_MS);
   for (;;) {
-    const { status } = await fetch(`${url}/sign-in`, { signal: late });
+    const { status } = await fetch(`${url}/sign-in`, { signal: timeout });
     if (status === 200) return;
     if (status !== 503) throw new Error(`${url} answers for its pages with ${status}`);
-    await setTimeout(POLL_MS, undefined, { signal: late });
+    await setTimeout(POLL_MS, undefined, { signal: timeout });
   }
 }

@@ -26,7 +26,7 @@ interface WorkerFixtures {
   readonly cluster: ConsoleCluster;
   readonly api: Api;
   /** Browsers that no test uses at the moment. */
-  readonly keptPages: PagePool;
+  readonly pagePool: PagePool;
 }
 
 interface TestFixtures {
@@ -56,7 +56,7 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
     { scope: 'worker' },
   ],
 
-  keptPages: [
+  pagePool: [
     async ({ browser }, provide) => {
       await provide(new PagePool(browser, async (context) => (SLOW_MS > 0 ? slowDown(context) : undefined)));
     },
@@ -65,32 +65,32 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
 
   tolerated: [null, { option: true }],
 
-  as: async ({ api, cluster, keptPages, tolerated }, provide) => {
+  as: async ({ api, cluster, pagePool, tolerated }, provide) => {
     const taken: { readonly page: Page; readonly url: string; readonly closed: boolean }[] = [];
-    const complaints: string[] = [];
+    const consoleErrors: string[] = [];
     await provide(async (role, { node = 'n1', context: given, at, closed = false } = {}) => {
       const { url } = cluster.node(node);
-      const page = given === undefined ? await keptPages.take(url) : await given.newPage();
+      const page = given === undefined ? await pagePool.take(url) : await given.newPage();
       const context = page.context();
       if (given === undefined) {
         taken.push({ page, url, closed });
-        const answer = await context.request.post(`${url}/api/v1/session`, {
+        const response = await context.request.post(`${url}/api/v1/session`, {
           data: { key: await api.keyAt(url, role) },
           headers: { origin: url },
         });
-        expect(answer.status(), await answer.text()).toBe(200);
+        expect(response.status(), await response.text()).toBe(200);
         // With the token the browser sees what the test has set up, even if its node lags.
-        const seen = api.seen();
-        if (seen !== null) await context.addCookies([{ ...seen, url }]);
+        const cookie = api.tokenCookie();
+        if (cookie !== null) await context.addCookies([{ ...cookie, url }]);
       }
-      if (SLOW_MS > 0) await (await context.newCDPSession(page)).send('Emulation.setCPUThrottlingRate', { rate: SLOW_COMPUTER });
-      listen(page, complaints, tolerated);
+      if (SLOW_MS > 0) await (await context.newCDPSession(page)).send('Emulation.setCPUThrottlingRate', { rate: CPU_SLOWDOWN });
+      listen(page, consoleErrors, tolerated);
       if (at !== undefined) await page.goto(`${url}${at}`);
       return page;
     });
     const origins = cluster.nodes.map((node) => node.url);
-    for (const { page, url, closed } of taken) await (closed ? page.context().close() : keptPages.releaseCluster(page, url, origins));
-    expect(complaints, 'nothing is wrong on the console').toEqual([]);
+    for (const { page, url, closed } of taken) await (closed ? page.context().close() : pagePool.release(page, url, origins));
+    expect(consoleErrors, 'nothing is wrong on the console').toEqual([]);
   },
 
   // oxlint-disable-next-line no-empty-pattern -- as above
@@ -105,7 +105,7 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
  */
 const SLOW_MS = Number(process.env['CONFMAN_SLOW_MS'] ?? 0);
 /** Factor by which the page's CPU is throttled when `SLOW_MS` is set. */
-const SLOW_COMPUTER = 8;
+const CPU_SLOWDOWN = 8;
 
 async function slowDown(context: BrowserContext): Promise<void> {
   await context.route(/\/_next\/static\/.*\.js|\/api\/v1\/(?!.*\b(?:watch|events)\b)/, async (route) => {
@@ -121,13 +121,13 @@ const expected = /Failed to load resource: the server responded with a status of
 /** A review validates values with a dry run. Where approval is required, a valid one gets `review-required`. */
 export const REFUSED_DRY_RUN = /status of 403 .*[?&]dryRun=/;
 
-function listen(page: Page, complaints: string[], tolerated: RegExp | null): void {
+function listen(page: Page, consoleErrors: string[], tolerated: RegExp | null): void {
   page.on('console', (message) => {
-    const complains = (message.type() === 'error' || message.type() === 'warning') && !expected.test(message.text());
+    const isError = (message.type() === 'error' || message.type() === 'warning') && !expected.test(message.text());
     const text = `${message.text()} at ${message.location().url}`;
-    if (complains && tolerated?.test(text) !== true) complaints.push(text);
+    if (isError && tolerated?.test(text) !== true) consoleErrors.push(text);
   });
-  page.on('pageerror', (error) => complaints.push(error.stack ?? error.message));
+  page.on('pageerror', (error) => consoleErrors.push(error.stack ?? error.message));
 }
 
 /** The source of axe. It is half a megabyte, so it is injected only once per page. */
@@ -147,17 +147,17 @@ export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', r
   await expect.poll(() => page.evaluate(isAtRest), 'everything that fades or moves has come to rest').toBe(true);
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(AXE);
   const violations = await page.evaluate(
-    async ([place, runOnly]) => {
+    async ([selector, runOnly]) => {
       const { run } = (globalThis as unknown as { readonly axe: typeof axe }).axe;
-      return (await run(place, { resultTypes: ['violations'], ...(runOnly === undefined ? {} : { runOnly }) })).violations;
+      return (await run(selector, { resultTypes: ['violations'], ...(runOnly === undefined ? {} : { runOnly }) })).violations;
     },
     [within === undefined ? ':root' : `[role=${within}]`, rules === undefined ? undefined : [...rules]] as const,
   );
-  const said = violations.map(
+  const messages = violations.map(
     ({ id, help, nodes }) =>
       `${id}: ${help}\n${nodes.map(({ html, failureSummary }) => `  ${html}\n  ${failureSummary ?? ''}`).join('\n')}`,
   );
-  expect(said).toEqual([]);
+  expect(messages).toEqual([]);
   if (rules === undefined && (await page.locator(MODAL).count()) > 0) await expectDialogFits(page);
 }
 

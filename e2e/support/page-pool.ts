@@ -4,10 +4,10 @@ import type { Browser, BrowserContext, Page } from '@playwright/test';
  * Media settings of a fresh page, which tests may change. Animations are off, because painting and awaiting them takes an eighth of a
  * test's time. Tests that open their own browsers have animations.
  */
-const UNTOUCHED = { colorScheme: 'light', reducedMotion: 'reduce' } as const;
+const DEFAULT_MEDIA = { colorScheme: 'light', reducedMotion: 'reduce' } as const;
 
 /** Events of a page that tests listen to. */
-const HEARD = ['console', 'pageerror', 'request'] as const;
+const PAGE_EVENTS = ['console', 'pageerror', 'request'] as const;
 
 /**
  * Browsers that tests use one after the other, each with one page. A new one costs as much as what the page does: Chromium starts a process
@@ -29,9 +29,9 @@ export class PagePool {
 
   /** @param baseURL of the node that paths belong to */
   async take(baseURL: string): Promise<Page> {
-    const kept = this.#free.get(baseURL)?.pop();
-    if (kept !== undefined) return kept;
-    const context = await this.#browser.newContext({ baseURL, reducedMotion: UNTOUCHED.reducedMotion });
+    const pooled = this.#free.get(baseURL)?.pop();
+    if (pooled !== undefined) return pooled;
+    const context = await this.#browser.newContext({ baseURL, reducedMotion: DEFAULT_MEDIA.reducedMotion });
     await this.#prepare(context);
     const page = await context.newPage();
     this.#size = page.viewportSize();
@@ -43,14 +43,14 @@ export class PagePool {
    *
    * @param origins whose pages may have stored something in the browser
    */
-  async releaseCluster(page: Page, baseURL: string, origins: readonly string[]): Promise<void> {
+  async release(page: Page, baseURL: string, origins: readonly string[]): Promise<void> {
     const context = page.context();
     if (page.isClosed()) return context.close();
     for (const other of context.pages()) if (other !== page) await other.close();
-    for (const event of HEARD) await page.removeAllListeners(event, { behavior: 'ignoreErrors' });
+    for (const event of PAGE_EVENTS) await page.removeAllListeners(event, { behavior: 'ignoreErrors' });
     await page.unrouteAll({ behavior: 'ignoreErrors' });
     await page.goto('about:blank');
-    await page.emulateMedia(UNTOUCHED);
+    await page.emulateMedia(DEFAULT_MEDIA);
     if (this.#size !== null) await page.setViewportSize(this.#size);
     await context.clearCookies();
     const session = await context.newCDPSession(page);

@@ -1,5 +1,5 @@
 import { RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
-import { pagesAnswer } from './cluster.ts';
+import { untilPagesServed } from './cluster.ts';
 import { test as base } from './fixtures.ts';
 
 interface WorkerFixtures {
@@ -8,7 +8,7 @@ interface WorkerFixtures {
 }
 
 /** Console errors that a browser may log when a node is down, or has been restored and refuses earlier versions. */
-export const GONE = /Failed to load resource: (?:net::ERR_|the server responded with a status of 409)/;
+export const NODE_DOWN_ERRORS = /Failed to load resource: (?:net::ERR_|the server responded with a status of 409)/;
 
 /** Tests of the console on a cluster whose nodes may die; those that are to join do not run yet. */
 export function testOnProcesses(
@@ -24,7 +24,7 @@ export function testOnProcesses(
           const founders = cluster.nodes.slice(0, nodes - joining);
           for (const node of founders) node.start();
           await cluster.ready(founders);
-          await Promise.all(founders.map(pagesAnswer));
+          await Promise.all(founders.map(untilPagesServed));
           await provide(cluster);
         } finally {
           await cluster.stop();

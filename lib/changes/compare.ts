@@ -36,7 +36,7 @@ export interface ComparedKey {
 }
 
 /** Length from which equal values are unlikely to be a coincidence. */
-const TELLING_CHARS = 12;
+const DISTINCTIVE_CHARS = 12;
 
 function comparedOf(entry: ComparedEntry): Compared {
   const { value = '', type, version, revision, updatedAt, updatedBy, description, origin, secret } = entry;
@@ -53,11 +53,11 @@ function stateOf(left: Compared | null, right: Compared | null): ComparedState {
 }
 
 /** Returns keys by their values, for values that are long enough to identify an entry; null for a value that several keys have. */
-function byTellingValue(keys: readonly ComparedKey[], state: ComparedState): ReadonlyMap<string, string | null> {
+function byDistinctiveValue(keys: readonly ComparedKey[], state: ComparedState): ReadonlyMap<string, string | null> {
   const found = new Map<string, string | null>();
-  for (const { key, state: is, left, right } of keys) {
+  for (const { key, state: keyState, left, right } of keys) {
     const value = (left ?? right)?.value ?? '';
-    if (is === state && value.length >= TELLING_CHARS) found.set(value, found.has(value) ? null : key);
+    if (keyState === state && value.length >= DISTINCTIVE_CHARS) found.set(value, found.has(value) ? null : key);
   }
   return found;
 }
@@ -75,7 +75,7 @@ export function compareEntries(left: readonly ComparedEntry[], right: readonly C
     others.delete(entry.key);
   }
   for (const entry of others.values()) add(entry.key, undefined, entry);
-  const [onlyLeft, onlyRight] = [byTellingValue(keys, 'only-left'), byTellingValue(keys, 'only-right')];
+  const [onlyLeft, onlyRight] = [byDistinctiveValue(keys, 'only-left'), byDistinctiveValue(keys, 'only-right')];
   return keys
     .map((compared) => {
       if (compared.state !== 'only-left' && compared.state !== 'only-right') return compared;

@@ -17,19 +17,19 @@ export function importEdits(
   { overwrite, separator, policies }: ImportEditOptions,
 ): readonly Edit[] {
   const policyOf: PolicyOf = (path) => policies.get(path);
-  const entries = (plan ?? []).map(({ wanted }) => wanted);
+  const entries = (plan ?? []).map(({ desired }) => desired);
   const masks = masksAmong(policyInForce(namespace, policyOf), entries);
   const expanding = keysExpandingSecrets(masks, entries);
   return (plan ?? [])
     .filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite))
-    .map(({ key, now, wanted }) => ({
+    .map(({ key, current, desired }) => ({
       namespace,
       key,
-      before: now && storedOf(now),
-      after: wanted,
-      description: wanted.description,
-      secret: expanding.has(key) || secrecyOf(masks, key, wanted.value) === 'whole',
-      warning: wanted.note ?? (typeof separator === 'string' ? flatteningWarning(namespace, policyOf, key, separator) : undefined),
+      before: current && storedOf(current),
+      after: desired,
+      description: desired.description,
+      secret: expanding.has(key) || secrecyOf(masks, key, desired.value) === 'whole',
+      warning: desired.note ?? (typeof separator === 'string' ? flatteningWarning(namespace, policyOf, key, separator) : undefined),
     }));
 }
 

@@ -29,7 +29,7 @@ test.each<[ImportFormat, string, PlanOptions, string]>([
 ])('an entry keeps its type unless the source states one: %s %j %j', async (format, text, options, expected) => {
   const parsed = await parseDocument(format, text);
   const rows = await planImport(parsed.kind === 'entries' ? parsed.entries : [], [port], options);
-  expect(rows.map(({ kind, wanted }) => `${kind} ${wanted.type}`)).toEqual([expected]);
+  expect(rows.map(({ kind, desired }) => `${kind} ${desired.type}`)).toEqual([expected]);
 });
 
 test.each<[EntryType, readonly string[]]>([
@@ -47,7 +47,7 @@ async function importAll(format: ImportFormat, texts: readonly string[], options
   for (const text of texts) {
     const parsed = await parseDocument(format, text);
     if (parsed.kind === 'fault') throw new Error(parsed.message);
-    const existing = row === undefined ? [] : [{ ...port, key: row.key, type: row.wanted.type, value: row.wanted.value }];
+    const existing = row === undefined ? [] : [{ ...port, key: row.key, type: row.desired.type, value: row.desired.value }];
     [row] = await planImport(parsed.entries, existing, options);
   }
   return row;
@@ -67,12 +67,12 @@ test.each<[ImportFormat, string, string, string]>([
   ['json', '{"a": null}', '{"a": "null"}', 'equal json null'],
 ])('null states no type: in %s, %j and then %j', async (format, first, second, expected) => {
   const row = await importAll(format, [first, second]);
-  expect(`${row?.kind} ${row?.wanted.type} ${row?.wanted.value}`).toBe(expected);
+  expect(`${row?.kind} ${row?.desired.type} ${row?.desired.value}`).toBe(expected);
 });
 
 test('a string that a yaml entry would read as something else gets a note', async () => {
-  expect((await importAll('yaml', ['a: [1]', 'a: "ab #cd"']))?.wanted.note).toContain('YAML source');
-  expect((await importAll('yaml', ['a: [1]', 'a: |\n  b: 2\n']))?.wanted.note).toBeUndefined();
+  expect((await importAll('yaml', ['a: [1]', 'a: "ab #cd"']))?.desired.note).toContain('YAML source');
+  expect((await importAll('yaml', ['a: [1]', 'a: |\n  b: 2\n']))?.desired.note).toBeUndefined();
 });
 
 test('a long string over a yaml entry is planned without backtracking', async () => {
@@ -84,7 +84,7 @@ test('a value of another type is refused with the ways to change this one type',
   const texts = ['timeout: 30', 'timeout: 30s'];
   expect((await importAll('yaml', texts))?.reason).toMatch(/# confman: \{"type":"text"\}.*--retype-key/);
   expect((await importAll('yaml', texts, { retypeKeys: ['other'] }))?.kind).toBe('refused');
-  expect((await importAll('yaml', texts, { retypeKeys: ['timeout'] }))?.wanted.type).toBe('text');
+  expect((await importAll('yaml', texts, { retypeKeys: ['timeout'] }))?.desired.type).toBe('text');
 });
 
 test.each<[ImportFormat, string, string]>([

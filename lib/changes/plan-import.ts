@@ -1,5 +1,5 @@
 /** The import planner of the CLI and the console: decides what an import does to each key of one namespace. */
-import { keyFault } from '../contract/names.ts';
+import { keyError } from '../contract/names.ts';
 import { checkValue } from '../values/check-value.ts';
 import { valueOfFile } from '../values/file-type.ts';
 import { CONFLICT, conflictLine } from '../values/whole-file.ts';
@@ -18,9 +18,9 @@ export interface ImportRow {
   /** Line within the value that `reason` refers to. */
   readonly valueLine?: number | undefined;
   /** The entry with the value and type that will be written. It has a description only if that changes. */
-  readonly wanted: ParsedEntry;
+  readonly desired: ParsedEntry;
   /** Current entry; null if the key does not exist. */
-  readonly now: Entry | null;
+  readonly current: Entry | null;
 }
 
 export interface PlanOptions {
@@ -46,20 +46,20 @@ const NULL_AS_TEXT = 'null is stored as an empty value, because the entry is tex
  * @param inherited what the sources offer. Overriding one of these is a change, and an equal value is left inherited
  */
 export async function planImport(
-  wanted: readonly ParsedEntry[],
+  imported: readonly ParsedEntry[],
   existing: readonly Entry[],
   options: PlanOptions = {},
   inherited: readonly Entry[] = [],
 ): Promise<readonly ImportRow[]> {
   const offered = new Map(inherited.map((entry) => [entry.key, entry]));
   const known = new Map(existing.map((entry) => [entry.key, entry]));
-  const last = new Map(wanted.map((entry) => [entry.key, entry]));
+  const last = new Map(imported.map((entry) => [entry.key, entry]));
   const rows: ImportRow[] = [];
-  for (const entry of wanted) {
+  for (const entry of imported) {
     const counted = last.get(entry.key) === entry ? entry : { ...entry, fault: 'it occurs more than once: the last one counts' };
     const replaced = offered.get(entry.key) ?? null;
     const row = await planEntry(counted, known.get(entry.key) ?? null, options, replaced);
-    const isEqual = replaced?.value === row.wanted.value && replaced.type === row.wanted.type;
+    const isEqual = replaced?.value === row.desired.value && replaced.type === row.desired.type;
     rows.push(replaced !== null && row.kind === 'added' ? { ...row, kind: isEqual ? 'equal' : 'changed' } : row);
   }
   return rows;
@@ -72,38 +72,38 @@ export async function planImport(
  */
 export async function planEntry(
   entry: ParsedEntry,
-  now: Entry | null,
+  current: Entry | null,
   options: PlanOptions,
   replaced: Typed | null = null,
 ): Promise<ImportRow> {
-  const known = now ?? replaced;
+  const known = current ?? replaced;
   const type = typeOf(entry, known, options);
   const value = valueOf(entry, type);
-  const description = entry.description === (now?.description ?? '') ? undefined : entry.description;
-  const wanted = { ...entry, type, value, description, note: noteOf(entry, type) ?? entry.note };
-  const row = { key: entry.key, reason: entry.fault ?? keyFault(entry.key), wanted, now };
+  const description = entry.description === (current?.description ?? '') ? undefined : entry.description;
+  const desired = { ...entry, type, value, description, note: noteOf(entry, type) ?? entry.note };
+  const row = { key: entry.key, reason: entry.fault ?? keyError(entry.key), desired, current };
   if (row.reason !== null) return { ...row, kind: 'refused' };
-  if (now?.value === value && now.type === type && description === undefined) return { ...row, kind: 'equal' };
-  const fault = await checkValue(type, value);
-  if (fault === null) return { ...row, kind: now === null ? 'added' : 'changed' };
+  if (current?.value === value && current.type === type && description === undefined) return { ...row, kind: 'equal' };
+  const error = await checkValue(type, value);
+  if (error === null) return { ...row, kind: current === null ? 'added' : 'changed' };
   const conflict = conflictLine(value);
   if (conflict !== null) return { ...row, kind: 'refused', reason: CONFLICT, valueLine: conflict };
   const remedy = known?.type === type && entry.explicitType !== true && type !== entry.type ? `; ${retypeAdvice(entry)}` : '';
   const invalid = known?.type === type ? `not valid for the entry's type, ${type}` : `not valid ${type}`;
-  return { ...row, kind: 'refused', reason: `${invalid}: line ${fault.line}: ${fault.detail}${remedy}`, valueLine: fault.line };
+  return { ...row, kind: 'refused', reason: `${invalid}: line ${error.line}: ${error.detail}${remedy}`, valueLine: error.line };
 }
 
-function typeOf(entry: ParsedEntry, now: Typed | null, { inferTypes, retype, retypeKeys }: PlanOptions): EntryType {
+function typeOf(entry: ParsedEntry, current: Typed | null, { inferTypes, retype, retypeKeys }: PlanOptions): EntryType {
   const { key, type, explicitType, value } = entry;
   if (explicitType === true) return type;
-  if (now !== null && retype !== true && retypeKeys?.includes(key) !== true && !replacesNull(entry, now)) return now.type;
+  if (current !== null && retype !== true && retypeKeys?.includes(key) !== true && !replacesNull(entry, current)) return current.type;
   return inferTypes === true && type === 'text' ? suggestType(valueOfFile('number', value)) : type;
 }
 
 /** Whether a document gives a value to an entry that holds null, whose type only tells the format that it came from. */
-function replacesNull({ line, value, isNull }: ParsedEntry, now: Typed): boolean {
-  const holdsNull = (now.type === 'json' || now.type === 'yaml') && typeof now.value === 'string' && NULL.test(now.value);
-  return holdsNull && line !== undefined && isNull !== true && value !== now.value;
+function replacesNull({ line, value, isNull }: ParsedEntry, current: Typed): boolean {
+  const holdsNull = (current.type === 'json' || current.type === 'yaml') && typeof current.value === 'string' && NULL.test(current.value);
+  return holdsNull && line !== undefined && isNull !== true && value !== current.value;
 }
 
 function valueOf({ value, isNull }: ParsedEntry, type: EntryType): string {

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../client/create-client.ts';
-import { type Asked, problem, type Scripted, ScriptedServer, versioned } from '../client/testing/scripted-server.ts';
+import { type RecordedRequest, problem, type ScriptedResponse, ScriptedServer, versioned } from '../client/testing/scripted-server.ts';
 import type { ConfirmedWriteOptions } from '../client/types.ts';
 import type { RequestReceipt } from '../contract/schemas/change-requests.ts';
 import { type OpenedRequest, openChangeRequest, type RequestProposal } from './proposal.ts';
@@ -11,21 +11,21 @@ const DELETE = { op: 'delete', key: 'old' } as const;
 const PART = { index: 1, count: 2 };
 
 interface Observed extends OpenedRequest {
-  readonly asked: readonly Asked[];
+  readonly requests: readonly RecordedRequest[];
   readonly bodies: readonly unknown[];
 }
 
 /** @param refusals responses to the first requests; null accepts one */
 async function open(
   proposal: Partial<RequestProposal>,
-  refusals: readonly (Scripted | null)[] = [],
+  refusals: readonly (ScriptedResponse | null)[] = [],
   options: ConfirmedWriteOptions = {},
 ): Promise<Observed> {
   const server = await ScriptedServer.start((_, number) => refusals[number - 1] ?? versioned('2:9', RECEIPT));
   onTestFinished(async () => server.stop());
   const client = createClient({ endpoints: [server.url], key: 'k' });
   const opened = await openChangeRequest(client, { namespace: 'shop', operations: [PUT], ...proposal }, { retry: false, ...options });
-  return { ...opened, asked: server.asked, bodies: server.asked.map(({ body }) => JSON.parse(body) as unknown) };
+  return { ...opened, requests: server.requests, bodies: server.requests.map(({ body }) => JSON.parse(body) as unknown) };
 }
 
 test.each<[string, Partial<RequestProposal>, object]>([
@@ -46,8 +46,8 @@ test.each<[string, Partial<RequestProposal>, object]>([
 
 test('starts the rollout of the new iteration, with the confirmation and another idempotency key', async () => {
   const publication = { whenApproved: true, rollout: {} };
-  const { asked, bodies } = await open({ publication }, [], { idempotencyKey: 'once', confirm: 'shop' });
-  expect(asked.map(({ path, headers }) => [path, headers['idempotency-key']?.includes('once')])).toEqual([
+  const { requests, bodies } = await open({ publication }, [], { idempotencyKey: 'once', confirm: 'shop' });
+  expect(requests.map(({ path, headers }) => [path, headers['idempotency-key']?.includes('once')])).toEqual([
     ['/api/v1/namespaces/shop/change-requests', true],
     ['/api/v1/namespaces/shop/change-requests/4/publish?confirm=shop', false],
   ]);
@@ -63,11 +63,11 @@ test('publishes an existing request without opening another', async () => {
 });
 
 test('returns the open request together with a refused publication', async () => {
-  const { receipt, failure, asked } = await open({ publication: { rollout: {} } }, [null, problem('no-instances')]);
-  expect([receipt, failure, asked.length]).toMatchObject([RECEIPT, { cause: { code: 'no-instances' } }, 2]);
+  const { receipt, failure, requests } = await open({ publication: { rollout: {} } }, [null, problem('no-instances')]);
+  expect([receipt, failure, requests.length]).toMatchObject([RECEIPT, { cause: { code: 'no-instances' } }, 2]);
 });
 
-test.each<[Partial<RequestProposal>, Scripted, boolean]>([
+test.each<[Partial<RequestProposal>, ScriptedResponse, boolean]>([
   [{ origin: 'apply' }, problem('invalid-body', { errors: [{ pointer: '', detail: 'Unrecognized key: "origin"' }] }), false],
   [{ origin: 'apply', part: PART }, problem('level-too-low'), true],
 ])('leaves out %j during an upgrade', async (proposal, refusal, unordered) => {
@@ -75,7 +75,7 @@ test.each<[Partial<RequestProposal>, Scripted, boolean]>([
   expect([opened.unordered, opened.bodies[1]]).toEqual([unordered, { title: expect.any(String) as unknown, operations: [PUT] }]);
 });
 
-test.each<[Partial<RequestProposal>, Scripted]>([
+test.each<[Partial<RequestProposal>, ScriptedResponse]>([
   [{ origin: 'apply' }, problem('level-too-low')],
   [{ origin: 'apply' }, problem('invalid-body', { detail: 'the title is empty' })],
   [{}, problem('invalid-body', { detail: 'the key origin occurs twice' })],

@@ -20,7 +20,7 @@ export interface WriteOrder {
   readonly unmet: readonly Precedence[];
 }
 
-const placeOf = <E extends LayerEntry>(change: EntryChange<E>): LayerEntry => (change.op === 'put' ? change.entry : change);
+const targetOf = <E extends LayerEntry>(change: EntryChange<E>): LayerEntry => (change.op === 'put' ? change.entry : change);
 
 /** @param changes of one key, in several layers of the consumer */
 function precedencesOf<E extends LayerEntry>(
@@ -41,14 +41,14 @@ function precedencesOf<E extends LayerEntry>(
   const top = [...layers.sources, consumer].findLast((layer) => layer === before?.namespace || layer === after?.namespace) ?? consumer;
   const keptIn = before === null || after === null ? undefined : consumer;
   return changes
-    .map((change) => placeOf(change).namespace)
+    .map((change) => targetOf(change).namespace)
     .filter((layer) => layer !== top)
     .map((layer) => (top === after?.namespace ? { first: top, second: layer, key, keptIn } : { first: layer, second: top, key, keptIn }));
 }
 
 /** Any consumer of two sources keeps a key that moves between them if the addition comes first. */
 function additionsFirst<E extends LayerEntry>(key: string, changes: readonly EntryChange<E>[]): readonly Precedence[] {
-  const layersOf = (op: 'put' | 'delete'): readonly string[] => changes.flatMap((one) => (one.op === op ? placeOf(one).namespace : []));
+  const layersOf = (op: 'put' | 'delete'): readonly string[] => changes.flatMap((one) => (one.op === op ? targetOf(one).namespace : []));
   return layersOf('put').flatMap((first) => layersOf('delete').map((second) => ({ first, second, key })));
 }
 
@@ -64,10 +64,10 @@ export function writeOrder<E extends LayerEntry>(
   changes: readonly EntryChange<E>[],
   unseen: readonly string[] = [],
 ): WriteOrder {
-  const shared = [...groupBy(changes, (change) => placeOf(change).key)].filter(([, { length }]) => length > 1);
+  const shared = [...groupBy(changes, (change) => targetOf(change).key)].filter(([, { length }]) => length > 1);
   const stored = groupBy([...entries], ({ key }) => key);
-  const wanted = shared.flatMap(([key, all]) => {
-    const changeIn = new Map(all.map((change) => [placeOf(change).namespace, change]));
+  const precedences = shared.flatMap(([key, all]) => {
+    const changeIn = new Map(all.map((change) => [targetOf(change).namespace, change]));
     const entryIn = new Map(stored.get(key)?.map((entry) => [entry.namespace, entry]));
     const among = <T>(table: ReadonlyMap<string, T>, layers: readonly string[]): T[] =>
       layers.map((layer) => table.get(layer)).filter((one) => one !== undefined);
@@ -79,7 +79,7 @@ export function writeOrder<E extends LayerEntry>(
   });
   const after = new Map<string, Set<string>>();
   const unmet: Precedence[] = [];
-  for (const one of wanted.toSorted((a, b) => Number(a.keptIn === undefined) - Number(b.keptIn === undefined))) {
+  for (const one of precedences.toSorted((a, b) => Number(a.keptIn === undefined) - Number(b.keptIn === undefined))) {
     if (after.get(one.second)?.has(one.first) === true) continue;
     if (waitsFor(after, one.first, one.second)) unmet.push(one);
     else after.set(one.second, (after.get(one.second) ?? new Set<string>()).add(one.first));

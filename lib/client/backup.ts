@@ -37,18 +37,22 @@ export async function backup(exchange: Exchange, options: ReadOptions): Promise<
   const lifetime = startDeadline(exchange.environment, Number.POSITIVE_INFINITY, options.signal);
   const request = { kind: 'read', method: 'POST', path: '/api/v1/backup', options, attemptMs: PREPARE_MS_MAX } as const;
   try {
-    const { answer, close, endpoint } = await exchange.download({ ...request, headers: { accept: 'application/octet-stream' } }, lifetime);
-    const size = answer.headers.get('content-length');
+    const {
+      answer: response,
+      close,
+      endpoint,
+    } = await exchange.download({ ...request, headers: { accept: 'application/octet-stream' } }, lifetime);
+    const size = response.headers.get('content-length');
     const end = (): void => {
       close();
       lifetime.close();
     };
     return {
-      version: answer.headers.get('x-confman-version'),
+      version: response.headers.get('x-confman-version'),
       sizeBytes: size === null ? null : Number(size),
-      keysAtRisk: answer.headers.get('x-confman-keys-at-risk')?.split(',') ?? [],
+      keysAtRisk: response.headers.get('x-confman-keys-at-risk')?.split(',') ?? [],
       endpoint,
-      chunks: chunksOf(exchange, answer.body, endpoint, end),
+      chunks: chunksOf(exchange, response.body, endpoint, end),
       close: end,
     };
   } catch (error) {

@@ -2,7 +2,7 @@
 import { entryPath, namespacePath } from '../contract/api-paths.ts';
 import type { WriteScope } from './request.ts';
 
-export interface KeptAnswer {
+export interface CachedResponse {
   /** Path and query of the request. */
   readonly path: string;
   /** Body of the response, byte for byte. */
@@ -14,13 +14,13 @@ export interface KeptAnswer {
   readonly atMs: number;
 }
 
-export interface AnswerCache {
-  load(path: string): Promise<KeptAnswer | null>;
+export interface ResponseCache {
+  load(path: string): Promise<CachedResponse | null>;
   /**
    * Stores a response, which replaces an older one for the same path. Never rejects, because a full disk must not make a successful read
    * fail.
    */
-  store(answer: KeptAnswer): Promise<void>;
+  store(response: CachedResponse): Promise<void>;
   /**
    * Removes the responses whose path starts with `pathPrefix`, because a write may have changed them. Those for which `only` is false may
    * stay. Never rejects.
@@ -37,7 +37,7 @@ export function absencePath(path: string): string {
  * Drops the responses that a write has outdated. If its outcome is unknown, only its own entries go: lists also hold other keys, which a
  * service needs in the outage that made the write fail.
  */
-export async function dropWritten(cache: AnswerCache, { namespace, keys }: WriteScope, acknowledged: boolean): Promise<void> {
+export async function dropWritten(cache: ResponseCache, { namespace, keys }: WriteScope, acknowledged: boolean): Promise<void> {
   const base = namespacePath(namespace);
   const written = new Set(keys?.map((key) => entryPath(namespace, key)));
   const lists = acknowledged ? [base, `${base}/config`] : [];

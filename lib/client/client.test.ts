@@ -5,7 +5,7 @@ import { pause, systemEnvironment } from './environment.ts';
 import { isConfmanError } from './errors.ts';
 import { Session } from './session.ts';
 import { entry, failure } from './testing/samples.ts';
-import { problem, type Scripted, ScriptedServer, versioned } from './testing/scripted-server.ts';
+import { problem, type ScriptedResponse, ScriptedServer, versioned } from './testing/scripted-server.ts';
 import type { Fetch } from './fetch.ts';
 import type { ClientOptions, Notice } from './types.ts';
 
@@ -35,7 +35,8 @@ function client(options: Partial<ClientOptions> = {}): ConfmanClient {
   });
 }
 
-const minVersions = (asked: ScriptedServer): readonly unknown[] => asked.asked.map(({ headers }) => headers['x-confman-min-version']);
+const minVersions = (scripted: ScriptedServer): readonly unknown[] =>
+  scripted.requests.map(({ headers }) => headers['x-confman-min-version']);
 
 describe('the session', () => {
   test('demands of every read what any response has shown, errors included', async () => {
@@ -77,7 +78,7 @@ describe('the session', () => {
     await confman.config.put('app', 'k', { value: '1' });
     await confman.config.put('app', 'k', { value: '2' });
     await confman.config.get('app', 'k');
-    expect(server.asked.map(({ headers }) => headers['x-confman-clock'])).toEqual([undefined, '1700000000000-0001-n1', undefined]);
+    expect(server.requests.map(({ headers }) => headers['x-confman-clock'])).toEqual([undefined, '1700000000000-0001-n1', undefined]);
   });
 });
 
@@ -97,8 +98,8 @@ describe('a version that the cluster refuses', () => {
         : versioned(`${restored}/9:50`, entry),
     );
     const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
-    const answers = await Promise.all([confman.config.get('app', 'k'), confman.config.get('app', 'k')]);
-    expect(answers.map(({ data }) => data.value)).toEqual(['x', 'x']);
+    const responses = await Promise.all([confman.config.get('app', 'k'), confman.config.get('app', 'k')]);
+    expect(responses.map(({ data }) => data.value)).toEqual(['x', 'x']);
     expect(notices).toEqual([{ type: 'version-dropped', code, history, version: '5:42', message }]);
     expect(confman.session.export().token).toBe(`${restored}/9:50`);
   });
@@ -119,7 +120,7 @@ describe('a version that the cluster refuses', () => {
     const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
     const error = await failure(confman.config.get('app', 'k', { minVersion: 'bbbbbbbb.00000001/1:1' }));
     expect(error).toMatchObject({ code: 'version-of-another-cluster', status: 409, retryable: false });
-    expect(server.asked).toHaveLength(1);
+    expect(server.requests).toHaveLength(1);
     expect(confman.session.export().token).toBe(`${history}/5:42`);
   });
 
@@ -127,7 +128,7 @@ describe('a version that the cluster refuses', () => {
     server.script(() => problem('version-from-the-future', { history }));
     const error = await failure(client({ session: new Session({ token: `${history}/5:42`, clock: null }) }).config.get('app', 'k'));
     expect(error.code).toBe('version-from-the-future');
-    expect(server.asked).toHaveLength(2);
+    expect(server.requests).toHaveLength(2);
   });
 });
 
@@ -141,8 +142,8 @@ describe('retries', () => {
     ];
     server.script((_, number) => fates[number - 1] ?? { status: 500 });
     const { meta } = await client().config.put('app', 'k', { value: '1' });
-    const keys = new Set(server.asked.map(({ headers }) => headers['idempotency-key']));
-    expect(server.asked).toHaveLength(4);
+    const keys = new Set(server.requests.map(({ headers }) => headers['idempotency-key']));
+    expect(server.requests).toHaveLength(4);
     expect(keys.size).toBe(1);
     expect([...keys][0]).toMatch(/^[0-9a-f]{32}$/);
     expect(meta).toMatchObject({ attempts: 4, replayed: true });
@@ -154,15 +155,15 @@ describe('retries', () => {
     await confman.config.put('app', 'k', { value: '1' });
     await confman.config.delete('app', 'k');
     await confman.config.batch('app', { operations: [{ op: 'delete', key: 'k' }] });
-    expect(new Set(server.asked.map(({ headers }) => headers['idempotency-key'])).size).toBe(3);
+    expect(new Set(server.requests.map(({ headers }) => headers['idempotency-key'])).size).toBe(3);
   });
 
   test.each(['no-leader', 'write-outcome-unknown'] as const)('never repeats a write without a key, on %s', async (code) => {
     server.script(() => problem(code));
     const error = await failure(client().config.put('app', 'k', { value: '1' }, { idempotencyKey: null }));
     expect(error).toMatchObject({ code, retryable: true });
-    expect(server.asked).toHaveLength(1);
-    expect(server.asked[0]?.headers['idempotency-key']).toBeUndefined();
+    expect(server.requests).toHaveLength(1);
+    expect(server.requests[0]?.headers['idempotency-key']).toBeUndefined();
   });
 
   test.each(['version-conflict', 'invalid-value', 'storage-full', 'internal-error', 'forbidden', 'idempotency-key-reused'] as const)(
@@ -170,7 +171,7 @@ describe('retries', () => {
     async (code) => {
       server.script(() => problem(code));
       expect((await failure(client().config.put('app', 'k', { value: '1' }))).code).toBe(code);
-      expect(server.asked).toHaveLength(1);
+      expect(server.requests).toHaveLength(1);
     },
   );
 
@@ -178,9 +179,9 @@ describe('retries', () => {
     server.script(() => problem('no-leader'));
     const error = await failure(client({ retry: { attemptsMax: 3 } }).config.get('app', 'k'));
     expect(error.code).toBe('no-leader');
-    expect(server.asked).toHaveLength(3);
+    expect(server.requests).toHaveLength(3);
     expect((await failure(client().config.get('app', 'k', { retry: false }))).code).toBe('no-leader');
-    expect(server.asked).toHaveLength(4);
+    expect(server.requests).toHaveLength(4);
   });
 
   test('waits as long as the server asks, and not at all when that is longer than the call may take', async () => {
@@ -199,8 +200,8 @@ describe('retries', () => {
       client().config.get('app', 'k', { maxWaitMs: 750, onTimeout: 'fail', consistency: 'read-your-writes', node: 'n3' }),
     );
     expect(error).toMatchObject({ code: 'version-not-reached', status: 503 });
-    expect(server.asked).toHaveLength(1);
-    expect(server.asked[0]?.headers).toMatchObject({
+    expect(server.requests).toHaveLength(1);
+    expect(server.requests[0]?.headers).toMatchObject({
       'x-confman-max-wait': '750ms',
       'x-confman-on-timeout': 'fail',
       'x-confman-consistency': 'read-your-writes',
@@ -217,13 +218,13 @@ describe('several endpoints', () => {
     const { meta } = await confman.config.get('app', 'k');
     await confman.config.get('app', 'k');
     expect(meta.endpoint).toBe(other.url);
-    expect([server.asked.length, other.asked.length]).toEqual([1, 2]);
+    expect([server.requests.length, other.requests.length]).toEqual([1, 2]);
   });
 
   test('moves on from one where nobody listens', async () => {
-    const gone = await ScriptedServer.start();
-    const url = gone.url;
-    await gone.stop();
+    const stopped = await ScriptedServer.start();
+    const url = stopped.url;
+    await stopped.stop();
     server.script(() => versioned(`${history}/1:1`, entry));
     expect((await client({ endpoints: [url, server.url] }).config.get('app', 'k')).data.value).toBe('x');
     const error = await failure(client({ endpoints: [url], retry: { attemptsMax: 2 } }).config.get('app', 'k'));
@@ -233,9 +234,9 @@ describe('several endpoints', () => {
 
   test("reports a node's error rather than that another node is unreachable", async () => {
     server.script(() => problem('read-index-timeout'));
-    const gone = await ScriptedServer.start();
-    const endpoints = [server.url, gone.url];
-    await gone.stop();
+    const stopped = await ScriptedServer.start();
+    const endpoints = [server.url, stopped.url];
+    await stopped.stop();
     const confman = client({ endpoints, retry: { attemptsMax: 2 } });
     expect((await failure(confman.config.get('app', 'k', { consistency: 'linearizable' }))).code).toBe('read-index-timeout');
   });
@@ -244,7 +245,7 @@ describe('several endpoints', () => {
     server.script(() => problem('read-index-timeout'));
     other.script(() => problem('node-not-ready'));
     expect(await failure(client({ endpoints: [server.url, other.url] }).backup())).toMatchObject({ status: 503, retryable: true });
-    expect([server.asked.length, other.asked.length]).toEqual([1, 1]);
+    expect([server.requests.length, other.requests.length]).toEqual([1, 1]);
   });
 
   test('puts names into the path once a node has refused them in the query', async () => {
@@ -252,8 +253,10 @@ describe('several endpoints', () => {
     const { config } = client({ retry: { attemptsMax: 1 } });
     await config.get('app', 'a/b');
     await config.put('app', 'a/b', { value: '1' }, { ifMatch: '"5:42"' });
-    expect(server.asked.slice(1).map(({ path }) => path)).toEqual(Array.from({ length: 2 }, () => '/api/v1/namespaces/app/config/a%2Fb'));
-    expect(server.asked[2]?.headers['if-match']).toBe('"5:42"');
+    expect(server.requests.slice(1).map(({ path }) => path)).toEqual(
+      Array.from({ length: 2 }, () => '/api/v1/namespaces/app/config/a%2Fb'),
+    );
+    expect(server.requests[2]?.headers['if-match']).toBe('"5:42"');
     server.script(() => problem('invalid-name'));
     expect((await failure(config.get('app', 'a//b'))).code).toBe('invalid-name');
   });
@@ -262,12 +265,12 @@ describe('several endpoints', () => {
     server.script(({ path }) => ({ status: 307, headers: { location: `${other.url}${path}` } }));
     other.script(() => versioned(`${history}/1:1`, entry));
     await client().config.put('app', 'a/b', { value: '1' });
-    expect(other.asked[0]).toMatchObject({
+    expect(other.requests[0]).toMatchObject({
       method: 'PUT',
       path: '/api/v1/namespaces/~/config/~?namespace=app&key=a/b',
       body: '{"value":"1"}',
     });
-    expect(other.asked[0]?.headers.authorization).toBe('Bearer confman_test');
+    expect(other.requests[0]?.headers.authorization).toBe('Bearer confman_test');
     other.script(({ path }) => ({ status: 307, headers: { location: `${server.url}${path}` } }));
     expect((await failure(client().config.get('app', 'k'))).message).toContain('too many redirects');
     const fetch = () =>
@@ -360,7 +363,7 @@ describe('timeouts and failures', () => {
     timers.length = 0;
     const write = await failure(confman.config.put('app', 'k', { value: 'x' }));
     expect([write.code, write.message]).toEqual(['deadline', expect.stringContaining('may have been made')]);
-    expect(server.asked).toHaveLength(4);
+    expect(server.requests).toHaveLength(4);
     // The refused history was handled by repeating the read, so the call fails with `deadline` and not with that refusal.
     timers.length = 0;
     server.script((_, number) => (number === 5 ? problem('version-lost-in-restore', { history }) : { handle: () => timers[0]?.() }));
@@ -376,7 +379,7 @@ describe('timeouts and failures', () => {
       return { handle: () => undefined };
     });
     expect((await failure(client().config.get('app', 'k', { signal: controller.signal }))).code).toBe('aborted');
-    expect(server.asked).toHaveLength(1);
+    expect(server.requests).toHaveLength(1);
   });
 
   test.for([
@@ -389,7 +392,7 @@ describe('timeouts and failures', () => {
     { status: 200, headers: { 'content-type': 'application/json', 'x-request-id': 'of-the-gateway' }, body: '{"path":"/api"}' },
     { status: 307, headers: { location: '/login' } },
     { status: 502, body: 'bad gateway' },
-  ] as Scripted[])("takes a proxy's response for an outage of that endpoint: %j", async (foreign) => {
+  ] as ScriptedResponse[])("takes a proxy's response for an outage of that endpoint: %j", async (foreign) => {
     server.script(() => foreign);
     other.script(() => versioned(`${history}/1:1`, entry));
     expect(await failure(client().config.get('app', 'k'))).toMatchObject({ status: foreign.status, retryable: true });
@@ -450,7 +453,7 @@ describe('reading', () => {
     const confman = client();
     await confman.config.put('app', 'k', { value: '1' }, { ifMatch: '5:42' });
     await confman.config.put('app', 'k', { value: '1' }, { ifNoneMatch: '*' });
-    expect(server.asked.map(({ headers }) => [headers['if-match'], headers['if-none-match']])).toEqual([
+    expect(server.requests.map(({ headers }) => [headers['if-match'], headers['if-none-match']])).toEqual([
       ['"5:42"', undefined],
       [undefined, '*'],
     ]);
@@ -474,7 +477,7 @@ describe('reading', () => {
     const keys: string[] = [];
     for await (const item of client().config.list('app', { prefix: 'x&y', limit: 2 })) keys.push(item.key);
     expect(keys).toEqual(['a', 'b', 'c']);
-    expect(server.asked.map(({ path }) => path)).toEqual([
+    expect(server.requests.map(({ path }) => path)).toEqual([
       '/api/v1/namespaces/app/config?prefix=x%26y&limit=2',
       '/api/v1/namespaces/app/config?prefix=x%26y&limit=2&cursor=c2',
     ]);
@@ -573,7 +576,7 @@ describe('options with a typing error', () => {
     server.script(() => versioned(`${history}/5:42`, entry));
     for (const key of ['confman_test\n', '\ufeffconfman_test\r\n', ' confman_test', () => 'confman_test\n'])
       await client({ key }).config.get('app', 'k');
-    expect(new Set(server.asked.map(({ headers }) => headers['authorization']))).toEqual(new Set(['Bearer confman_test']));
+    expect(new Set(server.requests.map(({ headers }) => headers['authorization']))).toEqual(new Set(['Bearer confman_test']));
     const error = await failure(client({ key: 'confman_\ntest' }).config.get('app', 'k'));
     expect([error.code, error.message]).toEqual(['invalid-options', 'the key has a line break or another character that no key has']);
   });

@@ -2,7 +2,7 @@ import type { Exchange } from './exchange.ts';
 import { type ConsoleEvent, type EventsOptions, consoleEvents } from './console-events.ts';
 import { Listing, type PageOptions } from './listing.ts';
 import { query } from './request.ts';
-import { type NamespaceFilter, askingFor, isMeant } from './subtree.ts';
+import { type NamespaceFilter, withSubtreeFallback, matchesFilter } from './subtree.ts';
 import { ChangeRequests } from './resources/change-requests.ts';
 import { SignIn } from './resources/sign-in.ts';
 import { Config } from './resources/config.ts';
@@ -102,7 +102,7 @@ export class CoreClient {
   audit(options: AuditOptions = {}): Listing<AuditEvent, AuditList> {
     const { limit } = options;
     return new Listing(async (cursor) => {
-      const answer = await askingFor(options, async (subtree) =>
+      const response = await withSubtreeFallback(options, async (subtree) =>
         this.#exchange.call<AuditList>({
           kind: 'read',
           method: 'GET',
@@ -111,8 +111,8 @@ export class CoreClient {
           expects: 'nextCursor',
         }),
       );
-      const items = answer.data.items.filter(({ namespace }) => isMeant(options, namespace));
-      return { ...answer, data: { ...answer.data, items } };
+      const items = response.data.items.filter(({ namespace }) => matchesFilter(options, namespace));
+      return { ...response, data: { ...response.data, items } };
     }, options.cursor);
   }
 

@@ -11,9 +11,9 @@ test('calls and streams return to the first endpoint once it is ready, and no ca
   const endpoints = await apis.listen();
   const [near = '', far = ''] = endpoints;
   let [isDown, aheadMs] = [true, 0];
-  const asked: string[] = [];
+  const requested: string[] = [];
   const fetcher: Fetch = async (url, init) => {
-    asked.push(url.replace(near, 'near').replace(far, 'far').replace(/\?.*/, ''));
+    requested.push(url.replace(near, 'near').replace(far, 'far').replace(/\?.*/, ''));
     if (isDown && url.startsWith(near)) throw new TypeError('refused');
     return fetch(url, init);
   };
@@ -24,14 +24,14 @@ test('calls and streams return to the first endpoint once it is ready, and no ca
   onTestFinished(() => view.close());
   const endpoint = async (): Promise<string | null> => (await client.config.get('shop', 'k')).meta.endpoint;
 
-  asked.length = 0;
+  requested.length = 0;
   aheadMs += 31_000;
   expect([await endpoint(), await endpoint()]).toEqual([far, far]);
-  expect(asked.filter((url) => url.startsWith('near'))).toEqual(['near/health/ready']);
+  expect(requested.filter((url) => url.startsWith('near'))).toEqual(['near/health/ready']);
 
   isDown = false;
   aheadMs += 31_000;
-  await expect.poll(() => asked).toContain('near/api/v1/watch');
+  await expect.poll(() => requested).toContain('near/api/v1/watch');
   expect(await endpoint()).toBe(near);
   await client.config.put('shop', 'k', { value: '2' });
   expect(view.get('k')).toBe('2');
@@ -39,16 +39,16 @@ test('calls and streams return to the first endpoint once it is ready, and no ca
 
 test("does not take a gateway's own success for the readiness of the first endpoint", async () => {
   let aheadMs = 0;
-  const asked: string[] = [];
+  const requested: string[] = [];
   const fetcher: Fetch = async (url) => {
-    asked.push(url);
+    requested.push(url);
     return Response.json(url.startsWith('http://gateway') ? { status: 'ok' } : { items: [] });
   };
   const environment = { ...systemEnvironment, now: () => systemEnvironment.now() + aheadMs };
   const client = createClient({ endpoints: ['http://gateway', 'http://node'], fetch: fetcher, environment });
   await client.policies.list();
-  asked.length = 0;
-  while (asked.filter((url) => url.endsWith('/health/ready')).length < 3) {
+  requested.length = 0;
+  while (requested.filter((url) => url.endsWith('/health/ready')).length < 3) {
     aheadMs += 31_000;
     expect((await client.policies.list()).meta.attempts).toBe(1);
     await new Promise(setImmediate);

@@ -70,7 +70,7 @@ export function isAbsence(error: unknown): error is ConfmanError {
 }
 
 /** Returns the error for an unsuccessful response. */
-export function errorOfAnswer(status: number, body: string, details: Omit<ConfmanErrorDetails, 'status' | 'problem'>): ConfmanError {
+export function errorOfResponse(status: number, body: string, details: Omit<ConfmanErrorDetails, 'status' | 'problem'>): ConfmanError {
   const problem = readProblem(body);
   if (problem !== null) {
     return new ConfmanError(problem.code, problem.detail === '' ? problem.title : problem.detail, {

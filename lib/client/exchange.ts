@@ -12,12 +12,12 @@ import { Endpoints } from './endpoints.ts';
 import { type Environment, pause, systemEnvironment } from './environment.ts';
 import { ConfmanError } from './errors.ts';
 import { explainDropped, explainsLess, withNoLeader } from './explain-failure.ts';
-import { type Attempt, type HttpParts, type OpenStream, type RawAnswer, attemptOnce, openStream } from './http.ts';
+import { type Attempt, type HttpDependencies, type OpenStream, type RawResponse, attemptOnce, openStream } from './http.ts';
 import { type Expecting, type ReadRequest, type Request, type WriteRequest, acceptsCached, headersOf } from './request.ts';
 import { Session } from './session.ts';
 import { mayHaveTakenEffect, RETRY_MS_MIN, WAIT_MS_DEFAULT, withUnknownOutcome } from './write-outcome.ts';
 import type { ProblemCode } from '../contract/problems.ts';
-import type { AnswerCache } from './cache.ts';
+import type { ResponseCache } from './cache.ts';
 import type { Fetch } from './fetch.ts';
 import type { Answer, ClientOptions, CloseOptions, Notice, RetryPolicy, Timeouts } from './types.ts';
 
@@ -36,16 +36,16 @@ export interface Subscription {
 
 export class Exchange {
   readonly subscriptions: Set<Subscription>;
-  readonly cache: AnswerCache | null;
+  readonly cache: ResponseCache | null;
   readonly session: Session;
   readonly environment: Environment;
   readonly timeouts: Timeouts;
   readonly retry: RetryPolicy;
   readonly #options: ClientOptions;
   readonly #endpoints: Endpoints;
-  readonly #parts: HttpParts;
+  readonly #dependencies: HttpDependencies;
   /** Endpoints that accept names only in the path. */
-  readonly #spelledInPath = new Set<string>();
+  readonly #namesInPath = new Set<string>();
   /** Sum of the writes that have begun and those that have ended. It changes whenever a write begins or ends. */
   #writes = 0;
 
@@ -58,7 +58,7 @@ export class Exchange {
     this.retry = { ...defaultRetry, ...options.retry };
     this.session = options.session ?? (options.storage === undefined ? new Session() : Session.over(options.storage));
     this.#endpoints = new Endpoints(checkedEndpoints(options.endpoints), this.environment, async (url) => this.#isReady(url));
-    this.#parts = {
+    this.#dependencies = {
       fetch: options.fetch ?? globalFetch,
       environment: this.environment,
       session: this.session,
@@ -113,7 +113,7 @@ export class Exchange {
     const attempt = this.#attempt(request, null, deadline, 1);
     const { endpoint } = attempt;
     try {
-      const opened = await openStream(this.#parts, attempt);
+      const opened = await openStream(this.#dependencies, attempt);
       this.#endpoints.succeeded(endpoint);
       return { ...opened, endpoint };
     } catch (error) {
@@ -144,7 +144,7 @@ export class Exchange {
         credentials: 'same-origin',
         cache: 'no-store',
       } as const;
-      const response = await this.#parts.fetch(`${endpoint}/health/ready`, init);
+      const response = await this.#dependencies.fetch(`${endpoint}/health/ready`, init);
       // An agent that serves its saved values is ready too.
       return /"status":\s*"(?:ready|degraded)"/.test(await response.text()) && response.status === 200;
     } catch {
@@ -154,15 +154,15 @@ export class Exchange {
     }
   }
 
-  async #write(request: WriteRequest & Expecting, deadline: Deadline): Promise<RawAnswer> {
+  async #write(request: WriteRequest & Expecting, deadline: Deadline): Promise<RawResponse> {
     const { changes } = request;
     if (changes !== undefined) this.#writes++;
     const requestId = request.options.requestId ?? `${this.#options.source ?? 'sdk'}-${this.environment.uniqueId()}`;
-    let answer: RawAnswer | null = null;
+    let response: RawResponse | null = null;
     const mayChange = !deadline.signal.aborted && !/[?&]dryRun=true/.test(request.path);
     let unknown: ConfmanError | undefined;
     try {
-      answer = await this.#attemptsOf(
+      response = await this.#attemptsOf(
         { ...request, options: { ...request.options, requestId } },
         deadline,
         this.#sender(request),
@@ -177,19 +177,19 @@ export class Exchange {
       if (changes !== undefined) this.#writes++;
       // The cached responses are removed even after a failure, because the write may have taken effect.
       if (changes !== undefined && this.cache !== null)
-        await (await import('./cache.ts')).dropWritten(this.cache, changes, answer !== null);
+        await (await import('./cache.ts')).dropWritten(this.cache, changes, response !== null);
     }
-    const { token } = answer.meta;
+    const { token } = response.meta;
     if (token !== null && changes !== undefined)
       await Promise.all([...this.subscriptions].map(async ({ afterWrite }) => afterWrite?.(token, changes.namespace)));
-    return answer;
+    return response;
   }
 
   async #read(request: ReadRequest & Expecting, deadline: Deadline): Promise<Answer<unknown>> {
     const cache = request.cacheable === true && acceptsCached(request.options) ? this.#options.cache : undefined;
     if (cache === undefined) return this.#attempts(request, deadline);
     const { cachedRead } = await import('./cached-read.ts');
-    const read = async (limit: Deadline): Promise<RawAnswer> => this.#attempts(request, limit);
+    const read = async (limit: Deadline): Promise<RawResponse> => this.#attempts(request, limit);
     return cachedRead({ exchange: this, cache, path: request.path, read, writes: () => this.#writes }, deadline);
   }
 
@@ -206,7 +206,7 @@ export class Exchange {
     return this.#attemptsOf(
       request,
       deadline,
-      async (attempt) => openDownload(this.#parts, attempt, this.timeouts.attemptMs),
+      async (attempt) => openDownload(this.#dependencies, attempt, this.timeouts.attemptMs),
       (error, { endpoint }) => {
         failed.add(endpoint);
         noQuorum ||= error.code === 'read-index-timeout';
@@ -215,16 +215,16 @@ export class Exchange {
     );
   }
 
-  #sender({ expects }: Expecting): (attempt: Attempt) => Promise<RawAnswer> {
-    return async (attempt) => attemptOnce(this.#parts, attempt, expects);
+  #sender({ expects }: Expecting): (attempt: Attempt) => Promise<RawResponse> {
+    return async (attempt) => attemptOnce(this.#dependencies, attempt, expects);
   }
 
-  async #attempts(request: ReadRequest & Expecting, deadline: Deadline): Promise<RawAnswer> {
-    const answer = await this.#attemptsOf(request, deadline, this.#sender(request));
-    const behind = answer.meta.replicas.find(({ role, stale }) => stale && role === 'read-replica');
+  async #attempts(request: ReadRequest & Expecting, deadline: Deadline): Promise<RawResponse> {
+    const response = await this.#attemptsOf(request, deadline, this.#sender(request));
+    const behind = response.meta.replicas.find(({ role, stale }) => stale && role === 'read-replica');
     if (behind !== undefined)
       this.notify({ type: 'stale-replica', message: `the read replica ${behind.node} is stale: what it returns may be out of date` });
-    return answer;
+    return response;
   }
 
   /** @param isLast whether no attempt is made after this failure, whatever its reason */
@@ -239,22 +239,22 @@ export class Exchange {
     const repeatable = options.retry !== false && (request.kind === 'read' || request.repeatable === 'always' || idempotencyKey !== null);
     const rules = { repeatable, waitIsExplicit: options.maxWaitMs !== undefined, nodeIsExplicit: options.node !== undefined };
     let repetition = 0;
-    let before: ConfmanError | null = null;
+    let earlier: ConfmanError | null = null;
     let isLeaderless = false;
     for (let number = 1; ; number++) {
       const attempt = this.#attempt(request, idempotencyKey, deadline, number);
       try {
-        const answer = await send(attempt);
+        const response = await send(attempt);
         this.#endpoints.succeeded(attempt.endpoint);
-        return answer;
+        return response;
       } catch (error) {
         if (!(error instanceof ConfmanError)) throw error;
         if (error.problem !== null) isLeaderless = error.code === 'no-leader';
         const last = isLeaderless ? withNoLeader(error) : error;
-        const reason: ConfmanError = before !== null && request.kind === 'read' && explainsLess(error, before) ? before : last;
+        const reason: ConfmanError = earlier !== null && request.kind === 'read' && explainsLess(error, earlier) ? earlier : last;
         if (blamesEndpoint(error)) this.#endpoints.failed(attempt.endpoint);
-        if (this.#dropRefused(request, attempt, error) || this.#respelled(request, attempt, error)) continue;
-        before = reason;
+        if (this.#dropRefused(request, attempt, error) || this.#fallBackToPathNames(request, attempt, error)) continue;
+        earlier = reason;
         if (isLast(error, attempt)) throw reason;
         if (deadline.signal.aborted || repetition + 1 >= this.retry.attemptsMax || !mayRetry(error, rules)) throw reason;
         const delayMs = pauseBefore(repetition++, this.retry, error.retryAfterMs, () => this.environment.random());
@@ -295,7 +295,7 @@ export class Exchange {
     return {
       method: request.method,
       endpoint,
-      path: this.#spelledInPath.has(endpoint) ? request.path : withNamesInQuery(request.path),
+      path: this.#namesInPath.has(endpoint) ? request.path : withNamesInQuery(request.path),
       headers: {
         ...headers,
         ...(key === undefined ? {} : { authorization: `Bearer ${key}` }),
@@ -314,10 +314,10 @@ export class Exchange {
    *
    * @returns whether to repeat the request; true at most once for each endpoint and request
    */
-  #respelled(request: Request, { endpoint, path }: Attempt, error: ConfmanError): boolean {
+  #fallBackToPathNames(request: Request, { endpoint, path }: Attempt, error: ConfmanError): boolean {
     // Several requests may find this out at the same time.
     if (error.code !== 'invalid-name' || path === request.path) return false;
-    this.#spelledInPath.add(endpoint);
+    this.#namesInPath.add(endpoint);
     return true;
   }
 
@@ -334,10 +334,10 @@ export class Exchange {
     if (session === false || (minVersion !== undefined && keepHistory(parseToken(minVersion), history).length > 0)) return false;
     const sent = attempt.headers['x-confman-min-version'];
     if (sent === undefined) return false;
-    const held = this.session.token;
+    const sessionToken = this.session.token;
     // Another call has dropped the history already, and may have seen newer versions since.
-    if (formatToken(keepHistory(parseToken(sent), history)) !== formatToken(keepHistory(held, history))) return true;
-    if (dropHistory(held, history).length === held.length) return false;
+    if (formatToken(keepHistory(parseToken(sent), history)) !== formatToken(keepHistory(sessionToken, history))) return true;
+    if (dropHistory(sessionToken, history).length === sessionToken.length) return false;
     const version = this.session.drop(history) ?? '';
     this.notify({
       type: 'version-dropped',

@@ -1,9 +1,9 @@
 /** Makes one attempt over HTTP: sends the request, follows redirects, reads the response, and adds its token to the session. */
 import { hidePasswords } from '../kernel/hide-passwords.ts';
-import { ConfmanError, type ConfmanErrorDetails, errorOfAnswer, foreignResponse, parseObject } from './errors.ts';
+import { ConfmanError, type ConfmanErrorDetails, errorOfResponse, foreignResponse, parseObject } from './errors.ts';
 import { retryAfter } from './backoff.ts';
 import { type Deadline, startDeadline } from './deadline.ts';
-import { metaOfAnswer } from './meta.ts';
+import { metaOfResponse } from './meta.ts';
 import type { Environment } from './environment.ts';
 import type { Fetch, FetchAnswer, FetchInit } from './fetch.ts';
 import type { Session } from './session.ts';
@@ -25,11 +25,11 @@ export interface Attempt {
   readonly number: number;
 }
 
-export interface RawAnswer extends Answer<unknown> {
+export interface RawResponse extends Answer<unknown> {
   readonly body: string;
 }
 
-export interface HttpParts {
+export interface HttpDependencies {
   readonly fetch: Fetch;
   readonly environment: Environment;
   readonly session: Session;
@@ -42,17 +42,17 @@ export interface HttpParts {
  *
  * @throws ConfmanError for every other response
  */
-export async function attemptOnce(parts: HttpParts, attempt: Attempt, expects: string): Promise<RawAnswer> {
-  const limit = startDeadline(parts.environment, attempt.timeoutMs, attempt.deadline.signal);
+export async function attemptOnce(dependencies: HttpDependencies, attempt: Attempt, expects: string): Promise<RawResponse> {
+  const limit = startDeadline(dependencies.environment, attempt.timeoutMs, attempt.deadline.signal);
   try {
-    const answer = await fetchFollowing(parts, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
-    const body = await answer.text();
-    observe(parts, answer);
-    const data = answer.status < 300 ? parseObject(body) : null;
-    const isUnchanged = answer.status === 304 && attempt.method === 'GET' && 'if-none-match' in attempt.headers;
-    if (data === null ? isUnchanged : hasToken(answer) || hasField(data, expects))
-      return { body, data, meta: metaOfAnswer(answer, attempt.endpoint, attempt.number) };
-    throw errorOfAnswer(answer.status, body, detailsOf(parts, answer, attempt));
+    const response = await fetchFollowing(dependencies, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
+    const body = await response.text();
+    observe(dependencies, response);
+    const data = response.status < 300 ? parseObject(body) : null;
+    const isUnchanged = response.status === 304 && attempt.method === 'GET' && 'if-none-match' in attempt.headers;
+    if (data === null ? isUnchanged : hasToken(response) || hasField(data, expects))
+      return { body, data, meta: metaOfResponse(response, attempt.endpoint, attempt.number) };
+    throw errorOfResponse(response.status, body, detailsOf(dependencies, response, attempt));
   } catch (error) {
     throw toConfmanError(error, attempt, limit);
   } finally {
@@ -78,34 +78,34 @@ export interface OpenStream {
  *
  * @throws ConfmanError if the stream is refused
  */
-export async function openStream(parts: HttpParts, attempt: Attempt): Promise<OpenStream> {
+export async function openStream(dependencies: HttpDependencies, attempt: Attempt): Promise<OpenStream> {
   const outer = attempt.deadline.signal;
-  const opening = startDeadline(parts.environment, attempt.timeoutMs, outer);
+  const opening = startDeadline(dependencies.environment, attempt.timeoutMs, outer);
   const lifetime = new AbortController();
-  const cut = (): void => {
+  const abort = (): void => {
     lifetime.abort(opening.signal.aborted ? opening.signal.reason : outer.reason);
   };
-  opening.signal.addEventListener('abort', cut);
+  opening.signal.addEventListener('abort', abort);
   // If the signal was aborted before, it does not call the listener.
-  if (opening.signal.aborted) cut();
+  if (opening.signal.aborted) abort();
   const close = (): void => {
-    outer.removeEventListener('abort', cut);
+    outer.removeEventListener('abort', abort);
     lifetime.abort();
   };
   try {
-    const answer = await fetchFollowing(parts, attempt, lifetime.signal, { lasting: true });
-    observe(parts, answer);
-    if (answer.status !== 200) throw errorOfAnswer(answer.status, await answer.text(), detailsOf(parts, answer, attempt));
-    if (!hasToken(answer) && answer.headers.get('content-type')?.split(';')[0] !== attempt.headers['accept']) {
-      await answer.body?.getReader().cancel();
-      throw foreignResponse(answer.status, detailsOf(parts, answer, attempt));
+    const response = await fetchFollowing(dependencies, attempt, lifetime.signal, { lasting: true });
+    observe(dependencies, response);
+    if (response.status !== 200) throw errorOfResponse(response.status, await response.text(), detailsOf(dependencies, response, attempt));
+    if (!hasToken(response) && response.headers.get('content-type')?.split(';')[0] !== attempt.headers['accept']) {
+      await response.body?.getReader().cancel();
+      throw foreignResponse(response.status, detailsOf(dependencies, response, attempt));
     }
-    outer.addEventListener('abort', cut);
-    return { answer, close };
+    outer.addEventListener('abort', abort);
+    return { answer: response, close };
   } catch (error) {
     throw toConfmanError(error, attempt, opening);
   } finally {
-    opening.signal.removeEventListener('abort', cut);
+    opening.signal.removeEventListener('abort', abort);
     opening.close();
   }
 }
@@ -116,7 +116,7 @@ function hasToken({ headers }: FetchAnswer): boolean {
 }
 
 async function fetchFollowing(
-  parts: HttpParts,
+  dependencies: HttpDependencies,
   attempt: Attempt,
   signal: AbortSignal,
   more: Pick<FetchInit, 'lasting'>,
@@ -133,18 +133,18 @@ async function fetchFollowing(
   };
   let url = `${attempt.endpoint}${attempt.path}`;
   for (let redirects = 0; ; redirects++) {
-    const answer = await parts.fetch(url, init);
-    if (answer.type === 'opaqueredirect')
+    const response = await dependencies.fetch(url, init);
+    if (response.type === 'opaqueredirect')
       throw new ConfmanError('invalid-answer', 'the node sent a redirect, which this browser does not let a page follow', {
         endpoint: attempt.endpoint,
       });
     // Only 307 and 308 keep method and body, and nodes send no other redirects.
-    if (answer.status !== 307 && answer.status !== 308) return answer;
-    const location = answer.headers.get('location');
-    await answer.body?.getReader().cancel();
+    if (response.status !== 307 && response.status !== 308) return response;
+    const location = response.headers.get('location');
+    await response.body?.getReader().cancel();
     if (location === null || redirects === redirectsMax)
       throw new ConfmanError('invalid-answer', location === null ? 'a redirect without an address' : 'too many redirects', {
-        status: answer.status,
+        status: response.status,
         retryable: true,
         endpoint: attempt.endpoint,
       });
@@ -158,21 +158,21 @@ async function fetchFollowing(
 }
 
 /** Adds the token of a response to the session. Errors have a token too. */
-function observe(parts: HttpParts, answer: FetchAnswer): void {
-  const token = answer.headers.get('x-confman-token');
+function observe(dependencies: HttpDependencies, response: FetchAnswer): void {
+  const token = response.headers.get('x-confman-token');
   if (token !== null) {
-    const observation = parts.session.observe(token);
-    if (observation.kind === 'conflict') parts.notify({ type: 'version-conflict', message: observation.message });
+    const observation = dependencies.session.observe(token);
+    if (observation.kind === 'conflict') dependencies.notify({ type: 'version-conflict', message: observation.message });
   }
-  parts.session.observeClock(answer.headers.get('x-confman-clock'));
+  dependencies.session.observeClock(response.headers.get('x-confman-clock'));
 }
 
-function detailsOf(parts: HttpParts, answer: FetchAnswer, attempt: Attempt): ConfmanErrorDetails {
+function detailsOf(dependencies: HttpDependencies, response: FetchAnswer, attempt: Attempt): ConfmanErrorDetails {
   return {
-    token: answer.headers.get('x-confman-token') ?? undefined,
-    requestId: answer.headers.get('x-request-id') ?? undefined,
+    token: response.headers.get('x-confman-token') ?? undefined,
+    requestId: response.headers.get('x-request-id') ?? undefined,
     endpoint: attempt.endpoint,
-    retryAfterMs: retryAfter((name) => answer.headers.get(name), parts.environment.now()) ?? undefined,
+    retryAfterMs: retryAfter((name) => response.headers.get(name), dependencies.environment.now()) ?? undefined,
   };
 }
 

@@ -35,9 +35,9 @@ export class Listing<T, P extends Page<T> = Page<T>> implements AsyncIterable<T>
   async *pages(): AsyncGenerator<Answer<P>, void, undefined> {
     let cursor = this.#cursor;
     do {
-      const answer = await this.#load(cursor);
-      yield answer;
-      cursor = answer.data.nextCursor ?? undefined;
+      const response = await this.#load(cursor);
+      yield response;
+      cursor = response.data.nextCursor ?? undefined;
     } while (cursor !== undefined);
   }
 

@@ -4,12 +4,12 @@ import { CONSISTENCY_MODES } from '../contract/model.ts';
 import type { FetchAnswer } from './fetch.ts';
 import type { AnswerMeta, ReplicaReport } from './types.ts';
 
-export function metaOfAnswer(answer: FetchAnswer, endpoint: string, attempts: number): AnswerMeta {
-  const header = (name: string): string | null => answer.headers.get(name);
+export function metaOfResponse(response: FetchAnswer, endpoint: string, attempts: number): AnswerMeta {
+  const header = (name: string): string | null => response.headers.get(name);
   const mode = header('x-confman-consistency');
   const inherits = header(INHERITS_HEADER);
   return {
-    status: answer.status,
+    status: response.status,
     version: header('x-confman-version'),
     token: header('x-confman-token'),
     consistency: CONSISTENCY_MODES.find((known) => known === mode) ?? null,

@@ -1,7 +1,7 @@
 import { startDeadline } from './deadline.ts';
 import { pause } from './environment.ts';
 import { ConfmanError, isConfmanError } from './errors.ts';
-import { type Attempt, attemptOnce, type HttpParts, openStream, type OpenStream } from './http.ts';
+import { type Attempt, attemptOnce, type HttpDependencies, openStream, type OpenStream } from './http.ts';
 
 /**
  * Opens a file that a node may need minutes to prepare. Meanwhile its liveness check is polled, to tell a busy node from a frozen one.
@@ -9,11 +9,11 @@ import { type Attempt, attemptOnce, type HttpParts, openStream, type OpenStream 
  * @param probeMs time limit of each check
  */
 export async function openDownload(
-  parts: HttpParts,
+  dependencies: HttpDependencies,
   attempt: Attempt,
   probeMs: number,
 ): Promise<OpenStream & { readonly endpoint: string }> {
-  const { environment } = parts;
+  const { environment } = dependencies;
   const { endpoint } = attempt;
   const [frozen, opened] = [new AbortController(), new AbortController()];
   const probing = startDeadline(environment, Number.POSITIVE_INFINITY, opened.signal);
@@ -22,14 +22,14 @@ export async function openDownload(
     while (!frozen.signal.aborted) {
       await pause(environment, probeMs / 2, opened.signal);
       // Only silence counts: a proxy may refuse this path, and a broken connection ends the download by itself.
-      await attemptOnce(parts, probe, 'status').catch((error: unknown) => isConfmanError(error, 'deadline') && frozen.abort());
+      await attemptOnce(dependencies, probe, 'status').catch((error: unknown) => isConfmanError(error, 'deadline') && frozen.abort());
     }
   };
   // The pause rejects once the file is open.
   watch().catch(() => undefined);
   try {
     const deadline = { ...attempt.deadline, signal: AbortSignal.any([attempt.deadline.signal, frozen.signal]) };
-    return { ...(await openStream(parts, { ...attempt, deadline })), endpoint };
+    return { ...(await openStream(dependencies, { ...attempt, deadline })), endpoint };
   } catch (cause) {
     if (!frozen.signal.aborted) throw cause;
     throw new ConfmanError('unreachable', `the node did not respond to a health check within ${probeMs} ms`, {

@@ -30,10 +30,10 @@ export function pendingWrites(before: readonly PendingWrite[], { from, to, uses 
   });
   const digest = digestOf({ to: published, uses });
   const hasCandidate = from.some(({ rollout }) => rollout !== undefined);
-  const kept = before.filter((one) => contains(published, one) && (hasCandidate || one.digest === failed || !contains(from, one)));
-  return changes.length === 0 || kept.some((one) => one.digest === digest)
-    ? kept
-    : [...kept.slice(0, CONTAINS_MAX - 1), { digest, changes }];
+  const remaining = before.filter((one) => contains(published, one) && (hasCandidate || one.digest === failed || !contains(from, one)));
+  return changes.length === 0 || remaining.some((one) => one.digest === digest)
+    ? remaining
+    : [...remaining.slice(0, CONTAINS_MAX - 1), { digest, changes }];
 }
 
 /** The pending writes of a program whose switch has been held back. */

@@ -54,7 +54,7 @@ const requestMs = 3000;
 /** Time for the report of a shutdown, which only keeps a warning out of the coverage and ends an outage early. */
 const stopMs = 500;
 /** Time to request a permit, beyond the node's wait. A whole fleet asks at once, and early retries would add to that load. */
-const askMs = 10_000;
+const acquireMs = 10_000;
 /** Without a response, an instance goes ahead at a random time in this range, so that a fleet does not do so at once. */
 const unreachableMs = { min: 30_000, max: 120_000 };
 /** Time after a switch in which a failure is blamed on it, and for which a final report is retried. */
@@ -76,7 +76,7 @@ export class Permits {
   /** The sequence number of the latest failure. The retry of an earlier `healthy` would withdraw it. */
   #failedSequence = 0;
   /** `origin` is what the program ran before it began to switch. */
-  #holding: { readonly target: Target; readonly origin: Switch['from']; readonly stop: () => void } | null = null;
+  #permit: { readonly target: Target; readonly origin: Switch['from']; readonly stop: () => void } | null = null;
   #released: { readonly target: Target; readonly atMs: number } | null = null;
   /** The switch that `fail` has reported, until the next one. */
   #failed: Target | null = null;
@@ -102,9 +102,9 @@ export class Permits {
    */
   async acquire(change: Switch, signal?: AbortSignal, onDelay?: OnDelay): Promise<void> {
     if (this.#isObsolete(change)) this.cancel();
-    const holding = this.#holding;
+    const permit = this.#permit;
     this.#failed = null;
-    const earlier = holding === null ? [] : pacedParts({ ...change, from: holding.origin });
+    const earlier = permit === null ? [] : pacedParts({ ...change, from: permit.origin });
     const parts = new Map(earlier.map((part) => [part.namespace, part]));
     for (const part of pacedParts(change)) parts.set(part.namespace, { ...part, ...parts.get(part.namespace) });
     if (parts.size === 0) {
@@ -112,8 +112,8 @@ export class Permits {
       return;
     }
     const target = this.#targetOf(change, parts);
-    if (holding !== null && change.mayServe === true) await this.#recheck({ ...holding.target, namespaces: target.namespaces }, signal);
-    if (holding !== null || change.failing === true) return void this.#hold(target, holding?.origin ?? change.from);
+    if (permit !== null && change.mayServe === true) await this.#recheck({ ...permit.target, namespaces: target.namespaces }, signal);
+    if (permit !== null || change.failing === true) return void this.#startRenewing(target, permit?.origin ?? change.from);
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
     const delay = (this.#delay = this.#nextDelay(target));
     try {
@@ -124,10 +124,10 @@ export class Permits {
       this.#released = null;
       if (state === 'none') return;
       // The coordinator has to know that the switch has begun, in case the values kill this process.
-      await this.#hold(target, change.from);
+      await this.#startRenewing(target, change.from);
       waiting.signal.throwIfAborted();
     } catch (cause) {
-      if (this.#holding?.target === target) this.#end('cancelled');
+      if (this.#permit?.target === target) this.#end('cancelled');
       throw waiting.signal.aborted ? new ConfmanError('aborted', 'the caller ended the call', { cause }) : cause;
     } finally {
       waiting.release();
@@ -137,9 +137,9 @@ export class Permits {
 
   /** Returns the permit, because the program works with its new values. */
   release(): void {
-    if (this.#holding !== null) this.#released = { target: this.#holding.target, atMs: this.#exchange.environment.now() };
+    if (this.#permit !== null) this.#released = { target: this.#permit.target, atMs: this.#exchange.environment.now() };
     // Published values have worked, so they are the fix of those that have failed.
-    if (this.#holding?.target.namespaces.every(({ candidate, leaves }) => (candidate ?? leaves) === undefined) === true)
+    if (this.#permit?.target.namespaces.every(({ candidate, leaves }) => (candidate ?? leaves) === undefined) === true)
       this.#failedDigest = undefined;
     this.#end('healthy');
   }
@@ -149,9 +149,9 @@ export class Permits {
     const released = this.#released;
     const recent = released !== null && this.#exchange.environment.now() - released.atMs < blameMs ? released.target : null;
     this.#released = null;
-    this.#failed = this.#holding?.target ?? recent ?? this.#failed;
+    this.#failed = this.#permit?.target ?? recent ?? this.#failed;
     this.#failedDigest = this.#failed?.values ?? this.#failedDigest;
-    if (this.#holding !== null) this.#end('failed', failure);
+    if (this.#permit !== null) this.#end('failed', failure);
     else if (recent !== null) this.#report(recent, 'failed', failure);
     await this.#delivered();
   }
@@ -234,15 +234,15 @@ export class Permits {
     if ([...parts.values()].some(({ keys, candidate }) => (keys ?? candidate) !== undefined))
       this.#pending = pendingWrites(this.#pending, change, this.#failedDigest);
     const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
-    const forced = change.failing === true || this.#holding !== null ? this.#failedDigest : undefined;
+    const forced = change.failing === true || this.#permit !== null ? this.#failedDigest : undefined;
     const namespaces = withUncoveredKeys([...parts.values()], this.#pending, change, forced).slice(0, SWITCH_NAMESPACES_MAX);
-    return { values, namespaces, contained, wasHeld: (this.#delay ?? this.#holding?.target)?.wasHeld === true };
+    return { values, namespaces, contained, wasHeld: (this.#delay ?? this.#permit?.target)?.wasHeld === true };
   }
 
   /** Whether a candidate was withdrawn between the permit and the switch. The permit must not cover other values, which may be held. */
   #isObsolete({ from, to, failing }: Switch): boolean {
-    if (this.#holding === null || failing === true) return false;
-    const { origin, target } = this.#holding;
+    if (this.#permit === null || failing === true) return false;
+    const { origin, target } = this.#permit;
     const parts = pacedParts({ from, to });
     const offered = parts.map(({ candidate }) => candidate);
     const isNewReturn = parts.some(({ leaves }) => leaves !== undefined && target.namespaces.every((part) => part.leaves !== leaves));
@@ -312,12 +312,12 @@ export class Permits {
   }
 
   /** Starts to renew a permit. Resolves after the first attempt. */
-  async #hold(target: Target, origin: Switch['from']): Promise<void> {
+  async #startRenewing(target: Target, origin: Switch['from']): Promise<void> {
     const { environment } = this.#exchange;
     const renewing = linkedSignal(this.#closed.signal);
     const { signal } = renewing;
-    this.#holding?.stop();
-    this.#holding = { target, origin, stop: () => renewing.abort() };
+    this.#permit?.stop();
+    this.#permit = { target, origin, stop: () => renewing.abort() };
     this.#released = null;
     const renew = async (failures: number): Promise<void> => {
       const state = await this.#send({ ...target, status: 'switching', sequence: ++this.#sequence }, signal);
@@ -330,10 +330,10 @@ export class Permits {
   }
 
   #end(status: SwitchStatus, failure?: Failure): void {
-    const holding = this.#holding;
-    this.#holding = null;
-    holding?.stop();
-    if (holding !== null) this.#report(holding.target, status, failure);
+    const permit = this.#permit;
+    this.#permit = null;
+    permit?.stop();
+    if (permit !== null) this.#report(permit.target, status, failure);
   }
 
   /** Retries a final report with one sequence number, so that it cannot end a later switch. */
@@ -376,8 +376,8 @@ export class Permits {
       ...(wasHeld ? { [WAS_HELD_HEADER]: 'true' } : {}),
     };
     const lasting = body.status === 'waiting' || body.status === 'held';
-    const timeoutMs = body.status === 'requested' ? askMs : body.status === 'stopped' ? stopMs : requestMs;
-    const limits = lasting ? { maxWaitMs: PERMIT_POLL_MS, timeoutMs: PERMIT_POLL_MS + askMs } : { timeoutMs };
+    const timeoutMs = body.status === 'requested' ? acquireMs : body.status === 'stopped' ? stopMs : requestMs;
+    const limits = lasting ? { maxWaitMs: PERMIT_POLL_MS, timeoutMs: PERMIT_POLL_MS + acquireMs } : { timeoutMs };
     try {
       const { data } = await this.#exchange.call<Permit>({
         kind: 'write',

@@ -64,9 +64,9 @@ describe('the client on the API', () => {
   test('repeats a write whose response was lost, without doing it twice', async () => {
     let lost = 0;
     const forgetful = client([0], async (url, init) => {
-      const answer = await node.fetch(url, init);
-      if (init.method !== 'PUT' || lost++ > 0) return answer;
-      await answer.text();
+      const response = await node.fetch(url, init);
+      if (init.method !== 'PUT' || lost++ > 0) return response;
+      await response.text();
       throw new Error('the connection was cut');
     });
     const { data, meta } = await forgetful.config.put('once', 'k', { value: 'x' });
@@ -82,9 +82,9 @@ describe('the client on the API', () => {
     const since = writer.session.export().token;
     // Each stream is cut after a few reads, and the client opens the next one at another endpoint.
     const brittle = client([0, 1, 2], async (url, init) => {
-      const answer = await node.fetch(url, init);
-      const { body } = answer;
-      if (!url.includes('/watch') || body === null) return answer;
+      const response = await node.fetch(url, init);
+      const { body } = response;
+      if (!url.includes('/watch') || body === null) return response;
       streams++;
       const reader = body.getReader();
       let reads = 0;
@@ -96,7 +96,7 @@ describe('the client on the API', () => {
         },
         cancel: async () => reader.cancel(),
       };
-      return { ...answer, body: { getReader: () => cutting } };
+      return { ...response, body: { getReader: () => cutting } };
     });
     const expected = Array.from({ length: 30 }, (_, number) => `value ${number}`);
     const writing = (async () => {

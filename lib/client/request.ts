@@ -68,10 +68,10 @@ export function acceptsCached({ consistency, minVersion, node }: ReadOptions): b
 
 /** Returns the token that a read demands, merged from the caller's and the session's; null if neither demands one. */
 export function demandedToken(options: ReadOptions, session: Session): string | null {
-  const held = options.session === false ? [] : session.token;
-  if (options.minVersion === undefined) return held.length === 0 ? null : formatToken(held);
+  const sessionToken = options.session === false ? [] : session.token;
+  if (options.minVersion === undefined) return sessionToken.length === 0 ? null : formatToken(sessionToken);
   try {
-    return formatToken(mergeTokens(parseToken(options.minVersion), held));
+    return formatToken(mergeTokens(parseToken(options.minVersion), sessionToken));
   } catch (error) {
     if (!(error instanceof TokenError)) throw error;
     throw new ConfmanError('invalid-options', `minVersion: ${error.message}`, { cause: error });
@@ -80,8 +80,8 @@ export function demandedToken(options: ReadOptions, session: Session): string | 
 
 /** Returns the headers of one attempt, with the session's token at the time of the call. */
 export function headersOf(request: Request, session: Session, idempotencyKey: string | null, remainingMs: number): Record<string, string> {
-  const asked = request.options.maxWaitMs;
-  const maxWaitMs = request.kind === 'write' ? waitWithin(remainingMs, asked) : asked;
+  const requestedMs = request.options.maxWaitMs;
+  const maxWaitMs = request.kind === 'write' ? waitWithin(remainingMs, requestedMs) : requestedMs;
   const headers: Record<string, string> = {
     accept: 'application/json',
     ...request.headers,

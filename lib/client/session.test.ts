@@ -29,11 +29,11 @@ function indexes(session: Session): Map<string, bigint> {
 describe('monotonicity', () => {
   test('never lowers any element, in whatever order responses come', () => {
     fc.assert(
-      fc.property(fc.array(seen, { maxLength: 40 }), (answers) => {
+      fc.property(fc.array(seen, { maxLength: 40 }), (responses) => {
         const session = new Session();
-        for (const answer of answers) {
+        for (const response of responses) {
           const before = indexes(session);
-          expect(session.observe(textOf(answer)).kind).toBe('kept');
+          expect(session.observe(textOf(response)).kind).toBe('kept');
           const after = indexes(session);
           for (const [log, index] of before) expect(after.get(log) ?? -1n).toBeGreaterThanOrEqual(index);
         }
@@ -43,11 +43,11 @@ describe('monotonicity', () => {
 
   test('holds the highest index of each log in the end', () => {
     fc.assert(
-      fc.property(fc.array(seen, { minLength: 1, maxLength: 40 }), (answers) => {
+      fc.property(fc.array(seen, { minLength: 1, maxLength: 40 }), (responses) => {
         const session = new Session();
-        for (const answer of answers) session.observe(textOf(answer));
+        for (const response of responses) session.observe(textOf(response));
         const expected = new Map<string, bigint>();
-        for (const { history, group, index } of answers) {
+        for (const { history, group, index } of responses) {
           const log = `${history}/${group === '' ? 'default' : 'payments'}`;
           expected.set(log, BigInt(Math.max(index, Number(expected.get(log) ?? 0n))));
         }
@@ -60,9 +60,9 @@ describe('monotonicity', () => {
     fc.assert(
       fc.property(fc.array(seen, { maxLength: 20 }), fc.array(seen, { maxLength: 20 }), (here, there) => {
         const [direct, first, second] = [new Session(), new Session(), new Session()];
-        for (const answer of [...here, ...there]) direct.observe(textOf(answer));
-        for (const answer of here) first.observe(textOf(answer));
-        for (const answer of there) second.observe(textOf(answer));
+        for (const response of [...here, ...there]) direct.observe(textOf(response));
+        for (const response of here) first.observe(textOf(response));
+        for (const response of there) second.observe(textOf(response));
         first.import(second.export());
         expect(first.export()).toEqual(direct.export());
       }),

@@ -39,7 +39,7 @@ export class Session {
   #token: Token;
   #text: string;
   /** Tokens that contradict a held one. They take its place when its history is dropped. */
-  #rivals: Token = [];
+  #conflicting: Token = [];
   #clock: string | null;
 
   constructor(state: SessionState | null = null, storage: SessionStorage | null = null) {
@@ -105,7 +105,7 @@ export class Session {
       return { kind: 'kept' };
     } catch (error) {
       if (!(error instanceof TokenError)) throw error;
-      this.#rivals = seen;
+      this.#conflicting = seen;
       return { kind: 'conflict', message: error.message };
     }
   }
@@ -125,8 +125,8 @@ export class Session {
   drop(history: string | null): string | null {
     const dropped = keepHistory(this.#token, history);
     if (dropped.length === 0) return null;
-    this.#replace([...dropHistory(this.#token, history), ...keepHistory(this.#rivals, history)]);
-    this.#rivals = [];
+    this.#replace([...dropHistory(this.#token, history), ...keepHistory(this.#conflicting, history)]);
+    this.#conflicting = [];
     return formatBareToken(dropped);
   }
 

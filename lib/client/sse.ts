@@ -19,12 +19,12 @@ const eventCharsMax = 32 * 1024 * 1024;
  * @throws ConfmanError `unreachable` (retryable) if nothing arrives for `idleMs`, not even a comment
  */
 export async function* readEvents(
-  answer: FetchAnswer,
+  response: FetchAnswer,
   idleMs: number,
   environment: Environment,
 ): AsyncGenerator<ServerEvent, void, undefined> {
-  if (answer.body === null) return;
-  const reader = answer.body.getReader();
+  if (response.body === null) return;
+  const reader = response.body.getReader();
   const decoder = new TextDecoder();
   let arrived: ServerEvent[] = [];
   const parser = createParser({

@@ -16,19 +16,19 @@ export function subtreeParameter({ namespace, subtree }: NamespaceFilter): false
   return namespace === undefined || subtree === true ? undefined : false;
 }
 
-/** Calls `ask` with the parameter, and again without it if the node does not know it. */
-export async function askingFor<T>(filter: NamespaceFilter, ask: (subtree: false | undefined) => Promise<T>): Promise<T> {
+/** Calls `send` with the parameter, and again without it if the node does not know it. */
+export async function withSubtreeFallback<T>(filter: NamespaceFilter, send: (subtree: false | undefined) => Promise<T>): Promise<T> {
   const subtree = subtreeParameter(filter);
   try {
-    return await ask(subtree);
+    return await send(subtree);
   } catch (error) {
     const isUnknown = isConfmanError(error, 'invalid-parameter') && error.problem?.errors?.some(({ parameter }) => parameter === 'subtree');
     if (subtree === undefined || isUnknown !== true) throw error;
-    return ask(undefined);
+    return send(undefined);
   }
 }
 
 /** Whether a namespace passes the filter. */
-export function isMeant(filter: NamespaceFilter, namespace: string | null): boolean {
+export function matchesFilter(filter: NamespaceFilter, namespace: string | null): boolean {
   return subtreeParameter(filter) === undefined || namespace === filter.namespace;
 }

@@ -1,7 +1,7 @@
 /** Options and responses of the client. Durations are in milliseconds. */
 import type { Failure } from '../contract/instances.ts';
 import type { ConsistencyMode } from '../contract/model.ts';
-import type { AnswerCache } from './cache.ts';
+import type { ResponseCache } from './cache.ts';
 import type { Environment } from './environment.ts';
 import type { Fetch } from './fetch.ts';
 import type { Session, SessionStorage } from './session.ts';
@@ -186,7 +186,7 @@ export interface ClientOptions {
   readonly retry?: Partial<RetryPolicy> | undefined;
   readonly timeouts?: Partial<Timeouts> | undefined;
   /** Cache of the last responses, for times when the cluster cannot be reached. */
-  readonly cache?: AnswerCache | undefined;
+  readonly cache?: ResponseCache | undefined;
   /** Headers for every request, such as `traceparent`. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /**

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type ConfmanClient, createClient } from './create-client.ts';
 import { systemEnvironment } from './environment.ts';
-import { type Scripted, ScriptedServer, eventText, problem, versioned } from './testing/scripted-server.ts';
+import { type ScriptedResponse, ScriptedServer, eventText, problem, versioned } from './testing/scripted-server.ts';
 import type { ServerResponse } from 'node:http';
 import type { ClientOptions } from './types.ts';
 import type { WatchItem, WatchOptions } from './watch.ts';
@@ -26,7 +26,7 @@ const change = (index: number): string =>
   eventText('change', `${history}/1:${index}`, { version: `1:${index}`, changes: [], actor: '', message: '', hlc: '' });
 
 /** Streams the texts, each in a separate write. Then ends the response, cuts the connection, or leaves it open. */
-function stream(texts: readonly string[], end: 'end' | 'cut' | 'stay', headers: Record<string, string> = {}): Scripted {
+function stream(texts: readonly string[], end: 'end' | 'cut' | 'stay', headers: Record<string, string> = {}): ScriptedResponse {
   return {
     handle: (response: ServerResponse) => {
       response.writeHead(200, { 'content-type': 'text/event-stream', ...headers });
@@ -63,7 +63,7 @@ describe('watch', () => {
     other.script(() => stream([change(6)], 'stay'));
     const endpoints = [server.url, `${other.url}/second`, `${other.url}/third`];
     await collect(client({ endpoints, environment: { ...systemEnvironment, random: () => 0.5 } }), {}, 2);
-    expect(other.asked.map(({ path }) => path.split('/')[1])).toEqual(['third']);
+    expect(other.requests.map(({ path }) => path.split('/')[1])).toEqual(['third']);
   });
 
   test('goes on after the last event over broken streams and other nodes, without gap or repetition', async () => {
@@ -77,12 +77,12 @@ describe('watch', () => {
         4,
       ),
     ).toEqual(['change 1:5', 'change 1:6', 'change 1:7', 'change 1:8']);
-    expect(server.asked[0]?.path).toBe(
+    expect(server.requests[0]?.path).toBe(
       `/api/v1/watch?namespace=a&subtree=false&prefix=k%2F&values=true&since=${encodeURIComponent(`${history}/1:4`)}`,
     );
-    expect(other.asked[0]?.headers['last-event-id']).toBe(`${history}/1:6`);
-    expect(other.asked[0]?.path).not.toContain('since');
-    expect([...server.asked, ...other.asked].map(({ headers }) => headers['last-event-id'])).toContain(`${history}/1:7`);
+    expect(other.requests[0]?.headers['last-event-id']).toBe(`${history}/1:6`);
+    expect(other.requests[0]?.path).not.toContain('since');
+    expect([...server.requests, ...other.requests].map(({ headers }) => headers['last-event-id'])).toContain(`${history}/1:7`);
   });
 
   test('resumes where a watch from now on began, even if it broke before its first event', async () => {
@@ -90,7 +90,7 @@ describe('watch', () => {
       number === 1 ? stream([], 'end', { 'x-confman-token': `${history}/1:40` }) : stream([change(41)], 'stay'),
     );
     expect(await collect(client(), {}, 1)).toEqual(['change 1:41']);
-    expect(server.asked.map(({ headers }) => headers['last-event-id'])).toEqual([undefined, `${history}/1:40`]);
+    expect(server.requests.map(({ headers }) => headers['last-event-id'])).toEqual([undefined, `${history}/1:40`]);
   });
 
   test('moves its resume point on by bookmarks', async () => {
@@ -98,14 +98,14 @@ describe('watch', () => {
       number === 1 ? stream([eventText('bookmark', `${history}/1:90`, { version: '1:90' })], 'end') : stream([change(91)], 'stay'),
     );
     expect(await collect(client(), { since: `${history}/1:4` }, 2)).toEqual(['bookmark 1:90', 'change 1:91']);
-    expect(server.asked[1]?.headers['last-event-id']).toBe(`${history}/1:90`);
+    expect(server.requests[1]?.headers['last-event-id']).toBe(`${history}/1:90`);
   });
 
   test('keeps the resume points of several groups apart', async () => {
     const payments = eventText('change', `${history}/payments=3:7`, { version: 'payments=3:7', changes: [] });
     server.script((_, number) => (number === 1 ? stream([change(5), payments], 'end') : stream([payments, change(6)], 'stay')));
     expect(await collect(client(), { since: `${history}/1:4` }, 3)).toEqual(['change 1:5', 'change payments=3:7', 'change 1:6']);
-    expect(server.asked[1]?.headers['last-event-id']).toBe(`${history}/1:5,${history}/payments=3:7`);
+    expect(server.requests[1]?.headers['last-event-id']).toBe(`${history}/1:5,${history}/payments=3:7`);
   });
 
   test('ends with compacted when history is gone, or not of this cluster', async () => {
@@ -118,7 +118,7 @@ describe('watch', () => {
   test('takes silence for a dead node', async () => {
     server.script((_, number) => stream(number === 1 ? [change(5)] : [change(6)], 'stay'));
     expect(await collect(client({ timeouts: { streamIdleMs: 400 } }), { since: '1:4' }, 2)).toEqual(['change 1:5', 'change 1:6']);
-    expect(server.asked).toHaveLength(2);
+    expect(server.requests).toHaveLength(2);
   });
 
   test('throws errors that are not retryable, and when its caller aborts', async () => {
@@ -166,7 +166,7 @@ describe('follow', () => {
       if (items.length === 4) break;
     }
     expect(items).toEqual(['snapshot k1', 'change 1:11', 'snapshot k2', 'change 1:21']);
-    expect(server.asked.filter(({ path }) => path.includes('/watch')).map(({ path }) => decodeURIComponent(path))).toEqual([
+    expect(server.requests.filter(({ path }) => path.includes('/watch')).map(({ path }) => decodeURIComponent(path))).toEqual([
       `/api/v1/watch?namespace=app&subtree=false&prefix=k&values=true&since=${history}/1:10`,
       `/api/v1/watch?namespace=app&subtree=false&prefix=k&values=true&since=${history}/1:20`,
     ]);
@@ -207,6 +207,6 @@ describe('console events', () => {
       if (items.length === 4) break;
     }
     expect(items).toEqual(['connected', 'cluster {"node":"n1"}', 'disconnected', 'connected']);
-    expect(server.asked[0]?.path).toBe('/api/v1/events?topics=cluster%2Cchanges');
+    expect(server.requests[0]?.path).toBe('/api/v1/events?topics=cluster%2Cchanges');
   });
 });

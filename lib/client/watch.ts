@@ -7,7 +7,7 @@ import { pause } from './environment.ts';
 import { ConfmanError, staleReplicaError } from './errors.ts';
 import { query } from './request.ts';
 import { type ServerEvent, readEvents } from './sse.ts';
-import { type NamespaceFilter, askingFor, isMeant } from './subtree.ts';
+import { type NamespaceFilter, withSubtreeFallback, matchesFilter } from './subtree.ts';
 import type { WatchBookmark, WatchCompacted, WatchEvent } from '../contract/schemas/audit.ts';
 import type { Exchange } from './exchange.ts';
 import type { ReadOptions } from './types.ts';
@@ -86,7 +86,7 @@ async function* reconnecting(exchange: Exchange, options: LiveOptions, live: boo
         }
         return;
       } catch (error) {
-        const end = judgeFailure(error);
+        const end = historyChangedItem(error);
         if (end !== null) {
           yield end;
           return;
@@ -104,7 +104,7 @@ async function* reconnecting(exchange: Exchange, options: LiveOptions, live: boo
           code: error.code,
           message: error.message,
         });
-        await pauseOr(exchange, delayMs, lifetime);
+        await pauseOrThrow(exchange, delayMs, lifetime);
       }
     }
   } finally {
@@ -112,7 +112,7 @@ async function* reconnecting(exchange: Exchange, options: LiveOptions, live: boo
   }
 }
 
-async function pauseOr(exchange: Exchange, delayMs: number, lifetime: Deadline): Promise<void> {
+async function pauseOrThrow(exchange: Exchange, delayMs: number, lifetime: Deadline): Promise<void> {
   try {
     await pause(exchange.environment, delayMs, lifetime.signal);
   } catch (cause) {
@@ -124,7 +124,7 @@ function isRetryable(error: unknown): error is ConfmanError {
   return error instanceof ConfmanError && error.retryable;
 }
 
-function judgeFailure(error: unknown): WatchItem | null {
+function historyChangedItem(error: unknown): WatchItem | null {
   const refused = error instanceof ConfmanError && (HISTORY_PROBLEMS as ReadonlySet<string>).has(error.code);
   if (!refused && !(error instanceof TokenError && error.kind === 'conflict')) return null;
   return { type: 'compacted', reason: 'history-changed', message: error.message };
@@ -146,16 +146,20 @@ async function* watchOnce(
   const headers = { accept: 'text/event-stream', ...options.headers, ...(resume === null ? {} : { 'last-event-id': resume }) };
   const { namespace, prefix, values, via, consistency, minVersion, maxWaitMs } = options;
   const read = { session: false, consistency, restricted: options.restricted, minVersion, maxWaitMs };
-  const { answer, close, endpoint } = await askingFor(options, async (subtree) => {
+  const {
+    answer: response,
+    close,
+    endpoint,
+  } = await withSubtreeFallback(options, async (subtree) => {
     const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since, via })}`;
     return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: read }, lifetime);
   });
   // This token is the start of the watch. Without it, changes would be lost if the connection broke before the first event.
-  const start = answer.headers.get('x-confman-token');
+  const start = response.headers.get('x-confman-token');
   if (position.isOpen() && start !== null) position.advance(start);
   let events = 0;
   try {
-    for await (const event of untilReturn(exchange, endpoint, readEvents(answer, exchange.timeouts.streamIdleMs, exchange.environment))) {
+    for await (const event of untilReturn(exchange, endpoint, readEvents(response, exchange.timeouts.streamIdleMs, exchange.environment))) {
       events++;
       if (live && event.event === 'bookmark') {
         // The first bookmark precedes the changes that the consumer has missed, so it proves nothing.
@@ -174,7 +178,7 @@ async function* watchOnce(
       }
       const links = linksOf(event);
       if (links !== null) return yield { type: 'relinked', ...links };
-      const item = meant(toItem(event, position, exchange), options);
+      const item = filterItem(toItem(event, position, exchange), options);
       if (item === null) continue;
       yield item;
       if (item.type === 'compacted') return;
@@ -210,9 +214,9 @@ function linksOf(event: ServerEvent): Links | null {
 }
 
 /** Returns the item without the changes of other namespaces; null if none are left. */
-function meant(item: WatchItem | null, filter: NamespaceFilter): WatchItem | null {
+function filterItem(item: WatchItem | null, filter: NamespaceFilter): WatchItem | null {
   if (item?.type !== 'change') return item;
-  const changes = item.change.changes.filter(({ namespace }) => isMeant(filter, namespace));
+  const changes = item.change.changes.filter(({ namespace }) => matchesFilter(filter, namespace));
   if (changes.length === item.change.changes.length) return item;
   return changes.length === 0 ? null : { ...item, change: { ...item.change, changes } };
 }

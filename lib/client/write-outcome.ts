@@ -9,22 +9,22 @@ export const RETRY_MS_MIN = 250;
 const RESPONSE_MS_MAX = 500;
 
 /** Problems after which a write may have taken effect. All others are refusals. */
-const UNKNOWN = /^(?:write-outcome-unknown|transfer-timeout|internal-error)$/;
+const UNKNOWN_OUTCOME_CODES = /^(?:write-outcome-unknown|transfer-timeout|internal-error)$/;
 /** System calls and codes of failures before a request is sent. Browsers do not report these. */
-const UNSENT = /^(?:connect|getaddrinfo) |ECONNREFUSED|CONNECT_TIMEOUT|EPROTO|CERT|UNABLE_TO/;
+const UNSENT_ERRORS = /^(?:connect|getaddrinfo) |ECONNREFUSED|CONNECT_TIMEOUT|EPROTO|CERT|UNABLE_TO/;
 
 /** Returns the wait to request, so that the node responds before the call times out. Undefined stands for the node's default. */
-export function waitWithin(remainingMs: number, askedMs: number | undefined): number | undefined {
+export function waitWithin(remainingMs: number, requestedMs: number | undefined): number | undefined {
   const waitMs = Math.ceil(remainingMs - Math.min(RESPONSE_MS_MAX, remainingMs / 4));
-  return waitMs > 0 && waitMs < (askedMs ?? WAIT_MS_DEFAULT) ? waitMs : askedMs;
+  return waitMs > 0 && waitMs < (requestedMs ?? WAIT_MS_DEFAULT) ? waitMs : requestedMs;
 }
 
 export function mayHaveTakenEffect({ problem, code, status, cause }: ConfmanError): boolean {
-  if (problem !== null) return UNKNOWN.test(code);
+  if (problem !== null) return UNKNOWN_OUTCOME_CODES.test(code);
   if (status !== 0) return status >= 500;
   // `fetch` wraps the error of the socket.
   const socket = ((cause as Error | undefined)?.cause ?? cause ?? {}) as { readonly syscall?: string; readonly code?: string };
-  return !UNSENT.test(`${socket.syscall} ${socket.code}`);
+  return !UNSENT_ERRORS.test(`${socket.syscall} ${socket.code}`);
 }
 
 /**

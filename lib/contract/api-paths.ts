@@ -16,28 +16,28 @@ export function entryPath(namespace: string, key: string): string {
 }
 
 /** Replaces a name in the path if the name is in the query string. No namespace can have this name. */
-const ELSEWHERE = '~';
+const NAME_PLACEHOLDER = '~';
 
 /** Matches the paths that contain names, and the names in them. */
-const NAMED = /^(\/api\/v1\/(?:namespaces\/|cluster\/routes\/))([^/?]+)(?:(\/config\/)([^/?]+))?([^?]*)(?:\?(.*))?$/;
+const PATH_WITH_NAMES = /^(\/api\/v1\/(?:namespaces\/|cluster\/routes\/))([^/?]+)(?:(\/config\/)([^/?]+))?([^?]*)(?:\?(.*))?$/;
 
 /**
  * Moves encoded names of an address to its query string, for proxies that refuse an encoded slash in a path:
  * `/api/v1/namespaces/~/config/~?namespace=shop/prod&key=db/url`. Returns the address unchanged if no name has to be encoded.
  */
 export function withNamesInQuery(address: string): string {
-  const match = NAMED.exec(address);
+  const match = PATH_WITH_NAMES.exec(address);
   if (match === null) return address;
   const [, start = '', first = '', config = '', key = '', rest = '', query] = match;
   if (!first.includes('%') && !key.includes('%')) return address;
-  const names = [`${nameOf(start)}=${inQuery(first)}`, ...(config === '' ? [] : [`key=${inQuery(key)}`])];
-  return `${start}${ELSEWHERE}${config}${config === '' ? '' : ELSEWHERE}${rest}?${[...names, ...(query === undefined ? [] : [query])].join('&')}`;
+  const names = [`${parameterOf(start)}=${inQuery(first)}`, ...(config === '' ? [] : [`key=${inQuery(key)}`])];
+  return `${start}${NAME_PLACEHOLDER}${config}${config === '' ? '' : NAME_PLACEHOLDER}${rest}?${[...names, ...(query === undefined ? [] : [query])].join('&')}`;
 }
 
 /** Moves names from the query string of an address into its path. Returns the address unchanged if they are there already. */
 export function withNamesInPath(address: string): string {
-  const match = address.includes(`/${ELSEWHERE}`) ? NAMED.exec(address) : null;
-  if (match === null || match[2] !== ELSEWHERE) return address;
+  const match = address.includes(`/${NAME_PLACEHOLDER}`) ? PATH_WITH_NAMES.exec(address) : null;
+  if (match === null || match[2] !== NAME_PLACEHOLDER) return address;
   const [, start = '', , config = '', key = '', rest = '', query = ''] = match;
   const pairs = query.split('&');
   const take = (name: string): string | null => {
@@ -49,13 +49,13 @@ export function withNamesInPath(address: string): string {
           .replaceAll('+', '%20')
           .replaceAll('/', '%2F');
   };
-  const first = take(nameOf(start)) ?? ELSEWHERE;
-  const second = key === ELSEWHERE ? (take('key') ?? ELSEWHERE) : key;
-  const left = pairs.filter((pair) => pair !== '').join('&');
-  return `${start}${first}${config}${second}${rest}${left === '' ? '' : `?${left}`}`;
+  const first = take(parameterOf(start)) ?? NAME_PLACEHOLDER;
+  const second = key === NAME_PLACEHOLDER ? (take('key') ?? NAME_PLACEHOLDER) : key;
+  const remaining = pairs.filter((pair) => pair !== '').join('&');
+  return `${start}${first}${config}${second}${rest}${remaining === '' ? '' : `?${remaining}`}`;
 }
 
-function nameOf(start: string): 'namespace' | 'prefix' {
+function parameterOf(start: string): 'namespace' | 'prefix' {
   return start.endsWith('namespaces/') ? 'namespace' : 'prefix';
 }
 

@@ -1,5 +1,5 @@
 /** Constants of change requests, which the API, its clients and the state machine share. */
-import { namespaceFault } from './names.ts';
+import { namespaceError } from './names.ts';
 
 export const REQUEST_STATES = ['draft', 'open', 'published', 'closed'] as const;
 export type RequestState = (typeof REQUEST_STATES)[number];
@@ -50,7 +50,7 @@ export function dependencyLine({ namespace, number, iteration }: Dependency): st
 
 export function dependenciesOf(description: string): readonly Dependency[] {
   return [...description.matchAll(DEPENDENCY)].flatMap(([, namespace = '', number, iteration]) =>
-    namespaceFault(namespace) === null ? { namespace, number: Number(number), iteration: Number(iteration) } : [],
+    namespaceError(namespace) === null ? { namespace, number: Number(number), iteration: Number(iteration) } : [],
   );
 }
 

@@ -4,8 +4,8 @@ import type { NodeRow, Reason } from './cluster.ts';
 /** Election timeouts for which a read replica counts as current. It polls the leader once per timeout. */
 export const READ_REPLICA_FRESH_TIMEOUTS = 3;
 
-function nodesWith(wanted: string, reasons: readonly Reason[]): ReadonlySet<string> {
-  return new Set(reasons.flatMap(({ code, node }) => (code === wanted && node !== undefined ? [node] : [])));
+function nodesWith(reasonCode: string, reasons: readonly Reason[]): ReadonlySet<string> {
+  return new Set(reasons.flatMap(({ code, node }) => (code === reasonCode && node !== undefined ? [node] : [])));
 }
 
 /** Names of the nodes that have committed entries to apply, and make no progress. */

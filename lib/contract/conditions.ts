@@ -1,7 +1,7 @@
 /** Converts the conditions of an access rule to and from text, with one condition per line. */
 import type { AccessCondition } from './schemas/people.ts';
 
-const STARTS = ' starts with ';
+const STARTS_WITH = ' starts with ';
 /** Operators of other languages around the first "=", such as "!=" and "==". Taken as parts of a name or value, they would make a rule that never holds. */
 const OTHER_OPERATOR = /^[!<>~^*$+:]=|=[=~>]/;
 
@@ -16,7 +16,9 @@ function quoted(value: string): string {
 }
 
 export function conditionText(condition: AccessCondition): string {
-  return 'is' in condition ? `${condition.claim} = ${quoted(String(condition.is))}` : `${condition.claim}${STARTS}${condition.startsWith}`;
+  return 'is' in condition
+    ? `${condition.claim} = ${quoted(String(condition.is))}`
+    : `${condition.claim}${STARTS_WITH}${condition.startsWith}`;
 }
 
 /** Parses conditions. If a line is not a condition, returns the first such line. */
@@ -24,11 +26,11 @@ export function readConditions(text: string): { readonly conditions: readonly Ac
   const conditions: AccessCondition[] = [];
   for (const line of text.split('\n').map((each) => each.trim())) {
     if (line === '') continue;
-    const starts = line.indexOf(STARTS);
+    const starts = line.indexOf(STARTS_WITH);
     const equals = line.indexOf('=');
     // The first separator counts, because the value may contain the other one.
     if (starts > 0 && (equals === -1 || starts < equals))
-      conditions.push({ claim: line.slice(0, starts).trim(), startsWith: unquoted(line.slice(starts + STARTS.length)) });
+      conditions.push({ claim: line.slice(0, starts).trim(), startsWith: unquoted(line.slice(starts + STARTS_WITH.length)) });
     else if (equals > 0 && !OTHER_OPERATOR.test(line.slice(equals - 1, equals + 2)))
       conditions.push({ claim: line.slice(0, equals).trim(), is: unquoted(line.slice(equals + 1)) });
     else return { fault: line };

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { encodeName, entryPath } from './api-paths.ts';
-import { isKey, isNamespace, keyFault, labelFault, namespaceFault, textFault } from './names.ts';
+import { isKey, isNamespace, keyError, labelError, namespaceError, textError } from './names.ts';
 import { isWithin } from './hierarchy.ts';
 
 describe('namespaceError', () => {
   test.each(['a', 'teams/payments/prod', 'A.b-c_d', '0', 'a/b/c/d/e/f/g/h', 'x'.repeat(63)])('accepts %s', (name) => {
-    expect(namespaceFault(name)).toBeNull();
+    expect(namespaceError(name)).toBeNull();
   });
 
   test.each([
@@ -24,7 +24,7 @@ describe('namespaceError', () => {
     ['a\n', /not/],
     ['a%2Fb', /not "%"/],
   ])('refuses %j with the rule', (name, rule) => {
-    expect(namespaceFault(name)).toMatch(rule);
+    expect(namespaceError(name)).toMatch(rule);
     expect(isNamespace(name)).toBe(false);
   });
 });
@@ -48,7 +48,7 @@ describe('keyError', () => {
     '😀'.repeat(256),
     'ä'.normalize('NFC'),
   ])('accepts %j', (name) => {
-    expect(keyFault(name)).toBeNull();
+    expect(keyError(name)).toBeNull();
   });
 
   test.each([
@@ -79,7 +79,7 @@ describe('keyError', () => {
     ['😀'.repeat(257), /at most 256 characters, this one has 257/],
     ['x'.repeat(100_000), /at most 256/],
   ])('refuses %j with the rule', (name, rule) => {
-    expect(keyFault(name)).toMatch(rule);
+    expect(keyError(name)).toMatch(rule);
     expect(isKey(name)).toBe(false);
   });
 });
@@ -97,9 +97,9 @@ test('matches prefixes by whole segments', () => {
 });
 
 test('validates labels and longer text', () => {
-  expect(labelFault('ci deploy', 10)).toBeNull();
-  expect(labelFault('a\nb', 10)).toMatch(/U\+000A/);
-  expect(labelFault('😀'.repeat(11), 10)).toMatch(/at most 10/);
-  expect(textFault('one\r\ntwo\tthree\n', 100)).toBeNull();
-  expect(textFault('bell \u0007', 100)).toMatch(/U\+0007/);
+  expect(labelError('ci deploy', 10)).toBeNull();
+  expect(labelError('a\nb', 10)).toMatch(/U\+000A/);
+  expect(labelError('😀'.repeat(11), 10)).toMatch(/at most 10/);
+  expect(textError('one\r\ntwo\tthree\n', 100)).toBeNull();
+  expect(textError('bell \u0007', 100)).toMatch(/U\+0007/);
 });

@@ -35,10 +35,10 @@ export function actorKind(id: string): ActorKind {
 }
 
 /** The rule that a name breaks, in words for the person who has typed it; null for a valid name. */
-export type NameFault = string | null;
+export type NameViolation = string | null;
 
 /** Checks a namespace, a path of 1 to 8 segments such as `teams/payments/prod`. */
-export function namespaceFault(name: string): NameFault {
+export function namespaceError(name: string): NameViolation {
   if (NAMESPACE.test(name)) return null;
   if (name.length === 0) return 'a namespace may not be empty';
   const segments = name.split('/');
@@ -51,15 +51,15 @@ export function namespaceFault(name: string): NameFault {
       return `a segment of a namespace has at most ${SEGMENT_CHARS_MAX} characters, ${quote(segment)} has ${segment.length}`;
     if (!/^[A-Za-z0-9]/.test(segment))
       return `a segment of a namespace starts with a letter or digit (A-Z, a-z, 0-9), not ${quote(firstCodePoint(segment))}`;
-    const odd = /[^A-Za-z0-9._-]/u.exec(segment);
-    if (odd?.[0] === ' ') return 'names cannot contain spaces';
-    return `a segment of a namespace may only have A-Z, a-z, 0-9, ".", "_" and "-", not ${quote(odd?.[0] ?? segment)}`;
+    const invalid = /[^A-Za-z0-9._-]/u.exec(segment);
+    if (invalid?.[0] === ' ') return 'names cannot contain spaces';
+    return `a segment of a namespace may only have A-Z, a-z, 0-9, ".", "_" and "-", not ${quote(invalid?.[0] ?? segment)}`;
   }
   return null;
 }
 
 /** Checks a key. It has 1 to 256 characters (code points) of printable Unicode in NFC, and follows the rules of a relative path. */
-export function keyFault(name: string): NameFault {
+export function keyError(name: string): NameViolation {
   if (name.length <= KEY_CHARS_MAX && PLAIN_KEY.test(name)) return null;
   if (name.length === 0) return 'a key may not be empty';
   const bad = UNPRINTABLE.exec(name);
@@ -76,12 +76,12 @@ export function keyFault(name: string): NameFault {
 }
 
 /** Checks the name of a node, such as `n1`. */
-export function nodeIdFault(name: string): NameFault {
+export function nodeIdError(name: string): NameViolation {
   return NODE_ID.test(name) ? null : 'a node name is a letter or digit, then at most 62 of A-Z, a-z, 0-9, ".", "_" and "-"';
 }
 
 /** Checks the address of a peer port, such as `node1.example.com:6101` or `[::1]:6101`. */
-export function hostPortFault(text: string): NameFault {
+export function hostPortError(text: string): NameViolation {
   const match = /^(?:\[[0-9A-Fa-f:.]+(?:%[\w.]+)?\]|[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?):(\d{1,5})$/.exec(text);
   const port = Number(match?.[1]);
   if (match !== null && text.length <= 300 && port >= 1 && port <= 65_535) return null;
@@ -89,30 +89,30 @@ export function hostPortFault(text: string): NameFault {
 }
 
 /** Checks the base URL of a node, such as `https://node1.example.com:8443`. Nothing may follow the port. */
-export function baseUrlFault(text: string): NameFault {
-  const fault = 'a base URL is http://host:port or https://host:port, without a path or a trailing slash';
-  if (text.length > 500 || !/^https?:\/\//.test(text) || !URL.canParse(text)) return fault;
-  return new URL(text).origin === text ? null : fault;
+export function baseUrlError(text: string): NameViolation {
+  const error = 'a base URL is http://host:port or https://host:port, without a path or a trailing slash';
+  if (text.length > 500 || !/^https?:\/\//.test(text) || !URL.canParse(text)) return error;
+  return new URL(text).origin === text ? null : error;
 }
 
 /** Checks a short text that is shown in lists, such as the name of a key or an owner. */
-export function labelFault(text: string, charsMax: number): NameFault {
+export function labelError(text: string, charsMax: number): NameViolation {
   if (text.length > 2 * charsMax || codePoints(text) > charsMax) return `it may have at most ${charsMax} characters`;
   const bad = UNPRINTABLE.exec(text);
   return bad === null ? null : `it may only have printable characters; ${codePointName(bad[0])} at position ${bad.index + 1} is not`;
 }
 
 /** Checks a longer text, which may contain line breaks and tabs. */
-export function textFault(text: string, charsMax: number): NameFault {
-  return labelFault(text.replaceAll(/\r\n|[\n\t]/g, ' '), charsMax);
+export function textError(text: string, charsMax: number): NameViolation {
+  return labelError(text.replaceAll(/\r\n|[\n\t]/g, ' '), charsMax);
 }
 
 export function isNamespace(name: string): boolean {
-  return namespaceFault(name) === null;
+  return namespaceError(name) === null;
 }
 
 export function isKey(name: string): boolean {
-  return keyFault(name) === null;
+  return keyError(name) === null;
 }
 
 function codePoints(text: string): number {
@@ -135,7 +135,7 @@ function quote(text: string): string {
 }
 
 /** Validates one element of a scope. */
-export function scopeFault(pattern: string): NameFault {
+export function scopeError(pattern: string): NameViolation {
   const sample = pattern.replaceAll(/(?<=^|\/)\*(?=\/|$)/g, 'x');
-  return hasWildcard(sample) ? '"*" stands for one whole segment, as in */prod' : namespaceFault(sample);
+  return hasWildcard(sample) ? '"*" stands for one whole segment, as in */prod' : namespaceError(sample);
 }

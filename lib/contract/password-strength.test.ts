@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { passwordFault } from './password-strength.ts';
+import { passwordError } from './password-strength.ts';
 
 const NAMES = ['ana.silva', 'Ana Silva'];
 
@@ -18,7 +18,7 @@ test.each([
   ' '.repeat(15),
   'ab'.repeat(128),
 ])('%j is too easy to guess', (password) => {
-  expect(passwordFault(password, NAMES)).toContain('too easy');
+  expect(passwordError(password, NAMES)).toContain('too easy');
 });
 
 test.each([
@@ -28,9 +28,9 @@ test.each([
   '夜の川に白い鷺が静かに立っている',
   '8302957164820375916',
 ])('%j is accepted', (password) => {
-  expect(passwordFault(password, NAMES)).toBeNull();
+  expect(passwordError(password, NAMES)).toBeNull();
 });
 
 test('length counts characters, not UTF-16 units', () => {
-  expect(passwordFault('🦊🌲🚂🎻🧭🪁🥝🐙', NAMES)).toContain('at least 15');
+  expect(passwordError('🦊🌲🚂🎻🧭🪁🥝🐙', NAMES)).toContain('at least 15');
 });

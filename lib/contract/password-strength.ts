@@ -64,7 +64,7 @@ function isGuessable(text: string, words: ReadonlySet<string>): boolean {
  * @param names username and display name, which count as common words
  * @returns why the password is refused; null if it is acceptable
  */
-export function passwordFault(password: string, names: readonly string[]): string | null {
+export function passwordError(password: string, names: readonly string[]): string | null {
   if (Array.from(password).length < PASSWORD_CHARS_MIN) return `a password has at least ${PASSWORD_CHARS_MIN} characters`;
   const words = new Set([...COMMON, ...names, ...names.flatMap((name) => name.split(/[\s._-]+/))].map((word) => lettersOf(fold(word))));
   const text = fold(password);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isKey, isNamespace } from './names.ts';
-import { candidatesOf, foldedPaths, homeOf, pathFault, pathOf, rangeWithin, readablePath } from './paths.ts';
+import { candidatesOf, foldedPaths, newEntryNameOf, pathError, pathOf, rangeWithin, readablePath } from './paths.ts';
 import { ROOT_NAMESPACE } from './hierarchy.ts';
 
 describe('a path', () => {
@@ -41,10 +41,10 @@ describe('a path', () => {
       (...names: readonly string[]) =>
       (namespace: string) =>
         names.includes(namespace);
-    expect(homeOf('shop/prod/db/url', exists('shop', 'shop/prod'))).toEqual({ namespace: 'shop/prod', key: 'db/url' });
-    expect(homeOf('shop/prod/db/url', exists())).toEqual({ namespace: 'shop', key: 'prod/db/url' });
-    expect(homeOf('my-key', exists())).toEqual({ namespace: ROOT_NAMESPACE, key: 'my-key' });
-    expect(homeOf('_odd/key', exists())).toEqual({ namespace: ROOT_NAMESPACE, key: '_odd/key' });
+    expect(newEntryNameOf('shop/prod/db/url', exists('shop', 'shop/prod'))).toEqual({ namespace: 'shop/prod', key: 'db/url' });
+    expect(newEntryNameOf('shop/prod/db/url', exists())).toEqual({ namespace: 'shop', key: 'prod/db/url' });
+    expect(newEntryNameOf('my-key', exists())).toEqual({ namespace: ROOT_NAMESPACE, key: 'my-key' });
+    expect(newEntryNameOf('_odd/key', exists())).toEqual({ namespace: ROOT_NAMESPACE, key: '_odd/key' });
   });
 
   test.each([
@@ -55,7 +55,7 @@ describe('a path', () => {
     ['a/../b', 'segment ".."'],
     ['a\u0000b', 'printable'],
   ])('that cannot be written is refused with the rule: %j', (path, rule) => {
-    expect(pathFault(path)).toContain(rule);
+    expect(pathError(path)).toContain(rule);
   });
 
   test('is read with or without the slashes that clients add', () => {

@@ -2,7 +2,7 @@
  * Maps the paths of Consul's protocol to entries. The path of an entry consists of its namespace, `/` and its key. A read by path finds the
  * entry wherever the namespace ends and the key begins.
  */
-import { isKey, isNamespace, keyFault } from './names.ts';
+import { isKey, isNamespace, keyError } from './names.ts';
 import { ROOT_NAMESPACE } from './hierarchy.ts';
 
 export interface EntryName {
@@ -31,12 +31,12 @@ export function candidatesOf(path: string): readonly EntryName[] {
 }
 
 /** Returns the rule that a path breaks if a client wants to write to it; null if it is valid. */
-export function pathFault(path: string): string | null {
+export function pathError(path: string): string | null {
   if (path === '') return 'Missing key name';
   if (path.startsWith('/')) return 'a path may not begin with "/": clients that follow a redirect for it store an empty value';
   if (path.includes('//')) return 'a path may not contain "//": clients that follow a redirect for it store an empty value';
   if (path.endsWith('/')) return 'a folder holds no value: leave out the "/" at the end';
-  return candidatesOf(path).length > 0 ? null : (keyFault(path) ?? 'no namespace covers it, and it is too long for one key');
+  return candidatesOf(path).length > 0 ? null : (keyError(path) ?? 'no namespace covers it, and it is too long for one key');
 }
 
 /**
@@ -45,7 +45,7 @@ export function pathFault(path: string): string | null {
  *
  * @param exists whether a namespace with this name exists
  */
-export function homeOf(path: string, exists: (namespace: string) => boolean): EntryName | null {
+export function newEntryNameOf(path: string, exists: (namespace: string) => boolean): EntryName | null {
   const candidates = candidatesOf(path);
   const inNamespace = candidates.filter(({ namespace }) => namespace !== ROOT_NAMESPACE);
   return inNamespace.find(({ namespace }) => exists(namespace)) ?? inNamespace.at(-1) ?? candidates.at(-1) ?? null;

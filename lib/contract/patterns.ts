@@ -3,7 +3,7 @@
  * in proportion to the length of the text, whatever the pattern.
  */
 
-type Token = string | { readonly crosses: boolean };
+type Token = string | { readonly matchesSlash: boolean };
 
 function tokensOf(pattern: string): readonly Token[] {
   const tokens: Token[] = [];
@@ -14,9 +14,9 @@ function tokensOf(pattern: string): readonly Token[] {
       tokens.push(character);
       continue;
     }
-    const crosses = characters[at + 1] === '*';
-    if (crosses) at += 1;
-    tokens.push({ crosses });
+    const matchesSlash = characters[at + 1] === '*';
+    if (matchesSlash) at += 1;
+    tokens.push({ matchesSlash });
   }
   return tokens;
 }
@@ -41,7 +41,7 @@ export function matchesPattern(pattern: string, text: string): boolean {
     for (const at of reached) {
       const token = tokens[at];
       if (token === character) skip(after, at + 1);
-      else if (typeof token === 'object' && (token.crosses || character !== '/')) skip(after, at);
+      else if (typeof token === 'object' && (token.matchesSlash || character !== '/')) skip(after, at);
     }
     if (after.size === 0) return false;
     reached = after;

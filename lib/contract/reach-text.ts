@@ -5,16 +5,16 @@ import type { OriginChange, Reach } from './schemas/inheritance.ts';
 /** One sentence; null if nobody inherits from the namespace. */
 export function reachText({ consumers, hidden, missing }: Reach): string | null {
   if (consumers.length + hidden.namespaces === 0) return null;
-  const unseen = `${countOf(hidden.namespaces, 'inheriting namespace')} that you cannot read, with ${countOf(hidden.instances, 'running instance')}`;
+  const hiddenText = `${countOf(hidden.namespaces, 'inheriting namespace')} that you cannot read, with ${countOf(hidden.instances, 'running instance')}`;
   const reached = consumers.filter((one) => one.reached);
   const instances = reached.reduce((sum, one) => sum + one.instances, 0);
-  const spared = consumers.length - reached.length;
+  const overriding = consumers.length - reached.length;
   return [
     consumers.length === 0
-      ? `May reach ${unseen}`
+      ? `May reach ${hiddenText}`
       : `Reaches ${countOf(reached.length, 'inheriting namespace')} with ${countOf(instances, 'running instance')}`,
-    spared === 0 ? '' : `; ${spared} ${spared === 1 ? 'overrides' : 'override'} it`,
-    hidden.namespaces === 0 || consumers.length === 0 ? '' : `; it may also reach ${unseen}`,
+    overriding === 0 ? '' : `; ${overriding} ${overriding === 1 ? 'overrides' : 'override'} it`,
+    hidden.namespaces === 0 || consumers.length === 0 ? '' : `; it may also reach ${hiddenText}`,
     missing.length === 0 ? '.' : `. Instances at ${missing.join(', ')} are not counted.`,
   ].join('');
 }

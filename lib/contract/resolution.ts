@@ -59,10 +59,10 @@ function resolutionOf<E extends LayerEntry>([winner, ...hidden]: readonly E[]): 
   return hidden.length === 0 ? winner : { ...winner, overrides: hidden.map(({ namespace }) => namespace) };
 }
 
-function changeOf<E extends LayerEntry>(key: string, was: readonly E[], is: readonly E[]): ResolvedChange<E> {
-  const [[before = null], [after = null]] = [was, is];
+function changeOf<E extends LayerEntry>(key: string, oldStack: readonly E[], newStack: readonly E[]): ResolvedChange<E> {
+  const [[before = null], [after = null]] = [oldStack, newStack];
   const effect = isSameValue(before, after) ? 'same' : before === null ? 'added' : after === null ? 'removed' : 'changed';
-  return { key, effect, before: resolutionOf(was), after: resolutionOf(is), isReplaced: before !== after };
+  return { key, effect, before: resolutionOf(oldStack), after: resolutionOf(newStack), isReplaced: before !== after };
 }
 
 /** @returns the outcome of each namespace in `links`, and of each whose links change. Of several changes of one key, the last counts */
@@ -80,20 +80,23 @@ export function resolveChanges<E extends LayerEntry>(
     else store(written, change, null);
   }
   const outcomeOf = (namespace: string, sources: readonly string[]): Outcome<E> => {
-    const [was, is] = [[...(links.get(namespace) ?? []), namespace].toReversed(), [...sources, namespace].toReversed()];
+    const [oldLayers, newLayers] = [[...(links.get(namespace) ?? []), namespace].toReversed(), [...sources, namespace].toReversed()];
     const at = (key: string): ResolvedChange<E> =>
       changeOf(
         key,
-        was.flatMap((layer) => stored.get(layer)?.get(key) ?? []),
-        is.flatMap((layer) => (written.get(layer)?.has(key) === true ? written : stored).get(layer)?.get(key) ?? []),
+        oldLayers.flatMap((layer) => stored.get(layer)?.get(key) ?? []),
+        newLayers.flatMap((layer) => (written.get(layer)?.has(key) === true ? written : stored).get(layer)?.get(key) ?? []),
       );
     const keysIn = (...tables: readonly Tables<unknown>[]): readonly ResolvedChange<E>[] => {
-      const keys = [...new Set([...was, ...is])].flatMap((layer) => tables.flatMap((table) => [...(table.get(layer)?.keys() ?? [])]));
+      const keys = [...new Set([...oldLayers, ...newLayers])].flatMap((layer) =>
+        tables.flatMap((table) => [...(table.get(layer)?.keys() ?? [])]),
+      );
       return [...new Set(keys)].toSorted(compareKeys).map(at);
     };
     return {
       at,
-      changes: () => (was.join() === is.join() ? keysIn(written) : keysIn(stored, written)).filter(({ isReplaced }) => isReplaced),
+      changes: () =>
+        (oldLayers.join() === newLayers.join() ? keysIn(written) : keysIn(stored, written)).filter(({ isReplaced }) => isReplaced),
       all: () => keysIn(stored, written).filter(({ before, after }) => before !== null || after !== null),
     };
   };

@@ -18,7 +18,7 @@ export class ResolvedMasking {
   readonly #policyOf: PolicyOf;
   readonly #entries: ReadonlyMap<string, readonly LinkedEntry[]>;
   readonly #masks = new Map<string, Masks>();
-  readonly #known = new Map<string, Secrecy>();
+  readonly #secrecyCache = new Map<string, Secrecy>();
 
   /** @param entries stored and planned ones of all layers. A value that contains a secret among them is masked too */
   constructor(policyOf: PolicyOf, entries: readonly LinkedEntry[]) {
@@ -27,7 +27,7 @@ export class ResolvedMasking {
   }
 
   /** Returns the masks that the patterns of `namespace` yield for the entries of `layer`. */
-  #among(namespace: string, layer: string): Masks {
+  #masksFor(namespace: string, layer: string): Masks {
     const entries = this.#entries.get(layer) ?? [];
     const name = `${namespace} ${layer}`;
     const policy = policyInForce(namespace, this.#policyOf);
@@ -41,15 +41,15 @@ export class ResolvedMasking {
   atOrigin({ namespace, key, value, version, secret }: LinkedEntry): Secrecy {
     if (secret !== undefined) return secret ? 'whole' : 'none';
     const name = `${namespace} ${version} ${key}`;
-    const secrecy = this.#known.get(name) ?? secrecyOf(this.#among(namespace, namespace), key, value);
-    this.#known.set(name, secrecy);
+    const secrecy = this.#secrecyCache.get(name) ?? secrecyOf(this.#masksFor(namespace, namespace), key, value);
+    this.#secrecyCache.set(name, secrecy);
     return secrecy;
   }
 
   in(consumer: string, { key, before, after }: Pick<ResolvedChange<LinkedEntry>, 'key' | 'before' | 'after'>): Secrecy {
     const found = [before, after].flatMap((entry) => {
       if (entry === null) return [];
-      const masks = this.#among(consumer, entry.namespace);
+      const masks = this.#masksFor(consumer, entry.namespace);
       const isMaskedHere = isMarked(masks, key) ?? masks.containsSecret?.(entry.value ?? '') === true;
       return isMaskedHere || entry.value === undefined ? 'whole' : this.atOrigin(entry);
     });

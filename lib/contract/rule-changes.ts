@@ -5,14 +5,14 @@ import { grantsReveal } from './restricted.ts';
 import type { AccessRule, AccessRuleDocument } from './schemas/people.ts';
 import { covers } from './scope.ts';
 
-const whoOf = ({ when }: AccessRule): string => when.map(conditionText).join('; ');
+const conditionsText = ({ when }: AccessRule): string => when.map(conditionText).join('; ');
 const reveals = ({ role, namespaces, reveal }: AccessRule): boolean => grantsReveal({ role, scope: namespaces ?? null, reveal });
 
 /** What a rule grants, and to whom. */
 export function ruleEffect(rule: AccessRule): string {
   const where = rule.namespaces === undefined ? 'in all namespaces' : `in ${rule.namespaces.join(', ')}`;
   const extras = `${reveals(rule) ? ', may read restricted values' : ''}${rule.manageRules === true ? ', may grant access' : ''}`;
-  return `${rule.role} ${where}${extras}, for ${whoOf(rule)} (issuer ${rule.issuer})`;
+  return `${rule.role} ${where}${extras}, for ${conditionsText(rule)} (issuer ${rule.issuer})`;
 }
 
 /** The ways in which a change gives somebody access that the rule did not give before. Empty if it gives none. */
@@ -21,7 +21,7 @@ export function widenings({ rule: before, removedUser }: Pick<AccessRuleDocument
   const conditions = new Set(after.when.map(conditionText));
   if (after.issuer !== before.issuer) found.push(`it trusts the issuer ${after.issuer} instead of ${before.issuer}`);
   if (!before.when.every((one) => conditions.has(conditionText(one))))
-    found.push(`it applies to ${whoOf(after)} instead of ${whoOf(before)}`);
+    found.push(`it applies to ${conditionsText(after)} instead of ${conditionsText(before)}`);
   else if (removedUser !== undefined) found.push(`it was for the removed user ${removedUser}, and applies to any new user of that name`);
   if (ROLES.indexOf(after.role) > ROLES.indexOf(before.role)) found.push(`it grants ${after.role} instead of ${before.role}`);
   if (before.namespaces !== undefined) {

@@ -8,13 +8,13 @@ const SALT_NAME = /(?:(?:^|[-_./])(?:salt|SALT|pepper|PEPPER)|Salt|Pepper)$/;
 const KEY_NAME = /(?:(?:^|[-_./])(?:key|KEY)|Key)[sS]?(?:[-_]?\d{1,2})?$/;
 const PUBLIC_NAME = /public|publishable/i;
 /** Names of settings that are about a secret, such as `TOKEN_URL`. */
-const ABOUT_NAME = /(?:url|uri|endpoint|host|path|file|dir|name|id|header|type|prefix|issuer|audience|backend|ttl)$/i;
+const METADATA_NAME = /(?:url|uri|endpoint|host|path|file|dir|name|id|header|type|prefix|issuer|audience|backend|ttl)$/i;
 const SETTING = /^(?:true|false|yes|no|on|off|none|null|\d{0,7})$/i;
 /** A short word, a number, or words in camel case. */
 const WORDS = /^(?:(?:[A-Z]?[a-z]{2,14}|[A-Z]{2,14})(?:[A-Z][a-z]{2,14}){0,8}(?:Id|ID|At|By)?[vV]?\d{0,4}|\d{1,8})$/;
 const RANDOM_CHARS_MIN = 12;
 /** Length from which a secret is recognized inside another value. Shorter ones occur by chance. */
-const TELLING_CHARS_MIN = 6;
+const EMBEDDED_CHARS_MIN = 6;
 
 /** Credentials inside a value. Every repetition is bounded, so matching takes linear time. */
 const SECRET_VALUES: readonly RegExp[] = [
@@ -113,7 +113,7 @@ export function keysExpandingSecrets(
 
 /** Returns a value if it is a secret itself, as opposed to a text with one inside, or a setting about one. */
 export function secretsOf(policy: Masks, { key, value, secret }: Maskable): readonly string[] {
-  return typeof value === 'string' && (secret ?? isMarked(policy, key) ?? (!ABOUT_NAME.test(key) && hasSecretName(key, value)))
+  return typeof value === 'string' && (secret ?? isMarked(policy, key) ?? (!METADATA_NAME.test(key) && hasSecretName(key, value)))
     ? [value]
     : [];
 }
@@ -122,16 +122,16 @@ export function secretsOf(policy: Masks, { key, value, secret }: Maskable): read
 export function secretFinder(secrets: readonly string[]): (value: string) => boolean {
   // A single lower-case word, such as the password `postgres`, is usually also the name of something.
   const known = new Set(
-    secrets.map((one) => one.trim()).filter((one) => one.length >= TELLING_CHARS_MIN && !SETTING.test(one) && !/^[a-z]{1,11}$/.test(one)),
+    secrets.map((one) => one.trim()).filter((one) => one.length >= EMBEDDED_CHARS_MIN && !SETTING.test(one) && !/^[a-z]{1,11}$/.test(one)),
   );
   const lengths = new Map<string, Set<number>>();
   for (const secret of known) {
-    const start = secret.slice(0, TELLING_CHARS_MIN);
+    const start = secret.slice(0, EMBEDDED_CHARS_MIN);
     lengths.set(start, (lengths.get(start) ?? new Set<number>()).add(secret.length));
   }
   return (value) => {
-    for (let at = 0; known.size > 0 && at + TELLING_CHARS_MIN <= value.length; at += 1)
-      for (const length of lengths.get(value.slice(at, at + TELLING_CHARS_MIN)) ?? [])
+    for (let at = 0; known.size > 0 && at + EMBEDDED_CHARS_MIN <= value.length; at += 1)
+      for (const length of lengths.get(value.slice(at, at + EMBEDDED_CHARS_MIN)) ?? [])
         if (known.has(value.slice(at, at + length))) return true;
     return false;
   };

@@ -13,7 +13,7 @@ import {
   parseToken,
 } from './token.ts';
 
-function faultOf(text: string): TokenError {
+function errorOf(text: string): TokenError {
   try {
     parseToken(text);
   } catch (error) {
@@ -83,21 +83,21 @@ describe('parseToken', () => {
     ['5:42, payments=3', 1, 15],
     ['5:４2', 0, 2],
   ])('refuses %j and names element and offset', (text, element, offset) => {
-    const fault = faultOf(text);
-    expect(fault.kind).toBe('malformed');
-    expect({ element: fault.element, offset: fault.offset }).toEqual({ element, offset });
+    const error = errorOf(text);
+    expect(error.kind).toBe('malformed');
+    expect({ element: error.element, offset: error.offset }).toEqual({ element, offset });
   });
 
   test('accepts 64 elements and refuses 65', () => {
     expect(parseToken(many(64))).toHaveLength(64);
-    expect(faultOf(many(65))).toMatchObject({ kind: 'too-large', element: 64 });
+    expect(errorOf(many(65))).toMatchObject({ kind: 'too-large', element: 64 });
   });
 
   test('refuses more than 4096 bytes', () => {
     const padded = `5:42${' '.repeat(TOKEN_BYTES_MAX - 9)},5:43`;
     expect(padded).toHaveLength(TOKEN_BYTES_MAX);
     expect(parseToken(padded)).toHaveLength(2);
-    expect(faultOf(`5:42${' '.repeat(TOKEN_BYTES_MAX - 8)},5:43`).kind).toBe('too-large');
+    expect(errorOf(`5:42${' '.repeat(TOKEN_BYTES_MAX - 8)},5:43`).kind).toBe('too-large');
   });
 });
 
@@ -139,8 +139,8 @@ describe('mergeTokens', () => {
       fc.property(arbitraryToken, arbitraryToken, (a, b) => {
         const merged = mergeTokens(a, b);
         for (const element of [...a, ...b]) {
-          const kept = merged.find((other) => other.group === element.group && other.history === element.history);
-          expect(kept !== undefined && kept.index >= element.index).toBe(true);
+          const mergedElement = merged.find((other) => other.group === element.group && other.history === element.history);
+          expect(mergedElement !== undefined && mergedElement.index >= element.index).toBe(true);
         }
       }),
     );

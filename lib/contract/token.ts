@@ -134,8 +134,8 @@ function parseNumber(text: string, from: number, to: number, what: string, fail:
   const digits = text.slice(from, to);
   if (!NUMBER.test(digits)) {
     if (digits.length === 0) throw fail(from, `the ${what} is missing`);
-    const odd = /[^0-9]/.exec(digits);
-    if (odd !== null) throw fail(from + odd.index, `the ${what} may only have digits`);
+    const nonDigit = /[^0-9]/.exec(digits);
+    if (nonDigit !== null) throw fail(from + nonDigit.index, `the ${what} may only have digits`);
     if (digits.startsWith('0')) throw fail(from, `the ${what} may not start with 0`);
     throw fail(from, `the ${what} has more than 19 digits`);
   }

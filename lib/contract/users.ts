@@ -1,5 +1,5 @@
 /** Names and limits of local users and access rules, which the server and the console share. */
-import type { NameFault } from './names.ts';
+import type { NameViolation } from './names.ts';
 
 /** Issuer of local users in access rules. Every other issuer is a URL. */
 export const LOCAL_ISSUER = 'local';
@@ -11,13 +11,13 @@ export const LEFTOVER_KINDS = ['key', 'invitation', 'rule', 'webhook', 'request'
 /** Stored claims of a user whose access was withdrawn. No rule matches them. */
 export const NO_CLAIMS = '{}';
 
-export function usernameFault(name: string): NameFault {
+export function usernameError(name: string): NameViolation {
   return /^[a-z0-9][a-z0-9._-]{0,49}$/.test(name)
     ? null
     : 'Usernames have 1 to 50 lowercase letters, digits, ".", "_" and "-", and start with a letter or digit';
 }
 
-export function ruleNameFault(name: string): NameFault {
+export function ruleNameError(name: string): NameViolation {
   if (/\s/.test(name)) return 'Names cannot contain spaces';
   return /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(name)
     ? null

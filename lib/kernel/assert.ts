@@ -9,12 +9,12 @@ export class InvariantError extends Error {
 /**
  * Checks an invariant. Split compound conditions, so that the message says which part is broken.
  *
- * @param holds the condition that must be true
+ * @param condition the condition that must be true
  * @param message what is wrong otherwise, with the values that show it
- * @throws InvariantError if `holds` is false
+ * @throws InvariantError if `condition` is false
  */
-export function assert(holds: boolean, message: string | (() => string)): asserts holds {
-  if (!holds) throw new InvariantError(typeof message === 'string' ? message : message());
+export function assert(condition: boolean, message: string | (() => string)): asserts condition {
+  if (!condition) throw new InvariantError(typeof message === 'string' ? message : message());
 }
 
 /** Returns a value that can be missing only because of a bug in Confman. @throws InvariantError if it is missing */

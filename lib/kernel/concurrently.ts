@@ -1,5 +1,9 @@
 /** Maps items in order, with a limited number at a time. After the first failure, no further work is started. */
-export async function mapConcurrently<T, R>(items: readonly T[], atOnce: number, work: (item: T) => Promise<R>): Promise<readonly R[]> {
+export async function mapConcurrently<T, R>(
+  items: readonly T[],
+  concurrency: number,
+  work: (item: T) => Promise<R>,
+): Promise<readonly R[]> {
   const queue = items.entries();
   const results: R[] = [];
   let failed = false;
@@ -14,7 +18,7 @@ export async function mapConcurrently<T, R>(items: readonly T[], atOnce: number,
       }
     }
   };
-  const workers = await Promise.allSettled(Array.from({ length: Math.min(atOnce, items.length) }, worker));
-  for (const ended of workers) if (ended.status === 'rejected') throw ended.reason;
+  const workers = await Promise.allSettled(Array.from({ length: Math.min(concurrency, items.length) }, worker));
+  for (const outcome of workers) if (outcome.status === 'rejected') throw outcome.reason;
   return results;
 }

@@ -5,7 +5,7 @@ const CAPACITY_MIN = 64;
 /** 2^32 divided by the golden ratio: multiplying by it spreads consecutive numbers evenly. */
 const SPREAD = 0x9e3779b1;
 
-function emptyPlaces(length: number): undefined[] {
+function emptySlots(length: number): undefined[] {
   return Array.from({ length }, () => undefined);
 }
 
@@ -22,21 +22,21 @@ export class NumberMap<V> {
    * and its actual one.
    */
   #keys = new Float64Array(CAPACITY_MIN).fill(EMPTY);
-  #values: (V | undefined)[] = emptyPlaces(CAPACITY_MIN);
+  #values: (V | undefined)[] = emptySlots(CAPACITY_MIN);
   #size = 0;
 
   get size(): number {
     return this.#size;
   }
 
-  #placeOf(key: number): number {
+  #preferredSlot(key: number): number {
     return (Math.imul(key, SPREAD) >>> 8) & (this.#keys.length - 1);
   }
 
   /** Returns the slot of a key, or the empty slot where it belongs. */
   #find(key: number): number {
     const keys = this.#keys;
-    let at = this.#placeOf(key);
+    let at = this.#preferredSlot(key);
     while (keys[at] !== key && keys[at] !== EMPTY) at = (at + 1) & (keys.length - 1);
     return at;
   }
@@ -73,7 +73,7 @@ export class NumberMap<V> {
     for (let next = (hole + 1) & mask; keys[next] !== EMPTY; next = (next + 1) & mask) {
       const other = keys[next] as number;
       // If the hole would hide a key from `#find`, the key moves into the hole.
-      if (((next - this.#placeOf(other)) & mask) < ((next - hole) & mask)) continue;
+      if (((next - this.#preferredSlot(other)) & mask) < ((next - hole) & mask)) continue;
       keys[hole] = other;
       values[hole] = values[next];
       hole = next;
@@ -87,12 +87,12 @@ export class NumberMap<V> {
   #grow(): void {
     const [keys, values] = [this.#keys, this.#values];
     this.#keys = new Float64Array(keys.length * 2).fill(EMPTY);
-    this.#values = emptyPlaces(keys.length * 2);
+    this.#values = emptySlots(keys.length * 2);
     for (const [at, key] of keys.entries()) {
       if (key === EMPTY) continue;
-      const place = this.#find(key);
-      this.#keys[place] = key;
-      this.#values[place] = values[at];
+      const slot = this.#find(key);
+      this.#keys[slot] = key;
+      this.#values[slot] = values[at];
     }
     values.fill(undefined);
   }

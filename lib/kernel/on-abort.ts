@@ -29,13 +29,13 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
       { once: true },
     );
   }
-  const own = (): void => {
+  const wrapper = (): void => {
     callback();
   };
   const all = waiting;
-  all.add(own);
+  all.add(wrapper);
   return () => {
-    all.delete(own);
+    all.delete(wrapper);
   };
 }
 
@@ -59,16 +59,16 @@ export interface LinkedSignal {
 
 /** Combines signals like `AbortSignal.any`, for calls that end before the signals do. */
 export function linkedSignal(...others: readonly AbortSignal[]): LinkedSignal {
-  const own = new AbortController();
+  const controller = new AbortController();
   const stops: (() => void)[] = [];
   const release = (): void => {
     for (const stop of stops.splice(0)) stop();
   };
   const abort = (): void => {
     release();
-    own.abort();
+    controller.abort();
   };
   for (const other of others) stops.push(onAbort(other, abort));
-  if (own.signal.aborted) release();
-  return { signal: own.signal, abort, release };
+  if (controller.signal.aborted) release();
+  return { signal: controller.signal, abort, release };
 }

@@ -1,6 +1,6 @@
 /** Finds unquoted values that YAML 1.1 reads differently. Schemas see YAML 1.2, but PyYAML, SnakeYAML and Ruby implement 1.1. */
 import { visit } from 'yaml';
-import { faultAt, isFault, type ValueFault } from './fault.ts';
+import { violationAt, isViolation, type ValueViolation } from './fault.ts';
 import { composeYaml } from './yaml.ts';
 
 /** What YAML 1.1 makes of each form. */
@@ -15,16 +15,16 @@ const FORMS: readonly (readonly [RegExp, string])[] = [
 const SCALAR_CHARS_MAX = 64;
 
 /** Returns the first such value of a YAML text, without quoting it; null if there is none. */
-export function ambiguousScalar(text: string): ValueFault | null {
+export function ambiguousScalar(text: string): ValueViolation | null {
   const documents = composeYaml(text);
-  let found: ValueFault | null = null;
-  for (const document of isFault(documents) ? [] : documents) {
+  let found: ValueViolation | null = null;
+  for (const document of isViolation(documents) ? [] : documents) {
     visit(document, {
-      Scalar(place, { type, tag, source = '', range }) {
-        if (found !== null || place === 'key' || type !== 'PLAIN' || tag !== undefined || source.length > SCALAR_CHARS_MAX) return;
+      Scalar(role, { type, tag, source = '', range }) {
+        if (found !== null || role === 'key' || type !== 'PLAIN' || tag !== undefined || source.length > SCALAR_CHARS_MAX) return;
         const reading = FORMS.find(([form]) => form.test(source))?.[1];
         if (reading !== undefined)
-          found = faultAt(
+          found = violationAt(
             text,
             range?.[0] ?? 0,
             `YAML 1.1 parsers such as PyYAML read this value as ${reading}, unlike its schema: quote or rewrite it`,

@@ -1,10 +1,10 @@
 /** Comments that an import reads: descriptions, and the annotations that state keys, types and values. */
 import { ENTRY_TYPES, type EntryType } from '../contract/model.ts';
-import { textFault } from '../contract/names.ts';
+import { textError } from '../contract/names.ts';
 import { isSecretKey } from '../contract/secrets.ts';
 import type { OnNote, ParsedEntry } from './entry.ts';
 
-const MARK = '# confman: ';
+const ANNOTATION_PREFIX = '# confman: ';
 /** Start of an export's warning about a value. */
 export const WARNING = '# The next value is read otherwise by ';
 /** The same as in `lib/contract/schemas/common.ts`, which browsers do not load. */
@@ -12,12 +12,12 @@ const DESCRIPTION_CHARS_MAX = 2000;
 /** Matches a commented-out assignment or a shebang. */
 const CODE = /^(?:export\s+)?[\w./-]+\s*=|^!/;
 
-const ANY_MARK = /^\s*(?:#|;|\/\/) confman: (?=\{)/;
+const ANY_ANNOTATION = /^\s*(?:#|;|\/\/) confman: (?=\{)/;
 const INVALID = `this annotation is ignored: it must be a JSON object, and its type one of ${ENTRY_TYPES.join(', ')}`;
 const MISPLACED = 'this annotation is ignored, because the line below it does not set its key: move, correct or delete it';
 
 /** A comment about the line below it. It contains the value only if the line alone would not reproduce it. */
-export interface Mark {
+export interface Annotation {
   readonly key?: string | undefined;
   /** Name of the variable, if it does not follow from the key. */
   readonly name?: string | undefined;
@@ -30,12 +30,12 @@ export interface Mark {
  * Writes the comments above an entry. A description goes into the annotation if plain comments would not reproduce it. Every annotation has
  * the key, so that it cannot attach to another line when the file is edited.
  */
-export function writeComments(key: string, fields: Mark, description = ''): string {
+export function writeComments(key: string, fields: Annotation, description = ''): string {
   const lines = description.split('\n').map((line) => `# ${line}`);
   const isPlain = !description.includes('\r') && readComments(lines).description === description;
   const content = isPlain || description === '' ? fields : { ...fields, description };
-  const mark = Object.keys(content).length === 0 ? [] : [MARK + inAscii(JSON.stringify({ key, ...content }))];
-  return [...(isPlain ? lines : []), ...mark].map((line) => `${line}\n`).join('');
+  const annotation = Object.keys(content).length === 0 ? [] : [ANNOTATION_PREFIX + inAscii(JSON.stringify({ key, ...content }))];
+  return [...(isPlain ? lines : []), ...annotation].map((line) => `${line}\n`).join('');
 }
 
 /** Escapes what a properties file cannot hold in every encoding. */
@@ -44,22 +44,22 @@ function inAscii(json: string): string {
 }
 
 /** The line that follows comments. */
-interface Below {
+interface NextLine {
   readonly line: number;
   /** Whether this line sets the key of an annotation. */
-  readonly sets: (key: string, mark: Mark) => boolean;
+  readonly sets: (key: string, annotation: Annotation) => boolean;
   readonly onNote: OnNote | undefined;
 }
 
 /** Reads the comments and blank lines before an entry. The prose directly above it is its description. */
-export function readComments(lines: readonly string[], below?: Below): Mark {
-  let mark: Mark = {};
+export function readComments(lines: readonly string[], below?: NextLine): Annotation {
+  let annotation: Annotation = {};
   let prose: string[] = [];
   for (const [at, line] of lines.entries()) {
     const text = line.replace(/^\s*(?:#+|!)/, '').trim();
-    if (line.startsWith(MARK)) {
-      const found = readMark(line.slice(MARK.length));
-      if (found !== null && (found.key === undefined || below?.sets(found.key, found) === true)) mark = found;
+    if (line.startsWith(ANNOTATION_PREFIX)) {
+      const found = readAnnotation(line.slice(ANNOTATION_PREFIX.length));
+      if (found !== null && (found.key === undefined || below?.sets(found.key, found) === true)) annotation = found;
       else {
         below?.onNote?.({ line: below.line - lines.length + at, text: found === null ? INVALID : MISPLACED });
         if (found !== null) prose = [];
@@ -70,19 +70,19 @@ export function readComments(lines: readonly string[], below?: Below): Mark {
   const description = prose.join('\n');
   // Descriptions are never masked, so a comment with a credential must not become one.
   const isUsable =
-    description !== '' && textFault(description, DESCRIPTION_CHARS_MAX) === null && !isSecretKey({ secret: [] }, '', description);
-  return { ...mark, description: mark.description ?? (isUsable ? description : undefined) };
+    description !== '' && textError(description, DESCRIPTION_CHARS_MAX) === null && !isSecretKey({ secret: [] }, '', description);
+  return { ...annotation, description: annotation.description ?? (isUsable ? description : undefined) };
 }
 
 /** Applies the types that annotations state, in formats whose parsers skip comments. */
-export function withMarkedTypes(entries: readonly ParsedEntry[], text: string, onNote: OnNote): readonly ParsedEntry[] {
+export function withAnnotatedTypes(entries: readonly ParsedEntry[], text: string, onNote: OnNote): readonly ParsedEntry[] {
   if (!text.includes(' confman: {')) return entries;
   const lines = text.split('\n');
   return entries.map((entry) => {
     const line = (entry.line ?? 0) - 1;
     const above = lines[line - 1] ?? '';
-    if (!ANY_MARK.test(above)) return entry;
-    const { type, key = entry.key } = readMark(above.replace(ANY_MARK, '')) ?? {};
+    if (!ANY_ANNOTATION.test(above)) return entry;
+    const { type, key = entry.key } = readAnnotation(above.replace(ANY_ANNOTATION, '')) ?? {};
     if (type !== undefined && key === entry.key) return { ...entry, type, explicitType: true };
     onNote({ line, text: type === undefined ? INVALID : MISPLACED });
     return entry;
@@ -90,9 +90,9 @@ export function withMarkedTypes(entries: readonly ParsedEntry[], text: string, o
 }
 
 /** Parses the JSON of an annotation; null if it is not valid. */
-function readMark(json: string): Mark | null {
+function readAnnotation(json: string): Annotation | null {
   try {
-    const { key, name, type, value, description } = JSON.parse(json) as { readonly [field in keyof Mark]?: unknown };
+    const { key, name, type, value, description } = JSON.parse(json) as { readonly [field in keyof Annotation]?: unknown };
     if (type !== undefined && !ENTRY_TYPES.includes(type as EntryType)) return null;
     return {
       key: typeof key === 'string' ? key : undefined,
@@ -109,21 +109,21 @@ function readMark(json: string): Mark | null {
 /**
  * Builds an entry from its line and the comment above it.
  *
- * @param written writes a value as the export does, to detect that the line was edited
+ * @param formatValue writes a value as the export does, to detect that the line was edited
  */
-export function markedEntry(
+export function annotatedEntry(
   line: { readonly key: string; readonly value: string; readonly source: string },
-  mark: Mark,
-  written: (value: string) => string,
+  annotation: Annotation,
+  formatValue: (value: string) => string,
 ): ParsedEntry {
-  const { key, type = 'text', value } = mark;
+  const { key, type = 'text', value } = annotation;
   // An edited line takes precedence over the value in the comment.
-  const untouched = value !== undefined && written(value).replaceAll('\r\n', '\n') === line.source;
+  const untouched = value !== undefined && formatValue(value).replaceAll('\r\n', '\n') === line.source;
   return {
     key: key ?? line.key,
     value: untouched ? value : line.value,
     type,
-    description: mark.description,
-    explicitType: mark.type !== undefined,
+    description: annotation.description,
+    explicitType: annotation.type !== undefined,
   };
 }

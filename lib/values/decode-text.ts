@@ -12,7 +12,7 @@ export interface Decoded {
 
 const UTF8_ADVICE = 'save it as UTF-8';
 /** First bytes of common binary files. */
-const BINARY_STARTS: Readonly<Record<string, string>> = {
+const MAGIC_NUMBERS: Readonly<Record<string, string>> = {
   '1f8b': 'a gzip archive',
   '504b0304': 'a zip archive',
   '89504e47': 'a PNG picture',
@@ -25,19 +25,19 @@ const BINARY_STARTS: Readonly<Record<string, string>> = {
 export function decodeText(bytes: Uint8Array): Decoded {
   const [first, second, third, fourth] = bytes;
   if (first === 0xff && second === 0xfe) {
-    if (bytes.length >= 4 && third === 0 && fourth === 0) return fault(`it is UTF-32: ${UTF8_ADVICE}`);
+    if (bytes.length >= 4 && third === 0 && fourth === 0) return failure(`it is UTF-32: ${UTF8_ADVICE}`);
     return decodeUtf16('utf-16le', bytes);
   }
   if (first === 0xfe && second === 0xff) return decodeUtf16('utf-16be', bytes);
-  if (looksLikeUtf16(bytes)) return fault(`it looks like UTF-16 without a byte order mark: ${UTF8_ADVICE}`);
+  if (looksLikeUtf16(bytes)) return failure(`it looks like UTF-16 without a byte order mark: ${UTF8_ADVICE}`);
   try {
     return { text: new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes), fault: null };
   } catch {
-    return fault(whyNotUtf8(bytes));
+    return failure(whyNotUtf8(bytes));
   }
 }
 
-function fault(detail: string): Decoded {
+function failure(detail: string): Decoded {
   return { text: null, fault: detail };
 }
 
@@ -46,7 +46,7 @@ function decodeUtf16(encoding: 'utf-16le' | 'utf-16be', bytes: Uint8Array): Deco
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
     return { text, fault: `it is UTF-16, as Windows PowerShell writes it: ${UTF8_ADVICE}` };
   } catch {
-    return fault(`it begins like UTF-16 and is damaged: ${UTF8_ADVICE}`);
+    return failure(`it begins like UTF-16 and is damaged: ${UTF8_ADVICE}`);
   }
 }
 
@@ -62,13 +62,13 @@ function looksLikeUtf16(bytes: Uint8Array): boolean {
 
 function whyNotUtf8(bytes: Uint8Array): string {
   const start = hex(bytes.subarray(0, 4));
-  const known = Object.entries(BINARY_STARTS).find(([mark]) => start.startsWith(mark));
+  const known = Object.entries(MAGIC_NUMBERS).find(([mark]) => start.startsWith(mark));
   if (known !== undefined) return `it is ${known[1]}, not text: encode it first, for example as base64`;
   const head = bytes.subarray(0, 4096);
   // Control characters do not occur in text.
   if (head.some((byte) => byte < 0x20 && !(byte >= 0x09 && byte <= 0x0d) && byte !== 0x1b))
     return 'it is not text: encode it first, for example as base64';
-  return `it is not UTF-8 (first seen in line ${oddLine(bytes)}; perhaps Windows-1252 or another code page): ${UTF8_ADVICE}`;
+  return `it is not UTF-8 (first seen in line ${firstInvalidLine(bytes)}; perhaps Windows-1252 or another code page): ${UTF8_ADVICE}`;
 }
 
 function hex(bytes: Uint8Array): string {
@@ -76,9 +76,9 @@ function hex(bytes: Uint8Array): string {
 }
 
 /** Returns the line of the first byte that is not UTF-8. */
-function oddLine(bytes: Uint8Array): number {
+function firstInvalidLine(bytes: Uint8Array): number {
   let [valid, invalid] = [0, bytes.length];
-  const isStart = (length: number): boolean => {
+  const isValidPrefix = (length: number): boolean => {
     try {
       // `stream` accepts a character that is cut off at the end.
       new TextDecoder('utf-8', { fatal: true }).decode(bytes.subarray(0, length), { stream: true });
@@ -89,7 +89,7 @@ function oddLine(bytes: Uint8Array): number {
   };
   while (invalid - valid > 1) {
     const middle = (valid + invalid) >> 1;
-    if (isStart(middle)) valid = middle;
+    if (isValidPrefix(middle)) valid = middle;
     else invalid = middle;
   }
   let line = 1;

@@ -3,13 +3,13 @@ import { ENTRY_TYPES, type EntryType } from '../contract/model.ts';
 import { checkValue } from './check-value.ts';
 import type { DocumentNote, OnNote, ParsedEntry } from './entry.ts';
 import { writeEnv, readEnv } from './env.ts';
-import { type ValueFault, faultAt, isFault } from './fault.ts';
+import { type ValueViolation, violationAt, isViolation } from './fault.ts';
 import { typeOfFile } from './file-type.ts';
 import { jsonEntries } from './json-entries.ts';
 import { withoutComments } from './json.ts';
-import { withMarkedTypes } from './annotations.ts';
-import type { Found } from './importers/types.ts';
-import { plainFault } from './plain-fault.ts';
+import { withAnnotatedTypes } from './annotations.ts';
+import type { FoundSettings } from './importers/types.ts';
+import { plainViolation } from './plain-fault.ts';
 import { propertiesDocuments, readProperties, writeProperties } from './properties.ts';
 import type { Shape } from './shape.ts';
 import { mergeProfiles, SPRING_SHAPE } from './spring.ts';
@@ -37,7 +37,7 @@ export type Parsed =
 /** Key that marks documents written by an export, so that values and types come back unchanged. */
 const DOCUMENT_MARK = 'confman';
 /** Version of the format, written for later readers. */
-const FORM = 1;
+const FORMAT_VERSION = 1;
 
 const OLD_LINE_BREAK = 'parsers of YAML 1.1 read U+0085, U+2028 and U+2029 as line breaks: write them as escapes in double quotes';
 const AS_CONSUL =
@@ -78,19 +78,19 @@ export function formatOfExport(text: string): 'json' | 'yaml' | null {
 }
 
 /** Returns why a document must not be imported, even if it parses; null if it may be. An export may hold encrypted files as values. */
-export function documentFault(source: string, parsed: Parsed): string | null {
-  const fault = unreadableFile(source);
-  if (fault === null || parsed.kind === 'fault') return fault;
-  return parsed.entries.some(({ key, value }) => key !== 'sops' && unreadableFile(value) !== null) ? null : fault;
+export function documentError(source: string, parsed: Parsed): string | null {
+  const error = unreadableFile(source);
+  if (error === null || parsed.kind === 'fault') return error;
+  return parsed.entries.some(({ key, value }) => key !== 'sops' && unreadableFile(value) !== null) ? null : error;
 }
 
 /**
  * Parses a document into entries, whose values are copied from its text.
  *
- * @param how the shape, or only its separator
+ * @param shapeOrSeparator the shape, or only its separator
  */
-export async function parseDocument(format: ImportFormat, source: string, how: Shape | string | null = null): Promise<Parsed> {
-  const shape = how === null || typeof how === 'string' ? { separator: how } : how;
+export async function parseDocument(format: ImportFormat, source: string, shapeOrSeparator: Shape | string | null = null): Promise<Parsed> {
+  const shape = shapeOrSeparator === null || typeof shapeOrSeparator === 'string' ? { separator: shapeOrSeparator } : shapeOrSeparator;
   const text = withPlainLines(source.replace(/^\ufeff/, ''));
   const notes: DocumentNote[] = [];
   const onNote: OnNote = (note) => void notes.push(note);
@@ -103,7 +103,7 @@ export async function parseDocument(format: ImportFormat, source: string, how: S
   const isFlattened = typeof shape.separator === 'string' && ['json', 'yaml', 'toml'].includes(format);
   const collision = isFlattened ? collisionOf(parsed.entries) : null;
   if (collision !== null) return collision;
-  const entries = format === 'env' || format === 'properties' ? parsed.entries : withMarkedTypes(parsed.entries, text, onNote);
+  const entries = format === 'env' || format === 'properties' ? parsed.entries : withAnnotatedTypes(parsed.entries, text, onNote);
   return { ...parsed, entries, ...(notes.length === 0 ? {} : { notes }) };
 }
 
@@ -132,11 +132,11 @@ async function parseText(format: ImportFormat, text: string, shape: Shape, onNot
       return parseJson(text, shape, onNote);
     case 'yaml': {
       const offset = text.search(/[\u0085\u2028\u2029]/);
-      if (offset >= 0) onNote({ line: faultAt(text, offset, '').line, text: OLD_LINE_BREAK });
+      if (offset >= 0) onNote({ line: violationAt(text, offset, '').line, text: OLD_LINE_BREAK });
       if (profiles === undefined) return parseYaml(text, shape, onNote);
       const documents = (await import('./yaml-entries.ts')).yamlDocuments(text, { ...SPRING_SHAPE, springProfiles: profiles });
       if (documents === null) return NO_MAP;
-      return isFault(documents) ? faultOf(documents) : attempt(() => mergeProfiles(documents, profiles, onNote));
+      return isViolation(documents) ? failureOf(documents) : attempt(() => mergeProfiles(documents, profiles, onNote));
     }
     case 'ini': {
       const { readIni } = await import('./ini/ini.ts');
@@ -154,7 +154,7 @@ function withPlainLines(text: string): string {
   return text.includes('\n') ? text.replaceAll('\r\n', '\n') : text.replaceAll('\r', '\n');
 }
 
-function faultOf({ line, column, detail }: ValueFault): Parsed {
+function failureOf({ line, column, detail }: ValueViolation): Parsed {
   return { kind: 'fault', message: `line ${line}, column ${column}: ${detail}` };
 }
 
@@ -167,11 +167,11 @@ function attempt(read: () => readonly ParsedEntry[]): Parsed {
 }
 
 async function parseJson(source: string, shape: Shape, onNote: OnNote): Promise<Parsed> {
-  const text = plainFault('json', source) === null ? source : withoutComments(source);
-  const fault = plainFault('json', text);
-  if (fault !== null) return faultOf(fault);
+  const text = plainViolation('json', source) === null ? source : withoutComments(source);
+  const error = plainViolation('json', text);
+  if (error !== null) return failureOf(error);
   const content: unknown = JSON.parse(text);
-  const known = fromExport(content) ?? (await fromAnswer(content, text, onNote));
+  const known = fromExport(content) ?? (await fromApiOutput(content, text, onNote));
   if (known !== null) return known;
   const entries = jsonEntries(text, shape);
   return entries === null ? NO_MAP : { kind: 'entries', entries };
@@ -181,31 +181,31 @@ async function parseYaml(text: string, shape: Shape, onNote: OnNote): Promise<Pa
   const { yamlData, yamlEntries } = await import('./yaml-entries.ts');
   const entries = yamlEntries(text, shape);
   if (entries === null) return NO_MAP;
-  if (isFault(entries) && /^kind: *(?:ConfigMap|Secret)\b/m.test(text)) {
+  if (isViolation(entries) && /^kind: *(?:ConfigMap|Secret)\b/m.test(text)) {
     // Manifests often have several documents, which other maps may not have.
     const { readKubernetes } = await import('./importers/api-output.ts');
     const found = readFound(() => readKubernetes(text));
     if (found !== null) return entriesOf(found);
   }
-  if (isFault(entries)) return faultOf(entries);
+  if (isViolation(entries)) return failureOf(entries);
   const keys = new Set(entries.map(({ key }) => key));
   const content = keys.has(DOCUMENT_MARK) || keys.has('apiVersion') ? yamlData(text) : null;
-  return fromExport(content) ?? (await fromAnswer(content, text, onNote)) ?? { kind: 'entries', entries };
+  return fromExport(content) ?? (await fromApiOutput(content, text, onNote)) ?? { kind: 'entries', entries };
 }
 
 /** Parses the API output of another system, each setting with its path; null if the content is not one. */
-async function fromAnswer(content: unknown, text: string, onNote: OnNote): Promise<Parsed | null> {
+async function fromApiOutput(content: unknown, text: string, onNote: OnNote): Promise<Parsed | null> {
   if (typeof content !== 'object' || content === null) return null;
-  const { readAnswer } = await import('./importers/api-output.ts');
-  const answer = readAnswer(content, text);
-  if (answer === null) return null;
+  const { readApiOutput: readAnswer } = await import('./importers/api-output.ts');
+  const output = readAnswer(content, text);
+  if (output === null) return null;
   // Secret managers export lists of the same shape, with plain values.
-  if (answer.system === 'Consul') onNote({ text: AS_CONSUL });
-  return entriesOf(answer.found);
+  if (output.system === 'Consul') onNote({ text: AS_CONSUL });
+  return entriesOf(output.found);
 }
 
 /** Returns what a reader finds; null if it cannot read the text. */
-function readFound(read: () => Found): Found | null {
+function readFound(read: () => FoundSettings): FoundSettings | null {
   try {
     return read();
   } catch {
@@ -213,7 +213,7 @@ function readFound(read: () => Found): Found | null {
   }
 }
 
-async function entriesOf({ settings, refused }: Found): Promise<Parsed> {
+async function entriesOf({ settings, refused }: FoundSettings): Promise<Parsed> {
   const entries: ParsedEntry[] = refused.map(({ at, text: fault }) => ({ key: at, value: '', type: 'text', fault }));
   for (const { path, value, type } of settings)
     entries.push({ key: path, value, type: type ?? (await typeOfFile(path, value, checkValue)).type, explicitType: type !== null });
@@ -244,7 +244,7 @@ export function writeDocument(format: TransferFormat, namespace: string, entries
   switch (format) {
     case 'json': {
       const content = {
-        [DOCUMENT_MARK]: FORM,
+        [DOCUMENT_MARK]: FORMAT_VERSION,
         namespace,
         entries: entries.map(({ key, type, description, value }) => ({ key, type, description, value })),
       };
@@ -256,7 +256,7 @@ export function writeDocument(format: TransferFormat, namespace: string, entries
           `  - key: ${yamlString(key, null)}\n    type: ${type}\n${description === undefined ? '' : `    description: ${yamlString(description, null)}\n`}    value: ${yamlString(value, 6)}\n`,
       );
       const list = items.length === 0 ? ' []\n' : `\n${items.join('')}`;
-      return `${DOCUMENT_MARK}: ${FORM}\nnamespace: ${yamlString(namespace, null)}\nentries:${list}`;
+      return `${DOCUMENT_MARK}: ${FORMAT_VERSION}\nnamespace: ${yamlString(namespace, null)}\nentries:${list}`;
     }
     case 'env':
       return writeEnv(entries);

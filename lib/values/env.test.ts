@@ -159,26 +159,28 @@ describe('writing .env', () => {
     const text = writeEnv(all);
     const file = join(directory, 'all.env');
     writeFileSync(file, text);
-    const said = (who: string): ReadonlySet<string> =>
+    const warnedKeys = (program: string): ReadonlySet<string> =>
       new Set(
         [...text.matchAll(/^# The next value is read otherwise by (.*)\.\n(?:#.*\n)?(\w+)=/gm)].flatMap(([, whom = '', name = '']) =>
-          whom.includes(who) ? [name] : [],
+          whom.includes(program) ? [name] : [],
         ),
       );
-    const wanted = (except: ReadonlySet<string>): unknown =>
+    const expected = (except: ReadonlySet<string>): unknown =>
       Object.fromEntries(all.filter(({ key }) => !except.has(key)).map((each) => [each.key, each.value]));
-    const kept = (found: Readonly<Record<string, string | undefined>>, except: ReadonlySet<string>): unknown =>
+    const actual = (found: Readonly<Record<string, string | undefined>>, except: ReadonlySet<string>): unknown =>
       Object.fromEntries(Object.entries(found).filter(([name]) => /^V\d+$/.test(name) && !except.has(name)));
     const printed = (command: string, args: readonly string[]): Record<string, string> =>
       JSON.parse(execFileSync(command, args, { env: { ...process.env }, encoding: 'utf8' })) as Record<string, string>;
     const print = 'process.stdout.write(JSON.stringify(process.env))';
 
     expect(
-      kept(printed('bash', ['--norc', '-c', 'set -a; . "$1"; exec "$2" -e "$3"', 'bash', file, process.execPath, print]), new Set()),
-    ).toEqual(wanted(new Set()));
-    expect(kept(printed(process.execPath, [`--env-file=${file}`, '-e', print]), said('Node.js'))).toEqual(wanted(said('Node.js')));
-    expect(kept(parseDotenv(text), said('dotenv'))).toEqual(wanted(said('dotenv')));
-    expect(said('Node.js').size).toBeLessThan(all.length / 5);
+      actual(printed('bash', ['--norc', '-c', 'set -a; . "$1"; exec "$2" -e "$3"', 'bash', file, process.execPath, print]), new Set()),
+    ).toEqual(expected(new Set()));
+    expect(actual(printed(process.execPath, [`--env-file=${file}`, '-e', print]), warnedKeys('Node.js'))).toEqual(
+      expected(warnedKeys('Node.js')),
+    );
+    expect(actual(parseDotenv(text), warnedKeys('dotenv'))).toEqual(expected(warnedKeys('dotenv')));
+    expect(warnedKeys('Node.js').size).toBeLessThan(all.length / 5);
   });
 
   test('round-trips exactly', () => {

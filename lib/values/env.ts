@@ -1,8 +1,8 @@
 /** Reads and writes `.env` files as shells, Node.js, dotenv and Compose do. Where these disagree, a value is never cut or executed. */
 import type { OnNote, ParsedEntry } from './entry.ts';
 import { type Expanded, expandReferences } from './env-references.ts';
-import { type Mark, WARNING, markedEntry, readComments, writeComments } from './annotations.ts';
-import { isSection, sectionFault } from './whole-file.ts';
+import { type Annotation, WARNING, annotatedEntry, readComments, writeComments } from './annotations.ts';
+import { isSection, sectionError } from './whole-file.ts';
 
 const NAME = /[^\S\n]*(?:export[^\S\n]+)?(\w[\w.\-/]*)[^\S\n]*=/y;
 const BLANK = /[^\S\n]*/y;
@@ -36,7 +36,7 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
     else if (EXPORT.test(first)) comments.push('#');
     else {
       const name = lengthOf(NAME, text, at);
-      if (name === 0) throw new Error(isSection(first) ? sectionFault(line) : `line ${line} is not NAME=value`);
+      if (name === 0) throw new Error(isSection(first) ? sectionError(line) : `line ${line} is not NAME=value`);
       const found = readValue(text, at + name, line);
       end = endOfLine(text, found.end);
       const key = /\w[\w.\-/]*(?=[^\S\n]*=$)/.exec(text.slice(at, at + name))?.[0] ?? '';
@@ -45,9 +45,13 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
       const isDetached = value !== '' && /\S=\s$/.test(text.slice(at, at + name + 1));
       const differs = isDetached || found.isLoose === true || found.pieces.some(shellDiffers);
       const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : differs ? SHELL_DIFFERS : undefined;
-      const mark = readComments(comments, { line, onNote, sets: (marked, each) => exportsAs(marked, each, key, variables) });
+      const annotation = readComments(comments, {
+        line,
+        onNote,
+        sets: (annotatedKey, each) => exportsAs(annotatedKey, each, key, variables),
+      });
       variables.set(key, value);
-      const entry = markedEntry({ key, value, source: text.slice(at + name, found.end) }, mark, quoted);
+      const entry = annotatedEntry({ key, value, source: text.slice(at + name, found.end) }, annotation, quoted);
       const expands = found.pieces.flatMap(referencesIn).flatMap((used) => keys.get(used) ?? []);
       keys.set(key, entry.key);
       entries.push({ ...entry, line, note, ...(expands.length === 0 ? {} : { expands }) });
@@ -64,8 +68,8 @@ function referencesIn({ quote, text }: Piece): readonly string[] {
 }
 
 /** Whether an export writes a key as the variable `name`. */
-function exportsAs(key: string, mark: Mark, name: string, above: ReadonlyMap<string, string>): boolean {
-  if (mark.name !== undefined) return mark.name === name;
+function exportsAs(key: string, annotation: Annotation, name: string, above: ReadonlyMap<string, string>): boolean {
+  if (annotation.name !== undefined) return annotation.name === name;
   const plain = plainName(key);
   // Earlier exports did not record numbered names. Such a name follows the variable that has taken the plain one.
   return name === plain || name === key || (name.replace(/_\d+$/, '') === plain && (plain === '_' || above.has(plain)));
@@ -100,7 +104,7 @@ interface Piece {
   readonly text: string;
 }
 
-interface Found {
+interface ScannedValue {
   readonly pieces: readonly Piece[];
   /** Offset after the value. */
   readonly end: number;
@@ -108,7 +112,7 @@ interface Found {
   readonly isLoose?: boolean;
 }
 
-function readValue(text: string, from: number, line: number): Found {
+function readValue(text: string, from: number, line: number): ScannedValue {
   const start = from + lengthOf(BLANK, text, from);
   const quote = text[start] ?? '';
   if (!QUOTES.includes(quote)) return bareValue(text, from);
@@ -127,7 +131,7 @@ function readValue(text: string, from: number, line: number): Found {
   );
 }
 
-function bareValue(text: string, from: number): Found {
+function bareValue(text: string, from: number): ScannedValue {
   const end = endOfLine(text, from);
   const value = text
     .slice(from, end)
@@ -140,7 +144,7 @@ function bareValue(text: string, from: number): Found {
  * Reads a quoted value. A quote after a backslash belongs to the value. Only at the end of a line may it close the value: `'C:\'` is a
  * folder.
  */
-function quotedValue(text: string, start: number, quote: string): Found | null {
+function quotedValue(text: string, start: number, quote: string): ScannedValue | null {
   let last: number | null = null;
   for (let at = start + 1; at < text.length; at += 1) {
     const escaped = text[at] === '\\' && text[at + 1] === quote;
@@ -155,12 +159,12 @@ function quotedValue(text: string, start: number, quote: string): Found | null {
   return last === null ? null : between(text, start, last, quote);
 }
 
-function between(text: string, start: number, end: number, quote: string): Found {
+function between(text: string, start: number, end: number, quote: string): ScannedValue {
   return { pieces: [{ quote, text: text.slice(start + 1, end) }], end: end + 1 };
 }
 
 /** Reads one word of a shell, made of quoted and unquoted pieces; null if there is none. */
-function joinedValue(text: string, start: number): Found | null {
+function joinedValue(text: string, start: number): ScannedValue | null {
   const part = /'([^']*)'|"((?:[^"\\]|\\[^])*)"|\\([^\n])|([^\s'"\\#;&|<>()][^\s'"\\;&|<>()]*)/y;
   const pieces: Piece[] = [];
   let end = start;
@@ -207,23 +211,23 @@ function plainName(key: string): string {
 function freeName(key: string, taken: Set<string>): string {
   const plain = plainName(key);
   let name = plain;
-  for (let again = 2; taken.has(name); again += 1) name = `${plain}_${again}`;
+  for (let suffix = 2; taken.has(name); suffix += 1) name = `${plain}_${suffix}`;
   taken.add(name);
   return name;
 }
 
 function variable({ key, type, value, description }: ParsedEntry, name: string): string {
   const line = `${name}=${quoted(value)}\n`;
-  const back = readEnv(line)[0]?.value === value;
-  const mark = {
+  const roundTrips = readEnv(line)[0]?.value === value;
+  const annotation = {
     ...(name === key ? {} : { key }),
     ...(name === plainName(key) ? {} : { name }),
     ...(type === 'text' ? {} : { type }),
-    ...(back ? {} : { value }),
+    ...(roundTrips ? {} : { value }),
   };
   const except = misreaders(value);
   const note = except.length === 0 ? '' : `${WARNING}${except.join(', ')}.\n`;
-  return `${note}${writeComments(key, mark, description)}${line}`;
+  return `${note}${writeComments(key, annotation, description)}${line}`;
 }
 
 /** Quotes a value so that most programs read it unchanged and no shell executes it. */

@@ -1,5 +1,5 @@
 /** An error in a text, and its position. */
-export interface ValueFault {
+export interface ValueViolation {
   readonly detail: string;
   /** Line and column, counted from 1. */
   readonly line: number;
@@ -9,16 +9,16 @@ export interface ValueFault {
 }
 
 /** An error in a text whose line and column are not computed yet. */
-export interface TextFault {
+export interface TextViolation {
   readonly offset: number;
   readonly detail: string;
 }
 
-export function isFault(found: object | null): found is ValueFault {
-  return found !== null && 'detail' in found;
+export function isViolation(result: object | null): result is ValueViolation {
+  return result !== null && 'detail' in result;
 }
 
-export function faultAt(text: string, at: number, detail: string): ValueFault {
+export function violationAt(text: string, at: number, detail: string): ValueViolation {
   const offset = Math.max(0, Math.min(at, text.length));
   let line = 1;
   let lineStart = 0;

@@ -1,17 +1,17 @@
 /** Determines the type of a file that becomes one entry. */
 import type { EntryType } from '../contract/model.ts';
-import type { ValueFault } from './fault.ts';
+import type { ValueViolation } from './fault.ts';
 
 /** Files and folders that tools and systems create and that are never configuration. */
-const LEFT_OUT: ReadonlySet<string> = new Set(
+const IGNORED_NAMES: ReadonlySet<string> = new Set(
   '.git .gitattributes .gitignore .gitkeep .gitmodules .github .hg .svn .idea .terraform .vscode .DS_Store __MACOSX Thumbs.db desktop.ini'.split(
     ' ',
   ),
 );
 
-export function isLeftOut(name: string): boolean {
+export function isIgnoredName(name: string): boolean {
   // A file system without the attributes of macOS has them in a file of their own, `._name`.
-  return LEFT_OUT.has(name) || name.startsWith('._');
+  return IGNORED_NAMES.has(name) || name.startsWith('._');
 }
 
 /** Returns the type that a file name suggests. The content may not fit it. */
@@ -37,12 +37,15 @@ export interface FileType {
 export async function typeOfFile(
   name: string,
   text: string,
-  judge: (type: EntryType, value: string) => Promise<ValueFault | null> | ValueFault | null,
+  validate: (type: EntryType, value: string) => Promise<ValueViolation | null> | ValueViolation | null,
 ): Promise<FileType> {
   const type = typeOfName(name);
   const value = valueOfFile(type, text);
-  const fault = await judge(type, value);
-  if (fault !== null)
-    return { type: 'text', note: `not valid ${type} (line ${fault.line}, column ${fault.column}: ${fault.detail}), so it is kept as text` };
+  const violation = await validate(type, value);
+  if (violation !== null)
+    return {
+      type: 'text',
+      note: `not valid ${type} (line ${violation.line}, column ${violation.column}: ${violation.detail}), so it is kept as text`,
+    };
   return { type, note: value === text ? null : 'stored without its byte order mark, which JSON does not allow' };
 }

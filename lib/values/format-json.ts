@@ -10,7 +10,7 @@ export function formatJson(text: string): string | null {
   const parts: string[] = [];
   let level = 0;
   let before: JsonTokenKind | null = null;
-  const fault = readJson(text, (kind, start, end) => {
+  const violation = readJson(text, (kind, start, end) => {
     const empty = CLOSING.has(kind) && (before === '{' || before === '[');
     if (CLOSING.has(kind)) level -= 1;
     const breaks = before === ',' || before === '{' || before === '[' || CLOSING.has(kind);
@@ -20,7 +20,7 @@ export function formatJson(text: string): string | null {
     if (kind === '{' || kind === '[') level += 1;
     before = kind;
   });
-  return fault === null ? `${parts.join('')}\n` : null;
+  return violation === null ? `${parts.join('')}\n` : null;
 }
 
 /** A member of an object or an item of an array, as its source text. */
@@ -43,7 +43,7 @@ export function jsonChildren(text: string): readonly JsonMember[] | null {
   let level = 0;
   let name: string | null = null;
   let valueStart = -1;
-  const fault = readJson(text, (kind, start, end) => {
+  const violation = readJson(text, (kind, start, end) => {
     if (CLOSING.has(kind)) level -= 1;
     if (level === 1 && kind === 'name') name = JSON.parse(text.slice(start, end)) as string;
     else if (level === 1 && kind !== ':' && kind !== ',') {
@@ -55,5 +55,5 @@ export function jsonChildren(text: string): readonly JsonMember[] | null {
     }
     if (kind === '{' || kind === '[') level += 1;
   });
-  return fault === null ? members : null;
+  return violation === null ? members : null;
 }

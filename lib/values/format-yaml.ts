@@ -1,6 +1,6 @@
 /** Formats YAML: only indentation and the spaces between tokens and at line ends change. */
 import { type CST, isScalar, visit } from 'yaml';
-import { isFault } from './fault.ts';
+import { isViolation } from './fault.ts';
 import { composeYaml, parseYaml } from './yaml.ts';
 
 const STEP = 2;
@@ -23,7 +23,7 @@ function withItsLineEnds(source: string): string | null {
 function layOut(text: string): string | null {
   const tokens = parseYaml(text);
   const before = contentOf(text);
-  if (isFault(tokens) || before === null) return null;
+  if (isViolation(tokens) || before === null) return null;
   const printer = new Printer();
   for (const token of tokens) printer.token(token, 0);
   const printed = printer.text();
@@ -40,7 +40,7 @@ function withoutSpace(text: string): string {
 /** Returns all scalars, tags and anchors with their structure as one text, to compare two documents; null when the text is not YAML. */
 function contentOf(text: string): string | null {
   const documents = composeYaml(text);
-  if (isFault(documents)) return null;
+  if (isViolation(documents)) return null;
   const parts: unknown[] = [];
   for (const document of documents) {
     visit(document, (key, node, path) => {
@@ -77,9 +77,9 @@ class Printer {
   token(token: CST.Token, start: number, parent = start): void {
     switch (token.type) {
       case 'document':
-        this.#marks(token.start, start);
+        this.#sourceTokens(token.start, start);
         if (token.value !== undefined) this.token(token.value, start);
-        this.#marks(token.end, start);
+        this.#sourceTokens(token.end, start);
         return;
       case 'doc-end':
       case 'alias':
@@ -87,7 +87,7 @@ class Printer {
       case 'single-quoted-scalar':
       case 'double-quoted-scalar':
         this.#flowScalar(token.source, start, parent + STEP);
-        this.#marks(token.end, start);
+        this.#sourceTokens(token.end, start);
         return;
       case 'block-scalar':
         this.#blockScalar(token, parent);
@@ -104,34 +104,34 @@ class Printer {
         this.#put(token.source, 0);
         return;
       default:
-        this.#mark(token, start);
+        this.#sourceToken(token, start);
     }
   }
 
   #block(block: CST.BlockMap | CST.BlockSequence, indent: number): void {
     for (const { start, key, sep, value } of block.items) {
-      this.#marks(start, indent);
+      this.#sourceTokens(start, indent);
       if (key) this.token(key, indent);
       const valueMark = sep?.findIndex(({ type }) => type === 'map-value-ind') ?? -1;
-      this.#marks(sep?.slice(0, valueMark + 1), indent);
+      this.#sourceTokens(sep?.slice(0, valueMark + 1), indent);
       // A list may be in the same column as its key.
       const level = block.type === 'block-map' && value?.type === 'block-seq' && value.indent === block.indent ? indent : indent + STEP;
-      this.#marks(sep?.slice(valueMark + 1), level);
+      this.#sourceTokens(sep?.slice(valueMark + 1), level);
       if (value) this.token(value, level, indent);
     }
   }
 
   #flow(flow: CST.FlowCollection, column: number): void {
     const indent = this.#line === '' ? column : indentOf(this.#line);
-    this.#mark(flow.start, indent);
+    this.#sourceToken(flow.start, indent);
     const inner = indent + STEP;
     for (const { start, key, sep, value } of flow.items) {
-      this.#marks(start, inner);
+      this.#sourceTokens(start, inner);
       if (key) this.token(key, inner);
-      this.#marks(sep, inner);
+      this.#sourceTokens(sep, inner);
       if (value) this.token(value, inner);
     }
-    this.#marks(flow.end, indent);
+    this.#sourceTokens(flow.end, indent);
   }
 
   /** Writes a scalar of several lines. Its line breaks are folded, so the indentation of later lines may change. */
@@ -152,19 +152,19 @@ class Printer {
     const header = props.map((prop) => (prop.type === 'block-scalar-header' ? prop.source : '')).join('');
     const first = lines.find((line) => /[^ \r]/.test(line)) ?? '';
     const explicit = /[1-9]/.exec(header)?.[0];
-    const before = explicit === undefined ? indentOf(first) : old + Number(explicit);
-    const now = explicit === undefined ? indent + STEP : indent + Number(explicit);
+    const oldIndent = explicit === undefined ? indentOf(first) : old + Number(explicit);
+    const newIndent = explicit === undefined ? indent + STEP : indent + Number(explicit);
     for (const [at, line] of lines.entries()) {
       if (at > 0) this.#lines.push(this.#line);
-      this.#line = /^ *$/.test(line) && line.length <= before ? '' : ' '.repeat(now) + line.slice(before);
+      this.#line = /^ *$/.test(line) && line.length <= oldIndent ? '' : ' '.repeat(newIndent) + line.slice(oldIndent);
     }
   }
 
-  #marks(tokens: readonly SourceToken[] | undefined, indent: number): void {
-    for (const token of tokens ?? []) this.#mark(token, indent);
+  #sourceTokens(tokens: readonly SourceToken[] | undefined, indent: number): void {
+    for (const token of tokens ?? []) this.#sourceToken(token, indent);
   }
 
-  #mark({ type, source }: SourceToken, indent: number): void {
+  #sourceToken({ type, source }: SourceToken, indent: number): void {
     if (type === 'newline') this.#break();
     else if (type === 'space') this.#space = source;
     else this.#put(source, type === 'doc-start' ? 0 : indent, type === 'comment');

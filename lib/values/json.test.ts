@@ -17,8 +17,8 @@ describe('reading JSON', () => {
     const damaged = fc
       .tuple(fc.json(), fc.nat(), fc.constantFrom('', ',', '"', '{', ']', 'x', '\\', '0', '\n', ':', '-', '\u00a0', '\u007f', '\ud800'))
       .map(([text, at, put]) => {
-        const place = at % (text.length + 1);
-        return text.slice(0, place) + put + text.slice(put === '' ? place + 1 : place);
+        const position = at % (text.length + 1);
+        return text.slice(0, position) + put + text.slice(put === '' ? position + 1 : position);
       });
     fc.assert(
       fc.property(fc.oneof(fc.json({ maxDepth: 5 }), damaged), (text) => {

@@ -2,7 +2,7 @@
  * Parses JSON (RFC 8259) by its source text, to find the position of an error and the tokens. `JSON.parse` gives neither, and rounds
  * numbers.
  */
-import type { TextFault } from './fault.ts';
+import type { TextViolation } from './fault.ts';
 
 export type JsonTokenKind = '{' | '}' | '[' | ']' | ',' | ':' | 'name' | 'string' | 'literal';
 
@@ -27,10 +27,10 @@ const FOREIGN_WORD = /^(?:yes|no|on|off|true|false|null|none|nil|undefined|nan|[
 type Expectation = 'value' | 'value-or-end' | 'name' | 'name-or-end' | 'colon' | 'comma-or-end' | 'nothing';
 
 /** Returns the first error of a text that should be one JSON document; null for valid JSON. Nesting does not use the stack. */
-export function readJson(text: string, onToken?: OnJsonToken): TextFault | null {
-  const reader = new Reader(text, onToken ?? (() => undefined));
-  while (reader.fault === null && !reader.done) reader.step();
-  return reader.fault;
+export function readJson(text: string, onToken?: OnJsonToken): TextViolation | null {
+  const scanner = new JsonScanner(text, onToken ?? (() => undefined));
+  while (scanner.violation === null && !scanner.done) scanner.step();
+  return scanner.violation;
 }
 
 const STRING_OR_COMMENT = /"[^"\\]*(?:\\[^][^"\\]*)*"|\/\/.*|\/\*[^]*?\*\//g;
@@ -45,13 +45,13 @@ export function withoutComments(text: string): string {
   return text.replaceAll(STRING_OR_COMMENT, blank).replaceAll(STRING_OR_LAST_COMMA, blank);
 }
 
-class Reader {
+class JsonScanner {
   readonly #text: string;
   readonly #onToken: OnJsonToken;
   readonly #open: (']' | '}')[] = [];
   #expected: Expectation = 'value';
   #at = 0;
-  fault: TextFault | null = null;
+  violation: TextViolation | null = null;
   done = false;
 
   constructor(text: string, onToken: OnJsonToken) {
@@ -76,7 +76,7 @@ class Reader {
         this.#fail('nothing may follow the value');
         return;
       case 'colon':
-        if (character === ':') this.#mark(':', 'value');
+        if (character === ':') this.#punctuation(':', 'value');
         else this.#fail('a ":" is missing after the name');
         return;
       case 'name':
@@ -109,14 +109,14 @@ class Reader {
   #commaOrEnd(character: string): void {
     const closing = this.#open.at(-1) ?? ']';
     if (character === closing) this.#close(closing);
-    else if (character === ',') this.#mark(',', closing === ']' ? 'value' : 'name');
+    else if (character === ',') this.#punctuation(',', closing === ']' ? 'value' : 'name');
     else this.#fail(`a "," or "${closing}" is missing`);
   }
 
   #value(character: string): void {
     if (character === '{' || character === '[') {
       this.#open.push(character === '{' ? '}' : ']');
-      this.#mark(character, character === '{' ? 'name-or-end' : 'value-or-end');
+      this.#punctuation(character, character === '{' ? 'name-or-end' : 'value-or-end');
     } else if (character === '"') {
       this.#string('string', this.#afterValue());
     } else if (character === ']' && this.#open.at(-1) === ']') {
@@ -125,11 +125,11 @@ class Reader {
     } else {
       const length = this.#length(NUMBER, this.#at) || this.#length(WORD, this.#at);
       if (length > 0) this.#take('literal', length, this.#afterValue());
-      else this.#fail(this.#strangeValue(character));
+      else this.#fail(this.#invalidValueMessage(character));
     }
   }
 
-  #strangeValue(character: string): string {
+  #invalidValueMessage(character: string): string {
     if (character === '\ufeff') return 'JSON has no byte order mark in front: save it as UTF-8 without one';
     const length = this.#length(LOOSE_WORD, this.#at);
     if (length === 0) return 'a value is missing';
@@ -163,14 +163,14 @@ class Reader {
 
   #close(closing: ']' | '}'): void {
     this.#open.pop();
-    this.#mark(closing, this.#afterValue());
+    this.#punctuation(closing, this.#afterValue());
   }
 
   #afterValue(): Expectation {
     return this.#open.length === 0 ? 'nothing' : 'comma-or-end';
   }
 
-  #mark(kind: JsonTokenKind, next: Expectation): void {
+  #punctuation(kind: JsonTokenKind, next: Expectation): void {
     this.#take(kind, 1, next);
   }
 
@@ -187,6 +187,6 @@ class Reader {
   }
 
   #fail(detail: string): void {
-    this.fault = { offset: this.#at, detail };
+    this.violation = { offset: this.#at, detail };
   }
 }

@@ -2,7 +2,7 @@
 import { isAlias, isMap, isNode, isScalar, isSeq } from 'yaml';
 import type { EntryType } from '../contract/model.ts';
 import { hasCredential, hasSecretName, secretFinder } from '../contract/secrets.ts';
-import { isFault } from './fault.ts';
+import { isViolation } from './fault.ts';
 import { composeYaml } from './yaml.ts';
 
 const MASK = '********';
@@ -32,7 +32,7 @@ const textOf = (node: unknown): string => (isScalar(node) ? (typeof node.value =
 /** Returns null for anything but JSON and YAML. Both are read as YAML, which keeps the position of every field. */
 function fieldsOf(type: EntryType, value: string): readonly Field[] | null {
   const documents = (type === 'json' || type === 'yaml') && value.length <= CHARS_MAX ? composeYaml(value) : null;
-  if (documents === null || isFault(documents)) return null;
+  if (documents === null || isViolation(documents)) return null;
   const fields: Field[] = [];
   const walk = (node: unknown, path: string, name: string, isInSecret: boolean): void => {
     const text = textOf(node);
@@ -74,14 +74,16 @@ function replaced(value: string, fields: readonly Field[], maskOf: (field: Field
  * as in a comment or behind an alias: the caller then masks everything.
  */
 export function maskFields(before: Version, after: Version): MaskedPair | null {
-  const [old, young] = [before, after].map((version) => (typeof version?.value === 'string' ? fieldsOf(version.type, version.value) : []));
-  if (!old || !young) return null;
-  const secrets = [...old, ...young].filter(({ isSecret }) => isSecret);
+  const [oldFields, newFields] = [before, after].map((version) =>
+    typeof version?.value === 'string' ? fieldsOf(version.type, version.value) : [],
+  );
+  if (!oldFields || !newFields) return null;
+  const secrets = [...oldFields, ...newFields].filter(({ isSecret }) => isSecret);
   if (secrets.length === 0 || secrets.some((field) => field.isAlias)) return null;
   const [paths, texts] = [new Set(secrets.map(({ path }) => path)), new Set(secrets.map(({ text }) => text))];
   const containsSecret = secretFinder([...texts]);
   const isHidden = ({ path, text }: Field): boolean => paths.has(path) || texts.has(text) || containsSecret(text);
-  const previous = new Map(old.map(({ path, text }) => [path, text]));
+  const previous = new Map(oldFields.map(({ path, text }) => [path, text]));
   const maskOf = ({ path, text }: Field): string => ((previous.get(path) ?? text) === text ? MASK : `${MASK} (changed)`);
   const mask = (version: Version, fields: readonly Field[]): string | null | undefined => {
     if (typeof version?.value !== 'string') return null;
@@ -90,6 +92,6 @@ export function maskFields(before: Version, after: Version): MaskedPair | null {
     // The name of a group of fields, such as `"secret": {`, is no credential.
     return hasCredential(rest.replaceAll(/[{[]/g, ',')) || containsSecret(rest) ? undefined : replaced(version.value, hidden, maskOf);
   };
-  const pair = [mask(before, old), mask(after, young)] as const;
+  const pair = [mask(before, oldFields), mask(after, newFields)] as const;
   return pair[0] === undefined || pair[1] === undefined ? null : { before: pair[0], after: pair[1] };
 }

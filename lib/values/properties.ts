@@ -1,7 +1,7 @@
 /** Reads and writes `.properties` files as `java.util.Properties` does. */
 import type { OnNote, ParsedEntry } from './entry.ts';
-import { markedEntry, readComments, writeComments } from './annotations.ts';
-import { documentsFault, isSection, sectionFault } from './whole-file.ts';
+import { annotatedEntry, readComments, writeComments } from './annotations.ts';
+import { multiDocumentError, isSection, sectionError } from './whole-file.ts';
 
 const BLANK = /^[ \t\f]*/;
 /** Matches the key, up to the first separator without a backslash before it, and the separator. */
@@ -13,7 +13,7 @@ const CONTROLS: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', 
 /** @throws Error naming the first invalid line, or if there are several documents */
 export function readProperties(source: string, onNote?: OnNote): readonly ParsedEntry[] {
   const documents = propertiesDocuments(source, onNote);
-  if (documents.length > 1) throw new Error(documentsFault(documents.length, source));
+  if (documents.length > 1) throw new Error(multiDocumentError(documents.length, source));
   return documents[0] ?? [];
 }
 
@@ -38,11 +38,13 @@ export function propertiesDocuments(source: string, onNote?: OnNote): readonly (
       at += 1;
     }
     const whole = [...parts, text].join('');
-    if (isSection(whole)) throw new Error(sectionFault(first));
+    if (isSection(whole)) throw new Error(sectionError(first));
     const [head = '', name = ''] = KEY.exec(whole) ?? [];
     const [key, value] = [unescaped(name, first), whole.slice(head.length)];
-    const mark = readComments(comments, { line: first, onNote, sets: (marked) => marked === key });
-    documents.at(-1)?.push({ ...markedEntry({ key, value: unescaped(value, first), source: value }, mark, escapedValue), line: first });
+    const annotation = readComments(comments, { line: first, onNote, sets: (annotatedKey) => annotatedKey === key });
+    documents
+      .at(-1)
+      ?.push({ ...annotatedEntry({ key, value: unescaped(value, first), source: value }, annotation, escapedValue), line: first });
     comments = [];
   }
   return documents.filter((entries) => entries.length > 0);
@@ -70,10 +72,10 @@ function escapedValue(value: string): string {
   return escaped(value).replace(/^ /, '\\ ');
 }
 
-const WRITTEN: Readonly<Record<string, string>> = { '\t': '\\t', '\n': '\\n', '\r': '\\r', '\f': '\\f', '\\': '\\\\' };
+const ESCAPES: Readonly<Record<string, string>> = { '\t': '\\t', '\n': '\\n', '\r': '\\r', '\f': '\\f', '\\': '\\\\' };
 
 function escaped(text: string): string {
   return text
-    .replaceAll(/[^ -[\]-~]/g, (character) => WRITTEN[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)
+    .replaceAll(/[^ -[\]-~]/g, (character) => ESCAPES[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)
     .replace(/^[#!]/, '\\$&');
 }

@@ -1,6 +1,6 @@
 /** Reads the entries of a TOML document. Numbers and dates keep their digits; tables and arrays become JSON. */
 import { type AST, ParseError, getStaticTOMLValue, parseTOML } from 'toml-eslint-parser';
-import { faultAt } from './fault.ts';
+import { violationAt } from './fault.ts';
 import { jsonValue } from './json-entries.ts';
 import { JSON_NUMBER } from './plain-fault.ts';
 import { type Shape, childKey, flattens } from './shape.ts';
@@ -38,7 +38,7 @@ export function readToml(text: string, shape: Shape): readonly ParsedEntry[] {
 
 function messageOf(text: string, { index, message }: ParseError): string {
   // The parser reports a missing value at the next token, which is on a later line.
-  const { line, column } = faultAt(
+  const { line, column } = violationAt(
     text,
     /Unspecified values|same line/.test(message) ? text.slice(0, index).trimEnd().length : index,
     message,

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { EntryType } from '../contract/model.ts';
-import { valueFault } from './value-fault.ts';
+import { valueViolation } from './value-fault.ts';
 
-const place = (type: EntryType, value: string): string => {
-  const fault = valueFault(type, value);
-  return fault === null ? 'valid' : `${fault.line}:${fault.column}`;
+const positionOf = (type: EntryType, value: string): string => {
+  const violation = valueViolation(type, value);
+  return violation === null ? 'valid' : `${violation.line}:${violation.column}`;
 };
 
 describe('valueViolation', () => {
@@ -28,7 +28,7 @@ describe('valueViolation', () => {
     ['boolean', 'true'],
     ['boolean', 'false'],
   ])('accepts %s %j', (type, value) => {
-    expect(valueFault(type, value)).toBeNull();
+    expect(valueViolation(type, value)).toBeNull();
   });
 
   test.each<[EntryType, string, string]>([
@@ -68,7 +68,7 @@ describe('valueViolation', () => {
     ['boolean', 'true\n', '1:1'],
     ['boolean', '1', '1:1'],
   ])('refuses %s %j at %s', (type, value, where) => {
-    expect(place(type, value)).toBe(where);
+    expect(positionOf(type, value)).toBe(where);
   });
 
   test.each<[EntryType, string, string]>([
@@ -81,7 +81,7 @@ describe('valueViolation', () => {
     ['yaml', 'a: 1\nimage: {{ repo }}:{{ tag }}\n', expect.stringContaining('the line belongs to a template') as string],
     ['yaml', 'a:\u00a01\nb: 2', expect.stringContaining('the line has a no-break space') as string],
   ])('names the cause where %s is %j', (type, value, detail) => {
-    expect(valueFault(type, value)?.detail).toEqual(detail);
+    expect(valueViolation(type, value)?.detail).toEqual(detail);
   });
 
   test.each<[EntryType, string]>([
@@ -97,14 +97,14 @@ describe('valueViolation', () => {
     ['number', 'hunter2'],
     ['boolean', 'hunter2'],
   ])('never repeats what may be a password: %s %j', (type, value) => {
-    expect(valueFault(type, value)?.detail).toEqual(expect.not.stringContaining('hunter2'));
+    expect(valueViolation(type, value)?.detail).toEqual(expect.not.stringContaining('hunter2'));
   });
 
   test('survives deep nesting', () => {
-    expect(place('json', '['.repeat(200_000))).toBe('1:200001');
+    expect(positionOf('json', '['.repeat(200_000))).toBe('1:200001');
     const [deep, tooDeep] = [100, 101].map((levels) => `${'['.repeat(levels)}${']'.repeat(levels)}`) as [string, string];
-    expect(valueFault('yaml', deep)).toBeNull();
-    expect(valueFault('yaml', tooDeep)).toMatchObject({ detail: 'it is nested too deeply: at most 100 levels', line: 1 });
+    expect(valueViolation('yaml', deep)).toBeNull();
+    expect(valueViolation('yaml', tooDeep)).toMatchObject({ detail: 'it is nested too deeply: at most 100 levels', line: 1 });
   });
 
   test.each([
@@ -112,12 +112,12 @@ describe('valueViolation', () => {
     ['blocks', Array.from({ length: 1_000 }, (_, level) => `${' '.repeat(level)}a:`).join('\n')],
     ['lists', `${'- '.repeat(20_000)}x`],
   ])('refuses deep nesting of %s with its own message, before anything recurses into it', (_what, value) => {
-    expect(valueFault('yaml', value)?.detail).toBe('it is nested too deeply: at most 100 levels');
+    expect(valueViolation('yaml', value)?.detail).toBe('it is nested too deeply: at most 100 levels');
   });
 
   test('validates thousands of keys in one map in less than quadratic time', () => {
     const many = Array.from({ length: 20_000 }, (_, at) => `key${at}: ${at}`).join('\n');
-    expect(valueFault('yaml', many)).toBeNull();
-    expect(place('yaml', `${many}\nkey7: 1`)).toBe('20001:1');
+    expect(valueViolation('yaml', many)).toBeNull();
+    expect(positionOf('yaml', `${many}\nkey7: 1`)).toBe('20001:1');
   });
 });

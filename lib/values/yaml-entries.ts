@@ -1,10 +1,10 @@
 /** Reads the entries of a YAML document, with their values as they are written in it. */
 import { type Node, type Pair, type Scalar, type YAMLMap, type YAMLSeq, isAlias, isCollection, isMap, isScalar, isSeq, visit } from 'yaml';
 import type { ParsedEntry } from './entry.ts';
-import { type ValueFault, faultAt, isFault, lineFinder } from './fault.ts';
+import { type ValueViolation, violationAt, isViolation, lineFinder } from './fault.ts';
 import { JSON_NUMBER } from './plain-fault.ts';
 import { type Shape, childKey, flattens } from './shape.ts';
-import { documentsFault } from './whole-file.ts';
+import { multiDocumentError } from './whole-file.ts';
 import { YAML_LEVELS_MAX, type YamlDocument, composeYaml } from './yaml.ts';
 import { yamlString } from './yaml-text.ts';
 
@@ -32,24 +32,24 @@ interface Child {
 }
 
 /** Returns the entries of the map in a text; null when it contains none. */
-export function yamlEntries(text: string, shape: Shape = {}): readonly ParsedEntry[] | ValueFault | null {
+export function yamlEntries(text: string, shape: Shape = {}): readonly ParsedEntry[] | ValueViolation | null {
   const composed = composeYaml(text);
-  if (isFault(composed)) return composed;
+  if (isViolation(composed)) return composed;
   const documents = composed.filter(({ contents }) => !isEmpty(contents));
   const [document, second] = documents;
-  if (second !== undefined) return faultAt(text, second.contents?.range?.[0] ?? 0, documentsFault(documents.length, text));
-  return isMap(document?.contents) ? new Reader(text, documents).entries(document.contents, shape) : null;
+  if (second !== undefined) return violationAt(text, second.contents?.range?.[0] ?? 0, multiDocumentError(documents.length, text));
+  return isMap(document?.contents) ? new EntryParser(text, documents).entries(document.contents, shape) : null;
 }
 
 /** Returns the entries of each document that is not empty; null unless all of them are maps. */
-export function yamlDocuments(text: string, shape: Shape): readonly (readonly ParsedEntry[])[] | ValueFault | null {
+export function yamlDocuments(text: string, shape: Shape): readonly (readonly ParsedEntry[])[] | ValueViolation | null {
   const composed = composeYaml(text);
-  if (isFault(composed)) return composed;
-  const reader = new Reader(text, composed);
+  if (isViolation(composed)) return composed;
+  const parser = new EntryParser(text, composed);
   const documents: (readonly ParsedEntry[])[] = [];
   for (const { contents } of composed.filter((document) => !isEmpty(document.contents))) {
-    const entries = isMap(contents) ? reader.entries(contents, shape) : null;
-    if (entries === null || isFault(entries)) return entries;
+    const entries = isMap(contents) ? parser.entries(contents, shape) : null;
+    if (entries === null || isViolation(entries)) return entries;
     documents.push(entries);
   }
   return documents.length === 0 ? null : documents;
@@ -58,13 +58,13 @@ export function yamlDocuments(text: string, shape: Shape): readonly (readonly Pa
 /** Returns the content of the first document by the rules of YAML 1.2; null when the text is not YAML. */
 export function yamlData(text: string): unknown {
   const documents = composeYaml(text);
-  return isFault(documents) ? null : documents[0]?.toJS(ANY_ALIASES);
+  return isViolation(documents) ? null : documents[0]?.toJS(ANY_ALIASES);
 }
 
 /** Returns the content of all documents with scalars as they are written: `0644` and `1.10` are texts, and null is an empty one. */
-export function yamlTexts(text: string): readonly unknown[] | ValueFault {
+export function yamlTexts(text: string): readonly unknown[] | ValueViolation {
   const documents = composeYaml(text);
-  if (isFault(documents)) return documents;
+  if (isViolation(documents)) return documents;
   return documents.map((document) => {
     visit(document, {
       Scalar: (_, node) => {
@@ -82,7 +82,7 @@ function isEmpty(node: Node | null): boolean {
   return node === null || (isScalar(node) && node.source === '' && node.tag === undefined && node.type === 'PLAIN');
 }
 
-class Reader {
+class EntryParser {
   readonly #text: string;
   /** Node of each alias: the last one before it that has its anchor. */
   readonly #targets = new Map<Node, Node>();
@@ -94,28 +94,28 @@ class Reader {
     this.#text = text;
     this.#lineAt = lineFinder(text);
     const anchors = new Map<string, Node>();
-    const meet = (_: unknown, node: Node): void => {
+    const recordAnchor = (_: unknown, node: Node): void => {
       if (isAlias(node)) this.#targets.set(node, anchors.get(node.source) ?? node);
       else if ('anchor' in node && node.anchor !== undefined) anchors.set(node.anchor, node);
     };
-    for (const document of documents) visit(document, { Node: meet });
+    for (const document of documents) visit(document, { Node: recordAnchor });
   }
 
-  entries(root: YAMLMap, shape: Shape): readonly ParsedEntry[] | ValueFault {
+  entries(root: YAMLMap, shape: Shape): readonly ParsedEntry[] | ValueViolation {
     const entries: ParsedEntry[] = [];
-    const add = (children: readonly Child[], parent: string | null, level: number): ValueFault | null => {
+    const add = (children: readonly Child[], parent: string | null, level: number): ValueViolation | null => {
       for (const { name, offset, value: child } of children) {
         const key = parent === null ? String(name) : childKey(parent, name, shape);
         const node = this.#resolved(child);
         if (this.#copied > COPIED_CHARS_MAX || level > YAML_LEVELS_MAX || this.#count > COPIED_ENTRIES_MAX + this.#text.length) {
           const detail = 'its aliases, written out, are more than an import can hold: import it as a file, which stays as it is';
-          return faultAt(this.#text, offset, detail);
+          return violationAt(this.#text, offset, detail);
         }
         const inner =
           isCollection(node) && node.tag === undefined && flattens(isMap(node) ? 'map' : 'list', shape) ? this.#children(node) : [];
         if (inner.length > 0) {
-          const fault = add(inner, key, level + 1);
-          if (fault !== null) return fault;
+          const violation = add(inner, key, level + 1);
+          if (violation !== null) return violation;
           continue;
         }
         const value = shape.springProfiles === undefined ? this.#value(node) : this.#springValue(node);
@@ -187,17 +187,17 @@ class Reader {
     if (isScalar(node) && (node.tag === undefined || node.tag === `${CORE_TAG}str`)) return scalarValue(node);
     const slice = this.#slice(node);
     if (slice !== null) return { value: slice, type: 'yaml' };
-    const copy = new Copy(this.#text, this.#targets);
-    const written = copy.write(node);
-    if (copy.tooDeep) this.#copied += written.length;
-    return copy.tooDeep
+    const expander = new AliasExpander(this.#text, this.#targets);
+    const written = expander.write(node);
+    if (expander.tooDeep) this.#copied += written.length;
+    return expander.tooDeep
       ? { value: '', type: 'yaml', fault: `with its aliases written out it is nested too deeply: at most ${YAML_LEVELS_MAX} levels` }
       : { value: written, type: 'yaml' };
   }
 
   /** Returns the source of a collection as a separate document; null if it would have another meaning alone. */
   #slice(node: Node): string | null {
-    if (!isCollection(node) || node.tag !== undefined || this.#reachesOut(node)) return null;
+    if (!isCollection(node) || node.tag !== undefined || this.#hasExternalAlias(node)) return null;
     const [start, , end] = node.range ?? [0, 0, 0];
     const column = start - (this.#text.lastIndexOf('\n', start - 1) + 1);
     const lines = [...this.#commentsAbove(start - column, start), ...`${' '.repeat(column)}${this.#text.slice(start, end)}`.split('\n')];
@@ -221,7 +221,7 @@ class Reader {
     return comments;
   }
 
-  #reachesOut(node: Node): boolean {
+  #hasExternalAlias(node: Node): boolean {
     let outside = false;
     const inside = new Set<Node>();
     visit(node, {
@@ -261,14 +261,14 @@ function shapeOf(root: Node | null): string {
 
 function shapeOfText(text: string): string | null {
   const documents = composeYaml(text);
-  return isFault(documents) || documents.length !== 1 ? null : shapeOf(documents[0]?.contents ?? null);
+  return isViolation(documents) || documents.length !== 1 ? null : shapeOf(documents[0]?.contents ?? null);
 }
 
 /**
  * Writes a node together with the nodes that its aliases refer to. The first alias is replaced by the content, and later ones refer to
  * that.
  */
-class Copy {
+class AliasExpander {
   readonly #text: string;
   readonly #targets: ReadonlyMap<Node, Node>;
   readonly #names = new Map<Node, string>();
@@ -302,24 +302,24 @@ class Copy {
       this.tooDeep = true;
       return '';
     }
-    const marks = this.#marks(node);
+    const prefix = this.#anchorAndTag(node);
     const content = isScalar(node) ? this.#scalar(node, level) : this.#collection(node as YAMLMap | YAMLSeq, level);
-    return content.startsWith('\n') ? marks.trimEnd() + content : marks + content;
+    return content.startsWith('\n') ? prefix.trimEnd() + content : prefix + content;
   }
 
-  #marks(node: Node): string {
+  #anchorAndTag(node: Node): string {
     const { tag, anchor } = node as { readonly tag?: string; readonly anchor?: string };
-    let marks = '';
+    let prefix = '';
     if (anchor !== undefined) {
       const taken = new Set(this.#names.values());
       let name = anchor;
-      for (let again = 2; taken.has(name); again += 1) name = `${anchor}-${again}`;
+      for (let suffix = 2; taken.has(name); suffix += 1) name = `${anchor}-${suffix}`;
       this.#names.set(node, name);
-      marks = `&${name} `;
+      prefix = `&${name} `;
     }
-    if (tag === undefined) return marks;
-    if (tag.startsWith(CORE_TAG)) return `${marks}!!${tag.slice(CORE_TAG.length)} `;
-    return `${marks}${tag.startsWith('!') ? tag : `!<${tag}>`} `;
+    if (tag === undefined) return prefix;
+    if (tag.startsWith(CORE_TAG)) return `${prefix}!!${tag.slice(CORE_TAG.length)} `;
+    return `${prefix}${tag.startsWith('!') ? tag : `!<${tag}>`} `;
   }
 
   #scalar(node: Scalar, level: number): string {
@@ -334,15 +334,15 @@ class Copy {
     const indent = `\n${'  '.repeat(level)}`;
     return node.items
       .map((item) => {
-        if (!isMap(node)) return `${indent}-${behindMark(this.#node(item as Node, level + 1))}`;
+        if (!isMap(node)) return `${indent}-${afterIndicator(this.#node(item as Node, level + 1))}`;
         const { key, value } = item as Item;
         const name = this.#node(key, level + 1);
-        return `${indent}${name}${name.startsWith('*') ? ' ' : ''}:${behindMark(this.#node(value, level + 1))}`;
+        return `${indent}${name}${name.startsWith('*') ? ' ' : ''}:${afterIndicator(this.#node(value, level + 1))}`;
       })
       .join('');
   }
 }
 
-function behindMark(content: string): string {
+function afterIndicator(content: string): string {
   return content === '' || content.startsWith('\n') ? content : ` ${content}`;
 }

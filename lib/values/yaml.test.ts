@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { isFault } from './fault.ts';
+import { isViolation } from './fault.ts';
 import { formatYaml } from './format-yaml.ts';
 import { yamlEntries } from './yaml-entries.ts';
 import { yamlString } from './yaml-text.ts';
@@ -11,7 +11,7 @@ const character = fc.integer({ min: 0, max: 0x2fff }).map((code) => String.fromC
 
 const entries = (text: string): unknown => {
   const found = yamlEntries(text);
-  return found === null || isFault(found) ? found : found.map(({ key, type, value }) => [key, type, value]);
+  return found === null || isViolation(found) ? found : found.map(({ key, type, value }) => [key, type, value]);
 };
 
 /** Data like that in people's YAML files, with strings that are often misread. */
@@ -182,7 +182,7 @@ describe('entries of YAML', () => {
         const text = stringify(value, layout);
         const found = yamlEntries(text);
         const read =
-          found === null || isFault(found)
+          found === null || isViolation(found)
             ? {}
             : Object.fromEntries(found.map(({ key, type, value: source }) => [key, type === 'text' ? source : (parse(source) as unknown)]));
         expect(read, text).toEqual(parse(text));

@@ -1,6 +1,6 @@
 /** Parses YAML 1.2 by its source, to check it and to keep scalars as they are written. */
 import { type CST, Composer, type Document, Lexer, type Node, Parser, isAlias, isNode, isScalar, visit } from 'yaml';
-import { type ValueFault, faultAt, isFault } from './fault.ts';
+import { type ValueViolation, violationAt, isViolation } from './fault.ts';
 
 /** Deepest nesting that is accepted: far more than people write, and safe for the stack of every parser. */
 export const YAML_LEVELS_MAX = 100;
@@ -10,23 +10,23 @@ const COLLECTIONS: ReadonlySet<CST.Token['type']> = new Set(['block-map', 'block
 export type YamlDocument = Document.Parsed;
 
 /** Returns the first error in the documents of a text; null for valid YAML. */
-export function yamlFault(text: string): ValueFault | null {
+export function yamlViolation(text: string): ValueViolation | null {
   const documents = composeYaml(text);
-  return isFault(documents) ? documents : null;
+  return isViolation(documents) ? documents : null;
 }
 
 /** Returns the documents of a text, or the first error in them. */
-export function composeYaml(text: string, options: { readonly merge?: true } = {}): readonly YamlDocument[] | ValueFault {
+export function composeYaml(text: string, options: { readonly merge?: true } = {}): readonly YamlDocument[] | ValueViolation {
   const tokens = parseYaml(text);
-  if (isFault(tokens)) return tokens;
+  if (isViolation(tokens)) return tokens;
   const documents: YamlDocument[] = [];
-  // Equal keys are found in `contentFault`, since the composer compares each key with every other.
+  // Equal keys are found in `contentViolation`, since the composer compares each key with every other.
   const composer = new Composer({ uniqueKeys: false, prettyErrors: false, logLevel: 'silent', strict: true, ...options });
   for (const document of composer.compose(tokens)) {
     const [error] = document.errors;
-    if (error !== undefined) return faultAt(text, error.pos[0], withoutQuotedText(error.message) + hintAt(text, error.pos[0]));
-    const fault = contentFault(document);
-    if (fault !== null) return faultAt(text, fault.offset, fault.detail);
+    if (error !== undefined) return violationAt(text, error.pos[0], withoutQuotedText(error.message) + hintAt(text, error.pos[0]));
+    const violation = contentViolation(document);
+    if (violation !== null) return violationAt(text, violation.offset, violation.detail);
     documents.push(document);
   }
   return documents;
@@ -51,20 +51,20 @@ function hintAt(text: string, offset: number): string {
 }
 
 /** Returns the tokens of all documents, or an error if they are nested too deeply for the recursion that follows. */
-export function parseYaml(text: string): readonly CST.Token[] | ValueFault {
+export function parseYaml(text: string): readonly CST.Token[] | ValueViolation {
   const parser = new Parser();
   const tokens: CST.Token[] = [];
   for (const lexeme of new Lexer().lex(text)) {
     for (const token of parser.next(lexeme)) tokens.push(token);
     if (parser.stack.length > YAML_LEVELS_MAX && parser.stack.filter(({ type }) => COLLECTIONS.has(type)).length > YAML_LEVELS_MAX)
-      return faultAt(text, parser.offset, `it is nested too deeply: at most ${YAML_LEVELS_MAX} levels`);
+      return violationAt(text, parser.offset, `it is nested too deeply: at most ${YAML_LEVELS_MAX} levels`);
   }
   for (const token of parser.end()) tokens.push(token);
   return tokens;
 }
 
 /** Finds keys that occur twice in a map, and aliases without an anchor before them. */
-function contentFault(document: YamlDocument): { readonly offset: number; readonly detail: string } | null {
+function contentViolation(document: YamlDocument): { readonly offset: number; readonly detail: string } | null {
   let found: { offset: number; detail: string } | null = null;
   const anchors = new Set<string>();
   visit(document, {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { AccessRule } from '../../lib/contract/schemas/people.ts';
-import { claimOf, fits, grantsOf } from './access-rules.ts';
+import { claimOf, matchesRule, grantsOf } from './access-rules.ts';
 import { decodePrincipal, mayAdminister, mayIn, summaryOf } from './principal.ts';
 
 const issuer = 'https://login.example.com';
@@ -33,8 +33,8 @@ describe('a rule', () => {
     [{ claim: 'sub', startsWith: 'repo:acme/shop-evil:' }, false],
     [{ claim: 'absent', is: 'x' }, false],
     [{ claim: 'constructor', startsWith: 'f:' }, false],
-  ])('with %o matches: %s', (condition, wanted) => {
-    expect(fits(rule([condition]), issuer, claims)).toBe(wanted);
+  ])('with %o matches: %s', (condition, expected) => {
+    expect(matchesRule(rule([condition]), issuer, claims)).toBe(expected);
   });
 
   test('requires all its conditions, and the exact issuer', () => {
@@ -42,19 +42,16 @@ describe('a rule', () => {
       { claim: 'team', is: 'one' },
       { claim: 'groups', is: 'nobody' },
     ]);
-    expect(fits(both, issuer, claims)).toBe(false);
-    expect(fits(both, issuer, { ...claims, groups: 'nobody' })).toBe(true);
-    expect(fits(both, `${issuer}/`, { ...claims, groups: 'nobody' })).toBe(false);
+    expect(matchesRule(both, issuer, claims)).toBe(false);
+    expect(matchesRule(both, issuer, { ...claims, groups: 'nobody' })).toBe(true);
+    expect(matchesRule(both, `${issuer}/`, { ...claims, groups: 'nobody' })).toBe(false);
   });
 
   test.each(['email', '/email'])('accepts an e-mail address only from a provider that has verified it (%s)', (claim) => {
     const byAddress = rule([{ claim, is: 'ann@example.com' }]);
-    expect([undefined, false, 'true', true].map((verified) => fits(byAddress, issuer, { ...claims, email_verified: verified }))).toEqual([
-      false,
-      false,
-      false,
-      true,
-    ]);
+    expect(
+      [undefined, false, 'true', true].map((verified) => matchesRule(byAddress, issuer, { ...claims, email_verified: verified })),
+    ).toEqual([false, false, false, true]);
   });
 
   test.each([

@@ -9,7 +9,7 @@ export type Claims = Readonly<Record<string, unknown>>;
 
 /** Grants of all rules that match these claims of `issuer`. Without a grant there is no access. */
 export function grantsOf(rules: readonly AccessRule[], issuer: string, claims: Claims): readonly Grant[] {
-  return rules.filter((rule) => fits(rule, issuer, claims)).map(grantOf);
+  return rules.filter((rule) => matchesRule(rule, issuer, claims)).map(grantOf);
 }
 
 export function grantOf({ role, namespaces, reveal }: AccessRule): Grant {
@@ -17,8 +17,8 @@ export function grantOf({ role, namespaces, reveal }: AccessRule): Grant {
 }
 
 /** Whether every condition of the rule holds. */
-export function fits(rule: AccessRule, issuer: string, claims: Claims): boolean {
-  return rule.issuer === issuer && rule.when.length > 0 && rule.when.every((condition) => holds(condition, claims));
+export function matchesRule(rule: AccessRule, issuer: string, claims: Claims): boolean {
+  return rule.issuer === issuer && rule.when.length > 0 && rule.when.every((condition) => meetsCondition(condition, claims));
 }
 
 /** The local users whom a rule names by username. */
@@ -37,18 +37,18 @@ export function isSimilarIssuer(a: string, b: string): boolean {
 }
 
 /** Explains why a rule does not match. Null if it does, or if it is plainly meant for another issuer. */
-export function missOf(rule: AccessRule, issuer: string, claims: Claims): string | null {
-  const failed = rule.when.find((condition) => !holds(condition, claims));
+export function mismatchReason(rule: AccessRule, issuer: string, claims: Claims): string | null {
+  const failed = rule.when.find((condition) => !meetsCondition(condition, claims));
   if (rule.issuer !== issuer)
     return failed === undefined || isSimilarIssuer(rule.issuer, issuer) ? `its issuer is "${rule.issuer}", not "${issuer}"` : null;
   if (failed === undefined) return null;
-  if (failed.claim.endsWith('email') && holds(failed, { ...claims, email_verified: true }))
+  if (failed.claim.endsWith('email') && meetsCondition(failed, { ...claims, email_verified: true }))
     return 'the email address matches, but email_verified is not true';
   const value = claimOf(claims, failed.claim);
   return `it requires ${conditionText(failed)}, but the claim is ${value === undefined ? 'missing' : JSON.stringify(value).slice(0, 300)}`;
 }
 
-function holds(condition: AccessCondition, claims: Claims): boolean {
+function meetsCondition(condition: AccessCondition, claims: Claims): boolean {
   // An unverified email address could be anybody's, so no rule may rely on it.
   if (/^\/?email$/.test(condition.claim) && claims['email_verified'] !== true) return false;
   const value = claimOf(claims, condition.claim);
@@ -58,8 +58,8 @@ function holds(condition: AccessCondition, claims: Claims): boolean {
 }
 
 /** Compares values as text. Issuers send the same number as 74 or "74", and people write either in a rule. */
-export function isSame(value: unknown, wanted: string | number | boolean): boolean {
-  return (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') && String(value) === String(wanted);
+export function isSame(value: unknown, expected: string | number | boolean): boolean {
+  return (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') && String(value) === String(expected);
 }
 
 /** Finds a claim by its name, or by a JSON Pointer (RFC 6901) if the name begins with a slash. */

@@ -3,7 +3,7 @@ import type { LogPosition } from '../../lib/contract/model.ts';
 import type { WallMs } from '../clock/clock.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 import type { KeyTable } from './key-table.ts';
-import type { People, PersonFound } from './people.ts';
+import type { People, PersonRecord } from './people.ts';
 import { type Grant, type Principal, limitedTo, summaryOf } from './principal.ts';
 import type { RuleTable } from './rule-table.ts';
 import { hashSecret, isBackupOnly, isKeySecret, sameHash } from './secret.ts';
@@ -29,7 +29,7 @@ interface LastKey {
 }
 
 /** Result of an authentication that needs no further check. */
-export type Settled =
+export type AuthResult =
   | { readonly kind: 'known'; readonly principal: Principal; readonly applied: LogPosition }
   /** `invalid`: the credentials give no access. `no-access`: the caller is known, but no rule gives access. `detail` is for the caller. */
   | { readonly kind: 'missing' | 'invalid' | 'contradictory' | 'no-access'; readonly detail: string }
@@ -41,7 +41,7 @@ export type Settled =
   | { readonly kind: 'late'; readonly detail: string };
 
 /** `unverified`: the signature of a token has to be checked first, which takes a moment. */
-export type Authentication = Settled | { readonly kind: 'unverified'; readonly verify: () => Promise<Settled> };
+export type Authentication = AuthResult | { readonly kind: 'unverified'; readonly verify: () => Promise<AuthResult> };
 
 /** What a request has proven about its caller without the replicated state. It has no secret, so it can be sent to another node. */
 export type Claim =
@@ -65,7 +65,7 @@ export interface AuthenticatorOptions {
 
 const SECRET_CHARS_MAX = 300;
 const UNKNOWN_KEY = { kind: 'invalid', detail: 'this API key is unknown, revoked or expired' } as const;
-const OVER = { kind: 'invalid', detail: 'this session has ended: sign in again' } as const;
+const SESSION_ENDED = { kind: 'invalid', detail: 'this session has ended: sign in again' } as const;
 
 export class Authenticator {
   readonly #options: AuthenticatorOptions;
@@ -78,7 +78,7 @@ export class Authenticator {
 
   /** @throws ReplicaUnavailableError when this node has no readable key table */
   authenticate(credentials: Credentials): Authentication {
-    const secret = shownSecret(credentials);
+    const secret = presentedSecret(credentials);
     if (typeof secret === 'object') return secret;
     if (secret === undefined) return this.#byCookie(credentials.cookie);
     const last = this.#lastKey(secret, credentials.connection);
@@ -94,7 +94,7 @@ export class Authenticator {
   }
 
   /** Finds the holder of an API key. */
-  bySecret(secret: string): Settled {
+  bySecret(secret: string): AuthResult {
     return this.#byKey(this.#lastKey(secret, undefined));
   }
 
@@ -106,27 +106,27 @@ export class Authenticator {
 
   /** @returns null if the credentials are invalid whatever the state is */
   claimOf(credentials: Credentials): Claim | null {
-    const secret = shownSecret(credentials);
+    const secret = presentedSecret(credentials);
     if (typeof secret === 'object') return null;
     if (secret === undefined) {
       const claims = this.#sessionOf(credentials.cookie);
       return 'kind' in claims ? null : { ...claims, kind: 'session' };
     }
     const hash = hashSecret(secret);
-    const token = isToken(secret) ? this.#options.tokens.known(hash) : null;
+    const token = isToken(secret) ? this.#options.tokens.cached(hash) : null;
     return token === null ? (isWellFormed(secret) ? { kind: 'key', hash } : null) : { ...token, kind: 'token' };
   }
 
-  resolve(claim: Claim): Settled {
+  resolve(claim: Claim): AuthResult {
     if (claim.kind === 'key') return this.#byHash({ hash: claim.hash, row: null });
     return claim.kind === 'token' ? this.#byVerified(claim) : this.#bySessionClaims(claim);
   }
 
-  #byKey(key: LastKey): Settled {
+  #byKey(key: LastKey): AuthResult {
     return isWellFormed(key.secret) ? this.#byHash(key) : UNKNOWN_KEY;
   }
 
-  #byHash(key: Pick<LastKey, 'hash' | 'row'>): Settled {
+  #byHash(key: Pick<LastKey, 'hash' | 'row'>): AuthResult {
     const { row, applied } = this.#options.keys.bySecretHash(key.hash);
     if (row === null && !this.#options.keys.seeded()) {
       return { kind: 'unseeded', detail: 'the cluster is being formed, and this node has no API keys yet: try again in a moment' };
@@ -135,7 +135,7 @@ export class Authenticator {
     key.row = row;
     if (!this.#inForce(row)) return UNKNOWN_KEY;
     this.#options.used(row.id);
-    return this.#holderOf(row, 'bearer', expiryOf(row), applied);
+    return this.#principalOf(row, 'bearer', expiryOf(row), applied);
   }
 
   /** Checks again what a principal may do, for long-lived responses such as streams. Returns null if it has lost its access. */
@@ -145,20 +145,20 @@ export class Authenticator {
     if (principal.isTrusted?.() === false) return null;
     // The node that has authenticated the caller knew more than this one does.
     if (principal.authenticatedIndex !== undefined && this.#options.applied().index < principal.authenticatedIndex) return principal;
-    if (vouched !== undefined) return allowed(principal, this.#options.rules.grants(vouched.issuer, vouched.claims));
+    if (vouched !== undefined) return withGrants(principal, this.#options.rules.grants(vouched.issuer, vouched.claims));
     if (by !== undefined && 'signedInIndex' in by) {
       const found = this.#options.people.inSession(keyId, by.signedInIndex);
-      return found === null ? null : allowed({ ...principal, name: found.name }, this.#grantsOf(found));
+      return found === null ? null : withGrants({ ...principal, name: found.name }, this.#grantsOf(found));
     }
     const { row, applied } = this.#options.keys.byId(by?.key ?? keyId);
     if (row === null || !this.#inForce(row)) return null;
     this.#options.used(row.id);
-    const found = this.#holderOf(row, via, expiresAtMs, applied);
+    const found = this.#principalOf(row, via, expiresAtMs, applied);
     return found.kind === 'known' ? found.principal : null;
   }
 
   /** Principal of a key. A key that a person made may never do more than that person may do now. */
-  #holderOf(row: ApiKeyRow, via: Principal['via'], expiresAtMs: number | null, applied: LogPosition): Settled {
+  #principalOf(row: ApiKeyRow, via: Principal['via'], expiresAtMs: number | null, applied: LogPosition): AuthResult {
     const { id, name, role, scope, person, reveal } = row;
     const grant: Grant = reveal === true ? { role, scope, reveal } : { role, scope };
     if (person === null)
@@ -167,28 +167,28 @@ export class Authenticator {
         principal: { keyId: id, name, grants: [grant], role, scope, via, expiresAtMs, backupOnly: isBackupOnly(row) },
         applied,
       };
-    const found = this.#options.people.lately(person);
+    const found = this.#options.people.recentlySignedIn(person);
     if (found === null)
       return {
         kind: 'invalid',
         detail: 'this key is suspended because its owner has not signed in for 30 days: sign in to the console once',
       };
-    const whole = { keyId: person, name: found.name, via, expiresAtMs, by: { key: id } };
-    return this.#admit(whole, limitedTo(this.#grantsOf(found), grant), applied);
+    const identity = { keyId: person, name: found.name, via, expiresAtMs, by: { key: id } };
+    return this.#admit(identity, limitedTo(this.#grantsOf(found), grant), applied);
   }
 
-  #grantsOf({ issuer, claims }: PersonFound): readonly Grant[] {
+  #grantsOf({ issuer, claims }: PersonRecord): readonly Grant[] {
     return this.#options.rules.grants(issuer, claims);
   }
 
-  #admit(who: Omit<Principal, 'grants' | 'role' | 'scope'>, grants: readonly Grant[], applied: LogPosition): Settled {
-    const principal = allowed(who, grants);
+  #admit(identity: Omit<Principal, 'grants' | 'role' | 'scope'>, grants: readonly Grant[], applied: LogPosition): AuthResult {
+    const principal = withGrants(identity, grants);
     if (principal !== null) return { kind: 'known', principal, applied };
-    return { kind: 'no-access', detail: `no access rule matches ${who.name}: ask an administrator for one` };
+    return { kind: 'no-access', detail: `no access rule matches ${identity.name}: ask an administrator for one` };
   }
 
   #byToken({ secret: token, hash }: LastKey): Authentication {
-    const known = this.#options.tokens.known(hash);
+    const known = this.#options.tokens.cached(hash);
     if (known !== null) return this.#byVerified(known);
     return {
       kind: 'unverified',
@@ -199,17 +199,17 @@ export class Authenticator {
     };
   }
 
-  #byVerified({ id, name, issuer, claims, expiresAtMs, isTrusted }: VerifiedToken): Settled {
-    const who = { keyId: id, name, via: 'bearer', expiresAtMs, vouched: { issuer, claims }, isTrusted } as const;
-    return this.#admit(who, this.#options.rules.grants(issuer, claims), this.#options.applied());
+  #byVerified({ id, name, issuer, claims, expiresAtMs, isTrusted }: VerifiedToken): AuthResult {
+    const identity = { keyId: id, name, via: 'bearer', expiresAtMs, vouched: { issuer, claims }, isTrusted } as const;
+    return this.#admit(identity, this.#options.rules.grants(issuer, claims), this.#options.applied());
   }
 
-  #byCookie(header: string | undefined): Settled {
+  #byCookie(header: string | undefined): AuthResult {
     const claims = this.#sessionOf(header);
     return 'kind' in claims ? claims : this.#bySessionClaims(claims);
   }
 
-  #sessionOf(header: string | undefined): SessionClaims | Settled {
+  #sessionOf(header: string | undefined): SessionClaims | AuthResult {
     const clusterId = this.#options.clusterId();
     const name = clusterId === null ? null : sessionCookieName(clusterId);
     const value = name === null ? null : cookieValue(header, name);
@@ -217,24 +217,24 @@ export class Authenticator {
       return { kind: 'missing', detail: 'send an API key as "Authorization: Bearer confman_…" or "X-Api-Key: confman_…", or sign in' };
     }
     const claims = this.#options.sealer.open(name, value);
-    return claims === null || claims.expiresAtMs <= this.#options.wallMs() ? OVER : claims;
+    return claims === null || claims.expiresAtMs <= this.#options.wallMs() ? SESSION_ENDED : claims;
   }
 
-  #bySessionClaims({ keyId, expiresAtMs, signedInIndex }: SessionClaims): Settled {
+  #bySessionClaims({ keyId, expiresAtMs, signedInIndex }: SessionClaims): AuthResult {
     if (signedInIndex !== undefined) return this.#bySession(keyId, signedInIndex, expiresAtMs);
     const { row, applied } = this.#options.keys.byId(keyId);
-    if (row === null || !this.#inForce(row)) return OVER;
+    if (row === null || !this.#inForce(row)) return SESSION_ENDED;
     this.#options.used(row.id);
-    return this.#holderOf(row, 'cookie', Math.min(expiresAtMs, expiryOf(row) ?? Infinity), applied);
+    return this.#principalOf(row, 'cookie', Math.min(expiresAtMs, expiryOf(row) ?? Infinity), applied);
   }
 
-  #bySession(person: string, signedInIndex: number, expiresAtMs: number): Settled {
+  #bySession(person: string, signedInIndex: number, expiresAtMs: number): AuthResult {
     const applied = this.#options.applied();
     if (applied.index < signedInIndex) return { kind: 'late', detail: 'this node does not know of the sign-in yet: try again in a moment' };
     const found = this.#options.people.inSession(person, signedInIndex);
-    if (found === null) return OVER;
-    const who = { keyId: person, name: found.name, issuer: found.issuer, via: 'cookie', expiresAtMs, by: { signedInIndex } } as const;
-    return this.#admit(who, this.#grantsOf(found), applied);
+    if (found === null) return SESSION_ENDED;
+    const identity = { keyId: person, name: found.name, issuer: found.issuer, via: 'cookie', expiresAtMs, by: { signedInIndex } } as const;
+    return this.#admit(identity, this.#grantsOf(found), applied);
   }
 
   #inForce(row: ApiKeyRow): boolean {
@@ -247,7 +247,7 @@ export class Authenticator {
 const isWellFormed = (secret: string): boolean => isKeySecret(secret) && secret.length <= SECRET_CHARS_MAX;
 
 /** Returns the secret that a request carries; undefined if there is none. */
-function shownSecret({ authorization, apiKey }: Omit<Credentials, 'cookie'>): string | undefined | Settled {
+function presentedSecret({ authorization, apiKey }: Omit<Credentials, 'cookie'>): string | undefined | AuthResult {
   let bearer: string | undefined;
   if (authorization !== undefined) {
     bearer = /^bearer +(\S+)$/i.exec(authorization)?.[1];
@@ -260,11 +260,11 @@ function shownSecret({ authorization, apiKey }: Omit<Credentials, 'cookie'>): st
 }
 
 /** Makes a principal of its grants; null if there are none, because it may do nothing then. */
-function allowed(who: Omit<Principal, 'grants' | 'role' | 'scope'>, grants: readonly Grant[]): Principal | null {
+function withGrants(identity: Omit<Principal, 'grants' | 'role' | 'scope'>, grants: readonly Grant[]): Principal | null {
   if (grants.length === 0) return null;
   const { role, scope } = summaryOf(grants);
-  const principal = { grants, role, scope, ...who };
-  // `who` may be a principal with outdated grants. A leading spread would say that in one step, but is slow on Node.js 20.
+  const principal = { grants, role, scope, ...identity };
+  // `identity` may be a principal with outdated grants. A leading spread would say that in one step, but is slow on Node.js 20.
   return Object.assign(principal, { grants, role, scope });
 }
 

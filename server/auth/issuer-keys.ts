@@ -11,13 +11,13 @@ import { isTrustworthyUrl } from './trustworthy-url.ts';
 /** Age at which keys are fetched again in the background. */
 const FRESH_MS = 10 * 60_000;
 /** Age up to which keys are used if the issuer does not respond. */
-const GOOD_MS = 24 * 3_600_000;
+const USABLE_MS = 24 * 3_600_000;
 /** Minimum time between two fetches, so that tokens with unknown key ids cannot cause more. */
-const AGAIN_MS = 30_000;
+const FETCH_INTERVAL_MS = 30_000;
 /** The same after a failed fetch. */
 const RETRY_MS = 1_000;
 
-const ANSWER_MS_MAX = 10_000;
+const RESPONSE_MS_MAX = 10_000;
 
 type Source = Pick<TrustedIssuer, 'issuer' | 'keys' | 'keysToken' | 'ca'>;
 
@@ -63,12 +63,12 @@ export class IssuerKeys {
   }
 
   async #lookUp(header: JWSHeaderParameters): Promise<SigningKey> {
-    const candidates = [...this.#published].flatMap(([print, kid]) =>
-      typeof header.kid !== 'string' || kid === header.kid ? [print] : [],
+    const candidates = [...this.#published].flatMap(([keyFingerprint, kid]) =>
+      typeof header.kid !== 'string' || kid === header.kid ? [keyFingerprint] : [],
     );
     return {
       key: await this.#resolve(header),
-      isPublished: () => this.#isUsable() && candidates.every((print) => this.#published.has(print)),
+      isPublished: () => this.#isUsable() && candidates.every((keyFingerprint) => this.#published.has(keyFingerprint)),
     };
   }
 
@@ -76,14 +76,14 @@ export class IssuerKeys {
   #isUsable(): boolean {
     const ageMs = this.#monotonicMs() - this.#fetchedAtMs;
     if (ageMs > FRESH_MS) void this.#refresh();
-    return ageMs <= GOOD_MS;
+    return ageMs <= USABLE_MS;
   }
 
   async #refresh(): Promise<void> {
     if (this.#monotonicMs() < this.#nextFetchMs) return;
     this.#fetching ??= this.#load().finally(() => {
       this.#fetching = null;
-      this.#nextFetchMs = this.#monotonicMs() + (this.#failure === null ? AGAIN_MS : RETRY_MS);
+      this.#nextFetchMs = this.#monotonicMs() + (this.#failure === null ? FETCH_INTERVAL_MS : RETRY_MS);
     });
     await this.#fetching;
   }
@@ -119,7 +119,7 @@ export class IssuerKeys {
     // Kubernetes serves its keys only as a JWK Set, and its discovery document only as JSON.
     const headers = { accept: 'application/json, application/jwk-set+json', ...authorization };
     const { fetchFromIssuer } = await import('./outbound.ts');
-    const response = await fetchFromIssuer(url, { headers, signal: AbortSignal.timeout(ANSWER_MS_MAX), redirect: 'manual' }, ca);
+    const response = await fetchFromIssuer(url, { headers, signal: AbortSignal.timeout(RESPONSE_MS_MAX), redirect: 'manual' }, ca);
     if (response.status !== 200) throw new Error(`${url} responds with ${response.status}`);
     return response.json();
   }

@@ -11,25 +11,25 @@ export function joinKey(secret: string): Uint8Array {
 }
 
 /** Proof of the joining node: 64 hexadecimal digits. */
-export function questionProof(key: Uint8Array, question: { readonly id: string; readonly nonce: string }): string {
-  return proof(key, 'question', [question.id, question.nonce]);
+export function requestProof(key: Uint8Array, request: { readonly id: string; readonly nonce: string }): string {
+  return proof(key, 'question', [request.id, request.nonce]);
 }
 
 /** Proof of the responding node. It covers the nonce, so an earlier response cannot be replayed. */
-export function answerProof(
+export function responseProof(
   key: Uint8Array,
   nonce: string,
-  answer: { readonly cluster: string; readonly peers: readonly { readonly id: string; readonly peer: string }[] },
+  response: { readonly cluster: string; readonly peers: readonly { readonly id: string; readonly peer: string }[] },
 ): string {
-  return proof(key, 'answer', [nonce, answer.cluster, ...answer.peers.flatMap(({ id, peer }) => [id, peer])]);
+  return proof(key, 'answer', [nonce, response.cluster, ...response.peers.flatMap(({ id, peer }) => [id, peer])]);
 }
 
 /**
  * Proof for creating an administrator's key with only the cluster secret. It covers the stored name and hash, so it is valid for this key
  * only.
  */
-export function recoveryProof(key: Uint8Array, made: { readonly name: string; readonly secretHash: string }): string {
-  return proof(key, 'recovery', [made.name, made.secretHash]);
+export function recoveryProof(key: Uint8Array, apiKey: { readonly name: string; readonly secretHash: string }): string {
+  return proof(key, 'recovery', [apiKey.name, apiKey.secretHash]);
 }
 
 function proof(key: Uint8Array, label: string, parts: readonly string[]): string {
@@ -39,7 +39,7 @@ function proof(key: Uint8Array, label: string, parts: readonly string[]): string
 }
 
 /** Compares two proofs in constant time. */
-export function isProof(given: string, wanted: string): boolean {
-  const [a, b] = [Buffer.from(given), Buffer.from(wanted)];
+export function isSameProof(given: string, expected: string): boolean {
+  const [a, b] = [Buffer.from(given), Buffer.from(expected)];
   return a.length === b.length && timingSafeEqual(a, b);
 }

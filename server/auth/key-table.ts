@@ -8,7 +8,7 @@ import type { Engine } from '../engine/types.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 
 const GROUP = 'default';
-const KEPT_MAX = 10_000;
+const CACHED_MAX = 10_000;
 
 export interface KeyLookup {
   readonly row: ApiKeyRow | null;
@@ -18,8 +18,8 @@ export interface KeyLookup {
 
 export class KeyTable {
   readonly #engine: Engine;
-  readonly #kept = new LRUCache<string, KeyLookup>({ maxSize: KEPT_MAX, sizeCalculation: () => 1 });
-  #keptAt = -1;
+  readonly #cache = new LRUCache<string, KeyLookup>({ maxSize: CACHED_MAX, sizeCalculation: () => 1 });
+  #cacheIndex = -1;
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -27,12 +27,12 @@ export class KeyTable {
 
   /** @throws ReplicaUnavailableError when this node has no readable state */
   bySecretHash(secretHash: string): KeyLookup {
-    return this.#look(secretHash, () => this.#engine.read(GROUP, { type: 'keyBySecretHash', secretHash }));
+    return this.#lookUp(secretHash, () => this.#engine.read(GROUP, { type: 'keyBySecretHash', secretHash }));
   }
 
   /** @throws ReplicaUnavailableError when this node has no readable state */
   byId(id: string): KeyLookup {
-    return this.#look(`id:${id}`, () => this.#engine.read(GROUP, { type: 'keyById', id }));
+    return this.#lookUp(`id:${id}`, () => this.#engine.read(GROUP, { type: 'keyById', id }));
   }
 
   /**
@@ -44,17 +44,17 @@ export class KeyTable {
     return this.byId(FIRST_KEY_ID).row !== null;
   }
 
-  #look(name: string, read: () => { readonly data: ApiKeyRow | null; readonly applied: LogPosition }): KeyLookup {
+  #lookUp(cacheKey: string, read: () => { readonly data: ApiKeyRow | null; readonly applied: LogPosition }): KeyLookup {
     const { commonIndex, condition } = this.#engine.view(GROUP);
-    if (commonIndex !== this.#keptAt || condition !== 'ok') {
-      this.#kept.clear();
-      this.#keptAt = commonIndex;
+    if (commonIndex !== this.#cacheIndex || condition !== 'ok') {
+      this.#cache.clear();
+      this.#cacheIndex = commonIndex;
     }
-    const kept = this.#kept.get(name);
-    if (kept !== undefined) return kept;
+    const cached = this.#cache.get(cacheKey);
+    if (cached !== undefined) return cached;
     const { data, applied } = read();
     const lookup: KeyLookup = { row: data, applied };
-    if (applied.index >= this.#keptAt) this.#kept.set(name, lookup);
+    if (applied.index >= this.#cacheIndex) this.#cache.set(cacheKey, lookup);
     return lookup;
   }
 }

@@ -12,7 +12,7 @@ export interface KeyUse {
 
 export class KeyUsage {
   readonly #wallMs: () => WallMs;
-  readonly #fresh = new Map<string, number>();
+  readonly #pending = new Map<string, number>();
   readonly #written = new Map<string, number>();
 
   constructor(wallMs: () => WallMs) {
@@ -20,17 +20,17 @@ export class KeyUsage {
   }
 
   record(id: string): void {
-    if (this.#fresh.size < USES_MAX || this.#fresh.has(id)) this.#fresh.set(id, this.#wallMs());
+    if (this.#pending.size < USES_MAX || this.#pending.has(id)) this.#pending.set(id, this.#wallMs());
   }
 
   /** Uses that should be written now. Each is returned once. */
   due(): readonly KeyUse[] {
     const wallMs = this.#wallMs();
     const due: KeyUse[] = [];
-    for (const [id, atMs] of this.#fresh) {
+    for (const [id, atMs] of this.#pending) {
       if (wallMs - (this.#written.get(id) ?? -Infinity) < WRITTEN_AGAIN_AFTER_MS) continue;
       due.push({ id, atMs });
-      this.#fresh.delete(id);
+      this.#pending.delete(id);
       this.#written.set(id, wallMs);
     }
     return due;

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { AccessRule } from '../../lib/contract/schemas/people.ts';
-import { fits } from './access-rules.ts';
+import { matchesRule } from './access-rules.ts';
 import { parseTrustedIssuers } from './trusted-issuers.ts';
 
 const manual = ['authentication', 'workload-identity']
@@ -21,5 +21,5 @@ test('the rule for GitHub Actions admits a push to main, and no event that outsi
   const rule = AccessRule.parse(JSON.parse(/^ {4}(\{"issuer": "https:\/\/token\.actions.+)$/m.exec(manual)?.[1] ?? ''));
   const events = ['push', 'pull_request_target', 'issue_comment', 'workflow_run'];
   const claims = { repository_id: '74', ref: 'refs/heads/main' };
-  expect(events.filter((event) => fits(rule, rule.issuer, { ...claims, event_name: event }))).toEqual(['push']);
+  expect(events.filter((event) => matchesRule(rule, rule.issuer, { ...claims, event_name: event }))).toEqual(['push']);
 });

@@ -4,11 +4,11 @@ import type { Engine } from '../engine/types.ts';
 import type { Claims } from './access-rules.ts';
 
 const GROUP = 'default';
-const KEPT_MAX = 1_000;
+const CACHED_MAX = 1_000;
 /** Time without a sign-in after which a person's keys are suspended: somebody who has left the company cannot sign in any more. */
-const KEYS_REST_AFTER_MS = 30 * 24 * 3_600_000;
+const SUSPEND_KEYS_AFTER_MS = 30 * 24 * 3_600_000;
 
-export interface PersonFound {
+export interface PersonRecord {
   readonly id: string;
   readonly name: string;
   readonly email: string | null;
@@ -22,8 +22,8 @@ export interface PersonFound {
 export class People {
   readonly #engine: Pick<Engine, 'read' | 'view'>;
   readonly #wallMs: () => WallMs;
-  readonly #kept = new Map<string, PersonFound | null>();
-  #keptAt = -1;
+  readonly #cache = new Map<string, PersonRecord | null>();
+  #cacheIndex = -1;
 
   constructor(engine: Pick<Engine, 'read' | 'view'>, wallMs: () => WallMs) {
     this.#engine = engine;
@@ -31,29 +31,29 @@ export class People {
   }
 
   /** Person whose session began with the sign-in at this log index; null if the session is over. */
-  inSession(id: string, signedInIndex: number): PersonFound | null {
-    const found = this.byId(id);
-    return found !== null && signedInIndex >= found.sessionsSince ? found : null;
+  inSession(id: string, signedInIndex: number): PersonRecord | null {
+    const person = this.byId(id);
+    return person !== null && signedInIndex >= person.sessionsSince ? person : null;
   }
 
   /** Person whose keys are not suspended; null if there is none. */
-  lately(id: string): PersonFound | null {
-    const found = this.byId(id);
-    return found !== null && this.#wallMs() - found.signedInMs < KEYS_REST_AFTER_MS ? found : null;
+  recentlySignedIn(id: string): PersonRecord | null {
+    const person = this.byId(id);
+    return person !== null && this.#wallMs() - person.signedInMs < SUSPEND_KEYS_AFTER_MS ? person : null;
   }
 
   /** @throws ReplicaUnavailableError when this node has no readable state */
-  byId(id: string): PersonFound | null {
+  byId(id: string): PersonRecord | null {
     const { commonIndex, condition } = this.#engine.view(GROUP);
-    if (commonIndex !== this.#keptAt || condition !== 'ok' || this.#kept.size >= KEPT_MAX) {
-      this.#kept.clear();
-      this.#keptAt = commonIndex;
+    if (commonIndex !== this.#cacheIndex || condition !== 'ok' || this.#cache.size >= CACHED_MAX) {
+      this.#cache.clear();
+      this.#cacheIndex = commonIndex;
     }
-    const kept = this.#kept.get(id);
-    if (kept !== undefined) return kept;
+    const cached = this.#cache.get(id);
+    if (cached !== undefined) return cached;
     const { data, applied } = this.#engine.read(GROUP, { type: 'person', id });
-    const found = data === null ? null : { ...data, claims: JSON.parse(data.claims) as Claims };
-    if (applied.index >= this.#keptAt) this.#kept.set(id, found);
-    return found;
+    const person = data === null ? null : { ...data, claims: JSON.parse(data.claims) as Claims };
+    if (applied.index >= this.#cacheIndex) this.#cache.set(id, person);
+    return person;
   }
 }

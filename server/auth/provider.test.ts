@@ -1,7 +1,7 @@
 /** Checks that a provider's response counts only if it is authentic, current and meant for this client. */
 import { SignJWT } from 'jose';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Provider, type Vouched } from './provider.ts';
+import { Provider, type VerifiedIdentity } from './provider.ts';
 import { TestIssuer } from './testing/test-issuer.ts';
 
 const SECRETS = { state: 'a-state', nonce: 'a-nonce', verifier: 'a-verifier-of-at-least-43-characters-0123456789' };
@@ -35,7 +35,7 @@ const claims = (more = {}): Readonly<Record<string, unknown>> => ({
   ...more,
 });
 
-async function signIn(idToken: string): Promise<Vouched> {
+async function signIn(idToken: string): Promise<VerifiedIdentity> {
   issuer.idToken = idToken;
   return provider.finish(new URL(`${CALLBACK}?code=c&state=${SECRETS.state}`), SECRETS);
 }

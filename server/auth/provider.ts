@@ -11,7 +11,7 @@ import { ProviderError } from './provider-error.ts';
 import { fetchFromIssuer } from './outbound.ts';
 
 /** Time after which a provider without a response counts as down. */
-const ANSWER_SECONDS_MAX = 10;
+const RESPONSE_SECONDS_MAX = 10;
 /** Longest time for which managing access rules waits for discovery. */
 const ISSUER_WAIT_MS = 3_000;
 const TOLERANCE_SECONDS = 60;
@@ -20,7 +20,7 @@ const FRESH_MS = 10 * 60_000;
 /** The same for a browser that is to go to the provider. A short time, so that nobody is sent to a provider that has stopped responding. */
 const FRESH_AT_START_MS = 5_000;
 /** Claims that describe the token and not the person. */
-const OF_TOKEN = new Set([
+const TOKEN_CLAIMS = new Set([
   'iss',
   'aud',
   'exp',
@@ -45,7 +45,7 @@ export interface SignInSecrets {
   readonly verifier: string;
 }
 
-export interface Vouched {
+export interface VerifiedIdentity {
   readonly issuer: string;
   readonly subject: string;
   readonly claims: Claims;
@@ -64,7 +64,7 @@ export class Provider {
 
   /** URL to which the browser is sent to sign in. @throws ProviderError */
   async begin(redirectUrl: string, { state, nonce, verifier }: SignInSecrets, switchAccount = false): Promise<string> {
-    return this.#guarded(async () => {
+    return this.#withProviderErrors(async () => {
       const configuration = await this.#configuration(FRESH_AT_START_MS);
       const url = oidc.buildAuthorizationUrl(configuration, {
         ...(switchAccount ? { prompt: switchPrompt(configuration.serverMetadata()) } : {}),
@@ -80,15 +80,20 @@ export class Provider {
   }
 
   /** Finds out who has signed in, from the URL with which the browser came back. @throws ProviderError */
-  async finish(callback: URL, { state, nonce, verifier }: SignInSecrets): Promise<Vouched> {
-    return this.#guarded(async () => {
+  async finish(callback: URL, { state, nonce, verifier }: SignInSecrets): Promise<VerifiedIdentity> {
+    return this.#withProviderErrors(async () => {
       const configuration = await this.#configuration();
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true };
       const tokens = await oidc.authorizationCodeGrant(configuration, callback, checks);
-      const ofToken = tokens.claims();
-      if (ofToken === undefined) throw new ProviderError('refused', 'the provider has sent no ID token');
-      const more = await this.#userInfo(configuration, tokens.access_token, ofToken.sub);
-      return { issuer: ofToken.iss, subject: ofToken.sub, claims: this.#ofPerson({ ...more, ...ofToken }), idToken: tokens.id_token ?? '' };
+      const idClaims = tokens.claims();
+      if (idClaims === undefined) throw new ProviderError('refused', 'the provider has sent no ID token');
+      const userInfo = await this.#userInfo(configuration, tokens.access_token, idClaims.sub);
+      return {
+        issuer: idClaims.iss,
+        subject: idClaims.sub,
+        claims: this.#personClaims({ ...userInfo, ...idClaims }),
+        idToken: tokens.id_token ?? '',
+      };
     });
   }
 
@@ -125,10 +130,10 @@ export class Provider {
     }
   }
 
-  #ofPerson(claims: Claims): Claims {
+  #personClaims(claims: Claims): Claims {
     const { groupsClaim } = this.#settings;
     const groups = claimOf(claims, groupsClaim);
-    const own = Object.fromEntries(Object.entries(claims).filter(([name, value]) => !OF_TOKEN.has(name) && value !== undefined));
+    const own = Object.fromEntries(Object.entries(claims).filter(([name, value]) => !TOKEN_CLAIMS.has(name) && value !== undefined));
     return groups === undefined ? own : { ...own, groups: typeof groups === 'string' ? [groups] : groups };
   }
 
@@ -142,18 +147,18 @@ export class Provider {
     const insecure: ((configuration: oidc.Configuration) => void) | null = issuer.startsWith('http:') ? oidc.allowInsecureRequests : null;
     const execute = insecure === null ? [] : [insecure];
     if (this.#discovered === null || this.#monotonicMs() - this.#discovered.atMs > freshMs) {
-      const options = { timeout: ANSWER_SECONDS_MAX, execute, [oidc.customFetch]: fetch };
+      const options = { timeout: RESPONSE_SECONDS_MAX, execute, [oidc.customFetch]: fetch };
       const found = await oidc.discovery(new URL(issuer), clientId, metadata, authentication, options);
       this.#discovered = { metadata: found.serverMetadata(), atMs: this.#monotonicMs() };
     }
     const configuration = new oidc.Configuration(this.#discovered.metadata, clientId, metadata, authentication);
-    configuration.timeout = ANSWER_SECONDS_MAX;
+    configuration.timeout = RESPONSE_SECONDS_MAX;
     configuration[oidc.customFetch] = fetch;
     for (const change of [...execute, oidc.enableNonRepudiationChecks]) change(configuration);
     return configuration;
   }
 
-  async #guarded<T>(work: () => Promise<T>): Promise<T> {
+  async #withProviderErrors<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await work();
     } catch (cause) {
@@ -180,9 +185,9 @@ function toProviderError(cause: unknown): ProviderError {
   if (cause instanceof ProviderError) return cause;
   if (cause instanceof oidc.AuthorizationResponseError || cause instanceof oidc.ResponseBodyError)
     return new ProviderError('refused', `the provider says: ${cause.error_description ?? cause.error}`, { cause });
-  const isSilent = cause instanceof TypeError || isCode(cause, 'OAUTH_TIMEOUT') || statusOf(cause) >= 500;
+  const isUnavailable = cause instanceof TypeError || isCode(cause, 'OAUTH_TIMEOUT') || statusOf(cause) >= 500;
   const message = cause instanceof Error ? cause.message : String(cause);
-  return isSilent
+  return isUnavailable
     ? new ProviderError('unavailable', `the identity provider is not responding: ${message}`, { cause })
     : new ProviderError('refused', `what the provider has sent is not valid: ${message}`, { cause });
 }

@@ -19,12 +19,12 @@ export class SignInBuffer {
   readonly #monotonicMs: () => MonotonicMs;
   readonly #byKey = new Map<string, { readonly id: string; readonly name: string; times: number }>();
   readonly #refused = new Map<string, number>();
-  #refusalsToldMs: number;
+  #refusalsReportedMs: number;
 
   constructor(node: string, monotonicMs: () => MonotonicMs) {
     this.#node = node;
     this.#monotonicMs = monotonicMs;
-    this.#refusalsToldMs = monotonicMs();
+    this.#refusalsReportedMs = monotonicMs();
   }
 
   signedIn({ keyId: id, name }: Pick<Principal, 'keyId' | 'name'>): void {
@@ -42,14 +42,14 @@ export class SignInBuffer {
   /** Returns the command with everything that is due now; null if nothing is. Each sign-in is returned once. */
   due(): SignInsCommand | null {
     const nowMs = this.#monotonicMs();
-    const withRefusals = this.#refused.size > 0 && nowMs - this.#refusalsToldMs >= REFUSALS_EVERY_MS;
+    const withRefusals = this.#refused.size > 0 && nowMs - this.#refusalsReportedMs >= REFUSALS_EVERY_MS;
     if (!withRefusals && this.#byKey.size === 0) return null;
     const refused = withRefusals ? [...this.#refused].map(([reason, times]) => ({ reason, times })) : [];
     const body = { type: 'tell-sign-ins', node: this.#node, byKey: [...this.#byKey.values()], refused } as const;
     this.#byKey.clear();
     if (withRefusals) {
       this.#refused.clear();
-      this.#refusalsToldMs = nowMs;
+      this.#refusalsReportedMs = nowMs;
     }
     return body;
   }

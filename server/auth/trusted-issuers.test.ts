@@ -11,10 +11,10 @@ test('a file that breaks before the first token comes leaves in force what the n
   const content = [{ issuer: 'https://login.example.com', audience: 'https://config.example.com' }];
   writeFileSync(file, JSON.stringify(content));
   let laterMs = 0;
-  const faults: unknown[] = [];
-  const issuers = new TrustedIssuers({ file, clientId: null, monotonicMs: () => laterMs, failed: (error) => faults.push(error) });
+  const errors: unknown[] = [];
+  const issuers = new TrustedIssuers({ file, clientId: null, monotonicMs: () => laterMs, failed: (error) => errors.push(error) });
   writeFileSync(file, '[{');
   laterMs = 60_000;
   expect(issuers.current()).toEqual(content);
-  expect(faults).toHaveLength(1);
+  expect(errors).toHaveLength(1);
 });

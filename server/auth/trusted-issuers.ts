@@ -26,13 +26,13 @@ export type TrustedIssuer = z.infer<typeof TrustedIssuer>;
 const PUBLIC_ISSUERS = ['https://token.actions.githubusercontent.com', 'https://gitlab.com', 'https://accounts.google.com'];
 
 /** Time between two checks of the file. */
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 
 /** Parses the file. @throws Error that names every problem */
 export function parseTrustedIssuers(text: string, clientId: string | null): readonly TrustedIssuer[] {
   const issuers = z.array(TrustedIssuer).safeParse(JSON.parse(text));
   if (!issuers.success) throw new Error(issuers.error.issues.map(({ path, message }) => `/${path.join('/')}: ${message}`).join('; '));
-  const faults = issuers.data.flatMap(({ issuer, audience, require = {} }) => [
+  const errors = issuers.data.flatMap(({ issuer, audience, require = {} }) => [
     ...(PUBLIC_ISSUERS.includes(issuer.replace(/\/$/, '')) && Object.keys(require).length === 0
       ? [`${issuer} vouches for everybody who signs up there: name in "require" a claim that is yours alone, such as repository_owner_id`]
       : []),
@@ -42,7 +42,7 @@ export function parseTrustedIssuers(text: string, clientId: string | null): read
         ]
       : []),
   ]);
-  if (faults.length > 0) throw new Error(faults.join('; '));
+  if (errors.length > 0) throw new Error(errors.join('; '));
   return issuers.data;
 }
 
@@ -59,7 +59,7 @@ export class TrustedIssuers {
   readonly #options: TrustedIssuersOptions;
   #issuers: readonly TrustedIssuer[] = [];
   #stamp = '';
-  #lookedAtMs = -Infinity;
+  #polledAtMs = -Infinity;
 
   constructor(options: TrustedIssuersOptions) {
     this.#options = options;
@@ -70,8 +70,8 @@ export class TrustedIssuers {
   /** Returns the list of issuers: the same object until the file changes. */
   current(): readonly TrustedIssuer[] {
     const { file, clientId, monotonicMs, failed } = this.#options;
-    if (file === null || monotonicMs() - this.#lookedAtMs < LOOK_MS) return this.#issuers;
-    this.#lookedAtMs = monotonicMs();
+    if (file === null || monotonicMs() - this.#polledAtMs < POLL_MS) return this.#issuers;
+    this.#polledAtMs = monotonicMs();
     try {
       const { mtimeMs, ino, size } = statSync(file);
       const stamp = `${mtimeMs} ${ino} ${size}`;

@@ -15,9 +15,9 @@ const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256
 const TOKEN_CHARS_MAX = 16 * 1024;
 const TOLERANCE_SECONDS = 60;
 const LIFETIME_SECONDS_MAX = 7 * 24 * 3600;
-const KNOWN_MAX = 10_000;
-const TOLD_AGAIN_MS = 60_000;
-const TOLD_MAX = 1_000;
+const CACHED_MAX = 10_000;
+const LOG_INTERVAL_MS = 60_000;
+const LOGGED_MAX = 1_000;
 
 export interface VerifiedToken {
   readonly id: string;
@@ -59,9 +59,9 @@ export class WorkloadTokens {
   readonly #options: WorkloadTokensOptions;
   /** Signing keys by `sourceOf` their issuer. */
   readonly #keys = new Map<string, IssuerKeys>();
-  readonly #known = new Map<string, VerifiedToken>();
+  readonly #cache = new Map<string, VerifiedToken>();
   /** Time at which each refusal was last logged. */
-  readonly #told = new Map<string, number>();
+  readonly #loggedAtMs = new Map<string, number>();
   #issuers: readonly TrustedIssuer[] = [];
 
   constructor(options: WorkloadTokensOptions) {
@@ -69,25 +69,25 @@ export class WorkloadTokens {
   }
 
   /** Returns a verified token that is still valid, by its `hashSecret`; null if the token has to be verified first. */
-  known(hash: string): VerifiedToken | null {
-    this.#follow();
-    const found = this.#known.get(hash);
+  cached(hash: string): VerifiedToken | null {
+    this.#syncIssuers();
+    const found = this.#cache.get(hash);
     if (found === undefined) return null;
     if (found.expiresAtMs > this.#options.wallMs() && found.isTrusted()) return found;
-    this.#known.delete(hash);
+    this.#cache.delete(hash);
     return null;
   }
 
   async verify(token: string): Promise<VerifiedToken | RefusedToken> {
-    this.#follow();
+    this.#syncIssuers();
     try {
       const verified = await this.#verify(token);
-      const [oldest] = this.#known.keys();
-      if (this.#known.size >= KNOWN_MAX && oldest !== undefined) this.#known.delete(oldest);
-      this.#known.set(hashSecret(token), verified);
+      const [oldest] = this.#cache.keys();
+      if (this.#cache.size >= CACHED_MAX && oldest !== undefined) this.#cache.delete(oldest);
+      this.#cache.set(hashSecret(token), verified);
       return verified;
     } catch (error) {
-      this.#tell(token, error);
+      this.#logRefusal(token, error);
       if (error instanceof KeysUnavailable)
         return {
           kind: 'issuer-unavailable',
@@ -103,7 +103,7 @@ export class WorkloadTokens {
   }
 
   /** Follows the list of trusted issuers. Signing keys are kept as long as their source is listed. */
-  #follow(): void {
+  #syncIssuers(): void {
     const issuers = this.#options.issuers.current();
     if (issuers === this.#issuers) return;
     this.#issuers = issuers;
@@ -158,7 +158,7 @@ export class WorkloadTokens {
       claims: payload,
       expiresAtMs: (exp + TOLERANCE_SECONDS) * 1000,
       isTrusted: () => {
-        this.#follow();
+        this.#syncIssuers();
         if (listed !== undefined && !this.#issuers.includes(listed))
           listed = this.#issuers.find((entry) => sourceOf(entry) === source && accepts(entry, payload));
         return listed !== undefined && isPublished?.() === true;
@@ -166,7 +166,7 @@ export class WorkloadTokens {
     };
   }
 
-  #tell(token: string, error: unknown): void {
+  #logRefusal(token: string, error: unknown): void {
     const refusal = { issuer: '', kid: '', reason: reasonOf(error) };
     try {
       refusal.issuer = (decodeJwt(token).iss ?? '').slice(0, 500);
@@ -176,9 +176,9 @@ export class WorkloadTokens {
     }
     const name = JSON.stringify(refusal);
     const nowMs = this.#options.monotonicMs();
-    if (nowMs - (this.#told.get(name) ?? -Infinity) < TOLD_AGAIN_MS) return;
-    if (this.#told.size >= TOLD_MAX) this.#told.clear();
-    this.#told.set(name, nowMs);
+    if (nowMs - (this.#loggedAtMs.get(name) ?? -Infinity) < LOG_INTERVAL_MS) return;
+    if (this.#loggedAtMs.size >= LOGGED_MAX) this.#loggedAtMs.clear();
+    this.#loggedAtMs.set(name, nowMs);
     this.#options.refused(refusal);
   }
 }

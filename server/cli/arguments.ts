@@ -1,7 +1,7 @@
 /** Reads the arguments and options that several commands have, and checks them before anything is sent. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { keyFault, namespaceFault } from '../../lib/contract/names.ts';
+import { keyError, namespaceError } from '../../lib/contract/names.ts';
 import { decodeText } from '../../lib/values/decode-text.ts';
 import { plainVersion } from '../libraries/config/units.ts';
 import { UsageError } from './exit.ts';
@@ -9,14 +9,14 @@ import type { Io } from './io.ts';
 import type { Run } from './declaration.ts';
 
 export function namespaceArgument(text: string | undefined): string {
-  const fault = namespaceFault(text ?? '');
-  if (fault !== null) throw new UsageError(fault);
+  const error = namespaceError(text ?? '');
+  if (error !== null) throw new UsageError(error);
   return text ?? '';
 }
 
 export function keyArgument(text: string | undefined): string {
-  const fault = keyFault(text ?? '');
-  if (fault !== null) throw new UsageError(fault);
+  const error = keyError(text ?? '');
+  if (error !== null) throw new UsageError(error);
   return text ?? '';
 }
 

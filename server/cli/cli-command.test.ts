@@ -2,13 +2,13 @@ import { afterAll, expect, test } from 'vitest';
 import { createProgram } from './program.ts';
 import { captureIo, TestWorkspace } from './testing/test-io.ts';
 
-const bed = new TestWorkspace();
-afterAll(() => bed.remove());
+const workspace = new TestWorkspace();
+afterAll(() => workspace.remove());
 const groups = createProgram(captureIo('.', {}).io, { exitCode: 0 }).commands.filter(({ commands }) => commands.length > 0);
 
 test.each(groups.map((group) => group.name()))('%s names a subcommand that it does not have', async (group) => {
   for (const rest of [['shop/prod'], ['shop/prod', '1', '--yes']]) {
-    const { code, stderr } = await bed.run([group, 'frob', ...rest]);
+    const { code, stderr } = await workspace.run([group, 'frob', ...rest]);
     expect([code, stderr]).toEqual([2, expect.stringContaining("unknown command 'frob'")]);
   }
 });
@@ -19,5 +19,5 @@ test.each([
   ['requests list shop/prod 1', "too many arguments for 'list'"],
   ['requests shop/prod --frob 1', "unknown option '--frob'"],
 ])('%s says %s', async (line, message) => {
-  expect((await bed.run(line.split(' '))).stderr).toContain(message);
+  expect((await workspace.run(line.split(' '))).stderr).toContain(message);
 });

@@ -24,7 +24,7 @@ export class CliCommand extends Command {
   }
 
   /** Whether this is the default command of a group, and has got more words than it takes: then the first is a mistyped command. */
-  #standsInForUnknown(): boolean {
+  #isMistypedSubcommand(): boolean {
     const group = this.parent?.args ?? [];
     const words = group.findIndex((word) => word.startsWith('-'));
     return group[0] !== this.name() && (words < 0 ? group.length : words) > this.registeredArguments.length;
@@ -34,12 +34,12 @@ export class CliCommand extends Command {
     if (message.startsWith('error: missing required argument')) return `Usage: ${this.createHelp().commandUsage(this)}`;
     const [, option] = /^error: unknown option '--([a-z-]+)/.exec(message) ?? [];
     if (option !== undefined) return optionHint(this, option);
-    const meant = this.parent === null ? SYNONYMS.get(/^error: unknown command '(\w+)'/.exec(message)?.[1] ?? '') : undefined;
-    return meant === undefined ? null : `Did you mean ${meant}?`;
+    const suggestion = this.parent === null ? SYNONYMS.get(/^error: unknown command '(\w+)'/.exec(message)?.[1] ?? '') : undefined;
+    return suggestion === undefined ? null : `Did you mean ${suggestion}?`;
   }
 
   override error(message: string, options?: ErrorOptions): never {
-    if (this.parent !== null && this.#standsInForUnknown()) refuseSubcommand(this.parent);
+    if (this.parent !== null && this.#isMistypedSubcommand()) refuseSubcommand(this.parent);
     const hint = this.#hint(message);
     const takesValue = this.registeredArguments.some((argument) => argument.name() === 'value');
     const shown = withoutValues(message, takesValue);

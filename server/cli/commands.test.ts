@@ -3,29 +3,29 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { eventText, problem } from '../../lib/client/testing/scripted-server.ts';
 import { apiKey, TestNode } from './testing/test-node.ts';
-import { type Ended, type TestProcess, TestWorkspace } from './testing/test-io.ts';
+import { type CliResult, type TestProcess, TestWorkspace } from './testing/test-io.ts';
 import type { ProblemCode } from '../../lib/contract/problems.ts';
 
 let api: TestNode;
-let bed: TestWorkspace;
+let workspace: TestWorkspace;
 beforeEach(async () => {
   api = await TestNode.start();
-  bed = new TestWorkspace();
+  workspace = new TestWorkspace();
 });
 afterEach(async () => {
   await api.stop();
-  bed.remove();
+  workspace.remove();
 });
 
-async function confman(argv: readonly string[], process: TestProcess = {}): Promise<Ended> {
-  return bed.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey, ...process.env } });
+async function confman(argv: readonly string[], process: TestProcess = {}): Promise<CliResult> {
+  return workspace.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey, ...process.env } });
 }
 
 describe('get and put', () => {
   test.each(['plain', '', 'with a line end\n', '\ufeffmark', 'grüße 👍\r\n\0', '{"a": 1}'])(
     'keeps %j to the byte, through a file and through standard input',
     async (value) => {
-      writeFileSync(join(bed.cwd, 'value'), value);
+      writeFileSync(join(workspace.cwd, 'value'), value);
       expect((await confman(['put', 'app', 'from/file', '--file', 'value'])).code).toBe(0);
       expect((await confman(['put', 'app', 'from/stdin', '-'], { stdin: value })).code).toBe(0);
       expect((await confman(['get', 'app', 'from/file'])).stdoutBytes).toEqual(Buffer.from(value));
@@ -147,7 +147,7 @@ describe('other commands on entries', () => {
 
   test('edits with the version that was read, and keeps the text when somebody was faster', async () => {
     api.put('app', 'k', 'one');
-    const editor = join(bed.cwd, 'editor');
+    const editor = join(workspace.cwd, 'editor');
     writeFileSync(editor, '#!/bin/sh\nprintf two > "$1"\n');
     chmodSync(editor, 0o755);
     expect((await confman(['edit', 'app', 'k'], { env: { EDITOR: editor } })).code).toBe(0);
@@ -156,8 +156,8 @@ describe('other commands on entries', () => {
     api.intercept = ({ method }) => (method === 'PUT' ? problem('version-conflict') : null);
     const ended = await confman(['edit', 'app', 'k'], { env: { EDITOR: editor } });
     expect(ended.code).toBe(4);
-    const kept = /your text is kept in (\S+)/.exec(ended.stderr)?.[1] ?? '';
-    expect(readFileSync(kept, 'utf8')).toBe('three');
+    const savedPath = /your text is kept in (\S+)/.exec(ended.stderr)?.[1] ?? '';
+    expect(readFileSync(savedPath, 'utf8')).toBe('three');
     expect((await confman(['edit', 'app', 'k'])).code).toBe(2);
   });
 });
@@ -205,11 +205,11 @@ describe('how commands end', () => {
     const ended = await confman(argv);
     expect(ended.code).toBe(2);
     expect(ended.stderr).not.toBe('');
-    expect(api.server.asked).toEqual([]);
+    expect(api.server.requests).toEqual([]);
   });
 
   test('names the endpoint that does not respond', async () => {
-    const ended = await bed.run(['get', 'app', 'k', '--endpoint', 'http://127.0.0.1:1', '--timeout', '150ms']);
+    const ended = await workspace.run(['get', 'app', 'k', '--endpoint', 'http://127.0.0.1:1', '--timeout', '150ms']);
     expect(ended.code).toBe(5);
     expect(ended.stderr).toContain('127.0.0.1:1');
   });
@@ -258,7 +258,7 @@ describe('settings of commands', () => {
       '--node',
       'n1',
     ]);
-    expect(api.server.asked[0]?.headers).toMatchObject({
+    expect(api.server.requests[0]?.headers).toMatchObject({
       'x-confman-consistency': 'linearizable',
       'x-confman-min-version': '1:3',
       'x-confman-max-wait': '2000ms',
@@ -269,27 +269,27 @@ describe('settings of commands', () => {
 
   test('takes the key from a file, and the local cluster’s own on this machine only', async () => {
     api.put('app', 'k', 'x');
-    writeFileSync(join(bed.cwd, 'key'), `${apiKey}\n`);
-    expect((await bed.run(['get', 'app', 'k', '--endpoint', api.url, '--key-file', join(bed.cwd, 'key')])).code).toBe(0);
-    expect((await bed.run(['get', 'app', 'k', '--endpoint', api.url])).code).toBe(6);
-    mkdirSync(join(bed.cwd, '.confman'));
-    writeFileSync(join(bed.cwd, '.confman', 'admin-key'), `${apiKey}\n`, { mode: 0o600 });
-    writeFileSync(join(bed.cwd, '.confman', 'cluster.json'), JSON.stringify({ port: 1, nodes: [{ id: 'n1', url: api.url }] }));
-    expect((await bed.run(['get', 'app', 'k'])).stdout).toBe('x');
-    const asked = api.server.asked.length;
-    const away = await bed.run(['get', 'app', 'k', '--endpoint', 'http://confman.invalid:6100', '--timeout', '100ms']);
+    writeFileSync(join(workspace.cwd, 'key'), `${apiKey}\n`);
+    expect((await workspace.run(['get', 'app', 'k', '--endpoint', api.url, '--key-file', join(workspace.cwd, 'key')])).code).toBe(0);
+    expect((await workspace.run(['get', 'app', 'k', '--endpoint', api.url])).code).toBe(6);
+    mkdirSync(join(workspace.cwd, '.confman'));
+    writeFileSync(join(workspace.cwd, '.confman', 'admin-key'), `${apiKey}\n`, { mode: 0o600 });
+    writeFileSync(join(workspace.cwd, '.confman', 'cluster.json'), JSON.stringify({ port: 1, nodes: [{ id: 'n1', url: api.url }] }));
+    expect((await workspace.run(['get', 'app', 'k'])).stdout).toBe('x');
+    const requestCount = api.server.requests.length;
+    const away = await workspace.run(['get', 'app', 'k', '--endpoint', 'http://confman.invalid:6100', '--timeout', '100ms']);
     expect(away.code).toBe(5);
-    expect(api.server.asked).toHaveLength(asked);
+    expect(api.server.requests).toHaveLength(requestCount);
   });
 
   test('reads a file that serves nodes and commands alike', async () => {
     api.put('app', 'k', 'x');
-    writeFileSync(join(bed.cwd, 'c.yaml'), `endpoint: ["${api.url}"]\nkey: ${apiKey}\nlisten: 127.0.0.1:6100\nnodes: 3\n`);
-    expect((await bed.run(['get', 'app', 'k', '--config', join(bed.cwd, 'c.yaml')])).stdout).toBe('x');
+    writeFileSync(join(workspace.cwd, 'c.yaml'), `endpoint: ["${api.url}"]\nkey: ${apiKey}\nlisten: 127.0.0.1:6100\nnodes: 3\n`);
+    expect((await workspace.run(['get', 'app', 'k', '--config', join(workspace.cwd, 'c.yaml')])).stdout).toBe('x');
   });
 
   test('prints effective settings with their origins, and masks secrets', async () => {
-    const ended = await bed.run(['config', 'check', '--id', 'n2', '-o', 'json'], {
+    const ended = await workspace.run(['config', 'check', '--id', 'n2', '-o', 'json'], {
       env: { CONFMAN_ADMIN_KEY: apiKey, CONFMAN_TICK: '50ms', CONFMAN_TYCK: '1' },
     });
     const rows = JSON.parse(ended.stdout) as readonly { readonly setting: string; readonly value: string; readonly from: string }[];
@@ -300,17 +300,17 @@ describe('settings of commands', () => {
     expect(row('web')).toEqual({ setting: 'web', value: 'true', from: 'default' });
     expect(ended.stdout).not.toContain(apiKey);
     expect(ended.stderr).toContain('CONFMAN_TYCK');
-    expect((await bed.run(['config', 'check', '--lisen', 'x'])).code).toBe(2);
-    const absent = await bed.run(['config', 'check', '--tls-cert', 'absent.pem', '--tls-key', 'absent.key']);
+    expect((await workspace.run(['config', 'check', '--lisen', 'x'])).code).toBe(2);
+    const absent = await workspace.run(['config', 'check', '--tls-cert', 'absent.pem', '--tls-key', 'absent.key']);
     expect([absent.code, absent.stdout]).toEqual([2, '']);
     expect(absent.stderr).toMatch(/tls-cert: .*absent\.pem.*\n.*tls-key: .*absent\.key/);
-    expect((await bed.run(['config', 'check', '--client', '--key', apiKey])).stdout).toContain('********');
+    expect((await workspace.run(['config', 'check', '--client', '--key', apiKey])).stdout).toContain('********');
   });
 });
 
 describe('the version between calls', () => {
-  const demanded = (): unknown => api.server.asked.at(-1)?.headers['x-confman-min-version'];
-  const stateFile = (): string => join(bed.cwd, 'state', 'confman', 'tokens.json');
+  const demanded = (): unknown => api.server.requests.at(-1)?.headers['x-confman-min-version'];
+  const stateFile = (): string => join(workspace.cwd, 'state', 'confman', 'tokens.json');
 
   test('is required by the next command, and stored for its owner only', async () => {
     await confman(['put', 'app', 'k', 'x']);
@@ -335,8 +335,8 @@ describe('the version between calls', () => {
     await confman(['put', 'app', 'k', 'x']);
     const other = await TestNode.start({ clusterId: 'bbbbbbbb' });
     other.put('app', 'k', 'y');
-    await bed.run(['get', 'app', 'k', '--endpoint', other.url, '--key', apiKey]);
-    expect(other.server.asked.at(-1)?.headers['x-confman-min-version']).toBeUndefined();
+    await workspace.run(['get', 'app', 'k', '--endpoint', other.url, '--key', apiKey]);
+    expect(other.server.requests.at(-1)?.headers['x-confman-min-version']).toBeUndefined();
     await other.stop();
   });
 
@@ -363,7 +363,7 @@ describe('the version between calls', () => {
         String(headers['x-confman-min-version'] ?? '').includes('aaaaaaaa')
           ? problem('version-of-another-cluster', { history: 'aaaaaaaa.00000001' })
           : { headers: token, body: { value: 'y' } };
-    const get = async (): Promise<Ended> => confman(['get', 'app', 'k'], { env: { CONFMAN_ENDPOINT: `${api.url},${second.url}` } });
+    const get = async (): Promise<CliResult> => confman(['get', 'app', 'k'], { env: { CONFMAN_ENDPOINT: `${api.url},${second.url}` } });
     const [first, next] = [await get(), await get()];
     await second.stop();
     expect([first.stderr, next.stderr, next.stdout]).toEqual([expect.stringContaining('not the same cluster'), '', 'y']);

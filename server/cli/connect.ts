@@ -61,13 +61,16 @@ export async function resolveClientSettings(flags: Flags, io: Io): Promise<Resol
 }
 
 /** Name of a long-running subscriber in the console's list of readers. */
-export interface Reader {
+export interface Subscriber {
   readonly name: string;
 }
 
 const WRITING: ReadonlySet<CommandKind> = new Set(['write', 'update', 'membership']);
 
-export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'kind'>, reader: Reader | null = null): Promise<Connection> {
+export async function connect(
+  { flags, io, kind }: Pick<Run, 'flags' | 'io' | 'kind'>,
+  subscriber: Subscriber | null = null,
+): Promise<Connection> {
   const { values, files } = await resolveClientSettings(flags, io);
   const endpoints = values.endpoint.length > 0 ? values.endpoint : localEndpoints(io.cwd);
   const tokenFile = values['token-file'];
@@ -79,7 +82,7 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
   const state = new StateFile(stateFilePath(io.env));
   const session = state.load(endpoints);
   const before = session.export();
-  const met = new Map<string, string>();
+  const histories = new Map<string, string>();
   const lost = new Set<string>();
   let isReplaced = false;
   let wasStale = false;
@@ -88,10 +91,10 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
   const fetch = files.key === undefined ? direct : followingKeyFile(direct, files.key, values.key ?? '', (next) => onKeyChange?.(next));
   const options: ClientOptions = {
     source: 'cli',
-    headers: reader === null ? {} : { 'x-confman-client': reader.name },
+    headers: subscriber === null ? {} : { 'x-confman-client': subscriber.name },
     endpoints,
     key: key ?? undefined,
-    fetch: noting(jar.wrap(WRITING.has(kind) ? forwardingReads(fetch) : fetch), endpoints, met),
+    fetch: recordingHistories(jar.wrap(WRITING.has(kind) ? forwardingReads(fetch) : fetch), endpoints, histories),
     session,
     onNotice: (notice) => {
       if (notice.type === 'version-dropped') {
@@ -130,10 +133,10 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
       const after = session.export();
       if (after.token === before.token && after.clock === before.clock && lost.size === 0 && !isReplaced) return;
       try {
-        await state.save(after, met, lost, isReplaced ? endpoints : []);
+        await state.save(after, histories, lost, isReplaced ? endpoints : []);
       } catch (error) {
         // Long-running subscribers have state of their own, and warn about that.
-        if (reader !== null) return;
+        if (subscriber !== null) return;
         const reason = error instanceof Error ? error.message : String(error);
         const advice = error instanceof Error && 'code' in error ? '; set XDG_STATE_HOME to a writable directory' : '';
         await io.stderr.write(`confman: the version token could not be saved: ${reason}${advice}\n`);
@@ -152,13 +155,13 @@ function callOptions(values: ClientValues, io: Io): WriteOptions {
 }
 
 /** Wraps `fetch` and records which cluster responds at which endpoint. */
-function noting(fetch: Fetch, endpoints: readonly string[], met: Map<string, string>): Fetch {
+function recordingHistories(fetch: Fetch, endpoints: readonly string[], histories: Map<string, string>): Fetch {
   return async (url, init) => {
-    const answer = await fetch(url, init);
-    const history = historyOfToken(answer.headers.get('x-confman-token') ?? '');
+    const response = await fetch(url, init);
+    const history = historyOfToken(response.headers.get('x-confman-token') ?? '');
     const endpoint = endpoints.find((base) => url.startsWith(`${base}/`));
-    if (history !== null && endpoint !== undefined) met.set(endpoint, history);
-    return answer;
+    if (history !== null && endpoint !== undefined) histories.set(endpoint, history);
+    return response;
   };
 }
 

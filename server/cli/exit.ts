@@ -66,9 +66,9 @@ export function explain(error: unknown): string {
   if (!isConfmanError(error)) return error instanceof Error ? error.message : String(error);
   const lines = [error.code === 'aborted' ? 'interrupted' : `${inCliTerms(error.message)} (${error.code})`];
   for (const detail of error.problem?.errors ?? []) {
-    const place =
+    const location =
       detail.line === undefined ? (detail.pointer ?? detail.parameter ?? '') : `line ${detail.line}, column ${detail.column ?? 1}`;
-    const where = [detail.key ?? '', place, detail.valuePointer ?? ''].filter((part) => part !== '');
+    const where = [detail.key ?? '', location, detail.valuePointer ?? ''].filter((part) => part !== '');
     const isRepeated = detail.detail === error.message || [...where, detail.detail].every((part) => error.message.includes(part));
     if (!isRepeated) lines.push(`  ${where.length === 0 ? '' : `${where.join(', ')}: `}${detail.detail}`);
   }

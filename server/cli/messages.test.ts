@@ -6,7 +6,7 @@ import { CliFixture } from './testing/cli-fixture.ts';
 
 const cli = new CliFixture();
 
-async function said(line: string): Promise<string> {
+async function outputOf(line: string): Promise<string> {
   const { stdout, stderr } = await cli.confman(line);
   return stdout + stderr;
 }
@@ -14,23 +14,23 @@ async function said(line: string): Promise<string> {
 test.each(['put app k x --type number', 'audit --from yesterday', 'policy set app review.approvals=0'])(
   '%s gives its reason once',
   async (line) => {
-    const lines = (await said(line)).trimEnd().split('\n');
+    const lines = (await outputOf(line)).trimEnd().split('\n');
     expect(lines).toEqual([expect.stringMatching(/^confman: .*\([a-z-]+\)$/)]);
   },
 );
 
 test('policy set says once what gets weaker', async () => {
-  await said('policy set app protected=true');
-  expect((await said('policy set app protected=false')).match(/needs no confirmation/g)).toHaveLength(1);
-  await said('policy set app protected=true');
-  expect((await said('policy set app protected=false --yes')).match(/needs no confirmation/g)).toHaveLength(1);
+  await outputOf('policy set app protected=true');
+  expect((await outputOf('policy set app protected=false')).match(/needs no confirmation/g)).toHaveLength(1);
+  await outputOf('policy set app protected=true');
+  expect((await outputOf('policy set app protected=false --yes')).match(/needs no confirmation/g)).toHaveLength(1);
 });
 
 test('ls names the namespaces below a path that is none itself', async () => {
-  await said('put shop/prod k 1');
-  await said('put shopping k 1');
+  await outputOf('put shop/prod k 1');
+  await outputOf('put shopping k 1');
   expect(await cli.confman('ls shop')).toMatchObject({ code: 3, stderr: expect.stringMatching(/below it: shop\/prod\n/) as string });
-  expect(await said('ls sho')).not.toContain('below');
+  expect(await outputOf('ls sho')).not.toContain('below');
 });
 
 test.each([
@@ -39,38 +39,38 @@ test.each([
   ['list', 'ls'],
   ['gte a b', 'get'],
 ])('%s suggests %s', async (line, command) => {
-  expect(await said(line)).toContain(`(Did you mean ${command}?)`);
+  expect(await outputOf(line)).toContain(`(Did you mean ${command}?)`);
 });
 
 test('a missing argument comes with the usage', async () => {
-  expect(await said('get')).toMatch(/Usage: \S+ get \[options\] <namespace> <key>/);
+  expect(await outputOf('get')).toMatch(/Usage: \S+ get \[options\] <namespace> <key>/);
 });
 
 test.each(['--when-approved', '--propose'])('apply %s does not advise --propose', async (option) => {
-  expect(await said('policy set app review.approvals=1 --yes')).toContain('saved');
+  expect(await outputOf('policy set app review.approvals=1 --yes')).toContain('saved');
   cli.write({ 'app.env': 'A=1\n' });
-  expect(await said('plan app.env -n app')).toContain('with --propose');
-  const applied = await said(`apply app.env -n app --yes -m why ${option}`);
+  expect(await outputOf('plan app.env -n app')).toContain('with --propose');
+  const applied = await outputOf(`apply app.env -n app --yes -m why ${option}`);
   expect(applied).toContain('change request');
   expect(applied).not.toContain('with --propose');
 });
 
 test.each(['rm app K', 'rm app OWN K', 'history app K'])('%s names the source of an inherited key', async (line) => {
   for (const step of ['put shared K 1', 'put app OWN 1', 'policy set shared sharedWith=app', 'policy set app inherits=shared'])
-    await said(step);
+    await outputOf(step);
   expect(await cli.confman(line)).toMatchObject({ code: 3, stderr: expect.stringContaining('app inherits K from shared') as string });
-  expect(await said(line.replace('K', 'L'))).not.toContain('inherits');
+  expect(await outputOf(line.replace('K', 'L'))).not.toContain('inherits');
 });
 
 test('a list of keys and values is decoded with a note, unless the source is named as Consul', async () => {
   cli.write({ 'list.json': '[{"key":"CERT","value":"aGk="}]', 'plain.json': '[{"key":"N","value":"1"}]' });
   for (const file of ['list.json', 'plain.json'])
-    expect(await said(`plan ${file} -n a --from json`)).toContain('read as an export of Consul');
-  expect(await said('plan list.json -n a --from consul')).not.toContain('read as');
+    expect(await outputOf(`plan ${file} -n a --from json`)).toContain('read as an export of Consul');
+  expect(await outputOf('plan list.json -n a --from consul')).not.toContain('read as');
 });
 
 test('render --check exits with 8 for a difference only with --exit-code', async () => {
-  await said('put app K 1');
+  await outputOf('put app K 1');
   cli.write({ 'a.liquid': '{{ config.K }}' });
   const codeOf = async (options: string): Promise<number> => (await cli.confman(`render -n app a.liquid:a.conf ${options}`)).code;
   const codes: number[] = [];

@@ -13,13 +13,13 @@ export async function streamClient({ flags }: Run, { client, clientAt, endpoints
   const { node, signal } = read;
   if (node === undefined || flags['node'] === undefined) return client;
   const options = { signal, session: false } as const;
-  const reach = async (endpoint: string): Promise<ConfmanClient> => {
-    const there = clientAt(endpoint);
-    const { data } = await there.signIn.whoAmI({ ...options, retry: false, timeoutMs: PROBE_MS });
+  const connectTo = async (endpoint: string): Promise<ConfmanClient> => {
+    const nodeClient = clientAt(endpoint);
+    const { data } = await nodeClient.signIn.whoAmI({ ...options, retry: false, timeoutMs: PROBE_MS });
     if (data.node !== node) throw new Error(`${data.node} responds there`);
-    return there;
+    return nodeClient;
   };
-  const given = await Promise.any(endpoints.map(reach)).catch(() => null);
+  const given = await Promise.any(endpoints.map(connectTo)).catch(() => null);
   if (given !== null) return given;
   const { data, meta } = await client.cluster.status(options);
   const url = data.nodes.find(({ id }) => id === node)?.url;
@@ -27,7 +27,7 @@ export async function streamClient({ flags }: Run, { client, clientAt, endpoints
     throw new CommandError(`the cluster has no node ${node}, only ${data.nodes.map(({ id }) => id).join(', ')}`, EXIT.notFound);
   try {
     if (meta.endpoint?.startsWith('https:') === true && !url.startsWith('https:')) throw new Error('that address is not encrypted');
-    return await reach(url);
+    return await connectTo(url);
   } catch (cause) {
     if (isConfmanError(cause, 'aborted')) throw cause;
     throw new CommandError(`${node} cannot be used at ${url}: ${explain(cause)}; give its address with --endpoint`, EXIT.unavailable, {

@@ -36,29 +36,29 @@ export function currentText(path: string): string | null {
 
 /** Writes a file. @throws Error if that fails; the file is unchanged then, unless `inPlace` is set */
 export function writeOutputFile(path: string, text: string, { mode, inPlace }: OutputFileOptions): void {
-  const target = throughLinks(path);
+  const target = resolveLinks(path);
   const before = statSync(target, { throwIfNoEntry: false });
   if (inPlace) {
-    writeThrough(openSync(target, 'w', mode), text);
+    writeAndSync(openSync(target, 'w', mode), text);
     return;
   }
   // The name does not contain that of the file, which may be as long as a name can be.
-  const side = join(dirname(target), `.confman-${randomBytes(6).toString('hex')}.tmp`);
+  const tempFile = join(dirname(target), `.confman-${randomBytes(6).toString('hex')}.tmp`);
   try {
-    const fd = openSync(side, 'wx', 0o600);
-    writeThrough(fd, text, () => {
-      const own = statSync(side);
+    const fd = openSync(tempFile, 'wx', 0o600);
+    writeAndSync(fd, text, () => {
+      const own = statSync(tempFile);
       if (before !== undefined && (before.uid !== own.uid || before.gid !== own.gid)) fchownSync(fd, before.uid, before.gid);
       fchmodSync(fd, before === undefined ? mode : before.mode & 0o7777);
     });
-    renameDurable(side, target);
+    renameDurable(tempFile, target);
   } catch (error) {
-    rmSync(side, { force: true });
+    rmSync(tempFile, { force: true });
     throw explained(error, path);
   }
 }
 
-function writeThrough(fd: number, text: string, prepare = (): void => undefined): void {
+function writeAndSync(fd: number, text: string, prepare = (): void => undefined): void {
   try {
     prepare();
     writeFileSync(fd, text);
@@ -69,7 +69,7 @@ function writeThrough(fd: number, text: string, prepare = (): void => undefined)
 }
 
 /** Follows links to the real file, even if that does not exist yet. */
-function throughLinks(path: string): string {
+function resolveLinks(path: string): string {
   let target = resolve(path);
   for (let links = 0; links < 40; links++) {
     if (lstatSync(target, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return target;

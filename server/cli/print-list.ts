@@ -21,8 +21,8 @@ export interface PrintedList<T> {
 }
 
 export async function printList<T>(run: Run, output: OutputFormat | null, list: PrintedList<T>): Promise<void> {
-  const asked = limitOption(run);
-  const limit = asked === Number.POSITIVE_INFINITY && run.io.stdout.isTerminal ? (list.onTerminal ?? asked) : asked;
+  const requested = limitOption(run);
+  const limit = requested === Number.POSITIVE_INFINITY && run.io.stdout.isTerminal ? (list.onTerminal ?? requested) : requested;
   const found = await take(limit + 1, list.open);
   const items = (await list.prepare?.(found.slice(0, limit))) ?? found.slice(0, limit);
   await print(run.io, output, items, () => ({ header: list.header, rows: items.map(list.row) }));

@@ -73,7 +73,7 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
             io,
             flags: flagsOf(program),
             kind,
-            options: shown(created.opts()),
+            options: unhideOptions(created.opts()),
             explicit: (option) => created.getOptionValueSource(option) === 'cli',
           },
           args,
@@ -111,7 +111,7 @@ function addGlobalOptions(program: Command): void {
   }
 }
 
-function shown(options: Run['options']): Run['options'] {
+function unhideOptions(options: Run['options']): Run['options'] {
   const unhide = (given: Run['options'][string]): Run['options'][string] =>
     typeof given === 'string' ? unhideValue(given) : typeof given === 'object' ? given.map(unhideValue) : given;
   return Object.fromEntries(Object.entries(options).map(([name, given]) => [name, unhide(given)]));

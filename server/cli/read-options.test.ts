@@ -12,7 +12,7 @@ let version = '';
 beforeEach(() => {
   const { cluster } = cli.api.apis;
   cluster.leader = 'n2';
-  cluster.engine('n1').holdApply(true);
+  cluster.engine('n1').pauseApply(true);
   cli.api.put('shop', 'pool', '10');
   const { term, appliedIndex } = cluster.engine('n2').view('default');
   version = `${term}:${appliedIndex}`;
@@ -29,8 +29,8 @@ test.each(STATUS)('%s waits for a version, or for the leader', async (command) =
   // Defaults for all commands must not hide the status when it is needed most.
   expect(await confman(command, { env: { CONFMAN_CONSISTENCY: 'linearizable', CONFMAN_MIN_VERSION: version } })).toMatchObject({ code: 0 });
   const waiting = demands.map(async (demand) => confman(`${command} ${demand} --max-wait 30s`));
-  await expect.poll(() => cli.api.server.asked.filter(({ headers }) => headers['x-confman-max-wait'] === '30000ms').length).toBe(2);
-  cli.api.apis.cluster.engine('n1').holdApply(false);
+  await expect.poll(() => cli.api.server.requests.filter(({ headers }) => headers['x-confman-max-wait'] === '30000ms').length).toBe(2);
+  cli.api.apis.cluster.engine('n1').pauseApply(false);
   expect(await Promise.all(waiting)).toMatchObject(demands.map(() => ({ code: 0, stderr: '' })));
 });
 
@@ -48,9 +48,9 @@ test('watch and backup stream from the node that --node names', async () => {
 });
 
 test('a stream stays with an endpoint that is the named node, and fails if the node cannot be reached', async () => {
-  const gone = await ScriptedServer.start();
-  for (const node of ['n1', 'n3']) cli.api.apis.cluster.engine(node).url = gone.url;
-  await gone.stop();
+  const stopped = await ScriptedServer.start();
+  for (const node of ['n1', 'n3']) cli.api.apis.cluster.engine(node).url = stopped.url;
+  await stopped.stop();
   expect((await confman('backup saved --node n1 --consistency eventual')).stdout).toContain('made by n1');
   expect(await confman('watch --node n3')).toMatchObject({ code: 5, stderr: expect.stringContaining('--endpoint') as string });
 });

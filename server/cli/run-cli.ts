@@ -62,7 +62,7 @@ async function reportFailure(error: unknown, argv: readonly string[], io: Io): P
   // Commander has printed the error, the help text or the version already.
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : argv[0] === 'run' ? NOT_STARTED : EXIT.usage;
   try {
-    await tell(error, argv, io);
+    await printError(error, argv, io);
   } catch {
     // If standard error is closed as well, only the exit code can report the failure.
   }
@@ -70,7 +70,7 @@ async function reportFailure(error: unknown, argv: readonly string[], io: Io): P
   return argv[0] === 'run' ? NOT_STARTED : exitCodeOf(error);
 }
 
-async function tell(error: unknown, argv: readonly string[], io: Io): Promise<void> {
+async function printError(error: unknown, argv: readonly string[], io: Io): Promise<void> {
   if (isConfmanError(error) && error.problem !== null && wantsJson(argv)) await io.stderr.write(`${JSON.stringify(error.problem)}\n`);
   else await io.stderr.write(`confman: ${explain(error)}\n`);
   if (error instanceof UsageError) await io.stderr.write('confman: try --help\n');

@@ -54,12 +54,12 @@ export class CookieJar {
     return async (url, init) => {
       const { cookie } = this;
       // Nodes accept a write by cookie only with an origin of their own.
-      const answer = await fetch(
+      const response = await fetch(
         url,
         cookie === null ? init : { ...init, headers: { ...init.headers, cookie, origin: new URL(url).origin } },
       );
-      this.cookie = /(?:^|, )(confman_session_[^;]+)/.exec(answer.headers.get('set-cookie') ?? '')?.[1] ?? this.cookie;
-      return answer;
+      this.cookie = /(?:^|, )(confman_session_[^;]+)/.exec(response.headers.get('set-cookie') ?? '')?.[1] ?? this.cookie;
+      return response;
     };
   }
 }

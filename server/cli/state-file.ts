@@ -75,14 +75,14 @@ export class StateFile {
   /**
    * Merges what a command has seen into the file. Commands that run at the same time take turns, so none removes what another has added.
    *
-   * @param met the history that responded at each address
+   * @param histories the history that responded at each address
    * @param lost histories that the cluster has reported as lost
    * @param replaced the command's addresses, if it has found another cluster there than before. Those that have not responded would
    * otherwise bring the old token back
    */
   async save(
     seen: SessionState,
-    met: ReadonlyMap<string, string>,
+    histories: ReadonlyMap<string, string>,
     lost: ReadonlySet<string>,
     replaced: readonly string[] = [],
   ): Promise<void> {
@@ -97,12 +97,12 @@ export class StateFile {
         clusters.set(cluster, known.export());
       }
       const endpoints = new Map(Object.entries(state.endpoints));
-      const [current] = met.values();
+      const [current] = histories.values();
       for (const endpoint of replaced) {
         if (current === undefined) endpoints.delete(endpoint);
         else endpoints.set(endpoint, clusterOf(current));
       }
-      for (const [endpoint, history] of met) endpoints.set(endpoint, clusterOf(history));
+      for (const [endpoint, history] of histories) endpoints.set(endpoint, clusterOf(history));
       return { format: 1, clusters: Object.fromEntries(clusters), endpoints: Object.fromEntries(endpoints) };
     });
   }
@@ -111,8 +111,8 @@ export class StateFile {
   async clear(endpoints: readonly string[]): Promise<void> {
     if (this.#path === null) return;
     await this.#update((state) => {
-      const gone = new Set(endpoints.map((endpoint) => state.endpoints[endpoint]));
-      return { ...state, clusters: Object.fromEntries(Object.entries(state.clusters).filter(([cluster]) => !gone.has(cluster))) };
+      const cleared = new Set(endpoints.map((endpoint) => state.endpoints[endpoint]));
+      return { ...state, clusters: Object.fromEntries(Object.entries(state.clusters).filter(([cluster]) => !cleared.has(cluster))) };
     });
   }
 

@@ -5,21 +5,21 @@ import { spawnSync } from 'node:child_process';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { builtPrograms } from './testing/built-cli.ts';
 import { apiKey, TestNode } from './testing/test-node.ts';
-import { type Ended, type TestProcess, TestWorkspace } from './testing/test-io.ts';
+import { type CliResult, type TestProcess, TestWorkspace } from './testing/test-io.ts';
 
 let api: TestNode;
-let bed: TestWorkspace;
+let workspace: TestWorkspace;
 beforeEach(async () => {
   api = await TestNode.start();
-  bed = new TestWorkspace();
+  workspace = new TestWorkspace();
 });
 afterEach(async () => {
   await api.stop();
-  bed.remove();
+  workspace.remove();
 });
 
-async function confman(argv: readonly string[], process: TestProcess = {}): Promise<Ended> {
-  return bed.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey, ...process.env } });
+async function confman(argv: readonly string[], process: TestProcess = {}): Promise<CliResult> {
+  return workspace.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey, ...process.env } });
 }
 
 describe('values on the command line', () => {
@@ -83,8 +83,8 @@ describe('values on the command line', () => {
   test.each(['cluster-secret: hunter2: x\n', 'cluster-secret: "hunter2\n', '- a\nhunter2: 1\n', 'key: *hunter2\n', 'key: !hunter2 x\n'])(
     'does not show the settings file when it cannot be read: %j',
     async (yaml) => {
-      writeFileSync(join(bed.cwd, 'node.yaml'), yaml);
-      const { stderr, stdout } = await bed.run(['config', 'check', '--config', join(bed.cwd, 'node.yaml')]);
+      writeFileSync(join(workspace.cwd, 'node.yaml'), yaml);
+      const { stderr, stdout } = await workspace.run(['config', 'check', '--config', join(workspace.cwd, 'node.yaml')]);
       expect(stderr + stdout).not.toContain('hunter2');
     },
   );
@@ -107,9 +107,9 @@ describe('values from files and pipes', () => {
   });
 
   test('are reported as UTF-16 when they are', async () => {
-    writeFileSync(join(bed.cwd, 'a.env'), Buffer.from('\ufeffA=1\r\n', 'utf16le'));
+    writeFileSync(join(workspace.cwd, 'a.env'), Buffer.from('\ufeffA=1\r\n', 'utf16le'));
     expect((await confman(['put', 'app', 'k', '--file', 'a.env'])).stderr).toContain('it is UTF-16');
-    const settings = await bed.run(['config', 'check', '--config', join(bed.cwd, 'a.env')]);
+    const settings = await workspace.run(['config', 'check', '--config', join(workspace.cwd, 'a.env')]);
     expect(settings).toMatchObject({ code: 2 });
     expect(settings.stderr).toContain('it is UTF-16');
   });
@@ -124,22 +124,24 @@ describe('numbers of settings files', () => {
   test.each(['cluster-secret: 12345678901234567890', 'cluster-secret: 123e4567', 'id: 01', 'id: 1.10'])(
     '%s is to be quoted',
     async (yaml) => {
-      writeFileSync(join(bed.cwd, 'node.yaml'), `${yaml}\n`);
-      const ended = await bed.run(['config', 'check', '--config', join(bed.cwd, 'node.yaml')]);
+      writeFileSync(join(workspace.cwd, 'node.yaml'), `${yaml}\n`);
+      const ended = await workspace.run(['config', 'check', '--config', join(workspace.cwd, 'node.yaml')]);
       expect(ended).toMatchObject({ code: 2 });
       expect(ended.stderr).toContain('line 1: YAML changes the digits of this number: put it in quotes');
     },
   );
 
   test('other notations are read as before', async () => {
-    writeFileSync(join(bed.cwd, 'node.yaml'), 'max-value-bytes: 1e6\nmax-waiters: 0x10\n');
-    expect((await bed.run(['config', 'check', '--config', join(bed.cwd, 'node.yaml')])).stdout).toMatch(/max-value-bytes +1000000 /);
+    writeFileSync(join(workspace.cwd, 'node.yaml'), 'max-value-bytes: 1e6\nmax-waiters: 0x10\n');
+    expect((await workspace.run(['config', 'check', '--config', join(workspace.cwd, 'node.yaml')])).stdout).toMatch(
+      /max-value-bytes +1000000 /,
+    );
   });
 });
 
 describe('edit', () => {
-  const edited = async (line: string, argv: readonly string[] = []): Promise<Ended> => {
-    const editor = join(bed.cwd, 'editor');
+  const edited = async (line: string, argv: readonly string[] = []): Promise<CliResult> => {
+    const editor = join(workspace.cwd, 'editor');
     writeFileSync(editor, `#!/bin/sh\n${line}\n`);
     chmodSync(editor, 0o755);
     return confman(['edit', 'app', 'k', ...argv], { env: { EDITOR: editor } });
@@ -207,8 +209,8 @@ describe('lists', () => {
 describe('the process', () => {
   const run = (output: string, env: Readonly<Record<string, string>> = {}): ReturnType<typeof spawnSync> =>
     spawnSync('/bin/sh', ['-c', `"$0" "$1" completion bash ${output}`, process.execPath, join(builtPrograms, 'cli.mjs')], {
-      cwd: bed.cwd,
-      env: { PATH: process.env['PATH'], HOME: bed.cwd, ...env } as unknown as NodeJS.ProcessEnv,
+      cwd: workspace.cwd,
+      env: { PATH: process.env['PATH'], HOME: workspace.cwd, ...env } as unknown as NodeJS.ProcessEnv,
       encoding: 'utf8',
     });
 

@@ -19,12 +19,12 @@ export function stringify(data: unknown, tags: readonly ScalarTag[] = []): strin
     compat: 'yaml-1.1',
     customTags: (known): Tags => [
       ...tags,
-      ...known.map((tag) => (typeof tag === 'object' && tag.tag === TEXT_TAG ? safely(tag as ScalarTag) : tag)),
+      ...known.map((tag) => (typeof tag === 'object' && tag.tag === TEXT_TAG ? withSafeQuoting(tag as ScalarTag) : tag)),
     ],
   });
 }
 
-function safely(tag: ScalarTag): ScalarTag {
+function withSafeQuoting(tag: ScalarTag): ScalarTag {
   return {
     ...tag,
     stringify: (item, ...context) => {

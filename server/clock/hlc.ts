@@ -95,11 +95,11 @@ export class HybridClock {
   }
 
   /** Merges a value from another node or a client, within the limits. */
-  merge(heard: ClockValue, wallMs: WallMs): MergeOutcome {
-    const ahead = heard.ms - wallMs;
+  merge(received: ClockValue, wallMs: WallMs): MergeOutcome {
+    const ahead = received.ms - wallMs;
     if (ahead > this.#limits.maxMs) return 'ignored';
-    if (compareClock(heard, this.#last) <= 0) return 'behind';
-    this.#last = heard;
+    if (compareClock(received, this.#last) <= 0) return 'behind';
+    this.#last = received;
     return ahead > this.#limits.warnMs ? 'taken-ahead' : 'taken';
   }
 }

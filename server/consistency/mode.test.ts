@@ -34,10 +34,10 @@ const TABLE: readonly (readonly [ConsistencyMode | null, boolean, ConsistencyMod
   [L, true, L, L],
 ];
 
-test.each(TABLE)('gives the mode when %s is requested, constrained %s, default %s: %s', (asked, constrained, defaultMode, given) => {
-  expect(selectMode({ asked, constrained, defaultMode })).toBe(given);
+test.each(TABLE)('gives the mode when %s is requested, constrained %s, default %s: %s', (requested, constrained, defaultMode, expected) => {
+  expect(selectMode({ requested, constrained, defaultMode })).toBe(expected);
 });
 
 test('covers every combination once', () => {
-  expect(new Set(TABLE.map(([asked, constrained, byDefault]) => `${asked} ${constrained} ${byDefault}`)).size).toBe(4 * 2 * 3);
+  expect(new Set(TABLE.map(([requested, constrained, byDefault]) => `${requested} ${constrained} ${byDefault}`)).size).toBe(4 * 2 * 3);
 });

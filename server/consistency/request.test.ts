@@ -4,7 +4,7 @@ import { ParameterFault, type RawConsistency, checkWait, parseConsistency } from
 
 const NONE: RawConsistency = { minVersion: undefined, mode: undefined, maxWait: undefined, onTimeout: undefined, node: undefined };
 
-function fault(headers: Partial<RawConsistency>, query: Partial<RawConsistency> = {}): ParameterFault {
+function errorOf(headers: Partial<RawConsistency>, query: Partial<RawConsistency> = {}): ParameterFault {
   try {
     parseConsistency({ ...NONE, ...headers }, { ...NONE, ...query });
   } catch (error) {
@@ -34,23 +34,23 @@ describe('parseConsistency', () => {
   test.each(['5', 's', '5m', '5 s', '-1s', '+1s', '1.5s', '05s', '31s', '30001ms', '5S', '1e3ms', '999999999999s', 'Infinity'])(
     'refuses the wait %j',
     (text) => {
-      expect(fault({ maxWait: text })).toMatchObject({ code: 'invalid-parameter', parameter: 'X-Confman-Max-Wait' });
-      expect(fault({}, { maxWait: text })).toMatchObject({ parameter: 'maxWait' });
+      expect(errorOf({ maxWait: text })).toMatchObject({ code: 'invalid-parameter', parameter: 'X-Confman-Max-Wait' });
+      expect(errorOf({}, { maxWait: text })).toMatchObject({ parameter: 'maxWait' });
     },
   );
 
   test.each(['Eventual', 'strong', 'eventual, eventual', 'linearizable '])('refuses the mode %j and says what would be right', (text) => {
-    expect(fault({ mode: text }).message).toMatch(/eventual, read-your-writes or linearizable/);
+    expect(errorOf({ mode: text }).message).toMatch(/eventual, read-your-writes or linearizable/);
   });
 
   test('refuses other words for the end of the wait and for a node', () => {
-    expect(fault({ onTimeout: 'retry' }).message).toMatch(/fail, redirect or forward/);
-    expect(fault({ node: 'n1 ' }).message).toMatch(/node name/);
+    expect(errorOf({ onTimeout: 'retry' }).message).toMatch(/fail, redirect or forward/);
+    expect(errorOf({ node: 'n1 ' }).message).toMatch(/node name/);
   });
 
   test.each(['minVersion', 'mode', 'maxWait', 'onTimeout', 'node'] as const)('refuses an empty %s', (name) => {
-    expect(fault({ [name]: '' }).message).toMatch(/is empty/);
-    expect(fault({}, { [name]: '' }).message).toMatch(/is empty/);
+    expect(errorOf({ [name]: '' }).message).toMatch(/is empty/);
+    expect(errorOf({}, { [name]: '' }).message).toMatch(/is empty/);
   });
 
   test('folds repeated headers into one list', () => {
@@ -63,7 +63,7 @@ describe('parseConsistency', () => {
   });
 
   test('names element and offset of a token that cannot be read', () => {
-    const refused = fault({ minVersion: '5:42,007:1' });
+    const refused = errorOf({ minVersion: '5:42,007:1' });
     expect(refused).toMatchObject({
       code: 'invalid-version-token',
       parameter: 'X-Confman-Min-Version',
@@ -72,7 +72,7 @@ describe('parseConsistency', () => {
   });
 
   test('refuses a token that contradicts itself', () => {
-    expect(fault({ minVersion: '5:42,6:42' })).toMatchObject({ code: 'invalid-version-token', tokenFault: { kind: 'conflict' } });
+    expect(errorOf({ minVersion: '5:42,6:42' })).toMatchObject({ code: 'invalid-version-token', tokenFault: { kind: 'conflict' } });
   });
 
   test.each([
@@ -82,7 +82,7 @@ describe('parseConsistency', () => {
     [{ onTimeout: 'fail' }, { onTimeout: 'forward' }],
     [{ node: 'n1' }, { node: 'n2' }],
   ])('refuses a header and a query parameter that disagree: %o %o', (headers, query) => {
-    expect(fault(headers, query).message).toMatch(/send one of them/);
+    expect(errorOf(headers, query).message).toMatch(/send one of them/);
   });
 
   test('takes a header and a query parameter that mean the same', () => {

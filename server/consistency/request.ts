@@ -4,7 +4,7 @@
  */
 import { MAX_WAIT_MS_MAX, ON_TIMEOUT, type OnTimeout } from '../../lib/contract/headers.ts';
 import { CONSISTENCY_MODES, type ConsistencyMode } from '../../lib/contract/model.ts';
-import { nodeIdFault } from '../../lib/contract/names.ts';
+import { nodeIdError } from '../../lib/contract/names.ts';
 import { EMPTY_TOKEN, type Token, TokenError, formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
 
 export interface ConsistencyRequest {
@@ -42,7 +42,7 @@ export class ParameterFault extends Error {
   }
 }
 
-const NOTHING: ConsistencyRequest = { token: EMPTY_TOKEN, mode: null, maxWaitMs: null, onTimeout: 'fail', node: null };
+const DEFAULTS: ConsistencyRequest = { token: EMPTY_TOKEN, mode: null, maxWaitMs: null, onTimeout: 'fail', node: null };
 
 /**
  * Reads the five parameters.
@@ -50,12 +50,19 @@ const NOTHING: ConsistencyRequest = { token: EMPTY_TOKEN, mode: null, maxWaitMs:
  * @throws ParameterFault for an empty, unknown, contradictory or out-of-range value
  */
 export function parseConsistency(headers: RawConsistency, query: RawConsistency): ConsistencyRequest {
-  if (isAbsent(headers) && isAbsent(query)) return NOTHING;
-  const token = agreed('X-Confman-Min-Version', headers.minVersion, 'minVersion', query.minVersion, parseMinVersion, formatToken);
-  const mode = agreed('X-Confman-Consistency', headers.mode, 'consistency', query.mode, parseMode, String);
-  const maxWaitMs = agreed('X-Confman-Max-Wait', headers.maxWait, 'maxWait', query.maxWait, parseMaxWait, String);
-  const onTimeout = agreed('X-Confman-On-Timeout', headers.onTimeout, 'onTimeout', query.onTimeout, parseOnTimeout, String);
-  const node = agreed('X-Confman-Node', headers.node, 'node', query.node, parseNode, String);
+  if (isAbsent(headers) && isAbsent(query)) return DEFAULTS;
+  const token = parseHeaderOrQuery(
+    'X-Confman-Min-Version',
+    headers.minVersion,
+    'minVersion',
+    query.minVersion,
+    parseMinVersion,
+    formatToken,
+  );
+  const mode = parseHeaderOrQuery('X-Confman-Consistency', headers.mode, 'consistency', query.mode, parseMode, String);
+  const maxWaitMs = parseHeaderOrQuery('X-Confman-Max-Wait', headers.maxWait, 'maxWait', query.maxWait, parseMaxWait, String);
+  const onTimeout = parseHeaderOrQuery('X-Confman-On-Timeout', headers.onTimeout, 'onTimeout', query.onTimeout, parseOnTimeout, String);
+  const node = parseHeaderOrQuery('X-Confman-Node', headers.node, 'node', query.node, parseNode, String);
   return {
     token: token ?? EMPTY_TOKEN,
     mode: mode ?? null,
@@ -86,7 +93,7 @@ function isAbsent(raw: RawConsistency): boolean {
   );
 }
 
-function agreed<T>(
+function parseHeaderOrQuery<T>(
   header: string,
   fromHeader: string | undefined,
   parameter: string,
@@ -94,16 +101,16 @@ function agreed<T>(
   parse: (text: string, name: string) => T,
   canonical: (value: T) => string,
 ): T | undefined {
-  const one = fromHeader === undefined ? undefined : parse(nonEmpty(fromHeader, header), header);
-  const other = fromQuery === undefined ? undefined : parse(nonEmpty(fromQuery, parameter), parameter);
-  if (one === undefined) return other;
-  if (other !== undefined && canonical(one) !== canonical(other)) {
+  const headerValue = fromHeader === undefined ? undefined : parse(nonEmpty(fromHeader, header), header);
+  const queryValue = fromQuery === undefined ? undefined : parse(nonEmpty(fromQuery, parameter), parameter);
+  if (headerValue === undefined) return queryValue;
+  if (queryValue !== undefined && canonical(headerValue) !== canonical(queryValue)) {
     throw new ParameterFault(
       parameter,
       `the header ${header} says ${quote(fromHeader)} and the query parameter ${parameter} says ${quote(fromQuery)}: send one of them, or the same in both`,
     );
   }
-  return one;
+  return headerValue;
 }
 
 function nonEmpty(text: string, name: string): string {
@@ -114,8 +121,8 @@ function nonEmpty(text: string, name: string): string {
 function parseMinVersion(text: string, name: string): Token {
   try {
     const token = parseToken(text);
-    const asking = token.filter((element) => element.index !== 0n);
-    return asking.length < 2 ? asking : mergeTokens(asking);
+    const constraining = token.filter((element) => element.index !== 0n);
+    return constraining.length < 2 ? constraining : mergeTokens(constraining);
   } catch (error) {
     if (error instanceof TokenError) throw new ParameterFault(name, error.message, error);
     throw error;
@@ -151,8 +158,8 @@ function parseMaxWait(text: string, name: string): number {
 }
 
 function parseNode(text: string, name: string): string {
-  const fault = nodeIdFault(text);
-  if (fault !== null) throw new ParameterFault(name, `${name} is ${quote(text)}: ${fault}`);
+  const error = nodeIdError(text);
+  if (error !== null) throw new ParameterFault(name, `${name} is ${quote(text)}: ${error}`);
   return text;
 }
 

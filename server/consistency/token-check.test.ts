@@ -16,9 +16,9 @@ const ONE: Ancestry = { clusterId: CLUSTER, lineages: [{ id: '00000003', forkInd
 /** Terms of a replica that has applied 100 entries: 1 to 9 are below the floor, 10 to 40 have term 5, 41 to 100 have term 6. */
 const termAt: TermAt = (index) => (index > 100 ? 'not-applied' : index < 10 ? 'below-floor' : index <= 40 ? 5 : 6);
 const element = (text: string): TokenElement => parseToken(text)[0] as TokenElement;
-const judge = (text: string, applied = 100, ancestry = ANCESTRY) => {
-  const judgement = checkHistory(element(text), ancestry) ?? checkApplied(element(text), applied, termAt);
-  return judgement.kind === 'refuse' ? judgement.code : judgement.kind;
+const check = (text: string, applied = 100, ancestry = ANCESTRY) => {
+  const verdict = checkHistory(element(text), ancestry) ?? checkApplied(element(text), applied, termAt);
+  return verdict.kind === 'refuse' ? verdict.code : verdict.kind;
 };
 
 describe('checking the history, then the applied entry', () => {
@@ -60,11 +60,11 @@ describe('checking the history, then the applied entry', () => {
     ['6:9007199254740993', 100, 'wait'],
     ['6:9223372036854775807', 100, 'wait'],
   ])('evaluates %s with %i applied: %s', (text, applied, expected) => {
-    expect(judge(text, applied)).toBe(expected);
+    expect(check(text, applied)).toBe(expected);
   });
 
   test('keeps an earlier lineage unknown when the ancestry does not have it', () => {
-    expect(judge(`${CLUSTER}.00000002/6:50`, 100, ONE)).toBe('version-of-another-lineage');
+    expect(check(`${CLUSTER}.00000002/6:50`, 100, ONE)).toBe('version-of-another-lineage');
   });
 
   test('waits when the state is behind the applied index that was passed in', () => {

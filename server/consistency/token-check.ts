@@ -58,10 +58,13 @@ export function checkHistory(element: TokenElement, ancestry: Ancestry): Refusal
   }
   const from = ancestry.lineages.findIndex((known) => known.id === lineage);
   if (from === -1) return refuse('version-of-another-lineage', `this cluster has had no lineage ${lineage}`);
-  let kept = Infinity;
-  for (const { forkIndex } of ancestry.lineages.slice(from)) kept = Math.min(kept, forkIndex ?? Infinity);
-  if (element.index <= indexCeiling(kept)) return null;
-  return refuse('version-lost-in-restore', `the cluster was restored since then and has kept that lineage up to index ${kept} only`);
+  let retainedIndex = Infinity;
+  for (const { forkIndex } of ancestry.lineages.slice(from)) retainedIndex = Math.min(retainedIndex, forkIndex ?? Infinity);
+  if (element.index <= indexCeiling(retainedIndex)) return null;
+  return refuse(
+    'version-lost-in-restore',
+    `the cluster was restored since then and has kept that lineage up to index ${retainedIndex} only`,
+  );
 }
 
 function indexCeiling(index: number): bigint {

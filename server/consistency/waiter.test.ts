@@ -21,7 +21,7 @@ function kindAfter(start: Waiter, ...events: readonly WaiterEvent[]): string {
 }
 
 const applied = (appliedIndex: number): WaiterEvent => ({ type: 'applied', appliedIndex, termAt });
-const commit = (asked: number, commitIndex: number): WaiterEvent => ({ type: 'commit-index', asked, commitIndex });
+const commit = (requestTicket: number, commitIndex: number): WaiterEvent => ({ type: 'commit-index', requestTicket, commitIndex });
 
 describe('afterEvent', () => {
   test.each([

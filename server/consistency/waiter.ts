@@ -22,7 +22,7 @@ export interface Waiter {
 export type WaiterEvent =
   | { readonly type: 'applied'; readonly appliedIndex: number; readonly termAt: TermAt }
   /** Response of the leader. `requestTicket` was drawn when the request was sent. */
-  | { readonly type: 'commit-index'; readonly asked: number; readonly commitIndex: number }
+  | { readonly type: 'commit-index'; readonly requestTicket: number; readonly commitIndex: number }
   | { readonly type: 'deadline' }
   | { readonly type: 'client-gone' }
   | { readonly type: 'stopping' };
@@ -40,12 +40,12 @@ export type WaiterOutcome =
 export function afterEvent(waiter: Waiter, event: WaiterEvent): WaiterOutcome {
   switch (event.type) {
     case 'applied': {
-      const judgement = checkApplied(waiter.element, event.appliedIndex, event.termAt);
-      if (judgement.kind === 'wait') return { kind: 'waiting', waiter };
-      return judgement.kind === 'refuse' ? judgement : { kind: 'served', proven: judgement.kind === 'serve' };
+      const verdict = checkApplied(waiter.element, event.appliedIndex, event.termAt);
+      if (verdict.kind === 'wait') return { kind: 'waiting', waiter };
+      return verdict.kind === 'refuse' ? verdict : { kind: 'served', proven: verdict.kind === 'serve' };
     }
     case 'commit-index':
-      return afterCommitIndex(waiter, event.asked, event.commitIndex);
+      return afterCommitIndex(waiter, event.requestTicket, event.commitIndex);
     case 'deadline':
       return {
         kind: 'timed-out',
@@ -60,10 +60,10 @@ export function afterEvent(waiter: Waiter, event: WaiterEvent): WaiterOutcome {
   }
 }
 
-function afterCommitIndex(waiter: Waiter, asked: number, commitIndex: number): WaiterOutcome {
-  if (asked <= waiter.ticket) return { kind: 'waiting', waiter };
-  const ruled: Waiter = { ...waiter, commitIndex };
-  if (!beyondCommit(ruled) || waiter.element.history === null) return { kind: 'waiting', waiter: ruled };
+function afterCommitIndex(waiter: Waiter, requestTicket: number, commitIndex: number): WaiterOutcome {
+  if (requestTicket <= waiter.ticket) return { kind: 'waiting', waiter };
+  const updated: Waiter = { ...waiter, commitIndex };
+  if (!beyondCommit(updated) || waiter.element.history === null) return { kind: 'waiting', waiter: updated };
   return {
     kind: 'refuse',
     code: 'version-from-the-future',

@@ -9,7 +9,7 @@ import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
 import type { ClockValue } from '../clock/hlc.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { MemberInfo } from '../state/member-info.ts';
-import type { Actor, Applied, Command, Query, QueryName, ReadAnswer, StateIdentity } from '../state/types.ts';
+import type { Actor, Applied, Command, Query, QueryName, StateReadResult, StateIdentity } from '../state/types.ts';
 import type { Keyring } from '../libraries/encryption/keyring.ts';
 
 /** A command without its level. The engine adds the level of the cluster. */
@@ -138,14 +138,14 @@ export interface RelayRequest {
   readonly principal: string;
 }
 
-export interface RelayAnswer {
+export interface RelayResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
 }
 
 export type RelayOutcome =
-  | { readonly kind: 'answered'; readonly answer: RelayAnswer }
+  | { readonly kind: 'answered'; readonly answer: RelayResponse }
   | { readonly kind: 'unknown-node' }
   /** The request was certainly not carried out. */
   | { readonly kind: 'unreachable' }
@@ -222,10 +222,10 @@ export interface Engine {
    * Reads this replica's state at once, in one transaction on this thread. Only for short queries.
    * @throws ReplicaUnavailableError if there is no readable state (condition other than `ok`)
    */
-  read<N extends QueryName>(group: string, query: Query<N>): ReadAnswer<N>;
+  read<N extends QueryName>(group: string, query: Query<N>): StateReadResult<N>;
 
   /** Reads this replica's state on the reader thread. For searches, exports, audit scans, long lists and hashes. */
-  scan<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>>;
+  scan<N extends QueryName>(group: string, query: Query<N>): Promise<StateReadResult<N>>;
 
   /** Returns the term of the entry at `index`, as `StateReader.termAt` does. */
   termAt(group: string, index: number): number | 'below-floor' | 'not-applied';
@@ -260,7 +260,7 @@ export interface Engine {
   relay(node: string, request: RelayRequest, options: WaitOptions): Promise<RelayOutcome>;
 
   /** Sets the function that handles requests relayed by other nodes. The thread that serves the API sets it once. */
-  serveRelays(handler: (request: RelayRequest) => Promise<RelayAnswer>): void;
+  serveRelays(handler: (request: RelayRequest) => Promise<RelayResponse>): void;
 
   /** Transfers the leadership of a group to another node. */
   transferLeadership(

@@ -4,7 +4,7 @@
  */
 import { assert } from '../../lib/kernel/assert.ts';
 import type { MonotonicMs } from '../clock/clock.ts';
-import type { Applying, HoldReason } from '../node/node-groups.ts';
+import type { ApplyControl, PauseReason } from '../node/node-groups.ts';
 import type { Applied, StateMachine } from '../state/types.ts';
 import type { LogEntry, FetchedLog } from './fetched-log.ts';
 
@@ -21,13 +21,13 @@ export interface LogApplyLoopOptions {
   readonly applied: (result: Applied) => void;
 }
 
-export class LogApplyLoop implements Applying {
+export class LogApplyLoop implements ApplyControl {
   readonly #options: LogApplyLoopOptions;
-  readonly #holds = new Set<HoldReason>();
+  readonly #pauseReasons = new Set<PauseReason>();
   /** Called when the next empty entry has been applied; null if nobody waits for one. */
-  #marker: (() => void) | null = null;
-  /** Whether applying is paused after an empty entry, until `goOn`. */
-  #paused = false;
+  #onMarker: (() => void) | null = null;
+  /** Whether applying is paused after an empty entry, until `resume`. */
+  #pausedAtMarker = false;
   #count = 0;
 
   constructor(options: LogApplyLoopOptions) {
@@ -39,22 +39,22 @@ export class LogApplyLoop implements Applying {
     return this.#count;
   }
 
-  hold(reason: HoldReason, held: boolean): void {
-    if (held) this.#holds.add(reason);
-    else this.#holds.delete(reason);
+  setPaused(reason: PauseReason, paused: boolean): void {
+    if (paused) this.#pauseReasons.add(reason);
+    else this.#pauseReasons.delete(reason);
   }
 
   atMarker(reached: (() => void) | null): void {
-    this.#marker = reached;
+    this.#onMarker = reached;
   }
 
-  goOn(): void {
-    this.#paused = false;
+  resume(): void {
+    this.#pausedAtMarker = false;
   }
 
   /** Whether `run` would apply something. */
   isDue(confirmedTo: number): boolean {
-    return this.#holds.size === 0 && !this.#paused && this.#options.machine.applied().index < confirmedTo;
+    return this.#pauseReasons.size === 0 && !this.#pausedAtMarker && this.#options.machine.applied().index < confirmedTo;
   }
 
   /** Applies what is due. @param confirmedTo index of the last entry that the store has confirmed */
@@ -70,15 +70,15 @@ export class LogApplyLoop implements Applying {
   }
 
   #apply(entries: readonly LogEntry[]): void {
-    const marker = this.#marker;
-    const at = marker === null ? -1 : entries.findIndex(({ data }) => data.byteLength === 0);
+    const onMarker = this.#onMarker;
+    const at = onMarker === null ? -1 : entries.findIndex(({ data }) => data.byteLength === 0);
     const batch = at === -1 ? entries : entries.slice(0, at + 1);
     const results = this.#options.machine.apply(batch.map((entry) => ({ entry })));
     this.#count += batch.length;
     for (const result of results) this.#options.applied(result);
-    if (at === -1 || marker === null) return;
-    this.#marker = null;
-    this.#paused = true;
-    marker();
+    if (at === -1 || onMarker === null) return;
+    this.#onMarker = null;
+    this.#pausedAtMarker = true;
+    onMarker();
   }
 }

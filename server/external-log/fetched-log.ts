@@ -16,7 +16,7 @@ export interface FetchedRecord {
 }
 
 /** Size of the applied records that are kept in memory. */
-export const REMEMBERED_BYTES = 64 * 1024 * 1024;
+export const RETAINED_BYTES = 64 * 1024 * 1024;
 /** Most terms that are kept. The oldest are forgotten first, as in the state. */
 const TERMS_MAX = 10_000;
 
@@ -51,19 +51,19 @@ export class FetchedLog {
   }
 
   /** Adds the next record. The state may already have applied its first entries. */
-  take(taken: FetchedRecord): void {
-    const { first, last, term, body } = taken.record;
+  append(fetched: FetchedRecord): void {
+    const { first, last, term, body } = fetched.record;
     const { index } = this.#position;
     assert(first <= index + 1 && last > index, () => `the entries ${first} to ${last} do not follow on ${index}`);
     if (term !== this.#position.term) this.#terms.push({ term, firstIndex: first });
     if (this.#terms.length > TERMS_MAX) this.#terms.shift();
     this.#position = { term, index: last };
-    this.#records.push(taken);
+    this.#records.push(fetched);
     this.#bytes += body.byteLength;
   }
 
   /** Drops everything after `position`, the last applied entry. */
-  cutBehind(position: LogPosition): void {
+  truncateAfter(position: LogPosition): void {
     while ((this.#terms.at(-1)?.firstIndex ?? 0) > position.index) this.#terms.pop();
     while ((this.#records.at(-1)?.record.last ?? 0) > position.index) this.#bytes -= this.#records.pop()?.record.body.byteLength ?? 0;
     this.#position = position;
@@ -73,8 +73,8 @@ export class FetchedLog {
   entries(from: number, to: number, bytesMax: number): readonly LogEntry[] {
     const found: LogEntry[] = [];
     let bytes = 0;
-    for (let place = this.#placeOf(from); place < this.#records.length; place += 1) {
-      const { record, entries } = this.#records[place] as FetchedRecord;
+    for (let slot = this.#slotOf(from); slot < this.#records.length; slot += 1) {
+      const { record, entries } = this.#records[slot] as FetchedRecord;
       for (let index = Math.max(from, record.first); index <= record.last; index += 1) {
         const data = entries[index - record.first] as Uint8Array;
         bytes += data.byteLength;
@@ -86,7 +86,7 @@ export class FetchedLog {
   }
 
   /** Index in `#records` of the record with an entry, or of the first record after it. */
-  #placeOf(index: number): number {
+  #slotOf(index: number): number {
     let [low, high] = [0, this.#records.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -97,13 +97,13 @@ export class FetchedLog {
   }
 
   /** Record that begins directly after an entry; null if it is not in memory. */
-  recordBehind(index: number): LogRecord | null {
-    const record = this.#records[this.#placeOf(index + 1)]?.record;
+  recordAfter(index: number): LogRecord | null {
+    const record = this.#records[this.#slotOf(index + 1)]?.record;
     return record?.first === index + 1 ? record : null;
   }
 
   /** Evicts the oldest applied records until the rest fits in `bytesMax`. */
-  forget(appliedIndex: number, bytesMax: number): void {
+  evict(appliedIndex: number, bytesMax: number): void {
     let count = 0;
     for (const { record } of this.#records) {
       if (this.#bytes <= bytesMax || record.last > appliedIndex) break;

@@ -8,7 +8,7 @@ import type { StoreHealth } from './store-health.ts';
 import { type LogIdentity, type ExternalLog, StoreUnreachableError } from './types.ts';
 
 /** Time between two attempts to find the log. */
-const LOOK_MS = 500;
+const POLL_MS = 500;
 
 export interface FinderOptions {
   readonly store: ExternalLog;
@@ -45,7 +45,7 @@ export class LogFinder {
     const { pause, signal, changed, logger } = this.#options;
     while (!signal.aborted) {
       const before = this.#detail;
-      const identity = await this.#look(state);
+      const identity = await this.#poll(state);
       if (identity !== null) {
         this.#detail = '';
         return identity;
@@ -54,12 +54,12 @@ export class LogFinder {
         logger('warn', 'log-awaited', { detail: this.#detail });
         changed();
       }
-      await pause(LOOK_MS);
+      await pause(POLL_MS);
     }
     return null;
   }
 
-  async #look(state: OpenedState | null): Promise<LogIdentity | null> {
+  async #poll(state: OpenedState | null): Promise<LogIdentity | null> {
     try {
       const identity = await this.#options.store.identity();
       if (identity !== null && (state === null || isLogOf(identity, state.machine))) return identity;
@@ -88,29 +88,29 @@ export function openState(storage: StateStorage, logger: Logger): OpenedState | 
 }
 
 /** Wraps the store, so that calls fail with `StoreUnreachableError` until the log is found. */
-function onceFound({ store, health }: FinderOptions, awaited: () => string): ExternalLog {
-  const found = <T>(ask: () => Promise<T>): Promise<T> => {
-    const detail = awaited();
-    return detail === '' ? ask() : Promise.reject(new StoreUnreachableError(detail));
+function onceFound({ store, health }: FinderOptions, waitReason: () => string): ExternalLog {
+  const ifFound = <T>(request: () => Promise<T>): Promise<T> => {
+    const detail = waitReason();
+    return detail === '' ? request() : Promise.reject(new StoreUnreachableError(detail));
   };
   return {
     recordBytesMax: store.recordBytesMax,
     identity: () => store.identity(),
     create: (identity, anchor) => store.create(identity, anchor),
-    head: () => health.head(found(() => store.head())),
+    head: () => health.head(ifFound(() => store.head())),
     append: (after, record) => health.append(record.first, store.append(after, record)),
-    read: (from, recordsMax) => found(() => store.read(from, recordsMax)),
-    bytesBehind: (index) => found(() => store.bytesBehind(index)),
-    trim: (snapshot) => found(() => store.trim(snapshot)),
-    putPart: (snapshot, part, bytes) => found(() => store.putPart(snapshot, part, bytes)),
-    part: (snapshot, part) => found(() => store.part(snapshot, part)),
-    putSnapshot: (card) => found(() => store.putSnapshot(card)),
-    snapshots: () => found(() => store.snapshots()),
-    dropSnapshot: (id) => found(() => store.dropSnapshot(id)),
-    facts: () => found(() => store.facts()),
-    announce: (card) => found(() => store.announce(card)),
-    nodes: () => found(() => store.nodes()),
-    forget: (name) => found(() => store.forget(name)),
+    read: (from, recordsMax) => ifFound(() => store.read(from, recordsMax)),
+    bytesAfter: (index) => ifFound(() => store.bytesAfter(index)),
+    trim: (snapshot) => ifFound(() => store.trim(snapshot)),
+    putPart: (snapshot, part, bytes) => ifFound(() => store.putPart(snapshot, part, bytes)),
+    part: (snapshot, part) => ifFound(() => store.part(snapshot, part)),
+    putSnapshot: (descriptor) => ifFound(() => store.putSnapshot(descriptor)),
+    snapshots: () => ifFound(() => store.snapshots()),
+    dropSnapshot: (id) => ifFound(() => store.dropSnapshot(id)),
+    facts: () => ifFound(() => store.facts()),
+    announce: (descriptor) => ifFound(() => store.announce(descriptor)),
+    nodes: () => ifFound(() => store.nodes()),
+    forget: (name) => ifFound(() => store.forget(name)),
     close: () => store.close(),
   };
 }

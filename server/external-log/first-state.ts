@@ -26,7 +26,7 @@ export async function makeFirstState(identity: LogIdentity, options: FirstStateO
     storage.create({ group: DEFAULT_GROUP, clusterId, lineages }, { position: LOG_BEGINNING, voters: [], level });
     const blank = must(storage.open(DEFAULT_GROUP), 'a state that was created can be opened');
     try {
-      return await levelled(blank, options);
+      return await installSnapshotIfTrimmed(blank, options);
     } catch (error) {
       blank.machine.close();
       logger('warn', 'first-state-not-made', { error: String(error) });
@@ -36,7 +36,7 @@ export async function makeFirstState(identity: LogIdentity, options: FirstStateO
   return null;
 }
 
-async function levelled(blank: OpenedState, { store, storage, compression }: FirstStateOptions): Promise<OpenedState> {
+async function installSnapshotIfTrimmed(blank: OpenedState, { store, storage, compression }: FirstStateOptions): Promise<OpenedState> {
   const [first] = await store.read(LOG_BEGINNING.index, 1);
   const logFrom = first?.first ?? LOG_BEGINNING.index;
   return logFrom <= LOG_BEGINNING.index + 1 ? blank : installSnapshot(store, storage, compression, blank, logFrom);

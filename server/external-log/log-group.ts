@@ -15,7 +15,7 @@ export interface LogGroupOptions {
   readonly neighbours: Neighbours;
   readonly logger: Logger;
   /** Called when the state has to be replaced. The log has everything that it should hold. */
-  readonly renew: (reason: string) => void;
+  readonly replaceState: (reason: string) => void;
 }
 
 export class LogGroup implements NodeGroups {
@@ -23,8 +23,8 @@ export class LogGroup implements NodeGroups {
   replica: LogReplica | null = null;
   readonly #options: LogGroupOptions;
   /** Index at which this replica was first up to date with the log since the start; null if it has not been yet. */
-  #levelAt: number | null = null;
-  #quarantined: string | null = null;
+  #caughtUpIndex: number | null = null;
+  #quarantineReason: string | null = null;
 
   constructor(options: LogGroupOptions) {
     this.#options = options;
@@ -37,18 +37,18 @@ export class LogGroup implements NodeGroups {
   // ------------------------------------------------------------------------------------------------------- completeness
 
   /** Checks whether the replica is up to date with the log. @returns whether it is so for the first time */
-  noteLevel(): boolean {
+  checkCaughtUp(): boolean {
     const { replica } = this;
     const applied = replica?.machine.applied().index ?? 0;
-    if (replica === null || this.#levelAt !== null || replica.contactMs() === null || applied < replica.heardOf) return false;
-    this.#levelAt = applied;
+    if (replica === null || this.#caughtUpIndex !== null || replica.contactMs() === null || applied < replica.lastKnownIndex) return false;
+    this.#caughtUpIndex = applied;
     return true;
   }
 
   /** The state is durable up to `index`. If it was up to date with the log by then, it counts as complete from now on. */
-  isDurable(index: number): void {
+  markDurable(index: number): void {
     const { completeness } = this.#options;
-    if (this.#levelAt !== null && index >= this.#levelAt && !completeness.reached) completeness.mark(true);
+    if (this.#caughtUpIndex !== null && index >= this.#caughtUpIndex && !completeness.reached) completeness.mark(true);
   }
 
   // ------------------------------------------------------------------------------------------------------- NodeGroups
@@ -90,19 +90,19 @@ export class LogGroup implements NodeGroups {
   quarantine(group: string, reason: string): void {
     if (this.replica?.serving !== true) return;
     this.#options.logger('error', 'state-set-aside', { group, reason });
-    this.#options.renew(reason);
+    this.#options.replaceState(reason);
   }
 
   /** Takes the replica out of service, because the log cannot be read any further. Another state would not help. */
   leaveService(reason: string): void {
-    if (this.#quarantined !== null) return;
-    this.#quarantined = reason;
+    if (this.#quarantineReason !== null) return;
+    this.#quarantineReason = reason;
     this.#options.logger('error', 'replica-quarantined', { group: DEFAULT_GROUP, reason });
     this.replica?.leaveService('quarantined', reason);
   }
 
   quarantineReason(): string | null {
-    return this.#quarantined;
+    return this.#quarantineReason;
   }
 
   wake(): void {
@@ -124,20 +124,20 @@ export class LogGroup implements NodeGroups {
         contactMs: null,
         leader: null,
       };
-    const { serving, writes, writer, position, heardOf, machine } = replica;
-    const isComplete = this.#levelAt !== null || this.#options.completeness.reached;
-    const isWriterHere = writer !== '' && (writes || this.#options.neighbours.awayMs(writer) === null);
+    const { serving, writes, writer, position, lastKnownIndex, machine } = replica;
+    const isComplete = this.#caughtUpIndex !== null || this.#options.completeness.reached;
+    const isWriterConnected = writer !== '' && (writes || this.#options.neighbours.awayMs(writer) === null);
     return {
       group,
       condition: serving && !isComplete ? 'joining' : replica.condition,
       role: writes ? 'leader' : 'follower',
       term: position.term,
-      commitIndex: heardOf,
+      commitIndex: lastKnownIndex,
       appliedIndex: machine.applied().index,
       commonIndex: machine.commonIndex(),
       level: machine.level(),
       contactMs: replica.contactMs(),
-      leader: serving && isWriterHere ? writer : null,
+      leader: serving && isWriterConnected ? writer : null,
     };
   }
 }

@@ -8,12 +8,12 @@ import type { Runtime } from '../node/runtime.ts';
 
 const EVENTS_MAX = 200;
 
-type Kept = Omit<JournalEvent, 'ageMs'> & { readonly atMs: number };
+type StoredEvent = Omit<JournalEvent, 'ageMs'> & { readonly atMs: number };
 
 export class LogJournal {
   readonly #node: string;
   readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>;
-  #events: readonly Kept[] = [];
+  #events: readonly StoredEvent[] = [];
 
   constructor(node: string, runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>) {
     this.#node = node;
@@ -21,9 +21,9 @@ export class LogJournal {
   }
 
   /** Records what has changed since the last call. */
-  look({ role: found, term, leader, appliedIndex, condition }: ReplicaView, members: readonly string[]): void {
+  record({ role: viewRole, term, leader, appliedIndex, condition }: ReplicaView, members: readonly string[]): void {
     // These nodes are neither candidates nor learners.
-    const role = found === 'leader' ? 'leader' : 'follower';
+    const role = viewRole === 'leader' ? 'leader' : 'follower';
     const last = this.#events.at(-1);
     const kind = ((): JournalEvent['kind'] | null => {
       if (last === undefined) return 'started';
@@ -34,7 +34,7 @@ export class LogJournal {
     })();
     if (kind === null) return;
     const at = new Date(this.#runtime.wallMs()).toISOString();
-    const event: Kept = {
+    const event: StoredEvent = {
       kind,
       at,
       atMs: this.#runtime.monotonicMs(),

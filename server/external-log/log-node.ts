@@ -21,7 +21,7 @@ import { NodeClock } from '../node/node-clock.ts';
 import type { NodeServices } from '../node/node-services.ts';
 import { peerId } from '../node/peer-name.ts';
 import type { Proposal } from '../node/proposal-queue.ts';
-import type { ReadQuestion } from '../node/read-index-queue.ts';
+import type { PendingRead } from '../node/read-index-queue.ts';
 import { relayTo } from '../node/relay.ts';
 import { Stamper } from '../node/stamper.ts';
 import { runTicks } from '../node/tick-loop.ts';
@@ -40,7 +40,7 @@ import { SNAPSHOT_LIMITS, Snapshots } from './snapshots.ts';
 import { StoreHealth } from './store-health.ts';
 import { LOG_BEGINNING } from './types.ts';
 
-const TRANSFER_LOOK_MS = 20;
+const TRANSFER_POLL_MS = 20;
 
 export class LogNode implements NodeServices {
   readonly #options: LogNodeOptions;
@@ -87,7 +87,7 @@ export class LogNode implements NodeServices {
       changed: () => options.observer.published(DEFAULT_GROUP),
     });
     this.#neighbours = new Neighbours({
-      card: { name, incarnation, peer, url },
+      descriptor: { name, incarnation, peer, url },
       store: this.#finder.store,
       transport: this.#transport,
       runtime,
@@ -98,7 +98,7 @@ export class LogNode implements NodeServices {
       completeness: options.completeness,
       neighbours: this.#neighbours,
       logger,
-      renew: (reason) => this.#beginAnew('state-set-aside', reason),
+      replaceState: (reason) => this.#restartWithNewState('state-set-aside', reason),
     });
     this.#forwarder = new Forwarder(
       this.#transport,
@@ -111,14 +111,14 @@ export class LogNode implements NodeServices {
       isDiskShort: () => options.disk().isShort === true,
       backgroundCheckpoint: options.backgroundCheckpoint,
       logger,
-      completed: (_group, index) => this.#group.isDurable(index),
+      completed: (_group, index) => this.#group.markDurable(index),
       resume: (_group, run) => {
-        this.#guard(run);
+        this.#runGuarded(run);
         this.#group.wake();
       },
     });
-    const parts = { self: name, host: this.#group, transport: this.#transport, runtime, logger };
-    this.#comparisons = comparing === undefined ? null : new Comparisons({ ...parts, ...comparing });
+    const dependencies = { self: name, host: this.#group, transport: this.#transport, runtime, logger };
+    this.#comparisons = comparing === undefined ? null : new Comparisons({ ...dependencies, ...comparing });
     this.snapshots = new Snapshots({
       ...options,
       self: peerId(name, incarnation),
@@ -139,7 +139,7 @@ export class LogNode implements NodeServices {
       transport: this.#transport,
       clockAheadMs: () => this.#clock.aheadMs,
       comparisons: this.#comparisons,
-      awaited: () => this.#finder.detail,
+      waitReason: () => this.#finder.detail,
     });
     this.#maintenance = new Maintenance({
       groups: this.#group,
@@ -189,8 +189,8 @@ export class LogNode implements NodeServices {
     const identity = await finding;
     if (identity === null || state !== null) return;
     completeness.mark(false);
-    const parts = { ...this.#options, store: this.#finder.store, signal: this.#stop.signal, pause: (ms: number) => this.#pause(ms) };
-    const first = await makeFirstState(identity, parts);
+    const dependencies = { ...this.#options, store: this.#finder.store, signal: this.#stop.signal, pause: (ms: number) => this.#pause(ms) };
+    const first = await makeFirstState(identity, dependencies);
     if (first === null) return;
     checkSetAsideState(storage, first.machine, logger);
     this.#serve(first);
@@ -212,25 +212,25 @@ export class LogNode implements NodeServices {
       stamper: new Stamper(this.#clock.hybrid, this.#clock.reserve, name),
       storageFull: () => disk().full,
       logger,
-      guard: (run) => this.#guard(run),
+      guard: (run) => this.#runGuarded(run),
       callbacks: {
         published: () => observer.published(DEFAULT_GROUP),
         roleChanged: () => runtime.defer(() => this.#maintenance.roleChanged()),
-        appended: (position) => this.#neighbours.grown(position),
+        appended: (position) => this.#neighbours.notifyAppended(position),
         forward: (writer, proposals) => this.#forwarder.forward(DEFAULT_GROUP, writer, proposals),
         awayMs: (node) => this.#neighbours.awayMs(node),
         isFirst: () => this.#neighbours.isFirst(),
         furthestPeer: () => this.#neighbours.furthest(),
         trimmed: (logFrom) =>
-          this.#beginAnew(
+          this.#restartWithNewState(
             'fell-behind',
             `the log begins at ${logFrom}, and this node had read it up to ${this.replica?.position.index} only`,
           ),
-        parted: (detail) => this.#parted(detail),
+        diverged: (detail) => this.#onDiverged(detail),
       },
     });
     this.#group.replica = replica;
-    replica.applying.hold('lab', this.#lab.state.holdApply);
+    replica.applying.setPaused('lab', this.#lab.state.holdApply);
     this.#reports.begin(state.machine.identity);
     logger('info', 'log-opened', { cluster: state.machine.identity.clusterId, applied: replica.position.index });
     this.#transport.reconnect();
@@ -239,7 +239,7 @@ export class LogNode implements NodeServices {
     observer.published(DEFAULT_GROUP);
     runTicks({ runtime, tickIntervalMs: this.#options.tickIntervalMs, signal: this.#stop.signal }, (_ticks, lateMs) => {
       this.#lateness.add(lateMs);
-      this.#guard(() => this.#tick());
+      this.#runGuarded(() => this.#tick());
     });
   }
 
@@ -253,7 +253,7 @@ export class LogNode implements NodeServices {
     this.#maintenance.tick();
     this.snapshots.tick();
     this.#comparisons?.tick();
-    if (this.#group.noteLevel()) this.#options.observer.published(DEFAULT_GROUP);
+    if (this.#group.checkCaughtUp()) this.#options.observer.published(DEFAULT_GROUP);
     const { serving, machine, applying } = replica;
     this.#checkpointer.run({ group: DEFAULT_GROUP, serving, machine, applying }, this.#options.runtime.monotonicMs());
   }
@@ -262,7 +262,7 @@ export class LogNode implements NodeServices {
    * Runs work of the replica. Damage takes the replica out of service. Any other error ends the process, because its memory cannot be
    * trusted.
    */
-  #guard(run: () => void): void {
+  #runGuarded(run: () => void): void {
     try {
       run();
     } catch (error) {
@@ -273,18 +273,18 @@ export class LogNode implements NodeServices {
   }
 
   /** Restarts with a new state, because this one holds entries that the store has lost and replaced by others. */
-  #parted(detail: string): void {
+  #onDiverged(detail: string): void {
     const { replica } = this.#group;
     if (replica === null) return;
     const { term, index } = replica.machine.applied();
     this.#options.logger('error', 'writes-lost', { group: DEFAULT_GROUP, applied: `${term}:${index}`, detail });
-    this.#beginAnew(
+    this.#restartWithNewState(
       'writes-lost',
       `the store has lost entries that this node had applied, up to ${term}:${index}, and others were written since: ${detail}`,
     );
   }
 
-  #beginAnew(code: AsideNote['code'], reason: string): void {
+  #restartWithNewState(code: AsideNote['code'], reason: string): void {
     const { replica } = this;
     if (replica === null) return;
     const applied = replica.machine.applied();
@@ -322,8 +322,8 @@ export class LogNode implements NodeServices {
     return this.#group.view(group);
   }
 
-  heardClock(value: ClockValue): void {
-    this.#clock.heard(value);
+  mergeClock(value: ClockValue): void {
+    this.#clock.merge(value);
   }
 
   propose(group: string, proposal: Proposal): void {
@@ -332,10 +332,10 @@ export class LogNode implements NodeServices {
     else replica.propose(proposal);
   }
 
-  readIndex(group: string, question: ReadQuestion): void {
+  readIndex(group: string, request: PendingRead): void {
     const replica = this.#group.of(group);
-    if (replica === null) question.settle({ kind: 'no-leader' });
-    else replica.readIndex(question);
+    if (replica === null) request.settle({ kind: 'no-leader' });
+    else replica.readIndex(request);
   }
 
   status(): Promise<ClusterStatus> {
@@ -372,7 +372,7 @@ export class LogNode implements NodeServices {
     else await this.#transport.request(node, METHOD_TAKE_OVER, packEnvelope({}), { timeoutMs }).catch(() => null);
     while (runtime.monotonicMs() < untilMs && replica.serving) {
       if (replica.writer === node && replica.writes === (node === self)) return { kind: 'done' };
-      await this.#pause(TRANSFER_LOOK_MS);
+      await this.#pause(TRANSFER_POLL_MS);
     }
     return { kind: 'timeout' };
   }

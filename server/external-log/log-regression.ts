@@ -22,14 +22,14 @@ export type HeadVerdict =
 /**
  * Compares the end of the store's log with what this node has read.
  *
- * @param askedAt position that this node had read when it sent the request. An end before it means that entries are missing
+ * @param positionAtRequest position that this node had read when it sent the request. An end before it means that entries are missing
  * @param head last entry of the store
  */
-export function checkHead(log: Pick<FetchedLog, 'position' | 'termAt'>, askedAt: LogPosition, head: LogPosition): HeadVerdict {
+export function checkHead(log: Pick<FetchedLog, 'position' | 'termAt'>, positionAtRequest: LogPosition, head: LogPosition): HeadVerdict {
   if (head.index > log.position.index) return 'ahead';
-  const askedIndex = Math.min(askedAt.index, log.position.index);
+  const indexAtRequest = Math.min(positionAtRequest.index, log.position.index);
   const term = log.termAt(head.index);
   if (term === null) return 'out-of-sight';
-  if (term !== head.term) return head.index <= askedIndex ? 'parted' : 'unclear';
-  return head.index < askedIndex ? 'went-back' : 'holds';
+  if (term !== head.term) return head.index <= indexAtRequest ? 'parted' : 'unclear';
+  return head.index < indexAtRequest ? 'went-back' : 'holds';
 }

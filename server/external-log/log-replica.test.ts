@@ -10,7 +10,7 @@ import { SqliteStateMachine } from '../state/sqlite-state-machine.ts';
 import { LogReplica } from './log-replica.ts';
 import { MemoryLog } from './testing/memory-log.ts';
 import { encodeRecord } from './record.ts';
-import type { Append, ExternalLog } from './types.ts';
+import type { AppendResult, ExternalLog } from './types.ts';
 
 const BEGINNING = { term: 1, index: 1 };
 const identity = { clusterId: 'c0c0c0c0', lineages: [{ id: '11110000', forkIndex: null }], level: 1 };
@@ -66,7 +66,7 @@ async function replicaOver(
       isFirst: () => false,
       furthestPeer: () => Promise.resolve(furthest.index > 0 ? furthest : null),
       trimmed: () => expect.unreachable('nothing was trimmed'),
-      parted: (detail) => expect.unreachable(detail),
+      diverged: (detail) => expect.unreachable(detail),
     },
   });
   const settle = async (): Promise<void> => {
@@ -81,18 +81,18 @@ async function replicaOver(
 }
 
 function propose(replica: LogReplica, bytes = command): { outcome: ProposeOutcome | null } {
-  const answer: { outcome: ProposeOutcome | null } = { outcome: null };
-  const settle = (outcome: ProposeOutcome): void => void (answer.outcome = outcome);
+  const result: { outcome: ProposeOutcome | null } = { outcome: null };
+  const settle = (outcome: ProposeOutcome): void => void (result.outcome = outcome);
   replica.propose({ bytes, deadlineMs: 1e9, forward: 'always', frees: false, forwarded: false, settle });
-  return answer;
+  return result;
 }
 
 describe('a replica of a shared log', () => {
   test('writes what is proposed, and responds when it has applied it', async () => {
     const { replica, log, settle } = await replicaOver({});
-    const answer = propose(replica);
+    const result = propose(replica);
     await settle();
-    expect(answer.outcome).toMatchObject({ kind: 'applied', applied: { position: { index: 2 } } });
+    expect(result.outcome).toMatchObject({ kind: 'applied', applied: { position: { index: 2 } } });
     expect(log.last).toMatchObject({ index: 2, writer: 'n1' });
   });
 
@@ -112,32 +112,32 @@ describe('a replica of a shared log', () => {
 
   test('acknowledges a write whose response was lost only when the head of the log includes it', async () => {
     let log: MemoryLog | null = null;
-    let isHeard = true;
-    const append: ExternalLog['append'] = async (after, record): Promise<Append> => {
+    let isReachable = true;
+    const append: ExternalLog['append'] = async (after, record): Promise<AppendResult> => {
       await log?.append(after, record);
-      isHeard = false;
+      isReachable = false;
       return { kind: 'unknown', detail: 'lost' };
     };
     const made = await replicaOver({
       append,
-      head: async () => (isHeard ? (log as MemoryLog).head() : { ...BEGINNING, writer: '', epoch: 0 }),
+      head: async () => (isReachable ? (log as MemoryLog).head() : { ...BEGINNING, writer: '', epoch: 0 }),
     });
     log = made.log;
-    const answer = propose(made.replica);
+    const result = propose(made.replica);
     await made.settle();
-    expect([log.last.index, answer.outcome]).toEqual([2, null]);
-    isHeard = true;
+    expect([log.last.index, result.outcome]).toEqual([2, null]);
+    isReachable = true;
     made.replica.hint(2);
     await made.settle();
-    expect(answer.outcome).toMatchObject({ kind: 'applied' });
+    expect(result.outcome).toMatchObject({ kind: 'applied' });
   });
 
   test('confirms no read index while a peer has read more than the store has after a failover', async () => {
     const furthest = { term: 1, index: 2 };
     const { replica, settle } = await replicaOver({}, furthest);
     const outcomes: string[] = [];
-    const ask = (): void => replica.readIndex({ deadlineMs: 1e9, settle: ({ kind }) => void outcomes.push(kind) });
-    ask();
+    const requestReadIndex = (): void => replica.readIndex({ deadlineMs: 1e9, settle: ({ kind }) => void outcomes.push(kind) });
+    requestReadIndex();
     await settle();
     expect(outcomes).toEqual([]);
     // The node that had read more has written the missing entries again. In this test none were missing.
@@ -149,22 +149,22 @@ describe('a replica of a shared log', () => {
 
   test('does not call a write refused if an earlier attempt may have reached the store', async () => {
     const clock = { ms: 0 };
-    const append = async (): Promise<Append> =>
+    const append = async (): Promise<AppendResult> =>
       clock.ms === 0 ? { kind: 'unknown', detail: 'lost' } : { kind: 'refused', code: 'forbidden', detail: 'read-only' };
     const { replica, settle } = await replicaOver({ append }, undefined, clock);
-    const answer = propose(replica);
+    const result = propose(replica);
     await settle();
     clock.ms = 200;
     replica.tick();
     await settle();
-    expect(answer.outcome?.kind).toBe('unknown');
+    expect(result.outcome?.kind).toBe('unknown');
   });
 
   test('tells a full store from a full node, on which deletes would still work', async () => {
     const { replica, settle } = await replicaOver({ append: async () => ({ kind: 'refused', code: 'full', detail: 'quota' }) });
-    const answer = propose(replica);
+    const result = propose(replica);
     await settle();
-    expect(answer.outcome).toEqual({ kind: 'refused', code: 'storage-full', byStore: true });
+    expect(result.outcome).toEqual({ kind: 'refused', code: 'storage-full', byStore: true });
   });
 
   test('refuses a command that no record can hold, and goes on', async () => {

@@ -8,7 +8,7 @@ import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ProposeOutcome, ReplicaCondition } from '../engine/types.ts';
 import type { OpenedState } from '../node/snapshots/state-storage.ts';
 import { type Proposal, ProposalQueue } from '../node/proposal-queue.ts';
-import { type ReadQuestion, ReadIndexQueue } from '../node/read-index-queue.ts';
+import { type PendingRead, ReadIndexQueue } from '../node/read-index-queue.ts';
 import type { Logger, Runtime } from '../node/runtime.ts';
 import type { Stamper } from '../node/stamper.ts';
 import type { Applied, StateMachine } from '../state/types.ts';
@@ -16,7 +16,7 @@ import { LogApplyLoop } from './apply-loop.ts';
 import { decideWriter, type WriterDecision } from './writer-election.ts';
 import { StoreReader, type LogRegression } from './store-reader.ts';
 import { COMMAND_BYTES, COMMANDS_MAX, StoreWriter } from './store-writer.ts';
-import { REMEMBERED_BYTES, FetchedLog } from './fetched-log.ts';
+import { RETAINED_BYTES, FetchedLog } from './fetched-log.ts';
 import type { ExternalLog } from './types.ts';
 
 /** Time without the store after which a node returns forwarded proposals, so that a node that reaches the store takes over. */
@@ -39,7 +39,7 @@ export interface ReplicaCallbacks {
   /** The log was trimmed beyond what this replica has read, so it needs a newer state. */
   trimmed(logFrom: number): void;
   /** The store has lost entries that the state holds, and has others at their indexes. The state must not be read any more. */
-  parted(detail: string): void;
+  diverged(detail: string): void;
 }
 
 export interface LogReplicaOptions {
@@ -79,10 +79,15 @@ export class LogReplica {
     this.#log = log;
     this.#startedMs = runtime.monotonicMs();
     this.#caughtUpMs = this.#startedMs;
-    this.applying = new LogApplyLoop({ machine, log, monotonicMs: () => runtime.monotonicMs(), applied: (result) => this.#answer(result) });
-    const parts = { ...options, machine, log, isServing: () => this.serving, wake: () => this.wake() };
+    this.applying = new LogApplyLoop({
+      machine,
+      log,
+      monotonicMs: () => runtime.monotonicMs(),
+      applied: (result) => this.#settleProposal(result),
+    });
+    const dependencies = { ...options, machine, log, isServing: () => this.serving, wake: () => this.wake() };
     this.#reader = new StoreReader({
-      ...parts,
+      ...dependencies,
       reads: this.#reads,
       taken: (record) => {
         this.#refusedSinceMs = null;
@@ -92,10 +97,10 @@ export class LogReplica {
       furthestPeer: () => callbacks.furthestPeer(),
       interrupted: () => this.#writer.end(),
       trimmed: (logFrom) => callbacks.trimmed(logFrom),
-      parted: (detail) => callbacks.parted(detail),
+      diverged: (detail) => callbacks.diverged(detail),
     });
     this.#writer = new StoreWriter({
-      ...parts,
+      ...dependencies,
       proposals: this.#proposals,
       reader: () => this.#reader,
       roleChanged: () => callbacks.roleChanged(),
@@ -135,12 +140,12 @@ export class LogReplica {
   }
 
   /** Last index of the log that this replica knows to exist. */
-  get heardOf(): number {
-    return this.#reader.heardOf;
+  get lastKnownIndex(): number {
+    return this.#reader.lastKnownIndex;
   }
 
-  get wentBack(): LogRegression | null {
-    return this.#reader.wentBack;
+  get regression(): LogRegression | null {
+    return this.#reader.regression;
   }
 
   get counters(): StoreWriter['counters'] & { readonly refilled: number } {
@@ -163,7 +168,7 @@ export class LogReplica {
   }
 
   lagMs(): number {
-    return this.machine.applied().index >= this.heardOf ? 0 : this.#options.runtime.monotonicMs() - this.#caughtUpMs;
+    return this.machine.applied().index >= this.lastKnownIndex ? 0 : this.#options.runtime.monotonicMs() - this.#caughtUpMs;
   }
 
   // ------------------------------------------------------------------------------------------------------- inputs
@@ -175,9 +180,9 @@ export class LogReplica {
     this.wake();
   }
 
-  readIndex(question: ReadQuestion): void {
-    if (!this.serving) return question.settle({ kind: 'no-leader' });
-    this.#reads.push(question);
+  readIndex(request: PendingRead): void {
+    if (!this.serving) return request.settle({ kind: 'no-leader' });
+    this.#reads.push(request);
     this.wake();
   }
 
@@ -190,7 +195,7 @@ export class LogReplica {
 
   /** Another node reports that the log has grown. The replica polls the store itself. */
   hint(index: number): void {
-    if (index > this.#log.position.index) this.#reader.look();
+    if (index > this.#log.position.index) this.#reader.poll();
   }
 
   /**
@@ -211,7 +216,7 @@ export class LogReplica {
     this.#proposals.expire(now, (proposal) => Math.max(0, now - proposal.deadlineMs));
     this.#writer.tick();
     // A read index request ends when the call to the store ends, or at its own deadline.
-    this.#reads.expire(now, Number.POSITIVE_INFINITY, this.#reader.contactAtMs !== null && this.wentBack === null);
+    this.#reads.expire(now, Number.POSITIVE_INFINITY, this.#reader.contactAtMs !== null && this.regression === null);
     this.#reader.tick(this.writes || this.#options.callbacks.awayMs(this.writer) === null);
     this.wake();
   }
@@ -229,18 +234,18 @@ export class LogReplica {
     if (!this.serving) return;
     const { guard, callbacks, runtime } = this.#options;
     guard(() => {
-      this.#follow(this.#course());
+      this.#execute(this.#decide());
       this.applying.run(this.#reader.confirmed);
       const applied = this.machine.applied().index;
-      this.#log.forget(applied, REMEMBERED_BYTES);
-      if (applied >= this.heardOf) this.#caughtUpMs = runtime.monotonicMs();
+      this.#log.evict(applied, RETAINED_BYTES);
+      if (applied >= this.lastKnownIndex) this.#caughtUpMs = runtime.monotonicMs();
     });
     if (this.applying.isDue(this.#reader.confirmed)) this.wake();
     this.#reader.turn();
     callbacks.published();
   }
 
-  #course(): WriterDecision {
+  #decide(): WriterDecision {
     const { self, callbacks, runtime } = this.#options;
     return decideWriter({
       self,
@@ -253,21 +258,21 @@ export class LogReplica {
     });
   }
 
-  #follow(course: WriterDecision): void {
-    if (course === 'write') return this.#writer.write();
-    if (course === 'take-over') return void this.#writer.takeOver(() => this.#course() === 'take-over');
+  #execute(decision: WriterDecision): void {
+    if (decision === 'write') return this.#writer.write();
+    if (decision === 'take-over') return void this.#writer.takeOver(() => this.#decide() === 'take-over');
     // Proposals from another node go back to it. That node finds out by itself who writes.
-    const [stay, go]: [Proposal[], Proposal[]] = [[], []];
+    const [toRequeue, toForward]: [Proposal[], Proposal[]] = [[], []];
     for (const proposal of this.#proposals.take(COMMANDS_MAX, COMMAND_BYTES)) {
       if (proposal.forwarded) proposal.settle({ kind: 'not-leader', leader: null });
-      else if (course === 'forward') go.push(proposal);
-      else stay.push(proposal);
+      else if (decision === 'forward') toForward.push(proposal);
+      else toRequeue.push(proposal);
     }
-    this.#proposals.putBack(stay);
-    if (go.length > 0) this.#options.callbacks.forward(this.writer, go);
+    this.#proposals.putBack(toRequeue);
+    if (toForward.length > 0) this.#options.callbacks.forward(this.writer, toForward);
   }
 
-  #answer(applied: Applied): void {
+  #settleProposal(applied: Applied): void {
     this.#proposals.applied(applied.position.index, applied.position.term)?.settle({ kind: 'applied', applied });
   }
 

@@ -12,7 +12,7 @@ import type { LogGroup } from './log-group.ts';
 import { LogJournal } from './log-journal.ts';
 import {
   asideReasons,
-  awaitedStatus,
+  awaitingLogStatus,
   duplicateReasons,
   type LogFacts,
   logMetrics,
@@ -25,7 +25,7 @@ import type { LogNodeOptions } from './node-options.ts';
 import type { StoreHealth } from './store-health.ts';
 import { type ExternalLog, StoreUnreachableError } from './types.ts';
 
-const ASK_STORE_MS = 10_000;
+const STORE_POLL_MS = 10_000;
 
 export interface LogReportsOptions {
   readonly options: LogNodeOptions;
@@ -37,28 +37,28 @@ export interface LogReportsOptions {
   readonly clockAheadMs: () => number;
   readonly comparisons: Comparisons | null;
   /** Returns what the node waits for before it serves, in words; empty if nothing. */
-  readonly awaited: () => string;
+  readonly waitReason: () => string;
 }
 
 export class LogReports {
-  readonly #parts: LogReportsOptions;
+  readonly #dependencies: LogReportsOptions;
   readonly #startedMs: number;
   readonly journal: LogJournal;
   /** Last facts that the store reported; null if there are none yet. */
-  #store: LogStore | null = null;
-  #askStoreMs = Number.NEGATIVE_INFINITY;
+  #storeFacts: LogStore | null = null;
+  #nextPollMs = Number.NEGATIVE_INFINITY;
   /** Collects the status; null while this node has no state. */
   #collector: StatusCollector | null = null;
 
-  constructor(parts: LogReportsOptions) {
-    this.#parts = parts;
-    this.#startedMs = parts.options.runtime.monotonicMs();
-    this.journal = new LogJournal(parts.options.name, parts.options.runtime);
+  constructor(dependencies: LogReportsOptions) {
+    this.#dependencies = dependencies;
+    this.#startedMs = dependencies.options.runtime.monotonicMs();
+    this.journal = new LogJournal(dependencies.options.name, dependencies.options.runtime);
   }
 
   /** Starts the status reports, now that there is a state and its cluster is known. */
   begin({ clusterId, lineages }: StateIdentity): void {
-    const { options, group, transport } = this.#parts;
+    const { options, group, transport } = this.#dependencies;
     this.#collector = new StatusCollector({
       ...options,
       self: options.name,
@@ -73,37 +73,38 @@ export class LogReports {
       cluster: { id: clusterId, lineage: lineages.at(-1)?.id ?? '', name: options.clusterName },
       electionTimeoutMs: options.staleAfterMs,
       startedMs: this.#startedMs,
-      reasons: () => [...nodeReasons(this.#facts()), ...this.#ownReasons(), ...(this.#parts.options.certificateReasons?.() ?? [])],
-      store: () => ({ reachable: this.#isWritable(), facts: this.#store, warnings: storeWarnings(this.#store) }),
+      reasons: () => [...nodeReasons(this.#facts()), ...this.#ownReasons(), ...(this.#dependencies.options.certificateReasons?.() ?? [])],
+      store: () => ({ reachable: this.#isWritable(), facts: this.#storeFacts, warnings: storeWarnings(this.#storeFacts) }),
     });
   }
 
   /** Records changes in the journal, and regularly polls the store for the facts that the status shows. */
   tick(): void {
     this.#collector?.tick();
-    const { group, options } = this.#parts;
+    const { group, options } = this.#dependencies;
     const { runtime } = options;
-    this.journal.look(
+    this.journal.record(
       group.view(DEFAULT_GROUP),
       group.members().map(({ name }) => name),
     );
     // A node that still looks for its log reports that itself.
-    if (this.#store !== null) this.#parts.health.tick(this.#isInContact());
-    if (runtime.monotonicMs() < this.#askStoreMs) return;
-    this.#askStoreMs = runtime.monotonicMs() + ASK_STORE_MS;
-    void this.#askStore();
+    if (this.#storeFacts !== null) this.#dependencies.health.tick(this.#isInContact());
+    if (runtime.monotonicMs() < this.#nextPollMs) return;
+    this.#nextPollMs = runtime.monotonicMs() + STORE_POLL_MS;
+    void this.#pollStore();
   }
 
-  async #askStore(): Promise<void> {
+  async #pollStore(): Promise<void> {
     try {
-      const facts = await this.#parts.store.facts();
-      if (facts.name !== this.#store?.name)
-        for (const { code, text, help } of storeWarnings(facts)) this.#parts.options.logger('warn', code, { detail: `${text} ${help}` });
-      this.#store = facts;
+      const facts = await this.#dependencies.store.facts();
+      if (facts.name !== this.#storeFacts?.name)
+        for (const { code, text, help } of storeWarnings(facts))
+          this.#dependencies.options.logger('warn', code, { detail: `${text} ${help}` });
+      this.#storeFacts = facts;
     } catch (error) {
       if (!(error instanceof StoreUnreachableError)) throw error;
       // The last facts stay valid until the store responds again.
-      this.#askStoreMs = this.#parts.options.runtime.monotonicMs() + ASK_STORE_MS / 10;
+      this.#nextPollMs = this.#dependencies.options.runtime.monotonicMs() + STORE_POLL_MS / 10;
     }
   }
 
@@ -113,8 +114,8 @@ export class LogReports {
   }
 
   async status(): Promise<ClusterStatus> {
-    const { options, awaited } = this.#parts;
-    return this.#collector?.collect() ?? awaitedStatus(options.name, options.clusterName, awaited());
+    const { options, waitReason } = this.#dependencies;
+    return this.#collector?.collect() ?? awaitingLogStatus(options.name, options.clusterName, waitReason());
   }
 
   health(): readonly HealthCheck[] {
@@ -126,33 +127,33 @@ export class LogReports {
             ok: isInContact,
             detail: isInContact
               ? 'the store responds'
-              : `the store is unavailable (${this.#parts.health.fault(false)?.code}); the status has the cause`,
+              : `the store is unavailable (${this.#dependencies.health.failure(false)?.code}); the status has the cause`,
           }
         : check,
     );
   }
 
   metrics(facts: LogFacts): readonly MetricSample[] {
-    const alarms = { isWritable: this.#isWritable(), isDuplicate: this.#parts.neighbours.duplicate !== null };
-    const { group, transport } = this.#parts;
+    const alarms = { isWritable: this.#isWritable(), isDuplicate: this.#dependencies.neighbours.duplicate !== null };
+    const { group, transport } = this.#dependencies;
     return group.replica === null ? [] : logMetrics(group.view(DEFAULT_GROUP), group.replica, transport, { ...facts, ...alarms });
   }
 
   #isWritable(): boolean {
-    return this.#parts.group.replica?.wentBack === null && this.#parts.health.fault(this.#isInContact()) === null;
+    return this.#dependencies.group.replica?.regression === null && this.#dependencies.health.failure(this.#isInContact()) === null;
   }
 
   #isInContact(): boolean {
-    const contactMs = this.#parts.group.replica?.contactMs() ?? null;
-    return contactMs !== null && contactMs <= this.#parts.options.staleAfterMs;
+    const contactMs = this.#dependencies.group.replica?.contactMs() ?? null;
+    return contactMs !== null && contactMs <= this.#dependencies.options.staleAfterMs;
   }
 
   #ownReasons(): readonly Reason[] {
-    const { options, group, comparisons, health, neighbours } = this.#parts;
+    const { options, group, comparisons, health, neighbours } = this.#dependencies;
     if (group.replica === null) return [];
     const aside = asideReasons(options.name, options.storage.aside(DEFAULT_GROUP));
     return [
-      ...logReasons(options.name, group.replica, health.fault(this.#isInContact())),
+      ...logReasons(options.name, group.replica, health.failure(this.#isInContact())),
       ...duplicateReasons(neighbours.duplicate),
       ...aside,
       ...(comparisons?.reasons() ?? []),
@@ -160,7 +161,7 @@ export class LogReports {
   }
 
   #facts(): NodeFacts {
-    const { options, group, clockAheadMs, awaited } = this.#parts;
+    const { options, group, clockAheadMs, waitReason } = this.#dependencies;
     return {
       node: options.name,
       groups: group.replica === null ? null : group,
@@ -168,7 +169,7 @@ export class LogReports {
       disk: options.disk(),
       clockAheadMs: clockAheadMs(),
       readyLagEntriesMax: options.readyLagEntriesMax,
-      detail: group.replica?.conditionReason ?? awaited(),
+      detail: group.replica?.conditionReason ?? waitReason(),
     };
   }
 }

@@ -2,13 +2,13 @@
 import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
 import type { MetricSample } from '../engine/types.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { type LoopFacts, loopSamples, peerSamples } from '../node/metrics.ts';
+import { type LoopStats, loopSamples, peerSamples } from '../node/metrics.ts';
 import type { ReplicaView } from '../node/node-services.ts';
 import type { AsideNote } from '../node/snapshots/state-storage.ts';
 import { type ReplicaReport, replicaRole } from '../node/status.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import type { LogReplica } from './log-replica.ts';
-import type { StoreFault } from './store-health.ts';
+import type { StoreFailure } from './store-health.ts';
 import type { NodeDescriptor } from './types.ts';
 
 export function logReplicaReport(view: ReplicaView, replica: LogReplica, staleAfterMs: number): ReplicaReport {
@@ -33,7 +33,7 @@ export function logReplicaReport(view: ReplicaView, replica: LogReplica, staleAf
 }
 
 /** Status of a node that has no state yet and waits for its log. */
-export function awaitedStatus(node: string, clusterName: string, detail: string): ClusterStatus {
+export function awaitingLogStatus(node: string, clusterName: string, detail: string): ClusterStatus {
   const reason: Reason = {
     code: 'log-awaited',
     node,
@@ -63,11 +63,11 @@ export function asideReasons(node: string, aside: AsideNote | null): readonly Re
 }
 
 /** Reasons why the cluster is not healthy, for its status. */
-export function logReasons(node: string, { serving, wentBack }: LogReplica, fault: StoreFault | null): readonly Reason[] {
+export function logReasons(node: string, { serving, regression }: LogReplica, failure: StoreFailure | null): readonly Reason[] {
   const group = DEFAULT_GROUP;
   if (!serving) return [];
-  if (wentBack !== null) {
-    const { read, head } = wentBack;
+  if (regression !== null) {
+    const { read, head } = regression;
     return [
       {
         code: 'store-went-back',
@@ -78,12 +78,12 @@ export function logReasons(node: string, { serving, wentBack }: LogReplica, faul
       },
     ];
   }
-  if (fault === null) return [];
-  const { what, help } = STORE_FAULTS[fault.code];
-  return [{ code: fault.code, node, group, text: `${what} ${node}: ${fault.detail}.`, help }];
+  if (failure === null) return [];
+  const { what, help } = STORE_FAILURES[failure.code];
+  return [{ code: failure.code, node, group, text: `${what} ${node}: ${failure.detail}.`, help }];
 }
 
-const STORE_FAULTS: Readonly<Record<StoreFault['code'], { readonly what: string; readonly help: string }>> = {
+const STORE_FAILURES: Readonly<Record<StoreFailure['code'], { readonly what: string; readonly help: string }>> = {
   'store-unreachable': {
     what: 'The log store is unavailable to',
     help: 'Check the store, the network and the credentials. A changed log-password needs a restart of the node; otherwise it reconnects by itself. Until then its reads may be stale.',
@@ -128,7 +128,7 @@ export function storeWarnings(store: Pick<LogStore, 'name'> | null): readonly Re
   ];
 }
 
-export interface LogFacts extends LoopFacts {
+export interface LogFacts extends LoopStats {
   readonly checkpoints: number;
   readonly snapshots: number;
 }
@@ -163,7 +163,7 @@ function logSamples(
     gauge('confman_shared_log_head_index', 'Last index of the log that this node has heard of.', view.commitIndex),
     gauge('confman_shared_log_applied_index', 'Last applied index.', view.appliedIndex),
     gauge('confman_shared_log_contact_ms', 'Since the store last answered; -1: it never has.', Math.round(view.contactMs ?? -1)),
-    gauge('confman_shared_log_went_back', 'Whether the store lacks entries that nobody can put back.', replica.wentBack === null ? 0 : 1),
+    gauge('confman_shared_log_went_back', 'Whether the store lacks entries that nobody can put back.', replica.regression === null ? 0 : 1),
     gauge(
       'confman_replica_quarantined',
       'Whether this replica is out of service because of damage.',

@@ -25,10 +25,10 @@ const RENEWED_MS = 2.5 * ANNOUNCE_MS;
 /** Longest time that a stopping node waits for the store. */
 const WITHDRAW_MS = 2_000;
 /** Time after which a node that does not respond counts as unreachable. */
-const ASK_MS = 500;
+const REQUEST_TIMEOUT_MS = 500;
 
 export interface NeighboursOptions {
-  readonly card: NodeDescriptor;
+  readonly descriptor: NodeDescriptor;
   readonly store: Pick<ExternalLog, 'announce' | 'nodes' | 'forget'>;
   readonly transport: PeerTransport;
   readonly runtime: Runtime;
@@ -41,22 +41,22 @@ export class Neighbours {
   #members: readonly MemberInfo[];
   #areAllKnown = false;
   /** Time at which each disconnected node was first seen so. */
-  readonly #awaySince = new Map<string, number>();
+  readonly #disconnectedSince = new Map<string, number>();
   #announcing: Promise<void> | null = null;
   #isWithdrawn = false;
   /** Time since which every renewal of this node's descriptor has succeeded; null if the last one failed. */
   #announcedSinceMs: number | null = null;
-  #duplicate: { readonly card: NodeDescriptor; readonly untilMs: number } | null = null;
+  #duplicate: { readonly descriptor: NodeDescriptor; readonly untilMs: number } | null = null;
   readonly #offers = { count: 0, nextMs: Number.NEGATIVE_INFINITY };
   #lastMs = Number.NEGATIVE_INFINITY;
   #nextMs = Number.NEGATIVE_INFINITY;
   /** Position of which the other nodes are notified. */
-  #grownTo: LogPosition = { term: 0, index: 0 };
-  readonly #telling = new Set<string>();
+  #appendedTo: LogPosition = { term: 0, index: 0 };
+  readonly #notifying = new Set<string>();
 
   constructor(options: NeighboursOptions) {
     this.#options = options;
-    this.#members = [memberOf(options.card)];
+    this.#members = [memberOf(options.descriptor)];
   }
 
   /** All nodes that have announced themselves, this one included, sorted by name. */
@@ -82,7 +82,7 @@ export class Neighbours {
 
   /** Descriptor of another running node with this node's name; null if there is none. */
   get duplicate(): NodeDescriptor | null {
-    return this.#duplicate !== null && this.#options.runtime.monotonicMs() < this.#duplicate.untilMs ? this.#duplicate.card : null;
+    return this.#duplicate !== null && this.#options.runtime.monotonicMs() < this.#duplicate.untilMs ? this.#duplicate.descriptor : null;
   }
 
   /** Reads the descriptors again soon. A node that connects or disconnects may be new, have new addresses, or have withdrawn. */
@@ -92,13 +92,13 @@ export class Neighbours {
 
   /** Removes this node's descriptor. If the store does not respond, it expires instead. */
   withdraw(): Promise<void> {
-    const { store, card, runtime } = this.#options;
+    const { store, descriptor, runtime } = this.#options;
     this.#isWithdrawn = true;
     return new Promise((resolve) => {
       const cancel = runtime.after(WITHDRAW_MS, resolve);
       void this.#attempt(async () => {
         await this.#announcing;
-        await store.forget(card.name);
+        await store.forget(descriptor.name);
       }).finally(() => {
         cancel();
         resolve();
@@ -119,16 +119,16 @@ export class Neighbours {
   }
 
   async #announce(): Promise<void> {
-    const { card, store, runtime } = this.#options;
+    const { descriptor, store, runtime } = this.#options;
     const sinceMs = this.#announcedSinceMs;
     const isAnnounced = await this.#attempt(async () => {
-      const cards = sinceMs === null ? [] : await store.nodes();
-      await store.announce(card);
-      if (sinceMs !== null) await this.#review(cards, runtime.monotonicMs() - sinceMs);
+      const descriptors = sinceMs === null ? [] : await store.nodes();
+      await store.announce(descriptor);
+      if (sinceMs !== null) await this.#review(descriptors, runtime.monotonicMs() - sinceMs);
     });
     this.#announcedSinceMs = isAnnounced ? (sinceMs ?? runtime.monotonicMs()) : null;
     // A store that refuses writes still lists the nodes.
-    await this.#attempt(async () => this.#list(await store.nodes()));
+    await this.#attempt(async () => this.#setMembers(await store.nodes()));
   }
 
   /**
@@ -136,37 +136,37 @@ export class Neighbours {
    *
    * @param writableMs how long the store has accepted descriptors. Right after an outage, all of them are old
    */
-  async #review(cards: readonly NodeSeen[], writableMs: number): Promise<void> {
-    const { card: own, store, runtime, logger } = this.#options;
-    for (const card of cards) {
-      const { name, incarnation, ageMs, url, peer } = card;
+  async #review(descriptors: readonly NodeSeen[], writableMs: number): Promise<void> {
+    const { descriptor: own, store, runtime, logger } = this.#options;
+    for (const descriptor of descriptors) {
+      const { name, incarnation, ageMs, url, peer } = descriptor;
       if (name !== own.name) {
         if (ageMs < EXPIRY_MS || Math.min(writableMs, this.awayMs(name) ?? 0) < RENEWED_MS) continue;
         await store.forget(name);
         logger('warn', 'member-expired', { member: name });
       } else if (incarnation !== own.incarnation && ageMs <= writableMs) {
         if (this.duplicate === null) logger('error', 'duplicate-node-name', { url, peer });
-        this.#duplicate = { card, untilMs: runtime.monotonicMs() + RENEWED_MS };
+        this.#duplicate = { descriptor, untilMs: runtime.monotonicMs() + RENEWED_MS };
       }
     }
   }
 
-  #list(all: readonly NodeDescriptor[]): void {
-    const { card, transport, changed } = this.#options;
+  #setMembers(all: readonly NodeDescriptor[]): void {
+    const { descriptor, transport, changed } = this.#options;
     if (this.#isWithdrawn) return;
-    const cards = all.filter(({ name }) => name !== card.name);
-    const members = [...cards, card].map(memberOf).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const descriptors = all.filter(({ name }) => name !== descriptor.name);
+    const members = [...descriptors, descriptor].map(memberOf).toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const isNew = JSON.stringify(members) !== JSON.stringify(this.#members);
-    for (const { name } of this.#members) if (!members.some((member) => member.name === name)) this.#awaySince.delete(name);
+    for (const { name } of this.#members) if (!members.some((member) => member.name === name)) this.#disconnectedSince.delete(name);
     this.#members = members;
     this.#areAllKnown = true;
-    transport.setPeers(cards.map(({ name, peer }) => ({ name, address: peer })));
+    transport.setPeers(descriptors.map(({ name, peer }) => ({ name, address: peer })));
     if (isNew) changed();
   }
 
   /** Names of the other nodes that are connected. */
   get connected(): readonly string[] {
-    return this.#members.map(({ name }) => name).filter((name) => name !== this.#options.card.name && this.#isConnected(name));
+    return this.#members.map(({ name }) => name).filter((name) => name !== this.#options.descriptor.name && this.#isConnected(name));
   }
 
   /** Asks the other nodes in turn to become the writer if they have disk space. May be called at every tick. */
@@ -176,8 +176,8 @@ export class Neighbours {
     const name = connected[this.#offers.count % connected.length];
     if (name === undefined || runtime.monotonicMs() < this.#offers.nextMs) return;
     this.#offers.count += 1;
-    this.#offers.nextMs = runtime.monotonicMs() + ASK_MS;
-    transport.request(name, METHOD_TAKE_OVER, packEnvelope({ ifSpace: true }), { timeoutMs: ASK_MS }).catch(() => null);
+    this.#offers.nextMs = runtime.monotonicMs() + REQUEST_TIMEOUT_MS;
+    transport.request(name, METHOD_TAKE_OVER, packEnvelope({ ifSpace: true }), { timeoutMs: REQUEST_TIMEOUT_MS }).catch(() => null);
   }
 
   #isConnected(name: string): boolean {
@@ -191,10 +191,10 @@ export class Neighbours {
     if (type === 'add')
       return { kind: 'refused', code: 'engine-unsupported', detail: 'start a node with the same --log: that is all it takes to add one' };
     if (member === undefined) return { kind: 'refused', code: 'member-not-found', detail: `there is no node ${name}` };
-    if (name === this.#options.card.name || this.#isConnected(name))
+    if (name === this.#options.descriptor.name || this.#isConnected(name))
       return { kind: 'refused', code: 'member-alive', detail: `${name} runs: stop it first, or it announces itself again` };
     if (!(await this.#attempt(() => this.#options.store.forget(name)))) return { kind: 'no-leader' };
-    this.#list(this.#members.filter((each) => each.name !== name));
+    this.#setMembers(this.#members.filter((each) => each.name !== name));
     return { kind: 'done', member, position, repeated: false };
   }
 
@@ -202,46 +202,50 @@ export class Neighbours {
   awayMs(name: string): number | null {
     const now = this.#options.runtime.monotonicMs();
     if (this.#isConnected(name)) {
-      this.#awaySince.delete(name);
+      this.#disconnectedSince.delete(name);
       return null;
     }
-    const since = this.#awaySince.get(name) ?? now;
-    this.#awaySince.set(name, since);
+    const since = this.#disconnectedSince.get(name) ?? now;
+    this.#disconnectedSince.set(name, since);
     return now - since;
   }
 
   /** Whether this node's name comes first among the connected nodes. */
   isFirst(): boolean {
-    const { name: self } = this.#options.card;
+    const { name: self } = this.#options.descriptor;
     return this.#members.every(({ name }) => name >= self || !this.#isConnected(name));
   }
 
   /** Tells all nodes how far the log reaches. This is only a hint that saves time. */
-  grown(position: LogPosition): void {
-    this.#grownTo = position;
-    for (const { name } of this.#members) if (name !== this.#options.card.name && !this.#telling.has(name)) void this.#tell(name);
+  notifyAppended(position: LogPosition): void {
+    this.#appendedTo = position;
+    for (const { name } of this.#members) if (name !== this.#options.descriptor.name && !this.#notifying.has(name)) void this.#notify(name);
   }
 
-  async #tell(name: string): Promise<void> {
-    this.#telling.add(name);
-    for (let told = 0; told < this.#grownTo.index && this.#isConnected(name);) {
-      told = this.#grownTo.index;
-      const answer = this.#options.transport.request(name, METHOD_LOG_GROWN, packEnvelope({ index: told }), { timeoutMs: ASK_MS });
-      if ((await answer.catch(() => null)) === null) break;
+  async #notify(name: string): Promise<void> {
+    this.#notifying.add(name);
+    for (let sentIndex = 0; sentIndex < this.#appendedTo.index && this.#isConnected(name);) {
+      sentIndex = this.#appendedTo.index;
+      const response = this.#options.transport.request(name, METHOD_LOG_GROWN, packEnvelope({ index: sentIndex }), {
+        timeoutMs: REQUEST_TIMEOUT_MS,
+      });
+      if ((await response.catch(() => null)) === null) break;
     }
-    this.#telling.delete(name);
+    this.#notifying.delete(name);
   }
 
   /** Highest position that any reachable node has read; null if none responds. */
   async furthest(): Promise<LogPosition | null> {
     const { transport } = this.#options;
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       this.connected.map(async (name) => {
-        const answer = await transport.request(name, METHOD_LOG_READ, packEnvelope({}), { timeoutMs: ASK_MS }).catch(() => null);
-        return answer === null ? null : (unpackEnvelope(answer).header as LogPosition | null);
+        const response = await transport
+          .request(name, METHOD_LOG_READ, packEnvelope({}), { timeoutMs: REQUEST_TIMEOUT_MS })
+          .catch(() => null);
+        return response === null ? null : (unpackEnvelope(response).header as LogPosition | null);
       }),
     );
-    const positions = answers.filter((position) => position !== null);
+    const positions = responses.filter((position) => position !== null);
     return positions.toSorted((a, b) => b.index - a.index)[0] ?? null;
   }
 }

@@ -2,7 +2,7 @@
 import { METHOD_COMPARE, type Comparisons } from '../node/snapshots/comparisons.ts';
 import { packEnvelope, unpackEnvelope } from '../node/envelope.ts';
 import { METHOD_PROPOSE, proposeForwarded } from '../node/forwarding.ts';
-import { spokenLevels } from '../node/levels.ts';
+import { advertisedLevels } from '../node/levels.ts';
 import type { NodeClock } from '../node/node-clock.ts';
 import type { NodeServices } from '../node/node-services.ts';
 import { METHOD_RELAY, serveRelay } from '../node/relay.ts';
@@ -35,11 +35,11 @@ export function peerHandlers(context: PeerContext): PeerHandlers {
       return remote.lineageId === lineageId ? 'accept' : 'wrong-lineage';
     },
     clock: () => clock.observe(),
-    onClock: (_from, value) => void clock.heard(value),
+    onClock: (_from, value) => void clock.merge(value),
     // Nodes with a shared log do not vote.
     onRaft: () => undefined,
     onRaftDropped: () => undefined,
-    onRequest: (from, method, body, { timeoutMs }) => answer(context, from, method, body, timeoutMs ?? 0),
+    onRequest: (from, method, body, { timeoutMs }) => handleRequest(context, from, method, body, timeoutMs ?? 0),
     onStream: (from) => Promise.reject(new PeerReplyError('unknown-method', `${from.name} sends a stream that nobody has asked for`)),
     onPeerChange: (name, { connected, refused }) => {
       options.logger('debug', 'peer-changed', { name, connected, refused: refused?.reason });
@@ -60,13 +60,19 @@ function helloOf({ options: { name, peerAddress, url, version }, incarnation, re
     listHash: null,
     peerAddress,
     url,
-    ...spokenLevels(machine?.level() ?? null),
+    ...advertisedLevels(machine?.level() ?? null),
     buildVersion: version,
   };
 }
 
 /** Handles a request. @throws PeerReplyError for a method that this node does not know */
-async function answer(context: PeerContext, from: RemotePeer, method: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+async function handleRequest(
+  context: PeerContext,
+  from: RemotePeer,
+  method: string,
+  body: Uint8Array,
+  timeoutMs: number,
+): Promise<Uint8Array> {
   const { options, node, replica, report, comparisons } = context;
   switch (method) {
     case METHOD_LOG_GROWN:
@@ -86,7 +92,7 @@ async function answer(context: PeerContext, from: RemotePeer, method: string, bo
     case METHOD_COMPARE: {
       const compared = comparisons();
       if (compared === null) throw new PeerReplyError('not-ready', 'this node compares no states now');
-      return packEnvelope(await compared.answer(unpackEnvelope(body).header as Parameters<Comparisons['answer']>[0]));
+      return packEnvelope(await compared.handle(unpackEnvelope(body).header as Parameters<Comparisons['handle']>[0]));
     }
     default:
       throw new PeerReplyError('unknown-method', `${from.name} asks for ${method}, which this node does not know`);

@@ -32,14 +32,14 @@ describe('a record that was read', () => {
 
 describe('what was read', () => {
   const taken = (after: { term: number; index: number }, term: number, size: number) => {
-    const entries = Array.from({ length: size }, (_, place) => Buffer.from(`${term}-${place}`));
+    const entries = Array.from({ length: size }, (_, offset) => Buffer.from(`${term}-${offset}`));
     return { record: encodeRecord(after, term, 'n1', entries), entries };
   };
 
   test('is there to be applied, a bounded number of bytes at a time', () => {
     const read = log();
-    read.take(taken({ term: 7, index: 12 }, 9, 3));
-    read.take(taken({ term: 9, index: 15 }, 9, 2));
+    read.append(taken({ term: 7, index: 12 }, 9, 3));
+    read.append(taken({ term: 9, index: 15 }, 9, 2));
     expect(read.position).toEqual({ term: 9, index: 17 });
     expect(read.entries(14, 16, 1000).map(({ index, term }) => [term, index])).toEqual([
       [9, 14],
@@ -51,28 +51,28 @@ describe('what was read', () => {
 
   test('can be written again from the end of any record on, and not from within one', () => {
     const read = log();
-    read.take(taken({ term: 7, index: 12 }, 9, 3));
-    read.take(taken({ term: 9, index: 15 }, 9, 2));
-    expect(read.recordBehind(12)?.last).toBe(15);
-    expect(read.recordBehind(15)?.last).toBe(17);
-    expect(read.recordBehind(13)).toBeNull();
-    expect(read.recordBehind(11)).toBeNull();
+    read.append(taken({ term: 7, index: 12 }, 9, 3));
+    read.append(taken({ term: 9, index: 15 }, 9, 2));
+    expect(read.recordAfter(12)?.last).toBe(15);
+    expect(read.recordAfter(15)?.last).toBe(17);
+    expect(read.recordAfter(13)).toBeNull();
+    expect(read.recordAfter(11)).toBeNull();
   });
 
   test('is truncated after an entry, with its terms', () => {
     const read = log();
-    read.take(taken({ term: 7, index: 12 }, 9, 3));
-    read.cutBehind({ term: 7, index: 12 });
+    read.append(taken({ term: 7, index: 12 }, 9, 3));
+    read.truncateAfter({ term: 7, index: 12 });
     expect([read.termAt(12), read.termAt(13), read.bytes]).toEqual([7, null, 0]);
-    read.take(taken({ term: 7, index: 12 }, 11, 1));
+    read.append(taken({ term: 7, index: 12 }, 11, 1));
     expect(read.termAt(13)).toBe(11);
   });
 
   test('is evicted from the oldest on, as far as it was applied', () => {
     const read = log();
-    read.take(taken({ term: 7, index: 12 }, 9, 3));
-    read.take(taken({ term: 9, index: 15 }, 9, 2));
-    read.forget(15, 0);
-    expect([read.recordBehind(12), read.recordBehind(15)?.last]).toEqual([null, 17]);
+    read.append(taken({ term: 7, index: 12 }, 9, 3));
+    read.append(taken({ term: 9, index: 15 }, 9, 2));
+    read.evict(15, 0);
+    expect([read.recordAfter(12), read.recordAfter(15)?.last]).toEqual([null, 17]);
   });
 });

@@ -25,10 +25,10 @@ describe('a record', () => {
       fc.property(position, entries, fc.nat(), fc.integer({ min: 1, max: 255 }), (after, data, at, flip) => {
         const record = encodeRecord(after, after.term + 1, 'n1', data);
         const body = record.body.slice();
-        const place = at % body.length;
-        body[place] = (body[place] ?? 0) ^ flip;
+        const offset = at % body.length;
+        body[offset] = (body[offset] ?? 0) ^ flip;
         expect(() => decodeRecord({ ...record, body })).toThrow(RecordError);
-        expect(() => decodeRecord({ ...record, body: record.body.subarray(0, place) })).toThrow(RecordError);
+        expect(() => decodeRecord({ ...record, body: record.body.subarray(0, offset) })).toThrow(RecordError);
         expect(() => decodeRecord({ ...record, term: record.term + 1 })).toThrow(RecordError);
         expect(() => decodeRecord({ ...record, first: record.first + 1, last: record.last + 1 })).toThrow(RecordError);
       }),

@@ -43,9 +43,9 @@ export function encodeRecord(after: LogPosition, term: number, writer: string, e
     body.set(data, offset);
     offset += data.byteLength;
   }
-  const place = { first: after.index + 1, last: after.index + entries.length, term };
-  body.writeUInt32BE(checksum(place, body), CRC_OFFSET);
-  return { ...place, writer, body };
+  const position = { first: after.index + 1, last: after.index + entries.length, term };
+  body.writeUInt32BE(checksum(position, body), CRC_OFFSET);
+  return { ...position, writer, body };
 }
 
 /** Decodes the body of a record. @throws RecordError */
@@ -71,7 +71,7 @@ export function decodeRecord(record: LogRecord): RecordContent {
 }
 
 function checksum({ first, last, term }: Pick<LogRecord, 'first' | 'last' | 'term'>, body: Buffer): number {
-  const place = Buffer.alloc(24);
-  for (const [at, value] of [first, last, term].entries()) place.writeBigUInt64BE(BigInt(value), 8 * at);
-  return crc32c(body.subarray(TERM_OFFSET), crc32c(body.subarray(0, CRC_OFFSET), crc32c(place)));
+  const position = Buffer.alloc(24);
+  for (const [at, value] of [first, last, term].entries()) position.writeBigUInt64BE(BigInt(value), 8 * at);
+  return crc32c(body.subarray(TERM_OFFSET), crc32c(body.subarray(0, CRC_OFFSET), crc32c(position)));
 }

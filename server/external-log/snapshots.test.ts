@@ -21,19 +21,19 @@ test('a scrub repeats a comparison that left out the maker of its snapshot, but 
     compareNow,
     proposeMarker: () => undefined,
   } as unknown as SnapshotsOptions);
-  const look = async (latest: CompareVerdict): Promise<void> => {
+  const poll = async (latest: CompareVerdict): Promise<void> => {
     verdict = latest;
-    nowMs += SNAPSHOT_LIMITS.lookMs;
+    nowMs += SNAPSHOT_LIMITS.pollMs;
     snapshots.tick();
     await nextTurn();
   };
   const sides = ['n1', 'n2'].map((node) => ({ hash: node, nodes: [node] }));
-  for (const index of [8, 9, 10]) await look({ kind: 'differ', index, sides, odd: [] });
+  for (const index of [8, 9, 10]) await poll({ kind: 'differ', index, sides, odd: [] });
   expect(compareNow).toHaveBeenCalledTimes(1);
   expect(await snapshots.dropThrough('default', 5)).toContain('the replicas differ');
-  await look({ kind: 'equal', index: 11, nodes: ['n2', 'n3'] });
+  await poll({ kind: 'equal', index: 11, nodes: ['n2', 'n3'] });
   expect(compareNow).toHaveBeenCalledTimes(2);
   expect(trim).not.toHaveBeenCalled();
-  await look({ kind: 'equal', index: 12, nodes: ['n1', 'n2'] });
+  await poll({ kind: 'equal', index: 12, nodes: ['n1', 'n2'] });
   expect(trim).toHaveBeenCalledExactlyOnceWith('s');
 });

@@ -8,7 +8,7 @@ import type { OpenedState, StateStorage } from '../node/snapshots/state-storage.
 import type { Logger, Runtime } from '../node/runtime.ts';
 import type { MemberInfo } from '../state/member-info.ts';
 import type { StateMachine } from '../state/types.ts';
-import { baseOf, surplus, trustedSnapshot } from './trimming.ts';
+import { baseOf, obsoleteSnapshots, trustedSnapshot } from './trimming.ts';
 import { type ExternalLog, type SnapshotDescriptor, StoreUnreachableError } from './types.ts';
 import type { ScrubbedLog } from '../node/snapshots/scrubber.ts';
 
@@ -23,13 +23,13 @@ export interface SnapshotLimits {
   readonly logBytes: number;
   readonly ageMs: number;
   /** Time between two checks of what has to be done. */
-  readonly lookMs: number;
+  readonly pollMs: number;
 }
 
-export const SNAPSHOT_LIMITS: SnapshotLimits = { logBytes: 64 * 1024 * 1024, ageMs: 24 * 3600 * 1000, lookMs: 10_000 };
+export const SNAPSHOT_LIMITS: SnapshotLimits = { logBytes: 64 * 1024 * 1024, ageMs: 24 * 3600 * 1000, pollMs: 10_000 };
 
 /** Time between two checks while a scrub waits for the store. */
-const SCRUB_LOOK_MS = 500;
+const SCRUB_POLL_MS = 500;
 
 /** Size of a part before compression. */
 const PART_BYTES = 512 * 1024;
@@ -56,7 +56,7 @@ export interface SnapshotsOptions {
 
 export class Snapshots implements ScrubbedLog {
   readonly #options: SnapshotsOptions;
-  #lookedMs: number;
+  #polledMs: number;
   #isBusy = false;
   #made = 0;
   /** Scrub index up to which the store was found clean. */
@@ -65,7 +65,7 @@ export class Snapshots implements ScrubbedLog {
 
   constructor(options: SnapshotsOptions) {
     this.#options = options;
-    this.#lookedMs = options.runtime.monotonicMs();
+    this.#polledMs = options.runtime.monotonicMs();
   }
 
   get made(): number {
@@ -77,9 +77,9 @@ export class Snapshots implements ScrubbedLog {
     const state = this.#isBusy ? null : machine();
     if (state === null) return;
     const isUrgent = state.encryption().scrubIndex > this.#scrubbed && this.#scrubAwaits === '';
-    if (runtime.monotonicMs() < this.#lookedMs + (isUrgent ? SCRUB_LOOK_MS : limits.lookMs)) return;
-    this.#lookedMs = runtime.monotonicMs();
-    void this.#look();
+    if (runtime.monotonicMs() < this.#polledMs + (isUrgent ? SCRUB_POLL_MS : limits.pollMs)) return;
+    this.#polledMs = runtime.monotonicMs();
+    void this.#poll();
   }
 
   /** Only observes the store: the node that writes does the work. */
@@ -123,7 +123,7 @@ export class Snapshots implements ScrubbedLog {
     else proposeMarker();
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { logger, store } = this.#options;
     this.#isBusy = true;
     try {
@@ -133,7 +133,7 @@ export class Snapshots implements ScrubbedLog {
       const trusted = trustedSnapshot(snapshots, verdict, this.#options.members());
       if (trusted !== null) await store.trim(trusted.id);
       const [first] = await store.read(1, 1);
-      for (const { id } of surplus(snapshots, first?.first ?? 1)) await store.dropSnapshot(id);
+      for (const { id } of obsoleteSnapshots(snapshots, first?.first ?? 1)) await store.dropSnapshot(id);
       await this.#scrub(snapshots.at(-1), trusted, verdict);
     } catch (error) {
       this.#scrubAwaits = 'a snapshot in the log store, whose last attempt failed';
@@ -149,17 +149,22 @@ export class Snapshots implements ScrubbedLog {
     const state = machine();
     if (state === null || state.applied().index <= (newest?.position.index ?? 0)) return false;
     if (newest !== undefined && newest.ageMs >= limits.ageMs) return true;
-    return (await store.bytesBehind(newest?.position.index ?? 0)) >= Math.max(limits.logBytes, state.sizeBytes());
+    return (await store.bytesAfter(newest?.position.index ?? 0)) >= Math.max(limits.logBytes, state.sizeBytes());
   }
 
   async #make(): Promise<void> {
     const { store, storage, compression, drawId, self, logger } = this.#options;
     const copy = await storage.copy(DEFAULT_GROUP);
     try {
-      const card = await putSnapshot(store, compression, { position: copy.position, chunks: copy.chunks(), maker: self, draw: drawId() });
-      if (card === null) return;
+      const descriptor = await putSnapshot(store, compression, {
+        position: copy.position,
+        chunks: copy.chunks(),
+        maker: self,
+        suffix: drawId(),
+      });
+      if (descriptor === null) return;
       this.#made += 1;
-      logger('info', 'snapshot-made', { index: card.position.index, bytes: card.bytes, parts: card.parts });
+      logger('info', 'snapshot-made', { index: descriptor.position.index, bytes: descriptor.bytes, parts: descriptor.parts });
     } finally {
       copy.dispose();
     }
@@ -179,10 +184,10 @@ export async function putSnapshot(
     position,
     chunks,
     maker,
-    draw,
-  }: { readonly position: LogPosition; readonly chunks: AsyncIterable<Uint8Array>; readonly maker: string; readonly draw: string },
+    suffix,
+  }: { readonly position: LogPosition; readonly chunks: AsyncIterable<Uint8Array>; readonly maker: string; readonly suffix: string },
 ): Promise<SnapshotDescriptor | null> {
-  const id = `${position.term}-${position.index}-${draw}`;
+  const id = `${position.term}-${position.index}-${suffix}`;
   let [parts, bytes] = [0, 0];
   for await (const part of inParts(chunks, PART_BYTES)) {
     const packed = await compression.pack(part);
@@ -190,8 +195,8 @@ export async function putSnapshot(
     parts += 1;
     bytes += packed.byteLength;
   }
-  const card: SnapshotDescriptor = { id, position, maker, parts, bytes };
-  return (await store.putSnapshot(card)) ? card : null;
+  const descriptor: SnapshotDescriptor = { id, position, maker, parts, bytes };
+  return (await store.putSnapshot(descriptor)) ? descriptor : null;
 }
 
 /**

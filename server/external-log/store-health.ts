@@ -1,9 +1,9 @@
 /** Observes the calls to the store, to tell why writes fail. Logs when the store is lost and when it is back. */
 import type { MonotonicMs } from '../clock/clock.ts';
 import type { Logger } from '../node/runtime.ts';
-import { type Append, type LogHead, StandbyMissingError, StoreUnreachableError } from './types.ts';
+import { type AppendResult, type LogHead, StandbyMissingError, StoreUnreachableError } from './types.ts';
 
-export interface StoreFault {
+export interface StoreFailure {
   readonly code: 'store-unreachable' | 'store-standby-missing' | 'store-refuses-writes';
   /** The store's own error. */
   readonly detail: string;
@@ -15,7 +15,7 @@ const APPEND_MS = 2_000;
 const FORGET_MS = 10_000;
 /** Time between two log lines about the same kind of failure, if its detail changes. */
 const LOG_MS = 5_000;
-const SILENT: StoreFault = { code: 'store-unreachable', detail: 'no response' };
+const SILENT: StoreFailure = { code: 'store-unreachable', detail: 'no response' };
 
 interface FailingAppends {
   /** Index that the log has not reached. */
@@ -29,10 +29,10 @@ interface FailingAppends {
 export class StoreHealth {
   readonly #monotonicMs: () => MonotonicMs;
   readonly #logger: Logger;
-  #headFault: StoreFault | null = null;
+  #headFailure: StoreFailure | null = null;
   #refusal: string | null = null;
   #appends: FailingAppends | null = null;
-  #logged: (StoreFault & { readonly atMs: number }) | null = null;
+  #logged: (StoreFailure & { readonly atMs: number }) | null = null;
 
   constructor(monotonicMs: () => MonotonicMs, logger: Logger) {
     this.#monotonicMs = monotonicMs;
@@ -42,13 +42,13 @@ export class StoreHealth {
   async head(call: Promise<LogHead>): Promise<LogHead> {
     try {
       const head = await call;
-      this.#headFault = null;
+      this.#headFailure = null;
       this.#refusal = head.refusal ?? null;
       if (this.#appends !== null && head.index >= this.#appends.index) this.#appends = null;
       return head;
     } catch (error) {
       if (error instanceof StoreUnreachableError)
-        this.#headFault = {
+        this.#headFailure = {
           code: error instanceof StandbyMissingError ? 'store-standby-missing' : 'store-unreachable',
           detail: error.message,
         };
@@ -56,17 +56,17 @@ export class StoreHealth {
     }
   }
 
-  async append(index: number, call: Promise<Append>): Promise<Append> {
+  async append(index: number, call: Promise<AppendResult>): Promise<AppendResult> {
     const { fromMs = this.#monotonicMs() + APPEND_MS, detail = 'an append is not confirmed' } = this.#failing() ?? {};
     this.#appends = { index, fromMs, detail, untilMs: Number.POSITIVE_INFINITY };
-    const answer = await call;
+    const result = await call;
     const now = this.#monotonicMs();
-    const isRefused = answer.kind === 'refused' && answer.code !== 'too-large';
+    const isRefused = result.kind === 'refused' && result.code !== 'too-large';
     this.#appends =
-      isRefused || answer.kind === 'unknown'
-        ? { index, fromMs: isRefused ? now : fromMs, untilMs: now + FORGET_MS, detail: answer.detail }
+      isRefused || result.kind === 'unknown'
+        ? { index, fromMs: isRefused ? now : fromMs, untilMs: now + FORGET_MS, detail: result.detail }
         : null;
-    return answer;
+    return result;
   }
 
   #failing(): FailingAppends | null {
@@ -74,8 +74,8 @@ export class StoreHealth {
   }
 
   /** Why this node cannot write to the store; null if nothing suggests that. */
-  fault(isInContact: boolean): StoreFault | null {
-    if (!isInContact) return this.#headFault ?? SILENT;
+  failure(isInContact: boolean): StoreFailure | null {
+    if (!isInContact) return this.#headFailure ?? SILENT;
     const failing = this.#failing();
     const detail = this.#refusal ?? (failing !== null && this.#monotonicMs() >= failing.fromMs ? failing.detail : null);
     return detail === null ? null : { code: 'store-refuses-writes', detail };
@@ -83,11 +83,11 @@ export class StoreHealth {
 
   /** Logs changes. A response that is only late is not logged until it times out. */
   tick(isInContact: boolean): void {
-    const [fault, logged, atMs] = [this.fault(isInContact), this.#logged, this.#monotonicMs()];
-    if (fault === SILENT || fault?.detail === logged?.detail) return;
-    if (logged !== null && fault?.code === logged.code && atMs - logged.atMs < LOG_MS) return;
-    this.#logged = fault === null ? null : { ...fault, atMs };
-    if (fault === null) this.#logger('info', 'store-recovered');
-    else this.#logger('error', fault.code, { detail: fault.detail });
+    const [failure, logged, atMs] = [this.failure(isInContact), this.#logged, this.#monotonicMs()];
+    if (failure === SILENT || failure?.detail === logged?.detail) return;
+    if (logged !== null && failure?.code === logged.code && atMs - logged.atMs < LOG_MS) return;
+    this.#logged = failure === null ? null : { ...failure, atMs };
+    if (failure === null) this.#logger('info', 'store-recovered');
+    else this.#logger('error', failure.code, { detail: failure.detail });
   }
 }

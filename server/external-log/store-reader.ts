@@ -9,19 +9,19 @@ import type { Logger, Runtime } from '../node/runtime.ts';
 import type { StateMachine } from '../state/types.ts';
 import { checkRecord } from './reader.ts';
 import { decodeRecord } from './record.ts';
-import { REMEMBERED_BYTES, type FetchedLog } from './fetched-log.ts';
+import { RETAINED_BYTES, type FetchedLog } from './fetched-log.ts';
 import { type LogHead, type LogRecord, type ExternalLog, StoreUnreachableError } from './types.ts';
 import { checkHead } from './log-regression.ts';
 import { isSamePosition } from './writer.ts';
 
 /** Time between two polls of the end of the log. It is shorter if no other node reports when the log grows. */
-const LOOK_MS = 500;
-const LOOK_ALONE_MS = 100;
+const POLL_MS = 500;
+const POLL_ALONE_MS = 100;
 /** Pause before a record that got no response is written again. */
 const RETRY_MS = 100;
 const RECORDS_READ = 64;
 /** Size of the records in memory above which no more are read until some were applied. */
-const READ_BYTES_MAX = REMEMBERED_BYTES + 16 * 1024 * 1024;
+const READ_BYTES_MAX = RETAINED_BYTES + 16 * 1024 * 1024;
 
 /** The store lacks entries that were read here, and nobody can write them again. */
 export interface LogRegression {
@@ -52,11 +52,11 @@ export interface StoreReaderOptions {
   /** Called when the log was trimmed beyond what this replica has read. */
   readonly trimmed: (logFrom: number) => void;
   /** Called when the store has lost entries that the state holds, and has others at their indexes. The state must not be read any more. */
-  readonly parted: (detail: string) => void;
+  readonly diverged: (detail: string) => void;
 }
 
 /** An end of the log that the store has reported and this replica has not reached yet. */
-interface Ahead {
+interface PendingHead {
   readonly head: LogHead;
   /** Round of read index requests that waits for this end; null if none does. */
   readonly request: number | null;
@@ -66,23 +66,23 @@ export class StoreReader {
   readonly #options: StoreReaderOptions;
   /** Last entry that the store has confirmed as durable. Only confirmed entries are applied. */
   #confirmed: number;
-  #ahead: readonly Ahead[] = [];
+  #pendingHeads: readonly PendingHead[] = [];
   #headIndex = 0;
   #writer = '';
-  #wentBack: LogRegression | null = null;
+  #regression: LogRegression | null = null;
   /** Epoch in which no reachable node has read more than the store's log holds; null if none was checked yet. */
   #provenEpoch: number | null = null;
   #isProving = false;
   /** Whether the store has contradicted the state once. Only the second time counts. */
   #isDoubted = false;
-  #asking = false;
+  #polling = false;
   /** Whether another poll is needed after the running one, for a caller who came later. */
-  #asksAgain = false;
+  #pollAgain = false;
   /** Whether the last response was unusable, so that the next poll waits for a tick. */
-  #isResting = false;
+  #isBackingOff = false;
   #reading = false;
   #refilling = false;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #polledMs = Number.NEGATIVE_INFINITY;
   /** Time at which the store last gave a response that agrees with the state. */
   #contactAtMs: number | null = null;
   #refilled = 0;
@@ -97,7 +97,7 @@ export class StoreReader {
   }
 
   /** Last index that this replica knows to exist. */
-  get heardOf(): number {
+  get lastKnownIndex(): number {
     return Math.max(this.#confirmed, this.#headIndex);
   }
 
@@ -106,8 +106,8 @@ export class StoreReader {
     return this.#writer;
   }
 
-  get wentBack(): LogRegression | null {
-    return this.#wentBack;
+  get regression(): LogRegression | null {
+    return this.#regression;
   }
 
   get contactAtMs(): number | null {
@@ -119,53 +119,53 @@ export class StoreReader {
     return this.#refilled;
   }
 
-  /** @param isTold whether another node reports when the log grows */
-  tick(isTold: boolean): void {
-    this.#isResting = false;
-    if (this.#options.runtime.monotonicMs() - this.#askedMs >= (isTold ? LOOK_MS : LOOK_ALONE_MS)) this.look();
+  /** @param isNotified whether another node reports when the log grows */
+  tick(isNotified: boolean): void {
+    this.#isBackingOff = false;
+    if (this.#options.runtime.monotonicMs() - this.#polledMs >= (isNotified ? POLL_MS : POLL_ALONE_MS)) this.poll();
   }
 
   /** Continues with waiting work: read index requests, and records that were not read because too many waited to be applied. */
   turn(): void {
-    if (this.#options.reads.waiting > 0 && !this.#asking && !this.#isResting) this.look();
+    if (this.#options.reads.waiting > 0 && !this.#polling && !this.#isBackingOff) this.poll();
     if (this.#isBehind()) void this.#read();
   }
 
   // ------------------------------------------------------------------------------------------------------- the end of the log
 
   /** Asks the store where the log ends, for all waiting read index requests. */
-  look(): void {
-    if (this.#asking) this.#asksAgain = true;
-    else if (this.#options.isServing()) void this.#ask();
+  poll(): void {
+    if (this.#polling) this.#pollAgain = true;
+    else if (this.#options.isServing()) void this.#fetchHead();
   }
 
-  async #ask(): Promise<void> {
+  async #fetchHead(): Promise<void> {
     const { runtime, guard, isServing, reads, log, wake } = this.#options;
-    this.#asking = true;
-    this.#askedMs = runtime.monotonicMs();
-    const request = reads.startRound(this.#askedMs);
-    const askedAt = log.position;
+    this.#polling = true;
+    this.#polledMs = runtime.monotonicMs();
+    const request = reads.startRound(this.#polledMs);
+    const positionAtRequest = log.position;
     const head = await this.#headOrNull();
-    this.#asking = false;
+    this.#polling = false;
     if (!isServing()) return;
     if (head === null) {
-      this.#asksAgain = false;
-      this.#lost(request);
+      this.#pollAgain = false;
+      this.#requeue(request);
       return;
     }
-    guard(() => this.#judge(head, askedAt, request));
+    guard(() => this.#handleHead(head, positionAtRequest, request));
     wake();
-    if (!this.#asksAgain) return;
-    this.#asksAgain = false;
-    this.look();
+    if (!this.#pollAgain) return;
+    this.#pollAgain = false;
+    this.poll();
   }
 
   #headOrNull(): Promise<LogHead | null> {
-    return answerOrNull(() => this.#options.store.head());
+    return responseOrNull(() => this.#options.store.head());
   }
 
   /** Returns the end of the log if this replica has read and applied everything up to it; otherwise null. */
-  async endIfLevel(): Promise<LogHead | null> {
+  async headIfCaughtUp(): Promise<LogHead | null> {
     const { log, machine } = this.#options;
     const head = await this.#headOrNull();
     if (head === null || !isSamePosition(head, log.position) || machine.applied().index !== head.index) return null;
@@ -174,17 +174,17 @@ export class StoreReader {
   }
 
   /** Puts a request without a usable response back into the queue. */
-  #lost(request: number | null): void {
-    this.#isResting = true;
+  #requeue(request: number | null): void {
+    this.#isBackingOff = true;
     if (request !== null) this.#options.reads.lost(request);
   }
 
-  #judge(head: LogHead, askedAt: LogPosition, request: number | null): void {
+  #handleHead(head: LogHead, positionAtRequest: LogPosition, request: number | null): void {
     const { log, atHead } = this.#options;
-    const verdict = checkHead(log, askedAt, head);
+    const verdict = checkHead(log, positionAtRequest, head);
     if (verdict === 'holds') {
       this.#agreed(head);
-      this.#answer(request, head);
+      this.#resolveReads(request, head);
       if (!isSamePosition(head, log.position)) return;
       this.#writer = head.writer;
       atHead(head);
@@ -192,13 +192,13 @@ export class StoreReader {
     }
     if (verdict === 'ahead') {
       this.#headIndex = head.index;
-      this.#ahead = [...this.#ahead.filter((ahead) => ahead.request !== null), { head, request }];
+      this.#pendingHeads = [...this.#pendingHeads.filter((ahead) => ahead.request !== null), { head, request }];
       void this.#read();
       return;
     }
-    this.#lost(request);
+    this.#requeue(request);
     if (verdict === 'went-back') void this.#refill(head);
-    else if (verdict === 'parted') this.#part(`the store has ${nameOf(head)}`);
+    else if (verdict === 'parted') this.#handleDivergence(`the store has ${formatPosition(head)}`);
     else if (verdict === 'out-of-sight') this.#stopWriting(head);
   }
 
@@ -207,9 +207,9 @@ export class StoreReader {
     this.#headIndex = head.index;
     this.#isDoubted = false;
     this.confirm(head.index);
-    if (this.#wentBack === null) return;
-    this.#wentBack = null;
-    this.#options.logger('info', 'store-is-back', { head: nameOf(head) });
+    if (this.#regression === null) return;
+    this.#regression = null;
+    this.#options.logger('info', 'store-is-back', { head: formatPosition(head) });
   }
 
   /** Entries up to `index` are as durable as the store makes anything. */
@@ -221,7 +221,7 @@ export class StoreReader {
   // ------------------------------------------------------------------------------------------------------- reading
 
   #isBehind(): boolean {
-    return this.#ahead.some(({ head }) => head.index > this.#options.log.position.index);
+    return this.#pendingHeads.some(({ head }) => head.index > this.#options.log.position.index);
   }
 
   async #read(): Promise<void> {
@@ -230,12 +230,12 @@ export class StoreReader {
     this.#reading = true;
     while (isServing() && this.#isBehind() && log.bytes < READ_BYTES_MAX) {
       const from = log.position.index + 1;
-      const records = await answerOrNull(() => store.read(from, RECORDS_READ));
+      const records = await responseOrNull(() => store.read(from, RECORDS_READ));
       if (!isServing()) break;
       guard(() => this.#received(records ?? []));
       // No record came although the store had named a later end, so the end is asked for again.
       if (records === null || log.position.index < from) {
-        this.#giveUpAhead();
+        this.#dropPendingHeads();
         break;
       }
       wake();
@@ -248,41 +248,41 @@ export class StoreReader {
       const verdict = checkRecord(this.#options.log, record, decodeRecord(record).previousTerm);
       if (verdict === 'take') this.take(record);
       if (verdict === 'gap') {
-        this.#giveUpAhead();
+        this.#dropPendingHeads();
         return this.#options.trimmed(record.first);
       }
       if (verdict === 'other-history')
-        return this.#part(`the store has ${record.term}:${record.first} to ${record.last} in another history`);
+        return this.#handleDivergence(`the store has ${record.term}:${record.first} to ${record.last} in another history`);
     }
-    this.#reachAhead();
+    this.#resolvePendingHeads();
   }
 
   /** Takes in the next record, whoever wrote it. */
   take(record: LogRecord): void {
     const { log, taken } = this.#options;
     // A small body is a view of a pooled buffer, all of which it would keep in memory.
-    const kept = { ...record, body: Buffer.from(new Uint8Array(record.body).buffer) };
-    log.take({ record: kept, entries: decodeRecord(kept).entries });
+    const copy = { ...record, body: Buffer.from(new Uint8Array(record.body).buffer) };
+    log.append({ record: copy, entries: decodeRecord(copy).entries });
     this.#writer = record.writer;
     const isOwn = taken(record);
     // Records before an end that the store has reported were there when it did so. A record of this node may have come later, and may not
     // be replicated yet.
-    if (!isOwn && this.#ahead.some(({ head }) => head.index > record.last)) this.confirm(record.last);
+    if (!isOwn && this.#pendingHeads.some(({ head }) => head.index > record.last)) this.confirm(record.last);
   }
 
   /** Resolves the requests whose end of the log this replica has reached. */
-  #reachAhead(): void {
+  #resolvePendingHeads(): void {
     const { log } = this.#options;
     const { index } = log.position;
-    const reached = this.#ahead.filter(({ head }) => head.index <= index);
-    this.#ahead = this.#ahead.filter(({ head }) => head.index > index);
+    const reached = this.#pendingHeads.filter(({ head }) => head.index <= index);
+    this.#pendingHeads = this.#pendingHeads.filter(({ head }) => head.index > index);
     for (const { head, request } of reached) {
       if (log.termAt(head.index) !== head.term) {
-        this.#lost(request);
+        this.#requeue(request);
         continue;
       }
       this.#agreed(head);
-      this.#answer(request, head);
+      this.#resolveReads(request, head);
     }
   }
 
@@ -290,11 +290,11 @@ export class StoreReader {
    * Resolves read index requests with an end of the log. A server that has taken over may lack acknowledged entries, so its responses count
    * only once no reachable node has read more. A node that has read more writes the missing entries again first.
    */
-  #answer(request: number | null, head: LogHead): void {
+  #resolveReads(request: number | null, head: LogHead): void {
     if (head.epoch !== this.#provenEpoch) void this.#prove();
     if (request === null) return;
-    if (head.epoch === this.#provenEpoch) this.#options.reads.answered(request, head.index, head.term);
-    else this.#lost(request);
+    if (head.epoch === this.#provenEpoch) this.#options.reads.confirmed(request, head.index, head.term);
+    else this.#requeue(request);
   }
 
   /** Checks that no reachable node has read more than the store holds. The nodes are asked first, because the log may grow meanwhile. */
@@ -308,13 +308,13 @@ export class StoreReader {
     if (!isServing()) return;
     if (head !== null && head.index >= (furthest?.index ?? 0)) {
       this.#provenEpoch = head.epoch;
-      this.look();
-    } else runtime.after(RETRY_MS, () => this.look());
+      this.poll();
+    } else runtime.after(RETRY_MS, () => this.poll());
   }
 
-  #giveUpAhead(): void {
-    for (const { request } of this.#ahead) this.#lost(request);
-    this.#ahead = [];
+  #dropPendingHeads(): void {
+    for (const { request } of this.#pendingHeads) this.#requeue(request);
+    this.#pendingHeads = [];
   }
 
   // ------------------------------------------------------------------------------------------------------- a store that went back
@@ -325,62 +325,62 @@ export class StoreReader {
     if (this.#refilling) return;
     this.#refilling = true;
     let at = head;
-    let isAnswered = true;
-    for (let record = log.recordBehind(at.index); record !== null; record = log.recordBehind(at.index)) {
-      const answer = await store.append(at, record);
-      isAnswered = answer.kind === 'appended';
-      if (!isServing() || !isAnswered) break;
+    let isAppended = true;
+    for (let record = log.recordAfter(at.index); record !== null; record = log.recordAfter(at.index)) {
+      const result = await store.append(at, record);
+      isAppended = result.kind === 'appended';
+      if (!isServing() || !isAppended) break;
       this.#refilled += 1;
       logger('warn', 'record-refilled', { first: record.first, last: record.last, term: record.term });
       at = { term: record.term, index: record.last };
     }
     this.#refilling = false;
     if (!isServing()) return;
-    if (!isAnswered) runtime.after(RETRY_MS, () => this.look());
+    if (!isAppended) runtime.after(RETRY_MS, () => this.poll());
     else if (at.index < log.position.index) this.#stopWriting(at);
-    else this.look();
+    else this.poll();
   }
 
   /** Stops writing, because the store lacks entries that no node can write again. An administrator has to decide what to do. */
   #stopWriting(head: LogPosition): void {
     const { log, logger, interrupted } = this.#options;
     const read = log.position;
-    if (this.#wentBack === null) logger('error', 'store-went-back', { read: nameOf(read), head: nameOf(head) });
-    this.#wentBack = { read, head };
+    if (this.#regression === null) logger('error', 'store-went-back', { read: formatPosition(read), head: formatPosition(head) });
+    this.#regression = { read, head };
     interrupted();
-    this.#giveUpAhead();
+    this.#dropPendingHeads();
   }
 
   /**
    * Handles a store with another history. Entries that were not applied yet are forgotten. A state with different entries has to be
    * replaced.
    */
-  #part(detail: string): void {
-    const { machine, log, interrupted, parted } = this.#options;
+  #handleDivergence(detail: string): void {
+    const { machine, log, interrupted, diverged } = this.#options;
     const applied = machine.applied();
     interrupted();
-    this.#giveUpAhead();
+    this.#dropPendingHeads();
     if (log.position.index > applied.index) {
-      log.cutBehind(applied);
+      log.truncateAfter(applied);
       this.#confirmed = applied.index;
     } else if (this.#isDoubted) {
-      parted(detail);
+      diverged(detail);
       return;
     } else {
       this.#isDoubted = true;
     }
-    this.look();
+    this.poll();
   }
 }
 
-function nameOf({ term, index }: LogPosition): string {
+function formatPosition({ term, index }: LogPosition): string {
   return `${term}:${index}`;
 }
 
 /** Returns the store's response; null if it gave none. */
-async function answerOrNull<T>(ask: () => Promise<T>): Promise<T | null> {
+async function responseOrNull<T>(request: () => Promise<T>): Promise<T | null> {
   try {
-    return await ask();
+    return await request();
   } catch (error) {
     if (error instanceof StoreUnreachableError) return null;
     throw error;

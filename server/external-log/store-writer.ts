@@ -9,13 +9,13 @@ import type { StateMachine } from '../state/types.ts';
 import { encodeRecord, RECORD_OVERHEAD_BYTES } from './record.ts';
 import type { StoreReader } from './store-reader.ts';
 import type { FetchedLog } from './fetched-log.ts';
-import type { Append, LogRecord, ExternalLog } from './types.ts';
-import { afterEvent, isSameRecord, type WriterEvent, type Writing } from './writer.ts';
+import type { AppendResult, LogRecord, ExternalLog } from './types.ts';
+import { afterEvent, isSameRecord, type WriterEvent, type WriterState } from './writer.ts';
 
 /** Pause before a call that got no response is repeated. */
 const RETRY_MS = 100;
 /** Time between two log lines about failed appends. */
-const TELL_MS = 10_000;
+const LOG_INTERVAL_MS = 10_000;
 /** Pause after the store has refused a record, because the cause takes time to remove. */
 const REFUSED_MS = 1_000;
 /** Most commands in one record, and their total size. A larger command gets its own record. */
@@ -26,7 +26,7 @@ export const COMMAND_BYTES = 512 * 1024;
  * steps give their terms, and so the names of their entries, different values (rule L2).
  */
 const TERM_STEP = 2 ** 20;
-const NOTHING = new Uint8Array(0);
+const EMPTY_ENTRY = new Uint8Array(0);
 
 export interface StoreWriterOptions {
   readonly self: string;
@@ -50,15 +50,15 @@ export interface StoreWriterOptions {
 
 export class StoreWriter {
   readonly #options: StoreWriterOptions;
-  #writing: Writing = { term: null, onItsWay: null };
+  #writing: WriterState = { term: null, inFlight: null };
   /** Proposals in the record that is being sent, in the order of its entries; null for each whose caller has been answered. */
-  #carried: readonly (Proposal | null)[] = [];
+  #batch: readonly (Proposal | null)[] = [];
   /** Last record that was sent without a response. It may be in the log even if a retry is refused. */
   #inDoubt: LogRecord | null = null;
   #wantsMarker = false;
   #takingOver = false;
   #notBeforeMs = 0;
-  #toldMs = Number.NEGATIVE_INFINITY;
+  #loggedMs = Number.NEGATIVE_INFINITY;
   readonly counters = { appends: 0, moved: 0, takeOvers: 0 };
 
   constructor(options: StoreWriterOptions) {
@@ -72,20 +72,20 @@ export class StoreWriter {
 
   /** Number of proposals in the record that is being sent whose callers still wait. */
   get carried(): number {
-    return this.#carried.filter((proposal) => proposal !== null).length;
+    return this.#batch.filter((proposal) => proposal !== null).length;
   }
 
   /** Adds an empty entry to the next record. @returns its index if nobody else writes first */
   mark(): number {
     this.#wantsMarker = true;
     this.#options.wake();
-    return (this.#writing.onItsWay?.record.last ?? this.#options.log.position.index) + 1;
+    return (this.#writing.inFlight?.record.last ?? this.#options.log.position.index) + 1;
   }
 
   /** Responds to callers whose deadline has passed. Their proposals may still be appended. */
   tick(): void {
     const now = this.#options.runtime.monotonicMs();
-    this.#carried = this.#carried.map((proposal) => {
+    this.#batch = this.#batch.map((proposal) => {
       if (proposal === null || proposal.deadlineMs > now) return proposal;
       proposal.settle({ kind: 'unknown', reason: 'deadline' });
       return null;
@@ -93,17 +93,17 @@ export class StoreWriter {
   }
 
   endAll(outcome: ProposeOutcome): void {
-    for (const proposal of this.#carried) proposal?.settle(outcome);
-    this.#carried = [];
+    for (const proposal of this.#batch) proposal?.settle(outcome);
+    this.#batch = [];
   }
 
   // ------------------------------------------------------------------------------------------------------- what has happened
 
   /** Handles a record that was read, which settles the one that is being sent. @returns whether they are the same */
   taken(record: LogRecord): boolean {
-    const { onItsWay } = this.#writing;
+    const { inFlight } = this.#writing;
     this.#step({ type: 'taken', record });
-    return onItsWay !== null && isSameRecord(onItsWay.record, record);
+    return inFlight !== null && isSameRecord(inFlight.record, record);
   }
 
   atHead(position: LogPosition): void {
@@ -116,21 +116,21 @@ export class StoreWriter {
 
   /** Handles an event. If the record that was being sent can no longer be appended, its proposals are queued again. */
   #step(event: WriterEvent): void {
-    const { onItsWay: before, term } = this.#writing;
+    const { inFlight: before, term } = this.#writing;
     this.#writing = afterEvent(this.#writing, event);
-    if (before !== null && this.#writing.onItsWay === null) {
-      const carried = this.#carried;
-      this.#carried = [];
-      if (event.type === 'taken' && isSameRecord(before.record, event.record)) this.#settled(before.record, carried);
-      else this.#options.proposals.putBack(carried.filter((proposal) => proposal !== null).map(onceSent));
+    if (before !== null && this.#writing.inFlight === null) {
+      const batch = this.#batch;
+      this.#batch = [];
+      if (event.type === 'taken' && isSameRecord(before.record, event.record)) this.#settled(before.record, batch);
+      else this.#options.proposals.putBack(batch.filter((proposal) => proposal !== null).map(onceSent));
     }
     if ((term === null) !== (this.#writing.term === null)) this.#options.roleChanged();
   }
 
   /** The record that was being sent is in the log. Its proposals now wait to be applied. */
-  #settled({ term, last }: LogRecord, carried: readonly (Proposal | null)[]): void {
-    const first = last - carried.length + 1;
-    for (const [offset, proposal] of carried.entries())
+  #settled({ term, last }: LogRecord, batch: readonly (Proposal | null)[]): void {
+    const first = last - batch.length + 1;
+    for (const [offset, proposal] of batch.entries())
       if (proposal !== null) this.#options.proposals.accepted(term, first + offset, [proposal]);
   }
 
@@ -139,18 +139,18 @@ export class StoreWriter {
   /** Sends the current record again if necessary, or packs waiting proposals into the next one. */
   write(): void {
     const { self, log, proposals, reader, runtime, wake } = this.#options;
-    const { term, onItsWay } = this.#writing;
-    if (onItsWay?.phase === 'ready' && runtime.monotonicMs() >= this.#notBeforeMs) void this.#send();
-    if (term === null || onItsWay !== null || reader().wentBack !== null) return;
+    const { term, inFlight } = this.#writing;
+    if (inFlight?.phase === 'ready' && runtime.monotonicMs() >= this.#notBeforeMs) void this.#send();
+    if (term === null || inFlight !== null || reader().regression !== null) return;
     const commands = this.#commands();
     if (commands.length === 0 && !this.#wantsMarker) {
       // All proposals taken were refused, so the next ones have their turn.
       if (proposals.queued > 0) wake();
       return;
     }
-    const marker = this.#wantsMarker ? [NOTHING] : [];
+    const marker = this.#wantsMarker ? [EMPTY_ENTRY] : [];
     this.#wantsMarker = false;
-    this.#carried = commands.map(({ proposal }) => proposal);
+    this.#batch = commands.map(({ proposal }) => proposal);
     const after = log.position;
     const record = encodeRecord(after, term, self, [...marker, ...commands.map(({ data }) => data)]);
     this.#step({ type: 'formed', after, record });
@@ -172,49 +172,49 @@ export class StoreWriter {
 
   async #send(): Promise<void> {
     const { store, guard, isServing } = this.#options;
-    const { onItsWay } = this.#writing;
-    if (onItsWay === null) return;
+    const { inFlight } = this.#writing;
+    if (inFlight === null) return;
     this.#step({ type: 'sent' });
     this.counters.appends += 1;
-    const answer = await store.append(onItsWay.after, onItsWay.record);
-    if (isServing()) guard(() => this.#answered(onItsWay.record, answer));
+    const result = await store.append(inFlight.after, inFlight.record);
+    if (isServing()) guard(() => this.#onResult(inFlight.record, result));
   }
 
-  #answered(record: LogRecord, answer: Append): void {
+  #onResult(record: LogRecord, result: AppendResult): void {
     const { runtime, logger, appended, log, reader, wake } = this.#options;
-    const isOnItsWay = this.#writing.onItsWay?.record === record;
-    if (answer.kind === 'refused' && isOnItsWay) this.#refuse(record, answer);
-    this.#step({ type: 'answered', record, answer });
-    switch (answer.kind) {
+    const isInFlight = this.#writing.inFlight?.record === record;
+    if (result.kind === 'refused' && isInFlight) this.#refuse(record, result);
+    this.#step({ type: 'answered', record, result });
+    switch (result.kind) {
       case 'appended':
-        if (isOnItsWay) reader().take(record);
+        if (isInFlight) reader().take(record);
         if (log.termAt(record.last) === record.term) reader().confirm(record.last);
         appended({ term: record.term, index: record.last });
         break;
       case 'moved':
         this.counters.moved += 1;
-        reader().look();
+        reader().poll();
         break;
       case 'unknown':
-        if (isOnItsWay) this.#inDoubt = record;
-        if (runtime.monotonicMs() - this.#toldMs >= TELL_MS) {
-          this.#toldMs = runtime.monotonicMs();
-          logger('warn', 'append-unanswered', { first: record.first, term: record.term, detail: answer.detail });
+        if (isInFlight) this.#inDoubt = record;
+        if (runtime.monotonicMs() - this.#loggedMs >= LOG_INTERVAL_MS) {
+          this.#loggedMs = runtime.monotonicMs();
+          logger('warn', 'append-unanswered', { first: record.first, term: record.term, detail: result.detail });
         }
         this.#notBeforeMs = runtime.monotonicMs() + RETRY_MS;
         runtime.after(RETRY_MS, wake);
-        reader().look();
+        reader().poll();
         return;
       case 'refused':
-        if (runtime.monotonicMs() - this.#toldMs < TELL_MS) break;
-        this.#toldMs = runtime.monotonicMs();
-        logger('error', 'append-refused', { code: answer.code, detail: answer.detail });
+        if (runtime.monotonicMs() - this.#loggedMs < LOG_INTERVAL_MS) break;
+        this.#loggedMs = runtime.monotonicMs();
+        logger('error', 'append-refused', { code: result.code, detail: result.detail });
     }
     wake();
   }
 
   /** Settles the proposals of a record that the store refuses. */
-  #refuse(record: LogRecord, { code }: Extract<Append, { kind: 'refused' }>): void {
+  #refuse(record: LogRecord, { code }: Extract<AppendResult, { kind: 'refused' }>): void {
     if (record === this.#inDoubt) this.endAll({ kind: 'unknown', reason: 'leadership-lost' });
     else if (code === 'too-large') this.endAll({ kind: 'refused', code });
     else this.endAll({ kind: 'refused', code: code === 'full' ? 'storage-full' : 'not-ready', byStore: true });
@@ -227,21 +227,21 @@ export class StoreWriter {
    * Makes this node the writer, in a new term. Before that, this replica must have applied everything in the store, and no reachable node
    * may have read more. A node that has read more must first write again what the store has lost (rule L8).
    */
-  async takeOver(isWanted: () => boolean): Promise<void> {
+  async takeOver(isStillNeeded: () => boolean): Promise<void> {
     const { runtime, reader, guard, log, machine, isServing, furthestPeer, wake } = this.#options;
-    if (this.#takingOver || reader().wentBack !== null || runtime.monotonicMs() < this.#notBeforeMs) return;
+    if (this.#takingOver || reader().regression !== null || runtime.monotonicMs() < this.#notBeforeMs) return;
     this.#takingOver = true;
-    const head = await reader().endIfLevel();
+    const head = await reader().headIfCaughtUp();
     const furthest = head === null ? null : await furthestPeer();
     this.#takingOver = false;
     if (!isServing()) return;
-    const isLevel = head !== null && log.position.index === head.index && machine.applied().index === head.index;
-    if (!isLevel || (furthest !== null && furthest.index > head.index)) {
-      reader().look();
+    const isCaughtUp = head !== null && log.position.index === head.index && machine.applied().index === head.index;
+    if (!isCaughtUp || (furthest !== null && furthest.index > head.index)) {
+      reader().poll();
       runtime.after(RETRY_MS, wake);
       return;
     }
-    if (!this.writes && reader().wentBack === null && isWanted()) guard(() => this.#begin(head));
+    if (!this.writes && reader().regression === null && isStillNeeded()) guard(() => this.#begin(head));
   }
 
   #begin(head: LogPosition): void {

@@ -8,10 +8,10 @@ import type { SnapshotSeen } from './types.ts';
  * comparison of the replicas, at the snapshot or later, has to find the maker with the majority. The maker must still be in the same run. A
  * node that was found wrong restarts with a new state, which proves nothing about its earlier snapshots.
  */
-function isVouchedFor({ position, maker }: SnapshotSeen, verdict: CompareVerdict | null, members: readonly MemberInfo[]): boolean {
+function isConfirmed({ position, maker }: SnapshotSeen, verdict: CompareVerdict | null, members: readonly MemberInfo[]): boolean {
   if (verdict === null || verdict.index < position.index) return false;
-  const right = verdict.kind === 'equal' ? verdict.nodes : verdict.odd.length > 0 ? (verdict.sides[0]?.nodes ?? []) : [];
-  return members.some(({ id, name }) => id === maker && right.includes(name));
+  const majority = verdict.kind === 'equal' ? verdict.nodes : verdict.odd.length > 0 ? (verdict.sides[0]?.nodes ?? []) : [];
+  return members.some(({ id, name }) => id === maker && majority.includes(name));
 }
 
 /**
@@ -25,8 +25,8 @@ export function trustedSnapshot(
   verdict: CompareVerdict | null,
   members: readonly MemberInfo[],
 ): SnapshotSeen | null {
-  const vouched = snapshots.findLast((snapshot) => isVouchedFor(snapshot, verdict, members));
-  const trusted = members.length === 1 ? snapshots.at(-2) : vouched;
+  const confirmed = snapshots.findLast((snapshot) => isConfirmed(snapshot, verdict, members));
+  const trusted = members.length === 1 ? snapshots.at(-2) : confirmed;
   return trusted ?? null;
 }
 
@@ -36,7 +36,7 @@ export function baseOf(snapshots: readonly SnapshotSeen[], logFrom: number): Sna
 }
 
 /** Snapshots that nobody needs: all except the one for a new state and the newest. */
-export function surplus(snapshots: readonly SnapshotSeen[], logFrom: number): readonly SnapshotSeen[] {
+export function obsoleteSnapshots(snapshots: readonly SnapshotSeen[], logFrom: number): readonly SnapshotSeen[] {
   const base = baseOf(snapshots, logFrom);
   return snapshots.filter((snapshot) => snapshot !== base && snapshot !== snapshots.at(-1));
 }

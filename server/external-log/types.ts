@@ -39,7 +39,7 @@ export interface LogHead extends LogPosition {
   readonly refusal?: string | undefined;
 }
 
-export type Append =
+export type AppendResult =
   | { readonly kind: 'appended' }
   /** The store ends with another entry, so nothing was appended. */
   | { readonly kind: 'moved' }
@@ -87,11 +87,11 @@ export interface ExternalLog {
   /** Returns the end of the log. It includes every append that was acknowledged before the call, and is as durable as they are. */
   head(): Promise<LogHead>;
   /** Appends a record if the last entry is exactly `after`. */
-  append(after: LogPosition, record: LogRecord): Promise<Append>;
+  append(after: LogPosition, record: LogRecord): Promise<AppendResult>;
   /** Reads records. The first one contains the entry `from`, unless that was trimmed. The list is empty if there is no such entry yet. */
   read(from: number, recordsMax: number): Promise<readonly LogRecord[]>;
   /** Total size of the records after an entry. */
-  bytesBehind(index: number): Promise<number>;
+  bytesAfter(index: number): Promise<number>;
   /** Removes the records that a snapshot covers, if the snapshot exists. The last record always stays. */
   trim(snapshot: string): Promise<void>;
   putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void>;
@@ -100,14 +100,14 @@ export interface ExternalLog {
    * Adds the descriptor of a snapshot. @returns false if parts are missing or the log lacks the snapshot's last entry; the snapshot is then
    * not valid
    */
-  putSnapshot(card: SnapshotDescriptor): Promise<boolean>;
+  putSnapshot(descriptor: SnapshotDescriptor): Promise<boolean>;
   /** Lists the valid snapshots, oldest state first. */
   snapshots(): Promise<readonly SnapshotSeen[]>;
   dropSnapshot(id: string): Promise<void>;
   /** Facts about the store for the status. */
   facts(): Promise<LogStore>;
   /** Writes or renews the descriptor of a node. */
-  announce(card: NodeDescriptor): Promise<void>;
+  announce(descriptor: NodeDescriptor): Promise<void>;
   nodes(): Promise<readonly NodeSeen[]>;
   /** Removes the descriptor of a node that has left. */
   forget(name: string): Promise<void>;

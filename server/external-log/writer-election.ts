@@ -20,15 +20,15 @@ export interface WriterFacts {
 export type WriterDecision = 'write' | 'forward' | 'take-over' | 'wait';
 
 /** How long a node with proposals waits for the writer. */
-export const PATIENCE_MS = 1_000;
+export const TAKE_OVER_MS = 1_000;
 /** How long a node without proposals waits for the writer. This is not urgent, because only the writer's own maintenance waits. */
-export const IDLE_PATIENCE_MS = 10_000;
+export const IDLE_TAKE_OVER_MS = 10_000;
 
 export function decideWriter({ self, writes, writer, awayMs, refusingMs, hasProposals, isFirst }: WriterFacts): WriterDecision {
   if (writes) return 'write';
   if (writer === self) return 'take-over';
   if (writer === '') return hasProposals || isFirst ? 'take-over' : 'wait';
-  if (!hasProposals) return isFirst && awayMs !== null && awayMs >= IDLE_PATIENCE_MS ? 'take-over' : 'wait';
-  if (awayMs === null) return refusingMs >= PATIENCE_MS ? 'take-over' : 'forward';
-  return awayMs >= PATIENCE_MS ? 'take-over' : 'wait';
+  if (!hasProposals) return isFirst && awayMs !== null && awayMs >= IDLE_TAKE_OVER_MS ? 'take-over' : 'wait';
+  if (awayMs === null) return refusingMs >= TAKE_OVER_MS ? 'take-over' : 'forward';
+  return awayMs >= TAKE_OVER_MS ? 'take-over' : 'wait';
 }

@@ -1,44 +1,44 @@
 import { describe, expect, test } from 'vitest';
 import { encodeRecord } from './record.ts';
-import { afterEvent, type WriterEvent, type Writing } from './writer.ts';
+import { afterEvent, type WriterEvent, type WriterState } from './writer.ts';
 
 const after = { term: 3, index: 9 };
 const record = encodeRecord(after, 8, 'n1', [Buffer.from('one')]);
 const others = encodeRecord(after, 9, 'n2', [Buffer.from('other')]);
 
-function run(...events: readonly WriterEvent[]): Writing {
+function run(...events: readonly WriterEvent[]): WriterState {
   const begun: readonly WriterEvent[] = [{ type: 'began', term: 8 }, { type: 'formed', after, record }, { type: 'sent' }];
-  return [...begun, ...events].reduce(afterEvent, { term: null, onItsWay: null });
+  return [...begun, ...events].reduce(afterEvent, { term: null, inFlight: null });
 }
 
-const answered = (answer: Extract<WriterEvent, { type: 'answered' }>['answer']): WriterEvent => ({ type: 'answered', record, answer });
+const answered = (result: Extract<WriterEvent, { type: 'answered' }>['result']): WriterEvent => ({ type: 'answered', record, result });
 
 describe('a record in flight', () => {
   test('is sent again as it is when nobody knows its fate', () => {
-    expect(run(answered({ kind: 'unknown', detail: '' }))).toEqual({ term: 8, onItsWay: { after, record, phase: 'ready' } });
+    expect(run(answered({ kind: 'unknown', detail: '' }))).toEqual({ term: 8, inFlight: { after, record, phase: 'ready' } });
   });
 
   test('waits for a poll when the store ends elsewhere, and is sent again if its position is still free', () => {
     const moved = run(answered({ kind: 'moved' }));
-    expect(moved.onItsWay?.phase).toBe('moved');
-    expect(afterEvent(moved, { type: 'at-head', position: { term: 3, index: 8 } }).onItsWay?.phase).toBe('moved');
-    expect(afterEvent(moved, { type: 'at-head', position: after }).onItsWay?.phase).toBe('ready');
+    expect(moved.inFlight?.phase).toBe('moved');
+    expect(afterEvent(moved, { type: 'at-head', position: { term: 3, index: 8 } }).inFlight?.phase).toBe('moved');
+    expect(afterEvent(moved, { type: 'at-head', position: after }).inFlight?.phase).toBe('ready');
   });
 
   test('is settled by being read, and the response that comes later changes nothing', () => {
     const read = run({ type: 'taken', record: { ...record, body: record.body.slice() } });
-    expect(read).toEqual({ term: 8, onItsWay: null });
+    expect(read).toEqual({ term: 8, inFlight: null });
     expect(afterEvent(read, answered({ kind: 'moved' }))).toEqual(read);
   });
 
   test('is abandoned with its term when another record has its position or the store refuses it', () => {
-    expect(run({ type: 'taken', record: others })).toEqual({ term: null, onItsWay: null });
-    expect(run(answered({ kind: 'refused', code: 'full', detail: '' }))).toEqual({ term: null, onItsWay: null });
+    expect(run({ type: 'taken', record: others })).toEqual({ term: null, inFlight: null });
+    expect(run(answered({ kind: 'refused', code: 'full', detail: '' }))).toEqual({ term: null, inFlight: null });
   });
 });
 
 test('a writer with nothing in flight loses its term to whoever writes next', () => {
-  const idle: Writing = { term: 8, onItsWay: null };
+  const idle: WriterState = { term: 8, inFlight: null };
   expect(afterEvent(idle, { type: 'taken', record })).toEqual(idle);
   expect(afterEvent(idle, { type: 'taken', record: others }).term).toBeNull();
 });

@@ -6,7 +6,7 @@
  * what became of it.
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
-import type { Append, LogRecord } from './types.ts';
+import type { AppendResult, LogRecord } from './types.ts';
 
 export interface InFlight {
   /** Position at which the log is expected to end. */
@@ -19,18 +19,18 @@ export interface InFlight {
   readonly phase: 'ready' | 'sent' | 'moved';
 }
 
-export interface Writing {
+export interface WriterState {
   /** Term in which this node writes; null if it does not. */
   readonly term: number | null;
   /** Record that is being sent; null if none is. There is only one at a time, and proposals that arrive meanwhile share the next one. */
-  readonly onItsWay: InFlight | null;
+  readonly inFlight: InFlight | null;
 }
 
 export type WriterEvent =
   | { readonly type: 'began'; readonly term: number }
   | { readonly type: 'formed'; readonly after: LogPosition; readonly record: LogRecord }
   | { readonly type: 'sent' }
-  | { readonly type: 'answered'; readonly record: LogRecord; readonly answer: Append }
+  | { readonly type: 'answered'; readonly record: LogRecord; readonly result: AppendResult }
   /** A record was read, or appended by this node. */
   | { readonly type: 'taken'; readonly record: LogRecord }
   /** The store ends exactly where this node has read to. */
@@ -38,7 +38,7 @@ export type WriterEvent =
   /** This node gives up its term and the record that it is sending. */
   | { readonly type: 'ended' };
 
-const IDLE: Writing = { term: null, onItsWay: null };
+const IDLE: WriterState = { term: null, inFlight: null };
 
 export function isSamePosition(a: LogPosition, b: LogPosition): boolean {
   return a.index === b.index && a.term === b.term;
@@ -49,38 +49,38 @@ export function isSameRecord(a: LogRecord, b: LogRecord): boolean {
   return a.first === b.first && a.term === b.term;
 }
 
-export function afterEvent(writing: Writing, event: WriterEvent): Writing {
-  const { term, onItsWay } = writing;
+export function afterEvent(writing: WriterState, event: WriterEvent): WriterState {
+  const { term, inFlight } = writing;
   switch (event.type) {
     case 'began':
-      return { term: event.term, onItsWay: null };
+      return { term: event.term, inFlight: null };
     case 'formed':
-      return { term, onItsWay: { after: event.after, record: event.record, phase: 'ready' } };
+      return { term, inFlight: { after: event.after, record: event.record, phase: 'ready' } };
     case 'sent':
-      return onItsWay === null ? writing : { term, onItsWay: { ...onItsWay, phase: 'sent' } };
+      return inFlight === null ? writing : { term, inFlight: { ...inFlight, phase: 'sent' } };
     case 'answered':
       // A record that was read may have settled this one before the response came.
-      return onItsWay?.record === event.record ? afterAnswer(writing, onItsWay, event.answer) : writing;
+      return inFlight?.record === event.record ? afterResult(writing, inFlight, event.result) : writing;
     case 'taken':
-      if (onItsWay === null) return event.record.term === term ? writing : IDLE;
-      return isSameRecord(onItsWay.record, event.record) ? { term, onItsWay: null } : IDLE;
+      if (inFlight === null) return event.record.term === term ? writing : IDLE;
+      return isSameRecord(inFlight.record, event.record) ? { term, inFlight: null } : IDLE;
     case 'at-head':
-      if (onItsWay?.phase !== 'moved' || !isSamePosition(onItsWay.after, event.position)) return writing;
-      return { term, onItsWay: { ...onItsWay, phase: 'ready' } };
+      if (inFlight?.phase !== 'moved' || !isSamePosition(inFlight.after, event.position)) return writing;
+      return { term, inFlight: { ...inFlight, phase: 'ready' } };
     case 'ended':
       return IDLE;
   }
 }
 
-function afterAnswer({ term }: Writing, onItsWay: InFlight, answer: Append): Writing {
-  switch (answer.kind) {
+function afterResult({ term }: WriterState, inFlight: InFlight, result: AppendResult): WriterState {
+  switch (result.kind) {
     case 'appended':
       // The record stays here until the `taken` event.
-      return { term, onItsWay };
+      return { term, inFlight };
     case 'moved':
-      return { term, onItsWay: { ...onItsWay, phase: 'moved' } };
+      return { term, inFlight: { ...inFlight, phase: 'moved' } };
     case 'unknown':
-      return { term, onItsWay: { ...onItsWay, phase: 'ready' } };
+      return { term, inFlight: { ...inFlight, phase: 'ready' } };
     case 'refused':
       return IDLE;
   }

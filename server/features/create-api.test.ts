@@ -7,7 +7,7 @@ import { createApi } from './create-api.ts';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
 import { LOG_REDACTION } from '../http/logging.ts';
 import { routeTable } from './route-table.ts';
-import { ENTRY, apiFixture, ask, codeOf } from './testing/api-fixture.ts';
+import { ENTRY, apiFixture, sendRequest, codeOf } from './testing/api-fixture.ts';
 import { TEST_SETTINGS } from './testing/test-api.ts';
 
 const start = apiFixture();
@@ -49,7 +49,7 @@ describe('limits', () => {
         randomBytes: (count) => crypto.getRandomValues(new Uint8Array(count)),
       },
     });
-    const made = await ask(app, 'POST', '/api/v1/keys', {
+    const made = await sendRequest(app, 'POST', '/api/v1/keys', {
       name: 'short',
       role: 'viewer',
       expiresAt: new Date(wallMs + 30_000).toISOString(),
@@ -105,7 +105,7 @@ describe('streams', () => {
       apis: { cluster },
     } = start();
     const actor = { keyId: '', name: 'confman' };
-    for (const value of ['1', '2', '3']) await ask(app, 'PUT', ENTRY, { value });
+    for (const value of ['1', '2', '3']) await sendRequest(app, 'PUT', ENTRY, { value });
     cluster.append({
       level: 1,
       actor,
@@ -121,8 +121,8 @@ describe('streams', () => {
         rowsMax: 1000,
       },
     });
-    const answer = await ask(app, 'GET', '/api/v1/watch?since=1:1');
-    expect(answer.body).toMatch(/event: compacted\ndata: \{"oldest":"1:\d+","token":"0a0b0c0d\.00000001\/1:\d+"\}\n\n$/);
+    const response = await sendRequest(app, 'GET', '/api/v1/watch?since=1:1');
+    expect(response.body).toMatch(/event: compacted\ndata: \{"oldest":"1:\d+","token":"0a0b0c0d\.00000001\/1:\d+"\}\n\n$/);
   });
 });
 
@@ -131,15 +131,15 @@ describe('a client that disconnects while it waits', () => {
     const { apis: running } = start({ nodes: ['n1', 'n2'] });
     const [, url] = await running.listen();
     const follower = running.cluster.engine('n2');
-    follower.holdApply(true);
-    const put = await ask(running.apps[0]!, 'PUT', ENTRY, { value: 'v' });
+    follower.pauseApply(true);
+    const put = await sendRequest(running.apps[0]!, 'PUT', ENTRY, { value: 'v' });
     const headers = {
       authorization: `Bearer ${running.adminKey}`,
       'x-confman-min-version': String(put.headers['x-confman-token']),
       'x-confman-max-wait': '30s',
     };
     const waiters = async (): Promise<string | undefined> =>
-      /^confman_read_waiters (\d+)$/m.exec((await ask(running.apps[1]!, 'GET', '/metrics')).body)?.[1];
+      /^confman_read_waiters (\d+)$/m.exec((await sendRequest(running.apps[1]!, 'GET', '/metrics')).body)?.[1];
     const leave = new AbortController();
     const left = [
       fetch(`${url}${ENTRY}`, { headers, signal: leave.signal }),
@@ -159,15 +159,15 @@ describe('connections', () => {
   test('are refused with a problem when they do not speak HTTP', async () => {
     const { apis: running } = start();
     const [url] = await running.listen();
-    const said = async (text: string): Promise<string> =>
+    const sendRaw = async (text: string): Promise<string> =>
       new Promise((resolve, reject) => {
-        let answer = '';
+        let response = '';
         const socket = connect(Number(new URL(url!).port), '127.0.0.1', () => socket.write(text));
-        socket.setEncoding('utf8').on('data', (chunk) => (answer += String(chunk)));
-        socket.on('close', () => resolve(answer)).on('error', reject);
+        socket.setEncoding('utf8').on('data', (chunk) => (response += String(chunk)));
+        socket.on('close', () => resolve(response)).on('error', reject);
       });
-    expect(await said('nonsense\r\n\r\n')).toMatch(/^HTTP\/1\.1 400 [^]*"code":"bad-request"/);
-    expect(await said(`GET /health HTTP/1.1\r\nHost: x\r\nX: ${'x'.repeat(HTTP_SERVER_OPTIONS.maxHeaderSize)}\r\n\r\n`)).toMatch(
+    expect(await sendRaw('nonsense\r\n\r\n')).toMatch(/^HTTP\/1\.1 400 [^]*"code":"bad-request"/);
+    expect(await sendRaw(`GET /health HTTP/1.1\r\nHost: x\r\nX: ${'x'.repeat(HTTP_SERVER_OPTIONS.maxHeaderSize)}\r\n\r\n`)).toMatch(
       /^HTTP\/1\.1 431 [^]*"code":"headers-too-large"/,
     );
     expect((await fetch(`${url}/health`)).status).toBe(200);
@@ -182,8 +182,8 @@ describe('connections', () => {
 test('the lab routes do not exist unless the lab is enabled', async () => {
   const { app } = start();
   for (const method of ['GET', 'POST'] as const) {
-    const answer = await ask(app, method, '/api/v1/lab', method === 'POST' ? { holdApply: true } : undefined);
-    expect([answer.statusCode, codeOf(answer)]).toEqual([404, 'not-found']);
+    const response = await sendRequest(app, method, '/api/v1/lab', method === 'POST' ? { holdApply: true } : undefined);
+    expect([response.statusCode, codeOf(response)]).toEqual([404, 'not-found']);
   }
 });
 
@@ -200,11 +200,11 @@ test('an internal error reveals no details, and no secret reaches the log', asyn
     logger: pino({ level: 'trace', redact: LOG_REDACTION }, sink),
     version: '0.0.0-test',
   });
-  const answer = await ask(app, 'GET', '/api/v1/cluster');
-  expect([answer.statusCode, codeOf(answer)]).toEqual([500, 'internal-error']);
-  expect(answer.body).not.toContain('/secret/path');
+  const response = await sendRequest(app, 'GET', '/api/v1/cluster');
+  expect([response.statusCode, codeOf(response)]).toEqual([500, 'internal-error']);
+  expect(response.body).not.toContain('/secret/path');
   expect(log).toContain('/secret/path');
-  await ask(app, 'GET', '/api/v1/keys');
+  await sendRequest(app, 'GET', '/api/v1/keys');
   await app.inject({
     method: 'POST',
     url: '/api/v1/session',

@@ -27,7 +27,7 @@ import { clusterIdOf } from './identity/session.ts';
 import { startJobs } from './jobs.ts';
 import { PathWaits } from '../services/streams/path-waits.ts';
 import { Dispatcher } from '../services/streams/dispatcher.ts';
-import { Readers } from '../services/streams/readers.ts';
+import { Subscribers } from '../services/streams/readers.ts';
 import { StatusFeed } from '../services/streams/status-feed.ts';
 import { SignInAudit } from './identity/sign-in-audit.ts';
 import { recordKeyUsage } from './identity/record-key-usage.ts';
@@ -75,7 +75,7 @@ export interface ApiOptions {
 }
 
 /** Interval at which uses of API keys and sign-ins are written to the state. */
-const WRITE_DOWN_MS = 60_000;
+const FLUSH_MS = 60_000;
 
 /** Creates the API of one node. */
 export function createApi(options: ApiOptions): FastifyInstance {
@@ -84,30 +84,30 @@ export function createApi(options: ApiOptions): FastifyInstance {
   const stop = new AbortController();
   // Every pending request of a background job listens to it.
   setMaxListeners(0, stop.signal);
-  const uses = new KeyUsage((options.sources ?? SYSTEM_SOURCES).wallMs);
+  const keyUsage = new KeyUsage((options.sources ?? SYSTEM_SOURCES).wallMs);
   const readAudit = new ReadAudit(engine, (options.sources ?? SYSTEM_SOURCES).monotonicMs);
-  const api = runtimeOf(options, routes, uses, readAudit, stop.signal);
+  const api = runtimeOf(options, routes, keyUsage, readAudit, stop.signal);
   const app = createApp(api, routes, consulTarget);
   addConsulRoutes(app, api);
 
-  let moves: ReturnType<typeof startJobs> | null = null;
+  let jobs: ReturnType<typeof startJobs> | null = null;
   const signInAudit = new SignInAudit(engine, api.signIns, (options.sources ?? SYSTEM_SOURCES).randomBytes);
-  let writingDown: NodeJS.Timeout | null = null;
+  let flushTimer: NodeJS.Timeout | null = null;
   app.addHook('onReady', (done) => {
-    writingDown = setInterval(() => {
-      void recordKeyUsage(engine, uses);
+    flushTimer = setInterval(() => {
+      void recordKeyUsage(engine, keyUsage);
       void signInAudit.flush();
       void readAudit.flush();
-    }, WRITE_DOWN_MS);
-    writingDown.unref();
+    }, FLUSH_MS);
+    flushTimer.unref();
     if (options.runsJobs === true)
-      moves = startJobs(api.services, options.logger, stop.signal, api.settings.allowedOrigins[0] ?? api.settings.advertiseUrl);
+      jobs = startJobs(api.services, options.logger, stop.signal, api.settings.allowedOrigins[0] ?? api.settings.advertiseUrl);
     done();
   });
   app.addHook('preClose', (done) => {
-    if (writingDown !== null) clearInterval(writingDown);
+    if (flushTimer !== null) clearInterval(flushTimer);
     stop.abort();
-    moves?.stop();
+    jobs?.stop();
     api.services.waits.stop();
     done();
   });
@@ -121,17 +121,17 @@ export function createApi(options: ApiOptions): FastifyInstance {
 function runtimeOf(
   options: ApiOptions,
   routes: readonly AnyRoute[],
-  uses: KeyUsage,
+  keyUsage: KeyUsage,
   readAudit: ReadAudit,
   stopping: AbortSignal,
 ): FeatureRuntime {
   const { engine, settings, version } = options;
   const sources = options.sources ?? SYSTEM_SOURCES;
   const { monotonicMs } = sources;
-  const access = createRouting(engine, settings, monotonicMs, valueGate(readAudit));
+  const routing = createRouting(engine, settings, monotonicMs, valueGate(readAudit));
   const values = new ValueValidator(options.valueThread ?? null);
   const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, () => sessionLineage(engine), options.acceptedSecrets);
-  const { rules } = access;
+  const { rules } = routing;
   const issuers = new TrustedIssuers({
     file: settings.trustedIssuersFile,
     clientId: settings.oidc?.clientId ?? null,
@@ -151,17 +151,17 @@ function runtimeOf(
     }),
     sealer,
     clusterId: () => clusterIdOf({ engine }),
-    applied: () => access.replicas.position(CLUSTER_GROUP),
+    applied: () => routing.replicas.position(CLUSTER_GROUP),
     wallMs: sources.wallMs,
-    used: (id) => uses.record(id),
+    used: (id) => keyUsage.record(id),
   });
-  const readers = new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex'));
-  const dispatcher = new Dispatcher(access, stopping);
-  const selections = new Selections(access, access.groupClient(stopping));
+  const readers = new Subscribers(sources, Buffer.from(sources.randomBytes(6)).toString('hex'));
+  const dispatcher = new Dispatcher(routing, stopping);
+  const selections = new Selections(routing, routing.groupClient(stopping));
   const instances = new Instances(engine, readers, monotonicMs);
-  const restarts = new RestartNode({ ...access, sources, instances, selections }, settings.streamsMax, stopping, () => readers.touch());
+  const restarts = new RestartNode({ ...routing, sources, instances, selections }, settings.streamsMax, stopping, () => readers.touch());
   const services: RolloutServices = {
-    ...access,
+    ...routing,
     checkWrite,
     encryption: COMMAND_ENCRYPTION,
     readAudit,
@@ -169,18 +169,18 @@ function runtimeOf(
     restarts,
     dispatcher,
     selections,
-    offerWatch: new OfferWatch(access, dispatcher, selections, access.groupClient(stopping)),
+    offerWatch: new OfferWatch(routing, dispatcher, selections, routing.groupClient(stopping)),
     settings,
     sources,
     accessRules,
     refresh: (principal) => authenticator.refresh(principal),
-    lateCredentials: new LateCredentials(access, authenticator),
+    lateCredentials: new LateCredentials(routing, authenticator),
     values,
     types: new TypeGuess(),
     version,
   };
   const pathWaits = new PathWaits(dispatcher, settings.blockingQueriesMax);
-  const headers = new VersionHeaders(engine, access.map);
+  const headers = new VersionHeaders(engine, routing.map);
   let openapi: string | null = null;
   return {
     pathWaits,

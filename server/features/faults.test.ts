@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify';
 import { describe, expect, test } from 'vitest';
 import { TEST_ADMIN_SECRET } from '../engine/testing/test-cluster.ts';
-import { ENTRY, apiFixture, ask, codeOf } from './testing/api-fixture.ts';
+import { ENTRY, apiFixture, sendRequest, codeOf } from './testing/api-fixture.ts';
 
 const start = apiFixture();
 
@@ -14,8 +14,8 @@ describe('writes', () => {
     } = start();
     cluster.leader = null;
     const before = cluster.commitIndex;
-    const answer = await ask(app, 'PUT', ENTRY, { value: 'v' }, { 'x-confman-max-wait': '20ms' });
-    expect([answer.statusCode, codeOf(answer), answer.headers['retry-after']]).toEqual([503, 'no-leader', '1']);
+    const response = await sendRequest(app, 'PUT', ENTRY, { value: 'v' }, { 'x-confman-max-wait': '20ms' });
+    expect([response.statusCode, codeOf(response), response.headers['retry-after']]).toEqual([503, 'no-leader', '1']);
     expect(cluster.commitIndex).toBe(before);
   });
 
@@ -25,7 +25,7 @@ describe('writes', () => {
       apis: { cluster },
     } = start();
     cluster.leader = null;
-    const waiting = ask(app, 'PUT', ENTRY, { value: 'v' });
+    const waiting = sendRequest(app, 'PUT', ENTRY, { value: 'v' });
     await new Promise((resolve) => setImmediate(resolve));
     cluster.leader = 'n1';
     cluster.engine('n1').leaderChanged();
@@ -38,15 +38,15 @@ describe('writes', () => {
       apis: { cluster },
     } = start();
     cluster.fates.push('lose-answer', 'lose');
-    const lost = await ask(app, 'PUT', ENTRY, { value: 'v' });
+    const lost = await sendRequest(app, 'PUT', ENTRY, { value: 'v' });
     expect([lost.statusCode, codeOf(lost)]).toEqual([503, 'write-outcome-unknown']);
     const { idempotencyKey } = lost.json<{ idempotencyKey: string }>();
-    const never = await ask(app, 'PUT', '/api/v1/namespaces/a/config/other', { value: 'v' }, { 'idempotency-key': 'mine' });
+    const never = await sendRequest(app, 'PUT', '/api/v1/namespaces/a/config/other', { value: 'v' }, { 'idempotency-key': 'mine' });
     expect(never.json()).toMatchObject({ code: 'write-outcome-unknown', idempotencyKey: 'mine', retryable: true });
 
-    const again = await ask(app, 'PUT', ENTRY, { value: 'v' }, { 'idempotency-key': idempotencyKey });
+    const again = await sendRequest(app, 'PUT', ENTRY, { value: 'v' }, { 'idempotency-key': idempotencyKey });
     expect([again.statusCode, again.headers['idempotent-replayed'], again.json<{ revision: number }>().revision]).toEqual([201, 'true', 1]);
-    const done = await ask(app, 'PUT', '/api/v1/namespaces/a/config/other', { value: 'v' }, { 'idempotency-key': 'mine' });
+    const done = await sendRequest(app, 'PUT', '/api/v1/namespaces/a/config/other', { value: 'v' }, { 'idempotency-key': 'mine' });
     expect([done.statusCode, done.headers['idempotent-replayed']]).toEqual([201, undefined]);
   });
 
@@ -61,17 +61,17 @@ describe('writes', () => {
       apis: { cluster },
     } = start();
     cluster.fates.push(fate);
-    const answer = await ask(app, 'PUT', ENTRY, { value: 'v' });
-    expect([answer.statusCode, codeOf(answer)]).toEqual([status, code]);
-    expect(answer.headers['x-confman-token']).toBe('0a0b0c0d.00000001/1:1');
+    const response = await sendRequest(app, 'PUT', ENTRY, { value: 'v' });
+    expect([response.statusCode, codeOf(response)]).toEqual([status, code]);
+    expect(response.headers['x-confman-token']).toBe('0a0b0c0d.00000001/1:1');
   });
 
   test('into unknown namespaces are refused where namespaces are strict', async () => {
     const { app } = start({ settings: { strictNamespaces: true } });
-    expect(codeOf(await ask(app, 'PUT', ENTRY, { value: 'v' }))).toBe('namespace-not-found');
-    expect(codeOf(await ask(app, 'PUT', `${ENTRY}?dryRun=true`, { value: 'v' }))).toBe('namespace-not-found');
-    expect((await ask(app, 'PUT', '/api/v1/namespaces/a', {})).statusCode).toBe(201);
-    expect((await ask(app, 'PUT', ENTRY, { value: 'v' })).statusCode).toBe(201);
+    expect(codeOf(await sendRequest(app, 'PUT', ENTRY, { value: 'v' }))).toBe('namespace-not-found');
+    expect(codeOf(await sendRequest(app, 'PUT', `${ENTRY}?dryRun=true`, { value: 'v' }))).toBe('namespace-not-found');
+    expect((await sendRequest(app, 'PUT', '/api/v1/namespaces/a', {})).statusCode).toBe(201);
+    expect((await sendRequest(app, 'PUT', ENTRY, { value: 'v' })).statusCode).toBe(201);
   });
 
   test('validate a value again when a follower has not applied the change of its type', async () => {
@@ -79,19 +79,19 @@ describe('writes', () => {
       apis: { cluster, apps },
     } = start({ nodes: ['n1', 'n2'] });
     const [leader, behind] = apps as [FastifyInstance, FastifyInstance];
-    await ask(leader, 'PUT', ENTRY, { value: 'text' });
-    cluster.engine('n2').holdApply(true);
-    await ask(leader, 'PUT', ENTRY, { value: '1', type: 'number' });
+    await sendRequest(leader, 'PUT', ENTRY, { value: 'text' });
+    cluster.engine('n2').pauseApply(true);
+    await sendRequest(leader, 'PUT', ENTRY, { value: '1', type: 'number' });
     // The follower still has the entry as text, for which this value is valid.
-    const invalid = await ask(behind, 'PUT', ENTRY, { value: 'no number' });
+    const invalid = await sendRequest(behind, 'PUT', ENTRY, { value: 'no number' });
     expect([invalid.statusCode, codeOf(invalid)]).toEqual([422, 'invalid-value']);
-    expect((await ask(behind, 'PUT', ENTRY, { value: '2' })).json()).toMatchObject({ type: 'number', revision: 3 });
+    expect((await sendRequest(behind, 'PUT', ENTRY, { value: '2' })).json()).toMatchObject({ type: 'number', revision: 3 });
     // In the opposite case, a value that looks invalid on the follower is checked by the leader before it is refused.
-    cluster.engine('n2').holdApply(false);
-    cluster.engine('n2').holdApply(true);
-    await ask(leader, 'PUT', ENTRY, { value: 'words', type: 'text' });
-    const late = ask(behind, 'PUT', ENTRY, { value: 'more words' });
-    cluster.engine('n2').holdApply(false);
+    cluster.engine('n2').pauseApply(false);
+    cluster.engine('n2').pauseApply(true);
+    await sendRequest(leader, 'PUT', ENTRY, { value: 'words', type: 'text' });
+    const late = sendRequest(behind, 'PUT', ENTRY, { value: 'more words' });
+    cluster.engine('n2').pauseApply(false);
     expect((await late).json()).toMatchObject({ type: 'text', revision: 5 });
   });
 
@@ -100,9 +100,9 @@ describe('writes', () => {
       apis: { cluster, apps },
     } = start({ nodes: ['n1', 'n2'] });
     const [leader, behind] = apps as [FastifyInstance, FastifyInstance];
-    cluster.engine('n2').holdApply(true);
-    await ask(leader, 'PUT', ENTRY, { value: 'v' });
-    const refused = await ask(behind, 'PUT', ENTRY, { value: 'w' }, { 'if-none-match': '*', 'x-confman-max-wait': '50ms' });
+    cluster.engine('n2').pauseApply(true);
+    await sendRequest(leader, 'PUT', ENTRY, { value: 'v' });
+    const refused = await sendRequest(behind, 'PUT', ENTRY, { value: 'w' }, { 'if-none-match': '*', 'x-confman-max-wait': '50ms' });
     expect(refused.statusCode).toBe(412);
     expect(refused.json()).toMatchObject({ current: { key: 'k', revision: 1 } });
     expect(refused.headers['x-confman-version']).toBe('1:3');
@@ -113,9 +113,9 @@ describe('writes', () => {
       app,
       apis: { cluster },
     } = start();
-    await ask(app, 'PUT', ENTRY, { value: 'v' });
+    await sendRequest(app, 'PUT', ENTRY, { value: 'v' });
     cluster.leader = null;
-    const waiting = ask(app, 'PUT', ENTRY, { value: 'w' }, { 'if-none-match': '*' });
+    const waiting = sendRequest(app, 'PUT', ENTRY, { value: 'w' }, { 'if-none-match': '*' });
     await new Promise((resolve) => setImmediate(resolve));
     cluster.engine('n1').condition = 'removed';
     cluster.leader = 'n1';
@@ -132,9 +132,9 @@ describe('a replica', () => {
       apis: { cluster },
     } = start();
     cluster.engine('n1').condition = 'wiped-node';
-    const answer = await ask(app, 'GET', ENTRY);
-    expect([answer.statusCode, codeOf(answer)]).toEqual([503, 'node-not-ready']);
-    expect(answer.json<{ detail: string }>().detail).toContain('wiped-node');
+    const response = await sendRequest(app, 'GET', ENTRY);
+    expect([response.statusCode, codeOf(response)]).toEqual([503, 'node-not-ready']);
+    expect(response.json<{ detail: string }>().detail).toContain('wiped-node');
     expect((await app.inject('/health')).statusCode).toBe(200);
     expect((await app.inject('/health/readable')).statusCode).toBe(503);
     const ready = await app.inject('/health/ready');
@@ -146,7 +146,7 @@ describe('a replica', () => {
       apis: { cluster, apps },
     } = start({ nodes: ['n1', 'n2'], settings: { readyLagEntriesMax: 1 } });
     const behind = apps[1]!;
-    cluster.engine('n2').holdApply(true);
+    cluster.engine('n2').pauseApply(true);
     cluster.newTerm();
     expect((await behind.inject('/health/ready')).statusCode).toBe(200);
     cluster.newTerm();
@@ -160,20 +160,22 @@ describe('a replica', () => {
       apis: { cluster, apps },
     } = start({ nodes: ['n1', 'n2'] });
     const alone = apps[1]!;
-    expect((await ask(alone, 'GET', '/api/v1/session')).headers['x-confman-replica']).toBe(
+    expect((await sendRequest(alone, 'GET', '/api/v1/session')).headers['x-confman-replica']).toBe(
       'n2;role=follower;group=default;lag=0;contact-ms=0',
     );
     cluster.engine('n2').contactMs = 1500;
-    expect((await ask(alone, 'GET', '/api/v1/session')).headers['x-confman-replica']).toBe(
+    expect((await sendRequest(alone, 'GET', '/api/v1/session')).headers['x-confman-replica']).toBe(
       'n2;role=follower;group=default;stale=?1;contact-ms=1500',
     );
     cluster.engine('n2').contactMs = null;
-    expect((await ask(alone, 'GET', '/api/v1/session')).headers['x-confman-replica']).toBe('n2;role=follower;group=default;stale=?1');
+    expect((await sendRequest(alone, 'GET', '/api/v1/session')).headers['x-confman-replica']).toBe(
+      'n2;role=follower;group=default;stale=?1',
+    );
   });
 
   test('named with a digit first is a string in the structured header', async () => {
     const { app } = start({ nodes: ['1a'] });
-    expect((await ask(app, 'GET', '/api/v1/session')).headers['x-confman-replica']).toMatch(/^"1a";role=leader;/);
+    expect((await sendRequest(app, 'GET', '/api/v1/session')).headers['x-confman-replica']).toMatch(/^"1a";role=leader;/);
   });
 });
 
@@ -193,16 +195,16 @@ describe('relays', () => {
       503,
       'node-unreachable',
     ]);
-    cluster.cut.add('n3');
-    expect(codeOf(await ask(apps[0]!, 'GET', ENTRY, undefined, { 'x-confman-node': 'n3' }))).toBe('node-unreachable');
+    cluster.partitioned.add('n3');
+    expect(codeOf(await sendRequest(apps[0]!, 'GET', ENTRY, undefined, { 'x-confman-node': 'n3' }))).toBe('node-unreachable');
   });
 
   test('whose response is lost can be retried', async () => {
     const { app, apis: running } = start({ nodes: ['n1', 'n2'] });
     running.cluster.mute.add('n2');
-    const lost = await ask(app, 'PUT', ENTRY, { value: 'v' }, { 'x-confman-node': 'n2' });
+    const lost = await sendRequest(app, 'PUT', ENTRY, { value: 'v' }, { 'x-confman-node': 'n2' });
     expect(codeOf(lost)).toBe('write-outcome-unknown');
-    const again = await ask(
+    const again = await sendRequest(
       app,
       'PUT',
       ENTRY,
@@ -210,14 +212,14 @@ describe('relays', () => {
       { 'idempotency-key': lost.json<{ idempotencyKey: string }>().idempotencyKey },
     );
     expect([again.statusCode, again.headers['idempotent-replayed']]).toEqual([201, 'true']);
-    expect(codeOf(await ask(app, 'GET', ENTRY, undefined, { 'x-confman-node': 'n2' }))).toBe('node-unreachable');
+    expect(codeOf(await sendRequest(app, 'GET', ENTRY, undefined, { 'x-confman-node': 'n2' }))).toBe('node-unreachable');
   });
 
   test('carry writes, bodies and rights', async () => {
     const { app } = start({ nodes: ['n1', 'n2'] });
-    const put = await ask(app, 'PUT', ENTRY, { value: 'v' }, { 'x-confman-node': 'n2', 'idempotency-key': 'once' });
+    const put = await sendRequest(app, 'PUT', ENTRY, { value: 'v' }, { 'x-confman-node': 'n2', 'idempotency-key': 'once' });
     expect([put.statusCode, String(put.headers['x-confman-replica']).split(';')[0]]).toEqual([201, 'n2']);
-    const again = await ask(app, 'PUT', ENTRY, { value: 'v' }, { 'idempotency-key': 'once' });
+    const again = await sendRequest(app, 'PUT', ENTRY, { value: 'v' }, { 'idempotency-key': 'once' });
     expect([again.headers['idempotent-replayed'], again.headers['x-confman-version']]).toEqual(['true', put.headers['x-confman-version']]);
   });
 });
@@ -225,10 +227,10 @@ describe('relays', () => {
 test('a backup without a quorum fails with the way to get one, which works', async () => {
   const { app, apis: running } = start();
   running.cluster.quorum = false;
-  const refused = await ask(app, 'POST', '/api/v1/backup', undefined, { 'x-confman-max-wait': '30ms' });
+  const refused = await sendRequest(app, 'POST', '/api/v1/backup', undefined, { 'x-confman-max-wait': '30ms' });
   expect([refused.statusCode, codeOf(refused)]).toEqual([503, 'read-index-timeout']);
   expect(refused.json<{ detail: string }>().detail).toMatch(/X-Confman-Consistency: eventual .* may lack the newest writes/);
-  expect((await ask(app, 'POST', '/api/v1/backup', undefined, { 'x-confman-consistency': 'eventual' })).statusCode).toBe(200);
+  expect((await sendRequest(app, 'POST', '/api/v1/backup', undefined, { 'x-confman-consistency': 'eventual' })).statusCode).toBe(200);
 });
 
 test('a key is not called wrong while the cluster is being formed and has none', async () => {
@@ -236,10 +238,10 @@ test('a key is not called wrong while the cluster is being formed and has none',
     app,
     apis: { cluster },
   } = start({ unseeded: true });
-  const early = await ask(app, 'GET', '/api/v1/namespaces');
+  const early = await sendRequest(app, 'GET', '/api/v1/namespaces');
   expect([early.statusCode, codeOf(early), early.headers['retry-after']]).toEqual([503, 'node-not-ready', '1']);
   const signIn = await app.inject({ method: 'POST', url: '/api/v1/session', payload: { key: TEST_ADMIN_SECRET } });
   expect([signIn.statusCode, codeOf(signIn)]).toEqual([503, 'node-not-ready']);
   cluster.seed(TEST_ADMIN_SECRET);
-  expect((await ask(app, 'GET', '/api/v1/namespaces')).statusCode).toBe(200);
+  expect((await sendRequest(app, 'GET', '/api/v1/namespaces')).statusCode).toBe(200);
 });

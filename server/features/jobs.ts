@@ -18,9 +18,9 @@ export interface JobLog {
 export function startJobs(services: RolloutServices, log: JobLog, stopping: AbortSignal, consoleUrl: string): { stop(): void } {
   const { engine } = services;
   const steps = new Map<string, MoveProgress['step']>();
-  const ports = services.groupClient(stopping);
+  const groupClient = services.groupClient(stopping);
   const shards = new ShardJob({
-    ports,
+    groupClient,
     onProgress: (progress) => {
       const { move, step } = progress;
       if (steps.get(move) === step) return;
@@ -31,7 +31,7 @@ export function startJobs(services: RolloutServices, log: JobLog, stopping: Abor
     onRetired: (group) => log.info({ group }, 'group-retired'),
     onFailure: (move, error) => log.warn({ move, error: String(error) }, 'move-failed'),
   });
-  const failed =
+  const logFailure =
     (event: string) =>
     (error: unknown): void =>
       log.warn({ error: String(error) }, event);
@@ -39,13 +39,13 @@ export function startJobs(services: RolloutServices, log: JobLog, stopping: Abor
   // Each job is listed under the log event of a failed round.
   const jobs: Readonly<Record<string, Job>> = {
     'webhooks-failed': webhooks,
-    'rollout-failed': new RolloutJob(services, stopping, failed('rollout-failed')),
+    'rollout-failed': new RolloutJob(services, stopping, logFailure('rollout-failed')),
     'permits-failed': services.restarts.job,
     'moves-failed': shards,
-    'rewrite-failed': new EncryptionJob(engine, ports),
+    'rewrite-failed': new EncryptionJob(engine, groupClient),
     'auto-publish-failed': new AutoPublishJob(services, stagedPublisher(services), stopping),
   };
-  const schedulers = Object.entries(jobs).map(([event, job]) => new JobScheduler(engine, job, failed(event)));
+  const schedulers = Object.entries(jobs).map(([event, job]) => new JobScheduler(engine, job, logFailure(event)));
   for (const scheduler of schedulers) scheduler.start();
   return { stop: () => schedulers.forEach((scheduler) => scheduler.stop()) };
 }

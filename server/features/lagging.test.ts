@@ -14,7 +14,7 @@ async function twoGroups(hasCopy = true) {
   const { api, apis, urls } = nodes();
   const late = apis.cluster.engine('n3');
   apis.cluster.raiseLevel();
-  if (!hasCopy) late.without.add('g');
+  if (!hasCopy) late.missingGroups.add('g');
   await nodes().group('g');
   await nodes().routed('shop', 'g');
   await api.put(entry('shop'), { value: 'old' });
@@ -26,7 +26,7 @@ async function revokedBehind(hasCopy: boolean) {
   const { id, secret } = (await api.post('/api/v1/keys', { name: 'app', role: 'viewer' })).json;
   const key = String(secret);
   const watch = await EventReader.open(`${at.url}/api/v1/watch?namespace=shop`, { 'x-api-key': key });
-  late.holdApply(true);
+  late.pauseApply(true);
   await api.delete(`/api/v1/keys/${String(id)}`);
   await api.put(entry('shop', 'new'), { value: 'new' });
   await api.delete(entry('shop'));
@@ -46,7 +46,7 @@ test('a node that is behind only in default sends nothing that another group has
   expectProblem(await api.get('/api/v1/watch?namespace=shop', revoked), 'rules-not-reached');
   const waiting = NEWER.map(async (path) => api.get(path, { ...revoked, headers: {} }));
   await expect.poll(async () => (await api.get('/metrics', { url: revoked.url })).text).toContain(`confman_read_waiters ${NEWER.length}`);
-  late.holdApply(false);
+  late.pauseApply(false);
   for (const response of await Promise.all(waiting)) expectProblem(response, 'unauthenticated');
   expect(await watch.next(({ event }) => event === 'change')).toBeNull();
 });
@@ -54,17 +54,17 @@ test('a node that is behind only in default sends nothing that another group has
 test('a read with a satisfied token, and a write by current rules, send no request to the leader', async () => {
   const { api, cluster, late, at } = await twoGroups();
   const { token } = await api.put(entry('shop'), { value: 'new' });
-  for (const group of ['default', 'g']) late.holdApply(true, group);
+  for (const group of ['default', 'g']) late.pauseApply(true, group);
   await api.put(entry('other'), { value: 'unrelated' });
-  const [relay, questions] = [vi.spyOn(late, 'relay'), cluster.questions];
+  const [relay, questions] = [vi.spyOn(late, 'relay'), cluster.readIndexRequests];
   expect((await api.get(entry('shop'), { ...at, ...withToken(token) })).json['value']).toBe('new');
   expect((await api.put(entry('shop'), { value: 'newer' }, at)).status).toBe(200);
-  expect({ relayed: relay.mock.calls.length, questions: cluster.questions }).toEqual({ relayed: 0, questions });
+  expect({ relayed: relay.mock.calls.length, questions: cluster.readIndexRequests }).toEqual({ relayed: 0, questions });
 });
 
 test('a write reads a group at its leader if only that replica is behind', async () => {
   const { api, late, at } = await twoGroups();
-  late.holdApply(true, 'g');
+  late.pauseApply(true, 'g');
   await api.put(entry('shop', 'new'), { value: 'new' });
   const request = { title: 'Remove', operations: [{ op: 'delete', key: 'new' }] };
   expect((await api.post('/api/v1/namespaces/shop/change-requests', request, at)).status).toBe(201);
@@ -74,7 +74,7 @@ test('a write reads a group at its leader if only that replica is behind', async
 
 test('a dry run of a policy compares with a revision that the node has not applied', async () => {
   const { api, late, at } = await twoGroups();
-  late.holdApply(true);
+  late.pauseApply(true);
   await api.put('/api/v1/namespaces/shop/policy', { protected: true }, at);
   const preview = await api.put('/api/v1/namespaces/shop/policy?dryRun=true', {}, { ...at, headers: { 'if-match': '"1"' } });
   expect(preview.json).toMatchObject({ revision: 2, weaker: [expect.any(String)] });
@@ -82,7 +82,7 @@ test('a dry run of a policy compares with a revision that the node has not appli
 
 test('a write follows a move, and a rise of the level, that the node has not applied', async () => {
   const { api, apis, urls } = nodes();
-  apis.cluster.engine('n3').holdApply(true);
+  apis.cluster.engine('n3').pauseApply(true);
   apis.cluster.raiseLevel();
   expect((await api.put(entry('shop'), { value: 'old', description: 'Needs a level' }, { url: urls[2] })).status).toBe(201);
   await nodes().group('g');
@@ -93,8 +93,8 @@ test('a write follows a move, and a rise of the level, that the node has not app
 test('a failure says whether anything was changed, and why it failed', async () => {
   const { api, cluster, late, at } = await twoGroups();
   const hook = async (name: string) => api.put(`/api/v1/webhooks/${name}`, { url: 'https://hooks.invalid/a', paused: true }, at);
-  late.holdApply(true);
-  for (const node of ['n1', 'n2']) cluster.cut.add(node);
+  late.pauseApply(true);
+  for (const node of ['n1', 'n2']) cluster.partitioned.add(node);
   expect(expectProblem(await hook('first'), 'write-outcome-unknown')['detail']).toContain('the change was made');
   expect(expectProblem(await hook('second'), 'no-leader')['detail']).toContain('nothing was changed');
   const read = await api.get(entry('a'), { ...at, headers: { ...BRIEFLY, 'x-confman-consistency': 'linearizable' } });
@@ -106,7 +106,7 @@ test('a failure says whether anything was changed, and why it failed', async () 
 
 test('a write that must not be forwarded is redirected', async () => {
   const { api, late, at } = await twoGroups();
-  late.holdApply(true);
+  late.pauseApply(true);
   await api.put(entry('a'), { value: 'unapplied' });
   const { status, headers } = await api.put('/api/v1/policy', { label: 'a' }, { ...at, headers: { 'x-confman-forward': 'never' } });
   expect({ status, location: headers.get('location') }).toEqual({ status: 307, location: `${nodes().urls[0]}/api/v1/policy` });
@@ -118,7 +118,7 @@ test('a leader that applies nothing hands over, except for a revoked key', async
   cluster.raiseLevel();
   const { id, secret } = (await api.post('/api/v1/keys', { name: 'ops', role: 'admin' })).json;
   const transfer = async () => api.post('/api/v1/cluster/groups/default/leader', { node: 'n2' }, { key: String(secret), headers: BRIEFLY });
-  cluster.engine('n1').holdApply(true);
+  cluster.engine('n1').pauseApply(true);
   cluster.newTerm();
   expect((await transfer()).json['leader']).toBe('n2');
   await api.delete(`/api/v1/keys/${String(id)}`);
@@ -133,7 +133,7 @@ test('a key that is revoked before its body arrives writes nothing through a nod
   const write = httpRequest(`${nodes().urls[1]}${entry('shop')}`, { method: 'PUT', headers });
   await once(write, 'continue');
   await api.delete(`/api/v1/keys/${String(id)}`);
-  late.holdApply(true);
+  late.pauseApply(true);
   await api.put(entry('other'), { value: 'unapplied' });
   const [response] = (await once(write.end('{"value":"new"}'), 'response')) as [IncomingMessage];
   expect([response.resume().statusCode, (await api.get(entry('shop'))).json['value']]).toEqual([401, 'old']);
@@ -144,21 +144,21 @@ test('a node that is behind only in default sends a revoked key no backup with n
   const { id, secret } = (await api.post('/api/v1/keys', { name: 'ops', role: 'admin' })).json;
   const backup = async (headers = {}) =>
     api.post('/api/v1/backup', undefined, { ...at, key: String(secret), headers: { ...headers, 'x-confman-consistency': 'eventual' } });
-  late.holdApply(true);
+  late.pauseApply(true);
   expect((await backup()).status).toBe(200);
   await api.delete(`/api/v1/keys/${String(id)}`);
   await api.put(entry('shop'), { value: 'new' });
   expectProblem(await backup(BRIEFLY), 'rules-not-reached');
   const waiting = backup();
   await expect.poll(() => late.waiters()).toBe(1);
-  late.holdApply(false);
+  late.pauseApply(false);
   expectProblem(await waiting, 'unauthenticated');
 });
 
 test.for(['forward', 'redirect'])('a request that has written is not sent to the leader by On-Timeout: %s', async (onTimeout) => {
   const { api, cluster, late, at } = await twoGroups();
   await nodes().group('h');
-  late.holdApply(true);
+  late.pauseApply(true);
   // One group does not confirm the policy, so its matches are read with the caller's own consistency.
   cluster.fates.push('commit', 'commit', 'storage-full');
   const headers = { 'x-confman-on-timeout': onTimeout };

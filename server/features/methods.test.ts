@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { TEST_ADMIN_SECRET } from '../engine/testing/test-cluster.ts';
 import { routeTable } from './route-table.ts';
-import { apiFixture, ask, codeOf } from './testing/api-fixture.ts';
+import { apiFixture, sendRequest, codeOf } from './testing/api-fixture.ts';
 
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'] as const;
 const start = apiFixture();
@@ -13,7 +13,7 @@ describe('a method that a path does not allow', () => {
     const { app } = start();
     const routes = routeTable(false);
     const wrong: string[] = [];
-    let asked = 0;
+    let requests = 0;
     for (const path of new Set(routes.map((route) => route.path))) {
       const taken = new Set(
         routes.flatMap(({ path: at, method, kind }) =>
@@ -23,21 +23,21 @@ describe('a method that a path does not allow', () => {
       const allow = [...taken].toSorted().join(', ');
       for (const method of METHODS) {
         if (taken.has(method)) continue;
-        const answer = await app.inject({ method, url: path.replaceAll(/:[a-z]+/g, 'x%2Fy'), headers });
-        asked += 1;
-        if (answer.statusCode !== (method === 'OPTIONS' ? 204 : 405) || answer.headers.allow !== allow)
-          wrong.push(`${method} ${path}: ${answer.statusCode}, allow ${String(answer.headers.allow)}`);
+        const response = await app.inject({ method, url: path.replaceAll(/:[a-z]+/g, 'x%2Fy'), headers });
+        requests += 1;
+        if (response.statusCode !== (method === 'OPTIONS' ? 204 : 405) || response.headers.allow !== allow)
+          wrong.push(`${method} ${path}: ${response.statusCode}, allow ${String(response.headers.allow)}`);
       }
     }
     expect(wrong).toEqual([]);
-    expect(asked).toBeGreaterThan(200);
+    expect(requests).toBeGreaterThan(200);
   });
 
   test('is counted under that path', async () => {
     const { app } = start();
-    expect(codeOf(await ask(app, 'DELETE', '/api/v1/namespaces/a/history?x=1'))).toBe('not-found');
-    expect(codeOf(await ask(app, 'POST', '/api/v1/namespaces/a/config/k%20l?x=1'))).toBe('method-not-allowed');
-    expect((await ask(app, 'GET', '/metrics')).payload).toMatch(
+    expect(codeOf(await sendRequest(app, 'DELETE', '/api/v1/namespaces/a/history?x=1'))).toBe('not-found');
+    expect(codeOf(await sendRequest(app, 'POST', '/api/v1/namespaces/a/config/k%20l?x=1'))).toBe('method-not-allowed');
+    expect((await sendRequest(app, 'GET', '/metrics')).payload).toMatch(
       /^confman_http_request_duration_seconds_count\{method="POST",route="\/api\/v1\/namespaces\/:namespace\/config\/:key",status="405"\} 1$/m,
     );
   });

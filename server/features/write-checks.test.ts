@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { DELETIONS_MAX } from '../../lib/contract/policy.ts';
 import { type TestNamespace, put, reviewFixture } from './change-requests/testing/review-fixture.ts';
-import type { SuiteAnswer } from '../http/testing/suite-api.ts';
+import type { SuiteResponse } from '../http/testing/suite-api.ts';
 
 const make = reviewFixture();
 
@@ -23,12 +23,12 @@ const operations = [put('pool', 'huge'), ...OLD_KEYS.map((key) => ({ op: 'delete
 
 async function filled(): Promise<TestNamespace> {
   const n = await make({});
-  await n.bed.api.post(`${n.path}/batch`, { operations: [put('pool', 'large'), ...OLD_KEYS.map((key) => put(key, '1'))] });
+  await n.fixture.api.post(`${n.path}/batch`, { operations: [put('pool', 'large'), ...OLD_KEYS.map((key) => put(key, '1'))] });
   return n;
 }
 
 /** Sends a write under the policies of all `codes`, and again after lifting each in turn. It has to succeed once none is left. */
-async function expectOrder(n: TestNamespace, codes: readonly Code[], send: () => Promise<SuiteAnswer>): Promise<void> {
+async function expectOrder(n: TestNamespace, codes: readonly Code[], send: () => Promise<SuiteResponse>): Promise<void> {
   const outcomes: unknown[] = [];
   for (let lifted = 0; lifted <= codes.length; lifted += 1) {
     await n.setPolicy(Object.fromEntries(codes.slice(lifted).flatMap((code) => Object.entries(POLICIES[code]))));
@@ -41,28 +41,28 @@ async function expectOrder(n: TestNamespace, codes: readonly Code[], send: () =>
 test('a batch', async () => {
   const n = await filled();
   await expectOrder(n, ['required-key', 'confirmation-needed', 'review-required', 'rollout-required', 'schema-mismatch'], async () =>
-    n.bed.api.post(`${n.path}/batch`, { operations }, n.as('ann')),
+    n.fixture.api.post(`${n.path}/batch`, { operations }, n.as('ann')),
   );
 });
 
 test('a dry run reports schema errors before it asks for review or a rollout', async () => {
   const n = await filled();
   await expectOrder(n, ['required-key', 'confirmation-needed', 'schema-mismatch', 'review-required', 'rollout-required'], async () =>
-    n.bed.api.post(`${n.path}/batch?dryRun=true`, { operations }, n.as('ann')),
+    n.fixture.api.post(`${n.path}/batch?dryRun=true`, { operations }, n.as('ann')),
   );
 });
 
 test('a restore', async () => {
   const n = await filled();
-  await n.bed.api.put(`${n.path}/config/pool`, { value: 'small' });
+  await n.fixture.api.put(`${n.path}/config/pool`, { value: 'small' });
   await expectOrder(n, ['reveal-required', 'review-required', 'rollout-required', 'schema-mismatch'], async () =>
-    n.bed.api.post(`${n.path}/config/pool/restore`, { revision: 1 }, n.as('ann')),
+    n.fixture.api.post(`${n.path}/config/pool/restore`, { revision: 1 }, n.as('ann')),
   );
 });
 
 test('the deletion of a namespace', async () => {
   const n = await filled();
-  await expectOrder(n, ['confirmation-needed', 'review-required'], async () => n.bed.api.delete(n.path, n.as('ada')));
+  await expectOrder(n, ['confirmation-needed', 'review-required'], async () => n.fixture.api.delete(n.path, n.as('ada')));
 });
 
 test('the publication of a change request', async () => {
@@ -73,7 +73,7 @@ test('the publication of a change request', async () => {
   );
   expect(proposed.status, proposed.text).toBe(201);
   await expectOrder(n, ['not-approved', 'rollout-required', 'required-key', 'schema-mismatch', 'confirmation-needed'], async () =>
-    n.bed.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1 }, n.as('ann')),
+    n.fixture.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1 }, n.as('ann')),
   );
 });
 
@@ -81,6 +81,6 @@ test('permissions and the types of values are checked before any policy', async 
   const n = await filled();
   await n.setPolicy(Object.fromEntries(Object.values(POLICIES).flatMap((policy) => Object.entries(policy))));
   const body = { operations: [...operations, put('port', 'eighty', { type: 'number' })] };
-  const codeFor = async (who: string): Promise<unknown> => (await n.bed.api.post(`${n.path}/batch`, body, n.as(who))).json['code'];
+  const codeFor = async (who: string): Promise<unknown> => (await n.fixture.api.post(`${n.path}/batch`, body, n.as(who))).json['code'];
   expect([await codeFor('vic'), await codeFor('ann')]).toEqual(['forbidden', 'invalid-value']);
 });

@@ -26,7 +26,7 @@ import { requireTestedResets } from './inheritance/resets.ts';
 import { checkConsumerProtection, checkProtection } from './policies/protection.ts';
 import { blindPuts, checkRestrictedWrite } from './restricted/writes.ts';
 import { checkAdvance, checkDirectRollout, planOf, requirePlan } from './rollouts/policy.ts';
-import { keepResolvedKeys } from './schemas/required-keys.ts';
+import { checkRequiredKeys } from './schemas/required-keys.ts';
 import { validateCommand } from './schemas/validate-command.ts';
 
 export async function checkWrite(services: Services, call: WriteCall, write: WriteToCheck): Promise<CheckedWrite> {
@@ -37,7 +37,7 @@ export async function checkWrite(services: Services, call: WriteCall, write: Wri
     return { epoch, body: await checkRequestCommand(services, call, body) };
 
   if (body.type === 'write' && body.operations.some(({ op }) => op === 'delete'))
-    await keepResolvedKeys(services, call, namespace, body.operations);
+    await checkRequiredKeys(services, call, namespace, body.operations);
   if (body.type === 'delete-namespace') requireUnlinked(services, call, namespace);
   const keys = await changedKeys(services, call, namespace, body);
   const isWhole = body.type === 'delete-namespace';
@@ -70,7 +70,7 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
     await checkAdvance(services, call, body);
     if (!('changes' in body.step)) return body;
     const { changes, description } = body.step;
-    if (dependenciesOf(description ?? '').length === 0) await keepResolvedKeys(services, call, namespace, changes);
+    if (dependenciesOf(description ?? '').length === 0) await checkRequiredKeys(services, call, namespace, changes);
     await checkSchemas(services, call, namespace, changes, 'operations');
     return body;
   }
@@ -86,7 +86,7 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   const isRollingOut = body.type === 'publish-change' ? body.rollout !== undefined : body.step.kind === 'rollout-stage';
   if (isRollingOut) await requireTestedResets(services, call, { namespace, changes }, read.data.rollout?.startedMs ?? Infinity);
   // A required key may be about to arrive in a source. The publication itself checks that.
-  if (!waits) await keepResolvedKeys(services, call, namespace, changes);
+  if (!waits) await checkRequiredKeys(services, call, namespace, changes);
   await checkStoredChanges(services, call, namespace, changes);
   const blinded = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, changes) } : body;
   checkProtection(services, call, namespace, deletedKeys(changes), false);

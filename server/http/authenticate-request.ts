@@ -1,8 +1,8 @@
 /** Authenticates each request before its body is read. Every route needs an API key, token or session unless it is declared open. */
-import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
+import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import { isOwnOrigin } from '../auth/origin.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
-import type { Authentication, Credentials, Settled } from '../auth/authenticate.ts';
+import type { Authentication, Credentials, AuthResult } from '../auth/authenticate.ts';
 import { type Right, hasRight } from '../auth/principal.ts';
 import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import { requireFreshEnough } from '../services/routing/staleness.ts';
@@ -12,7 +12,7 @@ import type { ApiReply, ApiRequest, SendFailure } from './exchange.ts';
 import { URL_BYTES_MAX } from './limits.ts';
 import { RELAY_HEADER } from './relay.ts';
 import type { RawQuery } from './query-string.ts';
-import { type Caller, consistencyOf, goneSignal, header } from './request-context.ts';
+import { type Caller, consistencyOf, disconnectSignal, header } from './request-context.ts';
 import { sendProblem } from './respond.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { changedCaller } from '../services/reauthorize.ts';
@@ -30,7 +30,7 @@ declare module 'fastify' {
   }
   interface FastifyInstance {
     /** Handles requests that other nodes relay to this one. */
-    relay: (request: RelayRequest) => Promise<RelayAnswer>;
+    relay: (request: RelayRequest) => Promise<RelayResponse>;
   }
 }
 
@@ -70,12 +70,12 @@ function requireCurrentAccess({ services: { engine, settings } }: ApiRuntime, { 
 /** Admits the caller: usually at once, otherwise when the returned promise resolves. Throws or rejects with the reason for a refusal. */
 function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Right): Promise<void> | null {
   const rulesEpoch = api.services.rules.epoch();
-  if (request.raw.headers[RELAY_HEADER] !== undefined) return enter(request, relayedCaller(api, request, rulesEpoch), right);
-  const found = api.authenticator.authenticate(credentialsOf(request));
-  if (found.kind === 'known' && hasRight(found.principal.role, right))
-    return enter(request, callerOf(api, request, found, rulesEpoch), right);
-  return authenticateLate(api, request, reply, right, found).then(
-    (late) => void enter(request, callerOf(api, request, late, rulesEpoch), right),
+  if (request.raw.headers[RELAY_HEADER] !== undefined) return acceptCaller(request, relayedCaller(api, request, rulesEpoch), right);
+  const authentication = api.authenticator.authenticate(credentialsOf(request));
+  if (authentication.kind === 'known' && hasRight(authentication.principal.role, right))
+    return acceptCaller(request, callerOf(api, request, authentication, rulesEpoch), right);
+  return authenticateLate(api, request, reply, right, authentication).then(
+    (late) => void acceptCaller(request, callerOf(api, request, late, rulesEpoch), right),
   );
 }
 
@@ -86,15 +86,18 @@ async function authenticateLate(
   reply: ApiReply,
   right: Right,
   first: Authentication,
-): Promise<Settled> {
-  const found = first.kind === 'unverified' ? await first.verify() : first;
-  if (found.kind === 'known' && hasRight(found.principal.role, right)) return found;
+): Promise<AuthResult> {
+  const authentication = first.kind === 'unverified' ? await first.verify() : first;
+  if (authentication.kind === 'known' && hasRight(authentication.principal.role, right)) return authentication;
   const [claim, consistency] = [api.authenticator.claimOf(credentialsOf(request)), wellFormedConsistency(request)];
-  if (claim === null || consistency === null) return found;
-  return (await api.services.lateCredentials.retry(claim, { consistency, address: request.ip, gone: goneSignal(reply) })) ?? found;
+  if (claim === null || consistency === null) return authentication;
+  return (
+    (await api.services.lateCredentials.retry(claim, { consistency, address: request.ip, disconnectSignal: disconnectSignal(reply) })) ??
+    authentication
+  );
 }
 
-function enter(request: ApiRequest, caller: Caller, right: Right): null {
+function acceptCaller(request: ApiRequest, caller: Caller, right: Right): null {
   request.caller = caller;
   if (caller.principal.backupOnly === true) requireBackupRoute(request);
   else requireRight(caller.principal, right);
@@ -150,27 +153,29 @@ function relayedCaller(api: ApiRuntime, request: ApiRequest, rulesEpoch: number)
   };
 }
 
-function callerOf(api: ApiRuntime, request: ApiRequest, found: Settled, rulesEpoch: number): Caller {
-  switch (found.kind) {
+function callerOf(api: ApiRuntime, request: ApiRequest, authentication: AuthResult, rulesEpoch: number): Caller {
+  switch (authentication.kind) {
     case 'known': {
-      if (found.principal.via === 'cookie') checkCookieOrigin(api, request);
-      const { principal, applied } = found;
+      if (authentication.principal.via === 'cookie') checkCookieOrigin(api, request);
+      const { principal, applied } = authentication;
       // A position of the leader would make the caller wait for this node.
       const isLocal = principal.authenticatedIndex === undefined;
       return { principal, applied: isLocal ? applied : null, relayed: false, rulesEpoch };
     }
     case 'contradictory':
-      throw new ServiceError('invalid-parameter', found.detail, { errors: [{ parameter: 'X-Api-Key', detail: found.detail }] });
+      throw new ServiceError('invalid-parameter', authentication.detail, {
+        errors: [{ parameter: 'X-Api-Key', detail: authentication.detail }],
+      });
     case 'unseeded':
     case 'late':
-      throw new ServiceError('node-not-ready', found.detail, { retryAfterMs: 1000 });
+      throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
     case 'issuer-unavailable':
-      throw new ServiceError('provider-unavailable', found.detail, { retryAfterMs: 1000 });
+      throw new ServiceError('provider-unavailable', authentication.detail, { retryAfterMs: 1000 });
     case 'no-access':
-      throw new ServiceError('no-access', found.detail);
+      throw new ServiceError('no-access', authentication.detail);
     case 'missing':
     case 'invalid':
-      throw new ServiceError('unauthenticated', found.detail);
+      throw new ServiceError('unauthenticated', authentication.detail);
   }
 }
 

@@ -13,7 +13,7 @@ const KNOWN: Readonly<Record<string, readonly [ProblemCode, string]>> = {
 };
 
 /** Writes a problem and closes the connection. */
-export function answerClientError(error: Error & { readonly code?: string | undefined }, socket: Duplex): void {
+export function handleClientError(error: Error & { readonly code?: string | undefined }, socket: Duplex): void {
   if (error.code === 'ECONNRESET' || !socket.writable) {
     socket.destroy();
     return;

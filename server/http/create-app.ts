@@ -2,10 +2,10 @@
 import type { IncomingMessage } from 'node:http';
 import Fastify, { type FastifyInstance, LogController } from 'fastify';
 import { withNamesInPath } from '../../lib/contract/api-paths.ts';
-import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
+import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import { ServiceError } from '../services/errors.ts';
 import { authenticateRequest } from './authenticate-request.ts';
-import { answerClientError } from './client-error.ts';
+import { handleClientError } from './client-error.ts';
 import { handlerOf } from './dispatch.ts';
 import { HTTP_SERVER_OPTIONS, SMALL_BODY_BYTES_MAX, URL_BYTES_MAX } from './limits.ts';
 import { parseQueryString } from './query-string.ts';
@@ -32,7 +32,7 @@ export function createApp<A extends ApiRuntime>(
     genReqId: requestIdOf,
     bodyLimit: SMALL_BODY_BYTES_MAX,
     http: HTTP_SERVER_OPTIONS,
-    clientErrorHandler: answerClientError,
+    clientErrorHandler: handleClientError,
     requestTimeout: HTTP_SERVER_OPTIONS.requestTimeout,
     keepAliveTimeout: HTTP_SERVER_OPTIONS.keepAliveTimeout,
     exposeHeadRoutes: false,
@@ -55,19 +55,19 @@ export function createApp<A extends ApiRuntime>(
     sendProblem(api, request, reply, request.caller, error);
   });
   app.setNotFoundHandler((request, reply) => {
-    sendProblem(api, request, reply, request.caller, new ServiceError('not-found', whatIsNotThere(request.raw.url ?? '')));
+    sendProblem(api, request, reply, request.caller, new ServiceError('not-found', notFoundDetail(request.raw.url ?? '')));
   });
   addRoutes(app, api, routes);
   return app;
 }
 
 /** Handles requests that other nodes relay to this one. For `Engine.serveRelays`. */
-export function createRelayHandler(app: FastifyInstance): (request: RelayRequest) => Promise<RelayAnswer> {
+export function createRelayHandler(app: FastifyInstance): (request: RelayRequest) => Promise<RelayResponse> {
   return app.relay;
 }
 
 /** Says that a path does not exist. If a name seems to contain an unencoded slash, it also says how to write that. */
-function whatIsNotThere(url: string): string {
+function notFoundDetail(url: string): string {
   const isNamed = /^\/api\/v1\/(?:namespaces|cluster\/routes)\/[^?]*\//.test(url);
   const hint =
     'a name is one segment of the address, with %2F for its slashes; or with ~ in its place and the name in the query: /api/v1/namespaces/~/config/~?namespace=shop/prod&key=db/url';

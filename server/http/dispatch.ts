@@ -4,12 +4,21 @@ import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { Call } from '../services/call.ts';
 import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../services/errors.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
-import type { Answer, Body } from './response.ts';
+import type { RouteResponse, Body } from './response.ts';
 import { relayTo, unreachable } from './relay.ts';
-import { type Caller, checkParams, consistencyOf, goneSignal, header, queryOf, restrictedOf, toWriteCall } from './request-context.ts';
+import {
+  type Caller,
+  checkParams,
+  consistencyOf,
+  disconnectSignal,
+  header,
+  queryOf,
+  restrictedOf,
+  toWriteCall,
+} from './request-context.ts';
 import type { RawQuery } from './query-string.ts';
 import { checkBody, parseJson } from './request-body.ts';
-import { sendAnswer, sendProblem, sendRedirect } from './respond.ts';
+import { sendResponse, sendProblem, sendRedirect } from './respond.ts';
 import { type AnyRoute, type ApiRoute, type ParameterName, type RouteContext, parametersOf } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { fallbackOf, outcomeOf } from './lagging.ts';
@@ -25,11 +34,11 @@ export function handlerOf<A extends ApiRuntime>(api: A, route: ApiRoute<A>): Han
     let call: Call | null = null;
     try {
       call = callOf(request, reply, caller, route);
-      const answered = answerOf(api, route, names, request, reply, call);
+      const result = runRoute(api, route, names, request, reply, call);
       // Reads on the hot path return their response without a promise.
-      if (answered instanceof Promise) void finish(api, route, request, reply, call, answered);
-      else if (api.services.rules.knownEpoch === caller?.rulesEpoch) sendAnswer(api, request, reply, call, caller, answered);
-      else void finish(api, route, request, reply, call, Promise.resolve(answered));
+      if (result instanceof Promise) void finish(api, route, request, reply, call, result);
+      else if (api.services.rules.knownEpoch === caller?.rulesEpoch) sendResponse(api, request, reply, call, caller, result);
+      else void finish(api, route, request, reply, call, Promise.resolve(result));
     } catch (error) {
       void fail(api, route, request, reply, call, error);
     }
@@ -42,13 +51,13 @@ async function finish<A extends ApiRuntime>(
   request: ApiRequest,
   reply: ApiReply,
   call: Call,
-  answered: Promise<Answer | null>,
+  result: Promise<RouteResponse | null>,
 ): Promise<void> {
   const { caller } = request;
   try {
-    const answer = await answered;
-    if (answer === null || (answer.read !== null && isRepeated(api, route, request, reply, call))) return;
-    sendAnswer(api, request, reply, call, caller, { ...answer, body: guarded(api, call, answer.body) });
+    const response = await result;
+    if (response === null || (response.read !== null && repeatIfAccessChanged(api, route, request, reply, call))) return;
+    sendResponse(api, request, reply, call, caller, { ...response, body: withAccessCheck(api, call, response.body) });
   } catch (error) {
     await fail(api, route, request, reply, call, error);
   }
@@ -59,7 +68,13 @@ async function finish<A extends ApiRuntime>(
  *
  * @throws ServiceError `unauthenticated`
  */
-function isRepeated<A extends ApiRuntime>(api: A, route: ApiRoute<A>, request: ApiRequest, reply: ApiReply, call: Call): boolean {
+function repeatIfAccessChanged<A extends ApiRuntime>(
+  api: A,
+  route: ApiRoute<A>,
+  request: ApiRequest,
+  reply: ApiReply,
+  call: Call,
+): boolean {
   const { caller } = request;
   const principal =
     caller === null || route.kind === 'stream' || (call.fallback?.written ?? null) !== null ? null : changedCaller(api.services, call);
@@ -70,7 +85,7 @@ function isRepeated<A extends ApiRuntime>(api: A, route: ApiRoute<A>, request: A
 }
 
 /** Makes a download stop when the caller loses access. Event streams check it themselves, also while they are idle. */
-function guarded({ services }: ApiRuntime, { principal }: Call, body: Body): Body {
+function withAccessCheck({ services }: ApiRuntime, { principal }: Call, body: Body): Body {
   if (body.kind === 'lines') return { ...body, lines: whileAuthorized(services, principal, body.lines) };
   return body.kind === 'bytes' ? { ...body, chunks: whileAuthorized(services, principal, body.chunks) } : body;
 }
@@ -88,20 +103,20 @@ function callOf(request: ApiRequest, reply: ApiReply, caller: Caller | null, rou
     // These requests depend on no earlier write, and a token could make them wait for a newer registry.
     consistency: fallback?.action === 'read-remotely' ? { ...consistency, token: [] } : consistency,
     fallback,
-    gone: goneSignal(reply),
+    disconnectSignal: disconnectSignal(reply),
     relayed: caller?.relayed ?? false,
     restricted: restrictedOf(request.raw),
   };
 }
 
-function answerOf<A extends ApiRuntime>(
+function runRoute<A extends ApiRuntime>(
   api: A,
   route: ApiRoute<A>,
   names: readonly ParameterName[],
   request: ApiRequest,
   reply: ApiReply,
   call: Call,
-): Answer | Promise<Answer | null> {
+): RouteResponse | Promise<RouteResponse | null> {
   const params = request.params as Record<ParameterName, string>;
   checkParams(names, params);
   const bytes = bytesOf(request);
@@ -150,12 +165,12 @@ async function relayNamed(api: ApiRuntime, route: AnyRoute, node: string, relaye
       errors: [{ parameter: 'X-Confman-Node', detail: 'not for streams' }],
     });
   }
-  await relayTo(api, node, { ...relayed, route, instead: unreachable(node), waited: false });
+  await relayTo(api, node, { ...relayed, route, unreachableError: unreachable(node), waited: false });
   return null;
 }
 
 /** Lets the list of a namespace's readers show why a named one has stopped. */
-function noteRefusedReader({ readers }: ApiRuntime, { method, params, raw }: ApiRequest): void {
+function recordRefusedReader({ readers }: ApiRuntime, { method, params, raw }: ApiRequest): void {
   const [name = '', { namespace, key }] = [header(raw, 'x-confman-client'), params as Partial<Record<ParameterName, string>>];
   if (method === 'GET' && namespace !== undefined && key === undefined && READER_NAME.test(name)) readers.refuse(name, namespace);
 }
@@ -172,7 +187,7 @@ async function forward<A extends ApiRuntime>(
 ): Promise<void> {
   const { request, reply, call } = relayed;
   try {
-    await relayTo(api, node, { ...relayed, route, instead, waited: true });
+    await relayTo(api, node, { ...relayed, route, unreachableError: instead, waited: true });
   } catch (error) {
     const { appliedIndex, commitIndex } = api.services.engine.view(DEFAULT_GROUP);
     if (error !== instead || call.fallback?.action !== 'forward' || request.caller === null || appliedIndex < commitIndex) throw error;
@@ -192,7 +207,13 @@ async function fail<A extends ApiRuntime>(
   const { caller } = request;
   try {
     // A "not found" error is the result of a read too.
-    if (call !== null && failure instanceof ServiceError && failure.read !== null && isRepeated(api, route, request, reply, call)) return;
+    if (
+      call !== null &&
+      failure instanceof ServiceError &&
+      failure.read !== null &&
+      repeatIfAccessChanged(api, route, request, reply, call)
+    )
+      return;
     const error = call?.fallback === undefined ? failure : await outcomeOf(api.services, call, caller, failure);
     if (error instanceof ClientGone || reply.raw.destroyed || reply.raw.headersSent) {
       reply.hijack();
@@ -209,10 +230,10 @@ async function fail<A extends ApiRuntime>(
     } else if (error instanceof LeaderForward && call !== null) {
       await forward(api, route, error, { request, reply, call, body: bytesOf(request) });
     } else {
-      if (error instanceof ServiceError && error.code === 'reveal-required') noteRefusedReader(api, request);
+      if (error instanceof ServiceError && error.code === 'reveal-required') recordRefusedReader(api, request);
       sendProblem(api, request, reply, caller, error);
     }
-  } catch (second) {
-    sendProblem(api, request, reply, caller, second);
+  } catch (secondError) {
+    sendProblem(api, request, reply, caller, secondError);
   }
 }

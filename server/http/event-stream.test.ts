@@ -31,22 +31,22 @@ const asResponse = (slow: SlowResponse): ServerResponse => slow as unknown as Se
 /** Generates chunks, and counts how many were pulled. */
 function counted(count: number): {
   readonly chunks: AsyncIterable<string>;
-  readonly asked: () => number;
+  readonly pulled: () => number;
   readonly returned: () => boolean;
 } {
-  let asked = 0;
+  let pulled = 0;
   let returned = false;
   async function* generate(): AsyncGenerator<string> {
     try {
-      for (; asked < count;) {
-        asked += 1;
-        yield await Promise.resolve(`chunk ${asked}`);
+      for (; pulled < count;) {
+        pulled += 1;
+        yield await Promise.resolve(`chunk ${pulled}`);
       }
     } finally {
       returned = true;
     }
   }
-  return { chunks: generate(), asked: () => asked, returned: () => returned };
+  return { chunks: generate(), pulled: () => pulled, returned: () => returned };
 }
 
 describe('pumpStream', () => {
@@ -62,7 +62,7 @@ describe('pumpStream', () => {
     const source = counted(3);
     const pumped = pumpStream(asResponse(slow), source.chunks);
     await expect.poll(() => slow.listenerCount('drain')).toBe(1);
-    expect([source.asked(), slow.written]).toEqual([1, ['chunk 1']]);
+    expect([source.pulled(), slow.written]).toEqual([1, ['chunk 1']]);
     slow.takes = true;
     slow.emit('drain');
     expect(await pumped).toBe('ended');
@@ -75,7 +75,7 @@ describe('pumpStream', () => {
     slow.takes = false;
     const source = counted(1000);
     expect(await pumpStream(asResponse(slow), source.chunks, 1)).toBe('cut');
-    expect([slow.destroyed, slow.ended, source.asked(), source.returned()]).toEqual([true, false, 1, true]);
+    expect([slow.destroyed, slow.ended, source.pulled(), source.returned()]).toEqual([true, false, 1, true]);
   });
 
   test('does not take a client for stalled that takes one large event slowly', async () => {

@@ -43,7 +43,7 @@ export async function outcomeOf(services: Services, call: Call, caller: Caller |
   const { engine, lag, rules } = services;
   if (fallback.action !== 'forward' || !STATE_DEPENDENT.has(PROBLEMS[error.code].status) || lag.otherLeader(CLUSTER_GROUP) === null)
     return error;
-  const latest = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: CONFIRM_MS, signal: call.gone() });
+  const latest = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: CONFIRM_MS, signal: call.disconnectSignal() });
   try {
     if (latest.kind === 'ok') await lag.forwardIfBehind(call, latest.index);
     if (rules.epoch() !== caller?.rulesEpoch) lag.forward(call);

@@ -19,10 +19,10 @@ function invalid(parameter: string, detail: string): ServiceError {
 }
 
 /** Condition of a write on the resource: it does not exist yet, it has this entity tag, or none. */
-type Demand = { readonly kind: 'absent' } | { readonly kind: 'tag'; readonly tag: string } | { readonly kind: 'none' };
+type WriteCondition = { readonly kind: 'absent' } | { readonly kind: 'tag'; readonly tag: string } | { readonly kind: 'none' };
 
 /** @param example entity tag of such a resource, for the error message */
-function demandOf({ headers }: ApiRequest, example: string): Demand {
+function conditionOf({ headers }: ApiRequest, example: string): WriteCondition {
   const { 'if-match': ifMatch, 'if-none-match': ifNoneMatch } = headers;
   if (ifMatch !== undefined && ifNoneMatch !== undefined)
     throw invalid('If-None-Match', 'If-Match and If-None-Match cannot be used together');
@@ -40,21 +40,21 @@ function demandOf({ headers }: ApiRequest, example: string): Demand {
 
 /** Precondition of a write on an entry. */
 export async function entryPrecondition(services: Services, call: Call, request: ApiRequest): Promise<Precondition> {
-  const demand = demandOf(request, '"5:42"');
-  if (demand.kind === 'none') return {};
-  if (demand.kind === 'absent') return { ifAbsent: true };
-  const { tag } = demand;
+  const condition = conditionOf(request, '"5:42"');
+  if (condition.kind === 'none') return {};
+  if (condition.kind === 'absent') return { ifAbsent: true };
+  const { tag } = condition;
   return { ifMatch: await versionPosition(services, call, tag.endsWith(';text') ? tag.slice(0, -5) : tag, { parameter: 'If-Match' }) };
 }
 
 /** Revision that a policy or access rule must have for a change; 0 if it must not exist, null for no condition. */
 export function expectedRevision(request: ApiRequest): number | null {
-  const demand = demandOf(request, '"3"');
-  if (demand.kind === 'none') return null;
-  if (demand.kind === 'absent') return 0;
-  if (!/^[1-9]\d{0,14}$/.test(demand.tag))
+  const condition = conditionOf(request, '"3"');
+  if (condition.kind === 'none') return null;
+  if (condition.kind === 'absent') return 0;
+  if (!/^[1-9]\d{0,14}$/.test(condition.tag))
     throw invalid('If-Match', 'name the revision as its ETag gave it, in double quotes, for example "3"');
-  return Number(demand.tag);
+  return Number(condition.tag);
 }
 
 /** Whether `If-None-Match` of a read names this entity tag, so that the caller already has the representation. */

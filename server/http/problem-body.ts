@@ -44,8 +44,13 @@ export function toServiceError(error: unknown): ServiceError {
   return new ServiceError('internal-error', 'the request failed on our side; its id is in the log', {}, { cause: error });
 }
 
-function fromParameter(fault: ParameterFault): ServiceError {
-  const { parameter, message, tokenFault } = fault;
-  const place = tokenFault === null ? {} : { element: tokenFault.element + 1, offset: tokenFault.offset };
-  return new ServiceError(fault.code, `${parameter}: ${message}`, { errors: [{ parameter, detail: message, ...place }] }, { cause: fault });
+function fromParameter(error: ParameterFault): ServiceError {
+  const { parameter, message, tokenFault } = error;
+  const position = tokenFault === null ? {} : { element: tokenFault.element + 1, offset: tokenFault.offset };
+  return new ServiceError(
+    error.code,
+    `${parameter}: ${message}`,
+    { errors: [{ parameter, detail: message, ...position }] },
+    { cause: error },
+  );
 }

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import { MAX_WAIT_MS_DEFAULT } from '../../lib/contract/headers.ts';
 import { decodePrincipal, encodePrincipal } from '../auth/principal.ts';
-import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
+import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import type { Call } from '../services/call.ts';
 import { ServiceError } from '../services/errors.ts';
 import { NODE_METHOD_HEADER } from '../services/late-credentials.ts';
@@ -40,7 +40,7 @@ const FORWARDED_HEADERS = [
 ];
 
 /** Headers of the response that belong to the other connection. */
-const DROPPED_ANSWER_HEADERS = new Set(['connection', 'content-length', 'date', 'keep-alive', 'transfer-encoding', 'x-request-id']);
+const DROPPED_RESPONSE_HEADERS = new Set(['connection', 'content-length', 'date', 'keep-alive', 'transfer-encoding', 'x-request-id']);
 
 /** Extra time for the serving node beyond the wait that the caller allows. */
 const RELAY_SLACK_MS = 2_000;
@@ -53,7 +53,7 @@ export interface RelayInput {
   readonly call: Call;
   readonly body: Buffer | null;
   /** The error for the caller if the other node does not respond. */
-  readonly instead: ServiceError;
+  readonly unreachableError: ServiceError;
   /** Whether this node has waited already. The other one then gets a minimum of time, even if the caller's is over. */
   readonly waited: boolean;
   readonly route?: Pick<AnyRoute, 'isLongPoll'>;
@@ -63,33 +63,37 @@ export interface RelayInput {
 export async function relayTo(api: ApiRuntime, node: string, input: RelayInput): Promise<void> {
   const { request, reply, call, route } = input;
   const pollMs = route?.isLongPoll === true ? longPollMs(request.raw) : 0;
-  const answer = await (pollMs === 0 ? exchange(api, node, input) : api.pathWaits.counted(async () => poll(api, node, input, pollMs)));
-  const answered: string[] = ['x-request-id', call.requestId];
-  for (const [name, value] of Object.entries(answer.headers)) {
-    if (!DROPPED_ANSWER_HEADERS.has(name)) answered.push(name, value);
+  const response = await (pollMs === 0 ? exchange(api, node, input) : api.pathWaits.counted(async () => poll(api, node, input, pollMs)));
+  const responseHeaders: string[] = ['x-request-id', call.requestId];
+  for (const [name, value] of Object.entries(response.headers)) {
+    if (!DROPPED_RESPONSE_HEADERS.has(name)) responseHeaders.push(name, value);
   }
-  if (answer.status !== 304 && answer.status !== 204) answered.push('content-length', String(answer.body.byteLength));
+  if (response.status !== 304 && response.status !== 204) responseHeaders.push('content-length', String(response.body.byteLength));
   reply.hijack();
-  reply.raw.writeHead(answer.status, answered);
-  reply.raw.end(Buffer.from(answer.body));
+  reply.raw.writeHead(response.status, responseHeaders);
+  reply.raw.end(Buffer.from(response.body));
 }
 
 /** A long poll waits on this node, and repeats its request. Waiting on the other would use up the peer requests that writes need. */
-async function poll(api: ApiRuntime, node: string, input: RelayInput, pollMs: number): Promise<RelayAnswer> {
+async function poll(api: ApiRuntime, node: string, input: RelayInput, pollMs: number): Promise<RelayResponse> {
   const { waits } = api.services;
   const deadlineMs = waits.monotonicMs() + pollMs - (performance.now() - input.request.startedMs);
   for (;;) {
-    const answer = await exchange(api, node, input);
-    const restMs = waits.restMs(deadlineMs);
-    if (answer.status >= 400) return answer;
-    if (answer.status !== 304 || restMs === 0) return { ...answer, headers: { ...answer.headers, ...waitApplied(pollMs) } };
-    await waits.pause(Math.ceil(Math.min(restMs, POLL_INTERVAL_MS)), Infinity, input.call.gone());
+    const response = await exchange(api, node, input);
+    const restMs = waits.remainingMs(deadlineMs);
+    if (response.status >= 400) return response;
+    if (response.status !== 304 || restMs === 0) return { ...response, headers: { ...response.headers, ...waitApplied(pollMs) } };
+    await waits.pause(Math.ceil(Math.min(restMs, POLL_INTERVAL_MS)), Infinity, input.call.disconnectSignal());
   }
 }
 
-async function exchange(api: ApiRuntime, node: string, { request, call, body, instead, waited }: RelayInput): Promise<RelayAnswer> {
-  const askedMs = call.consistency.maxWaitMs ?? (isWrite(request) ? api.settings.writeDeadlineMs : MAX_WAIT_MS_DEFAULT);
-  const waitMs = waited ? Math.max(askedMs, FORWARD_WAIT_MS_MIN) : askedMs;
+async function exchange(
+  api: ApiRuntime,
+  node: string,
+  { request, call, body, unreachableError, waited }: RelayInput,
+): Promise<RelayResponse> {
+  const requestedMs = call.consistency.maxWaitMs ?? (isWrite(request) ? api.settings.writeDeadlineMs : MAX_WAIT_MS_DEFAULT);
+  const waitMs = waited ? Math.max(requestedMs, FORWARD_WAIT_MS_MIN) : requestedMs;
   const headers: Record<string, string> = { 'x-request-id': call.requestId, 'x-confman-max-wait': `${Math.round(waitMs)}ms` };
   headers[PUBLIC_URL_HEADER] = publicUrlOf(api.settings, request);
   for (const name of FORWARDED_HEADERS) {
@@ -109,11 +113,11 @@ async function exchange(api: ApiRuntime, node: string, { request, call, body, in
     body,
     principal: encodePrincipal(withAuthenticatedIndex(api.services.engine, principal)),
   };
-  const outcome = await api.services.engine.relay(node, relayed, { timeoutMs: waitMs + RELAY_SLACK_MS, signal: call.gone() });
+  const outcome = await api.services.engine.relay(node, relayed, { timeoutMs: waitMs + RELAY_SLACK_MS, signal: call.disconnectSignal() });
   if (outcome.kind !== 'answered')
-    throw outcome.kind === 'timeout' && isWrite(request) ? outcomeUnknown(node, headers['idempotency-key'] ?? '') : instead;
+    throw outcome.kind === 'timeout' && isWrite(request) ? outcomeUnknown(node, headers['idempotency-key'] ?? '') : unreachableError;
   // Only this node knows whether it still trusts the issuer of a workload token.
-  if (!isWrite(request) && call.principal.vouched !== undefined && narrowedCaller(api.services, call) !== null) throw instead;
+  if (!isWrite(request) && call.principal.vouched !== undefined && narrowedCaller(api.services, call) !== null) throw unreachableError;
   return outcome.answer;
 }
 
@@ -137,11 +141,11 @@ function outcomeUnknown(node: string, idempotencyKey: string): ServiceError {
 function withoutRelayParameters(url: string): string {
   const start = url.indexOf('?');
   if (start === -1) return url;
-  const kept = url
+  const remaining = url
     .slice(start + 1)
     .split('&')
     .filter((pair) => !/^(?:node|onTimeout|maxWait)(?:=|$)/.test(pair));
-  return kept.length === 0 ? url.slice(0, start) : `${url.slice(0, start)}?${kept.join('&')}`;
+  return remaining.length === 0 ? url.slice(0, start) : `${url.slice(0, start)}?${remaining.join('&')}`;
 }
 
 /** The problem `node-unreachable`. */
@@ -156,7 +160,7 @@ export function unreachable(node: string): ServiceError {
  * Creates the handler for relayed requests, for `Engine.serveRelays`. The other node has authenticated the caller, so its principal is
  * trusted.
  */
-export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: RelayRequest) => Promise<RelayAnswer> {
+export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: RelayRequest) => Promise<RelayResponse> {
   return async ({ method, url, headers, body, principal }) => {
     const respond = api.nodeMethods.get(headers[NODE_METHOD_HEADER] ?? method);
     if (respond !== undefined) return respond(body);
@@ -167,17 +171,17 @@ export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: R
     const nonce = randomUUID();
     api.relayed.set(nonce, decodePrincipal(principal));
     try {
-      const answer = await app.inject({
+      const response = await app.inject({
         method: method as 'GET',
         url,
         headers: { ...headers, [RELAY_HEADER]: nonce },
         ...(body === null ? {} : { payload: Buffer.from(body) }),
       });
       const flat: Record<string, string> = {};
-      for (const [name, value] of Object.entries(answer.headers)) {
+      for (const [name, value] of Object.entries(response.headers)) {
         if (value !== undefined) flat[name] = Array.isArray(value) ? value.join(', ') : String(value);
       }
-      return { status: answer.statusCode, headers: flat, body: new Uint8Array(answer.rawPayload) };
+      return { status: response.statusCode, headers: flat, body: new Uint8Array(response.rawPayload) };
     } finally {
       api.relayed.delete(nonce);
     }

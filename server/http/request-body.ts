@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import type * as z from 'zod';
 import type { ProblemDetailError } from '../../lib/contract/schemas/problem.ts';
 import { ServiceError } from '../services/errors.ts';
-import { faultAt } from '../../lib/values/fault.ts';
+import { violationAt } from '../../lib/values/fault.ts';
 import { readJson } from '../../lib/values/json.ts';
 
 const ERRORS_MAX = 20;
@@ -20,8 +20,8 @@ export function parseJson(bytes: Buffer): unknown {
     return JSON.parse(text) as unknown;
   } catch (cause) {
     const found = readJson(text);
-    const fault = faultAt(text, found?.offset ?? 0, found?.detail ?? 'it is not JSON');
-    throw new ServiceError('malformed-json', `line ${fault.line}, column ${fault.column}: ${fault.detail}`, { errors: [fault] }, { cause });
+    const error = violationAt(text, found?.offset ?? 0, found?.detail ?? 'it is not JSON');
+    throw new ServiceError('malformed-json', `line ${error.line}, column ${error.column}: ${error.detail}`, { errors: [error] }, { cause });
   }
 }
 

@@ -5,7 +5,7 @@ import type * as z from 'zod';
 import { IDEMPOTENCY_KEY_CHARS_MAX, REQUEST_ID_CHARS_MAX } from '../../lib/contract/schemas/common.ts';
 import { RuleName } from '../../lib/contract/schemas/people.ts';
 import { isGroupId } from '../../lib/contract/token.ts';
-import { keyFault, namespaceFault } from '../../lib/contract/names.ts';
+import { keyError, namespaceError } from '../../lib/contract/names.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { Principal } from '../auth/principal.ts';
 import { type ClockValue, parseClock } from '../clock/hlc.ts';
@@ -118,10 +118,10 @@ function checkedQuery(route: QueryDeclaration, query: RawQuery): unknown {
   throw new ServiceError('invalid-parameter', `${errors[0]?.parameter}: ${errors[0]?.detail}`, { errors });
 }
 
-const PARAMETER_FAULT: Readonly<Record<ParameterName, (value: string) => string | null>> = {
-  namespace: namespaceFault,
-  key: keyFault,
-  prefix: namespaceFault,
+const PARAMETER_VALIDATORS: Readonly<Record<ParameterName, (value: string) => string | null>> = {
+  namespace: namespaceError,
+  key: keyError,
+  prefix: namespaceError,
   group: (value) => (isGroupId(value) ? null : 'a group is a lower-case letter, then at most 31 of a-z, 0-9 and "-"'),
   name: (value) => RuleName.safeParse(value).error?.issues[0]?.message ?? null,
   number: (value) => (/^[1-9]\d{0,14}$/.test(value) ? null : 'the number of a change request is a whole number from 1'),
@@ -131,8 +131,8 @@ const PARAMETER_FAULT: Readonly<Record<ParameterName, (value: string) => string 
 /** @throws ServiceError `invalid-name` with the rule that a parameter breaks */
 export function checkParams(names: readonly ParameterName[], params: Readonly<Record<string, string | undefined>>): void {
   for (const name of names) {
-    const fault = PARAMETER_FAULT[name](params[name] ?? '');
-    if (fault !== null) throw new ServiceError('invalid-name', fault, { errors: [{ parameter: name, detail: fault }] });
+    const error = PARAMETER_VALIDATORS[name](params[name] ?? '');
+    if (error !== null) throw new ServiceError('invalid-name', error, { errors: [{ parameter: name, detail: error }] });
   }
 }
 
@@ -140,15 +140,15 @@ export function checkParams(names: readonly ParameterName[], params: Readonly<Re
 const CLOSED = new DOMException('the response is closed', 'AbortError');
 
 /** Returns a function for a signal that aborts if the client leaves before it has its response. The signal is made on first use. */
-export function goneSignal(reply: Pick<ApiReply, 'raw'>): () => AbortSignal {
+export function disconnectSignal(reply: Pick<ApiReply, 'raw'>): () => AbortSignal {
   let controller: AbortController | null = null;
   return () => {
     if (controller === null) {
-      const made = new AbortController();
-      controller = made;
+      const created = new AbortController();
+      controller = created;
       const { raw } = reply;
-      if (raw.destroyed) made.abort();
-      else raw.once('close', () => made.abort(CLOSED));
+      if (raw.destroyed) created.abort();
+      else raw.once('close', () => created.abort(CLOSED));
     }
     return controller.signal;
   };
@@ -171,11 +171,11 @@ export function toWriteCall(
     throw new ParameterFault('X-Confman-Forward', 'it must be never or always');
   const resource = resourceOf(route, params);
   const bodyHash = hash('sha256', bodyBytes ?? '', 'hex');
-  const { principal, requestId, consistency, gone, relayed, fallback } = call;
+  const { principal, requestId, consistency, disconnectSignal: gone, relayed, fallback } = call;
   const { confirm } = request.query as RawQuery;
   const confirmed = typeof confirm === 'string' ? confirm : null;
   const write = { idempotencyKey, resource, bodyHash, forward: forward ?? 'always', clock: clockOf(request), confirmed } as const;
-  return { principal, requestId, consistency, gone, relayed, fallback, write };
+  return { principal, requestId, consistency, disconnectSignal: gone, relayed, fallback, write };
 }
 
 /** Method and path of a request with its parameters in one spelling. */

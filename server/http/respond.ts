@@ -6,12 +6,12 @@ import { HEADERS } from '../../lib/contract/headers.ts';
 import type { Call } from '../services/call.ts';
 import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
-import type { Answer } from './response.ts';
+import type { RouteResponse } from './response.ts';
 import { encodeLines, pumpStream, sendEvents } from './event-stream.ts';
 import { PROBLEM_TYPE, problemOf, toServiceError } from './problem-body.ts';
 import { type Caller, header } from './request-context.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { type AnswerFacts, type HeaderList, commonHeaders } from './version-headers.ts';
+import { type ResponseFacts, type HeaderList, commonHeaders } from './version-headers.ts';
 
 const REPLAYED = HEADERS.idempotentReplayed.toLowerCase();
 const VARY = 'Accept, Authorization, X-Api-Key, Cookie, X-Confman-Min-Version, X-Confman-Consistency';
@@ -46,43 +46,43 @@ function write(api: ApiRuntime, request: ApiRequest, reply: ApiReply, status: nu
   // The responses to a batch of requests are written together, after all its handlers have run. ASCII needs no conversion.
   if (isCopiedWhole(raw, text)) void pumpStream(raw, [text]);
   else process.nextTick(() => raw.end(text, bytes === text.length ? 'latin1' : 'utf8'));
-  api.metrics.durations(request.method, request.routeOptions.url ?? 'none', status).answered(request.startedMs);
+  api.metrics.durations(request.method, request.routeOptions.url ?? 'none', status).record(request.startedMs);
 }
 
 /** Sends a response of another protocol, with the headers that all responses carry. */
-export function answerText(
+export function sendText(
   api: ApiRuntime,
   request: ApiRequest,
   reply: ApiReply,
-  answer: { readonly status: number; readonly headers: readonly string[]; readonly text: string } & Pick<Answer, 'read' | 'wrote'>,
+  result: { readonly status: number; readonly headers: readonly string[]; readonly text: string } & Pick<RouteResponse, 'read' | 'wrote'>,
 ): void {
   const { caller } = request;
   const headers: HeaderList = [];
-  if (caller !== null && (answer.read !== null || answer.wrote !== null)) api.headers.write(headers, factsOf(api, caller, answer));
-  write(api, request, reply, answer.status, [...headers, ...answer.headers], answer);
+  if (caller !== null && (result.read !== null || result.wrote !== null)) api.headers.write(headers, factsOf(api, caller, result));
+  write(api, request, reply, result.status, [...headers, ...result.headers], result);
 }
 
 function commonHeadersOf(request: ApiRequest): HeaderList {
   return commonHeaders(request.id, header(request.raw, 'traceparent'));
 }
 
-function pushAll(headers: HeaderList, more: Readonly<Record<string, string>> | null): void {
-  if (more === null) return;
-  for (const name of Object.keys(more)) headers.push(name, more[name] ?? '');
+function pushAll(headers: HeaderList, extraHeaders: Readonly<Record<string, string>> | null): void {
+  if (extraHeaders === null) return;
+  for (const name of Object.keys(extraHeaders)) headers.push(name, extraHeaders[name] ?? '');
 }
 
 /** Sends the response to a call. A stream stays open until its source ends. */
-export function sendAnswer(
+export function sendResponse(
   api: ApiRuntime,
   request: ApiRequest,
   reply: ApiReply,
   call: Call | null,
   caller: Caller | null,
-  answer: Answer,
+  result: RouteResponse,
 ): void {
-  const { body, wrote, seen } = answer;
+  const { body, wrote, seen } = result;
   const headers: HeaderList = [];
-  if (caller !== null) api.headers.write(headers, factsOf(api, caller, answer));
+  if (caller !== null) api.headers.write(headers, factsOf(api, caller, result));
   else if (seen !== undefined) api.headers.write(headers, { group: CLUSTER_GROUP, position: seen, mode: null, waitedMs: null });
   if (wrote !== null) {
     if (wrote.clock !== null) headers.push('x-confman-clock', wrote.clock);
@@ -92,17 +92,17 @@ export function sendAnswer(
   if (body.kind === 'events') {
     // A stream ends if the node stops or the caller loses access. Its connection is then closed, so that it does not keep the node up.
     headers.push('cache-control', 'private, no-store, no-transform', 'x-accel-buffering', 'no', 'connection', 'close');
-  } else if (answer.headers?.['cache-control'] === undefined) {
-    headers.push('cache-control', isConstrained(call, answer) ? NO_STORE : 'private, no-cache', 'vary', VARY);
+  } else if (result.headers?.['cache-control'] === undefined) {
+    headers.push('cache-control', isConstrained(call, result) ? NO_STORE : 'private, no-cache', 'vary', VARY);
   }
-  pushAll(headers, answer.headers);
-  for (const cookie of answer.cookies ?? []) headers.push('set-cookie', cookie);
+  pushAll(headers, result.headers);
+  for (const cookie of result.cookies ?? []) headers.push('set-cookie', cookie);
   switch (body.kind) {
     case 'none':
-      return write(api, request, reply, answer.status, headers, { text: '' });
+      return write(api, request, reply, result.status, headers, { text: '' });
     case 'text':
       headers.push('content-type', body.contentType);
-      return write(api, request, reply, answer.status, headers, body);
+      return write(api, request, reply, result.status, headers, body);
     case 'events':
       headers.push('content-type', 'text/event-stream; charset=utf-8');
       stream(api, request, reply, headers, (response) => sendEvents(response, body.events, api.stopping));
@@ -129,7 +129,7 @@ function stream(
   reply.hijack();
   reply.raw.writeHead(200, [...commonHeadersOf(request), ...headers]);
   reply.raw.flushHeaders();
-  api.metrics.durations(request.method, route, 200).answered(request.startedMs);
+  api.metrics.durations(request.method, route, 200).record(request.startedMs);
   api.metrics.streamOpened(route);
   void endStream(api, request.id, route, reply.raw, send(reply.raw));
 }
@@ -154,13 +154,13 @@ async function endStream(
 }
 
 /** Whether the response is valid for this request only, so that it must not be stored. */
-function isConstrained(call: Call | null, { read }: Pick<Answer, 'read'>): boolean {
+function isConstrained(call: Call | null, { read }: Pick<RouteResponse, 'read'>): boolean {
   if (call === null || (read !== null && (read.mode !== 'eventual' || read.restricted === true))) return true;
   const { token, mode } = call.consistency;
   return token.length > 0 || mode === 'linearizable';
 }
 
-function factsOf(api: ApiRuntime, caller: Caller, { read, wrote }: Pick<Answer, 'read' | 'wrote'>): AnswerFacts {
+function factsOf(api: ApiRuntime, caller: Caller, { read, wrote }: Pick<RouteResponse, 'read' | 'wrote'>): ResponseFacts {
   if (wrote !== null) return { group: wrote.group, position: wrote.position, also: wrote.also, mode: null, waitedMs: null };
   if (read !== null) {
     const { group, applied: position, mode, waitedMs, also, replica } = read;
@@ -182,7 +182,7 @@ export function sendProblem(
   reply: ApiReply,
   caller: Caller | null,
   failure: unknown,
-  more: Readonly<Record<string, string>> | null = null,
+  extraHeaders: Readonly<Record<string, string>> | null = null,
 ): void {
   const { sendFailure } = request.routeOptions.config;
   if (sendFailure !== undefined) {
@@ -215,7 +215,7 @@ export function sendProblem(
     );
   }
   if (problem.status === 401) headers.push('www-authenticate', 'Bearer realm="confman"');
-  pushAll(headers, more);
+  pushAll(headers, extraHeaders);
   write(api, request, reply, problem.status, headers, { text: JSON.stringify(problem) });
 }
 

@@ -5,7 +5,7 @@ import type { ReadResult, WriteResult } from '../services/call.ts';
 import type { EventStream } from '../services/streams/stream-event.ts';
 
 /** Position of a write in the log, with its clock value. */
-export interface WroteFacts {
+export interface WriteFacts {
   readonly group: string;
   readonly position: { readonly term: number; readonly index: number };
   readonly also?: ReadFacts['also'];
@@ -22,14 +22,14 @@ export type Body =
   | { readonly kind: 'bytes'; readonly chunks: AsyncIterable<Uint8Array>; readonly sizeBytes: number; readonly contentType: string }
   | { readonly kind: 'none' };
 
-export interface Answer {
+export interface RouteResponse {
   readonly status: number;
   readonly body: Body;
   readonly headers: Readonly<Record<string, string>> | null;
   /** Values of `Set-Cookie`. */
   readonly cookies?: readonly string[] | undefined;
   readonly read: ReadFacts | null;
-  readonly wrote: WroteFacts | null;
+  readonly wrote: WriteFacts | null;
   /** Applied position that an open route used after it had authenticated the caller. */
   readonly seen?: LogPosition | undefined;
 }
@@ -46,17 +46,21 @@ export function cachedJsonBody({ rendered }: ReadResult<unknown>, render: () => 
 }
 
 /** Response to a read: its data as JSON. */
-export function readAnswer(read: ReadResult<unknown>, headers: Readonly<Record<string, string>> | null = null): Answer {
+export function readResponse(read: ReadResult<unknown>, headers: Readonly<Record<string, string>> | null = null): RouteResponse {
   return { status: 200, body: jsonBody(read.data), headers, read, wrote: null };
 }
 
 /** Response to a write: its data as JSON, `version` included. */
-export function wroteAnswer(result: WriteResult<unknown>, status = 200, headers: Readonly<Record<string, string>> | null = null): Answer {
+export function writeResponse(
+  result: WriteResult<unknown>,
+  status = 200,
+  headers: Readonly<Record<string, string>> | null = null,
+): RouteResponse {
   const { group, position, also, replayed, clock, clockIgnored } = result;
   return { status, body: jsonBody(result.data), headers, read: null, wrote: { group, position, also, replayed, clock, clockIgnored } };
 }
 
 /** Response that depends on no group's state. */
-export function plainAnswer(value: unknown, status = 200, headers: Readonly<Record<string, string>> | null = null): Answer {
+export function plainResponse(value: unknown, status = 200, headers: Readonly<Record<string, string>> | null = null): RouteResponse {
   return { status, body: jsonBody(value), headers, read: null, wrote: null };
 }

@@ -3,7 +3,7 @@ import type * as z from 'zod';
 import type { Right } from '../auth/principal.ts';
 import type { Call, WriteCall } from '../services/call.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
-import type { Answer } from './response.ts';
+import type { RouteResponse } from './response.ts';
 import type { ApiRuntime, ApiSettings } from './runtime.ts';
 
 export type ParameterName = 'namespace' | 'key' | 'group' | 'id' | 'prefix' | 'name' | 'number';
@@ -23,7 +23,7 @@ export interface RouteContext<Q, B, A extends ApiRuntime = ApiRuntime> {
   readonly reply: ApiReply;
 }
 
-export interface AnswerDeclaration {
+export interface ResponseDeclaration {
   readonly description: string;
   readonly schema?: z.ZodType | undefined;
   /** Media types of the response besides JSON. */
@@ -61,8 +61,8 @@ export interface Route<Q = unknown, B = unknown, A extends ApiRuntime = ApiRunti
   readonly bodyBytesMax?: ((settings: ApiSettings) => number) | undefined;
   /** Request headers of this route with their meaning, besides those of all routes of its kind. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  readonly answers: Readonly<Record<number, AnswerDeclaration>>;
-  readonly handle: (context: RouteContext<Q, B, A>) => Answer | Promise<Answer>;
+  readonly responses: Readonly<Record<number, ResponseDeclaration>>;
+  readonly handle: (context: RouteContext<Q, B, A>) => RouteResponse | Promise<RouteResponse>;
 }
 
 /** A route of the table, whatever its query and body. Its handler needs the runtime `A`. */

@@ -8,10 +8,10 @@ import type { ApiMetrics } from '../libraries/metrics/api-metrics.ts';
 import type { ServiceSettings } from '../services/settings.ts';
 import type { Services } from '../services/context.ts';
 import type { PathWaits } from '../services/streams/path-waits.ts';
-import type { Readers } from '../services/streams/readers.ts';
+import type { Subscribers } from '../services/streams/readers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
 import type { VersionHeaders } from './version-headers.ts';
-import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
+import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 
 export interface ApiSettings extends ServiceSettings {
   /** Base URL at which clients reach this node. */
@@ -41,7 +41,7 @@ export interface ApiRuntime {
   readonly joinLimit: SignInLimit;
   readonly statuses: StatusFeed;
   /** Readers that follow namespaces on this node. */
-  readonly readers: Readers;
+  readonly readers: Subscribers;
   /** Blocking queries and long polls that wait for changes. */
   readonly pathWaits: PathWaits;
   readonly metrics: ApiMetrics;
@@ -50,7 +50,7 @@ export interface ApiRuntime {
   /** Principals of relayed requests by the nonce of the injected request. Each is removed when its request arrives. */
   readonly relayed: Map<string, Principal>;
   /** Handlers of relayed requests that features send between nodes, by a method that HTTP does not have. */
-  readonly nodeMethods: ReadonlyMap<string, (body: RelayRequest['body']) => RelayAnswer>;
+  readonly nodeMethods: ReadonlyMap<string, (body: RelayRequest['body']) => RelayResponse>;
   /** Aborts when the node stops, and ends every stream. */
   readonly stopping: AbortSignal;
   /**

@@ -28,7 +28,7 @@ export function commonHeaders(requestId: string, traceparent: string | undefined
   return headers;
 }
 
-export interface AnswerFacts {
+export interface ResponseFacts {
   readonly group: string;
   readonly position: LogPosition;
   /** States of the other groups that the response reflects. */
@@ -60,7 +60,7 @@ export class VersionHeaders {
   }
 
   /** Adds the headers of an authenticated response to `target`. */
-  write(target: HeaderList, facts: AnswerFacts): void {
+  write(target: HeaderList, facts: ResponseFacts): void {
     const { group, also = [] } = facts;
     const history = historyOf(this.#engine, group);
     let version = formatVersion(group, facts.position);

@@ -41,14 +41,14 @@ test('checks for moves soon after a write to `default`, and once a second withou
 
 test('writes that never pause neither delay the next round nor wake the thread each time', async () => {
   const { rounds, write, listeners } = running();
-  let heard = 0;
+  let notified = 0;
   for (let ms = 0; ms < 1_000; ms += 2) {
-    heard += listeners.size;
+    notified += listeners.size;
     write();
     await vi.advanceTimersByTimeAsync(2);
   }
   expect(rounds()).toBe(20);
-  expect(heard).toBeLessThanOrEqual(21);
+  expect(notified).toBeLessThanOrEqual(21);
 });
 
 test('after it has stopped, it neither listens nor makes a round', async () => {

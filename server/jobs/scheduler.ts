@@ -11,7 +11,7 @@ export interface Job {
 /** Shortest interval between two rounds: the state of `default` changes with every write to it. */
 const PAUSE_MS = 50;
 /** Interval between two rounds while work is left. */
-const AGAIN_MS = 250;
+const BUSY_MS = 250;
 /** Interval between two rounds when nothing is left to do. A new leader finds unfinished work this way, even if nothing changes. */
 const IDLE_MS = 1_000;
 
@@ -22,7 +22,7 @@ export class JobScheduler {
   #timer: NodeJS.Timeout | null = null;
   #unsubscribe: (() => void) | null = null;
   #isRunning = false;
-  #isWanted = false;
+  #hasChanged = false;
   #isStopped = false;
   /** Failure of the last round; empty if it had none. A failure that repeats, as on a full disk, is reported once. */
   #failure = '';
@@ -34,7 +34,7 @@ export class JobScheduler {
   }
 
   start(): void {
-    this.#in(PAUSE_MS);
+    this.#schedule(PAUSE_MS);
   }
 
   stop(): void {
@@ -48,12 +48,12 @@ export class JobScheduler {
     this.#unsubscribe ??= this.#engine.onApplied('default', () => {
       this.#unsubscribe?.();
       this.#unsubscribe = null;
-      this.#isWanted = true;
-      if (!this.#isRunning) this.#in(PAUSE_MS);
+      this.#hasChanged = true;
+      if (!this.#isRunning) this.#schedule(PAUSE_MS);
     });
   }
 
-  #in(ms: number): void {
+  #schedule(ms: number): void {
     if (this.#isStopped) return;
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = setTimeout(() => void this.#run(), ms);
@@ -63,17 +63,17 @@ export class JobScheduler {
   async #run(): Promise<void> {
     if (this.#isRunning || this.#isStopped) return;
     this.#isRunning = true;
-    this.#isWanted = false;
+    this.#hasChanged = false;
     if (this.#job.leads()) this.#listen();
-    let isLeft = true;
+    let hasMoreWork = true;
     try {
-      isLeft = await this.#job.step();
+      hasMoreWork = await this.#job.step();
       this.#failure = '';
     } catch (error) {
       if (!this.#isStopped && this.#failure !== String(error)) this.#onFailure(error);
       this.#failure = String(error);
     }
     this.#isRunning = false;
-    this.#in(this.#isWanted ? PAUSE_MS : isLeft ? AGAIN_MS : IDLE_MS);
+    this.#schedule(this.#hasChanged ? PAUSE_MS : hasMoreWork ? BUSY_MS : IDLE_MS);
   }
 }

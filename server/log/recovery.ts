@@ -51,15 +51,15 @@ interface Position {
 export function recover(device: LogDevice, groups: GroupTable): Recovered {
   const { segments, logId, temporary } = openSegments(device);
   try {
-    const walk = new Walk(segments, groups);
-    walk.run();
-    const cutBytes = walk.repair();
+    const scan = new RecoveryScan(segments, groups);
+    scan.run();
+    const cutBytes = scan.repair();
     if (temporary.length > 0) {
       for (const name of temporary) device.remove(name);
       device.syncDirectory();
     }
-    const { live, spare } = splitSpare(device, segments, walk.lastSegment);
-    return { live, spare, logId, lastSequence: walk.lastSequence, closedCleanly: walk.closedCleanly, cutBytes };
+    const { live, spare } = splitSpare(device, segments, scan.lastSegment);
+    return { live, spare, logId, lastSequence: scan.lastSequence, closedCleanly: scan.closedCleanly, cutBytes };
   } catch (error) {
     for (const segment of segments) segment.file.close();
     throw error;
@@ -115,7 +115,7 @@ function splitSpare(device: LogDevice, segments: Segment[], lastSegment: number)
 /** Most bytes that one read can return. */
 const SEGMENT_BYTES_MAX = 2 ** 31 - 1;
 
-class Walk {
+class RecoveryScan {
   readonly #segments: readonly Segment[];
   readonly #groups: GroupTable;
   readonly #replay: Replay;
@@ -154,8 +154,8 @@ class Walk {
         break;
       }
     }
-    const wrong = this.#replay.finish();
-    if (wrong !== null) throw this.#corrupt(this.#tail, wrong);
+    const violation = this.#replay.finish();
+    if (violation !== null) throw this.#corrupt(this.#tail, violation);
     this.#checkFront();
   }
 
@@ -178,8 +178,8 @@ class Walk {
       if (length === 0) break;
       const { sequence, lag } = header;
       if (this.#expected !== null && sequence !== this.#expected) return false;
-      const wrong = this.#replay.apply(segment, offset, header, recordBody(bytes, offset, header.bodyBytes));
-      if (wrong !== null) throw this.#corrupt({ segment: i, offset }, wrong);
+      const violation = this.#replay.apply(segment, offset, header, recordBody(bytes, offset, header.bodyBytes));
+      if (violation !== null) throw this.#corrupt({ segment: i, offset }, violation);
       if (sequence - lag > this.#provenThrough || this.#expected === null) {
         this.#provenThrough = sequence - lag;
         this.#unproven = { segment: i, offset };
@@ -205,7 +205,7 @@ class Walk {
       while (offset < bytes.length) {
         const length = this.#validAt(bytes, offset, segment.salt, expected);
         if (length > 0) {
-          this.#judge(expected, { segment: i, offset });
+          this.#checkLaterRecord(expected, { segment: i, offset });
           first ??= { segment: i, offset };
         }
         offset += length > 0 ? length : 8;
@@ -223,7 +223,7 @@ class Walk {
   }
 
   /** Decides whether a valid record after a bad one proves damage. */
-  #judge(expected: number, found: Position): void {
+  #checkLaterRecord(expected: number, found: Position): void {
     const { sequence, lag } = this.#header;
     if (sequence < expected) throw this.#corrupt(found, `record ${sequence} comes a second time`);
     if (sequence - lag >= expected) {
@@ -273,11 +273,11 @@ class Walk {
    * @returns the number of bytes that were truncated
    */
   repair(): number {
-    let cut = 0;
+    let truncatedBytes = 0;
     if (this.#torn) {
       // The last segment is truncated first, so that a crash in between leaves a tail that is still torn.
       for (let i = this.#segments.length - 1; i >= this.#tail.segment; i -= 1) {
-        cut += zeroFrom(this.#segment(i), i === this.#tail.segment ? this.#tail.offset : SEGMENT_HEADER_BYTES);
+        truncatedBytes += zeroFrom(this.#segment(i), i === this.#tail.segment ? this.#tail.offset : SEGMENT_HEADER_BYTES);
       }
     }
     for (let i = this.#unproven.segment; i <= this.#tail.segment && i < this.#segments.length; i += 1) {
@@ -287,7 +287,7 @@ class Walk {
       file.write(bytes, 0, bytes.length, start);
       file.syncNow();
     }
-    return cut;
+    return truncatedBytes;
   }
 
   #segment(i: number): Segment {

@@ -32,11 +32,11 @@ export class Relocation {
     const { live, current, isOldestScrubbed } = this.#segments;
     const oldest = must(live[0], 'a log without a segment');
     if (this.#from !== null || oldest === current) return;
-    let written = 0;
-    for (const segment of live) written += segment.end;
-    let alive = 0;
-    for (const group of this.#groups.numbered()) alive += group.index.recordBytes;
-    if (!isOldestScrubbed && (live.length < SEGMENTS_MIN || alive * 2 > written)) return;
+    let writtenBytes = 0;
+    for (const segment of live) writtenBytes += segment.end;
+    let liveBytes = 0;
+    for (const group of this.#groups.numbered()) liveBytes += group.index.recordBytes;
+    if (!isOldestScrubbed && (live.length < SEGMENTS_MIN || liveBytes * 2 > writtenBytes)) return;
     this.#from = oldest;
     this.#next.clear();
   }

@@ -25,21 +25,21 @@ export class Replay {
     if (!restated) segment.hasBody = true;
     if (header.kind === KIND.syncMark) return null;
     try {
-      if (header.kind === KIND.group) return this.#group(segment, header, body);
+      if (header.kind === KIND.group) return this.#applyGroupRecord(segment, header, body);
       const group = this.#groups.byNumber(header.group);
       if (group === undefined) return `belongs to group number ${header.group}, which no record names`;
-      return this.#inGroup(group, segment, offset, header, body);
+      return this.#applyToGroup(group, segment, offset, header, body);
     } catch (error) {
       if (error instanceof SyntaxError || error instanceof TypeError) return `has an unreadable body: ${error.message}`;
       throw error;
     }
   }
 
-  #inGroup(group: GroupState, segment: Segment, offset: number, header: RecordHeader, body: Uint8Array): string | null {
+  #applyToGroup(group: GroupState, segment: Segment, offset: number, header: RecordHeader, body: Uint8Array): string | null {
     const { term, index } = header;
     switch (header.kind) {
       case KIND.entry:
-        return this.#entry(group, segment, offset, header);
+        return this.#applyEntry(group, segment, offset, header);
       case KIND.entryCopy:
         // The entry has been compacted since it was copied.
         if (index <= group.base().index) return null;
@@ -66,7 +66,7 @@ export class Replay {
     }
   }
 
-  #entry(group: GroupState, segment: Segment, offset: number, header: RecordHeader): string | null {
+  #applyEntry(group: GroupState, segment: Segment, offset: number, header: RecordHeader): string | null {
     const { index } = header;
     if (index <= group.base().index) return `is entry ${index} of ${group.group}, at or below its base ${group.base().index}`;
     if (index > group.lastIndex() + 1) return `is entry ${index} of ${group.group}, which ends at ${group.lastIndex()}`;
@@ -76,7 +76,7 @@ export class Replay {
     return null;
   }
 
-  #group(segment: Segment, header: RecordHeader, body: Uint8Array): string | null {
+  #applyGroupRecord(segment: Segment, header: RecordHeader, body: Uint8Array): string | null {
     const stated = decodeGroup(body);
     const base = { term: header.term, index: header.index, confState: stated.confState };
     const known = this.#groups.byNumber(header.group);

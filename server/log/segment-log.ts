@@ -72,19 +72,19 @@ export class SegmentLog implements LogStore {
     this.#device = device;
     const cache = new EntryCache(options.cacheBytes);
     this.#groups = new GroupTable(cache, (group, lo, hi) => readEntries(this.#segments, group, lo, hi));
-    const found = recoverOrClose(device, this.#groups);
+    const recovered = recoverOrClose(device, this.#groups);
     const { segmentBytes, random, fillsFirst = false } = options;
-    const logId = found.logId ?? (BigInt(random() >>> 0) << 32n) | BigInt(random() >>> 0);
+    const logId = recovered.logId ?? (BigInt(random() >>> 0) << 32n) | BigInt(random() >>> 0);
     const failed = (error: Error): void => {
       this.#failure ??= new LogWriteError(error);
     };
-    this.#segments = new SegmentSet(device, { segmentBytes, fillsFirst, logId, random, failed }, found.live, found.spare);
+    this.#segments = new SegmentSet(device, { segmentBytes, fillsFirst, logId, random, failed }, recovered.live, recovered.spare);
     this.#relocation = new Relocation(this.#groups, this.#segments);
-    this.#sequence = found.lastSequence;
-    this.#syncedThrough = found.lastSequence;
-    this.#closedCleanly = found.closedCleanly;
-    this.cutBytes = found.cutBytes;
-    if (found.live.length === 0) this.#segments.roll();
+    this.#sequence = recovered.lastSequence;
+    this.#syncedThrough = recovered.lastSequence;
+    this.#closedCleanly = recovered.closedCleanly;
+    this.cutBytes = recovered.cutBytes;
+    if (recovered.live.length === 0) this.#segments.roll();
     this.#segments.prepareSpare();
     this.#relocation.plan();
   }
@@ -105,8 +105,8 @@ export class SegmentLog implements LogStore {
   append(writes: readonly GroupWrite[], done: () => void, failed: (error: Error) => void, options?: AppendOptions): void {
     assert(!this.#closed, 'append to a closed log');
     assert(!this.#busy, 'append while another one is under way');
-    const refused = this.#failure;
-    if (refused !== null) return this.#device.schedule(() => failed(refused));
+    const failure = this.#failure;
+    if (failure !== null) return this.#device.schedule(() => failed(failure));
     checkWrites(writes, this.#groups);
     this.#busy = true;
     try {

@@ -102,7 +102,7 @@ export class SegmentSet {
 
   /** Continues in the next segment. If none is ready yet, one is made on the spot. */
   roll(): Segment {
-    const segment = this.#spare ?? this.#make(this.#nextNumber());
+    const segment = this.#spare ?? this.#createSegment(this.#nextNumber());
     this.#spare = null;
     this.live.push(segment);
     return segment;
@@ -177,7 +177,7 @@ export class SegmentSet {
    * Makes a segment with a durable header and name. The first one of a log may be preallocated, because nobody waits for it yet. One that
    * is needed at once is not, and is slower to write to.
    */
-  #make(number: number): Segment {
+  #createSegment(number: number): Segment {
     const name = this.#temporaryName();
     const file = this.#device.create(name);
     const size = number === 1 && this.#options.fillsFirst ? this.#options.segmentBytes : 0;

@@ -150,7 +150,7 @@ function replicasOf(node: ConsensusNode): Parameters<typeof backupsOf>[2] {
         const replica = serving(group);
         return replica === null ? [] : [{ group, sizeBytes: replica.machine.usedBytes() }];
       }),
-    moment: () => {
+    consistency: () => {
       const purges = JSON.stringify(node.host?.groups().map((group) => serving(group)?.machine.encryption().purged));
       return backupConsistency(node.host?.replica(DEFAULT_GROUP)?.machine.registry() ?? null, appliedIn, purges);
     },

@@ -77,10 +77,10 @@ export function openDataDirectory(settings: NodeSettings): DataDirectory {
       `the data directory ${settings.data} belongs to node ${nodeId}; this node is called ${settings.id}. Give it its own --data, or start it as ${nodeId}.`,
     );
   }
-  const keptBy = keeperFault(load(), settings);
-  if (keptBy !== null) {
+  const mismatch = logModeMismatch(load(), settings);
+  if (mismatch !== null) {
     lock.release();
-    throw new DataDirError('other-log', keptBy);
+    throw new DataDirError('other-log', mismatch);
   }
   const clock = ClockFile.open(join(settings.data, 'clock'));
   return {
@@ -94,7 +94,7 @@ export function openDataDirectory(settings: NodeSettings): DataDirectory {
 }
 
 /** Returns why a data directory does not fit the setting `log`; null if it does. */
-function keeperFault({ stage, sharedLog }: NodeIdentity, { data, log }: NodeSettings): string | null {
+function logModeMismatch({ stage, sharedLog }: NodeIdentity, { data, log }: NodeSettings): string | null {
   if (stage === 'empty' || (sharedLog !== undefined) === log.length > 0) return null;
   return sharedLog === undefined
     ? `the data directory ${data} belongs to a cluster that keeps its log itself: start it without --log, or take an empty directory`

@@ -16,11 +16,11 @@ export interface DiskState {
   readonly limit?: string | undefined;
 }
 
-const LOOK_MS = 500;
+const POLL_MS = 500;
 /**
  * Number of polls per measurement of the directory's size. Measuring is slow, since it visits every file, and the size is only displayed.
  */
-const SIZE_EVERY = 20;
+const POLLS_PER_SIZE = 20;
 
 /** Polls the disk a few times a second, so that no request has to wait for it. */
 export class DiskWatch {
@@ -30,7 +30,7 @@ export class DiskWatch {
   readonly #logger: Logger;
   readonly #states = new Map<string, Sized>();
   #state: DiskState = { freeBytes: Number.MAX_SAFE_INTEGER, dataBytes: 0, full: false };
-  #looks = 0;
+  #polls = 0;
   #stopped = false;
 
   constructor(dir: string, reserveBytes: number, stateBytesMax: number, logger: Logger) {
@@ -66,7 +66,7 @@ export class DiskWatch {
     return Math.min(bytes, this.#reserveBytes / 2);
   }
 
-  #crossed(freeBytes: number, stateBytes: number): string | undefined {
+  #exceededLimit(freeBytes: number, stateBytes: number): string | undefined {
     const mib = (bytes: number): string => `${Math.round((10 * bytes) / 2 ** 20) / 10} MiB`;
     if (freeBytes < this.#reserveBytes && freeBytes + this.#reusableBytes() < this.#reserveBytes)
       return `${mib(freeBytes)} of disk are free, and disk-reserve is ${mib(this.#reserveBytes)}`;
@@ -77,23 +77,23 @@ export class DiskWatch {
 
   async #run(): Promise<void> {
     while (!this.#stopped) {
-      await this.#look();
+      await this.#poll();
       await new Promise((resolve) => {
-        setTimeout(resolve, LOOK_MS).unref();
+        setTimeout(resolve, POLL_MS).unref();
       });
     }
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     try {
       const { bavail, bsize } = await statfs(this.#dir);
       const freeBytes = bavail * bsize;
       let stateBytes = 0;
       for (const state of this.#states.values()) stateBytes += state.usedBytes();
-      const isSized = this.#looks % SIZE_EVERY === 0;
-      const dataBytes = isSized ? await treeBytes(this.#dir) : this.#state.dataBytes;
-      this.#looks += 1;
-      const limit = this.#crossed(freeBytes, stateBytes);
+      const measuresSize = this.#polls % POLLS_PER_SIZE === 0;
+      const dataBytes = measuresSize ? await treeBytes(this.#dir) : this.#state.dataBytes;
+      this.#polls += 1;
+      const limit = this.#exceededLimit(freeBytes, stateBytes);
       const full = limit !== undefined;
       if (full !== this.#state.full) {
         const fields = { dir: this.#dir, freeBytes, reserveBytes: this.#reserveBytes, stateBytes, stateBytesMax: this.#stateBytesMax };

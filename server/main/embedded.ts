@@ -20,7 +20,7 @@ export async function startEmbedded(): Promise<void> {
   const version = programVersion();
   const secret = settings.clusterSecret ?? generatedSecret(join(settings.data, 'cluster-secret'));
   const adminKey = settings.adminKey ?? offeredKey(settings.data);
-  const end = (message: string): never => {
+  const exitWith = (message: string): never => {
     process.stderr.write(`confman: ${message}\n`);
     process.exit(1);
   };
@@ -31,9 +31,9 @@ export async function startEmbedded(): Promise<void> {
     seedKeyHash: hashSecret(adminKey),
     version,
     onLog: ({ level, event, fields }) => logger[level](fields, event),
-    onRemoved: end,
-    onBeginAnew: end,
-    onFatal: end,
+    onRemoved: exitWith,
+    onBeginAnew: exitWith,
+    onFatal: exitWith,
   });
   await threads.started();
   const engine = createEngineClient(await threads.ports());

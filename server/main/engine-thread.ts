@@ -116,7 +116,7 @@ export function openFiles({ settings, snapshotScript }: Pick<ConsensusThreadData
 export function backupsOf(
   { settings, version }: Pick<ConsensusThreadData, 'settings' | 'version'>,
   { storage, disk }: NodeFiles,
-  node: Pick<BackupsOptions, 'groups' | 'moment' | 'barrier' | 'damaged'>,
+  node: Pick<BackupsOptions, 'groups' | 'consistency' | 'barrier' | 'damaged'>,
 ): Backups {
   return new Backups({
     ...node,

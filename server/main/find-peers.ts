@@ -5,12 +5,12 @@ import type { FetchAnswer } from '../../lib/client/fetch.ts';
 import { systemAuthorities } from '../../lib/client/node/certificate-authorities.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { linkedSignal } from '../../lib/kernel/on-abort.ts';
-import { answerProof, isProof, joinKey, questionProof } from '../auth/join-proof.ts';
+import { responseProof, isSameProof, joinKey, requestProof } from '../auth/join-proof.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { FindPeers } from '../replica/cluster/joining.ts';
 
-const ASK_MS = 5000;
-const ANSWER_BYTES_MAX = 64 * 1024;
+const REQUEST_TIMEOUT_MS = 5000;
+const RESPONSE_BYTES_MAX = 64 * 1024;
 
 /** @returns a function that asks one address after the other; it rejects with the responses or errors of all of them */
 export function findPeers({
@@ -24,15 +24,15 @@ export function findPeers({
   return async (signal) => {
     // Only a node that joins needs the schemas, which take a while to load.
     const { JoinAnswer } = await import('../../lib/contract/schemas/cluster.ts');
-    const faults: string[] = [];
+    const errors: string[] = [];
     const { fetch, close } = httpFetch({ ca: authorities(settings) });
     try {
       for (const base of settings.join) {
         const nonce = randomBytes(32).toString('hex');
-        const body = JSON.stringify({ id: settings.id, nonce, proof: questionProof(key, { id: settings.id, nonce }) });
-        const limit = linkedSignal(signal, AbortSignal.timeout(ASK_MS));
+        const body = JSON.stringify({ id: settings.id, nonce, proof: requestProof(key, { id: settings.id, nonce }) });
+        const limit = linkedSignal(signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS));
         try {
-          const answer = await fetch(`${base}/api/v1/cluster/join`, {
+          const response = await fetch(`${base}/api/v1/cluster/join`, {
             method: 'POST',
             headers: { 'content-type': 'application/json', accept: 'application/json' },
             body,
@@ -41,19 +41,19 @@ export function findPeers({
             credentials: 'same-origin',
             cache: 'no-store',
           });
-          const text = await textOf(answer);
-          if (answer.status !== 200) {
-            faults.push(`${base} says: ${problemDetail(text) ?? `status ${answer.status}`}`);
+          const text = await textOf(response);
+          if (response.status !== 200) {
+            errors.push(`${base} says: ${problemDetail(text) ?? `status ${response.status}`}`);
             continue;
           }
           const { cluster, peers, proof } = JoinAnswer.parse(JSON.parse(text));
-          if (!isProof(proof, answerProof(key, nonce, { cluster, peers }))) {
-            faults.push(`${base} answers, but does not know this cluster-secret`);
+          if (!isSameProof(proof, responseProof(key, nonce, { cluster, peers }))) {
+            errors.push(`${base} answers, but does not know this cluster-secret`);
             continue;
           }
           return peers.map(({ id, peer }) => ({ name: id, peer }));
         } catch (error) {
-          faults.push(`${base}: ${describe(error)}`);
+          errors.push(`${base}: ${describe(error)}`);
         } finally {
           limit.release();
         }
@@ -61,7 +61,7 @@ export function findPeers({
     } finally {
       await close();
     }
-    throw new Error(`No way into the cluster: ${faults.join('; ')}.`);
+    throw new Error(`No way into the cluster: ${errors.join('; ')}.`);
   };
 }
 
@@ -74,7 +74,7 @@ async function textOf({ body }: FetchAnswer): Promise<string> {
     const { done, value } = await reader.read();
     if (done || value === undefined) break;
     bytes += value.byteLength;
-    if (bytes > ANSWER_BYTES_MAX) {
+    if (bytes > RESPONSE_BYTES_MAX) {
       await reader.cancel();
       throw new Error('the answer is far too long for a list of peers');
     }

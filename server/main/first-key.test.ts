@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(data, { recursive: true }));
 
-const isKept = (): boolean => existsSync(join(data, 'first-key'));
+const isStored = (): boolean => existsSync(join(data, 'first-key'));
 
 /** A replica whose state and first key come when the test says so. */
 function replica() {
@@ -48,7 +48,7 @@ test('the first key is offered until the state holds it, and shown once', () => 
   applied();
   applied();
   expect(shown).toEqual([`The cluster is formed. Its first admin key, shown only now: ${key}\n`]);
-  expect([listeners.size, isKept()]).toEqual([0, false]);
+  expect([listeners.size, isStored()]).toEqual([0, false]);
 });
 
 test('a key that the cluster did not accept is never shown, and its file is removed', () => {
@@ -56,5 +56,5 @@ test('a key that the cluster did not accept is never shown, and its file is remo
   state.readable = true;
   state.first = { secretHash: hashSecret('confman_other') };
   showFirstKey(engine, data, offeredKey(data), () => expect.unreachable());
-  expect([listeners.size, isKept()]).toEqual([0, false]);
+  expect([listeners.size, isStored()]).toEqual([0, false]);
 });

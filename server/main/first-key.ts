@@ -21,16 +21,16 @@ export function offeredKey(data: string): string {
 
 /** Waits until the replica has the cluster's first key, shows `key` if that is the one, and removes its file. */
 export function showFirstKey(engine: Pick<Engine, 'read' | 'onApplied'>, data: string, key: string, show: (text: string) => void): void {
-  const look = (): boolean => {
+  const check = (): boolean => {
     const first = firstKey(engine);
     if (first === null) return false;
     if (first.secretHash === hashSecret(key)) show(`The cluster is formed. Its first admin key, shown only now: ${key}\n`);
     rmSync(fileIn(data), { force: true });
     return true;
   };
-  if (look()) return;
-  const end = engine.onApplied(GROUP, () => {
-    if (look()) end();
+  if (check()) return;
+  const unsubscribe = engine.onApplied(GROUP, () => {
+    if (check()) unsubscribe();
   });
 }
 

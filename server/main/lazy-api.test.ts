@@ -15,7 +15,7 @@ test('an API is loaded by its first request, once for all of them', async () => 
 test('an API that cannot be loaded is reported, so that its thread is started again', async () => {
   const failed = vi.fn<(error: unknown) => void>();
   const api = lazyApi(() => Promise.reject(new Error('no such file')), failed);
-  const answers = await Promise.allSettled([api.inject({ url: '/a' }), api.inject({ url: '/b' })]);
-  expect(answers.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
+  const results = await Promise.allSettled([api.inject({ url: '/a' }), api.inject({ url: '/b' })]);
+  expect(results.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
   expect(failed).toHaveBeenCalledExactlyOnceWith(new Error('no such file'));
 });

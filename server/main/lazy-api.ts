@@ -7,7 +7,7 @@ import type { PageApi } from './handle.ts';
  */
 export function lazyApi(load: () => Promise<PageApi>, onFailed: (error: unknown) => void): PageApi {
   let loaded: Promise<PageApi> | null = null;
-  const loadOrTell = async (): Promise<PageApi> => {
+  const loadOrReport = async (): Promise<PageApi> => {
     try {
       return await load();
     } catch (error) {
@@ -17,7 +17,7 @@ export function lazyApi(load: () => Promise<PageApi>, onFailed: (error: unknown)
   };
   return {
     inject: async (request) => {
-      loaded ??= loadOrTell();
+      loaded ??= loadOrReport();
       return (await loaded).inject(request);
     },
   };

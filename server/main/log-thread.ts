@@ -90,7 +90,7 @@ async function start(): Promise<void> {
         return machine === null ? [] : [{ group: DEFAULT_GROUP, sizeBytes: machine.usedBytes() }];
       },
       // A cluster with a shared log has only one group, so nothing moves.
-      moment: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),
+      consistency: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),
       barrier: async () => undefined,
       damaged: (group, detail) => node.damaged(group, detail),
     }),

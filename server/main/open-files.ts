@@ -15,8 +15,8 @@ export function openFilesMax(read = () => readFileSync('/proc/self/limits', 'utf
 
 /** Returns how many connections the public port may have, so that enough files are left for everything else. */
 export function connectionsWithin(filesMax: number): number {
-  const kept = Math.min(1_024, Math.max(128, Math.ceil(filesMax / 4)));
-  return Math.min(CONNECTIONS_MAX, Math.max(16, filesMax - kept));
+  const reserved = Math.min(1_024, Math.max(128, Math.ceil(filesMax / 4)));
+  return Math.min(CONNECTIONS_MAX, Math.max(16, filesMax - reserved));
 }
 
 /** Returns how many event streams a node accepts: enough to take over those of a failed node, with connections left for other requests. */

@@ -27,29 +27,29 @@ function write(tls: Partial<PeerTls>): void {
 function running(
   tls: PeerTls,
   watch?: CertificateWatch,
-): { readonly certificates: PeerCertificates; readonly taken: PeerTls[]; readonly said: string[] } {
+): { readonly certificates: PeerCertificates; readonly taken: PeerTls[]; readonly logged: string[] } {
   write(tls);
-  const [taken, said]: [PeerTls[], string[]] = [[], []];
+  const [taken, logged]: [PeerTls[], string[]] = [[], []];
   const certificates = new PeerCertificates({
     files: filesIn(),
     advertisePeer: '127.0.0.1:1',
     onUsed: (used) => watch?.usePeer(used),
     transport: () => ({ reloadTls: (next) => void taken.push(next) }),
-    logger: (_level, event, fields) => void said.push(`${event}: ${String(fields?.['error'])}`),
+    logger: (_level, event, fields) => void logged.push(`${event}: ${String(fields?.['error'])}`),
   });
-  return { certificates, taken, said };
+  return { certificates, taken, logged };
 }
 
 test('renewed certificates are loaded when all are there and fit together', async () => {
   const authority = new TestAuthority();
-  const { certificates, taken, said } = running(authority.issue('n1'));
+  const { certificates, taken, logged } = running(authority.issue('n1'));
   const renewed = authority.issue('n1');
   rmSync(join(dir, 'key'));
   write({ cert: renewed.cert });
   await certificates.reload();
   write({ key: authority.issue('n1').key });
   await certificates.reload();
-  expect([taken, said]).toEqual([[], [expect.stringMatching(/^peer-tls-not-reloaded: .*ENOENT/), expect.stringMatching(/mismatch/)]]);
+  expect([taken, logged]).toEqual([[], [expect.stringMatching(/^peer-tls-not-reloaded: .*ENOENT/), expect.stringMatching(/mismatch/)]]);
   write({ key: renewed.key });
   await certificates.reload();
   expect(taken).toEqual([renewed]);
@@ -57,18 +57,18 @@ test('renewed certificates are loaded when all are there and fit together', asyn
 
 test('renewed certificates that other nodes would refuse replace none that they accept', async () => {
   const authority = new TestAuthority();
-  const { certificates, taken, said } = running(authority.issue('n1'));
+  const { certificates, taken, logged } = running(authority.issue('n1'));
   write(authority.issue('n1', { expired: true }));
   await certificates.reload();
   await certificates.reload();
   expect(taken).toEqual([]);
-  expect(said).toEqual(['peer-tls-not-reloaded: other nodes refuse this certificate as a server: certificate has expired']);
+  expect(logged).toEqual(['peer-tls-not-reloaded: other nodes refuse this certificate as a server: certificate has expired']);
 });
 
 test('a node that starts with a certificate that other nodes refuse logs that, and loads the next one', async () => {
   const authority = new TestAuthority();
   const watch = new CertificateWatch('n1', () => undefined);
-  const { certificates, taken, said } = running(authority.issue('n1', { expired: true }), watch);
+  const { certificates, taken, logged } = running(authority.issue('n1', { expired: true }), watch);
   await expect(checkPeerCertificate({ peerTls: filesIn(), advertisePeer: '127.0.0.1:1' })).rejects.toThrow(
     'peer-tls-cert: other nodes refuse this certificate as a server: certificate has expired',
   );
@@ -79,7 +79,7 @@ test('a node that starts with a certificate that other nodes refuse logs that, a
   write(next);
   await certificates.reload();
   expect(taken).toEqual([next]);
-  expect(said).toEqual([
+  expect(logged).toEqual([
     'peer-tls-refused: other nodes refuse this certificate as a server: certificate has expired',
     'peer-tls-refused: other nodes refuse this certificate as a client: INVALID_PURPOSE',
   ]);

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { SettingsError } from '../libraries/config/sources.ts';
 import { parseHostPort } from '../peers/address.ts';
-import { certificateFault } from '../peers/own-certificate.ts';
+import { certificateError } from '../peers/own-certificate.ts';
 import type { PeerTls, PeerTransport } from '../peers/types.ts';
 import type { Logger } from '../node/runtime.ts';
 
@@ -11,7 +11,7 @@ import type { Logger } from '../node/runtime.ts';
 type PeerTlsFiles = NonNullable<NodeSettings['peerTls']>;
 
 /** Time after which a certificate that was refused is tried again. It may be valid only from a moment that this clock has not reached. */
-const AGAIN_MS = 60_000;
+const RETRY_MS = 60_000;
 
 /** @throws the error of the file system if a file cannot be read */
 export function readTls(files: PeerTlsFiles): PeerTls {
@@ -20,18 +20,18 @@ export function readTls(files: PeerTlsFiles): PeerTls {
 }
 
 /** Returns why other nodes would refuse the certificate of this one; null if they would not. */
-function faultOf(tls: PeerTls, advertisePeer: string): Promise<string | null> {
-  return certificateFault(tls, parseHostPort(advertisePeer)?.host ?? advertisePeer);
+function validate(tls: PeerTls, advertisePeer: string): Promise<string | null> {
+  return certificateError(tls, parseHostPort(advertisePeer)?.host ?? advertisePeer);
 }
 
 /** @throws SettingsError if other nodes would refuse the certificate of this one */
 export async function checkPeerCertificate({ peerTls, advertisePeer }: Pick<NodeSettings, 'peerTls' | 'advertisePeer'>): Promise<void> {
-  const fault = peerTls === null ? null : await faultOf(readTls(peerTls), advertisePeer);
-  if (fault !== null) throw new SettingsError([`peer-tls-cert: ${refusal(fault)}`]);
+  const reason = peerTls === null ? null : await validate(readTls(peerTls), advertisePeer);
+  if (reason !== null) throw new SettingsError([`peer-tls-cert: ${refusal(reason)}`]);
 }
 
-function refusal(fault: string): string {
-  return `other nodes refuse this certificate ${fault}`;
+function refusal(reason: string): string {
+  return `other nodes refuse this certificate ${reason}`;
 }
 
 export interface PeerCertificatesOptions {
@@ -47,15 +47,15 @@ export interface PeerCertificatesOptions {
 export class PeerCertificates {
   readonly #options: PeerCertificatesOptions;
   /** Certificates in force, if other nodes accept that of this one. */
-  #good: PeerTls | null = null;
+  #validTls: PeerTls | null = null;
   #work: Promise<void>;
-  #again: NodeJS.Timeout | undefined;
-  #said = '';
+  #retryTimer: NodeJS.Timeout | undefined;
+  #lastError = '';
 
   /** The transport has read the same files already. */
   constructor(options: PeerCertificatesOptions) {
     this.#options = options;
-    this.#work = this.#take(() => undefined);
+    this.#work = this.#load(() => undefined);
   }
 
   /**
@@ -63,32 +63,32 @@ export class PeerCertificates {
    * old certificates then stay in force until the next change. They also stay while other nodes would accept them and not the new ones.
    */
   reload(): Promise<void> {
-    this.#work = this.#work.then(() => this.#take((tls) => this.#options.transport().reloadTls(tls)));
+    this.#work = this.#work.then(() => this.#load((tls) => this.#options.transport().reloadTls(tls)));
     return this.#work;
   }
 
-  async #take(apply: (tls: PeerTls) => void): Promise<void> {
+  async #load(apply: (tls: PeerTls) => void): Promise<void> {
     const { files, advertisePeer } = this.#options;
-    clearTimeout(this.#again);
+    clearTimeout(this.#retryTimer);
     try {
       const next = readTls(files);
-      const fault = await faultOf(next, advertisePeer);
-      const stays = fault !== null && this.#good !== null && (await faultOf(this.#good, advertisePeer)) === null;
-      if (stays) this.#again = setTimeout(() => void this.reload(), AGAIN_MS).unref();
+      const reason = await validate(next, advertisePeer);
+      const keepsOld = reason !== null && this.#validTls !== null && (await validate(this.#validTls, advertisePeer)) === null;
+      if (keepsOld) this.#retryTimer = setTimeout(() => void this.reload(), RETRY_MS).unref();
       else {
         apply(next);
         this.#options.onUsed?.(next);
-        this.#good = fault === null ? next : null;
+        this.#validTls = reason === null ? next : null;
       }
-      this.#say(stays ? 'peer-tls-not-reloaded' : 'peer-tls-refused', fault && refusal(fault));
+      this.#logOnce(keepsOld ? 'peer-tls-not-reloaded' : 'peer-tls-refused', reason && refusal(reason));
     } catch (error) {
-      this.#say('peer-tls-not-reloaded', String(error));
+      this.#logOnce('peer-tls-not-reloaded', String(error));
     }
   }
 
   /** Logs an error, but not the same one again and again. */
-  #say(event: string, error: string | null): void {
-    if (error !== null && error !== this.#said) this.#options.logger('error', event, { error });
-    this.#said = error ?? '';
+  #logOnce(event: string, error: string | null): void {
+    if (error !== null && error !== this.#lastError) this.#options.logger('error', event, { error });
+    this.#lastError = error ?? '';
   }
 }

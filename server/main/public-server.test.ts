@@ -10,7 +10,7 @@ import { freePorts } from '../../testing/harness/ports.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { undiciFetch } from '../../lib/client/node/undici-fetch.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
-import { ENTRY, apiFixture, ask } from '../features/testing/api-fixture.ts';
+import { ENTRY, apiFixture, sendRequest } from '../features/testing/api-fixture.ts';
 import { TestAuthority } from '../peers/testing/certificates.ts';
 import { PublicServer, type PublicServerOptions } from './public-server.ts';
 import type { WebProxy } from './web-proxy.ts';
@@ -41,7 +41,7 @@ async function serve(
   return port;
 }
 
-async function answer(request: NodeJS.EventEmitter): Promise<IncomingMessage> {
+async function responseOf(request: NodeJS.EventEmitter): Promise<IncomingMessage> {
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   response.resume();
   return response;
@@ -76,11 +76,12 @@ describe('the public port', () => {
   test('sends HSTS only if it is configured, and only over HTTPS', async () => {
     const files = certificates();
     const { ca } = files;
-    const told = async (request: NodeJS.EventEmitter): Promise<unknown> => (await answer(request)).headers['strict-transport-security'];
-    const asked = { hstsMaxAgeMs: 86_400_000 };
-    expect(await told(getHttps({ host: HOST, port: await serve(files, asked), ca, agent: false }))).toBe('max-age=86400');
-    expect(await told(getHttps({ host: HOST, port: await serve(files), ca, agent: false }))).toBeUndefined();
-    expect(await told(getHttp({ host: HOST, port: await serve(null, asked), agent: false }))).toBeUndefined();
+    const hstsOf = async (request: NodeJS.EventEmitter): Promise<unknown> =>
+      (await responseOf(request)).headers['strict-transport-security'];
+    const withHsts = { hstsMaxAgeMs: 86_400_000 };
+    expect(await hstsOf(getHttps({ host: HOST, port: await serve(files, withHsts), ca, agent: false }))).toBe('max-age=86400');
+    expect(await hstsOf(getHttps({ host: HOST, port: await serve(files), ca, agent: false }))).toBeUndefined();
+    expect(await hstsOf(getHttp({ host: HOST, port: await serve(null, withHsts), agent: false }))).toBeUndefined();
   });
 
   test.each([
@@ -94,14 +95,14 @@ describe('the public port', () => {
   ])('routes GET and HEAD of pages to the web thread, and all else to the API: %s %s', async (method, path, expected) => {
     const web = { open: true, handle: (_request: unknown, response: ServerResponse) => void response.setHeader('from', 'page').end() };
     const port = await serve(null, {}, web);
-    const response = await answer(requestHttp({ host: HOST, port, method, path }).end());
+    const response = await responseOf(requestHttp({ host: HOST, port, method, path }).end());
     expect(response.headers['from'] ?? 'ok').toBe(expected);
   });
 
   test('keeps idle connections for the configured time', async () => {
     const agent = new Agent({ keepAlive: true });
     ends.push(() => agent.destroy());
-    const { headers } = await answer(getHttp({ host: HOST, port: await serve(null, { keepAliveMs: 660_000 }), agent }));
+    const { headers } = await responseOf(getHttp({ host: HOST, port: await serve(null, { keepAliveMs: 660_000 }), agent }));
     expect(headers['keep-alive']).toBe('timeout=660');
   });
 
@@ -116,7 +117,7 @@ describe('the public port', () => {
     );
     expect(refused).toHaveBeenCalledOnce();
     first.destroy();
-    await vi.waitFor(async () => expect((await answer(getHttp({ host: HOST, port, agent: false }))).statusCode).toBe(200));
+    await vi.waitFor(async () => expect((await responseOf(getHttp({ host: HOST, port, agent: false }))).statusCode).toBe(200));
   });
 
   test(
@@ -126,7 +127,7 @@ describe('the public port', () => {
       const port = await serve(null);
       const slow = Array.from({ length: SLOW }, () => connect(port, HOST));
       ends.push(() => slow.forEach((socket) => socket.destroy()));
-      const said = slow.map(async (socket: Socket) => {
+      const received = slow.map(async (socket: Socket) => {
         socket.setEncoding('utf8').on('error', () => undefined);
         let text = '';
         socket.on('data', (chunk: string) => (text += chunk));
@@ -137,10 +138,10 @@ describe('the public port', () => {
       });
       await Promise.all(slow.map(async (socket) => (socket.connecting ? once(socket, 'connect') : undefined)));
       for (let at = 0; at < 20; at += 1) {
-        const { statusCode } = await answer(getHttp({ host: HOST, port, path: '/health', agent: false }));
+        const { statusCode } = await responseOf(getHttp({ host: HOST, port, path: '/health', agent: false }));
         expect(statusCode).toBe(200);
       }
-      expect(new Set(await Promise.all(said))).toEqual(new Set(['HTTP/1.1 408 Request Timeout']));
+      expect(new Set(await Promise.all(received))).toEqual(new Set(['HTTP/1.1 408 Request Timeout']));
     },
   );
 });
@@ -150,7 +151,7 @@ describe('raw connections to the API', () => {
 
   async function open(value: string): Promise<{ socket: Socket; request: string; responses: (count: number) => Promise<void> }> {
     const { app, apis } = start();
-    await ask(app, 'PUT', ENTRY, { value: `${value}!` });
+    await sendRequest(app, 'PUT', ENTRY, { value: `${value}!` });
     const socket = connect(await serve(null, {}, null, { api: app }), HOST);
     ends.push(() => socket.destroy());
     let received = '';

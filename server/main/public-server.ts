@@ -3,9 +3,9 @@ import { createServer as createHttp, type IncomingMessage, type Server, type Ser
 import { createServer as createHttps, type Server as HttpsServer } from 'node:https';
 import type { FastifyInstance } from 'fastify';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
-import { answerClientError } from '../http/client-error.ts';
+import { handleClientError } from '../http/client-error.ts';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
-import { type PublicTls, readPublicTls, replacementFault } from './public-tls.ts';
+import { type PublicTls, readPublicTls, replacementError } from './public-tls.ts';
 import { RequestBatches } from './request-batches.ts';
 import type { WebProxy } from './web-proxy.ts';
 
@@ -68,7 +68,7 @@ export class PublicServer {
     this.#server.on('connection', () => batches.accepted());
     this.#server.on('drop', onRefused);
     // Node reports bytes here that it could not parse as a request. Requests before them are served first.
-    this.#server.on('clientError', (error, socket) => batches.add(socket, () => answerClientError(error, socket)));
+    this.#server.on('clientError', (error, socket) => batches.add(socket, () => handleClientError(error, socket)));
   }
 
   listen(): Promise<void> {
@@ -93,8 +93,8 @@ export class PublicServer {
     const { tls, advertiseUrl } = this.#settings;
     if (tls === null || this.#tls === null || !('setSecureContext' in this.#server)) return;
     const next = readPublicTls(tls);
-    const fault = replacementFault(this.#tls, next, advertiseUrl, Date.now());
-    if (fault !== null) throw new Error(fault);
+    const reason = replacementError(this.#tls, next, advertiseUrl, Date.now());
+    if (reason !== null) throw new Error(reason);
     this.#server.setSecureContext(next);
     this.#tls = next;
   }

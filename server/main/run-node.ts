@@ -16,7 +16,7 @@ import type { Keyring } from '../libraries/encryption/keyring.ts';
 /** Time that a stopping node allows for handing over leadership and for ending requests. */
 const HAND_OVER_MS = 2_000;
 const DRAIN_MS = 5_000;
-const TLS_LOOK_MS = 5_000;
+const TLS_POLL_MS = 5_000;
 /** A refused certificate may be valid only from a moment that this clock has not reached. */
 const TLS_RETRY_MS = 60_000;
 /** Time between two lines of the log about connections that are refused. */
@@ -53,11 +53,11 @@ export interface NodeEvents {
 export async function runNode(settings: NodeSettings, keyring: Keyring, events: NodeEvents): Promise<RunningNode> {
   const logger = nodeLogger(settings);
   const version = programVersion();
-  const marked = secretBomAdvice(settings.clusterSecret);
-  if (marked !== null) logger.warn({ advice: marked }, 'cluster-secret-marked');
+  const bomAdvice = secretBomAdvice(settings.clusterSecret);
+  if (bomAdvice !== null) logger.warn({ advice: bomAdvice }, 'cluster-secret-marked');
   const secret = settings.clusterSecret ?? generatedSecret(join(settings.data, 'cluster-secret'));
-  const drawnKey = settings.adminKey === null ? offeredKey(settings.data) : null;
-  const seedKeyHash = hashSecret(settings.adminKey ?? drawnKey ?? '');
+  const generatedKey = settings.adminKey === null ? offeredKey(settings.data) : null;
+  const seedKeyHash = hashSecret(settings.adminKey ?? generatedKey ?? '');
   const threads = new NodeThreads({
     settings,
     keyring,
@@ -72,7 +72,7 @@ export async function runNode(settings: NodeSettings, keyring: Keyring, events: 
     threads.started(),
   ]);
   const engine = createEngineClient(await threads.ports());
-  if (drawnKey !== null) showFirstKey(engine, settings.data, drawnKey, (text) => process.stdout.write(text));
+  if (generatedKey !== null) showFirstKey(engine, settings.data, generatedKey, (text) => process.stdout.write(text));
   const api = nodeApi(engine, settings, secret, version, logger, true);
   engine.serveRelays(createRelayHandler(api));
   await api.ready();
@@ -141,7 +141,7 @@ function watchCertificates(settings: NodeSettings, changed: () => void): () => v
     settings.peerTls?.keyFile,
     settings.peerTls?.caFile,
   ].filter((file) => file !== undefined);
-  for (const file of files) watchFile(file, { interval: TLS_LOOK_MS, persistent: false }, changed);
+  for (const file of files) watchFile(file, { interval: TLS_POLL_MS, persistent: false }, changed);
   return () => {
     for (const file of files) unwatchFile(file, changed);
   };

@@ -19,34 +19,34 @@ const EXIT_REMOVED = 6;
 export async function serveNode(settings: NodeSettings): Promise<never> {
   tuneV8();
   let node: RunningNode | null = null;
-  let asked = false;
+  let isStopping = false;
   const stop = (): void => {
-    if (asked) return;
-    asked = true;
+    if (isStopping) return;
+    isStopping = true;
     setTimeout(() => fail('stopping took too long; ending now'), STOP_MS_MAX).unref();
-    void end(node);
+    void stopAndExit(node);
   };
   /** Stops the node and starts another one, so that this process forgets everything about the old state. */
-  const beginAnew = (reason: string): void => {
+  const restart = (reason: string): void => {
     process.stderr.write(`confman node: starting again: ${reason}\n`);
     running = running.then(async (old) => {
       await old.stop();
-      return asked ? old : begin();
+      return isStopping ? old : begin();
     });
     running.then((next) => (node = next)).catch((error: unknown) => fail(describeFailure(error)));
   };
   const removed = (reason: string): void => {
-    if (asked) return;
-    asked = true;
+    if (isStopping) return;
+    isStopping = true;
     process.stderr.write(`confman node: ${reason}\n`);
     process.exitCode = EXIT_REMOVED;
     // Without a running node there is nothing to stop.
     if (node === null) process.exit();
     setTimeout(() => process.exit(), STOP_MS_MAX).unref();
-    void end(node);
+    void stopAndExit(node);
   };
   const keyring = new Keyring();
-  const begin = (): Promise<RunningNode> => runNode(settings, keyring, { onFatal: fail, onRemoved: removed, onBeginAnew: beginAnew });
+  const begin = (): Promise<RunningNode> => runNode(settings, keyring, { onFatal: fail, onRemoved: removed, onBeginAnew: restart });
   let running = begin();
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
@@ -57,11 +57,11 @@ export async function serveNode(settings: NodeSettings): Promise<never> {
     fail(describeFailure(error));
   }
   // A stop that was requested during the start can be carried out only now.
-  if (asked) await end(node);
+  if (isStopping) await stopAndExit(node);
   return new Promise<never>(() => undefined);
 }
 
-async function end(node: RunningNode | null): Promise<void> {
+async function stopAndExit(node: RunningNode | null): Promise<void> {
   if (node === null) return;
   await node.stop();
   process.exit();

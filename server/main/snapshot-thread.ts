@@ -10,7 +10,7 @@ import { backgroundCheckpoint } from '../state/background-checkpoint.ts';
 import { copyTo, StateSnapshot, verifyAndHash, verifySnapshot } from '../state/snapshot.ts';
 import { StateCorruptionError } from '../state/errors.ts';
 
-const PIECE_BYTES = 1024 * 1024;
+const CHUNK_BYTES = 1024 * 1024;
 
 function run(job: SnapshotJob): SnapshotReply {
   try {
@@ -43,13 +43,13 @@ function backupTo(from: string, to: string): BackupSnapshotFacts {
 
 function fileHash(path: string): string {
   const hash = createHash('sha256');
-  const piece = Buffer.alloc(PIECE_BYTES);
+  const chunk = Buffer.alloc(CHUNK_BYTES);
   const file = openSync(path, 'r');
   try {
     for (;;) {
-      const bytes = readSync(file, piece, 0, piece.length, null);
+      const bytes = readSync(file, chunk, 0, chunk.length, null);
       if (bytes === 0) return hash.digest('hex');
-      hash.update(piece.subarray(0, bytes));
+      hash.update(chunk.subarray(0, bytes));
     }
   } finally {
     closeSync(file);
@@ -64,36 +64,36 @@ function problemOf(error: unknown): Extract<SnapshotReply, { ok: false }>['probl
 
 /** Serves requests in sequence. A state to be hashed is opened first. Its read transaction starts only with the `begin` request. */
 function serve(): void {
-  const tell = (message: HashMessage | BackgroundCheckpointMessage): void => parentPort?.postMessage(message);
+  const post = (message: HashMessage | BackgroundCheckpointMessage): void => parentPort?.postMessage(message);
   let state: StateSnapshot | null = null;
   const hash = (): void => {
     try {
       if (state === null) throw new Error('no state was opened');
-      tell({ type: 'begun', position: state.begin() });
-      tell({ type: 'hashed', ...state.hash() });
+      post({ type: 'begun', position: state.begin() });
+      post({ type: 'hashed', ...state.hash() });
     } finally {
       state?.close();
       state = null;
     }
   };
-  const obey = (order: BackgroundJob): void => {
-    switch (order.type) {
+  const handle = (request: BackgroundJob): void => {
+    switch (request.type) {
       case 'open':
-        state = new StateSnapshot(order.path);
-        return tell({ type: 'ready' });
+        state = new StateSnapshot(request.path);
+        return post({ type: 'ready' });
       case 'begin':
         return hash();
       case 'copy-ahead':
-        backgroundCheckpoint(order.path);
-        return tell({ type: 'copied' });
+        backgroundCheckpoint(request.path);
+        return post({ type: 'copied' });
     }
   };
-  parentPort?.on('message', (order: BackgroundJob) => {
+  parentPort?.on('message', (request: BackgroundJob) => {
     try {
-      obey(order);
+      handle(request);
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
-      tell({ type: 'failed', damaged: error instanceof StateCorruptionError, message });
+      post({ type: 'failed', damaged: error instanceof StateCorruptionError, message });
     }
   });
 }

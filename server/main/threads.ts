@@ -39,7 +39,7 @@ const script = (name: string): URL => new URL(`./${name}.mjs`, import.meta.url);
 
 export class NodeThreads {
   readonly #consensus: Worker;
-  readonly #reader: Promise<Worker>;
+  readonly #readerThread: Promise<Worker>;
   readonly #options: ThreadsOptions;
   readonly #connecting = new Map<number, (init: EngineClientInit) => void>();
   #nextId = 1;
@@ -68,9 +68,9 @@ export class NodeThreads {
     };
     this.#consensus = this.#start('consensus', settings.log.length > 0 ? 'log-thread' : 'consensus-thread', data);
     this.#consensus.on('message', (message: FromConsensus) => this.#receive(message));
-    const reading: ReaderThreadData = { keys, dir: settings.data, reserveBytes: settings.diskReserveBytes };
+    const readerData: ReaderThreadData = { keys, dir: settings.data, reserveBytes: settings.diskReserveBytes };
     // Until consensus is online, new threads would get its V8 flags and never shrink their heaps (`v8-tuning.ts`).
-    this.#reader = once(this.#consensus, 'online').then(() => this.#start('reader', 'reader-thread', reading));
+    this.#readerThread = once(this.#consensus, 'online').then(() => this.#start('reader', 'reader-thread', readerData));
   }
 
   #start(name: string, file: string, workerData: unknown): Worker {
@@ -119,7 +119,7 @@ export class NodeThreads {
     this.#nextId += 1;
     const init = new Promise<EngineClientInit>((resolve) => this.#connecting.set(id, resolve));
     this.#send({ type: 'connect', id, port: engine.port2 }, [engine.port2]);
-    (await this.#reader).postMessage({ type: 'serve', port: scan.port2 }, [scan.port2]);
+    (await this.#readerThread).postMessage({ type: 'serve', port: scan.port2 }, [scan.port2]);
     return { enginePort: engine.port1, scanPort: scan.port1, init: await init, keys: this.#options.keyring.buffer };
   }
 
@@ -140,6 +140,6 @@ export class NodeThreads {
     });
     this.#send({ type: 'stop', graceMs });
     await stopped;
-    await Promise.all([this.#consensus.terminate(), (await this.#reader).terminate()]);
+    await Promise.all([this.#consensus.terminate(), (await this.#readerThread).terminate()]);
   }
 }

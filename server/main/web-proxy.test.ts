@@ -45,7 +45,7 @@ beforeEach(async () => {
     onFailed: (message) => failures.push(message),
     onListening: (attempt) => attempts.push(attempt),
   });
-  server = createServer((asked, response) => door.handle(asked, response));
+  server = createServer((outgoing, response) => door.handle(outgoing, response));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
 });
 afterEach(async () => {
@@ -55,24 +55,24 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-function ask(path: string, headers: Readonly<Record<string, string>> = {}): Promise<{ status: number; seen: IncomingHttpHeaders }> {
+function send(path: string, headers: Readonly<Record<string, string>> = {}): Promise<{ status: number; seen: IncomingHttpHeaders }> {
   return new Promise((resolve, reject) => {
     const { port } = server.address() as AddressInfo;
-    const asked = request({ host: '127.0.0.1', port, path, headers }, (answer) => {
+    const outgoing = request({ host: '127.0.0.1', port, path, headers }, (response) => {
       let text = '';
-      answer.on('data', (chunk: Buffer) => (text += chunk.toString()));
-      answer.on('end', () =>
-        resolve({ status: answer.statusCode ?? 0, seen: text.startsWith('{') ? (JSON.parse(text) as IncomingHttpHeaders) : {} }),
+      response.on('data', (chunk: Buffer) => (text += chunk.toString()));
+      response.on('end', () =>
+        resolve({ status: response.statusCode ?? 0, seen: text.startsWith('{') ? (JSON.parse(text) as IncomingHttpHeaders) : {} }),
       );
     });
-    asked.on('error', reject);
-    asked.end();
+    outgoing.on('error', reject);
+    outgoing.end();
   });
 }
 
 describe('the proxy to the web thread', () => {
   test('identifies the caller by its connection, whatever its headers claim', async () => {
-    const { status, seen } = await ask('/', {
+    const { status, seen } = await send('/', {
       'x-confman-remote': '6.6.6.6',
       'x-forwarded-for': '6.6.6.6',
       forwarded: 'for=6.6.6.6',
@@ -86,13 +86,13 @@ describe('the proxy to the web thread', () => {
   });
 
   test('restarts a thread that has exited, and reports the pages as unavailable meanwhile', async () => {
-    expect((await ask('/')).status).toBe(200);
-    expect((await ask('/die')).status).toBe(502);
+    expect((await send('/')).status).toBe(200);
+    expect((await send('/die')).status).toBe(502);
     await vi.waitFor(() => expect(failures.join()).toContain('the web thread ended with 3; started again in'), { timeout: 15_000 });
     expect(door.open).toBe(false);
-    expect((await ask('/')).status).toBe(503);
+    expect((await send('/')).status).toBe(503);
     await vi.waitFor(() => expect(door.open).toBe(true), { timeout: 15_000 });
-    expect((await ask('/')).status).toBe(200);
+    expect((await send('/')).status).toBe(200);
     expect(attempts).toEqual([1, 1]);
   });
 });

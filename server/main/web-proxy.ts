@@ -38,7 +38,7 @@ const FORGEABLE_HEADERS = new Set([
 /** Headers that concern only one connection, and are not passed on. */
 const HOP_HEADERS = new Set(['connection', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade', 'te', 'trailer']);
 const CONNECTIONS_MAX = 256;
-const HOLD_MS_MAX = 15_000;
+const WAIT_MS_MAX = 15_000;
 const RESTART_MS_MIN = 500;
 const RESTART_MS_MAX = 30_000;
 
@@ -86,7 +86,7 @@ export class WebProxy {
       if (message.type === 'failed') return this.#failed(worker, message.message);
       this.#options.onListening(this.#attempts);
       this.#attempts = 0;
-      this.#turn('open');
+      this.#setState('open');
     });
     worker.on('error', (error) => this.#failed(worker, error instanceof Error ? (error.stack ?? error.message) : String(error)));
     worker.on('exit', (code) => this.#failed(worker, `the web thread ended with ${code}`));
@@ -99,7 +99,7 @@ export class WebProxy {
   #failed(worker: Worker, message: string): void {
     if (this.#stopped || this.#worker !== worker) return;
     this.#worker = null;
-    this.#turn('closed');
+    this.#setState('closed');
     const pauseMs = backoffMs(this.#attempts, RESTART_MS_MIN, RESTART_MS_MAX);
     this.#options.onFailed(`${message}; started again in ${pauseMs} ms`);
     void worker.terminate();
@@ -107,49 +107,49 @@ export class WebProxy {
     this.#retry.unref();
   }
 
-  #turn(state: 'open' | 'closed'): void {
+  #setState(state: 'open' | 'closed'): void {
     this.#state = state;
-    for (const go of this.#waiting) go();
+    for (const resume of this.#waiting) resume();
     this.#waiting.clear();
   }
 
   /** Delays a request for a page until the web thread listens, shortly after the API does. */
-  #hold(request: IncomingMessage, response: ServerResponse): void {
-    const go = (): void => {
+  #waitUntilOpen(request: IncomingMessage, response: ServerResponse): void {
+    const resume = (): void => {
       clearTimeout(timer);
-      this.#waiting.delete(go);
+      this.#waiting.delete(resume);
       if (!response.destroyed) this.handle(request, response);
     };
     const timer = setTimeout(() => {
-      this.#waiting.delete(go);
+      this.#waiting.delete(resume);
       refuse(response);
-    }, HOLD_MS_MAX);
-    this.#waiting.add(go);
+    }, WAIT_MS_MAX);
+    this.#waiting.add(resume);
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
-    if (this.#state === 'starting' && this.#waiting.size < CONNECTIONS_MAX) return this.#hold(request, response);
+    if (this.#state === 'starting' && this.#waiting.size < CONNECTIONS_MAX) return this.#waitUntilOpen(request, response);
     if (this.#state !== 'open') return refuse(response);
-    const kept = Object.entries(request.headers).filter(([name]) => !HOP_HEADERS.has(name) && !FORGEABLE_HEADERS.has(name));
+    const forwarded = Object.entries(request.headers).filter(([name]) => !HOP_HEADERS.has(name) && !FORGEABLE_HEADERS.has(name));
     // The API reads this header only if the caller is a trusted proxy.
-    if (this.#options.settings.trustedProxies.length > 0) kept.push(['x-forwarded-for', request.headers['x-forwarded-for'] ?? '']);
+    if (this.#options.settings.trustedProxies.length > 0) forwarded.push(['x-forwarded-for', request.headers['x-forwarded-for'] ?? '']);
     // The web thread trusts this header with the address of the caller, because only this thread can reach its socket.
-    const headers = { ...Object.fromEntries(kept), [REMOTE_HEADER]: request.socket.remoteAddress ?? '' };
+    const headers = { ...Object.fromEntries(forwarded), [REMOTE_HEADER]: request.socket.remoteAddress ?? '' };
     const upstream = httpRequest(
       { socketPath: this.#socketPath, agent: this.#agent, method: request.method, path: request.url, headers },
-      (answer) => {
+      (upstreamResponse) => {
         const passed: (string | string[])[] = [];
-        for (let at = 0; at < answer.rawHeaders.length; at += 2) {
-          const [name = '', value = ''] = [answer.rawHeaders[at], answer.rawHeaders[at + 1]];
+        for (let at = 0; at < upstreamResponse.rawHeaders.length; at += 2) {
+          const [name = '', value = ''] = [upstreamResponse.rawHeaders[at], upstreamResponse.rawHeaders[at + 1]];
           if (!HOP_HEADERS.has(name.toLowerCase())) passed.push(name, value);
         }
-        response.writeHead(answer.statusCode ?? 502, passed as string[]);
+        response.writeHead(upstreamResponse.statusCode ?? 502, passed as string[]);
         response.flushHeaders();
-        answer.pipe(response);
+        upstreamResponse.pipe(response);
         // A response may be cut off in the middle, for example if the web thread ends. `pipe` alone would leave the client waiting for the
         // rest.
-        answer.on('close', () => {
-          if (!answer.complete) response.destroy();
+        upstreamResponse.on('close', () => {
+          if (!upstreamResponse.complete) response.destroy();
         });
       },
     );
@@ -165,7 +165,7 @@ export class WebProxy {
   async stop(): Promise<void> {
     this.#stopped = true;
     if (this.#retry !== null) clearTimeout(this.#retry);
-    this.#turn('closed');
+    this.#setState('closed');
     this.#agent.destroy();
     await this.#worker?.terminate();
     rmSync(this.#dir, { recursive: true, force: true });

@@ -13,12 +13,12 @@ import type { FromWeb, WebThreadData } from './thread-messages.ts';
 
 const { root, socketPath, settings, sessionSecret, version, ...ports } = workerData as WebThreadData;
 
-function tell(message: FromWeb): void {
+function post(message: FromWeb): void {
   parentPort?.postMessage(message);
 }
 
 function fail(error: unknown): void {
-  tell({ type: 'failed', message: error instanceof Error ? (error.stack ?? error.message) : String(error) });
+  post({ type: 'failed', message: error instanceof Error ? (error.stack ?? error.message) : String(error) });
 }
 
 async function run(): Promise<void> {
@@ -42,7 +42,7 @@ async function run(): Promise<void> {
   const server = createServer(HTTP_SERVER_OPTIONS, (request, response) => void handle(request, response));
   // The main thread keeps its connections open. If the server closed one just as it is used again, a request would fail.
   server.keepAliveTimeout = 0;
-  server.listen(socketPath, () => tell({ type: 'listening' }));
+  server.listen(socketPath, () => post({ type: 'listening' }));
 }
 
 run().catch(fail);

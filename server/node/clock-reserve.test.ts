@@ -24,7 +24,7 @@ class Disk {
 }
 
 /** Starts a node's clock after a restart. Only the disk survives from the last run. */
-function life(disk: Disk): (wallMs: number) => Stamp {
+function startClock(disk: Disk): (wallMs: number) => Stamp {
   const reserve = new ClockReserve(disk);
   const stamper = new Stamper(new HybridClock({ ms: reserve.ceilingMs, counter: 0 }), reserve, 'n1');
   return (wallMs) => {
@@ -43,7 +43,7 @@ describe('the reserve of the clock', () => {
           const disk = new Disk();
           let last: Stamp | null = null;
           for (const walls of lives) {
-            const stamp = life(disk);
+            const stamp = startClock(disk);
             for (const wall of walls) {
               const next = stamp(wall);
               if (last !== null) expect(compareClock(next, last)).toBeGreaterThan(0);
@@ -58,14 +58,14 @@ describe('the reserve of the clock', () => {
 
   test('costs one sync per stretch in which something is stamped', () => {
     const disk = new Disk();
-    const stamp = life(disk);
+    const stamp = startClock(disk);
     for (let ms = 0; ms < 10 * CLOCK_STRETCH_MS; ms += 1) stamp(1_000_000 + ms);
     expect(disk.saves).toBe(10);
   });
 
   test('gives out nothing when the disk fails', () => {
     const disk = new Disk();
-    const stamp = life({
+    const stamp = startClock({
       get ms(): number {
         return disk.ms;
       },

@@ -9,7 +9,7 @@ import type { Runtime } from './runtime.ts';
 export const METHOD_PROPOSE = 'propose';
 
 /** Response of the leader's node: the outcome, or that it does not lead and has certainly not proposed. */
-export type ForwardAnswer = ProposeOutcome;
+export type ForwardResponse = ProposeOutcome;
 
 interface ProposeHeader {
   readonly group: string;
@@ -53,19 +53,21 @@ export class Forwarder {
     }
     const header: ProposeHeader = { group, frees: proposal.frees };
     try {
-      const answer = await this.#transport.request(nameOfPeer(leader), METHOD_PROPOSE, packEnvelope(header, proposal.bytes), { timeoutMs });
-      const outcome = unpackEnvelope(answer).header as ForwardAnswer;
-      if (outcome.kind === 'not-leader' || outcome.kind === 'no-leader') this.#later(group, proposal);
+      const response = await this.#transport.request(nameOfPeer(leader), METHOD_PROPOSE, packEnvelope(header, proposal.bytes), {
+        timeoutMs,
+      });
+      const outcome = unpackEnvelope(response).header as ForwardResponse;
+      if (outcome.kind === 'not-leader' || outcome.kind === 'no-leader') this.#retryLater(group, proposal);
       else proposal.settle(outcome);
     } catch (error) {
-      if (error instanceof PeerError && error.kind === 'unreachable') this.#later(group, proposal);
+      if (error instanceof PeerError && error.kind === 'unreachable') this.#retryLater(group, proposal);
       else if (error instanceof PeerError && error.code === 'timeout') proposal.settle({ kind: 'unknown', reason: 'deadline' });
       else proposal.settle({ kind: 'unknown', reason: 'connection-lost' });
     }
   }
 
   /** Queues a proposal again that was certainly not proposed, until its deadline. */
-  #later(group: string, proposal: Proposal): void {
+  #retryLater(group: string, proposal: Proposal): void {
     this.#runtime.after(RETRY_MS, () => this.#requeue(group, proposal));
   }
 }

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { formed, world } from '../replica/testing/one-node.ts';
+import { formed, nodeFixture } from '../replica/testing/one-node.ts';
 import { Harness, START_MS } from '../state/testing/harness.ts';
 import { KeyExpiryWatch } from './key-expiry-watch.ts';
 
@@ -56,7 +56,10 @@ test('the warning is in the status of a node, which stays healthy', async () => 
   const expiresAtMs = 1e12 + DAY_MS;
   h.run({ type: 'create-key', id: 'k2', name: 'billing', role: 'viewer', scope: null, expiresAtMs, secretHash: 'k2' });
   h.run({ type: 'touch-keys', uses: [{ id: 'k2', atMs: 1e12 }] });
-  const one = world(formed, { electionTicks: 2, dress: (machine) => (machine.expiringKeys = (nowMs) => h.machine.expiringKeys(nowMs)) });
+  const one = nodeFixture(formed, {
+    electionTicks: 2,
+    patchMachine: (machine) => (machine.expiringKeys = (nowMs) => h.machine.expiringKeys(nowMs)),
+  });
   await one.node.start();
   onTestFinished(async () => {
     await one.node.stop(0);

@@ -5,7 +5,7 @@ import type { StateMachine } from '../state/types.ts';
 import type { Runtime } from './runtime.ts';
 
 /** Time for which a result is reused, because it takes a scan of all keys. A warning is checked sooner, so that it clears after its fix. */
-const KEPT_MS = { calm: 60_000, warning: 5_000 };
+const CACHE_MS = { calm: 60_000, warning: 5_000 };
 
 export class KeyExpiryWatch {
   readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>;
@@ -22,7 +22,7 @@ export class KeyExpiryWatch {
     const nowMs = this.#runtime.monotonicMs();
     if (nowMs < this.#nextMs) return this.#reasons;
     this.#reasons = reasonsOf(machine, this.#runtime.wallMs());
-    this.#nextMs = nowMs + (this.#reasons.length === 0 ? KEPT_MS.calm : KEPT_MS.warning);
+    this.#nextMs = nowMs + (this.#reasons.length === 0 ? CACHE_MS.calm : CACHE_MS.warning);
     return this.#reasons;
   }
 }

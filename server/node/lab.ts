@@ -13,7 +13,7 @@ export class Lab {
   /** Changes the faults that `change` names. Others stay as they are. */
   set(change: Partial<LabState>, groups: Pick<NodeGroups, 'groups' | 'applying' | 'wake'>, transport: PeerTransport): LabState {
     this.#state = { ...this.#state, ...change };
-    for (const group of groups.groups()) groups.applying(group)?.hold('lab', this.#state.holdApply);
+    for (const group of groups.groups()) groups.applying(group)?.setPaused('lab', this.#state.holdApply);
     groups.wake();
     transport.dropPeers(this.#state.dropPeers);
     return this.#state;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import type { Hello, PeerState } from '../peers/types.ts';
-import { commonToMembers, spokenLevels, tooOld } from './levels.ts';
+import { commonToMembers, advertisedLevels, tooOldReason } from './levels.ts';
 
 const NEXT = COMMAND_LEVEL_MAX + 1;
 
@@ -53,19 +53,19 @@ describe('the level of a cluster', () => {
   });
 
   test('is the lowest that its members advertise', () => {
-    expect(spokenLevels(null)).toEqual({ levelMin: 1, levelMax: COMMAND_LEVEL_MAX });
-    expect(spokenLevels(COMMAND_LEVEL_MAX)).toEqual({ levelMin: COMMAND_LEVEL_MAX, levelMax: COMMAND_LEVEL_MAX });
+    expect(advertisedLevels(null)).toEqual({ levelMin: 1, levelMax: COMMAND_LEVEL_MAX });
+    expect(advertisedLevels(COMMAND_LEVEL_MAX)).toEqual({ levelMin: COMMAND_LEVEL_MAX, levelMax: COMMAND_LEVEL_MAX });
   });
 
   test('stops a program that does not know it, but only if a member of the same cluster reports it', () => {
     const own = { clusterId: 'c', lineageId: 'l' };
     const refused = (remote: Hello | null, reason: 'level' | 'removed' = 'level') => ({ reason, by: 'peer', hello: remote }) as const;
-    expect(tooOld(own, refused(hello('n2', NEXT, NEXT)))).toContain(`risen to level ${NEXT}, as n2 says (version 9.9.9)`);
-    expect(tooOld(own, refused(hello('n2', NEXT, COMMAND_LEVEL_MAX)))).toBeNull();
-    expect(tooOld(own, refused(hello('n2', NEXT, NEXT), 'removed'))).toBeNull();
-    expect(tooOld({ ...own, lineageId: 'other' }, refused(hello('n2', NEXT, NEXT)))).toBeNull();
-    expect(tooOld({ clusterId: null, lineageId: null }, refused({ ...hello('n2', NEXT, NEXT), clusterId: null }))).toBeNull();
-    expect(tooOld(own, refused(null))).toBeNull();
-    expect(tooOld(own, null)).toBeNull();
+    expect(tooOldReason(own, refused(hello('n2', NEXT, NEXT)))).toContain(`risen to level ${NEXT}, as n2 says (version 9.9.9)`);
+    expect(tooOldReason(own, refused(hello('n2', NEXT, COMMAND_LEVEL_MAX)))).toBeNull();
+    expect(tooOldReason(own, refused(hello('n2', NEXT, NEXT), 'removed'))).toBeNull();
+    expect(tooOldReason({ ...own, lineageId: 'other' }, refused(hello('n2', NEXT, NEXT)))).toBeNull();
+    expect(tooOldReason({ clusterId: null, lineageId: null }, refused({ ...hello('n2', NEXT, NEXT), clusterId: null }))).toBeNull();
+    expect(tooOldReason(own, refused(null))).toBeNull();
+    expect(tooOldReason(own, null)).toBeNull();
   });
 });

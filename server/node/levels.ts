@@ -13,7 +13,7 @@ export class ProgramTooOldError extends Error {
 }
 
 /** Levels to name in a handshake. A program that does not know the cluster's level is refused. */
-export function spokenLevels(clusterLevel: number | null): Pick<Hello, 'levelMin' | 'levelMax'> {
+export function advertisedLevels(clusterLevel: number | null): Pick<Hello, 'levelMin' | 'levelMax'> {
   return { levelMin: Math.max(COMMAND_LEVEL_MIN, clusterLevel ?? COMMAND_LEVEL_MIN), levelMax: COMMAND_LEVEL_MAX };
 }
 
@@ -37,7 +37,7 @@ export function commonToMembers(self: string, members: readonly MemberInfo[], tr
  * Reason why this program is too old for its cluster, as reported by a peer that has proved to belong to it; null if it is not. The level
  * of a cluster never falls, so one such peer is enough.
  */
-export function tooOld(own: Pick<Hello, 'clusterId' | 'lineageId'>, refused: PeerState['refused']): string | null {
+export function tooOldReason(own: Pick<Hello, 'clusterId' | 'lineageId'>, refused: PeerState['refused']): string | null {
   const { reason, hello = null } = refused ?? {};
   if (reason !== 'level' || hello === null || hello.levelMin <= COMMAND_LEVEL_MAX) return null;
   if (hello.clusterId === null || hello.clusterId !== own.clusterId || hello.lineageId !== own.lineageId) return null;

@@ -52,16 +52,16 @@ function leader(portions: number, options: Partial<MaintenanceOptions> = {}) {
     }
     maintenance.tick();
   };
-  const answer = (): void => {
+  const settleNext = (): void => {
     world.left -= 1;
     pending.shift()?.settle({ kind: 'unknown', reason: 'deadline' });
   };
-  return { world, proposed, pass, answer };
+  return { world, proposed, pass, settleNext };
 }
 
 describe('the rest of a large deletion', () => {
   test('goes through the log one portion after the other, with a pause between them', () => {
-    const { proposed, pass, answer } = leader(2);
+    const { proposed, pass, settleNext: answer } = leader(2);
     pass(1);
     pass(1);
     expect(proposed).toEqual(['sweep-deletions']);
@@ -76,7 +76,7 @@ describe('the rest of a large deletion', () => {
   });
 
   test('is left to whoever leads next', () => {
-    const { world, proposed, pass, answer } = leader(5);
+    const { world, proposed, pass, settleNext: answer } = leader(5);
     pass(1);
     world.leads = false;
     answer();

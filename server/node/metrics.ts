@@ -4,7 +4,7 @@ import type { MetricSample } from '../engine/types.ts';
 import type { PeerTransport } from '../peers/types.ts';
 
 /** Measurements of the consensus thread's loop, for every kind of log. */
-export interface LoopFacts {
+export interface LoopStats {
   readonly loopLatenessMs: { readonly max: number; readonly p99: number };
   readonly clockIgnored: number;
   /** Comparisons of states; null if the node makes none. */
@@ -14,7 +14,7 @@ export interface LoopFacts {
   } | null;
 }
 
-export function loopSamples(groups: readonly string[], { loopLatenessMs, clockIgnored, comparisons }: LoopFacts): readonly MetricSample[] {
+export function loopSamples(groups: readonly string[], { loopLatenessMs, clockIgnored, comparisons }: LoopStats): readonly MetricSample[] {
   const lateness = {
     name: 'confman_loop_lateness_ms',
     type: 'gauge',
@@ -28,7 +28,7 @@ export function loopSamples(groups: readonly string[], { loopLatenessMs, clockIg
   ];
 }
 
-function comparisonSamples(groups: readonly string[], comparisons: NonNullable<LoopFacts['comparisons']>): readonly MetricSample[] {
+function comparisonSamples(groups: readonly string[], comparisons: NonNullable<LoopStats['comparisons']>): readonly MetricSample[] {
   const total: MetricSample = {
     name: 'confman_state_comparisons_total',
     type: 'counter',

@@ -45,7 +45,7 @@ export class NodeClock {
   }
 
   /** Merges the clock value of a peer or client. */
-  heard(value: ClockValue): MergeOutcome {
+  merge(value: ClockValue): MergeOutcome {
     const outcome = this.hybrid.merge(value, this.#watch());
     if (outcome === 'ignored') this.#ignored += 1;
     return outcome;

@@ -4,15 +4,15 @@ import type { ReplicaView } from './node-services.ts';
 import type { Proposal } from './proposal-queue.ts';
 
 /** Reason why applying is paused: fault injection, the rest of a checkpoint is being copied, or disk space is short. */
-export type HoldReason = 'lab' | 'checkpoint' | 'disk';
+export type PauseReason = 'lab' | 'checkpoint' | 'disk';
 
 /** Control over applying the committed entries of one group. */
-export interface Applying {
+export interface ApplyControl {
   /** Sets or clears one reason. Applying is paused while any reason is set. */
-  hold(reason: HoldReason, held: boolean): void;
-  /** Stops applying once, right after the next empty entry, and calls `reached` there. `goOn` continues. Null cancels the request. */
+  setPaused(reason: PauseReason, isPaused: boolean): void;
+  /** Stops applying once, right after the next empty entry, and calls `reached` there. `resume` continues. Null cancels the request. */
   atMarker(reached: (() => void) | null): void;
-  goOn(): void;
+  resume(): void;
 }
 
 /** Groups of this node, for every kind of log. Each user picks the few methods that it needs. */
@@ -22,7 +22,7 @@ export interface NodeGroups {
   view(group: string): ReplicaView;
   /** State machine of a group; null if this node has none in service. */
   machine(group: string): StateMachine | null;
-  applying(group: string): Applying | null;
+  applying(group: string): ApplyControl | null;
   members(): readonly MemberInfo[];
   /** Whether this node proposes the commands that a group needs by itself. */
   leads(group: string): boolean;

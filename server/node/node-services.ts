@@ -12,7 +12,7 @@ import type {
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { Actor } from '../state/types.ts';
 import type { Proposal } from './proposal-queue.ts';
-import type { ReadQuestion } from './read-index-queue.ts';
+import type { PendingRead } from './read-index-queue.ts';
 
 /** Author of a change of the members. */
 export interface ChangeAuthor {
@@ -27,9 +27,9 @@ export type ReplicaView = Omit<GroupView, 'leader' | 'stale'> & { readonly leade
 export interface NodeServices {
   view(group: string): ReplicaView;
   /** Merges a client's clock value. Later proposals are stamped above it, here or at the leader. */
-  heardClock(value: ClockValue): void;
+  mergeClock(value: ClockValue): void;
   propose(group: string, proposal: Proposal): void;
-  readIndex(group: string, question: ReadQuestion): void;
+  readIndex(group: string, request: PendingRead): void;
   status(): Promise<ClusterStatus>;
   health(): Promise<readonly HealthCheck[]>;
   metrics(): readonly MetricSample[];

@@ -117,9 +117,9 @@ export class ProposalQueue {
   /** Ends proposals whose deadline has passed. */
   expire(nowMs: MonotonicMs, waitedSince: (proposal: Proposal) => number): void {
     if (this.#queued.some((proposal) => proposal.deadlineMs <= nowMs)) {
-      const over = this.#queued.filter((proposal) => proposal.deadlineMs <= nowMs);
+      const expired = this.#queued.filter((proposal) => proposal.deadlineMs <= nowMs);
       this.#queued = this.#queued.filter((proposal) => proposal.deadlineMs > nowMs);
-      for (const proposal of over) {
+      for (const proposal of expired) {
         this.#queuedBytes -= proposal.bytes.byteLength;
         proposal.settle({ kind: 'no-leader', waitedMs: waitedSince(proposal) });
       }
@@ -133,11 +133,11 @@ export class ProposalQueue {
 
   /** Ends all proposals, because the node stops or the replica leaves service. */
   endAll(queued: ProposeOutcome, pending: ProposeOutcome): void {
-    const [waiting, under] = [this.#queued, this.#pending.entries()];
+    const [waiting, inFlight] = [this.#queued, this.#pending.entries()];
     this.#queued = [];
     this.#queuedBytes = 0;
     this.#pending.clear();
     for (const proposal of waiting) proposal.settle(queued);
-    for (const [, { proposal }] of under) proposal.settle(pending);
+    for (const [, { proposal }] of inFlight) proposal.settle(pending);
   }
 }

@@ -5,29 +5,29 @@
 import type { MonotonicMs } from '../clock/clock.ts';
 import type { ReadIndexOutcome } from '../engine/types.ts';
 
-export interface ReadQuestion {
+export interface PendingRead {
   readonly deadlineMs: number;
   settle(outcome: ReadIndexOutcome): void;
 }
 
 interface Round {
-  readonly askedMs: number;
-  readonly questions: readonly ReadQuestion[];
+  readonly sentMs: number;
+  readonly reads: readonly PendingRead[];
 }
 
-export const READ_QUESTIONS_MAX = 50_000;
+export const PENDING_READS_MAX = 50_000;
 
 export class ReadIndexQueue {
   /** Reads that wait for the next round. */
-  #waiting: ReadQuestion[] = [];
+  #waiting: PendingRead[] = [];
   /** Running rounds by their request number. */
   readonly #rounds = new Map<number, Round>();
   #lastRequest = 0;
 
   get size(): number {
-    let asked = 0;
-    for (const round of this.#rounds.values()) asked += round.questions.length;
-    return this.#waiting.length + asked;
+    let inFlight = 0;
+    for (const round of this.#rounds.values()) inFlight += round.reads.length;
+    return this.#waiting.length + inFlight;
   }
 
   /** Number of reads that are in no round yet. */
@@ -40,9 +40,9 @@ export class ReadIndexQueue {
     return this.#lastRequest;
   }
 
-  push(question: ReadQuestion): void {
-    if (this.#waiting.length >= READ_QUESTIONS_MAX) question.settle({ kind: 'too-busy' });
-    else this.#waiting.push(question);
+  push(read: PendingRead): void {
+    if (this.#waiting.length >= PENDING_READS_MAX) read.settle({ kind: 'too-busy' });
+    else this.#waiting.push(read);
   }
 
   /**
@@ -53,15 +53,15 @@ export class ReadIndexQueue {
   startRound(nowMs: MonotonicMs): number | null {
     if (this.#waiting.length === 0) return null;
     this.#lastRequest += 1;
-    this.#rounds.set(this.#lastRequest, { askedMs: nowMs, questions: this.#waiting });
+    this.#rounds.set(this.#lastRequest, { sentMs: nowMs, reads: this.#waiting });
     this.#waiting = [];
     return this.#lastRequest;
   }
 
-  answered(request: number, index: number, term: number): void {
+  confirmed(request: number, index: number, term: number): void {
     const round = this.#rounds.get(request);
     this.#rounds.delete(request);
-    for (const question of round?.questions ?? []) question.settle({ kind: 'ok', index, term });
+    for (const read of round?.reads ?? []) read.settle({ kind: 'ok', index, term });
   }
 
   /** Moves the reads of a lost round to the next one. */
@@ -69,30 +69,30 @@ export class ReadIndexQueue {
     const round = this.#rounds.get(request);
     if (round === undefined) return;
     this.#rounds.delete(request);
-    this.#waiting = [...round.questions, ...this.#waiting];
+    this.#waiting = [...round.reads, ...this.#waiting];
   }
 
   /**
-   * Ends reads whose deadline has passed; `leaderKnown` decides on their outcome. A round older than `patienceMs` counts as lost, because
+   * Ends reads whose deadline has passed; `leaderKnown` decides on their outcome. A round older than `roundTimeoutMs` counts as lost, because
    * messages can be dropped.
    */
-  expire(nowMs: MonotonicMs, patienceMs: number, leaderKnown: boolean): void {
-    for (const [request, round] of this.#rounds) if (nowMs - round.askedMs >= patienceMs) this.lost(request);
+  expire(nowMs: MonotonicMs, roundTimeoutMs: number, leaderKnown: boolean): void {
+    for (const [request, round] of this.#rounds) if (nowMs - round.sentMs >= roundTimeoutMs) this.lost(request);
     const kind = leaderKnown ? 'timeout' : 'no-leader';
-    const over = this.#waiting.filter((question) => question.deadlineMs <= nowMs);
-    if (over.length > 0) this.#waiting = this.#waiting.filter((question) => question.deadlineMs > nowMs);
-    for (const question of over) question.settle({ kind });
+    const expired = this.#waiting.filter((read) => read.deadlineMs <= nowMs);
+    if (expired.length > 0) this.#waiting = this.#waiting.filter((read) => read.deadlineMs > nowMs);
+    for (const read of expired) read.settle({ kind });
     for (const [request, round] of this.#rounds) {
-      if (!round.questions.some((question) => question.deadlineMs <= nowMs)) continue;
-      for (const question of round.questions) if (question.deadlineMs <= nowMs) question.settle({ kind: 'timeout' });
-      this.#rounds.set(request, { ...round, questions: round.questions.filter((question) => question.deadlineMs > nowMs) });
+      if (!round.reads.some((read) => read.deadlineMs <= nowMs)) continue;
+      for (const read of round.reads) if (read.deadlineMs <= nowMs) read.settle({ kind: 'timeout' });
+      this.#rounds.set(request, { ...round, reads: round.reads.filter((read) => read.deadlineMs > nowMs) });
     }
   }
 
   endAll(outcome: ReadIndexOutcome): void {
-    const all = [...this.#waiting, ...[...this.#rounds.values()].flatMap((round) => round.questions)];
+    const all = [...this.#waiting, ...[...this.#rounds.values()].flatMap((round) => round.reads)];
     this.#waiting = [];
     this.#rounds.clear();
-    for (const question of all) question.settle(outcome);
+    for (const read of all) read.settle(outcome);
   }
 }

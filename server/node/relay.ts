@@ -1,12 +1,12 @@
 /** Relays API requests to the node that has to answer them. */
-import type { RelayAnswer, RelayOutcome, RelayRequest } from '../engine/types.ts';
+import type { RelayResponse, RelayOutcome, RelayRequest } from '../engine/types.ts';
 import { PeerError, PeerReplyError, type PeerTransport } from '../peers/types.ts';
 import { packEnvelope, unpackEnvelope } from './envelope.ts';
 
 export const METHOD_RELAY = 'relay';
 
 /** Passes a request to the thread of this node that serves the API; null if none does. */
-export type RelayServer = (request: RelayRequest) => Promise<RelayAnswer | null>;
+export type RelayServer = (request: RelayRequest) => Promise<RelayResponse | null>;
 
 export interface RelayContext {
   readonly self: string;
@@ -20,7 +20,7 @@ const EMPTY = new Uint8Array(0);
 export async function relayTo(context: RelayContext, node: string, request: RelayRequest, timeoutMs: number): Promise<RelayOutcome> {
   if (node === context.self) {
     return context.server(request).then(
-      (answer) => (answer === null ? { kind: 'unreachable' } : { kind: 'answered', answer }),
+      (response) => (response === null ? { kind: 'unreachable' } : { kind: 'answered', answer: response }),
       () => ({ kind: 'timeout' }),
     );
   }
@@ -30,9 +30,9 @@ export async function relayTo(context: RelayContext, node: string, request: Rela
     const reply = await context.transport.request(node, METHOD_RELAY, packEnvelope({ ...header, hasBody: body !== null }, body ?? EMPTY), {
       timeoutMs,
     });
-    const { header: answer, tail } = unpackEnvelope(reply);
+    const { header: response, tail } = unpackEnvelope(reply);
     // The tail is a view of the frame, and the response outlives that.
-    return { kind: 'answered', answer: { ...(answer as Omit<RelayAnswer, 'body'>), body: tail.slice() } };
+    return { kind: 'answered', answer: { ...(response as Omit<RelayResponse, 'body'>), body: tail.slice() } };
   } catch (error) {
     // After `internal`, the other node may have served the request.
     const isUnserved = error instanceof PeerError && error.kind !== 'outcome-unknown' && error.code !== 'internal';
@@ -48,8 +48,8 @@ export async function relayTo(context: RelayContext, node: string, request: Rela
 export async function serveRelay(server: RelayServer, bytes: Uint8Array): Promise<Uint8Array> {
   const { header, tail } = unpackEnvelope(bytes);
   const { hasBody, ...request } = header as Omit<RelayRequest, 'body'> & { readonly hasBody: boolean };
-  const answer = await server({ ...request, body: hasBody ? tail.slice() : null });
-  if (answer === null) throw new PeerReplyError('not-ready', 'this node serves no API now');
-  const { body, ...rest } = answer;
+  const response = await server({ ...request, body: hasBody ? tail.slice() : null });
+  if (response === null) throw new PeerReplyError('not-ready', 'this node serves no API now');
+  const { body, ...rest } = response;
   return packEnvelope(rest, body);
 }

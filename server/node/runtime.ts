@@ -1,7 +1,7 @@
 import type { Clock } from '../clock/clock.ts';
 
 /**
- * Time, chance and scheduling for the consensus thread: real in the product, seeded in the simulator. The thread reads no clock, draws no
+ * Time, randomness and scheduling for the consensus thread: real in the product, seeded in the simulator. The thread reads no clock, draws no
  * number and sets no timer in any other way. Its monotonic clock is comparable between the threads of this process. Only stamps depend on
  * its wall clock (rule T1).
  */

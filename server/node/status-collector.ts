@@ -38,11 +38,11 @@ export interface StatusCollectorOptions {
  * Longest time that a node may take to answer. After that its last known report is shown, because the whole status has to be ready within a
  * second.
  */
-const ASK_MS = 600;
+const REQUEST_TIMEOUT_MS = 600;
 /** The same for a read replica, from which the leader is far away too. */
-const DISTANT_ASK_MS = 2_000;
+const DISTANT_TIMEOUT_MS = 2_000;
 /** Time for which one status is reused for all requests. */
-const SHARE_MS = 100;
+const CACHE_MS = 100;
 const STALL_SAMPLE_MS = 1_000;
 
 export class StatusCollector {
@@ -52,7 +52,7 @@ export class StatusCollector {
   readonly #keys: KeyExpiryWatch;
   #nextSampleMs = 0;
   readonly #last = new Map<string, { readonly report: NodeReport; readonly atMs: number }>();
-  #shared: { readonly atMs: number; readonly status: Promise<ClusterStatus> } | null = null;
+  #cached: { readonly atMs: number; readonly status: Promise<ClusterStatus> } | null = null;
 
   constructor(options: StatusCollectorOptions) {
     this.#options = options;
@@ -78,15 +78,15 @@ export class StatusCollector {
 
   collect(): Promise<ClusterStatus> {
     const now = this.#options.runtime.monotonicMs();
-    if (this.#shared !== null && now - this.#shared.atMs < SHARE_MS) return this.#shared.status;
-    this.#shared = { atMs: now, status: this.#collect() };
-    return this.#shared.status;
+    if (this.#cached !== null && now - this.#cached.atMs < CACHE_MS) return this.#cached.status;
+    this.#cached = { atMs: now, status: this.#collect() };
+    return this.#cached.status;
   }
 
   async #collect(): Promise<ClusterStatus> {
     const { self, host, cluster, electionTimeoutMs, runtime, transport } = this.#options;
     const members = host.members();
-    const askMs = members.some(({ name, readReplica }) => name === self && readReplica) ? DISTANT_ASK_MS : ASK_MS;
+    const timeoutMs = members.some(({ name, readReplica }) => name === self && readReplica) ? DISTANT_TIMEOUT_MS : REQUEST_TIMEOUT_MS;
     // Read together with this node's reasons, so that they explain the verdict even if the store fails while peers are asked.
     const store = this.#options.store?.();
     const known = new Map<string, KnownReport>([[self, { report: this.report(), ageMs: 0, lastContactMs: 0 }]]);
@@ -94,15 +94,15 @@ export class StatusCollector {
       members
         .filter(({ name }) => name !== self)
         .map(async ({ name }) => {
-          const report = await this.#ask(name, askMs);
+          const report = await this.#fetchReport(name, timeoutMs);
           const now = runtime.monotonicMs();
           if (report !== null) this.#last.set(name, { report, atMs: now });
           const last = this.#last.get(name);
-          const { lastHeardMs: heard = null, refused = null } = transport.state(name) ?? {};
+          const { lastHeardMs: lastSeenMs = null, refused = null } = transport.state(name) ?? {};
           known.set(name, {
             report: report ?? last?.report ?? null,
             ageMs: report === null && last !== undefined ? Math.max(1, Math.round(now - last.atMs)) : 0,
-            lastContactMs: heard === null ? null : Math.round(now - heard),
+            lastContactMs: lastSeenMs === null ? null : Math.round(now - lastSeenMs),
             refused: refused?.by === 'us' || refused?.reason === 'stranger' ? refused.reason : null,
           });
         }),
@@ -125,11 +125,11 @@ export class StatusCollector {
     return [...new Set([...this.#options.host.groups(), ...listed])].toSorted();
   }
 
-  async #ask(node: string, timeoutMs: number): Promise<NodeReport | null> {
+  async #fetchReport(node: string, timeoutMs: number): Promise<NodeReport | null> {
     if (this.#options.transport.state(node)?.connected !== true) return null;
     try {
-      const answer = await this.#options.transport.request(node, METHOD_STATUS, packEnvelope({}), { timeoutMs });
-      return unpackEnvelope(answer).header as NodeReport | null;
+      const response = await this.#options.transport.request(node, METHOD_STATUS, packEnvelope({}), { timeoutMs });
+      return unpackEnvelope(response).header as NodeReport | null;
     } catch {
       return null;
     }

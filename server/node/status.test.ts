@@ -5,7 +5,7 @@ import { assembleStatus, type KnownReport, type NodeReport, type StatusInput } f
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-interface Told {
+interface ReportOptions {
   readonly leads?: boolean;
   readonly term?: number;
   readonly applied?: number;
@@ -19,7 +19,7 @@ interface Told {
 
 function report(
   name: string,
-  { leads = false, term = 3, applied = 10, commit = 10, quarantined = false, keyless = false }: Told,
+  { leads = false, term = 3, applied = 10, commit = 10, quarantined = false, keyless = false }: ReportOptions,
 ): NodeReport {
   return {
     node: { id: name, url: `http://${name}`, version: '1', build: `b-${name}`, uptimeMs: 1, dataBytes: 2, diskFreeBytes: 3 },
@@ -48,9 +48,9 @@ function report(
   };
 }
 
-function input(told: Readonly<Record<string, Told | null>>): StatusInput {
+function input(reports: Readonly<Record<string, ReportOptions | null>>): StatusInput {
   const known = new Map<string, KnownReport>();
-  for (const [name, one] of Object.entries(told)) {
+  for (const [name, one] of Object.entries(reports)) {
     known.set(
       name,
       one === null
@@ -90,16 +90,20 @@ describe('the status of a cluster', () => {
     [2, 'degraded', 0],
     [3, 'unavailable', 0],
   ])('with %i nodes that lack the encryption key is %s and can lose %i, wherever the log is', (count, verdict, canLose) => {
-    const told = input(Object.fromEntries(NAMES.map((name, at) => [name, { leads: at === 0, keyless: at < count }])));
+    const statusInput = input(Object.fromEntries(NAMES.map((name, at) => [name, { leads: at === 0, keyless: at < count }])));
     for (const store of [undefined, { reachable: true, facts: null }])
-      expect(assembleStatus({ ...told, store }).cluster).toMatchObject({ verdict, canLose });
+      expect(assembleStatus({ ...statusInput, store }).cluster).toMatchObject({ verdict, canLose });
   });
 
   test('tolerates no failure while writes are stalled, although every voter responds', () => {
-    const told = input({ n1: { leads: true }, n2: {}, n3: {} });
+    const statusInput = input({ n1: { leads: true }, n2: {}, n3: {} });
     const reasons = [{ code: 'writes-stalled', node: 'n1', group: 'default', text: '', help: '' }] as const;
-    const known = new Map(told.known).set('n1', { report: { ...report('n1', { leads: true }), reasons }, ageMs: 0, lastContactMs: 0 });
-    expect(assembleStatus({ ...told, known }).cluster).toMatchObject({ verdict: 'unavailable', canLose: 0 });
+    const known = new Map(statusInput.known).set('n1', {
+      report: { ...report('n1', { leads: true }), reasons },
+      ageMs: 0,
+      lastContactMs: 0,
+    });
+    expect(assembleStatus({ ...statusInput, known }).cluster).toMatchObject({ verdict: 'unavailable', canLose: 0 });
   });
 
   test('keeps the last known row of a silent node, with its age, and counts it out', () => {
@@ -146,11 +150,11 @@ describe('the status of a cluster', () => {
 });
 
 describe('a replica', () => {
-  function watching(): (...samples: readonly Told[]) => readonly string[] {
+  function watching(): (...samples: readonly ReportOptions[]) => readonly string[] {
     const watch = new StallWatch();
     let nowMs = 0;
     return (...samples) => {
-      for (const told of samples) watch.sample(report('n1', told).replicas, (nowMs += 1_000));
+      for (const sample of samples) watch.sample(report('n1', sample).replicas, (nowMs += 1_000));
       return watch.reasons('n1', report('n1', samples.at(-1) ?? {}).replicas, nowMs).map(({ code }) => code);
     };
   }

@@ -85,7 +85,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     ...(store === undefined ? groups.flatMap((group) => groupReasons(group, input)) : []),
   ];
   // Reasons that only inform do not change the verdict.
-  const news = [
+  const notices = [
     ...reported.filter(isWarning),
     ...nodes.flatMap((node) => joiningReasons(node, groups)),
     ...groups.flatMap(changeReasons),
@@ -120,7 +120,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
       ...input.cluster,
       level,
       verdict,
-      reasons: [...reasons, ...news],
+      reasons: [...reasons, ...notices],
       canLose: Number.isFinite(canLose) && verdict !== 'unavailable' ? canLose : 0,
       ...(store === undefined ? {} : { store: store.facts }),
     },
@@ -170,8 +170,8 @@ function nodeRow(input: StatusInput, member: MemberInfo): NodeRow {
   const report = known?.report ?? null;
   const ageMs = known?.ageMs ?? 0;
   const silentMs = known?.lastContactMs ?? null;
-  const answered = report !== null && ageMs === 0;
-  const state = stateOf(input, member, answered ? report : null, silentMs);
+  const responded = report !== null && ageMs === 0;
+  const state = stateOf(input, member, responded ? report : null, silentMs);
   const replaced = input.members.find(({ id }) => id === member.replaces);
   const { version = null, build, encryption, uptimeMs = null, dataBytes = null, diskFreeBytes = null } = report?.node ?? {};
   return {
@@ -193,8 +193,8 @@ function nodeRow(input: StatusInput, member: MemberInfo): NodeRow {
   };
 }
 
-function stateOf(input: StatusInput, member: MemberInfo, answered: NodeReport | null, silentMs: number | null): NodeRow['state'] {
-  if (answered !== null) return answered.joining ? 'joining' : 'live';
+function stateOf(input: StatusInput, member: MemberInfo, freshReport: NodeReport | null, silentMs: number | null): NodeRow['state'] {
+  if (freshReport !== null) return freshReport.joining ? 'joining' : 'live';
   // The member was added, but its node has never connected. That is no failure.
   if (member.claim === null) return 'joining';
   return silentMs !== null && silentMs < 2 * input.electionTimeoutMs ? 'suspect' : 'unreachable';
@@ -247,13 +247,13 @@ function votersOf(input: StatusInput, group: string): Voters {
 function spareVoters(input: StatusInput, group: GroupStatus, nodes: readonly NodeRow[], stalled: ReadonlySet<string>): number {
   const { voters, outgoing } = votersOf(input, group.id);
   const spare = (half: readonly string[]): number => {
-    const well = half.filter(
+    const healthy = half.filter(
       (name) =>
         ['live', 'joining'].includes(nodes.find(({ id }) => id === name)?.state ?? '') &&
         !stalled.has(name) &&
         group.members.find(({ node }) => node === name)?.role !== 'quarantined',
     );
-    return Math.max(0, well.length - (Math.floor(half.length / 2) + 1));
+    return Math.max(0, healthy.length - (Math.floor(half.length / 2) + 1));
   };
   return outgoing.length === 0 ? spare(voters) : Math.min(spare(voters), spare(outgoing));
 }
@@ -262,13 +262,13 @@ function joiningReasons({ id, state, replaces, version, readReplica }: NodeRow, 
   if (state !== 'joining') return [];
   const behind = groups.map(({ members }) => members.find(({ node }) => node === id)?.lagEntries ?? null);
   const lag = behind.find((entries) => entries !== null) ?? null;
-  const place = replaces === undefined ? '' : `, and will replace ${replaces}`;
+  const replacement = replaces === undefined ? '' : `, and will replace ${replaces}`;
   if (version === null)
     return [
       {
         code: 'member-awaited',
         node: id,
-        text: `Node ${id} was added${place}, and has not joined yet.`,
+        text: `Node ${id} was added${replacement}, and has not joined yet.`,
         help: 'Start it with --join and an empty data directory, or remove it. If it is running, check its log: cluster secret and peer TLS must match the other nodes.',
       },
     ];
@@ -276,7 +276,7 @@ function joiningReasons({ id, state, replaces, version, readReplica }: NodeRow, 
     {
       code: 'member-joining',
       node: id,
-      text: `Node ${id} is catching up${lag === null ? '' : `, ${lag} ${lag === 1 ? 'change' : 'changes'} behind`}${place}.`,
+      text: `Node ${id} is catching up${lag === null ? '' : `, ${lag} ${lag === 1 ? 'change' : 'changes'} behind`}${replacement}.`,
       help:
         readReplica === true
           ? 'It serves reads once it has its snapshot.'

@@ -83,7 +83,7 @@ describe('bulk frames', () => {
     const sum = { chunks: 1, bytes: Number.MAX_SAFE_INTEGER, crc: 0xffff_ffff };
     expect(decodeStreamEnd(frameOf(encodeStreamEnd(clock, 4, sum)))).toEqual({ id: 4, sum });
     expect(decodeStreamCredit(frameOf(encodeStreamCredit(clock, 4, 5)))).toEqual({ id: 4, bytes: 5 });
-    expect(decodeStreamResult(frameOf(encodeStreamResult(clock, 4, 'ok', part)))).toEqual({ id: 4, status: 'ok', answer: part });
+    expect(decodeStreamResult(frameOf(encodeStreamResult(clock, 4, 'ok', part)))).toEqual({ id: 4, status: 'ok', response: part });
   });
 
   test('are decoded or refused and never crash when bodies are random', () => {

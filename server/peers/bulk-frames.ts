@@ -108,8 +108,8 @@ export const encodeStreamOpen = (clock: ClockValue, id: number, meta: Uint8Array
 export const encodeStreamChunk = (clock: ClockValue, id: number, number: number, part: Uint8Array): Buffer =>
   idFrame('stream-chunk', clock, id, [number], part);
 export const encodeStreamCredit = (clock: ClockValue, id: number, bytes: number): Buffer => idFrame('stream-credit', clock, id, [bytes]);
-export const encodeStreamResult = (clock: ClockValue, id: number, status: Status, answer: Uint8Array): Buffer =>
-  idFrame('stream-result', clock, id, [], Buffer.of(STATUSES.indexOf(status)), answer);
+export const encodeStreamResult = (clock: ClockValue, id: number, status: Status, response: Uint8Array): Buffer =>
+  idFrame('stream-result', clock, id, [], Buffer.of(STATUSES.indexOf(status)), response);
 export const encodeStreamAbort = (clock: ClockValue, id: number): Buffer => idFrame('stream-abort', clock, id, []);
 
 /** Totals of a finished stream: chunks, bytes, and the CRC32C of all bytes. */
@@ -171,7 +171,7 @@ export function decodeStreamCredit(frame: Frame): { readonly id: number; readonl
 }
 
 /** @throws WireError */
-export function decodeStreamResult(frame: Frame): { readonly id: number; readonly status: Status; readonly answer: Buffer } {
+export function decodeStreamResult(frame: Frame): { readonly id: number; readonly status: Status; readonly response: Buffer } {
   const reader = new ByteReader(frame.body);
-  return { id: reader.u32(), status: readStatus(reader), answer: reader.rest() };
+  return { id: reader.u32(), status: readStatus(reader), response: reader.rest() };
 }

@@ -54,7 +54,7 @@ export class Connection {
   #timer: unknown = null;
   /** Time at which this process last woke after having been stopped. Silence before that proves nothing. */
   #wokeMs: number;
-  #lookedMs: number;
+  #checkedMs: number;
   #pingedMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: ConnectionContext, established: Established) {
@@ -69,7 +69,7 @@ export class Connection {
     this.openedMs = context.timers.now();
     this.#lastHeardMs = this.openedMs;
     this.#wokeMs = this.openedMs;
-    this.#lookedMs = this.openedMs;
+    this.#checkedMs = this.openedMs;
   }
 
   get closed(): boolean {
@@ -103,7 +103,7 @@ export class Connection {
     this.#socket.on('error', (error) => this.close(`socket: ${error.message}`));
     this.#socket.on('end', () => this.close('ended by the peer'));
     this.#socket.on('close', () => this.close('socket closed'));
-    this.#look();
+    this.#checkLiveness();
     const rest = this.#rest;
     this.#rest = Buffer.alloc(0);
     if (rest.length > 0) this.#receive(rest);
@@ -168,18 +168,18 @@ export class Connection {
   }
 
   /** Closes the connection if the peer has been silent too long, pings it if it has sent nothing lately, and schedules the next check. */
-  #look(): void {
+  #checkLiveness(): void {
     const { timers, limits } = this.#context;
     const now = timers.now();
     // After a stop of this process, timers are due before the sockets are read. So silence counts only from now.
-    if (now - this.#lookedMs > 2 * limits.pingMs) this.#wokeMs = now;
-    this.#lookedMs = now;
+    if (now - this.#checkedMs > 2 * limits.pingMs) this.#wokeMs = now;
+    this.#checkedMs = now;
     if (now - Math.max(this.#lastHeardMs, this.#wokeMs) >= limits.silenceMsMax) {
       this.close('silent');
       return;
     }
     if (now - this.#lastHeardMs >= limits.pingMs || now - this.#pingedMs >= limits.roundTripMs) this.#ping(now);
-    this.#timer = timers.setTimeout(() => this.#look(), untilLook(now, limits.pingMs));
+    this.#timer = timers.setTimeout(() => this.#checkLiveness(), untilNextCheck(now, limits.pingMs));
   }
 
   #ping(now: number): void {
@@ -191,7 +191,7 @@ export class Connection {
 }
 
 /** Time until the next multiple of `everyMs`, or the one after it. So the thread wakes once for all its connections. */
-function untilLook(now: number, everyMs: number): number {
+function untilNextCheck(now: number, everyMs: number): number {
   const next = everyMs - (now % everyMs);
   return next < everyMs / 2 ? next + everyMs : next;
 }

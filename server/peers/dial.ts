@@ -38,13 +38,13 @@ export function dial(options: DialOptions, done: (outcome: GreetingOutcome, sock
   const { address, tls, timers, timeoutMs } = options;
   const socket = open(address, tls);
   let stopGreeting: (() => void) | null = null;
-  let over = false;
+  let isDone = false;
   const stop = (): void => {
-    over = true;
+    isDone = true;
     timers.clearTimeout(timer);
   };
   const fail = (reason: string): void => {
-    if (over) return;
+    if (isDone) return;
     stop();
     socket.destroy();
     done({ kind: 'failed', reason }, socket);
@@ -55,12 +55,12 @@ export function dial(options: DialOptions, done: (outcome: GreetingOutcome, sock
   socket.on('error', onError);
   socket.on('close', onClose);
   socket.once(tls === null ? 'connect' : 'secureConnect', () => {
-    if (over) return;
+    if (isDone) return;
     stop();
     stopGreeting = greet(socket, options.greeting(), (outcome) => done(outcome, socket));
   });
   return () => {
-    if (!over) {
+    if (!isDone) {
       stop();
       socket.destroy();
     }
@@ -74,17 +74,17 @@ export function dialEither(
   fallback: HostPort | null,
   done: (outcome: GreetingOutcome, socket: Socket) => void,
 ): () => void {
-  let giveUp = dial(options, (first, socket) => {
+  let cancel = dial(options, (first, socket) => {
     if (first.kind === 'established' || fallback === null) return done(first, socket);
-    giveUp = dial({ ...options, address: fallback }, (second, other) => done(second.kind === 'established' ? second : first, other));
+    cancel = dial({ ...options, address: fallback }, (second, other) => done(second.kind === 'established' ? second : first, other));
   });
-  return () => giveUp();
+  return () => cancel();
 }
 
 /** Whether the node `name` authenticates at an address. The handshake ends before either side adopts the connection. */
 export function probe(options: DialOptions, name: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const greeting = (): GreetingOptions => ({ ...options.greeting(), judge: () => 'cut' });
+    const greeting = (): GreetingOptions => ({ ...options.greeting(), admit: () => 'cut' });
     dial({ ...options, greeting }, (outcome) => resolve('name' in outcome && outcome.name === name));
   });
 }

@@ -3,7 +3,7 @@ import { Dialler, type DialOutcome } from './dialler.ts';
 import { PEER_LIMITS } from './limits.ts';
 import { ManualTimers } from './testing/fixtures.ts';
 
-function rig(
+function fixture(
   random = 1,
   headStartMs = 0,
 ): { readonly timers: ManualTimers; readonly dialler: Dialler; readonly attempts: ((outcome: DialOutcome) => void)[]; given: number } {
@@ -26,7 +26,7 @@ function rig(
 }
 
 /** Fails the attempt under way and returns how long the pause before the next one is. */
-function pause({ timers, attempts }: ReturnType<typeof rig>, outcome: DialOutcome = 'failed'): number {
+function pause({ timers, attempts }: ReturnType<typeof fixture>, outcome: DialOutcome = 'failed'): number {
   const before = attempts.length;
   attempts.at(-1)?.(outcome);
   const [delay = Number.NaN] = timers.delays;
@@ -37,83 +37,83 @@ function pause({ timers, attempts }: ReturnType<typeof rig>, outcome: DialOutcom
 
 describe('dialling', () => {
   test('pauses longer and longer up to the bound when attempts fail', () => {
-    const all = rig();
-    all.dialler.want();
+    const all = fixture();
+    all.dialler.start();
     all.timers.advance(0);
     expect(Array.from({ length: 8 }, () => pause(all))).toEqual([50, 100, 200, 400, 800, 1_000, 1_000, 1_000]);
   });
 
   test('jitters pauses by up to half', () => {
-    const all = rig(0);
-    all.dialler.want();
+    const all = fixture(0);
+    all.dialler.start();
     all.timers.advance(0);
     expect([pause(all), pause(all)]).toEqual([25, 50]);
   });
 
   test('uses the longest pause after a refusal', () => {
-    const all = rig();
-    all.dialler.want();
+    const all = fixture();
+    all.dialler.start();
     all.timers.advance(0);
     expect(pause(all, 'refused')).toBe(1_000);
   });
 
   test('holds back by the head start when the other name is the lower one', () => {
-    const all = rig(1, 200);
-    all.dialler.want();
+    const all = fixture(1, 200);
+    all.dialler.start();
     expect(all.timers.delays).toEqual([200]);
   });
 
   test('dials once at a time however often it is requested', () => {
-    const all = rig();
-    all.dialler.want();
-    all.dialler.want();
+    const all = fixture();
+    all.dialler.start();
+    all.dialler.start();
     all.timers.advance(0);
-    all.dialler.want();
+    all.dialler.start();
     all.timers.advance(10_000);
     expect(all.attempts).toHaveLength(1);
   });
 
   test('stops dialling when there is a connection, and starts again when it is lost', () => {
-    const all = rig();
-    all.dialler.want();
+    const all = fixture();
+    all.dialler.start();
     all.timers.advance(0);
     all.attempts[0]?.('failed');
-    all.dialler.rest();
+    all.dialler.pause();
     all.timers.advance(10_000);
     expect(all.attempts).toHaveLength(1);
-    all.dialler.want();
+    all.dialler.start();
     all.timers.advance(50);
     expect(all.attempts).toHaveLength(2);
   });
 
   test('pauses shortly again when a connection that stood for long is lost, longer when it did not', () => {
-    const all = rig();
-    all.dialler.want();
+    const all = fixture();
+    all.dialler.start();
     all.timers.advance(0);
     for (let i = 0; i < 4; i++) pause(all);
     all.attempts.at(-1)?.('connected');
     all.dialler.lost(10);
-    all.dialler.want();
+    all.dialler.start();
     expect(all.timers.delays).toEqual([800]);
-    all.dialler.rest();
+    all.dialler.pause();
     all.dialler.lost(60_000);
-    all.dialler.want();
+    all.dialler.start();
     expect(all.timers.delays).toEqual([50]);
   });
 
   test('dials at once when the reason for earlier failures is gone', () => {
-    const all = rig();
-    all.dialler.want();
+    const all = fixture();
+    all.dialler.start();
     all.timers.advance(0);
     for (let i = 0; i < 6; i++) pause(all);
     all.attempts.at(-1)?.('failed');
-    all.dialler.soon();
+    all.dialler.retryNow();
     expect(all.timers.delays).toEqual([0]);
   });
 
   test('gives up the attempt under way when it is stopped', () => {
-    const all = rig();
-    all.dialler.want();
+    const all = fixture();
+    all.dialler.start();
     all.timers.advance(0);
     all.dialler.stop();
     all.timers.advance(10_000);

@@ -17,49 +17,49 @@ export interface DiallerOptions {
 /** Keeps trying to connect for as long as a connection is wanted, with growing pauses. */
 export class Dialler {
   readonly #options: DiallerOptions;
-  #wanted = false;
+  #isActive = false;
   /** Number of attempts since the last success. */
   #attempts = 0;
   #timer: unknown = null;
-  #giveUp: (() => void) | null = null;
+  #cancel: (() => void) | null = null;
 
   constructor(options: DiallerOptions) {
     this.#options = options;
   }
 
   /** Starts trying, because a connection is missing. */
-  want(): void {
-    this.#wanted = true;
-    if (this.#timer === null && this.#giveUp === null) this.#schedule();
+  start(): void {
+    this.#isActive = true;
+    if (this.#timer === null && this.#cancel === null) this.#schedule();
   }
 
   /**
    * Stops trying, because there is a connection or none is wanted. An attempt under way continues, because the other side may have chosen
    * that connection.
    */
-  rest(): void {
-    this.#wanted = false;
+  pause(): void {
+    this.#isActive = false;
     this.#options.timers.clearTimeout(this.#timer);
     this.#timer = null;
   }
 
   /** Tries again after a connection was lost. If it had lasted for a while, the pauses start with the shortest again. */
-  lost(stoodMs: number): void {
-    if (stoodMs >= this.#options.limits.reconnectMsMax) this.#attempts = 1;
+  lost(lastedMs: number): void {
+    if (lastedMs >= this.#options.limits.reconnectMsMax) this.#attempts = 1;
   }
 
   /** Tries again now, because the reason for earlier failures is gone. */
-  soon(): void {
+  retryNow(): void {
     this.#attempts = 0;
-    if (!this.#wanted || this.#giveUp !== null) return;
-    this.rest();
-    this.want();
+    if (!this.#isActive || this.#cancel !== null) return;
+    this.pause();
+    this.start();
   }
 
   stop(): void {
-    this.rest();
-    this.#giveUp?.();
-    this.#giveUp = null;
+    this.pause();
+    this.#cancel?.();
+    this.#cancel = null;
   }
 
   #schedule(): void {
@@ -74,14 +74,14 @@ export class Dialler {
   }
 
   #dial(): void {
-    let over = false;
-    const giveUp = this.#options.dial((outcome) => {
-      over = true;
-      this.#giveUp = null;
+    let isDone = false;
+    const cancel = this.#options.dial((outcome) => {
+      isDone = true;
+      this.#cancel = null;
       // A refusal lasts until somebody changes a setting or the cluster, so the next attempt can wait.
       if (outcome === 'refused') this.#attempts = 30;
-      if (this.#wanted && outcome !== 'connected') this.#schedule();
+      if (this.#isActive && outcome !== 'connected') this.#schedule();
     });
-    if (!over) this.#giveUp = giveUp;
+    if (!isDone) this.#cancel = cancel;
   }
 }

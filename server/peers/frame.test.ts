@@ -20,7 +20,7 @@ const plain = ({ kind, flags, clock, body }: Omit<Frame, 'body'> & { readonly bo
   body: [...body],
 });
 
-function cut(bytes: Buffer, sizes: readonly number[]): Buffer[] {
+function split(bytes: Buffer, sizes: readonly number[]): Buffer[] {
   const chunks: Buffer[] = [];
   for (let at = 0, i = 0; at < bytes.length; i++) {
     const size = Math.max(1, sizes[i % sizes.length] ?? 1);
@@ -45,7 +45,7 @@ describe('frames', () => {
         (frames, sizes) => {
           const reader = new FrameReader(200);
           const bytes = Buffer.concat(frames.map(({ kind, flags, clock, body }) => encodeFrame(kind, flags, clock, body)));
-          const read = cut(bytes, sizes).flatMap((chunk) => [...reader.push(chunk)].map(plain));
+          const read = split(bytes, sizes).flatMap((chunk) => [...reader.push(chunk)].map(plain));
           expect(read).toEqual(frames.map(plain));
         },
       ),

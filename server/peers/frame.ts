@@ -91,7 +91,7 @@ export class FrameReader {
   #chunks: Buffer[] = [];
   #buffered = 0;
   /** Number of bytes that must have arrived before anything can be decoded. */
-  #wanted = 4;
+  #neededBytes = 4;
 
   constructor(bodyBytesMax: number) {
     this.#bodyBytesMax = bodyBytesMax;
@@ -101,16 +101,16 @@ export class FrameReader {
   *push(chunk: Buffer): Generator<Frame, void, undefined> {
     this.#chunks.push(chunk);
     this.#buffered += chunk.length;
-    if (this.#buffered < this.#wanted) return;
+    if (this.#buffered < this.#neededBytes) return;
     const bytes = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
-    this.#wanted = 4;
+    this.#neededBytes = 4;
     let at = 0;
     while (bytes.length - at >= 4) {
       const length = bytes.readUInt32BE(at);
       if (length > this.#bodyBytesMax) throw new WireError(`a frame of ${length} bytes, at most ${this.#bodyBytesMax} are allowed`);
       const end = at + FRAME_HEADER_BYTES + length;
       if (end > bytes.length) {
-        this.#wanted = end - at;
+        this.#neededBytes = end - at;
         break;
       }
       yield decodeFrame(bytes.subarray(at, end));

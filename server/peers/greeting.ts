@@ -35,10 +35,10 @@ export function greet(socket: Socket, options: GreetingOptions, done: (outcome: 
     binding: bindingOf(socket),
     send: (bytes) => void socket.write(bytes),
   });
-  let over = false;
+  let isDone = false;
   const stop = (): boolean => {
-    if (over) return false;
-    over = true;
+    if (isDone) return false;
+    isDone = true;
     timers.clearTimeout(timer);
     socket.off('data', onData);
     return true;

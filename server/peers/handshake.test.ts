@@ -5,17 +5,17 @@ import { Handshake, handshakeKey, type HandshakeOptions, type HandshakeResult } 
 import { hello, SECRET } from './testing/fixtures.ts';
 import type { PeerRefusal } from './types.ts';
 
-type Over = Partial<HandshakeOptions>;
+type Overrides = Partial<HandshakeOptions>;
 
-const shared: Pick<HandshakeOptions, 'key' | 'judge' | 'binding' | 'bytesMax' | 'send'> = {
+const shared: Pick<HandshakeOptions, 'key' | 'admit' | 'binding' | 'bytesMax' | 'send'> = {
   key: handshakeKey(SECRET),
-  judge: () => 'accept',
+  admit: () => 'accept',
   binding: new Uint8Array(32),
   bytesMax: 4_096,
   send: () => undefined,
 };
 
-function diallerOf(over: Over = {}): Handshake {
+function diallerOf(over: Overrides = {}): Handshake {
   return new Handshake({
     ...shared,
     role: { type: 'dialler', channel: 'raft', dialled: 'n2' },
@@ -26,19 +26,19 @@ function diallerOf(over: Over = {}): Handshake {
   });
 }
 
-function acceptorOf(over: Over = {}): Handshake {
+function acceptorOf(over: Overrides = {}): Handshake {
   return new Handshake({ ...shared, role: { type: 'acceptor' }, hello: hello('n2'), session: 's2', nonce: randomBytes(32), ...over });
 }
 
 /** Makes a handshake between two sides in memory, and records every message. */
-class Meeting {
+class HandshakeRun {
   readonly sent: { readonly by: 'dialler' | 'acceptor'; readonly bytes: Buffer }[] = [];
   readonly results: Record<'dialler' | 'acceptor', HandshakeResult | null> = { dialler: null, acceptor: null };
   readonly #dialler: Handshake;
   readonly #acceptor: Handshake;
   readonly #queue: { readonly to: 'dialler' | 'acceptor'; readonly bytes: Buffer }[] = [];
 
-  constructor(dialler: Over = {}, acceptor: Over = {}) {
+  constructor(dialler: Overrides = {}, acceptor: Overrides = {}) {
     this.#dialler = diallerOf({ send: this.#carry('dialler'), ...dialler });
     this.#acceptor = acceptorOf({ send: this.#carry('acceptor'), ...acceptor });
   }
@@ -68,13 +68,13 @@ function flipped(bytes: Buffer, at: number): Buffer {
 }
 
 /** Replays messages to the peer of `by`. That peer uses the nonce from the recorded handshake. @returns how the handshake ends for it */
-function resultOf(by: 'dialler' | 'acceptor', recorded: Meeting['sent'], heard: Meeting['sent']): string {
+function resultOf(by: 'dialler' | 'acceptor', recorded: HandshakeRun['sent'], received: HandshakeRun['sent']): string {
   const nonceOf = (side: 'dialler' | 'acceptor'): Buffer =>
     (recorded.find((message) => message.by === side)?.bytes ?? Buffer.alloc(0)).subarray(-32);
   const receiver = by === 'dialler' ? acceptorOf({ nonce: nonceOf('acceptor') }) : diallerOf({ nonce: nonceOf('dialler') });
   receiver.start();
   try {
-    return heard.reduce<HandshakeResult | null>((result, { bytes }) => result ?? receiver.push(bytes), null)?.kind ?? 'nothing';
+    return received.reduce<HandshakeResult | null>((result, { bytes }) => result ?? receiver.push(bytes), null)?.kind ?? 'nothing';
   } catch (error) {
     if (error instanceof WireError) return error.name;
     throw error;
@@ -85,7 +85,7 @@ const refusedAs = (reason: PeerRefusal, by: 'us' | 'peer'): unknown => expect.ob
 
 describe('a handshake', () => {
   test.each([1, 7, 10_000])('establishes both sides when both know the secret, in pieces of %i bytes', (piece) => {
-    const { results } = new Meeting(
+    const { results } = new HandshakeRun(
       { hello: hello('n1', { levelMin: 1, levelMax: 5 }) },
       { hello: hello('n2', { levelMin: 2, levelMax: 3 }) },
     ).run(piece);
@@ -104,20 +104,20 @@ describe('a handshake', () => {
   });
 
   test('reveals neither secret nor identity to an unauthenticated peer', () => {
-    const { sent } = new Meeting({}, { key: handshakeKey('other') }).run();
+    const { sent } = new HandshakeRun({}, { key: handshakeKey('other') }).run();
     const fromAcceptor = Buffer.concat(sent.filter(({ by }) => by === 'acceptor').map(({ bytes }) => bytes)).toString('latin1');
     expect(fromAcceptor).not.toContain('n2');
     expect(Buffer.concat(sent.map(({ bytes }) => bytes)).toString('latin1')).not.toContain(SECRET);
   });
 
   test('refuses a stranger when the secrets differ, on either side', () => {
-    const { results } = new Meeting({ key: handshakeKey('other') }).run();
+    const { results } = new HandshakeRun({ key: handshakeKey('other') }).run();
     expect(results.acceptor).toEqual(refusedAs('stranger', 'us'));
     expect(results.dialler).toEqual(refusedAs('stranger', 'peer'));
   });
 
   test('refuses the acceptor when it accepts without knowing the secret', () => {
-    const honest = new Meeting().run();
+    const honest = new HandshakeRun().run();
     const fake = honest.sent.filter(({ by }) => by === 'acceptor').map(({ bytes }) => bytes);
     const dialler = diallerOf();
     dialler.start();
@@ -126,7 +126,7 @@ describe('a handshake', () => {
   });
 
   test('refuses a recorded handshake when it is played back', () => {
-    const recorded = new Meeting()
+    const recorded = new HandshakeRun()
       .run()
       .sent.filter(({ by }) => by === 'dialler')
       .map(({ bytes }) => bytes);
@@ -141,30 +141,30 @@ describe('a handshake', () => {
     const toAttacker: Buffer[] = [];
     const dialler = diallerOf({ send: (bytes) => void toAttacker.push(Buffer.from(bytes)) });
     dialler.start();
-    const answers: Buffer[] = [];
-    const acceptor = acceptorOf({ hello: hello('n3'), send: (bytes) => void answers.push(Buffer.from(bytes)) });
+    const responses: Buffer[] = [];
+    const acceptor = acceptorOf({ hello: hello('n3'), send: (bytes) => void responses.push(Buffer.from(bytes)) });
     expect(acceptor.push(toAttacker[0] ?? Buffer.alloc(0))).toBeNull();
-    expect(dialler.push(answers[0] ?? Buffer.alloc(0))).toBeNull();
+    expect(dialler.push(responses[0] ?? Buffer.alloc(0))).toBeNull();
     expect(acceptor.push(toAttacker[1] ?? Buffer.alloc(0))).toEqual(refusedAs('wrong-node', 'us'));
   });
 
   test('refuses a stranger when the TLS channels at the two ends differ', () => {
-    expect(new Meeting({ binding: new Uint8Array(32).fill(1) }).run().results.acceptor).toEqual(refusedAs('stranger', 'us'));
+    expect(new HandshakeRun({ binding: new Uint8Array(32).fill(1) }).run().results.acceptor).toEqual(refusedAs('stranger', 'us'));
   });
 
   test('refuses a stranger when any bit of proof, hello or verdict is changed on its way', () => {
-    const { sent } = new Meeting().run();
+    const { sent } = new HandshakeRun().run();
     for (const [index, { by, bytes }] of sent.entries()) {
       for (let at = 3; at < bytes.length; at += 5) {
-        const heard = sent
+        const received = sent
           .map((message, i) => (i === index ? { ...message, bytes: flipped(message.bytes, at) } : message))
           .filter((message) => message.by === by);
-        expect(resultOf(by, sent, heard)).toMatch(/^(refused|WireError)$/);
+        expect(resultOf(by, sent, received)).toMatch(/^(refused|WireError)$/);
       }
     }
   });
 
-  test.each<[string, Over, Over, PeerRefusal, 'dialler' | 'acceptor']>([
+  test.each<[string, Overrides, Overrides, PeerRefusal, 'dialler' | 'acceptor']>([
     ['another node answers', {}, { hello: hello('n3') }, 'wrong-node', 'acceptor'],
     ['both have one name', { role: { type: 'dialler', channel: 'raft', dialled: 'n1' } }, { hello: hello('n1') }, 'same-name', 'acceptor'],
     [
@@ -177,20 +177,20 @@ describe('a handshake', () => {
     [
       'the acceptor sees a wrong cluster',
       {},
-      { judge: (remote) => (remote.clusterId === 'c1' ? 'wrong-cluster' : 'accept') },
+      { admit: (remote) => (remote.clusterId === 'c1' ? 'wrong-cluster' : 'accept') },
       'wrong-cluster',
       'acceptor',
     ],
-    ['the acceptor sees a wrong lineage', {}, { judge: () => 'wrong-lineage' }, 'wrong-lineage', 'acceptor'],
-    ['the acceptor sees a wrong incarnation', {}, { judge: () => 'wrong-incarnation' }, 'wrong-incarnation', 'acceptor'],
-    ['the acceptor sees a wiped node', {}, { judge: () => 'wiped-node' }, 'wiped-node', 'acceptor'],
-    ['the acceptor sees a removed node', {}, { judge: () => 'removed' }, 'removed', 'acceptor'],
-    ['the dialler sees a wrong list', { judge: () => 'wrong-list' }, {}, 'wrong-list', 'dialler'],
-    ['the dialler sees a wrong incarnation', { judge: () => 'wrong-incarnation' }, {}, 'wrong-incarnation', 'dialler'],
-  ])('tells both sides why when %s', (_when, dialler, acceptor, reason, judge) => {
-    const { results } = new Meeting(dialler, acceptor).run();
-    expect(results[judge]).toEqual(refusedAs(reason, 'us'));
-    expect(results[judge === 'dialler' ? 'acceptor' : 'dialler']).toEqual(refusedAs(reason, 'peer'));
+    ['the acceptor sees a wrong lineage', {}, { admit: () => 'wrong-lineage' }, 'wrong-lineage', 'acceptor'],
+    ['the acceptor sees a wrong incarnation', {}, { admit: () => 'wrong-incarnation' }, 'wrong-incarnation', 'acceptor'],
+    ['the acceptor sees a wiped node', {}, { admit: () => 'wiped-node' }, 'wiped-node', 'acceptor'],
+    ['the acceptor sees a removed node', {}, { admit: () => 'removed' }, 'removed', 'acceptor'],
+    ['the dialler sees a wrong list', { admit: () => 'wrong-list' }, {}, 'wrong-list', 'dialler'],
+    ['the dialler sees a wrong incarnation', { admit: () => 'wrong-incarnation' }, {}, 'wrong-incarnation', 'dialler'],
+  ])('tells both sides why when %s', (_when, dialler, acceptor, reason, refuser) => {
+    const { results } = new HandshakeRun(dialler, acceptor).run();
+    expect(results[refuser]).toEqual(refusedAs(reason, 'us'));
+    expect(results[refuser === 'dialler' ? 'acceptor' : 'dialler']).toEqual(refusedAs(reason, 'peer'));
   });
 
   test('treats a refusal without proof as `stranger`, whatever reason it claims', () => {
@@ -201,7 +201,7 @@ describe('a handshake', () => {
   });
 
   test('ends silently when the acceptor has cut this peer off', () => {
-    const meeting = new Meeting({}, { judge: () => 'cut' }).run();
+    const meeting = new HandshakeRun({}, { admit: () => 'cut' }).run();
     expect(meeting.results).toEqual({ acceptor: { kind: 'cut', name: 'n1' }, dialler: null });
     expect(meeting.sent.filter(({ by }) => by === 'acceptor')).toHaveLength(1);
   });
@@ -219,7 +219,7 @@ describe('a handshake', () => {
   });
 
   test('is refused when the hello is larger than the bound', () => {
-    expect(() => new Meeting({ hello: hello('n1', { url: `http://${'x'.repeat(5_000)}` }) }).run()).toThrow('more bytes');
+    expect(() => new HandshakeRun({ hello: hello('n1', { url: `http://${'x'.repeat(5_000)}` }) }).run()).toThrow('more bytes');
   });
 
   test('refuses the level when the handshake version is another', () => {
@@ -230,7 +230,7 @@ describe('a handshake', () => {
   });
 
   test('hands on the bytes behind it when the first frames follow at once', () => {
-    const meeting = new Meeting().run();
+    const meeting = new HandshakeRun().run();
     const fromDialler = meeting.sent.filter(({ by }) => by === 'dialler').map(({ bytes }) => bytes);
     const acceptor = acceptorOf({ nonce: (meeting.sent[1]?.bytes ?? Buffer.alloc(0)).subarray(-32) });
     const result = acceptor.push(Buffer.concat([...fromDialler, Buffer.alloc(60_000, 7)]));

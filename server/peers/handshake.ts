@@ -81,7 +81,7 @@ export interface HandshakeOptions {
   readonly acceptedKeys?: readonly Uint8Array[] | undefined;
   readonly session: string;
   readonly hello: Hello;
-  readonly judge: (remote: Hello) => 'accept' | 'cut' | PeerRefusal;
+  readonly admit: (remote: Hello) => 'accept' | 'cut' | PeerRefusal;
   /** Random bytes from a cryptographic source. */
   readonly nonce: Uint8Array;
   /** Binding of the TLS channel, 32 bytes. */
@@ -99,7 +99,7 @@ export class Handshake {
   /** All messages so far, in both directions, as they were sent. */
   #transcript: Buffer = Buffer.alloc(0);
   #pending: Buffer = Buffer.alloc(0);
-  #taken = 0;
+  #bytesRead = 0;
   #expected: number;
   #channel: Channel | null = null;
   #remote: { readonly wire: WireHello; readonly level: number } | null = null;
@@ -122,11 +122,11 @@ export class Handshake {
     this.#pending = Buffer.concat([this.#pending, chunk]);
     while (this.#pending.length >= 2) {
       const length = 2 + this.#pending.readUInt16BE(0);
-      if (this.#taken + length > this.#options.bytesMax) throw new WireError('more bytes than a handshake has');
+      if (this.#bytesRead + length > this.#options.bytesMax) throw new WireError('more bytes than a handshake has');
       if (this.#pending.length < length) return null;
       const message = this.#pending.subarray(0, length);
       this.#pending = this.#pending.subarray(length);
-      this.#taken += length;
+      this.#bytesRead += length;
       const result = this.#receive(message);
       if (result !== null) return result;
     }
@@ -147,7 +147,7 @@ export class Handshake {
       case MESSAGE.prove:
         return this.#receiveProof(message, body);
       case MESSAGE.answer:
-        return this.#receiveAnswer(message, body);
+        return this.#receiveResponse(message, body);
       default:
         return this.#receiveConfirmation(body);
     }
@@ -159,7 +159,7 @@ export class Handshake {
     if (channel === null) throw new WireError('unknown channel');
     if (body.readUInt8(MAGIC.length) !== VERSION) return this.#refuse('level', 'other handshake version');
     this.#channel = channel;
-    this.#note(message);
+    this.#record(message);
     this.#expected = MESSAGE.prove;
     this.#send(MESSAGE.challenge, MAGIC, Buffer.of(VERSION, 0), this.#options.nonce);
     return null;
@@ -168,7 +168,7 @@ export class Handshake {
   #receiveChallenge(message: Buffer, body: Buffer): HandshakeResult | null {
     this.#checkOpening(body);
     if (body.readUInt8(MAGIC.length) !== VERSION) return this.#refused('level', null, 'other handshake version');
-    this.#note(message);
+    this.#record(message);
     this.#expected = MESSAGE.answer;
     const { hello, session, role } = this.#options;
     this.#sendProven(MESSAGE.prove, encodeHello({ hello, session, to: role.type === 'dialler' ? role.dialled : null }));
@@ -178,10 +178,10 @@ export class Handshake {
   #receiveProof(message: Buffer, body: Buffer): HandshakeResult | null {
     const content = this.#verify(MESSAGE.prove, body);
     if (content === null) return this.#refuse('stranger', 'proof does not fit');
-    this.#note(message);
+    this.#record(message);
     const wire = decodeHello(content);
     const { hello, session } = this.#options;
-    const verdict = wire.to === hello.name ? this.#judge(wire) : 'wrong-node';
+    const verdict = wire.to === hello.name ? this.#admit(wire) : 'wrong-node';
     if (verdict === 'cut') return { kind: 'cut', name: wire.hello.name };
     this.#sendProven(MESSAGE.answer, Buffer.of(VERDICTS.indexOf(verdict)), encodeHello({ hello, session, to: null }));
     if (verdict !== 'accept') return this.#refused(verdict, wire.hello);
@@ -189,17 +189,17 @@ export class Handshake {
     return null;
   }
 
-  #receiveAnswer(message: Buffer, body: Buffer): HandshakeResult | null {
+  #receiveResponse(message: Buffer, body: Buffer): HandshakeResult | null {
     const content = this.#verify(MESSAGE.answer, body);
     if (content === null) return this.#refused('stranger', null, 'proof does not fit');
-    this.#note(message);
+    this.#record(message);
     const theirs = readVerdict(content);
     const wire = decodeHello(content.subarray(1));
     const { role } = this.#options;
     assert(role.type === 'dialler', 'only a dialler is answered');
     if (theirs !== 'accept')
       return { kind: 'refused', reason: theirs, by: 'peer', name: wire.hello.name, hello: wire.hello, detail: describe(wire.hello) };
-    const verdict = wire.hello.name === role.dialled ? this.#judge(wire) : 'wrong-node';
+    const verdict = wire.hello.name === role.dialled ? this.#admit(wire) : 'wrong-node';
     if (verdict === 'cut') return { kind: 'cut', name: wire.hello.name };
     this.#sendProven(MESSAGE.confirm, Buffer.of(VERDICTS.indexOf(verdict)));
     return verdict === 'accept' ? this.#established() : this.#refused(verdict, wire.hello);
@@ -229,13 +229,13 @@ export class Handshake {
     };
   }
 
-  #judge(wire: WireHello): 'accept' | 'cut' | PeerRefusal {
-    const { hello, judge } = this.#options;
+  #admit(wire: WireHello): 'accept' | 'cut' | PeerRefusal {
+    const { hello, admit } = this.#options;
     if (wire.hello.name === hello.name) return 'same-name';
     const level = commonLevel(hello, wire.hello);
     if (level === null) return 'level';
     this.#remote = { wire, level };
-    return judge(wire.hello);
+    return admit(wire.hello);
   }
 
   #established(): HandshakeResult {
@@ -285,11 +285,11 @@ export class Handshake {
   #send(type: number, ...parts: readonly Uint8Array[]): void {
     const message = Buffer.concat([Buffer.of(0, 0, type), ...parts]);
     message.writeUInt16BE(message.length - 2, 0);
-    this.#note(message);
+    this.#record(message);
     this.#options.send(message);
   }
 
-  #note(message: Buffer): void {
+  #record(message: Buffer): void {
     this.#transcript = Buffer.concat([this.#transcript, message]);
   }
 }

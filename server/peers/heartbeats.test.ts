@@ -7,7 +7,7 @@ import { WireError } from './bytes.ts';
 import { hello, introduce, TestNodes } from './testing/fixtures.ts';
 
 const beat = (term: number, commit: number, read = 0): Message => ({ type: 'heartbeat', from: 'n1@a', to: 'n2@b', term, commit, read });
-const answer = (term: number, read = 0): Message => ({ type: 'heartbeat-resp', from: 'n1@a', to: 'n2@b', term, read });
+const response = (term: number, read = 0): Message => ({ type: 'heartbeat-resp', from: 'n1@a', to: 'n2@b', term, read });
 
 /** Sends messages through one connection. @returns what was sent and received, by group, and the bytes of the frames */
 function through(
@@ -32,7 +32,7 @@ describe('heartbeats of many groups', () => {
       fc
         .record({ term: fc.nat(3), commit: fc.nat(3), read: fc.constantFrom(0, 0, 0, 7) })
         .map(({ term, commit, read }) => beat(term, commit, read)),
-      fc.record({ term: fc.nat(3), read: fc.constantFrom(0, 0, 7) }).map(({ term, read }) => answer(term, read)),
+      fc.record({ term: fc.nat(3), read: fc.constantFrom(0, 0, 7) }).map(({ term, read }) => response(term, read)),
       fc.record({ term: fc.nat(3) }).map(({ term }): Message => ({ ...beat(term, 0), to: 'n2@c' })),
     );
     const turn = fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'), fc.array(message, { minLength: 1, maxLength: 3 }));
@@ -50,7 +50,7 @@ describe('heartbeats of many groups', () => {
 
   test('cost a few bytes while nothing changes, and a few more for a group that does', () => {
     const [out, into] = [new HeartbeatsOut(), new HeartbeatsIn()];
-    const all = new Map(Array.from({ length: 64 }, (_, place) => [`group-${place}`, [beat(3, 100 + place)]]));
+    const all = new Map(Array.from({ length: 64 }, (_, index) => [`group-${index}`, [beat(3, 100 + index)]]));
     expect(through(out, into, all).bytes).toBeGreaterThan(64 * 18);
     expect(through(out, into, all).bytes).toBe(7);
     expect(through(out, into, new Map([...all, ['group-5', [beat(3, 200)]]])).bytes).toBe(7 + 18);
@@ -62,7 +62,7 @@ describe('heartbeats of many groups', () => {
     const out = new HeartbeatsOut();
     const frames = [...out.plan(new Map([['g', [beat(2, 3)]]]), 1e6)];
     for (const frame of frames) frame.sent();
-    frames.push(...out.plan(new Map([['g', [beat(2, 4), answer(2)]]]), 1e6));
+    frames.push(...out.plan(new Map([['g', [beat(2, 4), response(2)]]]), 1e6));
     expect(frames.map(({ body }) => body.toString('hex'))).toEqual([
       '070000000100000167046e314061046e324062000000000000000200000000000000030000',
       '070000000000010000000000000000000200000000000000 04'.replace(' ', ''),
@@ -72,7 +72,7 @@ describe('heartbeats of many groups', () => {
 
   test('are not implied for groups that sent none: a few of many go as ordinary messages', () => {
     const [out, into] = [new HeartbeatsOut(), new HeartbeatsIn()];
-    const all = new Map(Array.from({ length: 8 }, (_, place) => [`g${place}`, [beat(1, 1)]]));
+    const all = new Map(Array.from({ length: 8 }, (_, index) => [`g${index}`, [beat(1, 1)]]));
     through(out, into, all);
     expect(through(out, into, new Map([['g0', [beat(1, 1)]]]))).toMatchObject({ got: [], bytes: 0 });
     expect(through(out, into, new Map([['g0', [beat(1, 1, 9)]]]))).toMatchObject({ got: [], bytes: 0 });

@@ -47,7 +47,7 @@ async function authenticate(node: TestNode, channel: Channel): Promise<Hostile> 
     key: handshakeKey(SECRET),
     session: 'evil',
     hello: hello('n9'),
-    judge: () => 'accept',
+    admit: () => 'accept',
     nonce: randomBytes(32),
     binding: new Uint8Array(32),
     bytesMax: 4_096,
@@ -80,7 +80,7 @@ const requestPart = (
     last: over.last ?? false,
     part: over.part ?? new Uint8Array(),
   });
-const asks: TransferHead = { kind: 'request', method: 'm', timeoutMs: 1_000 };
+const requestHead: TransferHead = { kind: 'request', method: 'm', timeoutMs: 1_000 };
 const empty = { chunks: 0, bytes: 0, crc: 0 };
 
 describe('an authenticated connection is closed, counted and logged', () => {
@@ -90,23 +90,27 @@ describe('an authenticated connection is closed, counted and logged', () => {
     ['a bulk frame is above 64 KiB', 'bulk', [encodeFrame('request', 3, clock, Buffer.alloc(64 * 1024 + 1))]],
     ['a raft body does not decode', 'raft', [encodeFrame('raft', 0, clock, Buffer.of(1, 2, 3))]],
     ['a raft body is empty of messages', 'raft', [encodeFrame('raft', 0, clock, Buffer.of(1, 0x67, 0, 0))]],
-    ['bulk comes on the raft connection', 'raft', [requestPart(1, { first: asks, last: true })]],
+    ['bulk comes on the raft connection', 'raft', [requestPart(1, { first: requestHead, last: true })]],
     ['raft comes on the bulk connection', 'bulk', [encodeFrame('raft', 0, clock, Buffer.of(1, 0x67, 0, 0))]],
     ['a ping has a wrong size', 'raft', [encodeFrame('ping', 0, clock, Buffer.of(1))]],
     ['a request has no beginning', 'bulk', [requestPart(1, { last: true })]],
-    ['a request begins twice', 'bulk', [requestPart(1, { first: asks, totalBytes: 9 }), requestPart(1, { first: asks, totalBytes: 9 })]],
-    ['a request is longer than it said', 'bulk', [requestPart(1, { first: asks, totalBytes: 1, part: Buffer.of(1, 2) })]],
-    ['a request is shorter than it said', 'bulk', [requestPart(1, { first: asks, totalBytes: 3, part: Buffer.of(1), last: true })]],
-    ['a request promises more than any may have', 'bulk', [requestPart(1, { first: asks, totalBytes: 0x7fff_ffff })]],
+    [
+      'a request begins twice',
+      'bulk',
+      [requestPart(1, { first: requestHead, totalBytes: 9 }), requestPart(1, { first: requestHead, totalBytes: 9 })],
+    ],
+    ['a request is longer than it said', 'bulk', [requestPart(1, { first: requestHead, totalBytes: 1, part: Buffer.of(1, 2) })]],
+    ['a request is shorter than it said', 'bulk', [requestPart(1, { first: requestHead, totalBytes: 3, part: Buffer.of(1), last: true })]],
+    ['a request promises more than any may have', 'bulk', [requestPart(1, { first: requestHead, totalBytes: 0x7fff_ffff })]],
     [
       'requests promise more than all may have',
       'bulk',
-      Array.from({ length: 5 }, (_, i) => requestPart(i, { first: asks, totalBytes: 15_000_000 })),
+      Array.from({ length: 5 }, (_, i) => requestPart(i, { first: requestHead, totalBytes: 15_000_000 })),
     ],
     [
       'more requests begin than may be under way',
       'bulk',
-      [Buffer.concat(Array.from({ length: 1_025 }, (_, i) => requestPart(i, { first: asks, totalBytes: 1 })))],
+      [Buffer.concat(Array.from({ length: 1_025 }, (_, i) => requestPart(i, { first: requestHead, totalBytes: 1 })))],
     ],
     ['a stream begins twice', 'bulk', [encodeStreamOpen(clock, 1, new Uint8Array()), encodeStreamOpen(clock, 1, new Uint8Array())]],
     ['a chunk is missing', 'bulk', [encodeStreamOpen(clock, 1, new Uint8Array()), encodeStreamChunk(clock, 1, 1, Buffer.of(1))]],
@@ -171,22 +175,26 @@ describe('an authenticated connection is closed, counted and logged', () => {
   ])('when a response %s; the request fails as outcome-unknown', async (_when, framesFor) => {
     const node = await nodes.start('n1');
     const hostile = await authenticate(node, 'bulk');
-    const asked = node.transport.request('n9', 'm', new Uint8Array(), { timeoutMs: 10_000 }).catch((error: unknown) => error);
+    const pending = node.transport.request('n9', 'm', new Uint8Array(), { timeoutMs: 10_000 }).catch((error: unknown) => error);
     await until('the request arrived', () => hostile.kinds.includes('request'), IN_PROCESS);
     hostile.write(...framesFor(1));
-    expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
+    expect(await pending).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
     expect(node.transport.stats().framesInvalid).toBe(1);
   });
 
   test('not at all when a request is cancelled; its response is then not sent', async () => {
-    const answers: ((body: Uint8Array) => void)[] = [];
+    const responders: ((body: Uint8Array) => void)[] = [];
     const node = await nodes.start('n1', {
-      handlers: { onRequest: () => new Promise((resolve) => void answers.push(resolve)) },
+      handlers: { onRequest: () => new Promise((resolve) => void responders.push(resolve)) },
     });
     const hostile = await authenticate(node, 'bulk');
-    hostile.write(requestPart(1, { first: asks, last: true }), encodeCancel(clock, 1), requestPart(2, { first: asks, last: true }));
-    await until('both are at work', () => answers.length === 2, IN_PROCESS);
-    for (const answer of answers) answer(new Uint8Array());
+    hostile.write(
+      requestPart(1, { first: requestHead, last: true }),
+      encodeCancel(clock, 1),
+      requestPart(2, { first: requestHead, last: true }),
+    );
+    await until('both are at work', () => responders.length === 2, IN_PROCESS);
+    for (const respond of responders) respond(new Uint8Array());
     await until('one was answered', () => hostile.kinds.includes('response'), IN_PROCESS);
     const pongs = hostile.kinds.length;
     hostile.write(encodeFrame('ping', 0, clock, Buffer.alloc(8)));
@@ -240,7 +248,7 @@ describe('an authenticated connection is closed, counted and logged', () => {
     const ping = encodeFrame('ping', 0, clock, Buffer.alloc(8));
     const good: Readonly<Record<Channel, Buffer>> = {
       raft: Buffer.concat([ping, encodeFrame('raft', 0, clock, Buffer.of(1, 0x67, 0, 0)), ping]),
-      bulk: Buffer.concat([requestPart(1, { first: asks, last: true }), encodeCancel(clock, 1), ping]),
+      bulk: Buffer.concat([requestPart(1, { first: requestHead, last: true }), encodeCancel(clock, 1), ping]),
     };
     const damages = fc.sample(
       fc.tuple(

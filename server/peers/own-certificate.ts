@@ -12,7 +12,7 @@ import type { PeerTls } from './types.ts';
  * @param host name or address by which other nodes dial this one
  * @returns why nodes with the same authorities refuse this certificate; null if they accept it
  */
-export async function certificateFault(tls: PeerTls, host: string): Promise<string | null> {
+export async function certificateError(tls: PeerTls, host: string): Promise<string | null> {
   const [near, far] = duplexPair();
   const server = createServer(serverOptions(tls));
   const refused = new Promise<string>((resolve) => {

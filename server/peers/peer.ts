@@ -75,12 +75,12 @@ export class Peer {
   /** Starts dialling whichever connection is missing, if an address is known. */
   run(): void {
     this.#running = true;
-    for (const channel of CHANNELS) this.#seek(channel);
+    for (const channel of CHANNELS) this.#dialIfMissing(channel);
   }
 
   /** Tries to connect again without a pause. */
-  hurry(): void {
-    for (const channel of CHANNELS) this.#diallers[channel].soon();
+  retryNow(): void {
+    for (const channel of CHANNELS) this.#diallers[channel].retryNow();
   }
 
   /** Ends all attempts and connections. */
@@ -122,7 +122,7 @@ export class Peer {
     const other = this.#connections[channel === 'raft' ? 'bulk' : 'raft'];
     if (other !== null && other.session !== connection.session) other.close('the peer was restarted');
     this.#connections[channel] = connection;
-    this.#diallers[channel].rest();
+    this.#diallers[channel].pause();
     this.#refused = null;
     this.#hello = connection.remote.hello;
     connection.onClosed = (reason) => this.#closed(connection, reason);
@@ -184,11 +184,11 @@ export class Peer {
     }
     log('info', 'peer-disconnected', { peer: this.name, channel, reason });
     this.#diallers[channel].lost(timers.now() - connection.openedMs);
-    this.#seek(channel);
+    this.#dialIfMissing(channel);
     this.#options.onChange(this);
   }
 
-  #seek(channel: Channel): void {
-    if (this.#running && this.address !== null && this.#connections[channel] === null) this.#diallers[channel].want();
+  #dialIfMissing(channel: Channel): void {
+    if (this.#running && this.address !== null && this.#connections[channel] === null) this.#diallers[channel].start();
   }
 }

@@ -55,21 +55,21 @@ export class RaftQueue {
     let bytes = 0;
     let sent = 0;
     const room = this.#limits.raftQueueBytesMax - connection.queuedBytes;
-    const whole: Buffer[] = [];
+    const buffers: Buffer[] = [];
     for (const frame of beats) {
       const frameBytes = FRAME_HEADER_BYTES + frame.body.length;
       if (bytes + frameBytes > room) {
         for (const [group, beat] of frame.beats) drops.push({ group, messages: [beat], reason: 'queue-full' });
         continue;
       }
-      whole.push(encodeFrame('beats', 0, clock, frame.body));
+      buffers.push(encodeFrame('beats', 0, clock, frame.body));
       frame.sent();
       bytes += frameBytes;
       sent += 1;
     }
     const beatBytes = bytes;
     for (const [group, messages] of groups) {
-      const planned = planRaftFrames(group, besides(messages, group, beats), this.#limits.raftFrameBytesMax);
+      const planned = planRaftFrames(group, withoutBeats(messages, group, beats), this.#limits.raftFrameBytesMax);
       if (planned.tooLarge.length > 0) drops.push({ group, messages: planned.tooLarge, reason: 'too-large' });
       for (const plan of planned.frames) {
         const frameBytes = FRAME_HEADER_BYTES + plan.bodyBytes;
@@ -82,9 +82,9 @@ export class RaftQueue {
         sent += plan.messages.length;
       }
     }
-    if (bytes > beatBytes) whole.push(encodeFrames(frames, bytes - beatBytes, clock));
-    const [first] = whole;
-    if (first !== undefined) connection.writeNow(whole.length === 1 ? first : Buffer.concat(whole, bytes));
+    if (bytes > beatBytes) buffers.push(encodeFrames(frames, bytes - beatBytes, clock));
+    const [first] = buffers;
+    if (first !== undefined) connection.writeNow(buffers.length === 1 ? first : Buffer.concat(buffers, bytes));
     return { sent, drops };
   }
 
@@ -97,7 +97,7 @@ export class RaftQueue {
 }
 
 /** Messages that no frame of heartbeats stands for. */
-function besides(messages: readonly Message[], group: string, frames: readonly HeartbeatsFrame[]): readonly Message[] {
+function withoutBeats(messages: readonly Message[], group: string, frames: readonly HeartbeatsFrame[]): readonly Message[] {
   if (frames.length === 0) return messages;
   const beats = frames.flatMap((frame) => frame.beats.get(group) ?? []);
   return beats.length === 0 ? messages : messages.filter((message) => !beats.includes(message));

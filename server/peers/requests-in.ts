@@ -19,7 +19,7 @@ export class IncomingRequests {
   /** Size of all requests whose handlers run, including cancelled ones. */
   #runningBytes = 0;
   #runningCount = 0;
-  #answerBytes = 0;
+  #responseBytes = 0;
 
   constructor(context: ConnectionContext, connection: Connection, sender: BulkSender, onRequest: PeerHandlers['onRequest']) {
     this.#context = context;
@@ -72,7 +72,7 @@ export class IncomingRequests {
   #run(id: number, method: string, body: Uint8Array, timeoutMs: number): void {
     const { limits, timers } = this.#context;
     if (this.#runningCount >= limits.requestsMax || this.#runningBytes + body.length > limits.requestQueueBytesMax) {
-      this.#answer(id, 'not-taken', Buffer.alloc(0));
+      this.#respond(id, 'not-taken', Buffer.alloc(0));
       return;
     }
     const context = new LazyContext(timers, timeoutMs);
@@ -84,15 +84,15 @@ export class IncomingRequests {
 
   async #handle(id: number, method: string, body: Uint8Array, context: LazyContext): Promise<void> {
     let status: Status = 'ok';
-    let answer: Uint8Array;
+    let response: Uint8Array;
     try {
-      answer = await this.#onRequest(this.#connection.remote, method, body, context);
+      response = await this.#onRequest(this.#connection.remote, method, body, context);
     } catch (error) {
       status = 'error';
       // The caller has cancelled or disconnected, which is most likely why the handler failed. Nobody needs to know.
-      if (this.#running.get(id) !== context) answer = Buffer.alloc(0);
+      if (this.#running.get(id) !== context) response = Buffer.alloc(0);
       else
-        answer = errorAnswer(error, (text) =>
+        response = errorResponse(error, (text) =>
           this.#context.log('error', 'peer-request-failed', { peer: this.#connection.remote.name, method, error: text }),
         );
     }
@@ -102,20 +102,20 @@ export class IncomingRequests {
     // If the id belongs to another request by now, this one was cancelled.
     if (this.#running.get(id) !== context) return;
     this.#running.delete(id);
-    this.#answer(id, status, answer);
+    this.#respond(id, status, response);
   }
 
-  #answer(id: number, status: Status, answer: Uint8Array): void {
+  #respond(id: number, status: Status, response: Uint8Array): void {
     const { limits, clock } = this.#context;
-    const fits = answer.length <= limits.requestBytesMax && this.#answerBytes + answer.length <= limits.requestQueueBytesMax;
+    const fits = response.length <= limits.requestBytesMax && this.#responseBytes + response.length <= limits.requestQueueBytesMax;
     if (!fits)
       this.#context.log('error', 'peer-answer-too-large', {
         peer: this.#connection.remote.name,
-        bytes: answer.length,
-        queuedBytes: this.#answerBytes,
+        bytes: response.length,
+        queuedBytes: this.#responseBytes,
       });
-    const body = fits ? answer : Buffer.alloc(0);
-    this.#answerBytes += body.length;
+    const body = fits ? response : Buffer.alloc(0);
+    this.#responseBytes += body.length;
     const head = { kind: 'response', status: fits ? status : 'answer-lost' } as const;
     this.#sender.add(
       new OutgoingTransfer({
@@ -125,7 +125,7 @@ export class IncomingRequests {
         clock,
         chunkBytesMax: limits.bulkChunkBytesMax,
         onSent: () => {
-          this.#answerBytes -= body.length;
+          this.#responseBytes -= body.length;
         },
       }),
     );
@@ -133,7 +133,7 @@ export class IncomingRequests {
 }
 
 /** The response for a handler's error. Only a `PeerReplyError` is meant for the other side. */
-export function errorAnswer(error: unknown, log: (text: string) => void): Buffer {
+export function errorResponse(error: unknown, log: (text: string) => void): Buffer {
   if (error instanceof PeerReplyError) return encodeErrorBody(error.code, error.message);
   log(error instanceof Error ? (error.stack ?? error.message) : String(error));
   return encodeErrorBody('internal', 'the request failed on the peer; its log says why');

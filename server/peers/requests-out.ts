@@ -10,7 +10,7 @@ import { PeerError, type PeerErrorKind, type RequestOptions } from './types.ts';
 interface Pending {
   readonly transfer: OutgoingTransfer;
   readonly bytes: number;
-  readonly resolve: (answer: Uint8Array) => void;
+  readonly resolve: (response: Uint8Array) => void;
   readonly reject: (error: PeerError) => void;
   readonly cleanUp: () => void;
   response: IncomingTransfer | null;

@@ -8,16 +8,16 @@ const nodes = new TestNodes();
 afterEach(() => nodes.stop());
 
 /** A handler that responds only on the test's command. */
-class Held {
+class ManualHandler {
   readonly calls: {
     readonly method: string;
     readonly body: Uint8Array;
     readonly context: IncomingContext;
-    readonly answer: (body: Uint8Array) => void;
+    readonly respond: (body: Uint8Array) => void;
   }[] = [];
   readonly onRequest: PeerHandlers['onRequest'] = (_from, method, body, context) =>
-    new Promise((answer) => {
-      this.calls.push({ method, body, context, answer });
+    new Promise((respond) => {
+      this.calls.push({ method, body, context, respond });
     });
 }
 
@@ -44,8 +44,8 @@ describe('a request', () => {
   test('and its response come whole when both are many frames long', async () => {
     const [a] = await pair((_from, _method, bytes) => Promise.resolve(Buffer.concat([bytes, bytes])));
     const large = randomBytes(5_000_000);
-    const answer = Buffer.from(await a.transport.request('n2', 'm', large, inTime));
-    expect(answer.equals(Buffer.concat([large, large]))).toBe(true);
+    const response = Buffer.from(await a.transport.request('n2', 'm', large, inTime));
+    expect(response.equals(Buffer.concat([large, large]))).toBe(true);
   });
 
   test('is answered each by its own when many are under way in both directions', async () => {
@@ -55,12 +55,12 @@ describe('a request', () => {
           setImmediate(() => resolve(Buffer.concat([Buffer.from(method), bytes])));
         }),
     );
-    const asked = Array.from({ length: 300 }, (_, i) => Buffer.alloc((i * 997) % 70_000, i));
-    const answers = await Promise.all(
-      asked.flatMap((bytes, i) => [a.transport.request('n2', `m${i}`, bytes, inTime), b.transport.request('n1', 'echo', bytes, inTime)]),
+    const bodies = Array.from({ length: 300 }, (_, i) => Buffer.alloc((i * 997) % 70_000, i));
+    const responses = await Promise.all(
+      bodies.flatMap((bytes, i) => [a.transport.request('n2', `m${i}`, bytes, inTime), b.transport.request('n1', 'echo', bytes, inTime)]),
     );
-    expect(answers.map((bytes) => Buffer.from(bytes).toString('latin1'))).toEqual(
-      asked.flatMap((bytes, i) => [`m${i}${bytes.toString('latin1')}`, bytes.toString('latin1')]),
+    expect(responses.map((bytes) => Buffer.from(bytes).toString('latin1'))).toEqual(
+      bodies.flatMap((bytes, i) => [`m${i}${bytes.toString('latin1')}`, bytes.toString('latin1')]),
     );
   });
 
@@ -80,8 +80,8 @@ describe('a request', () => {
   test('is answered however many were before it when each alone keeps within the bounds', async () => {
     const [a] = await pair((_from, _method, bytes) => Promise.resolve(bytes), { requestBytesMax: 600, requestQueueBytesMax: 1_000 });
     for (let i = 0; i < 10; i++) {
-      const asked = Buffer.alloc(600, i);
-      expect(Buffer.from(await a.transport.request('n2', 'm', asked, inTime)).equals(asked)).toBe(true);
+      const sent = Buffer.alloc(600, i);
+      expect(Buffer.from(await a.transport.request('n2', 'm', sent, inTime)).equals(sent)).toBe(true);
     }
   });
 
@@ -121,23 +121,23 @@ describe('a request fails as unreachable', () => {
   });
 
   test('when too many are under way, in number or in bytes, and no more when they are answered', async () => {
-    const held = new Held();
+    const held = new ManualHandler();
     const [a] = await pair(held.onRequest, { requestsMax: 2, requestQueueBytesMax: 1_000 });
     const first = a.transport.request('n2', 'm', Buffer.alloc(600), inTime);
     await expect(a.transport.request('n2', 'm', Buffer.alloc(500), inTime)).rejects.toMatchObject({ kind: 'unreachable', code: 'full' });
     const second = a.transport.request('n2', 'm', Buffer.alloc(300), inTime);
     await expect(a.transport.request('n2', 'm', body, inTime)).rejects.toMatchObject({ kind: 'unreachable', code: 'full' });
     await until('two are at work', () => held.calls.length === 2, IN_PROCESS);
-    for (const call of held.calls) call.answer(body);
+    for (const call of held.calls) call.respond(body);
     await Promise.all([first, second]);
     const third = a.transport.request('n2', 'm', Buffer.alloc(900), inTime);
     await until('the third is at work', () => held.calls.length === 3, IN_PROCESS);
-    held.calls[2]?.answer(body);
+    held.calls[2]?.respond(body);
     expect(Buffer.from(await third).equals(body)).toBe(true);
   });
 
   test('when the handlers of given-up requests still fill the peer', async () => {
-    const held = new Held();
+    const held = new ManualHandler();
     const [a] = await pair(held.onRequest, { requestsMax: 1 });
     const giveUp = new AbortController();
     const first = a.transport.request('n2', 'm', body, { ...inTime, signal: giveUp.signal });
@@ -146,7 +146,7 @@ describe('a request fails as unreachable', () => {
     await expect(first).rejects.toMatchObject({ kind: 'outcome-unknown', code: 'aborted' });
     await expect(a.transport.request('n2', 'm', body, inTime)).rejects.toMatchObject({ kind: 'unreachable', code: 'full' });
     expect(held.calls).toHaveLength(1);
-    held.calls[0]?.answer(body);
+    held.calls[0]?.respond(body);
   });
 
   test('when the connection is cut or the time is over before its last byte was written', async () => {
@@ -196,51 +196,51 @@ describe('a request fails as unreachable', () => {
 
 describe('a request fails as outcome-unknown', () => {
   test('when the connection is cut while the handler works, and notifies the handler', async () => {
-    const held = new Held();
+    const held = new ManualHandler();
     const a = await nodes.start('n1');
     const b = await nodes.start('n2', { handlers: { onRequest: held.onRequest } });
     const proxy = await nodes.proxy(b.address);
     a.transport.setPeers([{ name: 'n2', address: proxy.address }]);
     await connected(a, b);
-    const asked = a.transport.request('n2', 'm', body, inTime).catch((error: unknown) => error);
+    const pending = a.transport.request('n2', 'm', body, inTime).catch((error: unknown) => error);
     await until('it is at work', () => held.calls.length === 1, IN_PROCESS);
     const signal = held.calls[0]?.context.signal;
     expect(signal?.aborted).toBe(false);
     proxy.cut();
-    expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
+    expect(await pending).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
     await until('the handler knows', () => signal?.aborted === true, IN_PROCESS);
     await connected(a, b);
     // The response to the old connection's request must not reach anybody on the new one.
-    held.calls[0]?.answer(Buffer.from('too late'));
+    held.calls[0]?.respond(Buffer.from('too late'));
     const again = a.transport.request('n2', 'm', body, inTime);
     await until('the next is at work', () => held.calls.length === 2, IN_PROCESS);
-    held.calls[1]?.answer(Buffer.from('right'));
+    held.calls[1]?.respond(Buffer.from('right'));
     expect(Buffer.from(await again).toString()).toBe('right');
   });
 
   test('when the time is over, and notifies the handler', async () => {
-    const held = new Held();
+    const held = new ManualHandler();
     const timers = new ManualTimers();
     const a = await nodes.start('n1', { timers });
     const b = await nodes.start('n2', { handlers: { onRequest: held.onRequest } });
     a.transport.setPeers([{ name: 'n2', address: b.address }]);
     timers.advance(0);
     await connected(a, b);
-    const asked = a.transport.request('n2', 'm', body, { timeoutMs: 300 }).catch((error: unknown) => error);
+    const pending = a.transport.request('n2', 'm', body, { timeoutMs: 300 }).catch((error: unknown) => error);
     await until('it is at work', () => held.calls.length === 1, IN_PROCESS);
     const signal = held.calls[0]?.context.signal;
     timers.advance(300);
-    expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'timeout' });
+    expect(await pending).toMatchObject({ kind: 'outcome-unknown', code: 'timeout' });
     await until('the handler knows', () => signal?.aborted === true, IN_PROCESS);
   });
 
   test('when this side stops', async () => {
-    const held = new Held();
+    const held = new ManualHandler();
     const [a] = await pair(held.onRequest);
-    const asked = a.transport.request('n2', 'm', body, inTime).catch((error: unknown) => error);
+    const pending = a.transport.request('n2', 'm', body, inTime).catch((error: unknown) => error);
     await until('it is at work', () => held.calls.length === 1, IN_PROCESS);
     await a.transport.stop();
-    expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
+    expect(await pending).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
   });
 
   test('when the response is larger than any may be', async () => {
@@ -251,21 +251,21 @@ describe('a request fails as outcome-unknown', () => {
 });
 
 test('a signal that is first read late is aborted when the caller has given up already', async () => {
-  const held = new Held();
+  const held = new ManualHandler();
   const [a] = await pair(held.onRequest);
   const giveUp = new AbortController();
-  const asked = a.transport.request('n2', 'm', body, { timeoutMs: 60_000, signal: giveUp.signal }).catch((error: unknown) => error);
+  const pending = a.transport.request('n2', 'm', body, { timeoutMs: 60_000, signal: giveUp.signal }).catch((error: unknown) => error);
   await until('it is at work', () => held.calls.length === 1, IN_PROCESS);
   giveUp.abort();
-  await asked;
+  await pending;
   await until('the handler knows', () => held.calls[0]?.context.signal.aborted === true, IN_PROCESS);
   expect(held.calls[0]?.context.signal.reason).toBeInstanceOf(Error);
 });
 
 test('Raft messages go through while bulk is stuck', async () => {
-  const held = new Held();
+  const held = new ManualHandler();
   const [a, b] = await pair(held.onRequest);
-  const asked = Array.from({ length: 4 }, () =>
+  const pending = Array.from({ length: 4 }, () =>
     a.transport.request('n2', 'm', Buffer.alloc(16_000_000), inTime).catch((error: unknown) => error),
   );
   a.transport.sendRaft('n2', 'g', [heartbeat('n1', 'n2')]);
@@ -273,5 +273,5 @@ test('Raft messages go through while bulk is stuck', async () => {
   await until('the heartbeat arrived', () => b.raft.length === 1, IN_PROCESS);
   expect(held.calls).toHaveLength(0);
   await a.transport.stop();
-  await Promise.all(asked);
+  await Promise.all(pending);
 });

@@ -13,7 +13,7 @@ import { WireError } from './bytes.ts';
 import type { Connection, ConnectionContext } from './connection.ts';
 import type { Frame } from './frame.ts';
 import { LazyContext } from './incoming-context.ts';
-import { errorAnswer } from './requests-in.ts';
+import { errorResponse } from './requests-in.ts';
 import { PeerError, type PeerHandlers } from './types.ts';
 
 /** Chunks of one stream between the network and its consumer. The sender gets credit only for consumed bytes, which bounds the queue. */
@@ -146,9 +146,9 @@ export class IncomingStreams {
     const { id, sum } = decodeStreamEnd(frame);
     const incoming = this.#streams.get(id);
     if (incoming === undefined) return;
-    const have = incoming.sum;
-    if (sum.chunks !== have.chunks || sum.bytes !== have.bytes || sum.crc !== have.crc)
-      throw new WireError(`a stream of ${sum.bytes} bytes arrived as ${have.bytes}, or damaged`);
+    const received = incoming.sum;
+    if (sum.chunks !== received.chunks || sum.bytes !== received.bytes || sum.crc !== received.crc)
+      throw new WireError(`a stream of ${sum.bytes} bytes arrived as ${received.bytes}, or damaged`);
     incoming.ended = true;
     incoming.queue.end();
   }
@@ -179,23 +179,23 @@ export class IncomingStreams {
     const { limits, log, clock } = this.#context;
     const { remote } = this.#connection;
     let status: Status = 'ok';
-    let answer: Uint8Array;
+    let response: Uint8Array;
     try {
-      answer = await this.#onStream(remote, { meta, chunks: incoming.queue }, incoming.context);
+      response = await this.#onStream(remote, { meta, chunks: incoming.queue }, incoming.context);
     } catch (error) {
       status = 'error';
       // The stream broke, which is why its handler failed. Nobody needs to know.
-      if (this.#streams.get(id) !== incoming) answer = Buffer.alloc(0);
-      else answer = errorAnswer(error, (text) => log('error', 'peer-stream-failed', { peer: remote.name, error: text }));
+      if (this.#streams.get(id) !== incoming) response = Buffer.alloc(0);
+      else response = errorResponse(error, (text) => log('error', 'peer-stream-failed', { peer: remote.name, error: text }));
     }
     this.#running -= 1;
     if (this.#streams.get(id) !== incoming) return;
     this.#streams.delete(id);
-    if (answer.length > limits.bulkChunkBytesMax) {
-      log('error', 'peer-answer-too-large', { peer: remote.name, bytes: answer.length });
+    if (response.length > limits.bulkChunkBytesMax) {
+      log('error', 'peer-answer-too-large', { peer: remote.name, bytes: response.length });
       status = 'answer-lost';
-      answer = Buffer.alloc(0);
+      response = Buffer.alloc(0);
     }
-    this.#connection.write(encodeStreamResult(clock(), id, status, answer));
+    this.#connection.write(encodeStreamResult(clock(), id, status, response));
   }
 }

@@ -15,7 +15,7 @@ import type { Frame } from './frame.ts';
 import { PeerError } from './types.ts';
 
 /** Outcome of a stream. It can be known before all chunks have been sent. */
-type Outcome = { readonly kind: 'answer'; readonly answer: Uint8Array } | { readonly kind: 'failed'; readonly error: PeerError };
+type Outcome = { readonly kind: 'answer'; readonly response: Uint8Array } | { readonly kind: 'failed'; readonly error: PeerError };
 
 /** One outgoing stream. A single loop feeds it, so at most one promise of each kind is waited for. */
 class OutgoingStream {
@@ -47,7 +47,7 @@ class OutgoingStream {
   }
 
   /** Waits for credit or for the outcome. */
-  async room(): Promise<void> {
+  async waitForCredit(): Promise<void> {
     while (this.credit <= 0 && this.#outcome === null)
       await new Promise<void>((resolve) => {
         this.#onCredit = resolve;
@@ -107,7 +107,7 @@ export class OutgoingStreams {
     try {
       await this.#feed(id, stream, chunks);
       const outcome = await stream.outcome();
-      if (outcome.kind === 'answer') return outcome.answer;
+      if (outcome.kind === 'answer') return outcome.response;
       throw outcome.error;
     } catch (error) {
       // If the peer has answered already, it ignores this.
@@ -123,7 +123,7 @@ export class OutgoingStreams {
   async #feed(id: number, stream: OutgoingStream, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const iterator = chunks[Symbol.asyncIterator]();
     for (;;) {
-      await stream.room();
+      await stream.waitForCredit();
       const next = stream.settled ? null : await stream.unlessSettled(iterator.next());
       if (next === null) {
         // The result is not awaited, because a source that hangs must not delay the outcome.
@@ -139,7 +139,7 @@ export class OutgoingStreams {
   async #sendChunk(id: number, stream: OutgoingStream, chunk: Uint8Array): Promise<void> {
     const { limits, clock } = this.#context;
     for (let at = 0; at < chunk.length;) {
-      await stream.room();
+      await stream.waitForCredit();
       if (stream.settled) return;
       const part = chunk.subarray(at, at + Math.min(limits.bulkChunkBytesMax, stream.credit));
       at += part.length;
@@ -181,13 +181,13 @@ export class OutgoingStreams {
 
   /** @throws WireError */
   onResult(frame: Frame): void {
-    const { id, status, answer } = decodeStreamResult(frame);
+    const { id, status, response } = decodeStreamResult(frame);
     const stream = this.#streams.get(id);
     if (stream === undefined) return;
     if (status === 'ok') {
-      stream.settle({ kind: 'answer', answer: new Uint8Array(answer) });
+      stream.settle({ kind: 'answer', response: new Uint8Array(response) });
     } else if (status === 'error') {
-      const { code, text } = decodeErrorBody(answer);
+      const { code, text } = decodeErrorBody(response);
       stream.settle({ kind: 'failed', error: this.#error('remote', code, text) });
     } else {
       stream.settle({

@@ -39,7 +39,7 @@ class Source implements AsyncIterable<Uint8Array> {
 }
 
 /** A consumer that takes a chunk when it is told to. */
-class Held {
+class ManualConsumer {
   stream: IncomingStream | null = null;
   context: IncomingContext | null = null;
   answer: (bytes: Uint8Array) => void = () => undefined;
@@ -73,13 +73,13 @@ describe('a stream', () => {
       return digest(await gather(stream));
     });
     const source = new Source(sizes);
-    const answer = await a.transport.sendStream('n2', meta, source);
-    expect(Buffer.from(answer).equals(digest(Buffer.concat(source.bytes)))).toBe(true);
+    const response = await a.transport.sendStream('n2', meta, source);
+    expect(Buffer.from(response).equals(digest(Buffer.concat(source.bytes)))).toBe(true);
     expect(metas).toEqual(['n1: default 7 3']);
   });
 
   test('is never asked for more than the window when the receiver does not consume, and goes on when it does', async () => {
-    const held = new Held();
+    const held = new ManualConsumer();
     const window = 100_000;
     const [a] = await pair(held.onStream, { streamWindowBytes: window, bulkChunkBytesMax: 10_000 });
     const source = new Source(Array.from({ length: 100 }, () => 10_000));
@@ -98,7 +98,7 @@ describe('a stream', () => {
   });
 
   test('lets requests through while it is stuck', async () => {
-    const held = new Held();
+    const held = new ManualConsumer();
     const [a] = await pair(held.onStream);
     const sent = a.transport.sendStream('n2', meta, new Source([50_000_000])).catch((error: unknown) => error);
     await until('it began', () => held.stream !== null, IN_PROCESS);
@@ -117,8 +117,8 @@ describe('a stream', () => {
       return new Uint8Array();
     });
     const source = new Source(Array.from({ length: 1_000 }, () => 60_000));
-    const answer = await a.transport.sendStream('n2', meta, source);
-    expect(answer).toEqual(new Uint8Array((source.bytes[0] ?? Buffer.alloc(0)).subarray(0, 1)));
+    const response = await a.transport.sendStream('n2', meta, source);
+    expect(response).toEqual(new Uint8Array((source.bytes[0] ?? Buffer.alloc(0)).subarray(0, 1)));
     await until('the source was told to stop', () => source.returned, IN_PROCESS);
     expect(source.taken).toBeLessThan(60_000_000);
     expect(Buffer.from(await a.transport.request('n2', 'echo', meta, { timeoutMs: 10_000 })).equals(meta)).toBe(true);
@@ -130,7 +130,7 @@ describe('a stream', () => {
   });
 
   test('throws what its source throws, and breaks at the receiver, when the source fails', async () => {
-    const held = new Held();
+    const held = new ManualConsumer();
     const [a] = await pair(held.onStream);
     const sent = a.transport.sendStream(
       'n2',
@@ -148,7 +148,7 @@ describe('a stream', () => {
   });
 
   test('fails and breaks at the receiver when the sender gives up, even with a source that hangs', async () => {
-    const held = new Held();
+    const held = new ManualConsumer();
     const [a] = await pair(held.onStream);
     const giveUp = new AbortController();
     const hanging: AsyncIterable<Uint8Array> = { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => undefined) }) };
@@ -161,7 +161,7 @@ describe('a stream', () => {
   });
 
   test('fails at both ends when the connection is cut', async () => {
-    const held = new Held();
+    const held = new ManualConsumer();
     const a = await nodes.start('n1');
     const b = await nodes.start('n2', { handlers: { onStream: held.onStream } });
     const proxy = await nodes.proxy(b.address);
@@ -178,7 +178,7 @@ describe('a stream', () => {
   });
 
   test('is refused as unreachable when there are too many, here or there', async () => {
-    const held = new Held();
+    const held = new ManualConsumer();
     const [a, b] = await pair(held.onStream, { streamsMax: 1 });
     const giveUp = new AbortController();
     const first = a.transport.sendStream('n2', meta, new Source([10]), { signal: giveUp.signal }).catch((error: unknown) => error);

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { IN_PROCESS, until } from '../../testing/harness/until.ts';
-import { certificateFault } from './own-certificate.ts';
+import { certificateError } from './own-certificate.ts';
 import { TestAuthority } from './testing/certificates.ts';
 import { connected, heartbeat, introduce, type TestNode, TestNodes } from './testing/fixtures.ts';
 
@@ -69,9 +69,9 @@ describe('with TLS between peers', () => {
 test('a certificate that other nodes would refuse is found out before they see it', async () => {
   const authority = new TestAuthority();
   const good = authority.issue('n1');
-  expect(await certificateFault(good, '127.0.0.1')).toBeNull();
-  expect(await certificateFault(good, 'n1.example.com')).toMatch(/^as a server: .*n1\.example\.com/);
-  expect(await certificateFault(authority.issue('n1', { expired: true }), '127.0.0.1')).toBe('as a server: certificate has expired');
-  expect(await certificateFault(authority.issue('n1', { serverOnly: true }), '127.0.0.1')).toBe('as a client: INVALID_PURPOSE');
-  expect(await certificateFault({ ...good, ca: new TestAuthority().ca }, '127.0.0.1')).toMatch(/^as a server: unable to verify/);
+  expect(await certificateError(good, '127.0.0.1')).toBeNull();
+  expect(await certificateError(good, 'n1.example.com')).toMatch(/^as a server: .*n1\.example\.com/);
+  expect(await certificateError(authority.issue('n1', { expired: true }), '127.0.0.1')).toBe('as a server: certificate has expired');
+  expect(await certificateError(authority.issue('n1', { serverOnly: true }), '127.0.0.1')).toBe('as a client: INVALID_PURPOSE');
+  expect(await certificateError({ ...good, ca: new TestAuthority().ca }, '127.0.0.1')).toMatch(/^as a server: unable to verify/);
 });

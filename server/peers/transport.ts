@@ -50,7 +50,7 @@ class TcpPeerTransport implements PeerTransport {
   #listener: Listener | null = null;
   #running = false;
   /** Number that rises whenever this node's hello may have changed. */
-  #introduction = 0;
+  #helloVersion = 0;
 
   constructor(options: PeerTransportOptions) {
     const { handlers, log, timers, secret } = options;
@@ -116,7 +116,7 @@ class TcpPeerTransport implements PeerTransport {
       peer.address = address;
       peer.fallback = fallback === address ? null : fallback;
       if (this.#running) this.#runUnlessDropped(peer);
-      if (moved) peer.hurry();
+      if (moved) peer.retryNow();
     }
   }
 
@@ -127,11 +127,11 @@ class TcpPeerTransport implements PeerTransport {
 
   reconnect(names?: readonly string[]): void {
     // Handshakes that are under way carry the old hello, and are abandoned.
-    this.#introduction += 1;
+    this.#helloVersion += 1;
     for (const peer of this.#peers.values()) {
       if (names !== undefined && !names.includes(peer.name)) continue;
       peer.disconnect('hands are shaken anew');
-      peer.hurry();
+      peer.retryNow();
     }
   }
 
@@ -143,7 +143,7 @@ class TcpPeerTransport implements PeerTransport {
       const peer = this.#peers.get(name);
       if (peer === undefined || !this.#running) continue;
       peer.run();
-      peer.hurry();
+      peer.retryNow();
     }
   }
 
@@ -294,17 +294,17 @@ class TcpPeerTransport implements PeerTransport {
       session: this.#session,
       bytesMax: this.#limits.handshakeBytesMax,
       timeoutMs: this.#limits.handshakeMsMax,
-      judge: (remote) => (this.#dropped.has(remote.name) ? 'cut' : handlers.onHello(remote)),
+      admit: (remote) => (this.#dropped.has(remote.name) ? 'cut' : handlers.onHello(remote)),
     };
   }
 
   #greetIncoming(socket: Socket): void {
     const source = socket.remoteAddress ?? '?';
-    const introduction = this.#introduction;
+    const helloVersion = this.#helloVersion;
     greet(socket, this.#greeting({ type: 'acceptor' }), (outcome) => {
       if (
         !this.#running ||
-        introduction !== this.#introduction ||
+        helloVersion !== this.#helloVersion ||
         (outcome.kind === 'established' && this.#dropped.has(outcome.remote.name))
       ) {
         socket.destroy();
@@ -330,13 +330,13 @@ class TcpPeerTransport implements PeerTransport {
       done('refused');
       return () => undefined;
     }
-    const introduction = this.#introduction;
+    const helloVersion = this.#helloVersion;
     const fallback = peer.fallback === null ? null : parseHostPort(peer.fallback);
     return dialEither(this.#dialOptions(address, peer.name, channel), fallback, (outcome, socket) => {
       if (outcome.kind !== 'established') {
         this.#noteFailure(peer.address ?? '?', outcome, peer);
         done(outcome.kind === 'refused' ? 'refused' : 'failed');
-      } else if (this.#peers.get(peer.name) !== peer || this.#dropped.has(peer.name) || introduction !== this.#introduction) {
+      } else if (this.#peers.get(peer.name) !== peer || this.#dropped.has(peer.name) || helloVersion !== this.#helloVersion) {
         socket.destroy();
         done('failed');
       } else {

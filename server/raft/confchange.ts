@@ -100,9 +100,9 @@ function applySingles(conf: ConfState, changes: readonly ConfChangeSingle[]): Co
 }
 
 function votersThatDiffer(before: ConfState, after: ConfState): number {
-  const gone = before.voters.filter((id) => !after.voters.includes(id));
-  const come = after.voters.filter((id) => !before.voters.includes(id));
-  return gone.length + come.length;
+  const removed = before.voters.filter((id) => !after.voters.includes(id));
+  const added = after.voters.filter((id) => !before.voters.includes(id));
+  return removed.length + added.length;
 }
 
 function checked(conf: ConfState): ConfChangeOutcome {

@@ -41,10 +41,10 @@ describe('what must be durable before each message is sent (3.6)', () => {
     lone.node.step(vote);
     lone.node.step({ type: 'pre-vote', from: '3', to: '1', term: 2, lastIndex: 0, lastTerm: 0 });
     expect(ofType(lone.sent(), 'pre-vote-resp')).toHaveLength(1);
-    const asking = new SingleNode();
-    asking.node.step(vote);
-    asking.raw.campaign();
-    expect(asking.sent().map((message) => message.type)).toEqual(['pre-vote', 'pre-vote']);
+    const preCandidate = new SingleNode();
+    preCandidate.node.step(vote);
+    preCandidate.raw.campaign();
+    expect(preCandidate.sent().map((message) => message.type)).toEqual(['pre-vote', 'pre-vote']);
   });
 
   test('an acknowledgement waits for the entries that it claims (D2)', () => {
@@ -150,7 +150,7 @@ describe('what must be durable before each message is sent (3.6)', () => {
 
   test('a commit index alone needs no sync, and holds nothing up (D14)', () => {
     const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
-    lone.tell({ ...app, prevIndex: 1, prevTerm: 1 });
+    lone.deliver({ ...app, prevIndex: 1, prevTerm: 1 });
     lone.node.step({ ...app, prevIndex: 1, prevTerm: 1, commit: 1 });
     const ready = lone.node.takeReady();
     expect([ready.mustSync, ready.hardState?.commit]).toEqual([false, 1]);

@@ -12,7 +12,7 @@ describe('terms come first (E3)', () => {
   test('a leader that hears of a higher term follows at once', () => {
     const lone = new SingleNode();
     lone.lead();
-    lone.tell({ type: 'app-resp', from: '2', to: '1', term: 7, index: 0, rejected: false, hintIndex: 0, hintTerm: 0 });
+    lone.deliver({ type: 'app-resp', from: '2', to: '1', term: 7, index: 0, rejected: false, hintIndex: 0, hintTerm: 0 });
     expect(lone.raw.status()).toMatchObject({ role: 'follower', term: 7, vote: null, leader: null });
   });
 
@@ -26,7 +26,7 @@ describe('terms come first (E3)', () => {
   ])('a message of a lower term is ignored: $type', (message) => {
     const lone = new SingleNode({ hardState: { term: 5 } });
     const before = lone.raw.status();
-    expect(lone.tell(message)).toEqual([]);
+    expect(lone.deliver(message)).toEqual([]);
     expect(lone.raw.status()).toEqual(before);
   });
 
@@ -36,13 +36,13 @@ describe('terms come first (E3)', () => {
     { type: 'snap', from: '2', to: '1', term: 1, snapshot: { index: 5, term: 1, confState: confOf(['1', '2', '3']) } },
   ])('but a leader of a lower term learns of ours, or it could never be replaced: $type', (message) => {
     const lone = new SingleNode({ hardState: { term: 5 } });
-    expect(lone.tell(message)).toMatchObject([{ type: 'app-resp', to: '2', term: 5, rejected: false, index: 0 }]);
+    expect(lone.deliver(message)).toMatchObject([{ type: 'app-resp', to: '2', term: 5, rejected: false, index: 0 }]);
     expect(lone.raw.status().leader).toBeNull();
   });
 
   test('and so does a pre-candidate of a lower term', () => {
     const lone = new SingleNode({ hardState: { term: 5 } });
-    expect(lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 3, lastIndex: 9, lastTerm: 2 })).toMatchObject([
+    expect(lone.deliver({ type: 'pre-vote', from: '2', to: '1', term: 3, lastIndex: 9, lastTerm: 2 })).toMatchObject([
       { type: 'pre-vote-resp', term: 5, granted: false },
     ]);
   });
@@ -75,7 +75,7 @@ describe('pre-vote (E4, E5)', () => {
   test('granting one changes nothing, and the response carries the term of the request', () => {
     const lone = new SingleNode({ terms: [1], hardState: { term: 4, vote: '3' } });
     const before = lone.raw.status();
-    expect(lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 9, lastIndex: 1, lastTerm: 1 })).toMatchObject([
+    expect(lone.deliver({ type: 'pre-vote', from: '2', to: '1', term: 9, lastIndex: 1, lastTerm: 1 })).toMatchObject([
       { type: 'pre-vote-resp', term: 9, granted: true },
     ]);
     expect(lone.raw.status()).toEqual(before);
@@ -83,7 +83,7 @@ describe('pre-vote (E4, E5)', () => {
 
   test('the response to one that is rejected carries our own term', () => {
     const lone = new SingleNode({ terms: [1, 1], hardState: { term: 4 } });
-    expect(lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 9, lastIndex: 1, lastTerm: 1 })).toMatchObject([
+    expect(lone.deliver({ type: 'pre-vote', from: '2', to: '1', term: 9, lastIndex: 1, lastTerm: 1 })).toMatchObject([
       { type: 'pre-vote-resp', term: 4, granted: false },
     ]);
   });
@@ -108,33 +108,33 @@ describe('pre-vote (E4, E5)', () => {
 
   test('whoever hears from a leader does not answer (E5)', () => {
     const lone = new SingleNode();
-    lone.tell(heartbeat);
-    expect(lone.tell({ type: 'pre-vote', from: '3', to: '1', term: 2, lastIndex: 9, lastTerm: 1 })).toEqual([]);
+    lone.deliver(heartbeat);
+    expect(lone.deliver({ type: 'pre-vote', from: '3', to: '1', term: 2, lastIndex: 9, lastTerm: 1 })).toEqual([]);
   });
 });
 
 describe('leader stickiness (E6)', () => {
   test('within the election timeout of hearing a leader, a vote request is ignored and raises no term', () => {
     const lone = new SingleNode({ settings: { random: () => 0.9 } });
-    lone.tell(heartbeat);
+    lone.deliver(heartbeat);
     lone.tick(9);
-    expect(lone.tell(vote)).toEqual([]);
+    expect(lone.deliver(vote)).toEqual([]);
     expect(lone.raw.status()).toMatchObject({ term: 1, leader: '2' });
     lone.tick(1);
-    expect(lone.tell(vote)).toMatchObject([{ type: 'vote-resp', term: 2, granted: true }]);
+    expect(lone.deliver(vote)).toMatchObject([{ type: 'vote-resp', term: 2, granted: true }]);
   });
 
   test('a leader in touch with its quorum ignores it too', () => {
     const lone = new SingleNode();
     lone.lead();
-    expect(lone.tell({ ...vote, term: 9 })).toEqual([]);
+    expect(lone.deliver({ ...vote, term: 9 })).toEqual([]);
     expect(lone.raw.status()).toMatchObject({ role: 'leader', term: 1 });
   });
 
   test('unless the leader has asked for the election', () => {
     const lone = new SingleNode();
-    lone.tell(heartbeat);
-    expect(lone.tell({ ...vote, transfer: true })).toMatchObject([{ type: 'vote-resp', granted: true }]);
+    lone.deliver(heartbeat);
+    expect(lone.deliver({ ...vote, transfer: true })).toMatchObject([{ type: 'vote-resp', granted: true }]);
   });
 });
 
@@ -155,11 +155,11 @@ describe('check of the quorum (E7)', () => {
     const lone = new SingleNode({ conf: confOf(['1', '2', '3'], ['4']) });
     lone.lead();
     for (let round = 0; round < 5; round += 1) {
-      lone.tell({ type: 'heartbeat-resp', from: '3', to: '1', term: 1, read: 0 });
+      lone.deliver({ type: 'heartbeat-resp', from: '3', to: '1', term: 1, read: 0 });
       lone.tick(10);
       expect(lone.raw.status().role).toBe('leader');
     }
-    lone.tell({ type: 'heartbeat-resp', from: '4', to: '1', term: 1, read: 0 });
+    lone.deliver({ type: 'heartbeat-resp', from: '4', to: '1', term: 1, read: 0 });
     lone.tick(10);
     expect(lone.raw.status().role).toBe('follower');
   });
@@ -191,17 +191,17 @@ describe('timeouts (E8)', () => {
 
   test('the leader is forgotten with an own election, and with a new term', () => {
     const lone = new SingleNode();
-    lone.tell(heartbeat);
+    lone.deliver(heartbeat);
     lone.raw.campaign();
     expect(lone.raw.status().leader).toBeNull();
-    lone.tell(heartbeat);
-    lone.tell({ ...heartbeat, term: 2, from: '3' });
+    lone.deliver(heartbeat);
+    lone.deliver({ ...heartbeat, term: 2, from: '3' });
     expect(lone.raw.status()).toMatchObject({ leader: '3', term: 2 });
   });
 
   test('who cannot be elected forgets a leader that is silent, too', () => {
     const lone = new SingleNode({ conf: confOf(['2', '3'], ['1']) });
-    lone.tell(heartbeat);
+    lone.deliver(heartbeat);
     lone.tick(9);
     expect(lone.raw.status().leader).toBe('2');
     lone.tick(1);
@@ -230,8 +230,8 @@ describe('transfer (E9)', () => {
 
   test('the target skips pre-vote, and says that the leader has asked', () => {
     const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
-    lone.tell(heartbeat);
-    const sent = lone.tell({ type: 'timeout-now', from: '2', to: '1', term: 1 });
+    lone.deliver(heartbeat);
+    const sent = lone.deliver({ type: 'timeout-now', from: '2', to: '1', term: 1 });
     expect(ofType(sent, 'vote').map((message) => message.transfer)).toEqual([true, true]);
     expect(lone.raw.status()).toMatchObject({ role: 'candidate', term: 2 });
   });
@@ -266,14 +266,14 @@ describe('who may not stand for election', () => {
 
   test('but a learner that is asked votes: it may have been promoted without knowing (E10)', () => {
     const lone = new SingleNode({ conf: confOf(['2', '3'], ['1']) });
-    expect(lone.tell(vote)).toMatchObject([{ type: 'vote-resp', granted: true }]);
+    expect(lone.deliver(vote)).toMatchObject([{ type: 'vote-resp', granted: true }]);
   });
 
   test('a transfer does not make a node stand that has a configuration change to apply (E11)', () => {
     const cluster = new Cluster({ conf: confOf(['1', '2', '3']) });
     cluster.elect('1');
     const two = cluster.node('2');
-    two.applyHeld = true;
+    two.applyPaused = true;
     cluster.node('1').raw.proposeConfChange({ transition: 'auto', changes: [{ type: 'remove', id: '3' }], context: new Uint8Array(0) });
     cluster.stabilize();
     const { term } = two.raw.status();
@@ -288,7 +288,7 @@ describe('who may not stand for election', () => {
     const cluster = new Cluster({ conf: confOf(['1', '2', '3']) });
     cluster.elect('1');
     const two = cluster.node('2');
-    two.applyHeld = true;
+    two.applyPaused = true;
     cluster.node('1').raw.proposeConfChange({ transition: 'auto', changes: [{ type: 'remove', id: '3' }], context: new Uint8Array(0) });
     cluster.stabilize();
     two.crash();
@@ -301,7 +301,7 @@ describe('who may not stand for election', () => {
 describe('the commit index in vote messages', () => {
   test('a voter with that entry takes it over, whatever it thinks of the vote', () => {
     const lone = new SingleNode({ terms: [1, 1, 2], hardState: { term: 5 } });
-    lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 2, lastIndex: 2, lastTerm: 1, commit: { index: 2, term: 1 } });
+    lone.deliver({ type: 'pre-vote', from: '2', to: '1', term: 2, lastIndex: 2, lastTerm: 1, commit: { index: 2, term: 1 } });
     expect(lone.raw.status().commit).toBe(2);
   });
 
@@ -311,7 +311,7 @@ describe('the commit index in vote messages', () => {
       { index: 3, term: 3 },
       { index: 4, term: 2 },
     ]) {
-      lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 2, lastIndex: 2, lastTerm: 1, commit });
+      lone.deliver({ type: 'pre-vote', from: '2', to: '1', term: 2, lastIndex: 2, lastTerm: 1, commit });
     }
     expect(lone.raw.status().commit).toBe(0);
   });
@@ -319,7 +319,7 @@ describe('the commit index in vote messages', () => {
   test('a candidate that learns of a configuration change stops until it is applied (E11)', () => {
     const change = { transition: 'auto', changes: [{ type: 'remove', id: '3' }], context: new Uint8Array(0) } as const;
     const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
-    lone.tell({
+    lone.deliver({
       type: 'app',
       from: '2',
       to: '1',
@@ -329,13 +329,13 @@ describe('the commit index in vote messages', () => {
       commit: 0,
       entries: [{ term: 1, index: 2, type: 'conf-change', data: encodeConfChange(change) }],
     });
-    lone.node.applyHeld = true;
+    lone.node.applyPaused = true;
     lone.raw.campaign();
     lone.settle();
-    lone.tell({ type: 'pre-vote-resp', from: '3', to: '1', term: 2, granted: true });
+    lone.deliver({ type: 'pre-vote-resp', from: '3', to: '1', term: 2, granted: true });
     expect(lone.raw.status()).toMatchObject({ role: 'candidate', term: 2 });
-    lone.tell({ type: 'vote-resp', from: '2', to: '1', term: 2, granted: false, commit: { index: 2, term: 1 } });
-    lone.tell({ type: 'vote-resp', from: '3', to: '1', term: 2, granted: true });
+    lone.deliver({ type: 'vote-resp', from: '2', to: '1', term: 2, granted: false, commit: { index: 2, term: 1 } });
+    lone.deliver({ type: 'vote-resp', from: '3', to: '1', term: 2, granted: true });
     expect(lone.raw.status()).toMatchObject({ role: 'follower', commit: 2 });
   });
 });
@@ -343,7 +343,7 @@ describe('the commit index in vote messages', () => {
 test('who has granted its vote gives the candidate time to win', () => {
   const lone = new SingleNode({ hardState: { term: 1 } });
   lone.tick(9);
-  lone.tell({ ...vote, lastTerm: 0, term: 1 });
+  lone.deliver({ ...vote, lastTerm: 0, term: 1 });
   lone.tick(9);
   expect(lone.raw.status().role).toBe('follower');
 });

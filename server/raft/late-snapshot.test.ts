@@ -9,8 +9,8 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
 
   test('is still installed, its sender is made to step down, and the current leader learns how far the log goes (R12)', () => {
     const lone = new SingleNode({ terms: [1, 1], hardState: { term: 3 } });
-    lone.tell(heartbeat);
-    const sent = lone.tell(late);
+    lone.deliver(heartbeat);
+    const sent = lone.deliver(late);
     expect(ofType(sent, 'app-resp')).toMatchObject([
       { to: '2', index: 0, term: 4 },
       { to: '3', index: 5, term: 4, rejected: false },
@@ -28,7 +28,7 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
 
   test('drops no entry that was acknowledged to the current leader: the log has the position', () => {
     const lone = new SingleNode({ terms: [1, 1, 1, 1, 2, 2], hardState: { term: 4 } });
-    lone.tell(heartbeat);
+    lone.deliver(heartbeat);
     lone.node.step(late);
     expect(lone.node.takeReady().snapshot).toBeUndefined();
     expect(lone.raw.status()).toMatchObject({ lastIndex: 6, commit: 5 });
@@ -38,9 +38,9 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
     const lone = new SingleNode({ hardState: { term: 3 } });
     lone.raw.campaign();
     lone.settle();
-    lone.tell({ type: 'pre-vote-resp', from: '2', to: '1', term: 4, granted: true });
+    lone.deliver({ type: 'pre-vote-resp', from: '2', to: '1', term: 4, granted: true });
     expect(lone.raw.status()).toMatchObject({ role: 'candidate', term: 4 });
-    lone.tell(late);
+    lone.deliver(late);
     expect(lone.raw.status()).toMatchObject({ role: 'follower', term: 4, lastIndex: 5 });
     expect(lone.node.storage.hardState).toMatchObject({ term: 4, vote: '1' });
   });
@@ -48,10 +48,10 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
   test('is ignored by a leader, and by a node that has committed as much', () => {
     const leader = new SingleNode({ terms: [1, 1], hardState: { term: 3 } });
     leader.lead();
-    expect(ofType(leader.tell(late), 'app-resp')).toMatchObject([{ to: '2', index: 0 }]);
+    expect(ofType(leader.deliver(late), 'app-resp')).toMatchObject([{ to: '2', index: 0 }]);
     expect(leader.raw.status()).toMatchObject({ role: 'leader', lastIndex: 3, commit: 0 });
     const further = new SingleNode({ terms: [1, 1, 1, 1, 2, 2], hardState: { term: 4, commit: 5 } });
     further.settle();
-    expect(ofType(further.tell(late), 'app-resp')).toMatchObject([{ to: '2', index: 0 }]);
+    expect(ofType(further.deliver(late), 'app-resp')).toMatchObject([{ to: '2', index: 0 }]);
   });
 });

@@ -40,11 +40,11 @@ export function handleAppResp(raft: Raft, message: AppRespMessage): void {
     return;
   }
   assert(message.index <= raft.log.lastIndex(), () => `leader: ${message.from} acknowledges ${message.index}, beyond the log`);
-  const news = progress.maybeUpdate(message.index);
+  const advanced = progress.maybeUpdate(message.index);
   // The response to a probe shows that replication can continue, even if it contains nothing new. Index 0 is no such response: it may
   // belong to an earlier term of this leader, and would make replication start from the first entry.
   const probeAnswered = progress.state === 'probe' && message.index > 0 && progress.match === message.index;
-  if (!news && !probeAnswered) return;
+  if (!advanced && !probeAnswered) return;
   switch (progress.state) {
     case 'probe':
       progress.becomeReplicate();
@@ -70,7 +70,7 @@ export function handleHeartbeatResp(raft: Raft, message: HeartbeatRespMessage): 
   if (progress === undefined) return;
   progress.recentActive = true;
   if (message.read > 0) {
-    raft.leaderReads.answered(message.from, message.read);
+    raft.leaderReads.acknowledge(message.from, message.read);
     releaseConfirmedReads(raft);
   }
   // There is one attempt per heartbeat of the clock. Read rounds are answered far more often.

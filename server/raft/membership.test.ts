@@ -32,7 +32,7 @@ describe('proposing a change', () => {
   test('waits until the one before is applied (M1)', () => {
     const cluster = new Cluster({ conf: confOf(['1', '2', '3']) });
     const leader = cluster.elect('1');
-    leader.applyHeld = true;
+    leader.applyPaused = true;
     expect(reason(leader.raw.proposeConfChange(change(addLearner('4'))))).toBe('accepted');
     expect(reason(leader.raw.proposeConfChange(change(addLearner('5'))))).toBe('change-pending');
     cluster.stabilize();
@@ -44,7 +44,7 @@ describe('proposing a change', () => {
 
   test('a new leader takes its whole tail for possibly pending, also when it has committed in its term (M1)', () => {
     const lone = new SingleNode({ terms: [1, 1], hardState: { term: 1 } });
-    lone.node.applyHeld = true;
+    lone.node.applyPaused = true;
     lone.lead();
     lone.ack('2', 3);
     expect(lone.raw.status()).toMatchObject({ commit: 3, applied: 0 });
@@ -74,7 +74,7 @@ describe('a change', () => {
   test('takes effect on every member when it is applied, not before (M4)', () => {
     const cluster = new Cluster({ conf: confOf(['1', '2', '3']) });
     const leader = cluster.elect('1');
-    cluster.node('2').applyHeld = true;
+    cluster.node('2').applyPaused = true;
     leader.raw.proposeConfChange(change(remove('3')));
     cluster.stabilize();
     expect([confAt(cluster, '1'), confAt(cluster, '2')]).toEqual(['voters=(1 2)', 'voters=(1 2 3)']);
@@ -202,7 +202,7 @@ describe('members', () => {
     for (const last of [remove('1'), addLearner('1')]) {
       const cluster = new Cluster({ conf: confOf(['1', '2', '3']) });
       const leader = cluster.elect('1');
-      leader.applyHeld = true;
+      leader.applyPaused = true;
       leader.raw.proposeConfChange(change(last));
       cluster.stabilize();
       expect(leader.raw.status().role).toBe('leader');

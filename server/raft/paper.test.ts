@@ -21,17 +21,17 @@ describe('section 5.1: terms', () => {
       if (role === 'candidate') {
         lone.raw.campaign();
         lone.settle();
-        lone.tell({ type: 'pre-vote-resp', from: '2', to: '1', term: 1, granted: true });
+        lone.deliver({ type: 'pre-vote-resp', from: '2', to: '1', term: 1, granted: true });
       }
       expect(lone.raw.status().role).toBe(role);
-      lone.tell({ ...app, term: 9 });
+      lone.deliver({ ...app, term: 9 });
       expect(lone.raw.status()).toMatchObject({ role: 'follower', term: 9, leader: '2' });
     },
   );
 
   test('a request with a stale term is rejected', () => {
     const lone = new SingleNode({ hardState: { term: 5 } });
-    lone.tell({ ...app, entries: entriesOf([2]) });
+    lone.deliver({ ...app, entries: entriesOf([2]) });
     expect(lone.raw.status()).toMatchObject({ term: 5, lastIndex: 0, leader: null });
   });
 });
@@ -45,7 +45,7 @@ describe('section 5.2: leader election', () => {
     const lone = new SingleNode();
     for (let i = 0; i < 50; i += 1) {
       lone.tick(9);
-      lone.tell(heartbeat);
+      lone.deliver(heartbeat);
     }
     expect(lone.raw.status()).toMatchObject({ role: 'follower', term: 1 });
   });
@@ -81,8 +81,8 @@ describe('section 5.2: leader election', () => {
     }
     lone.settle();
     const { term } = lone.raw.status();
-    for (const from of granted) lone.tell({ type: 'vote-resp', from, to: '1', term, granted: true });
-    for (const from of rejected) lone.tell({ type: 'vote-resp', from, to: '1', term, granted: false });
+    for (const from of granted) lone.deliver({ type: 'vote-resp', from, to: '1', term, granted: true });
+    for (const from of rejected) lone.deliver({ type: 'vote-resp', from, to: '1', term, granted: false });
     expect(lone.raw.status().role).toBe(role);
   });
 
@@ -90,8 +90,8 @@ describe('section 5.2: leader election', () => {
     const lone = new SingleNode({ conf: confOf(['1', '2', '3', '4', '5']) });
     lone.raw.campaign();
     lone.settle();
-    for (const from of ['2', '3']) lone.tell({ type: 'pre-vote-resp', from, to: '1', term: 1, granted: true });
-    for (let i = 0; i < 3; i += 1) lone.tell({ type: 'vote-resp', from: '2', to: '1', term: 1, granted: true });
+    for (const from of ['2', '3']) lone.deliver({ type: 'pre-vote-resp', from, to: '1', term: 1, granted: true });
+    for (let i = 0; i < 3; i += 1) lone.deliver({ type: 'vote-resp', from: '2', to: '1', term: 1, granted: true });
     expect(lone.raw.status().role).toBe('candidate');
   });
 
@@ -101,23 +101,23 @@ describe('section 5.2: leader election', () => {
     ['3', '2', false],
   ])('each server votes for at most one candidate in a term, first come first served: voted %s, asked by %s', (voted, from, granted) => {
     const lone = new SingleNode({ hardState: { term: 2, vote: voted } });
-    expect(lone.tell({ ...vote, from })).toMatchObject([{ type: 'vote-resp', granted, term: 2 }]);
+    expect(lone.deliver({ ...vote, from })).toMatchObject([{ type: 'vote-resp', granted, term: 2 }]);
   });
 
   test('the vote survives a restart', () => {
     const lone = new SingleNode();
-    lone.tell(vote);
+    lone.deliver(vote);
     lone.node.crash();
     lone.node.restart();
-    expect(lone.tell({ ...vote, from: '3' })).toMatchObject([{ type: 'vote-resp', granted: false }]);
+    expect(lone.deliver({ ...vote, from: '3' })).toMatchObject([{ type: 'vote-resp', granted: false }]);
   });
 
   test('a candidate that hears of a leader of its term returns to being a follower', () => {
     const lone = new SingleNode({ hardState: { term: 1 } });
     lone.raw.campaign();
     lone.settle();
-    lone.tell({ type: 'pre-vote-resp', from: '2', to: '1', term: 2, granted: true });
-    lone.tell({ ...heartbeat, term: 2 });
+    lone.deliver({ type: 'pre-vote-resp', from: '2', to: '1', term: 2, granted: true });
+    lone.deliver({ ...heartbeat, term: 2 });
     expect(lone.raw.status()).toMatchObject({ role: 'follower', term: 2, leader: '2' });
   });
 
@@ -125,7 +125,7 @@ describe('section 5.2: leader election', () => {
     const lone = new SingleNode();
     lone.raw.campaign();
     lone.settle();
-    lone.tell({ type: 'pre-vote-resp', from: '2', to: '1', term: 1, granted: true });
+    lone.deliver({ type: 'pre-vote-resp', from: '2', to: '1', term: 1, granted: true });
     expect(lone.raw.status()).toMatchObject({ role: 'candidate', term: 1 });
     expect(ofType(lone.tick(10), 'pre-vote').map((message) => message.term)).toEqual([2, 2]);
   });
@@ -201,8 +201,8 @@ describe('section 5.3: log replication', () => {
 
   test('a follower refuses entries when it does not find the position before them', () => {
     const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
-    expect(lone.tell({ ...app, prevIndex: 2, prevTerm: 1, entries: entriesOf([2], 3) })).toMatchObject([{ rejected: true }]);
-    expect(lone.tell({ ...app, prevIndex: 1, prevTerm: 2, entries: entriesOf([2], 2) })).toMatchObject([{ rejected: true }]);
+    expect(lone.deliver({ ...app, prevIndex: 2, prevTerm: 1, entries: entriesOf([2], 3) })).toMatchObject([{ rejected: true }]);
+    expect(lone.deliver({ ...app, prevIndex: 1, prevTerm: 2, entries: entriesOf([2], 2) })).toMatchObject([{ rejected: true }]);
     expect(lone.raw.status().lastIndex).toBe(1);
   });
 
@@ -220,8 +220,8 @@ describe('section 5.3: log replication', () => {
     const forFollower = (messages: readonly Message[]): readonly Message[] => messages.filter((message) => message.to === '2');
     let toFollower = forFollower(leader.lead(['3']));
     for (let round = 0; round < 20 && toFollower.length > 0; round += 1) {
-      const answers = toFollower.flatMap((message) => (message.type === 'app' ? follower.tell(message) : []));
-      toFollower = forFollower(answers.flatMap((message) => leader.tell(message)));
+      const responses = toFollower.flatMap((message) => (message.type === 'app' ? follower.deliver(message) : []));
+      toFollower = forFollower(responses.flatMap((message) => leader.deliver(message)));
     }
     expect(follower.node.storage.all()).toEqual(leader.node.storage.all());
     expect(leader.raw.status().progress?.get('2')?.match).toBe(11);
@@ -231,7 +231,7 @@ describe('section 5.3: log replication', () => {
     const lone = new SingleNode({ terms: [1, 1], hardState: { term: 1 } });
     lone.lead();
     const before = lone.node.storage.all();
-    lone.tell({ type: 'app-resp', from: '2', to: '1', term: 2, index: 2, rejected: true, hintIndex: 0, hintTerm: 0 });
+    lone.deliver({ type: 'app-resp', from: '2', to: '1', term: 2, index: 2, rejected: true, hintIndex: 0, hintTerm: 0 });
     lone.raw.propose([text('a')]);
     lone.settle();
     expect(lone.node.storage.all().slice(0, before.length)).toEqual(before);
@@ -248,7 +248,7 @@ describe('section 5.4: safety', () => {
     [9, 1, false],
   ])('a voter whose log ends at 2/3 grants a candidate whose log ends with index %i of term %i: %s', (lastIndex, lastTerm, granted) => {
     const lone = new SingleNode({ terms: [1, 1, 2], hardState: { term: 3 } });
-    expect(lone.tell({ ...vote, term: 4, lastIndex, lastTerm })).toMatchObject([{ type: 'vote-resp', granted }]);
+    expect(lone.deliver({ ...vote, term: 4, lastIndex, lastTerm })).toMatchObject([{ type: 'vote-resp', granted }]);
   });
 
   test('figure 8: with an entry of an earlier term on a majority, the leader waits for one of its own term', () => {

@@ -56,9 +56,9 @@ describe('Progress', () => {
     [3, 5, 3, false, 3, 5],
     [3, 5, 4, true, 4, 5],
     [3, 5, 5, true, 5, 6],
-  ])('takes match %i next %i and an acknowledgement of %i', (match, next, acknowledged, news, newMatch, newNext) => {
+  ])('takes match %i next %i and an acknowledgement of %i', (match, next, acknowledged, isNew, newMatch, newNext) => {
     const progress = at(match, next);
-    expect(progress.maybeUpdate(acknowledged)).toBe(news);
+    expect(progress.maybeUpdate(acknowledged)).toBe(isNew);
     expect([progress.match, progress.next]).toEqual([newMatch, newNext]);
   });
 

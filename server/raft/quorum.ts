@@ -40,9 +40,9 @@ export function voteResult(voters: readonly PeerId[], vote: (id: PeerId) => bool
   let granted = 0;
   let missing = 0;
   for (const id of voters) {
-    const answer = vote(id);
-    if (answer === undefined) missing += 1;
-    else if (answer) granted += 1;
+    const isGranted = vote(id);
+    if (isGranted === undefined) missing += 1;
+    else if (isGranted) granted += 1;
   }
   const needed = majority(voters.length);
   if (granted >= needed) return 'won';

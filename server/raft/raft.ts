@@ -162,7 +162,7 @@ export class Raft {
     if (isOfElection(message)) takeCommitHint(this, message.commit);
     if (message.term > this.term && !this.#admitHigherTerm(message)) return;
     if (message.term < this.term) {
-      this.#answerLowerTerm(message);
+      this.#respondToLowerTerm(message);
       return;
     }
     // The table has a handler of the same type for each message. TypeScript cannot see that.
@@ -176,18 +176,18 @@ export class Raft {
     if (type === 'vote' || type === 'pre-vote') {
       // Leader stickiness: a node that hears from its leader does not help to replace it, and does not let its term be raised (E6).
       const inLease = this.leader !== null && this.electionElapsed < this.config.electionTicks;
-      const asked = type === 'vote' && message.transfer;
-      if (inLease && !asked) return false;
+      const isTransfer = type === 'vote' && message.transfer;
+      if (inLease && !isTransfer) return false;
     }
     // A pre-vote and its response name a term that nobody has started (E4).
-    if (type === 'pre-vote') return this.#answerPreVote(message);
+    if (type === 'pre-vote') return this.#respondToPreVote(message);
     if (type === 'pre-vote-resp' && message.granted) return this.#countPreVote(message);
     // The handler decides whether the sender leads that term.
     this.becomeFollower(message.term, null);
     return true;
   }
 
-  #answerPreVote(message: Message & { type: 'pre-vote' }): false {
+  #respondToPreVote(message: Message & { type: 'pre-vote' }): false {
     handlers[this.role]['pre-vote'](this, message);
     return false;
   }
@@ -197,7 +197,7 @@ export class Raft {
     return false;
   }
 
-  #answerLowerTerm(message: Message): void {
+  #respondToLowerTerm(message: Message): void {
     switch (message.type) {
       // A deposed leader keeps sending while this node cannot follow it, because a lost election or a partition has left this node in a
       // higher term. The response contains that term, and makes the leader step down. This node's own vote requests would be ignored
@@ -281,8 +281,8 @@ export class Raft {
     this.pendingConfIndex = 0;
     this.uncommitted.reset();
     this.tracker.restart(this.id, this.log.lastIndex(), this.log.durableIndex);
-    for (const asker of this.leaderReads.takeAll()) {
-      if (asker.kind === 'local') this.readsLost.push(asker.requestId);
+    for (const requester of this.leaderReads.takeAll()) {
+      if (requester.kind === 'local') this.readsLost.push(requester.requestId);
     }
   }
 

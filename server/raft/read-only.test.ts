@@ -13,14 +13,14 @@ describe('LeaderReads', () => {
     // This read is added while round 1 is under way, so it has to wait for round 2.
     reads.add(local(2), 6);
     expect(reads.roundDue()).toBe(true);
-    reads.answered('2', 1);
-    expect(reads.takeConfirmed(three, '1')).toEqual([{ asker: local(1), round: 1, index: 5 }]);
-    reads.answered('3', 1);
+    reads.acknowledge('2', 1);
+    expect(reads.takeConfirmed(three, '1')).toEqual([{ requester: local(1), round: 1, index: 5 }]);
+    reads.acknowledge('3', 1);
     expect(reads.takeConfirmed(three, '1')).toEqual([]);
     reads.startRound();
     expect(reads.takeConfirmed(three, '1')).toEqual([]);
-    reads.answered('3', 2);
-    expect(reads.takeConfirmed(three, '1')).toEqual([{ asker: local(2), round: 2, index: 6 }]);
+    reads.acknowledge('3', 2);
+    expect(reads.takeConfirmed(three, '1')).toEqual([{ requester: local(2), round: 2, index: 6 }]);
     expect(reads.roundUnderWay()).toBe(0);
   });
 
@@ -30,22 +30,22 @@ describe('LeaderReads', () => {
     reads.add(local(2), 5);
     reads.startRound();
     expect(reads.roundDue()).toBe(false);
-    reads.answered('2', 1);
-    expect(reads.takeConfirmed(three, '1').map((read) => read.asker)).toEqual([local(1), local(2)]);
+    reads.acknowledge('2', 1);
+    expect(reads.takeConfirmed(three, '1').map((read) => read.requester)).toEqual([local(1), local(2)]);
   });
 
   test('tells two reads apart that have the same client id (C2)', () => {
     const reads = new LeaderReads(10);
     reads.add(local(7), 5);
     reads.startRound();
-    reads.answered('2', 1);
+    reads.acknowledge('2', 1);
     reads.takeConfirmed(three, '1');
     reads.add(local(7), 9);
     reads.startRound();
-    reads.answered('2', 1);
+    reads.acknowledge('2', 1);
     expect(reads.takeConfirmed(three, '1')).toEqual([]);
-    reads.answered('2', 2);
-    expect(reads.takeConfirmed(three, '1')).toEqual([{ asker: local(7), round: 2, index: 9 }]);
+    reads.acknowledge('2', 2);
+    expect(reads.takeConfirmed(three, '1')).toEqual([{ requester: local(7), round: 2, index: 9 }]);
   });
 
   test('gives early reads the index of the first commit, and a round after it (C1)', () => {
@@ -55,8 +55,8 @@ describe('LeaderReads', () => {
     reads.releaseEarly(8);
     expect(reads.roundDue()).toBe(true);
     reads.startRound();
-    reads.answered('3', 1);
-    expect(reads.takeConfirmed(three, '1')).toEqual([{ asker: local(1), round: 1, index: 8 }]);
+    reads.acknowledge('3', 1);
+    expect(reads.takeConfirmed(three, '1')).toEqual([{ requester: local(1), round: 1, index: 8 }]);
   });
 
   test('asks both halves of a joint configuration', () => {
@@ -64,9 +64,9 @@ describe('LeaderReads', () => {
     const joint = { ...confOf(['1', '4', '5']), votersOutgoing: ['1', '2', '3'], autoLeave: true };
     reads.add(local(1), 5);
     reads.startRound();
-    reads.answered('2', 1);
+    reads.acknowledge('2', 1);
     expect(reads.takeConfirmed(joint, '1')).toEqual([]);
-    reads.answered('4', 1);
+    reads.acknowledge('4', 1);
     expect(reads.takeConfirmed(joint, '1')).toHaveLength(1);
   });
 
@@ -74,7 +74,7 @@ describe('LeaderReads', () => {
     const reads = new LeaderReads(10);
     reads.add(local(1), 5);
     reads.startRound();
-    reads.answered('2', 1);
+    reads.acknowledge('2', 1);
     reads.add(local(2), null);
     expect(reads.takeAll()).toEqual([local(1), local(2)]);
     reads.add(local(3), 6);

@@ -2,13 +2,13 @@ import { quorumIndex } from './confchange.ts';
 import type { ConfState, PeerId } from './types.ts';
 
 /** Source of a read: this node's shell, or another member by a message. */
-export type Asker =
+export type ReadRequester =
   | { readonly kind: 'local'; readonly requestId: number }
   | { readonly kind: 'remote'; readonly peer: PeerId; readonly session: number; readonly request: number };
 
 /** A read whose index is known. It waits until a quorum has answered `round`. */
 export interface RoundRead {
-  readonly asker: Asker;
+  readonly requester: ReadRequester;
   readonly round: number;
   readonly index: number;
 }
@@ -22,11 +22,11 @@ export interface RoundRead {
 export class LeaderReads {
   readonly #pendingMax: number;
   /** Reads from before the leader's first commit in its term. Their index is not known yet (C1). */
-  #early: Asker[] = [];
+  #early: ReadRequester[] = [];
   /** Reads with a round, in the order of `round` and `index`. */
   #reads: RoundRead[] = [];
   #started = 0;
-  #answered = new Map<PeerId, number>();
+  #acked = new Map<PeerId, number>();
 
   constructor(pendingMax: number) {
     this.#pendingMax = pendingMax;
@@ -41,16 +41,16 @@ export class LeaderReads {
   }
 
   /** @param commit the leader's commit index; null until it has committed anything in its term */
-  add(asker: Asker, commit: number | null): void {
-    if (commit === null) this.#early.push(asker);
-    else this.#reads.push({ asker, round: this.#started + 1, index: commit });
+  add(requester: ReadRequester, commit: number | null): void {
+    if (commit === null) this.#early.push(requester);
+    else this.#reads.push({ requester, round: this.#started + 1, index: commit });
   }
 
   /** Gives early reads their index after the leader's first commit in its term. Their round starts after that. */
   releaseEarly(commit: number): void {
     const early = this.#early;
     this.#early = [];
-    for (const asker of early) this.add(asker, commit);
+    for (const requester of early) this.add(requester, commit);
   }
 
   /** Whether any reads wait for a round that has not started. */
@@ -68,26 +68,26 @@ export class LeaderReads {
     return first !== undefined && first.round <= this.#started ? this.#started : 0;
   }
 
-  answered(id: PeerId, round: number): void {
-    this.#answered.set(id, Math.max(round, this.#answered.get(id) ?? 0));
+  acknowledge(id: PeerId, round: number): void {
+    this.#acked.set(id, Math.max(round, this.#acked.get(id) ?? 0));
   }
 
   /** Takes the reads whose round a quorum has answered. The leader itself answers every started round. */
   takeConfirmed(conf: ConfState, self: PeerId): readonly RoundRead[] {
     if (this.#reads.length === 0) return [];
-    const quorum = quorumIndex(conf, (id) => (id === self ? this.#started : (this.#answered.get(id) ?? 0)));
+    const quorum = quorumIndex(conf, (id) => (id === self ? this.#started : (this.#acked.get(id) ?? 0)));
     const confirmed = Math.min(quorum, this.#started);
     const open = this.#reads.findIndex((read) => read.round > confirmed);
     return this.#reads.splice(0, open < 0 ? this.#reads.length : open);
   }
 
   /** Removes all reads, because the leader steps down. Returns their sources. */
-  takeAll(): readonly Asker[] {
-    const askers = [...this.#reads.map((read) => read.asker), ...this.#early];
+  takeAll(): readonly ReadRequester[] {
+    const requesters = [...this.#reads.map((read) => read.requester), ...this.#early];
     this.#reads = [];
     this.#early = [];
-    this.#answered = new Map();
-    return askers;
+    this.#acked = new Map();
+    return requesters;
   }
 }
 

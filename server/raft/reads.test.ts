@@ -11,8 +11,8 @@ function leading(options: ConstructorParameters<typeof SingleNode>[0] = {}): Sin
   return lone;
 }
 
-function answerRound(lone: SingleNode, from: string, read: number): void {
-  lone.tell({ type: 'heartbeat-resp', from, to: '1', term: 1, read });
+function ackRound(lone: SingleNode, from: string, read: number): void {
+  lone.deliver({ type: 'heartbeat-resp', from, to: '1', term: 1, read });
 }
 
 describe('a read at the leader', () => {
@@ -22,9 +22,9 @@ describe('a read at the leader', () => {
     expect(ofType(lone.settle(), 'heartbeat').map((message) => message.read)).toEqual([1, 1]);
     lone.raw.readIndex(2);
     // The response to round 1 arrives after read 2 was asked for, and proves nothing about it.
-    answerRound(lone, '2', 1);
+    ackRound(lone, '2', 1);
     expect(lone.node.readStates).toEqual([{ requestId: 1, index: 1 }]);
-    answerRound(lone, '2', 2);
+    ackRound(lone, '2', 2);
     expect(lone.node.readStates.map((state) => state.requestId)).toEqual([1, 2]);
   });
 
@@ -35,7 +35,7 @@ describe('a read at the leader', () => {
     lone.raw.readIndex(1);
     lone.settle();
     lone.ack('2', 2);
-    answerRound(lone, '2', 1);
+    ackRound(lone, '2', 1);
     expect(lone.node.readStates).toEqual([{ requestId: 1, index: 1 }]);
   });
 
@@ -44,10 +44,10 @@ describe('a read at the leader', () => {
     lone.lead();
     lone.raw.readIndex(1);
     expect(ofType(lone.tick(1), 'heartbeat').map((message) => message.read)).toEqual([0, 0]);
-    answerRound(lone, '2', 0);
+    ackRound(lone, '2', 0);
     expect(lone.node.readStates).toEqual([]);
     expect(ofType(lone.ack('2', 1), 'heartbeat').map((message) => message.read)).toEqual([1, 1]);
-    answerRound(lone, '3', 1);
+    ackRound(lone, '3', 1);
     expect(lone.node.readStates).toEqual([{ requestId: 1, index: 1 }]);
   });
 
@@ -56,7 +56,7 @@ describe('a read at the leader', () => {
     lone.raw.readIndex(1);
     lone.settle();
     expect(ofType(lone.tick(1), 'heartbeat').map((message) => message.read)).toEqual([1, 1]);
-    answerRound(lone, '3', 1);
+    ackRound(lone, '3', 1);
     expect(ofType(lone.tick(1), 'heartbeat').map((message) => message.read)).toEqual([0, 0]);
   });
 
@@ -73,7 +73,7 @@ describe('a read at the leader', () => {
     const lone = leading({ conf: confOf(['1', '2', '3'], ['4']) });
     lone.raw.readIndex(1);
     lone.settle();
-    answerRound(lone, '4', 1);
+    ackRound(lone, '4', 1);
     expect(lone.node.readStates).toEqual([]);
   });
 
@@ -81,21 +81,21 @@ describe('a read at the leader', () => {
     const lone = leading();
     lone.raw.readIndex(1);
     lone.settle();
-    lone.tell({ type: 'heartbeat', from: '2', to: '1', term: 2, commit: 1, read: 0 });
+    lone.deliver({ type: 'heartbeat', from: '2', to: '1', term: 2, commit: 1, read: 0 });
     expect(lone.node.readsLost).toEqual([1]);
     const early = new SingleNode();
     early.lead();
     early.raw.readIndex(2);
-    early.tell({ type: 'heartbeat', from: '2', to: '1', term: 2, commit: 0, read: 0 });
+    early.deliver({ type: 'heartbeat', from: '2', to: '1', term: 2, commit: 0, read: 0 });
     expect(early.node.readsLost).toEqual([2]);
   });
 
   test('is bounded, and answered as lost beyond the bound (C3)', () => {
     const lone = leading({ settings: { pendingReadsMax: 2 } });
     for (const id of [1, 2, 3]) lone.raw.readIndex(id);
-    expect(ofType(lone.tell({ type: 'read-index', from: '2', to: '1', term: 1, session: 5, request: 6 }), 'read-index-resp')).toMatchObject(
-      [{ to: '2', session: 5, request: 6, rejected: true }],
-    );
+    expect(
+      ofType(lone.deliver({ type: 'read-index', from: '2', to: '1', term: 1, session: 5, request: 6 }), 'read-index-resp'),
+    ).toMatchObject([{ to: '2', session: 5, request: 6, rejected: true }]);
     expect(lone.node.readsLost).toEqual([3]);
     expect(lone.raw.status().pendingReads).toBe(2);
   });
@@ -107,7 +107,7 @@ describe('a read at the leader', () => {
     lone.settle();
     lone.node.step({ type: 'read-index', from: '3', to: '1', term: 1, session: 6, request: 1 });
     lone.settle();
-    answerRound(lone, '4', 2);
+    ackRound(lone, '4', 2);
     lone.node.step({ type: 'heartbeat-resp', from: '2', to: '1', term: 1, read: 1 });
     expect(ofType(lone.settle(), 'read-index-resp').map((message) => message.to)).toEqual(['2']);
     lone.node.step({ type: 'heartbeat-resp', from: '2', to: '1', term: 1, read: 2 });
@@ -118,7 +118,7 @@ describe('a read at the leader', () => {
 describe('the request of a follower replaces the round of heartbeats (C1)', () => {
   const three = confOf(['1', '2', '3']);
   const granted = (lone: SingleNode, from: string, term = 1): readonly number[] =>
-    ofType(lone.tell({ type: 'read-index', from, to: '1', term, session: 5, request: 1 }), 'read-index-resp')
+    ofType(lone.deliver({ type: 'read-index', from, to: '1', term, session: 5, request: 1 }), 'read-index-resp')
       .filter(({ rejected }) => !rejected)
       .map(({ index }) => index);
 
@@ -147,19 +147,19 @@ describe('a read at a follower', () => {
 
   function following(options: ConstructorParameters<typeof SingleNode>[0] = {}): SingleNode {
     const lone = new SingleNode(options);
-    lone.tell(heartbeat);
+    lone.deliver(heartbeat);
     return lone;
   }
 
   test('is passed on, and its response comes back under the id of the shell (C3)', () => {
     const lone = following();
     lone.raw.readIndex(77);
-    const [asked] = ofType(lone.settle(), 'read-index');
-    expect(asked).toMatchObject({ to: '2' });
-    const { session = 0, request = 0 } = asked ?? {};
-    const answer = { type: 'read-index-resp', from: '2', to: '1', term: 1, session, request, rejected: false, index: 5 } as const;
-    lone.tell(answer);
-    lone.tell(answer);
+    const [forwarded] = ofType(lone.settle(), 'read-index');
+    expect(forwarded).toMatchObject({ to: '2' });
+    const { session = 0, request = 0 } = forwarded ?? {};
+    const response = { type: 'read-index-resp', from: '2', to: '1', term: 1, session, request, rejected: false, index: 5 } as const;
+    lone.deliver(response);
+    lone.deliver(response);
     expect(lone.node.readStates).toEqual([{ requestId: 77, index: 5 }]);
   });
 
@@ -170,12 +170,12 @@ describe('a read at a follower', () => {
     const [before] = ofType(lone.settle(), 'read-index');
     lone.node.crash();
     lone.node.restart();
-    lone.tell(heartbeat);
+    lone.deliver(heartbeat);
     lone.raw.readIndex(2);
     const [after] = ofType(lone.settle(), 'read-index');
     expect(after?.request).toBe(before?.request);
     const { session = 0, request = 0 } = before ?? {};
-    lone.tell({ type: 'read-index-resp', from: '2', to: '1', term: 1, session, request, rejected: false, index: 1 });
+    lone.deliver({ type: 'read-index-resp', from: '2', to: '1', term: 1, session, request, rejected: false, index: 1 });
     expect(lone.node.readStates).toEqual([]);
   });
 
@@ -183,7 +183,7 @@ describe('a read at a follower', () => {
     const lone = new SingleNode({ settings: { pendingReadsMax: 1 } });
     lone.raw.readIndex(1);
     lone.settle();
-    lone.tell(heartbeat);
+    lone.deliver(heartbeat);
     lone.raw.readIndex(2);
     lone.raw.readIndex(3);
     lone.settle();
@@ -197,7 +197,7 @@ describe('a read at a follower', () => {
     const lone = following();
     lone.raw.readIndex(1);
     lone.settle();
-    lone.tell(message);
+    lone.deliver(message);
     expect(lone.node.readsLost).toEqual([1]);
   });
 
@@ -210,14 +210,14 @@ describe('a read at a follower', () => {
 
     const refused = following();
     refused.raw.readIndex(2);
-    const [asked] = ofType(refused.settle(), 'read-index');
-    refused.tell({
+    const [forwarded] = ofType(refused.settle(), 'read-index');
+    refused.deliver({
       type: 'read-index-resp',
       from: '2',
       to: '1',
       term: 1,
-      session: asked?.session ?? 0,
-      request: asked?.request ?? 0,
+      session: forwarded?.session ?? 0,
+      request: forwarded?.request ?? 0,
       rejected: true,
       index: 0,
     });
@@ -228,14 +228,14 @@ describe('a read at a follower', () => {
     for (let i = 0; i < 10; i += 1) {
       expect(waiting.node.readsLost).toEqual([]);
       waiting.tick(1);
-      waiting.tell(heartbeat);
+      waiting.deliver(heartbeat);
     }
     expect(waiting.node.readsLost).toEqual([3]);
   });
 
   test('that does not lead rejects the requests of others', () => {
     const lone = following();
-    expect(lone.tell({ type: 'read-index', from: '3', to: '1', term: 1, session: 1, request: 2 })).toMatchObject([
+    expect(lone.deliver({ type: 'read-index', from: '3', to: '1', term: 1, session: 1, request: 2 })).toMatchObject([
       { type: 'read-index-resp', to: '3', rejected: true },
     ]);
   });
@@ -260,7 +260,7 @@ test('a deposed leader answers no read with its old state (C1)', () => {
 test('the applied index, which tokens are made of, is reported (C5)', () => {
   const cluster = new Cluster({ conf: confOf(['1']) });
   const leader = cluster.elect('1');
-  leader.applyHeld = true;
+  leader.applyPaused = true;
   leader.raw.propose([text('a')]);
   cluster.stabilize();
   expect(leader.raw.status()).toMatchObject({ commit: 3, applied: 2 });

@@ -1,13 +1,13 @@
 import { quorumIndex, voters } from './confchange.ts';
 import type { Raft } from './raft.ts';
-import type { Asker, RoundRead } from './read-only.ts';
+import type { ReadRequester, RoundRead } from './read-only.ts';
 import { sendHeartbeat } from './replication.ts';
 import type { PeerId, ReadIndexMessage, ReadIndexRespMessage } from './types.ts';
 
 /** Handles the shell's request for an index to read at. */
 export function readIndex(raft: Raft, requestId: number): void {
   if (raft.role === 'leader') {
-    if (!ask(raft, { kind: 'local', requestId })) raft.readsLost.push(requestId);
+    if (!addRead(raft, { kind: 'local', requestId })) raft.readsLost.push(requestId);
     return;
   }
   if (raft.leader === null || raft.forwardedReads.full()) {
@@ -20,7 +20,7 @@ export function readIndex(raft: Raft, requestId: number): void {
 
 export function handleReadIndex(raft: Raft, message: ReadIndexMessage): void {
   const { from: peer, session, request } = message;
-  if (!ask(raft, { kind: 'remote', peer, session, request })) rejectReadIndex(raft, message);
+  if (!addRead(raft, { kind: 'remote', peer, session, request })) rejectReadIndex(raft, message);
 }
 
 /** Refuses a request, because this node does not lead. The sender then knows at once. */
@@ -38,12 +38,12 @@ export function handleReadIndexResp(raft: Raft, message: ReadIndexRespMessage): 
   else raft.readStates.push({ requestId, index: message.index });
 }
 
-function ask(raft: Raft, asker: Asker): boolean {
+function addRead(raft: Raft, requester: ReadRequester): boolean {
   if (raft.leaderReads.full()) return false;
   // Without a commit in this term, the commit index may be older than entries that the previous leader has acknowledged (C1).
   const index = raft.committedInOwnTerm() ? raft.log.commit : null;
-  if (index !== null && asker.kind === 'remote' && isQuorumWith(raft, asker.peer)) answer(raft, { asker, index });
-  else raft.leaderReads.add(asker, index);
+  if (index !== null && requester.kind === 'remote' && isQuorumWith(raft, requester.peer)) respond(raft, { requester, index });
+  else raft.leaderReads.add(requester, index);
   return true;
 }
 
@@ -71,14 +71,14 @@ export function flushReads(raft: Raft): void {
 }
 
 export function releaseConfirmedReads(raft: Raft): void {
-  for (const read of raft.leaderReads.takeConfirmed(raft.tracker.conf, raft.id)) answer(raft, read);
+  for (const read of raft.leaderReads.takeConfirmed(raft.tracker.conf, raft.id)) respond(raft, read);
 }
 
-function answer(raft: Raft, { asker, index }: Omit<RoundRead, 'round'>): void {
-  if (asker.kind === 'local') {
-    raft.readStates.push({ requestId: asker.requestId, index });
+function respond(raft: Raft, { requester, index }: Omit<RoundRead, 'round'>): void {
+  if (requester.kind === 'local') {
+    raft.readStates.push({ requestId: requester.requestId, index });
     return;
   }
-  const { peer: to, session, request } = asker;
+  const { peer: to, session, request } = requester;
   raft.send({ type: 'read-index-resp', to, session, request, rejected: false, index });
 }

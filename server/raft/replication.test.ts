@@ -53,7 +53,7 @@ describe('a leader', () => {
     expect(ofType(lone.settle(), 'heartbeat')).toHaveLength(2);
     // The first heartbeats of the read's round may have been lost, so they are repeated.
     expect(beats()).toBe(2);
-    for (const from of ['2', '3']) lone.tell({ type: 'heartbeat-resp', from, to: '1', term: 1, read: 1 });
+    for (const from of ['2', '3']) lone.deliver({ type: 'heartbeat-resp', from, to: '1', term: 1, read: 1 });
     expect(beats()).toBe(0);
     lone.raw.reportUnreachable('2');
     expect(beats()).toBe(2);
@@ -69,8 +69,8 @@ describe('a leader', () => {
     probe ??= { type: 'app', from: '1', to: '2', term: 5, prevIndex: 6, prevTerm: 4, commit: 0, entries: entriesOf([5], 7) };
     while (probe !== undefined) {
       probes += 1;
-      const answers: readonly Message[] = ofType(follower.tell(probe), 'app-resp').filter((message) => message.rejected);
-      [probe] = answers.flatMap((answer) => ofType(lone.tell(answer), 'app').filter((message) => message.to === '2'));
+      const responses: readonly Message[] = ofType(follower.deliver(probe), 'app-resp').filter((message) => message.rejected);
+      [probe] = responses.flatMap((response) => ofType(lone.deliver(response), 'app').filter((message) => message.to === '2'));
     }
     expect(follower.raw.status()).toMatchObject({ lastIndex: 7, lastTerm: 5 });
     expect(probes).toBeLessThanOrEqual(3);
@@ -83,7 +83,7 @@ describe('a leader', () => {
     lone.raw.propose([text('a')]);
     lone.settle();
     const before = lone.raw.status().progress?.get('2');
-    expect(lone.tell(reject('2', 2, 3, 1, 1))).toEqual([]);
+    expect(lone.deliver(reject('2', 2, 3, 1, 1))).toEqual([]);
     expect(lone.raw.status().progress?.get('2')).toEqual(before);
   });
 
@@ -104,14 +104,14 @@ describe('a leader', () => {
   test('stops when there is a second one in its term', () => {
     const lone = new SingleNode();
     lone.lead();
-    expect(() => lone.tell({ type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 0 })).toThrow(/two leaders in term 1/);
+    expect(() => lone.deliver({ type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 0 })).toThrow(/two leaders in term 1/);
   });
 
   test('ignores whoever is not a member', () => {
     const lone = new SingleNode();
     lone.lead();
     expect(lone.ack('9', 1)).toEqual([]);
-    expect(lone.tell({ type: 'heartbeat-resp', from: '9', to: '1', term: 1, read: 0 })).toEqual([]);
+    expect(lone.deliver({ type: 'heartbeat-resp', from: '9', to: '1', term: 1, read: 0 })).toEqual([]);
   });
 
   test('sends what several proposals of a turn have added in one message', () => {
@@ -190,7 +190,7 @@ describe('a follower', () => {
 
   test('commits no further than the message proves (R3)', () => {
     const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 1 } });
-    lone.tell({ ...app, prevIndex: 2, prevTerm: 1, commit: 3 });
+    lone.deliver({ ...app, prevIndex: 2, prevTerm: 1, commit: 3 });
     expect(lone.raw.status().commit).toBe(2);
   });
 
@@ -206,7 +206,7 @@ describe('a follower', () => {
     lone.settle();
     lone.node.checkpoint();
     lone.node.storage.compact(2);
-    expect(lone.tell({ ...app, prevIndex: 1, prevTerm: 1, entries: entriesOf([1], 2) })).toMatchObject([
+    expect(lone.deliver({ ...app, prevIndex: 1, prevTerm: 1, entries: entriesOf([1], 2) })).toMatchObject([
       { type: 'app-resp', index: 3, rejected: false },
     ]);
     expect(lone.raw.status().lastIndex).toBe(4);
@@ -214,32 +214,32 @@ describe('a follower', () => {
 
   test('answers an append that does not fit with its best guess (R6)', () => {
     const lone = new SingleNode({ terms: [1, 1, 3, 3], hardState: { term: 3 } });
-    expect(lone.tell({ ...app, term: 5, prevIndex: 9, prevTerm: 4 })).toMatchObject([
+    expect(lone.deliver({ ...app, term: 5, prevIndex: 9, prevTerm: 4 })).toMatchObject([
       { rejected: true, index: 9, hintIndex: 4, hintTerm: 3 },
     ]);
-    expect(lone.tell({ ...app, term: 5, prevIndex: 4, prevTerm: 2 })).toMatchObject([
+    expect(lone.deliver({ ...app, term: 5, prevIndex: 4, prevTerm: 2 })).toMatchObject([
       { rejected: true, index: 4, hintIndex: 2, hintTerm: 1 },
     ]);
   });
 
   test('stops when told that entries are committed which it has lost (R5, D10)', () => {
     const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
-    expect(() => lone.tell({ type: 'heartbeat', from: '2', to: '1', term: 2, commit: 5, read: 0 })).toThrow(/regression/);
+    expect(() => lone.deliver({ type: 'heartbeat', from: '2', to: '1', term: 2, commit: 5, read: 0 })).toThrow(/regression/);
   });
 
   test('stops when there are two leaders in a term', () => {
     const lone = new SingleNode();
-    lone.tell(app);
-    expect(() => lone.tell({ ...app, from: '3' })).toThrow(/two leaders in term 2/);
+    lone.deliver(app);
+    expect(() => lone.deliver({ ...app, from: '3' })).toThrow(/two leaders in term 2/);
   });
 
   test('follows the leader of its term as a candidate', () => {
     const lone = new SingleNode({ hardState: { term: 1 } });
     lone.raw.campaign();
     lone.settle();
-    lone.tell({ type: 'pre-vote-resp', from: '2', to: '1', term: 2, granted: true });
+    lone.deliver({ type: 'pre-vote-resp', from: '2', to: '1', term: 2, granted: true });
     expect(lone.raw.status().role).toBe('candidate');
-    lone.tell(app);
+    lone.deliver(app);
     expect(lone.raw.status()).toMatchObject({ role: 'follower', leader: '2', term: 2 });
   });
 });
@@ -269,7 +269,7 @@ describe('snapshots (R10, R12)', () => {
     lone.settle();
     lone.node.checkpoint();
     lone.node.storage.compact(3);
-    expect(lone.tell(snap(2, 1))).toMatchObject([{ type: 'app-resp', index: 3 }]);
+    expect(lone.deliver(snap(2, 1))).toMatchObject([{ type: 'app-resp', index: 3 }]);
     expect(lone.raw.status()).toMatchObject({ commit: 3, lastIndex: 3 });
   });
 
@@ -284,7 +284,7 @@ describe('snapshots (R10, R12)', () => {
   test('any other replaces the whole log and the configuration', () => {
     const lone = new SingleNode({ terms: [1, 1, 1, 1], hardState: { term: 3, commit: 1 } });
     lone.settle();
-    const sent = lone.tell(snap(3, 2, confOf(['1', '2'])));
+    const sent = lone.deliver(snap(3, 2, confOf(['1', '2'])));
     expect(sent).toMatchObject([{ type: 'app-resp', index: 3 }]);
     expect(lone.raw.status()).toMatchObject({
       firstIndex: 4,
@@ -299,7 +299,7 @@ describe('snapshots (R10, R12)', () => {
 
   test('one that does not know this member is not taken', () => {
     const lone = new SingleNode({ hardState: { term: 3 } });
-    expect(lone.tell(snap(5, 2, confOf(['2', '3'])))).toMatchObject([{ type: 'app-resp', index: 0 }]);
+    expect(lone.deliver(snap(5, 2, confOf(['2', '3'])))).toMatchObject([{ type: 'app-resp', index: 0 }]);
     expect(lone.raw.status().lastIndex).toBe(0);
   });
 
@@ -332,7 +332,7 @@ describe('snapshots (R10, R12)', () => {
     lone.node.checkpoint();
     lone.node.storage.compact(3);
     lone.lead(['3']);
-    const [sent] = ofType(lone.tell(reject('2', 2, 5, 1, 1)), 'snap');
+    const [sent] = ofType(lone.deliver(reject('2', 2, 5, 1, 1)), 'snap');
     expect(sent?.snapshot.index).toBe(5);
     const state = (): unknown => lone.raw.status().progress?.get('2')?.state;
     expect(lone.ack('2', 2)).toEqual([]);
@@ -359,7 +359,7 @@ describe('snapshots (R10, R12)', () => {
   });
 
   /** Returns a leader whose log is compacted to index 3, while member 2 has acknowledged only index 1 and is probed from there. */
-  function probingBelowTheCut(active: boolean): SingleNode {
+  function probingCompacted(active: boolean): SingleNode {
     const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 1, commit: 3 } });
     lone.settle();
     lone.lead(['3']);
@@ -374,15 +374,15 @@ describe('snapshots (R10, R12)', () => {
   }
 
   test('no snapshot is sent to somebody who has not been heard from', () => {
-    expect(ofType(probingBelowTheCut(true).settle(), 'snap')).toMatchObject([{ to: '2' }]);
-    expect(ofType(probingBelowTheCut(false).settle(), 'snap')).toEqual([]);
+    expect(ofType(probingCompacted(true).settle(), 'snap')).toMatchObject([{ to: '2' }]);
+    expect(ofType(probingCompacted(false).settle(), 'snap')).toEqual([]);
   });
 
   test.each([
     ['too old to go on from', { index: 2, term: 1, confState: conf }],
     ['without the member', { index: 4, term: 2, confState: confOf(['1', '3']) }],
   ])('no snapshot is sent that is %s', (_, snapshot) => {
-    const lone = probingBelowTheCut(true);
+    const lone = probingCompacted(true);
     lone.node.storage.snapshot = () => snapshot;
     expect(ofType(lone.settle(), 'snap')).toEqual([]);
     expect(lone.raw.status().progress?.get('2')?.state).toBe('probe');

@@ -16,7 +16,7 @@ describe('transcripts', () => {
     const runner = new TranscriptRunner();
     const actual = parseTranscript(source).map((block) => ({
       ...block,
-      said: block.commands.length > 0 ? runner.run(block.commands) : [],
+      output: block.commands.length > 0 ? runner.run(block.commands) : [],
     }));
     const formatted = formatTranscript(actual);
     if (rewrite) writeFileSync(path, formatted);

@@ -20,7 +20,7 @@ export interface BootstrapOptions {
   readonly pause: (ms: number) => Promise<void>;
   readonly signal: AbortSignal;
   /** Called when phase, detail or hello have changed. */
-  readonly changed: () => void;
+  readonly onChange: () => void;
 }
 
 export class Bootstrap {
@@ -50,7 +50,7 @@ export class Bootstrap {
 
   /** @returns the identity of this node in its cluster; null if it stops first */
   async run(): Promise<NodeIdentity | null> {
-    const { initialMembers, join, logger, changed } = this.#options;
+    const { initialMembers, join, logger, onChange } = this.#options;
     if (join !== null) return this.#join('joining', join);
     const outcome = await this.#form();
     if (outcome.kind === 'formed') return outcome.identity;
@@ -58,7 +58,7 @@ export class Bootstrap {
     this.#phase = outcome.kind;
     this.#detail = outcome.detail;
     logger('error', outcome.kind, { detail: outcome.detail });
-    changed();
+    onChange();
     // Once an administrator adds or replaces it, this node can join as a new member.
     return this.#join(outcome.kind, () => Promise.resolve(initialMembers));
   }
@@ -78,24 +78,24 @@ export class Bootstrap {
   }
 
   async #join(phase: NodePhase, find: FindPeers): Promise<NodeIdentity | null> {
-    const { self, store, transport, logger, drawId, pause, signal, changed } = this.#options;
+    const { self, store, transport, logger, drawId, pause, signal, onChange } = this.#options;
     this.#phase = phase;
     if (store.load().stage !== 'empty') {
       // The other nodes may have formed the cluster of this draft already.
       this.#detail ||= 'This data directory holds the draft of a cluster that it was to form: empty it to join another one.';
       logger('error', 'joining-refused', { detail: this.#detail });
-      changed();
+      onChange();
       return null;
     }
     this.#claim = claimOf(store, drawId);
     // New handshakes carry the changed hello.
     transport.reconnect();
-    changed();
-    const says = (detail: string): void => {
+    onChange();
+    const onWaiting = (detail: string): void => {
       logger(phase === 'joining' ? 'warn' : 'info', 'joining-waits', { detail });
       if (phase === 'joining') this.#detail = detail;
-      changed();
+      onChange();
     };
-    return new Joining({ self, find, store, transport, logger, drawId, pause, signal, says }).run();
+    return new Joining({ self, find, store, transport, logger, drawId, pause, signal, onWaiting }).run();
   }
 }

@@ -14,7 +14,7 @@ import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { IdentityManager, type NodeIdentity } from './loop/identity.ts';
 import { Lab } from '../node/lab.ts';
 import { Lateness } from '../node/lateness.ts';
-import { ProgramTooOldError, spokenLevels, tooOld } from '../node/levels.ts';
+import { ProgramTooOldError, advertisedLevels, tooOldReason } from '../node/levels.ts';
 import { raftMetrics } from './cluster/metrics.ts';
 import { healthChecks, type NodeFacts, nodeReasons } from '../node/node-health.ts';
 import type { ConsensusNodeOptions } from './node-options.ts';
@@ -22,8 +22,8 @@ import type { NodeServices } from '../node/node-services.ts';
 import { NodeClock } from '../node/node-clock.ts';
 import { checkPeer } from './cluster/peer-policy.ts';
 import type { Proposal } from '../node/proposal-queue.ts';
-import type { ReadQuestion } from '../node/read-index-queue.ts';
-import { answerPeer } from './peer-requests.ts';
+import type { PendingRead } from '../node/read-index-queue.ts';
+import { handlePeerRequest } from './peer-requests.ts';
 import { relayTo } from '../node/relay.ts';
 import { receiveSnapshot } from './loop/snapshots.ts';
 import { Serving } from './serving.ts';
@@ -42,7 +42,7 @@ export class ConsensusNode implements NodeServices {
   /** Settles when `start` has ended. */
   #starting: Promise<void> = Promise.resolve();
   readonly #identity: IdentityManager;
-  #entrance: Bootstrap | null = null;
+  #bootstrap: Bootstrap | null = null;
   #phase: NodePhase = 'forming';
   #phaseDetail = '';
   /** Groups and tasks of this node; null until it belongs to a cluster. */
@@ -81,15 +81,15 @@ export class ConsensusNode implements NodeServices {
     const { signal } = this.#stop;
     if (signal.aborted) return;
     const { stage, removedBecause } = this.#identity.current;
-    if (stage === 'removed') return this.#removed(removedBecause ?? 'it was removed');
+    if (stage === 'removed') return this.#onRemoved(removedBecause ?? 'it was removed');
     await this.#transport.start();
-    if (!signal.aborted && stage !== 'formed') await this.#enter();
+    if (!signal.aborted && stage !== 'formed') await this.#formOrJoin();
     if (!signal.aborted && this.#identity.current.stage === 'formed') await this.#serve();
   }
 
-  async #enter(): Promise<void> {
+  async #formOrJoin(): Promise<void> {
     const { name, peerAddress: peer, url, clusterName, initialMembers, join, identities, logger, drawId, observer } = this.#options;
-    const entrance = new Bootstrap({
+    const bootstrap = new Bootstrap({
       self: { name, peer, url },
       clusterName,
       initialMembers,
@@ -100,19 +100,19 @@ export class ConsensusNode implements NodeServices {
       drawId,
       pause: (ms) => this.#pause(ms),
       signal: this.#stop.signal,
-      changed: () => {
-        this.#phase = entrance.phase;
-        this.#phaseDetail = entrance.detail;
+      onChange: () => {
+        this.#phase = bootstrap.phase;
+        this.#phaseDetail = bootstrap.detail;
         observer.published(DEFAULT_GROUP);
       },
     });
-    this.#entrance = entrance;
-    await entrance.run();
+    this.#bootstrap = bootstrap;
+    await bootstrap.run();
     this.#identity.reload();
   }
 
   /** Ends this node because it was removed. The disk records that first, so that a restart knows it. */
-  #removed(reason: string): void {
+  #onRemoved(reason: string): void {
     if (this.#phase === 'removed') return;
     this.#phase = 'removed';
     this.#phaseDetail = reason;
@@ -153,8 +153,8 @@ export class ConsensusNode implements NodeServices {
     if (this.#stop.signal.aborted) return;
     this.#phase = 'serving';
     this.#phaseDetail = '';
-    this.#entrance = null;
-    serving.host.keepPeers();
+    this.#bootstrap = null;
+    serving.host.syncPeers();
     this.#transport.reconnect();
     options.observer.published(DEFAULT_GROUP);
     runTicks({ runtime: options.runtime, tickIntervalMs: options.timing.tickIntervalMs, signal: this.#stop.signal }, (ticks, lateMs) => {
@@ -166,25 +166,25 @@ export class ConsensusNode implements NodeServices {
   // ------------------------------------------------------------------------------------------------------- peers
 
   /** Identity of this node. While a cluster forms, the file is newer than the copy in memory. */
-  #current(): NodeIdentity {
+  #currentIdentity(): NodeIdentity {
     return this.#identity.current.stage === 'formed' ? this.#identity.current : this.#options.identities.load();
   }
 
   #hello(): Hello {
-    const levels = spokenLevels(this.host?.replica(DEFAULT_GROUP)?.machine.level() ?? null);
-    return helloOf(this.#options, this.#current(), levels, this.#entrance?.claim);
+    const levels = advertisedLevels(this.host?.replica(DEFAULT_GROUP)?.machine.level() ?? null);
+    return helloOf(this.#options, this.#currentIdentity(), levels, this.#bootstrap?.claim);
   }
 
   #handlers(): PeerHandlers {
     return {
       hello: () => this.#hello(),
       onHello: (remote) => {
-        const own = this.#current();
+        const own = this.#currentIdentity();
         const appliedIndex = this.host?.replica(DEFAULT_GROUP)?.machine.applied().index ?? 0;
         return checkPeer(own, { members: this.host?.members() ?? own.members, appliedIndex }, remote);
       },
       clock: () => this.#clock.observe(),
-      onClock: (_from, clock) => void this.#clock.heard(clock),
+      onClock: (_from, clock) => void this.#clock.merge(clock),
       // A peer may only speak for itself: the handshake has proved its name and incarnation.
       onRaft: (from, group, messages) => {
         const id = `${from.name}@${from.hello.incarnation ?? ''}`;
@@ -202,11 +202,11 @@ export class ConsensusNode implements NodeServices {
       },
       onPeerChange: (name, { connected, refused }) => {
         this.#options.logger('debug', 'peer-changed', { name, connected, refused: refused?.reason });
-        const why = tooOld(this.#identity.current, refused);
-        if (why !== null) this.#options.observer.fatal(`${this.#options.name} cannot go on`, new ProgramTooOldError(why));
+        const reason = tooOldReason(this.#identity.current, refused);
+        if (reason !== null) this.#options.observer.fatal(`${this.#options.name} cannot go on`, new ProgramTooOldError(reason));
         // The refusal comes from a member that has proved the cluster secret and has applied everything that made this node a member.
         if (refused?.reason === 'removed' && refused.by === 'peer' && this.#identity.current.stage === 'formed')
-          this.#removed(`${this.#options.name} was removed from the cluster (${name} says so): its data is of no more use to it`);
+          this.#onRemoved(`${this.#options.name} was removed from the cluster (${name} says so): its data is of no more use to it`);
       },
     };
   }
@@ -216,11 +216,11 @@ export class ConsensusNode implements NodeServices {
   }
 
   #onRequest(from: RemotePeer, method: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
-    const forming = this.#entrance?.handle(method, body) ?? null;
+    const forming = this.#bootstrap?.handle(method, body) ?? null;
     if (forming !== null) return Promise.resolve(forming);
-    const { stage, clusterId } = this.#current();
+    const { stage, clusterId } = this.#currentIdentity();
     const { name, peerAddress: peer, url, initialMembers, runtime, relayServer } = this.#options;
-    return answerPeer(
+    return handlePeerRequest(
       {
         node: this,
         formState: () => ({ stage, clusterId, listHash: initialClusterHash(initialMembers), member: { name, peer, url } }),
@@ -243,8 +243,8 @@ export class ConsensusNode implements NodeServices {
     return this.host?.view(group) ?? unformedView(group, this.#phase);
   }
 
-  heardClock(value: ClockValue): void {
-    this.#clock.heard(value);
+  mergeClock(value: ClockValue): void {
+    this.#clock.merge(value);
   }
 
   propose(group: string, proposal: Proposal): void {
@@ -252,10 +252,10 @@ export class ConsensusNode implements NodeServices {
     else this.host.propose(group, proposal);
   }
 
-  readIndex(group: string, question: ReadQuestion): void {
+  readIndex(group: string, request: PendingRead): void {
     const replica = this.host?.replica(group) ?? null;
-    if (replica === null) question.settle({ kind: 'no-leader' });
-    else replica.readIndex(question);
+    if (replica === null) request.settle({ kind: 'no-leader' });
+    else replica.readIndex(request);
     this.host?.wake(group);
   }
 

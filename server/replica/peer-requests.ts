@@ -18,7 +18,7 @@ export interface PeerRequestContext {
   readonly formState: () => FormState;
   readonly report: () => NodeReport | null;
   /** Comparisons of states; null if this node makes none. */
-  readonly comparisons: Pick<Comparisons, 'answer'> | null;
+  readonly comparisons: Pick<Comparisons, 'handle'> | null;
   readonly runtime: Runtime;
   readonly relayServer: RelayServer;
   /** Changes of the members; null while this node does not serve. */
@@ -31,7 +31,7 @@ function membersOf({ members }: PeerRequestContext): Members {
 }
 
 /** @throws PeerReplyError for an unknown method, or one that is closed to nodes which have yet to join */
-export async function answerPeer(
+export async function handlePeerRequest(
   context: PeerRequestContext,
   { name: from, hello: { formed, claim } }: RemotePeer,
   method: string,
@@ -51,13 +51,13 @@ export async function answerPeer(
       return serveRelay(context.relayServer, body);
     case METHOD_COMPARE:
       if (context.comparisons === null) throw new PeerReplyError('not-ready', 'this node compares no states now');
-      return packEnvelope(await context.comparisons.answer(unpackEnvelope(body).header as Parameters<Comparisons['answer']>[0]));
+      return packEnvelope(await context.comparisons.handle(unpackEnvelope(body).header as Parameters<Comparisons['handle']>[0]));
     case METHOD_TRANSFER: {
       const { group, node } = unpackEnvelope(body).header as { readonly group: string; readonly node: string };
       return packEnvelope(await context.node.transfer(group, node, timeoutMs));
     }
     case METHOD_CHANGE_MEMBERS:
-      return packEnvelope(await membersOf(context).handedOn(body, timeoutMs));
+      return packEnvelope(await membersOf(context).handleForwarded(body, timeoutMs));
     case METHOD_JOIN:
       return packEnvelope(await membersOf(context).join(body, formed));
     default:

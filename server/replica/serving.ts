@@ -110,7 +110,7 @@ export class Serving {
   /** @param ticks number of ticks since the last call, at least 1 */
   tick(ticks: number): void {
     this.host.tick(ticks);
-    this.#groupManager.look();
+    this.#groupManager.poll();
     this.#members?.tick();
     for (const maintenance of this.#maintenance.values()) maintenance.tick();
     this.comparisons?.tick();
@@ -125,7 +125,7 @@ export class Serving {
     const groups = this.host.groups();
     for (const group of this.#maintenance.keys()) if (!groups.includes(group)) this.#maintenance.delete(group);
     for (const group of groups) {
-      this.host.replica(group)?.applying.hold('lab', lab.state.holdApply);
+      this.host.replica(group)?.applying.setPaused('lab', lab.state.holdApply);
       if (this.#maintenance.has(group)) continue;
       const commonLevel = (): number | null => commonToMembers(name, this.host.members(), transport);
       const key = group === DEFAULT_GROUP ? seedKeyHash : null;
@@ -139,7 +139,7 @@ export class Serving {
       ...observer,
       published: (group) => {
         observer.published(group);
-        if (group === DEFAULT_GROUP) this.#groupManager.look();
+        if (group === DEFAULT_GROUP) this.#groupManager.poll();
       },
       roleChanged: (group) => {
         observer.roleChanged(group);

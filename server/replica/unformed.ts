@@ -32,11 +32,11 @@ export function unformedView(group: string, phase: NodePhase): ReturnType<Replic
 }
 
 export function unformedStatus(node: string, clusterName: string, phase: NodePhase, detail: string): ClusterStatus {
-  const silent =
+  const defaultText =
     phase === 'joining'
       ? 'This node has not joined yet.'
       : 'The cluster is not formed yet: all nodes of --initial-cluster are needed once.';
-  const text = detail === '' ? silent : detail;
+  const text = detail === '' ? defaultText : detail;
   const help = phase === 'joining' ? 'See docs/operating/members.md.' : 'See docs/operating/cluster.md, "Forming a cluster".';
   const reason = { code: phase, node, text, help };
   return {

@@ -12,7 +12,7 @@ export interface Call {
   readonly requestId: string;
   readonly consistency: ConsistencyRequest;
   /** Returns a signal that aborts when the client disconnects. The signal is made on first use. */
-  readonly gone: () => AbortSignal;
+  readonly disconnectSignal: () => AbortSignal;
   /** Whether another node relayed the request to this one. It may not be relayed again. */
   readonly relayed: boolean;
   /**

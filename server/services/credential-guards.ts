@@ -1,6 +1,6 @@
 /** Checks before a credential or a grant is issued. */
 import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
-import { fits } from '../auth/access-rules.ts';
+import { matchesRule } from '../auth/access-rules.ts';
 import type { Principal } from '../auth/principal.ts';
 import { CLUSTER_GROUP } from './routing/placement.ts';
 import type { Services } from './context.ts';
@@ -10,10 +10,10 @@ import { hasWildcard } from '../../lib/contract/scope.ts';
 import type { Call } from './call.ts';
 import { requireDocuments } from './rules/documents.ts';
 
-const INSTEAD = 'sign in as a user, or use an admin API key without expiry';
+const ADVICE = 'sign in as a user, or use an admin API key without expiry';
 
 /** Time at which the caller's credential ends; null for never. A user's session stands for the user, and one begun with a key for that key. */
-function endOf({ engine }: Services, { by, via, keyId, expiresAtMs }: Principal): number | null {
+function expiryOf({ engine }: Services, { by, via, keyId, expiresAtMs }: Principal): number | null {
   if (by !== undefined && 'signedInIndex' in by) return null;
   const key = via === 'cookie' ? engine.read(CLUSTER_GROUP, { type: 'keyById', id: by?.key ?? keyId }).data : null;
   return key === null ? expiresAtMs : key.expiresAt === null ? null : Date.parse(key.expiresAt);
@@ -28,11 +28,11 @@ export function requireMayIssue(services: Services, principal: Principal, expire
   if (principal.by !== undefined && 'key' in principal.by)
     throw new ServiceError(
       'forbidden',
-      `a personal access token cannot create credentials, which would outlive its owner's access: ${INSTEAD}`,
+      `a personal access token cannot create credentials, which would outlive its owner's access: ${ADVICE}`,
     );
-  const limitMs = endOf(services, principal);
+  const limitMs = expiryOf(services, principal);
   if (limitMs === null || (expiresAtMs !== null && expiresAtMs <= limitMs)) return;
-  throw new ServiceError('forbidden', `your credential expires at ${timeOf(limitMs)} and cannot create one that lasts longer: ${INSTEAD}`);
+  throw new ServiceError('forbidden', `your credential expires at ${timeOf(limitMs)} and cannot create one that lasts longer: ${ADVICE}`);
 }
 
 /**
@@ -42,18 +42,18 @@ export function requireMayIssue(services: Services, principal: Principal, expire
  */
 export function requireMayGrant(services: Services, principal: Principal, how: string): void {
   const { vouched } = principal;
-  const limitMs = endOf(services, principal);
+  const limitMs = expiryOf(services, principal);
   if (limitMs === null) return;
   if (vouched !== undefined) {
     // No rule can have `manageRules` before this level, so a pipeline keeps working until it can be allowed to.
     if (services.engine.view(CLUSTER_GROUP).level < IDENTITY_LEVEL) return;
-    if (services.accessRules.inForce().some((rule) => rule.manageRules === true && fits(rule, vouched.issuer, vouched.claims))) return;
+    if (services.accessRules.inForce().some((rule) => rule.manageRules === true && matchesRule(rule, vouched.issuer, vouched.claims)))
+      return;
   }
-  const instead =
-    vouched === undefined ? INSTEAD : "an administrator can allow it with manageRules (--manage-rules) in this workload's rule";
+  const advice = vouched === undefined ? ADVICE : "an administrator can allow it with manageRules (--manage-rules) in this workload's rule";
   throw new ServiceError(
     'forbidden',
-    `your credential expires at ${timeOf(limitMs)} and cannot grant access that lasts longer (${how}): ${instead}`,
+    `your credential expires at ${timeOf(limitMs)} and cannot grant access that lasts longer (${how}): ${advice}`,
   );
 }
 

@@ -18,10 +18,10 @@ export function requireRight(principal: Principal, right: Right): void {
 export function requireNamespace(principal: Principal, right: Right, namespace: string): void {
   requireRight(principal, right);
   if (mayIn(principal.grants, right, namespace)) return;
-  const places = principal.grants.flatMap(({ role, scope }) => (hasRight(role, right) ? (scope ?? []) : []));
+  const scopes = principal.grants.flatMap(({ role, scope }) => (hasRight(role, right) ? (scope ?? []) : []));
   throw new ServiceError(
     'forbidden',
-    `You do not have ${right === 'read' ? '' : `${right} `}access to ${namespace}: ${callerOf(principal)} is limited to ${[...new Set(places)].join(', ')}`,
+    `You do not have ${right === 'read' ? '' : `${right} `}access to ${namespace}: ${callerOf(principal)} is limited to ${[...new Set(scopes)].join(', ')}`,
   );
 }
 

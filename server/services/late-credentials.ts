@@ -6,12 +6,12 @@
  * requests may wait at a time, and fewer from one address.
  */
 import type { Claims } from '../auth/access-rules.ts';
-import type { Authenticator, Claim, Settled } from '../auth/authenticate.ts';
+import type { Authenticator, Claim, AuthResult } from '../auth/authenticate.ts';
 import type { Grant } from '../auth/principal.ts';
 import { sourceOf } from '../auth/sign-in-limit.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
 import { historyOf } from '../consistency/token-check.ts';
-import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
+import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import type { Call } from './call.ts';
 import { CLUSTER_GROUP } from './routing/placement.ts';
 import type { Routing } from './routing/routing.ts';
@@ -28,11 +28,11 @@ const LEADER_MS_MAX = 1_000;
 export interface LateRequest {
   readonly consistency: Pick<ConsistencyRequest, 'token' | 'maxWaitMs'>;
   readonly address: string;
-  readonly gone: () => AbortSignal;
+  readonly disconnectSignal: () => AbortSignal;
 }
 
 /** Null if the request could not be authenticated by a newer state than before. */
-type Outcome = Promise<Settled | null>;
+type Outcome = Promise<AuthResult | null>;
 
 export class LateCredentials {
   readonly #routing: Pick<Routing, 'engine' | 'lag' | 'rules'>;
@@ -67,7 +67,7 @@ export class LateCredentials {
     if (this.#keys.size >= WAITING_MAX || own >= WAITING_PER_SOURCE_MAX) return null;
     this.#waiting.set(source, own + 1);
     // Others may share the outcome, so it does not end when this client leaves.
-    const outcome = this.at(claim, index, { ...request, gone: () => new AbortController().signal }).finally(() => {
+    const outcome = this.at(claim, index, { ...request, disconnectSignal: () => new AbortController().signal }).finally(() => {
       this.#keys.delete(claim.hash);
       const left = (this.#waiting.get(source) ?? 1) - 1;
       if (left === 0) this.#waiting.delete(source);
@@ -78,11 +78,11 @@ export class LateCredentials {
   }
 
   /** Authenticates by a state that includes an index of `default`, or the latest one if that is not committed. */
-  async at(claim: Claim, wanted: number, { consistency, gone }: Omit<LateRequest, 'address'>): Outcome {
+  async at(claim: Claim, requiredIndex: number, { consistency, disconnectSignal }: Omit<LateRequest, 'address'>): Outcome {
     const { engine, lag } = this.#routing;
-    const signal = gone();
+    const signal = disconnectSignal();
     const deadlineMs = performance.now() + Math.min(consistency.maxWaitMs ?? WAIT_MS_MAX, WAIT_MS_MAX);
-    let index = wanted;
+    let index = requiredIndex;
     if (index > engine.view(CLUSTER_GROUP).commitIndex) {
       const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: LEADER_MS_MAX, signal });
       if (confirmed.kind !== 'ok') return null;
@@ -107,7 +107,7 @@ export class LateCredentials {
     const request = { method: 'POST', url: '/api/v1/none', headers: { [NODE_METHOD_HEADER]: AUTHENTICATE_METHOD }, body, principal: '{}' };
     const outcome = await engine.relay(lag.otherLeader(CLUSTER_GROUP)?.node ?? '', request, { timeoutMs: LEADER_MS_MAX, signal });
     if (outcome.kind !== 'answered' || outcome.answer.status !== 200) return null;
-    const found = JSON.parse(Buffer.from(outcome.answer.body).toString()) as Settled | null;
+    const found = JSON.parse(Buffer.from(outcome.answer.body).toString()) as AuthResult | null;
     // Only this node knows whether it still trusts the issuer of a token.
     return found?.kind === 'known' && claim.kind === 'token'
       ? { ...found, principal: { ...found.principal, isTrusted: claim.isTrusted } }
@@ -115,7 +115,7 @@ export class LateCredentials {
   }
 
   /** The leader's side. */
-  respond(body: RelayRequest['body']): RelayAnswer {
+  respond(body: RelayRequest['body']): RelayResponse {
     const { engine, rules } = this.#routing;
     const { claim, index } = JSON.parse(Buffer.from(body ?? []).toString()) as { readonly claim: Claim; readonly index: number };
     const { appliedIndex, condition } = engine.view(CLUSTER_GROUP);

@@ -3,11 +3,11 @@ import { reachesLevel, type LevelSources } from './levels.ts';
 
 const CALL = {
   consistency: { token: [], mode: null, maxWaitMs: 2000, onTimeout: 'fail', node: null },
-  gone: () => new AbortController().signal,
+  disconnectSignal: () => new AbortController().signal,
 } as const;
 
 /** A group at level 1 whose third entry raises it to level 3. There is one entry per half second, up to index `last`. */
-function young(versions: readonly (string | null)[], last: number): LevelSources & { tick: () => number } {
+function newGroup(versions: readonly (string | null)[], last: number): LevelSources & { tick: () => number } {
   let now = 0;
   let applied = 0;
   return {
@@ -33,6 +33,6 @@ test.each([
   ['an upgrade that is not finished is told at once', ['2.0.0', '1.0.0'], 9, 3, false, 0],
   ['a level that does not rise is waited for as long as the caller lets', ['2.0.0', null], 2, 3, false, 2000],
 ])('%s', async (_what, versions, last, level, reached, waitedMs) => {
-  const rising = young(versions, last);
+  const rising = newGroup(versions, last);
   expect([await reachesLevel(rising, CALL, 'default', level), rising.tick()]).toEqual([reached, waitedMs]);
 });

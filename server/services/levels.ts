@@ -16,7 +16,7 @@ export interface LevelSources {
   readonly version: string;
 }
 
-async function runsAnother(engine: LevelSources['engine'], version: string): Promise<boolean> {
+async function runsOtherVersion(engine: LevelSources['engine'], version: string): Promise<boolean> {
   const { nodes } = await engine.status();
   return nodes.some((node) => node.version !== null && node.version !== version);
 }
@@ -29,15 +29,15 @@ async function runsAnother(engine: LevelSources['engine'], version: string): Pro
  */
 export async function reachesLevel(
   { engine, sources, version }: LevelSources,
-  call: Pick<Call, 'consistency' | 'gone'>,
+  call: Pick<Call, 'consistency' | 'disconnectSignal'>,
   group: string,
   level: number,
 ): Promise<boolean> {
   const deadlineMs = sources.monotonicMs() + (call.consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT);
   for (let view = engine.view(group); view.level < level; view = engine.view(group)) {
     const timeoutMs = deadlineMs - sources.monotonicMs();
-    if (timeoutMs <= 0 || (await runsAnother(engine, version))) return false;
-    const { kind } = await engine.waitApplied(group, view.appliedIndex + 1, { timeoutMs, signal: call.gone() });
+    if (timeoutMs <= 0 || (await runsOtherVersion(engine, version))) return false;
+    const { kind } = await engine.waitApplied(group, view.appliedIndex + 1, { timeoutMs, signal: call.disconnectSignal() });
     if (kind !== 'applied') return false;
   }
   return true;

@@ -11,7 +11,7 @@ import type { WriteToCheck } from './write/stages.ts';
 
 /**
  * @returns the caller with its present permissions if they have changed; otherwise null
- * @throws ServiceError `unauthenticated` if it has lost all; for a write, as `goneOf` says
+ * @throws ServiceError `unauthenticated` if it has lost all; for a write, as `accessLostError` says
  */
 export function changedCaller(
   { refresh }: Services,
@@ -19,15 +19,18 @@ export function changedCaller(
   isWrite = false,
 ): Principal | null {
   if (isUncheckable(principal, relayed)) return null;
-  const now = refresh(principal);
-  if (now === null) throw isWrite ? goneOf(principal) : new ServiceError('unauthenticated', 'your access has expired or was revoked');
-  return includesGrants(now.grants, principal.grants) && includesGrants(principal.grants, now.grants) ? null : { ...principal, ...now };
+  const current = refresh(principal);
+  if (current === null)
+    throw isWrite ? accessLostError(principal) : new ServiceError('unauthenticated', 'your access has expired or was revoked');
+  return includesGrants(current.grants, principal.grants) && includesGrants(principal.grants, current.grants)
+    ? null
+    : { ...principal, ...current };
 }
 
 /** Like `changedCaller`, but only if the caller has lost a permission. */
 export function narrowedCaller(services: Services, call: Pick<Call, 'principal' | 'relayed'>): Principal | null {
-  const now = changedCaller(services, call);
-  return now === null || includesGrants(now.grants, call.principal.grants) ? null : now;
+  const current = changedCaller(services, call);
+  return current === null || includesGrants(current.grants, call.principal.grants) ? null : current;
 }
 
 /** Without the index at which another node has authenticated a caller, this one cannot tell a new credential from a revoked one. */
@@ -74,10 +77,10 @@ export class Access {
   /** The caller with its present permissions; null if its access has ended. */
   current(): Principal | null {
     const before = this.#grants;
-    const now = before === null ? null : this.#refresh(this.#principal);
-    if (before !== null && now !== null && isSame(now.grants, before)) return now;
-    this.#grants = before !== null && now !== null && includesGrants(now.grants, before) ? now.grants : null;
-    return this.#grants === null ? null : now;
+    const current = before === null ? null : this.#refresh(this.#principal);
+    if (before !== null && current !== null && isSame(current.grants, before)) return current;
+    this.#grants = before !== null && current !== null && includesGrants(current.grants, before) ? current.grants : null;
+    return this.#grants === null ? null : current;
   }
 }
 
@@ -102,17 +105,17 @@ export async function* whileAuthorized<T>(services: Services, principal: Princip
 export function reauthorizeWrite({ rules, refresh }: Services, { principal, relayed }: Call, write: WriteToCheck): void {
   const { namespace, body, attempt, right = usualRight(body) } = write;
   if (right === 'open' || !rules.changedLately() || (isUncheckable(principal, relayed) && attempt === 1)) return;
-  const now = refresh(principal);
-  if (now === null) throw goneOf(principal);
+  const current = refresh(principal);
+  if (current === null) throw accessLostError(principal);
   if (right === 'read' && body.type === 'step-change' && body.step.kind === 'rollout-report')
-    requireSubscriber({ rules }, { principal: now }, namespace);
-  else requireNamespace(now, right, namespace);
+    requireSubscriber({ rules }, { principal: current }, namespace);
+  else requireNamespace(current, right, namespace);
 }
 
 const usualRight = ({ type }: CommandBody): Right => (type === 'put-namespace' || type === 'delete-namespace' ? 'admin' : 'write');
 
 /** The error for a caller who has lost access since their request was authenticated. */
-function goneOf({ vouched, by }: Principal): ServiceError {
+function accessLostError({ vouched, by }: Principal): ServiceError {
   return vouched === undefined && by === undefined
     ? new ServiceError('unauthenticated', 'this API key was revoked, or has expired, while the write was on its way: nothing was written')
     : new ServiceError('no-access', 'no access rule lets you in any more, or your session has ended: nothing was written');

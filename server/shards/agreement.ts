@@ -11,8 +11,8 @@ export interface GroupMoves {
 }
 
 interface Sides {
-  giver: MoveRecord['state'] | null;
-  taker: MoveRecord['state'] | null;
+  source: MoveRecord['state'] | null;
+  target: MoveRecord['state'] | null;
 }
 
 const GIVEN: ReadonlySet<MoveRecord['state']> = new Set(['fenced', 'released', 'forgotten']);
@@ -29,15 +29,15 @@ export function disagreement(
   const moves = new Map<string, Sides>();
   for (const { records } of parts) {
     for (const { move, state } of records) {
-      const sides = moves.get(move) ?? { giver: null, taker: null };
+      const sides = moves.get(move) ?? { source: null, target: null };
       moves.set(move, sides);
-      if (GIVEN.has(state) || state === 'lifted') sides.giver = state;
-      else sides.taker = state;
+      if (GIVEN.has(state) || state === 'lifted') sides.source = state;
+      else sides.target = state;
     }
   }
   const present = new Set(parts.map(({ group }) => group));
-  for (const [move, { giver, taker }] of moves) {
-    const [given, taken] = [giver !== null && GIVEN.has(giver), taker === 'owned'];
+  for (const [move, { source, target }] of moves) {
+    const [given, taken] = [source !== null && GIVEN.has(source), target === 'owned'];
     if (given === taken) continue;
     const parties = partiesOf(move);
     // A removed group is absent. Other groups have its ranges now.

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
-  type Birth,
+  type CreationContext,
   type RegistryChange,
   type RegistryRecord,
   abortMove,
@@ -18,7 +18,7 @@ import { FIRST_REGISTRY, RegistryRouter } from './registry.ts';
 import { Router } from './routing.ts';
 import { PARTITIONS, type PrefixRoute, type Routing } from './types.ts';
 
-const BIRTH: Birth = {
+const BIRTH: CreationContext = {
   index: 5,
   level: 2,
   joint: false,
@@ -89,8 +89,8 @@ describe('changes of the registry', () => {
         const moves = again.kind === 'changed' ? again.registry.moves : [];
         let done = again.kind === 'changed' ? again.registry : final;
         for (const move of moves) done = ok(flipMove(done, move.id));
-        const place = new RegistryRouter({ ...done, ledger: [] }).place(name, () => number);
-        expect(place).toEqual(new Router(done).place(name, () => number));
+        const placement = new RegistryRouter({ ...done, ledger: [] }).place(name, () => number);
+        expect(placement).toEqual(new Router(done).place(name, () => number));
       }),
       { numRuns: 60 },
     );

@@ -62,7 +62,7 @@ function inProgress({ id, from, to }: RegistryMove): RegistryChange {
 }
 
 /** State of `default` at the entry that creates a group. */
-export interface Birth {
+export interface CreationContext {
   /** Index of that entry in the log of `default`. */
   readonly index: number;
   readonly level: number;
@@ -72,14 +72,14 @@ export interface Birth {
 }
 
 /** Reason why a group cannot be created now; null if it can. `voters` are the names of those of `default`. */
-export function creationFault(
+export function validateCreation(
   registry: RegistryRecord,
   {
     id,
     members,
     voters,
     joint,
-  }: Pick<Birth, 'joint'> & {
+  }: Pick<CreationContext, 'joint'> & {
     readonly id: string;
     readonly members: readonly string[] | null;
     readonly voters: readonly string[];
@@ -98,11 +98,16 @@ export function creationFault(
   return null;
 }
 
-export function createGroup(registry: RegistryRecord, id: string, members: readonly string[] | null, birth: Birth): RegistryChange {
-  const fault = creationFault(registry, { id, members, voters: birth.voters.map(({ name }) => name), joint: birth.joint });
-  if (fault !== null) return refused(fault.code, fault.detail);
-  const first = birth.voters.filter(({ name }) => members === null || members.includes(name));
-  const { index: createdIndex, level } = birth;
+export function createGroup(
+  registry: RegistryRecord,
+  id: string,
+  members: readonly string[] | null,
+  context: CreationContext,
+): RegistryChange {
+  const error = validateCreation(registry, { id, members, voters: context.voters.map(({ name }) => name), joint: context.joint });
+  if (error !== null) return refused(error.code, error.detail);
+  const first = context.voters.filter(({ name }) => members === null || members.includes(name));
+  const { index: createdIndex, level } = context;
   const group: RegistryGroup = { id, members, createdEpoch: registry.epoch + 1, createdIndex, first, level, state: 'active' };
   return changed(registry, { groups: [...registry.groups, group] });
 }
@@ -126,13 +131,13 @@ export function retireGroup(registry: RegistryRecord, id: string): RegistryChang
   return use === null ? changed(registry, { groups: withState(registry, id, 'retiring') }) : refused('group-in-use', use);
 }
 
-/** @param isKept whether `default` has the group's history */
-export function removeGroup(registry: RegistryRecord, id: string, isKept: boolean): RegistryChange {
+/** @param isArchived whether `default` has the group's history */
+export function removeGroup(registry: RegistryRecord, id: string, isArchived: boolean): RegistryChange {
   const group = groupOf(registry, id);
   if (group === undefined) return refused('group-not-found', `there is no group ${id}`);
   if (group.state === 'retired') return { kind: 'same' };
   if (group.state === 'active') return refused('group-in-use', `the group ${id} is not retiring`);
-  if (!isKept) return refused('group-in-use', `the history of the group ${id} has not been taken over yet`);
+  if (!isArchived) return refused('group-in-use', `the history of the group ${id} has not been taken over yet`);
   return changed(registry, { groups: withState(registry, id, 'retired') });
 }
 
@@ -149,7 +154,7 @@ export function planChange(registry: Pick<Registry, 'routes' | 'partitions' | 'm
 }
 
 /** The validation error of a routing for this registry, in words; null if it has none. */
-export function routingFault(registry: Pick<Registry, 'groups'>, { routes, partitions }: Routing): string | null {
+export function validateRouting(registry: Pick<Registry, 'groups'>, { routes, partitions }: Routing): string | null {
   const usable = new Set(registry.groups.filter(({ state }) => state === 'active').map(({ id }) => id));
   if (partitions.length !== PARTITIONS) return `there are ${PARTITIONS} partitions, not ${partitions.length}`;
   if (routes.length > ROUTES_MAX) return `there may be ${ROUTES_MAX} prefix routes, not ${routes.length}`;
@@ -159,8 +164,8 @@ export function routingFault(registry: Pick<Registry, 'groups'>, { routes, parti
     seen.add(prefix);
     if (!usable.has(group)) return `there is no group ${group} to route ${prefix} to`;
   }
-  const stranger = partitions.find((group) => !usable.has(group));
-  return stranger === undefined ? null : `there is no group ${stranger} to have partitions`;
+  const unknownGroup = partitions.find((group) => !usable.has(group));
+  return unknownGroup === undefined ? null : `there is no group ${unknownGroup} to have partitions`;
 }
 
 function sameRouting(a: Routing, b: Routing): boolean {
@@ -172,8 +177,8 @@ function sameRouting(a: Routing, b: Routing): boolean {
 export function changeRoutes(registry: RegistryRecord, after: Routing, moves: readonly PlannedMove[]): RegistryChange {
   const open = announced(registry);
   if (open !== undefined) return inProgress(open);
-  const fault = routingFault(registry, after);
-  if (fault !== null) return refused('invalid-registry', fault);
+  const error = validateRouting(registry, after);
+  if (error !== null) return refused('invalid-registry', error);
   if (moves.length === 0 && registry.moves.length === 0 && sameRouting(registry, after))
     return refused('nothing-to-change', 'the routes are so already');
   const known = (id: string): boolean => registry.groups.some((group) => group.id === id && group.state !== 'retired');

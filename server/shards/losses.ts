@@ -45,15 +45,15 @@ export interface Survivors {
 type Move = Pick<RegistryMove, 'id' | 'from' | 'to' | 'range'>;
 
 /** Whether a surviving source group still has all rows of the move. */
-function hasRows(giver: SurvivingRecord | undefined): boolean {
-  return giver === undefined || giver.state === 'lifted' || (giver.state === 'fenced' && !giver.isDropping);
+function hasRows(source: SurvivingRecord | undefined): boolean {
+  return source === undefined || source.state === 'lifted' || (source.state === 'fenced' && !source.isDropping);
 }
 
-function given({ id: move, from: group, range }: Move, index: number): RecreatedRecord {
+function sourceRecord({ id: move, from: group, range }: Move, index: number): RecreatedRecord {
   return { group, move, range, state: 'forgotten', index, fromFinalIndex: null };
 }
 
-function taken({ id: move, to: group, range }: Move, index: number, fromFinalIndex: number): RecreatedRecord {
+function targetRecord({ id: move, to: group, range }: Move, index: number, fromFinalIndex: number): RecreatedRecord {
   return { group, move, range, state: 'owned', index, fromFinalIndex };
 }
 
@@ -66,9 +66,9 @@ function unknownMoves({ ledger, moves }: Registry, surviving: readonly Surviving
 }
 
 /** Whether both sides of a move keep its range, or neither has its rows. A side that has ended is null. */
-function contradict(giver: SurvivingRecord | undefined | null, taker: SurvivingRecord | undefined | null): boolean {
-  if (taker === null || taker?.state === 'owned') return giver === undefined || giver?.state === 'lifted';
-  return giver === null || !hasRows(giver);
+function contradict(source: SurvivingRecord | undefined | null, target: SurvivingRecord | undefined | null): boolean {
+  if (target === null || target?.state === 'owned') return source === undefined || source?.state === 'lifted';
+  return source === null || !hasRows(source);
 }
 
 /**
@@ -104,8 +104,8 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
       continue;
     }
     if (isUntaken || (isUnreleased && recordOf(from, id) === undefined)) unsettle(move);
-    if (lost.has(from)) records.push(given(move, row.fromFinalIndex));
-    if (lost.has(to)) records.push(taken(move, row.toStartIndex, row.fromFinalIndex));
+    if (lost.has(from)) records.push(sourceRecord(move, row.fromFinalIndex));
+    if (lost.has(to)) records.push(targetRecord(move, row.toStartIndex, row.fromFinalIndex));
   }
   const moves = open.map((move): RegistryMove => {
     const { id, from, to, phase } = move;
@@ -114,8 +114,8 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
     if (phase !== 'announced' || lost.has(from) === lost.has(to)) return move;
     const record = recordOf(lost.has(from) ? to : from, id);
     if (lost.has(from) && record?.state !== 'owned') return { ...move, abort: true };
-    if (record !== undefined && lost.has(from)) records.push(given(move, record.fromFinalIndex ?? 0));
-    else if (record !== undefined && !hasRows(record)) records.push(taken(move, startIndex - 1, record.index));
+    if (record !== undefined && lost.has(from)) records.push(sourceRecord(move, record.fromFinalIndex ?? 0));
+    else if (record !== undefined && !hasRows(record)) records.push(targetRecord(move, startIndex - 1, record.index));
     return move;
   });
   return { moves, records, unsettled };

@@ -30,46 +30,46 @@ function effectOf(state: MoveRecord['state']): 'kept' | 'gone' | null {
 }
 
 /** Whether a group owns a namespace, and since when. */
-export interface Keeping {
-  readonly kept: boolean;
+export interface NamespaceOwnership {
+  readonly owned: boolean;
   /** Log index of the decision; 0 if there never was one. */
   readonly since: number;
 }
 
 /** Most namespaces whose ownership is cached. Beyond that the cache is cleared. */
-const KNOWN_MAX = 10_000;
+const CACHED_MAX = 10_000;
 
 export class Ownership {
-  readonly #decisions: readonly { readonly kept: boolean; readonly range: ShardRange; readonly index: number }[];
-  readonly #default: Keeping;
+  readonly #decisions: readonly { readonly owned: boolean; readonly range: ShardRange; readonly index: number }[];
+  readonly #default: NamespaceOwnership;
   readonly #partition: (namespace: string) => number;
-  readonly #known = new Map<string, Keeping>();
+  readonly #cache = new Map<string, NamespaceOwnership>();
 
   constructor(group: string, decisions: readonly Decision[], partition: (namespace: string) => number) {
-    this.#default = { kept: group === DEFAULT_GROUP, since: 0 };
+    this.#default = { owned: group === DEFAULT_GROUP, since: 0 };
     this.#partition = partition;
     this.#decisions = decisions
       .flatMap(({ state, range, index }) => {
         const effect = effectOf(state);
-        return effect === null ? [] : [{ kept: effect === 'kept', range, index }];
+        return effect === null ? [] : [{ owned: effect === 'kept', range, index }];
       })
       .toSorted((a, b) => b.index - a.index);
   }
 
-  of(namespace: string): Keeping {
+  of(namespace: string): NamespaceOwnership {
     if (this.#decisions.length === 0) return this.#default;
-    const known = this.#known.get(namespace);
-    if (known !== undefined) return known;
+    const cached = this.#cache.get(namespace);
+    if (cached !== undefined) return cached;
     const partition = lazy(() => this.#partition(namespace));
     const last = this.#decisions.find(({ range }) => covers(range, namespace, partition));
-    const found: Keeping = last === undefined ? this.#default : { kept: last.kept, since: last.index };
-    if (this.#known.size >= KNOWN_MAX) this.#known.clear();
-    this.#known.set(namespace, found);
+    const found: NamespaceOwnership = last === undefined ? this.#default : { owned: last.owned, since: last.index };
+    if (this.#cache.size >= CACHED_MAX) this.#cache.clear();
+    this.#cache.set(namespace, found);
     return found;
   }
 
-  keeps(namespace: string): boolean {
-    return this.of(namespace).kept;
+  owns(namespace: string): boolean {
+    return this.of(namespace).owned;
   }
 
   /** Whether the group's set of namespaces has changed since an index. If so, its state as of that index cannot be queried. */
@@ -80,9 +80,9 @@ export class Ownership {
 }
 
 function lazy(work: () => number): () => number {
-  let known: number | null = null;
+  let cached: number | null = null;
   return () => {
-    known ??= work();
-    return known;
+    cached ??= work();
+    return cached;
   };
 }

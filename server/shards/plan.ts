@@ -9,19 +9,19 @@ import { PARTITIONS, type PlannedMove, type RangePart, type Routing } from './ty
  * The namespaces are divided into cells that both routings treat as one: by the longest prefix that either of them names, and by partition.
  * Any change of routes can then be planned by comparing the groups cell by cell.
  *
- * @param held moves that `before` counts as made and that have not happened; their ranges are still in `from`, and the first move of a
+ * @param pending moves that `before` counts as made and that have not happened; their ranges are still in `from`, and the first move of a
  * range decides
  * @returns moves ordered by `from`, then by `to`
  */
-export function planMoves(before: Routing, after: Routing, held: readonly PlannedMove[] = []): readonly PlannedMove[] {
+export function planMoves(before: Routing, after: Routing, pending: readonly PlannedMove[] = []): readonly PlannedMove[] {
   const named = [...before.routes, ...after.routes].map(({ prefix }) => prefix);
-  for (const part of held.flatMap(({ range }) => range)) named.push(...(part.prefix === null ? [] : [part.prefix]), ...part.except);
+  for (const part of pending.flatMap(({ range }) => range)) named.push(...(part.prefix === null ? [] : [part.prefix]), ...part.except);
   const prefixes = [...new Set(named)].toSorted();
   const moves = new Map<string, { readonly from: string; readonly to: string; readonly range: RangePart[] }>();
   const groupsBefore = new Map(before.routes.map(({ prefix, group }) => [prefix, group]));
   const groupsAfter = new Map(after.routes.map(({ prefix, group }) => [prefix, group]));
   for (const prefix of [null, ...prefixes]) {
-    const from = holding(groupsOf(groupsBefore, before.partitions, prefix), held, prefix);
+    const from = actualGroups(groupsOf(groupsBefore, before.partitions, prefix), pending, prefix);
     const to = groupsOf(groupsAfter, after.partitions, prefix);
     for (const { pair, partitions } of differences(from, to)) {
       const key = `${pair.from} ${pair.to}`;
@@ -45,10 +45,10 @@ function groupsOf(routes: ReadonlyMap<string, string>, partitions: readonly stri
 }
 
 /** Groups that really have a cell's data. Moves that have not happened leave a part of it with the old group. */
-function holding(groups: readonly string[], held: readonly PlannedMove[], prefix: string | null): readonly string[] {
-  if (held.length === 0) return groups;
+function actualGroups(groups: readonly string[], pending: readonly PlannedMove[], prefix: string | null): readonly string[] {
+  if (pending.length === 0) return groups;
   const result = [...groups];
-  for (const { from, range } of held.toReversed()) {
+  for (const { from, range } of pending.toReversed()) {
     for (const part of range) {
       if (!hasCell(part, prefix)) continue;
       if (part.partitions === null) result.fill(from);
@@ -97,11 +97,11 @@ function childrenOf(prefixes: readonly string[], parent: string | null): readonl
 export function balance(partitions: readonly string[], groups: readonly string[]): readonly string[] {
   assert(groups.length > 0, () => 'there is no group to spread partitions over');
   const sorted = [...new Set(groups)].toSorted();
-  const held = new Map(sorted.map((group) => [group, partitions.filter((owner) => owner === group).length]));
+  const counts = new Map(sorted.map((group) => [group, partitions.filter((owner) => owner === group).length]));
   // The groups with the most partitions keep the remainder, which saves moves.
-  const byHeld = sorted.toSorted((a, b) => (held.get(b) ?? 0) - (held.get(a) ?? 0));
+  const byCount = sorted.toSorted((a, b) => (counts.get(b) ?? 0) - (counts.get(a) ?? 0));
   const [share, odd] = [Math.floor(PARTITIONS / sorted.length), PARTITIONS % sorted.length];
-  const room = new Map(byHeld.map((group, place) => [group, share + (place < odd ? 1 : 0)]));
+  const room = new Map(byCount.map((group, rank) => [group, share + (rank < odd ? 1 : 0)]));
   const result = partitions.map((owner) => {
     const left = room.get(owner) ?? 0;
     if (left === 0) return null;

@@ -32,11 +32,11 @@ describe('routing', () => {
       ...one('teams/payments', 'payments'),
       partitions: Array.from({ length: PARTITIONS }, (_, at) => `p${at % 2}`),
     });
-    const place = (name: string): string => router.place(name, () => 7).group;
-    expect(place('teams/payments')).toBe('payments');
-    expect(place('teams/payments/prod')).toBe('payments');
-    expect(place('teams/payments-eu')).toBe('p1');
-    expect(place('teams')).toBe('p1');
+    const groupOf = (name: string): string => router.place(name, () => 7).group;
+    expect(groupOf('teams/payments')).toBe('payments');
+    expect(groupOf('teams/payments/prod')).toBe('payments');
+    expect(groupOf('teams/payments-eu')).toBe('p1');
+    expect(groupOf('teams')).toBe('p1');
   });
 
   test('agrees with a linear search through all routes', () => {
@@ -224,12 +224,12 @@ describe('a token', () => {
           }
         }
         const known = ledger.slice(0, age % (ledger.length + 1));
-        const place = known.at(-1)?.to ?? 'a';
+        const assumedOwner = known.at(-1)?.to ?? 'a';
         const token = seen.size === 0 ? [] : parseToken([...seen].map(([name, index]) => `${name}=1:${index}`).join(','));
-        const { own, appliedMin, unexplained } = project(token, read(place), known);
-        const applied = lag % ((ends.get(place) ?? 0) + 1);
+        const { own, appliedMin, unexplained } = project(token, read(assumedOwner), known);
+        const applied = lag % ((ends.get(assumedOwner) ?? 0) + 1);
         if (unexplained.length > 0 || applied < appliedMin || own.some(({ index }) => BigInt(applied) < index)) return;
-        const state = (logs.get(place) ?? []).findLast(({ index }) => index <= applied);
+        const state = (logs.get(assumedOwner) ?? []).findLast(({ index }) => index <= applied);
         // A replica that does not keep the range says so instead of answering.
         if (state?.keeps !== true) return;
         served += 1;

@@ -50,8 +50,8 @@ export function namespaceRanges(prefix: string, scope: Scope): readonly NameRang
       { from: name, to: `${name}\0` },
       { from: `${name}/`, to: `${name}0` },
     ]) {
-      const shown = intersect(all, range);
-      if (shown !== null) ranges.push(shown);
+      const visible = intersect(all, range);
+      if (visible !== null) ranges.push(visible);
     }
   }
   return ranges.toSorted((a, b) => (a.from < b.from ? -1 : 1));

@@ -6,8 +6,8 @@ import { MalformedCommandError } from './errors.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-export function fail(path: string, wanted: string): never {
-  throw new MalformedCommandError(`a command's ${path} is not ${wanted}`);
+export function fail(path: string, expected: string): never {
+  throw new MalformedCommandError(`a command's ${path} is not ${expected}`);
 }
 
 /** The object at `path`, which must have exactly these fields. */

@@ -10,8 +10,8 @@ import type { Command, CommandBody, Operation, Stamp } from './types.ts';
 
 const STAMP: Stamp = { ms: 1_700_000_000_000, counter: 7, node: 'n1' };
 
-function command(body: CommandBody, more: Partial<Command> = {}): Command {
-  return { level: 1, actor: { keyId: 'k1', name: 'ann' }, requestId: 'r1', idempotency: null, body, ...more };
+function command(body: CommandBody, overrides: Partial<Command> = {}): Command {
+  return { level: 1, actor: { keyId: 'k1', name: 'ann' }, requestId: 'r1', idempotency: null, body, ...overrides };
 }
 
 const position = fc.record({ term: fc.nat(), index: fc.maxSafeNat() });

@@ -19,7 +19,7 @@ export const CONTENT_HASH_SCHEME = '4';
 
 type Row = readonly (string | number | Buffer | null)[];
 
-interface Part {
+interface TableScan {
   readonly table: SQLiteTable;
   readonly columns: readonly AnySQLiteColumn[];
   readonly orderBy: readonly AnySQLiteColumn[];
@@ -69,12 +69,12 @@ type RevisionTuple = readonly [
 ];
 
 /** Reads rows one by one through the driver, because drizzle cannot. The statement is drizzle's. */
-function* rowsOf(connection: Connection, part: Part): IterableIterator<Row> {
-  const selection = Object.fromEntries(part.columns.map((column, i) => [`c${i}`, column]));
+function* rowsOf(connection: Connection, scan: TableScan): IterableIterator<Row> {
+  const selection = Object.fromEntries(scan.columns.map((column, i) => [`c${i}`, column]));
   const query = connection.db
     .select(selection)
-    .from(part.table)
-    .orderBy(...part.orderBy.map((column) => asc(column)))
+    .from(scan.table)
+    .orderBy(...scan.orderBy.map((column) => asc(column)))
     .toSQL();
   yield* connection.sqlite
     .prepare<unknown[], Row>(query.sql)
@@ -101,9 +101,9 @@ export function verifyValues(connection: Connection): void {
 }
 
 function* verifiedRevisions(connection: Connection, columns: readonly AnySQLiteColumn[]): IterableIterator<Row> {
-  const part = { table: revisions, columns, orderBy: [revisions.namespace, revisions.key, revisions.revision] };
+  const scan = { table: revisions, columns, orderBy: [revisions.namespace, revisions.key, revisions.revision] };
   const envelopeAt = columns.indexOf(revisions.envelope);
-  for (const row of rowsOf(connection, part)) {
+  for (const row of rowsOf(connection, scan)) {
     const [namespace, key, revision, type, , term, index, , , , , hash, value] = row as unknown as RevisionTuple;
     const stored = value ?? (row[envelopeAt] as Buffer | null | undefined) ?? null;
     if (stored !== null) verifiedValue({ namespace, key, revision, type, position: { term, index } }, stored, hash);
@@ -114,8 +114,8 @@ function* verifiedRevisions(connection: Connection, columns: readonly AnySQLiteC
 /** Content hash: SHA-256 in hexadecimal. It is computed in one read transaction, the caller's if there is one. */
 export function contentHash(connection: Connection): string {
   const { sqlite } = connection;
-  const own = !sqlite.inTransaction;
-  if (own) sqlite.exec('BEGIN');
+  const ownsTransaction = !sqlite.inTransaction;
+  if (ownsTransaction) sqlite.exec('BEGIN');
   try {
     const hash = createHash('sha256');
     // What the cluster's level does not use yet is left out, so that hashes agree with those of the previous release during an upgrade.
@@ -130,6 +130,6 @@ export function contentHash(connection: Connection): string {
     }
     return hash.digest('hex');
   } finally {
-    if (own) sqlite.exec('COMMIT');
+    if (ownsTransaction) sqlite.exec('COMMIT');
   }
 }

@@ -25,7 +25,7 @@ const COMMON: Pragmas = [
 ];
 
 /** Size to which a write-ahead log shrinks when it starts over. Steady writes need less, so they do not make it grow again each time. */
-const WAL_KEPT_BYTES = 64 * 1024 * 1024;
+const WAL_RETAINED_BYTES = 64 * 1024 * 1024;
 const WRITER_BUSY_MS = 1000;
 
 const WRITER: Pragmas = [
@@ -34,7 +34,7 @@ const WRITER: Pragmas = [
   ['synchronous', 'NORMAL', 1],
   // Checkpoints happen when the owner asks for them, between turns of the loop.
   ['wal_autocheckpoint', '0', 0],
-  ['journal_size_limit', String(WAL_KEPT_BYTES), WAL_KEPT_BYTES],
+  ['journal_size_limit', String(WAL_RETAINED_BYTES), WAL_RETAINED_BYTES],
   // A larger page cache costs memory in every group, and makes applying no faster.
   ['cache_size', '-8192', -8192],
   // Readers delay the writer for moments only, when they first open the file. Anything that takes longer is a second writer.

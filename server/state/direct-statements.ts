@@ -14,7 +14,7 @@ export type SqlValue = string | number | null | Buffer;
 export type Values = Readonly<Record<string, SqlValue>>;
 
 /** The parts of a drizzle query that are needed here. */
-interface Written {
+interface DrizzleQuery {
   toSQL(): Query;
 }
 
@@ -46,8 +46,8 @@ class Direct {
   protected readonly statement: Statement<SqlValue[]>;
   readonly #fill: (values: Values, onMissing: typeof missing) => SqlValue[];
 
-  constructor(sqlite: Database, written: Written) {
-    const { sql, params } = written.toSQL();
+  constructor(sqlite: Database, query: DrizzleQuery) {
+    const { sql, params } = query.toSQL();
     this.statement = sqlite.prepare(sql);
     this.#fill = compiled(['values', 'missing'], `[${params.map(sourceOf).join()}]`) as () => SqlValue[];
   }
@@ -66,26 +66,26 @@ export class DirectChange extends Direct {
 
 /** A query whose columns are the fields of its rows, in the same order. */
 export class DirectSelect<R extends object> extends Direct {
-  readonly #named: (row: readonly SqlValue[]) => R;
+  readonly #toObject: (row: readonly SqlValue[]) => R;
 
-  constructor(sqlite: Database, written: Written & { get(): R | undefined }, names: readonly (keyof R & string)[]) {
-    super(sqlite, written);
+  constructor(sqlite: Database, query: DrizzleQuery & { get(): R | undefined }, names: readonly (keyof R & string)[]) {
+    super(sqlite, query);
     const columns = this.statement.columns().length;
     assert(columns === names.length, () => `a query of ${columns} columns has ${names.length} names: ${names.join(', ')}`);
-    this.#named = compiled(['row'], `{${names.map((name, at) => `${JSON.stringify(name)}: row[${at}]`).join()}}`) as () => R;
+    this.#toObject = compiled(['row'], `{${names.map((name, at) => `${JSON.stringify(name)}: row[${at}]`).join()}}`) as () => R;
     this.statement.raw(true);
   }
 
   /** The first row; undefined if there is none. */
   get(values: Values): R | undefined {
     const row = this.statement.get(...this.fill(values)) as readonly SqlValue[] | undefined;
-    return row === undefined ? undefined : this.#named(row);
+    return row === undefined ? undefined : this.#toObject(row);
   }
 
   /** All rows, in the order of the query. */
   all(values: Values): R[] {
     const rows = this.statement.all(...this.fill(values)) as readonly (readonly SqlValue[])[];
-    return rows.map((row) => this.#named(row));
+    return rows.map((row) => this.#toObject(row));
   }
 }
 

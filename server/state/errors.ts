@@ -34,21 +34,21 @@ function sqliteCode(error: unknown): string | null {
 }
 
 /** Converts an error of SQLite to one of this file: damage, or (while writing) a failed write. Other errors stay as they are. */
-export function namedStateError(error: unknown, doing: 'read' | 'write'): unknown {
+export function namedStateError(error: unknown, operation: 'read' | 'write'): unknown {
   const code = sqliteCode(error);
   if (code === null) return error;
   const text = `${code}: ${(error as Error).message}`;
   if (CORRUPT_CODES.some((prefix) => code.startsWith(prefix)))
     return new StateCorruptionError(`the state database is damaged: ${text}`, { cause: error });
-  if (doing === 'write') return new StateWriteError(`writing the state failed: ${text}`, { cause: error });
+  if (operation === 'write') return new StateWriteError(`writing the state failed: ${text}`, { cause: error });
   return error;
 }
 
 /** Runs `work`, and converts the errors that it throws. */
-export function withNamedErrors<T>(doing: 'read' | 'write', work: () => T): T {
+export function withNamedErrors<T>(operation: 'read' | 'write', work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw namedStateError(error, doing);
+    throw namedStateError(error, operation);
   }
 }

@@ -7,7 +7,7 @@ import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { SqliteStateMachine } from './sqlite-state-machine.ts';
 import { GENESIS, Harness, put, write } from './testing/harness.ts';
 import type { MemberInfo } from './member-info.ts';
-import type { PathAnswer } from './types.ts';
+import type { PathResult } from './types.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -70,20 +70,20 @@ test('a fork closes the lineage at the applied index, begins a new one of one me
 
 test('after a fork every entry counts as changed, by a number that the lost history cannot have reached', () => {
   const path = join(dir, 'state.db');
-  const look = (h: Harness): { readonly created: number; readonly last: number; readonly index: number } => {
-    const asked = h.ask('paths', { asks: [{ names: [{ namespace: 'shop', key: 'k' }] }], scope: null, bytesMax: 1e6 });
-    const { rows, indexes } = asked.answers[0] as PathAnswer;
+  const changeNumbersOf = (h: Harness): { readonly created: number; readonly last: number; readonly index: number } => {
+    const result = h.query('paths', { asks: [{ names: [{ namespace: 'shop', key: 'k' }] }], scope: null, bytesMax: 1e6 });
+    const { rows, indexes } = result.answers[0] as PathResult;
     return { created: 0, last: 0, ...rows[0]?.changes, index: indexes[0]?.index ?? 0 };
   };
   const before = new Harness(SqliteStateMachine.open(path, { create: GENESIS }));
   before.run({ type: 'raise-level', level: COMMAND_LEVEL_MAX });
   before.run(write('shop', [put('k', '1')]));
-  const known = look(before);
+  const known = changeNumbersOf(before);
   before.machine.close();
   const seen = ['00000002', '00000003'].map((lineageId) => {
     forkState(path, { lineageId, member: member(lineageId), message: '', atMs: 0 });
     const machine = SqliteStateMachine.open(path);
-    const found = look(new Harness(machine));
+    const found = changeNumbersOf(new Harness(machine));
     machine.close();
     return found;
   });

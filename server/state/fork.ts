@@ -103,7 +103,7 @@ function writeFork(connection: Connection, fork: Fork): LogPosition {
   db.update(cluster)
     .set({ confState: JSON.stringify(confState), members: JSON.stringify(members) })
     .run();
-  forgetWhatIsOver(connection, identity.group, lineageId);
+  invalidateLostHistory(connection, identity.group, lineageId);
   if (identity.group === DEFAULT_GROUP) adoptKeys(connection, keys, applied.index);
   else forgetPurges(connection);
   if (identity.group === DEFAULT_GROUP) restrictAgain(connection, restrictions, applied, atMs);
@@ -119,7 +119,7 @@ const LOST_CHANGES = 2 ** 32;
  * Invalidates numbers from the lost history. Every entry counts as changed now, so that waiting clients wake up. Groups other than
  * `default` may know an epoch of the rules that the restored `default` does not have, and are notified again.
  */
-function forgetWhatIsOver({ db }: Connection, group: string, lineageId: string): void {
+function invalidateLostHistory({ db }: Connection, group: string, lineageId: string): void {
   const { level, lastChange } = must(db.select().from(meta).get(), 'a state has its meta row');
   if (level >= PEOPLE_LEVEL) {
     const change = lastChange + LOST_CHANGES + (Number.parseInt(lineageId, 16) % 2 ** 30);

@@ -22,8 +22,8 @@ test('a state of format 2 opens intact, and stays readable by its release until 
     '{"a":1}',
     undefined,
   ]);
-  expect(h.ask('history', { namespace: 'shop/prod', key: 'gone', beforeRevision: null, rowsMax: 9 }).rows).toHaveLength(2);
-  expect(h.ask('keyById', { id: 'k2' })).toMatchObject({ name: 'ci', scope: ['shop'], person: null });
+  expect(h.query('history', { namespace: 'shop/prod', key: 'gone', beforeRevision: null, rowsMax: 9 }).rows).toHaveLength(2);
+  expect(h.query('keyById', { id: 'k2' })).toMatchObject({ name: 'ci', scope: ['shop'], person: null });
   h.run(write('shop/prod', [put('new', '1')]));
   expect([h.machine.level(), markOf(h)]).toEqual([2, 2]);
   // Opens the state again, as after a downgrade to the previous release and an upgrade.
@@ -35,10 +35,10 @@ test('a state of format 2 rises to level 3 with all features of that level', () 
   const h = opened();
   h.run({ type: 'raise-level', level: 3 });
   expect(markOf(h)).toBe(3);
-  expect(h.ask('namespace', { namespace: 'shop/prod' })?.changedMs).toBeNull();
+  expect(h.query('namespace', { namespace: 'shop/prod' })?.changedMs).toBeNull();
   h.run(EXPIRE_NOTHING);
-  expect(h.ask('namespace', { namespace: 'shop/prod' })?.changedMs).toBe(START_MS + 4);
-  expect(h.ask('namespace', { namespace: 'empty' })?.changedMs).toBeNull();
+  expect(h.query('namespace', { namespace: 'shop/prod' })?.changedMs).toBe(START_MS + 4);
+  expect(h.query('namespace', { namespace: 'empty' })?.changedMs).toBeNull();
   h.run(write('shop/prod', [put('db/url', 'three')]));
-  expect(h.ask('namespace', { namespace: 'shop/prod' })?.changedMs).toBe(START_MS + 103);
+  expect(h.query('namespace', { namespace: 'shop/prod' })?.changedMs).toBe(START_MS + 103);
 });

@@ -5,9 +5,9 @@ export type Lazy<T> = { readonly [N in keyof T]: T[N] extends () => infer V ? V 
  * Makes the fields of an object when they are first read, and caches them. Most statements of a connection are never run, and preparing one
  * takes longer than running it.
  */
-export function lazily<T extends Readonly<Record<string, () => unknown>>>(makers: T): Lazy<T> {
+export function lazily<T extends Readonly<Record<string, () => unknown>>>(factories: T): Lazy<T> {
   const object = {};
-  for (const [name, make] of Object.entries(makers)) {
+  for (const [name, make] of Object.entries(factories)) {
     Object.defineProperty(object, name, {
       enumerable: true,
       configurable: true,

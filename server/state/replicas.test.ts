@@ -45,7 +45,7 @@ const body: fc.Arbitrary<CommandBody> = fc.oneof(
   { weight: 1, arbitrary: namespace.map((n): CommandBody => ({ type: 'put-namespace', namespace: n, description: 'd', owner: null })) },
 );
 const sweep = fc.integer({ min: 1, max: 3 }).map((rowsMax): CommandBody => ({ type: 'sweep-deletions', rowsMax }));
-/** Commands that exist at the level of each `End`, with many deletions, so that deletions overlap. */
+/** Commands that exist at the level of each `DeletionMode`, with many deletions, so that deletions overlap. */
 const bodiesOf: Readonly<Record<string, fc.Arbitrary<CommandBody>>> = {
   'at once': body,
   'in portions': fc.oneof(
@@ -77,15 +77,15 @@ const ENDS = {
   'at once': { level: 1, endedAtOnceMax: undefined },
   'in portions': { level: PEOPLE_LEVEL, endedAtOnceMax: 0 },
 } as const;
-type End = keyof typeof ENDS;
-const EACH_END = Object.keys(ENDS) as End[];
+type DeletionMode = keyof typeof ENDS;
+const DELETION_MODES = Object.keys(ENDS) as DeletionMode[];
 
-function machineOf(end: End): SqliteStateMachine {
+function machineOf(end: DeletionMode): SqliteStateMachine {
   const { level, endedAtOnceMax } = ENDS[end];
   return SqliteStateMachine.open(':memory:', { create: { ...GENESIS, level }, endedAtOnceMax });
 }
 
-function logOf(all: readonly Step[], end: End): readonly ApplyInput[] {
+function logOf(all: readonly Step[], end: DeletionMode): readonly ApplyInput[] {
   const log = new TestLog();
   log.level = ENDS[end].level;
   for (const step of all) {
@@ -96,7 +96,7 @@ function logOf(all: readonly Step[], end: End): readonly ApplyInput[] {
 }
 
 describe('replicas', () => {
-  test.each(EACH_END)('have equal content after the same log, however it was cut into batches: namespaces end %s', (end) => {
+  test.each(DELETION_MODES)('have equal content after the same log, however it was cut into batches: namespaces end %s', (end) => {
     fc.assert(
       fc.property(
         steps(fc.oneof({ weight: 10, arbitrary: bodiesOf[end] ?? body }, { weight: 1, arbitrary: retention })),
@@ -149,7 +149,7 @@ interface ModelEntry {
 class Model {
   readonly #entries = new Map<string, ModelEntry>();
   readonly #namespaces = new Set<string>();
-  readonly #answers = new Map<string, string>();
+  readonly #results = new Map<string, string>();
 
   #entry(n: string, k: string): ModelEntry {
     const id = `${n}\n${k}`;
@@ -184,12 +184,12 @@ class Model {
   }
 
   run(step: Exclude<Step, 'new-term'>): string {
-    const before = step.scope === null ? undefined : this.#answers.get(step.scope);
+    const before = step.scope === null ? undefined : this.#results.get(step.scope);
     // All steps have the same request hash, so a known scope always means a repeated request.
     if (before !== undefined) return before;
-    const answer = this.#perform(step.body);
-    if (step.scope !== null) this.#answers.set(step.scope, answer);
-    return answer;
+    const result = this.#perform(step.body);
+    if (step.scope !== null) this.#results.set(step.scope, result);
+    return result;
   }
 
   #perform(command: CommandBody): string {
@@ -233,7 +233,7 @@ class Model {
   }
 }
 
-describe.each(EACH_END)('a machine in which namespaces end %s', (end) => {
+describe.each(DELETION_MODES)('a machine in which namespaces end %s', (end) => {
   test("gives the model's result for every command and query", () => {
     fc.assert(
       fc.property(steps(bodiesOf[end] ?? body), (all) => {
@@ -248,18 +248,18 @@ describe.each(EACH_END)('a machine in which namespaces end %s', (end) => {
           expect(h.outcome(step.body, options)).toBe(model.run(step));
         }
         for (const n of NAMESPACES) {
-          const { rows, namespaceExists } = h.ask('entries', { namespace: n, ...ALL_ENTRIES });
+          const { rows, namespaceExists } = h.query('entries', { namespace: n, ...ALL_ENTRIES });
           expect(rows.map((row) => [row.key, row.value])).toEqual(model.entries(n));
           expect(namespaceExists).toBe(model.hasNamespace(n));
-          const deleted = h.ask('deleted', { namespace: n, prefix: '', after: null, asOf: null, rowsMax: 1000 }).rows;
+          const deleted = h.query('deleted', { namespace: n, prefix: '', after: null, asOf: null, rowsMax: 1000 }).rows;
           expect(deleted.map((row) => [row.key, row.revision])).toEqual(model.deleted(n));
-          const found = h.ask('search', { ...ALL_ENTRIES, scope: [n], namespacePrefix: n, search: '', inKey: true, inValue: false }).rows;
+          const found = h.query('search', { ...ALL_ENTRIES, scope: [n], namespacePrefix: n, search: '', inKey: true, inValue: false }).rows;
           expect(found.filter((row) => row.namespace === n).map((row) => row.key)).toEqual(model.entries(n).map(([k]) => k));
-          expect(h.ask('namespace', { namespace: n })?.entries ?? null).toBe(model.hasNamespace(n) ? model.entries(n).length : null);
+          expect(h.query('namespace', { namespace: n })?.entries ?? null).toBe(model.hasNamespace(n) ? model.entries(n).length : null);
           for (const k of KEYS) {
             expect(h.value(n, k) ?? null).toBe(model.value(n, k));
-            expect(h.ask('entryType', { namespace: n, key: k }) !== null).toBe(model.value(n, k) !== null);
-            expect(h.ask('history', { namespace: n, key: k, beforeRevision: null, rowsMax: 100 }).rows[0]?.revision ?? 0).toBe(
+            expect(h.query('entryType', { namespace: n, key: k }) !== null).toBe(model.value(n, k) !== null);
+            expect(h.query('history', { namespace: n, key: k, beforeRevision: null, rowsMax: 100 }).rows[0]?.revision ?? 0).toBe(
               model.revisionCount(n, k),
             );
           }
@@ -275,14 +275,14 @@ describe.each(EACH_END)('a machine in which namespaces end %s', (end) => {
       fc.property(steps(bodiesOf[end] ?? body), (all) => {
         const h = new Harness(machineOf(end));
         const states: string[][] = [];
-        const look = (asOf: number | null): string[] =>
-          NAMESPACES.map((n) => JSON.stringify(h.ask('entries', { namespace: n, ...ALL_ENTRIES, asOf }).rows));
-        states.push(look(null));
+        const listAsOf = (asOf: number | null): string[] =>
+          NAMESPACES.map((n) => JSON.stringify(h.query('entries', { namespace: n, ...ALL_ENTRIES, asOf }).rows));
+        states.push(listAsOf(null));
         for (const input of logOf(all, end)) {
           h.apply(input);
-          states.push(look(null));
+          states.push(listAsOf(null));
         }
-        for (const [index, state] of states.entries()) expect(look(index)).toEqual(state);
+        for (const [index, state] of states.entries()) expect(listAsOf(index)).toEqual(state);
         h.machine.close();
       }),
       { numRuns: 20 },
@@ -303,7 +303,7 @@ describe.each(EACH_END)('a machine in which namespaces end %s', (end) => {
         };
         let afterIndex = 0;
         for (let more = true; more;) {
-          const page = h.ask('changes', { ...ALL_CHANGES, afterIndex, rowsMax });
+          const page = h.query('changes', { ...ALL_CHANGES, afterIndex, rowsMax });
           if (page.kind === 'compacted') throw new Error('nothing has expired');
           for (const command of page.commands) {
             expect(command.position.index).toBeGreaterThan(afterIndex);
@@ -315,7 +315,7 @@ describe.each(EACH_END)('a machine in which namespaces end %s', (end) => {
         }
         expect(afterIndex).toBe(h.machine.applied().index);
         const held = NAMESPACES.flatMap((n) =>
-          h.ask('entries', { namespace: n, ...ALL_ENTRIES }).rows.map((row) => [`${n}\n${row.key}`, row.value]),
+          h.query('entries', { namespace: n, ...ALL_ENTRIES }).rows.map((row) => [`${n}\n${row.key}`, row.value]),
         );
         expect(new Map(held as [string, string][])).toEqual(copy);
         h.machine.close();
@@ -328,24 +328,24 @@ describe.each(EACH_END)('a machine in which namespaces end %s', (end) => {
     fc.assert(
       fc.property(steps(bodiesOf[end] ?? body), retention, (all, expire) => {
         const h = new Harness(machineOf(end));
-        const kept = new Harness(machineOf(end));
+        const retained = new Harness(machineOf(end));
         for (const input of logOf(all, end)) {
           h.apply(input);
-          kept.apply(input);
+          retained.apply(input);
         }
         h.log.index = h.machine.applied().index;
         h.log.term = h.machine.applied().term;
         h.log.ms = START_MS + 1000;
         h.run(expire);
-        for (let asOf = 0; asOf <= kept.machine.applied().index; asOf++) {
+        for (let asOf = 0; asOf <= retained.machine.applied().index; asOf++) {
           for (const n of NAMESPACES) {
-            const answer = h.ask('entries', { namespace: n, ...ALL_ENTRIES, asOf });
-            if (!answer.asOfGone) expect(answer.rows).toEqual(kept.ask('entries', { namespace: n, ...ALL_ENTRIES, asOf }).rows);
-            else expect(asOf).toBeLessThan(kept.machine.applied().index);
+            const result = h.query('entries', { namespace: n, ...ALL_ENTRIES, asOf });
+            if (!result.asOfGone) expect(result.rows).toEqual(retained.query('entries', { namespace: n, ...ALL_ENTRIES, asOf }).rows);
+            else expect(asOf).toBeLessThan(retained.machine.applied().index);
           }
         }
         h.machine.close();
-        kept.machine.close();
+        retained.machine.close();
       }),
       { numRuns: 20 },
     );

@@ -170,14 +170,14 @@ describe('entries that are not commands', () => {
     expect(h.machine.members()).toEqual([member('n2')]);
     h.run(write('a', [put('k', '2')]));
     const rows = h
-      .ask('audit', ALL_AUDIT)
+      .query('audit', ALL_AUDIT)
       .rows.map(({ id, action, actor, message, hlc, namespace }) => ({ id, action, actor, message, hlc, namespace }));
     const hlc = `${START_MS + 1}-0000-n1`;
-    const told = { actor: 'system', hlc, namespace: null };
+    const expectedEvent = { actor: 'system', hlc, namespace: null };
     expect(rows.slice(1, 4)).toEqual([
-      { ...told, id: 'default:3:1', action: 'member.promoted', message: 'n2@i1 (n2:6101, http://n2:6100)' },
-      { ...told, id: 'default:3:0', action: 'member.removed', message: 'n1@i1 (n1:6101, http://n1:6100)' },
-      { ...told, id: 'default:2:0', action: 'member.added', message: 'n2@i1 (n2:6101, http://n2:6100)' },
+      { ...expectedEvent, id: 'default:3:1', action: 'member.promoted', message: 'n2@i1 (n2:6101, http://n2:6100)' },
+      { ...expectedEvent, id: 'default:3:0', action: 'member.removed', message: 'n1@i1 (n1:6101, http://n1:6100)' },
+      { ...expectedEvent, id: 'default:2:0', action: 'member.added', message: 'n2@i1 (n2:6101, http://n2:6100)' },
     ]);
     const clocks = rows.map((row) => row.hlc);
     expect(clocks).toEqual(clocks.toSorted().toReversed());
@@ -211,9 +211,9 @@ describe('stamps', () => {
     h.log.ms = START_MS;
     h.run(write('a', [put('k', '2')]));
     expect(h.machine.lastStamp()?.ms).toBe(START_MS + 501);
-    const hlcs = h.ask('audit', ALL_AUDIT).rows.map((row) => row.hlc);
+    const hlcs = h.query('audit', ALL_AUDIT).rows.map((row) => row.hlc);
     expect(hlcs).toEqual(hlcs.toSorted().toReversed());
-    expect(h.ask('entry', { namespace: 'a', key: 'k' })?.updatedAtMs).toBe(START_MS + 501);
+    expect(h.query('entry', { namespace: 'a', key: 'k' })?.updatedAtMs).toBe(START_MS + 501);
   });
 });
 

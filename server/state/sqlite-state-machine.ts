@@ -215,7 +215,7 @@ export class SqliteStateMachine implements StateMachine {
     if (type === 'conf-change') {
       this.#commonIndex = index;
       const changeStamp = input.stamp ?? null;
-      context.turnTo(position, changeStamp, input.by?.actor ?? SYSTEM_ACTOR, input.by?.requestId ?? '');
+      context.beginEntry(position, changeStamp, input.by?.actor ?? SYSTEM_ACTOR, input.by?.requestId ?? '');
       this.#members = applyConfChange(context, input, this.#members, this.#confState);
       this.#confState = must(input.confState, 'checked by applyConfChange');
       return { position, result: null, replayed: false, resultPosition: position, stamp: changeStamp };
@@ -225,7 +225,7 @@ export class SqliteStateMachine implements StateMachine {
     const { command, stamp } = decodeCommand(data);
     if (command.body.type !== 'write') this.#commonIndex = index;
     assert(stamp !== null, () => `the command at ${index} was proposed without a stamp`);
-    context.turnTo(position, stamp, command.actor, command.requestId);
+    context.beginEntry(position, stamp, command.actor, command.requestId);
     const outcome = applyCommand(context, command);
     const { result, replayed, resultPosition } = outcome;
     if (replayed) return { position, ...outcome, stamp };
@@ -338,11 +338,11 @@ function assertKnownLevel(level: number): void {
   );
 }
 
-function assertSameIdentity(found: StateIdentity, wanted: StateIdentity): void {
+function assertSameIdentity(found: StateIdentity, expected: StateIdentity): void {
   const lineage = (identity: StateIdentity): string => identity.lineages.at(-1)?.id ?? '';
-  if (found.group === wanted.group && found.clusterId === wanted.clusterId && lineage(found) === lineage(wanted)) return;
+  if (found.group === expected.group && found.clusterId === expected.clusterId && lineage(found) === lineage(expected)) return;
   throw new StateFormatError(
-    `the state is of group ${found.group} in cluster ${found.clusterId}.${lineage(found)}, not of ${wanted.group} in ${wanted.clusterId}.${lineage(wanted)}`,
+    `the state is of group ${found.group} in cluster ${found.clusterId}.${lineage(found)}, not of ${expected.group} in ${expected.clusterId}.${lineage(expected)}`,
   );
 }
 

@@ -46,17 +46,17 @@ describe('every read', () => {
   test('of a type returns that of a live entry', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1', { type: 'number' })]));
-    expect(h.ask('entryType', { namespace: 'a', key: 'k' })).toBe('number');
+    expect(h.query('entryType', { namespace: 'a', key: 'k' })).toBe('number');
     h.run(write('a', [del('k')]));
-    expect(h.ask('entryType', { namespace: 'a', key: 'k' })).toBeNull();
+    expect(h.query('entryType', { namespace: 'a', key: 'k' })).toBeNull();
   });
 
   test('can be sent to another thread: plain data both ways', () => {
     const h = new Harness();
     h.run(write('a', [put('k', 'v')]));
     for (const query of EVERY_QUERY) {
-      const answer = h.reader.read(structuredClone(query));
-      expect(structuredClone(answer)).toEqual(answer);
+      const result = h.reader.read(structuredClone(query));
+      expect(structuredClone(result)).toEqual(result);
     }
   });
 

@@ -10,21 +10,21 @@ import { withNamedErrors } from './errors.ts';
 import { DisposableIndex } from './search-index/disposable-index.ts';
 import type { IndexProgress } from './search-index/search-index.ts';
 import { readCluster } from './genesis.ts';
-import { KnownDeletions, type ReadPoint, prepareReadPoint } from './read/read-point.ts';
+import { DeletionsCache, type ReadPoint, prepareReadPoint } from './read/read-point.ts';
 import { type Handlers, type SingleHandlers, prepareHandlers } from './read/handlers.ts';
-import { OwnedRanges, movedAnswer } from './shards/read/owned-ranges.ts';
+import { OwnedRanges, movedResult } from './shards/read/owned-ranges.ts';
 import { TermTable } from './read/terms.ts';
-import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from './types.ts';
+import type { Query, QueryName, StateReadResult, StateIdentity, StateReader } from './types.ts';
 import { Keyring } from '../libraries/encryption/keyring.ts';
 
 export class SqliteStateReader implements StateReader {
   readonly #connection: Connection;
-  readonly #owned: boolean;
-  readonly #find: DisposableIndex | null;
+  readonly #ownsConnection: boolean;
+  readonly #searchIndex: DisposableIndex | null;
   readonly #identity: StateIdentity;
   readonly #terms: TermTable;
-  readonly #kept: OwnedRanges;
-  readonly #moment: () => ReadPoint;
+  readonly #ownedRanges: OwnedRanges;
+  readonly #readPoint: () => ReadPoint;
   readonly #handlers: Handlers;
   readonly #singles: SingleHandlers;
   readonly #begin: Statement;
@@ -38,8 +38,8 @@ export class SqliteStateReader implements StateReader {
     const connection = connectReader(path);
     try {
       return withNamedErrors('read', () => {
-        const find = indexed ? new DisposableIndex(connection, `${path}-find`) : null;
-        return new SqliteStateReader(connection, { owned: true, find, keyring });
+        const searchIndex = indexed ? new DisposableIndex(connection, `${path}-find`) : null;
+        return new SqliteStateReader(connection, { owned: true, searchIndex, keyring });
       });
     } catch (error) {
       connection.sqlite.close();
@@ -50,22 +50,22 @@ export class SqliteStateReader implements StateReader {
   /** @param options.owned whether closing the reader closes the connection */
   constructor(
     connection: Connection,
-    options: { readonly owned: boolean; readonly find?: DisposableIndex | null; readonly keyring?: Keyring | undefined },
+    options: { readonly owned: boolean; readonly searchIndex?: DisposableIndex | null; readonly keyring?: Keyring | undefined },
   ) {
     checkFormat(connection.sqlite);
     this.#connection = connection;
-    this.#owned = options.owned;
-    this.#find = options.find ?? null;
+    this.#ownsConnection = options.owned;
+    this.#searchIndex = options.searchIndex ?? null;
     this.#identity = readCluster(connection).identity;
     this.#terms = new TermTable(connection.db);
-    this.#kept = new OwnedRanges(connection.db, this.#identity.group);
-    this.#moment = prepareReadPoint(connection, this.#kept, new KnownDeletions(connection));
+    this.#ownedRanges = new OwnedRanges(connection.db, this.#identity.group);
+    this.#readPoint = prepareReadPoint(connection, this.#ownedRanges, new DeletionsCache(connection));
     const { handlers, singles } = prepareHandlers({
       connection,
       group: this.#identity.group,
       terms: this.#terms,
-      kept: this.#kept,
-      find: this.#find,
+      ownedRanges: this.#ownedRanges,
+      searchIndex: this.#searchIndex,
       keyring: options.keyring ?? new Keyring(),
     });
     this.#handlers = handlers;
@@ -79,30 +79,30 @@ export class SqliteStateReader implements StateReader {
   }
 
   /** @throws StateCorruptionError if the read data is damaged; the owner then quarantines the replica */
-  read<N extends QueryName>(query: Query<N>): ReadAnswer<N> {
+  read<N extends QueryName>(query: Query<N>): StateReadResult<N> {
     const { type } = query;
     return withNamedErrors('read', () => {
       const single = this.#singles[type];
       if (single === undefined) return this.#transact(type, query);
-      const answer = single(query);
-      const { ownershipIndex = 0 } = answer;
-      const ownership = this.#kept.known(ownershipIndex);
-      if (ownership === null || answer.isUnsure === true) return this.#transact(type, query);
-      const nothing = movedAnswer(query, ownership);
-      return nothing === undefined ? answer : { ...answer, data: nothing, moved: true };
+      const result = single(query);
+      const { ownershipIndex = 0 } = result;
+      const ownership = this.#ownedRanges.cached(ownershipIndex);
+      if (ownership === null || result.isUnsure === true) return this.#transact(type, query);
+      const empty = movedResult(query, ownership);
+      return empty === undefined ? result : { ...result, data: empty, moved: true };
     });
   }
 
-  #transact<N extends QueryName>(type: N, query: Query<N>): ReadAnswer<N> {
+  #transact<N extends QueryName>(type: N, query: Query<N>): StateReadResult<N> {
     this.#begin.run();
     try {
-      const moment = this.#moment();
-      const { applied, ownershipIndex } = moment;
+      const point = this.#readPoint();
+      const { applied, ownershipIndex } = point;
       this.#terms.refresh(applied);
-      const nothing = movedAnswer(query, moment.ownership);
-      if (nothing !== undefined) return { applied, ownershipIndex, data: nothing, moved: true };
-      const restricts = moment.readGuard > 0 || undefined;
-      return { applied, ownershipIndex, guard: moment.guard, restricts, data: this.#handlers[type](query, moment) };
+      const empty = movedResult(query, point.ownership);
+      if (empty !== undefined) return { applied, ownershipIndex, data: empty, moved: true };
+      const restricts = point.readGuard > 0 || undefined;
+      return { applied, ownershipIndex, guard: point.guard, restricts, data: this.#handlers[type](query, point) };
     } finally {
       this.#commit.run();
     }
@@ -115,14 +115,14 @@ export class SqliteStateReader implements StateReader {
 
   /** The applied position at present. */
   applied(): LogPosition {
-    return this.#within(() => this.#moment().applied);
+    return this.#inTransaction(() => this.#readPoint().applied);
   }
 
   #refreshTerms(): void {
-    this.#within(() => this.#terms.refresh(this.#moment().applied));
+    this.#inTransaction(() => this.#terms.refresh(this.#readPoint().applied));
   }
 
-  #within<T>(work: () => T): T {
+  #inTransaction<T>(work: () => T): T {
     return withNamedErrors('read', () => {
       this.#begin.run();
       try {
@@ -133,16 +133,16 @@ export class SqliteStateReader implements StateReader {
     });
   }
 
-  advanceIndex(rows: number, isOver: () => boolean = () => false): IndexProgress {
-    return this.#find?.advance(rows, isOver) ?? { isMore: false, newest: 0 };
+  advanceIndex(rows: number, shouldStop: () => boolean = () => false): IndexProgress {
+    return this.#searchIndex?.advance(rows, shouldStop) ?? { isMore: false, newest: 0 };
   }
 
   pauseIndex(): void {
-    this.#find?.pause();
+    this.#searchIndex?.pause();
   }
 
   close(): void {
-    this.#find?.close();
-    if (this.#owned) this.#connection.sqlite.close();
+    this.#searchIndex?.close();
+    if (this.#ownsConnection) this.#connection.sqlite.close();
   }
 }

@@ -333,12 +333,12 @@ export interface Queries
 export type QueryName = keyof Queries;
 /** A query as data, such as `{type: 'entry', namespace, key}`. */
 export type Query<N extends QueryName = QueryName> = { readonly [K in N]: { readonly type: K } & Queries[K]['q'] }[N];
-export type AnswerOf<N extends QueryName> = Queries[N]['a'];
+export type QueryResult<N extends QueryName> = Queries[N]['a'];
 
 /** Result of a query, with the position of the state that it was read from. Both come from one transaction. */
-export interface ReadAnswer<N extends QueryName> {
+export interface StateReadResult<N extends QueryName> {
   readonly applied: LogPosition;
-  readonly data: AnswerOf<N>;
+  readonly data: QueryResult<N>;
   /** Whether the group does not own the namespace of the query. `data` then means nothing, and the query has to be routed again. */
   readonly moved?: boolean | undefined;
   /**
@@ -356,14 +356,14 @@ export interface ReadAnswer<N extends QueryName> {
 export interface StateReader {
   /** Identity of the cluster with its lineages, as of the last opening. */
   identity(): StateIdentity;
-  read<N extends QueryName>(query: Query<N>): ReadAnswer<N>;
+  read<N extends QueryName>(query: Query<N>): StateReadResult<N>;
   /**
    * Term of the entry at `index` by the terms table. `'below-floor'` if the table does not reach back so far, `'not-applied'` above the
    * applied index.
    */
   termAt(index: number): number | 'below-floor' | 'not-applied';
-  /** Indexes up to `rows` more rows of each kind, if there is an index beside the state, and begins no other row once `isOver` says so. */
-  advanceIndex?(rows: number, isOver: () => boolean): IndexProgress;
+  /** Indexes up to `rows` more rows of each kind, if there is an index beside the state, and begins no other row once `shouldStop` says so. */
+  advanceIndex?(rows: number, shouldStop: () => boolean): IndexProgress;
   /** Called instead while disk space is low. Removes the index if deleted values still take space in it. */
   pauseIndex?(): void;
   close(): void;

@@ -44,7 +44,7 @@ function* deterministicFiles({ graph }: Subject): Iterable<ParsedFile> {
   }
 }
 
-function* clocksAndChance(subject: Subject): Iterable<Violation> {
+function* nondeterministicUses(subject: Subject): Iterable<Violation> {
   for (const file of deterministicFiles(subject)) {
     for (const { name, line } of file.names) if (BANNED_NAMES.has(name)) yield { path: file.path, line, what: `uses ${name}.` };
     for (const line of file.asyncLines) yield { path: file.path, line, what: 'is asynchronous.' };
@@ -73,7 +73,7 @@ export const CODE_RULES: readonly Rule[] = [
   {
     name: 'deterministic-modules',
     instead: 'Time is a number and chance is a function, both arguments; effects are returned, not awaited.',
-    check: clocksAndChance,
+    check: nondeterministicUses,
   },
   {
     name: 'named-exports',

@@ -14,7 +14,7 @@ function textOf(path: string): string {
   return text;
 }
 
-function isThere(path: string): boolean {
+function pathExists(path: string): boolean {
   return existsSync(posix.join(ROOT, path));
 }
 
@@ -42,7 +42,7 @@ function brokenLink(from: string, target: string): string | null {
   if (/^[a-z]+:/.test(target)) return null;
   const [path = '', anchor] = target.split('#');
   const file = path === '' ? from : posix.normalize(posix.join(posix.dirname(from), path));
-  if (!isThere(file)) return `${from}: ${target}`;
+  if (!pathExists(file)) return `${from}: ${target}`;
   return anchor === undefined || anchorsOf(textOf(file)).includes(anchor) ? null : `${from}: ${target}`;
 }
 
@@ -87,7 +87,7 @@ describe('documents', () => {
     const missing = documents.flatMap(([from, text]) =>
       [...prose(text)].flatMap((line) =>
         [...line.matchAll(/`([^`\s]+)`/g)].flatMap(([, path = '']) =>
-          TOP.test(path) && !/[*{}<>…[]/.test(path) && !isThere(path) ? [`${from}: ${path}`] : [],
+          TOP.test(path) && !/[*{}<>…[]/.test(path) && !pathExists(path) ? [`${from}: ${path}`] : [],
         ),
       ),
     );
@@ -118,16 +118,16 @@ describe('documents', () => {
       .map(textOf)
       .join('\n');
     const exported = [...sources.matchAll(/(?:name: |gauge\(\s*)'(confman_[a-z_]+)'/g)].map(([, name]) => name);
-    const told = [...textOf('docs/operating/monitoring.md').matchAll(/`(confman_[a-z_]+)`/g)].map(([, name]) => name);
+    const documented = [...textOf('docs/operating/monitoring.md').matchAll(/`(confman_[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(20);
-    expect(new Set(told)).toEqual(new Set(exported));
+    expect(new Set(documented)).toEqual(new Set(exported));
   });
 
   test('list exactly the existing metrics of an external log', () => {
     const exported = [...textOf('server/external-log/log-status.ts').matchAll(/'(confman_shared_log_[a-z_]+)'/g)].map(([, name]) => name);
-    const told = [...textOf('docs/operating/external-log.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
+    const documented = [...textOf('docs/operating/external-log.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(5);
-    expect(new Set(told)).toEqual(new Set(exported));
+    expect(new Set(documented)).toEqual(new Set(exported));
   });
 
   test('have a section for every alert, and describe the metrics that it uses', () => {

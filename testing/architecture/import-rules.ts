@@ -21,7 +21,7 @@ function packageOf(specifier: string): string {
     .join('/');
 }
 
-function* wrongWay({ graph }: Subject): Iterable<Violation> {
+function* forbiddenImports({ graph }: Subject): Iterable<Violation> {
   for (const edge of graph.edges) {
     if (edge.to === null || isTest(edge.from)) continue;
     const from = moduleOf(edge.from);
@@ -77,7 +77,7 @@ export const IMPORT_RULES: readonly Rule[] = [
   {
     name: 'imports-run-one-way',
     instead: 'The table is testing/architecture/modules.ts.',
-    check: wrongWay,
+    check: forbiddenImports,
   },
   {
     name: 'imports-lead-somewhere',

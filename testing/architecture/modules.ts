@@ -357,7 +357,7 @@ export const DETERMINISTIC_MODULES: readonly string[] = ['server/state', ...PURE
 
 /** Returns the module of a file; null if its directory is not in the table. */
 export function moduleOf(path: string): Module | null {
-  const fitting = MODULES.filter((module) => path.startsWith(`${module.path}/`));
-  const [deepest] = fitting.toSorted((a, b) => b.path.length - a.path.length);
+  const matching = MODULES.filter((module) => path.startsWith(`${module.path}/`));
+  const [deepest] = matching.toSorted((a, b) => b.path.length - a.path.length);
   return deepest ?? (path.includes('/') ? null : ROOT_FILES);
 }

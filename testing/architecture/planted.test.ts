@@ -10,7 +10,7 @@ import { TEXT_RULES } from './text-rules.ts';
 const RULES = [...IMPORT_RULES, ...FEATURE_RULES, ...CODE_RULES, ...TEXT_RULES];
 
 /** Checks a made-up tree against a rule. Returns the violations as `path:line`. */
-function breaches(name: string, files: Readonly<Record<string, string>>): string[] {
+function violationsOf(name: string, files: Readonly<Record<string, string>>): string[] {
   const rule = RULES.find((candidate) => candidate.name === name);
   if (rule === undefined) throw new Error(`no such rule: ${name}`);
   const subject = subjectOf(new Map(Object.entries({ 'package.json': '{"dependencies":{"zod":"4"}}', ...files })));
@@ -179,7 +179,7 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
 const WITHOUT_PLANT = ['exceptions-are-needed'];
 
 /** Files by rule that look like violations but are allowed. */
-const INNOCENT: Record<string, Record<string, string>> = {
+const ALLOWED: Record<string, Record<string, string>> = {
   'imports-run-one-way': {
     ...LOG,
     'server/log/group.ts': "import { x } from './log.ts';\n",
@@ -231,7 +231,7 @@ const INNOCENT: Record<string, Record<string, string>> = {
 describe('a planted violation', () => {
   const cases = Object.entries(PLANTED).flatMap(([name, plants]) => plants.map(([where, files]) => ({ name, where, files })));
   test.each(cases)('of $name is found at $where', ({ name, where, files }) => {
-    expect(breaches(name, files)).toContain(where);
+    expect(violationsOf(name, files)).toContain(where);
   });
 
   test('of a cycle is reported once, with its features and all importing files', () => {
@@ -254,8 +254,8 @@ describe('a planted violation', () => {
 });
 
 describe('code that only resembles a violation', () => {
-  test.each(Object.entries(INNOCENT))('of %s is allowed', (name, files) => {
-    expect(breaches(name, files)).toEqual([]);
+  test.each(Object.entries(ALLOWED))('of %s is allowed', (name, files) => {
+    expect(violationsOf(name, files)).toEqual([]);
   });
 });
 

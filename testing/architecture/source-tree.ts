@@ -57,9 +57,9 @@ export function readTree(): SourceTree {
 export function codeFilesByGit(): string[] | null {
   const git = (...args: string[]) => execFileSync('git', args, { cwd: ROOT, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
   try {
-    const gone = new Set(git('ls-files', '--deleted').split('\n'));
+    const deleted = new Set(git('ls-files', '--deleted').split('\n'));
     const listed = git('ls-files', '--cached', '--others', '--exclude-standard').split('\n');
-    return [...new Set(listed)].filter((path) => isCode(path) && !gone.has(path));
+    return [...new Set(listed)].filter((path) => isCode(path) && !deleted.has(path));
   } catch {
     return null;
   }

@@ -20,13 +20,13 @@ const processNumber = Number(process.env['TEST_PARALLEL_INDEX'] ?? process.env['
 const rangeStart = PORT_MIN + ((processNumber + Number(process.env['TEST_PORTS'] ?? 0)) % (2 * RANGES)) * RANGE_PORTS;
 
 /** Ports that this process has returned recently. Tests may start to listen on them later. */
-const given = new Set<number>();
-const GIVEN_MAX = 500;
+const allocated = new Set<number>();
+const ALLOCATED_MAX = 500;
 /** Offsets of the ports that `confman up` uses. Each node has a port and the peer port after it, and the nodes are a hundred apart. */
 const CLUSTER_OFFSETS = [0, 1, 100, 101, 200, 201] as const;
 
 async function isFree(port: number): Promise<boolean> {
-  if (given.has(port)) return false;
+  if (allocated.has(port)) return false;
   const server = createServer();
   try {
     server.listen({ port, host: '127.0.0.1', exclusive: true });
@@ -56,9 +56,9 @@ async function firstOf(offsets: readonly number[]): Promise<number> {
     const ports = offsets.map((offset) => first + offset);
     const free = await Promise.all(ports.map(isFree));
     // A parallel search may have taken one of the ports in the meantime.
-    if (!free.every(Boolean) || ports.some((port) => given.has(port))) continue;
-    for (const port of ports) given.add(port);
-    for (const port of [...given].slice(0, -GIVEN_MAX)) given.delete(port);
+    if (!free.every(Boolean) || ports.some((port) => allocated.has(port))) continue;
+    for (const port of ports) allocated.add(port);
+    for (const port of [...allocated].slice(0, -ALLOCATED_MAX)) allocated.delete(port);
     return first;
   }
   throw new Error(`no free ports were found from ${rangeStart} on`);

@@ -1,9 +1,9 @@
 /** Waits for conditions. */
 
 /** Shortest and longest time between two polls. */
-const LOOK_MS = { min: 25, max: 250 } as const;
+const POLL_MS = { min: 25, max: 250 } as const;
 /** Time until the next poll, as a fraction of the time waited so far. Polls load the nodes, and fewer barely prolong a long wait. */
-const LOOK_PART = 0.1;
+const POLL_FRACTION = 0.1;
 /** Maximum waiting time. It is so long that only a condition that never comes true reaches it, even on a busy machine. */
 const WAIT_MS_MAX = 150_000;
 
@@ -17,7 +17,7 @@ interface Timing {
 export const IN_PROCESS: Timing = { timeoutMs: 60_000, intervalMs: 5 };
 
 /**
- * Calls `look` until it returns something other than null, undefined or false. An exception counts as "not yet".
+ * Calls `check` until it returns something other than null, undefined or false. An exception counts as "not yet".
  *
  * @param what description of the condition for the error, which also contains the last result
  * @param timing a number is the `timeoutMs`
@@ -25,7 +25,7 @@ export const IN_PROCESS: Timing = { timeoutMs: 60_000, intervalMs: 5 };
  */
 export async function until<T>(
   what: string,
-  look: () => Promise<T | null | undefined | false> | T | null | undefined | false,
+  check: () => Promise<T | null | undefined | false> | T | null | undefined | false,
   timing: number | Timing = WAIT_MS_MAX,
 ): Promise<T> {
   const { timeoutMs, intervalMs }: Timing = typeof timing === 'number' ? { timeoutMs: timing } : timing;
@@ -33,13 +33,13 @@ export async function until<T>(
   let last: unknown = null;
   while (performance.now() - startMs < timeoutMs) {
     try {
-      const found = await look();
+      const found = await check();
       if (found !== null && found !== undefined && found !== false) return found;
       last = found;
     } catch (error) {
       last = error;
     }
-    const pauseMs = intervalMs ?? Math.min(LOOK_MS.max, Math.max(LOOK_MS.min, LOOK_PART * (performance.now() - startMs)));
+    const pauseMs = intervalMs ?? Math.min(POLL_MS.max, Math.max(POLL_MS.min, POLL_FRACTION * (performance.now() - startMs)));
     await new Promise((resolve) => {
       setTimeout(resolve, pauseMs);
     });

@@ -108,15 +108,15 @@ describe('a register', () => {
 });
 
 describe('keys with append', () => {
-  const judge = (...rows: readonly Row<AppendInput, AppendOutput>[]) => checkLinearizable(KV_APPEND, history(...rows));
+  const check = (...rows: readonly Row<AppendInput, AppendOutput>[]) => checkLinearizable(KV_APPEND, history(...rows));
   const append = (key: string, text: string) => ({ type: 'append', key, value: text }) as const;
   const get = (key: string) => ({ type: 'get', key }) as const;
   const text = (held: string) => ({ kind: 'value', value: held }) as const;
 
   test('are not linearizable when a retried append took effect twice', () => {
-    expect(judge([1, 4, append('a', 'x'), done], [5, 6, get('a'), text('x')]).kind).toBe('linearizable');
-    expect(judge([1, 4, append('a', 'x'), done], [5, 6, get('a'), text('xx')])).toMatchObject({ kind: 'violation', key: 'a' });
-    expect(judge([1, null, append('a', 'x'), null], [5, 6, get('a'), text('xx')]).kind).toBe('violation');
+    expect(check([1, 4, append('a', 'x'), done], [5, 6, get('a'), text('x')]).kind).toBe('linearizable');
+    expect(check([1, 4, append('a', 'x'), done], [5, 6, get('a'), text('xx')])).toMatchObject({ kind: 'violation', key: 'a' });
+    expect(check([1, null, append('a', 'x'), null], [5, 6, get('a'), text('xx')]).kind).toBe('violation');
   });
 
   test('keep puts of the same value apart', () => {
@@ -126,24 +126,24 @@ describe('keys with append', () => {
       [0, 0, get('a'), text('ab')],
       [0, 0, { type: 'put', key: 'a', value: 'a' }, done],
     ] as const;
-    expect(judge(...puts, [1, 1, get('a'), text('a')]).kind).toBe('linearizable');
-    expect(judge(...puts, [1, 1, get('a'), text('b')]).kind).toBe('violation');
+    expect(check(...puts, [1, 1, get('a'), text('a')]).kind).toBe('linearizable');
+    expect(check(...puts, [1, 1, get('a'), text('b')]).kind).toBe('violation');
   });
 
   test('are checked independently', () => {
-    const verdict = judge(
+    const verdict = check(
       [1, 2, append('a', 'x'), done],
       [3, 4, append('b', 'y'), done],
       [5, 6, get('b'), text('')],
       [7, 8, get('a'), text('x')],
     );
     expect(verdict).toMatchObject({ kind: 'violation', key: 'b', culprit: { call: 5 } });
-    expect(judge([1, 2, append('a', 'x'), done], [3, 4, get('b'), text('')])).toEqual({ kind: 'linearizable', keys: 2, operations: 2 });
+    expect(check([1, 2, append('a', 'x'), done], [3, 4, get('b'), text('')])).toEqual({ kind: 'linearizable', keys: 2, operations: 2 });
   });
 });
 
 describe('keys with versions', () => {
-  const judge = (...rows: readonly Row<KeyValueInput, KeyValueOutput>[]) => checkLinearizable(KEY_VALUE, history(...rows));
+  const check = (...rows: readonly Row<KeyValueInput, KeyValueOutput>[]) => checkLinearizable(KEY_VALUE, history(...rows));
   const none = { kind: 'none' } as const;
   const at = (index: number, term = 1) => ({ term, index });
   const ifAt = (index: number) => ({ kind: 'version', version: at(index) }) as const;
@@ -157,7 +157,7 @@ describe('keys with versions', () => {
   const absent = { kind: 'absent' } as const;
 
   test('are linearizable through a life of an entry', () => {
-    const verdict = judge(
+    const verdict = check(
       [1, 2, get, absent],
       [3, 4, put('a', { kind: 'absent' }), written(5)],
       [5, 6, put('b', { kind: 'absent' }), conflict],
@@ -185,7 +185,7 @@ describe('keys with versions', () => {
     ['terms that fall', [1.5, 1.6, put('b'), written(6, 3)], [3, 4, put('c'), written(7, 2)]],
     ['one write that took effect twice', [3, 4, put('b'), written(6)], [5, 6, get, found('a', 7)]],
   ] as const)('are not with %s', (_what, second, third) => {
-    expect(judge([1, 2, put('a'), written(5)], second, third).kind).toBe('violation');
+    expect(check([1, 2, put('a'), written(5)], second, third).kind).toBe('violation');
   });
 
   test('settle the version of a write without a response by the first read of it', () => {
@@ -193,10 +193,10 @@ describe('keys with versions', () => {
       [1, 2, put('a'), written(5)],
       [3, null, put('b'), null],
     ] as const;
-    expect(judge(...start, [5, 6, get, found('b', 8)], [7, 8, put('c', ifAt(8)), written(9)]).kind).toBe('linearizable');
-    expect(judge(...start, [5, 6, get, found('b', 8)], [7, 8, get, found('b', 9)]).kind).toBe('violation');
-    expect(judge(...start, [5, 6, get, found('b', 4)]).kind).toBe('violation');
-    expect(judge(...start, [5, 6, get, found('b', 8)], [7, 8, put('c'), written(9)], [9, 10, get, found('b', 10)]).kind).toBe('violation');
+    expect(check(...start, [5, 6, get, found('b', 8)], [7, 8, put('c', ifAt(8)), written(9)]).kind).toBe('linearizable');
+    expect(check(...start, [5, 6, get, found('b', 8)], [7, 8, get, found('b', 9)]).kind).toBe('violation');
+    expect(check(...start, [5, 6, get, found('b', 4)]).kind).toBe('violation');
+    expect(check(...start, [5, 6, get, found('b', 8)], [7, 8, put('c'), written(9)], [9, 10, get, found('b', 10)]).kind).toBe('violation');
   });
 
   test('remember what a refusal revealed about an unknown version', () => {
@@ -205,8 +205,8 @@ describe('keys with versions', () => {
       [3, null, put('b'), null],
       [4, 5, put('c', ifAt(5)), conflict],
     ] as const;
-    expect(judge(...start, [6, 7, put('c', ifAt(8)), conflict], [8, 9, get, found('b', 9)]).kind).toBe('linearizable');
-    expect(judge(...start, [6, 7, put('c', ifAt(8)), conflict], [8, 9, get, found('b', 8)]).kind).toBe('violation');
+    expect(check(...start, [6, 7, put('c', ifAt(8)), conflict], [8, 9, get, found('b', 9)]).kind).toBe('linearizable');
+    expect(check(...start, [6, 7, put('c', ifAt(8)), conflict], [8, 9, get, found('b', 8)]).kind).toBe('violation');
   });
 });
 

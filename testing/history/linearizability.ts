@@ -52,8 +52,8 @@ function explain<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
   limits: SearchLimits,
 ): Violation<Input, Output> {
-  const answers = operations.flatMap((operation) => (operation.return === null ? [] : [operation.return]));
-  const times = [...new Set(answers)].toSorted((a, b) => a - b);
+  const responseTimes = operations.flatMap((operation) => (operation.return === null ? [] : [operation.return]));
+  const times = [...new Set(responseTimes)].toSorted((a, b) => a - b);
   let order: readonly Operation<Input, Output>[] = [];
   let state = model.fingerprint(model.initial);
   // The history known at times[broken] has no order. Those known before times[low] have one, or could not be decided.

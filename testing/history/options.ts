@@ -34,8 +34,8 @@ export function parseOptions(argv: readonly string[]): Options {
   const model = MODELS.find((name) => name === values.model);
   if (model === undefined) throw new UsageError(`--model must be one of ${MODELS.join(', ')}`);
   if (files.length === 0) throw new UsageError('name at least one file');
-  const stepsMax = whole('steps-max', values['steps-max']) ?? DEFAULT_LIMITS.stepsMax;
-  const mebibytesMax = whole('memory-max-mib', values['memory-max-mib']);
+  const stepsMax = parsePositiveInteger('steps-max', values['steps-max']) ?? DEFAULT_LIMITS.stepsMax;
+  const mebibytesMax = parsePositiveInteger('memory-max-mib', values['memory-max-mib']);
   const memoryBytesMax = mebibytesMax === null ? DEFAULT_LIMITS.memoryBytesMax : mebibytesMax * 1024 * 1024;
   return { model, files, limits: { stepsMax, memoryBytesMax } };
 }
@@ -52,7 +52,7 @@ function parse(argv: readonly string[]) {
   }
 }
 
-function whole(name: string, text: string | undefined): number | null {
+function parsePositiveInteger(name: string, text: string | undefined): number | null {
   if (text === undefined) return null;
   if (!/^[1-9]\d{0,14}$/.test(text)) throw new UsageError(`--${name} must be a whole number above 0, not "${text}"`);
   return Number(text);

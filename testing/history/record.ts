@@ -19,13 +19,13 @@ const Text = z.string().min(1);
 const TokenText = z.string().refine(isToken, { error: 'expected a version token, for example 5:42', abort: true });
 
 /** Fields of every response: time and token. For a write, the token is the version of that write; otherwise, it is the applied version. */
-const answered = { at: z.number(), token: TokenText };
-const Written = z.strictObject({ outcome: z.literal('written'), ...answered });
+const responseFields = { at: z.number(), token: TokenText };
+const Written = z.strictObject({ outcome: z.literal('written'), ...responseFields });
 /** The precondition did not hold (412). */
-const Conflict = z.strictObject({ outcome: z.literal('conflict'), ...answered });
+const Conflict = z.strictObject({ outcome: z.literal('conflict'), ...responseFields });
 /** There was nothing to read or delete (404). */
-const Absent = z.strictObject({ outcome: z.literal('absent'), ...answered });
-const Found = z.strictObject({ outcome: z.literal('found'), value: z.string(), version: TokenText, ...answered });
+const Absent = z.strictObject({ outcome: z.literal('absent'), ...responseFields });
+const Found = z.strictObject({ outcome: z.literal('found'), value: z.string(), version: TokenText, ...responseFields });
 
 const request = {
   /** Name of the session: one client that sends the tokens from earlier responses with its requests. */

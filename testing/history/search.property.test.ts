@@ -6,37 +6,37 @@ import { KV_APPEND, type AppendInput, type AppendOutput } from './models/kv-appe
 import { REGISTER_CAS, type RegisterInput, type RegisterOutput } from './models/register-cas.ts';
 import { DEFAULT_LIMITS, type Model, type Operation } from './operation.ts';
 import { searchOrder } from './search.ts';
-import { faultOfOrder, isLinearizableByTrying } from './testing/brute-force.ts';
+import { orderViolation, isLinearizableByBruteForce } from './testing/brute-force.ts';
 import { keyValueHistories, registerHistories, registerInputs } from './testing/concurrent-histories.ts';
 
 /** Checks a history with the search and by brute force, and returns the verdict. Also checks the evidence. */
-function judgeTwice<State, Input, Output>(model: Model<State, Input, Output>, history: readonly Operation<Input, Output>[]): boolean {
+function checkTwice<State, Input, Output>(model: Model<State, Input, Output>, history: readonly Operation<Input, Output>[]): boolean {
   const verdict = checkLinearizable(model, history);
-  const expected = isLinearizableByTrying(model, history);
+  const expected = isLinearizableByBruteForce(model, history);
   expect(verdict.kind).toBe(expected ? 'linearizable' : 'violation');
   if (verdict.kind === 'violation') {
     // The culprit is the first response that breaks the history, so the operations known before it must be linearizable without it.
     const before = history
       .filter(({ call }) => call < verdict.culprit.return!)
       .map((known) => (known.return !== null && known.return < verdict.culprit.return! ? known : { ...known, return: null, output: null }));
-    expect(isLinearizableByTrying(model, before)).toBe(true);
+    expect(isLinearizableByBruteForce(model, before)).toBe(true);
     const order = verdict.order.map((done) => before.find(({ call, process }) => call === done.call && process === done.process)!);
-    expect(faultOfOrder(model, before, order)).toBe(null);
+    expect(orderViolation(model, before, order)).toBe(null);
   } else {
     const outcome = searchOrder(model, history, DEFAULT_LIMITS);
-    expect(outcome.kind === 'order' && faultOfOrder(model, history, outcome.order)).toBe(null);
+    expect(outcome.kind === 'order' && orderViolation(model, history, outcome.order)).toBe(null);
   }
   return expected;
 }
 
 /** Replaces the response of one random operation. */
-function withAnotherAnswer<Input, Output>(
+function withAnotherResponse<Input, Output>(
   history: readonly Operation<Input, Output>[],
   lot: number,
   output: Output,
 ): readonly Operation<Input, Output>[] {
-  const answered = history.filter((operation) => operation.return !== null);
-  const chosen = answered[lot % Math.max(1, answered.length)];
+  const completed = history.filter((operation) => operation.return !== null);
+  const chosen = completed[lot % Math.max(1, completed.length)];
   return history.map((operation) => (operation === chosen ? { ...operation, output } : operation));
 }
 
@@ -119,7 +119,7 @@ describe('the search agrees with the definition', () => {
     const seen = { true: 0, false: 0 };
     fc.assert(
       fc.property(registerHistories(20), lots, registerOutputs, (history, lot, output) => {
-        seen[`${judgeTwice(REGISTER_CAS, withAnotherAnswer(history, lot, output))}`]++;
+        seen[`${checkTwice(REGISTER_CAS, withAnotherResponse(history, lot, output))}`]++;
       }),
       { numRuns: 600 },
     );
@@ -130,7 +130,7 @@ describe('the search agrees with the definition', () => {
     const seen = { true: 0, false: 0 };
     fc.assert(
       fc.property(randomHistories<RegisterInput, RegisterOutput>(plausibleRegister), (history) => {
-        seen[`${judgeTwice(REGISTER_CAS, history)}`]++;
+        seen[`${checkTwice(REGISTER_CAS, history)}`]++;
       }),
       { numRuns: 1500 },
     );
@@ -141,7 +141,7 @@ describe('the search agrees with the definition', () => {
     const seen = { true: 0, false: 0 };
     fc.assert(
       fc.property(randomHistories(plausibleAppend), (history) => {
-        seen[`${judgeTwice(KV_APPEND, history)}`]++;
+        seen[`${checkTwice(KV_APPEND, history)}`]++;
       }),
       { numRuns: 1000 },
     );
@@ -161,7 +161,7 @@ describe('the search agrees with the definition', () => {
     const seen = { true: 0, false: 0 };
     fc.assert(
       fc.property(keyValueHistories(18), lots, keyValueOutputs, (history, lot, output) => {
-        seen[`${judgeTwice(KEY_VALUE, withAnotherAnswer(history, lot, output))}`]++;
+        seen[`${checkTwice(KEY_VALUE, withAnotherResponse(history, lot, output))}`]++;
       }),
       { numRuns: 600 },
     );

@@ -22,7 +22,7 @@ export type SearchOutcome<Input, Output> =
   | { readonly kind: 'undecided'; readonly bound: keyof SearchLimits };
 
 interface Move {
-  /** Position in `#answered`, or in `#open` if `isOpen` is true. */
+  /** Position in `#completed`, or in `#open` if `isOpen` is true. */
   readonly at: number;
   readonly isOpen: boolean;
   /** Number of the state after this move. */
@@ -63,7 +63,7 @@ class Search<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #limits: SearchLimits;
   /** Completed operations, in the order of their calls. `#open` has the others, in the same order. */
-  readonly #answered: readonly Operation<Input, Output>[];
+  readonly #completed: readonly Operation<Input, Output>[];
   readonly #open: readonly Operation<Input, Output>[];
   /** Indexes into `#open`, in one list for each distinct request. */
   readonly #alike: readonly (readonly number[])[];
@@ -72,9 +72,9 @@ class Search<State, Input, Output> {
    * everything are not, because they would undo its effect.
    */
   readonly #alikeAndDependent: readonly (readonly number[])[];
-  readonly #answeredDone: BitSet;
-  readonly #openDone: BitSet;
-  #answeredLeft: number;
+  readonly #completedPlaced: BitSet;
+  readonly #openPlaced: BitSet;
+  #completedLeft: number;
   readonly #states: State[] = [];
   readonly #stateNumbers = new TextTable();
   readonly #visited = new TextTable();
@@ -84,14 +84,14 @@ class Search<State, Input, Output> {
     this.#model = model;
     this.#limits = limits;
     const byCall = operations.toSorted((a, b) => a.call - b.call);
-    this.#answered = byCall.filter((operation) => operation.return !== null);
+    this.#completed = byCall.filter((operation) => operation.return !== null);
     this.#open = byCall.filter((operation) => operation.return === null);
     const alike = groupBy(this.#open.keys(), (at) => JSON.stringify(this.#open[at]?.input));
     this.#alike = [...alike.values()];
     this.#alikeAndDependent = this.#alike.filter(([at]) => !model.overwrites(this.#operation(at ?? 0, true).input));
-    this.#answeredDone = new BitSet(this.#answered.length);
-    this.#openDone = new BitSet(this.#open.length);
-    this.#answeredLeft = this.#answered.length;
+    this.#completedPlaced = new BitSet(this.#completed.length);
+    this.#openPlaced = new BitSet(this.#open.length);
+    this.#completedLeft = this.#completed.length;
   }
 
   run(): SearchOutcome<Input, Output> {
@@ -100,7 +100,7 @@ class Search<State, Input, Output> {
     for (;;) {
       const top = frames.at(-1);
       if (top === undefined) return { kind: 'none' };
-      if (this.#answeredLeft === 0) return { kind: 'order', order: this.#orderOf(frames), state: this.#stateText(top.state) };
+      if (this.#completedLeft === 0) return { kind: 'order', order: this.#orderOf(frames), state: this.#stateText(top.state) };
       const move = top.moves[top.next++];
       if (move === undefined) {
         if (top.move !== null) this.#undo(top.move);
@@ -116,13 +116,13 @@ class Search<State, Input, Output> {
   #follow(move: Move, before: number): Frame | null {
     this.#do(move);
     const without = move.isOpen ? before : null;
-    const configuration = `${move.state}.${without ?? ''}.${this.#answeredDone.key()}.${this.#openDone.key()}`;
+    const configuration = `${move.state}.${without ?? ''}.${this.#completedPlaced.key()}.${this.#openPlaced.key()}`;
     if (!this.#visited.has(configuration)) {
       const moves = this.#movesFrom(move.state, without);
       // A dead end is not stored, because looking at its moves again is cheap.
       if (moves.length > 0) this.#visited.numberOf(configuration);
       if (this.#visited.bytes + this.#stateNumbers.bytes > this.#limits.memoryBytesMax) throw new OutOfBounds('memoryBytesMax');
-      if (moves.length > 0 || this.#answeredLeft === 0) return { move, state: move.state, moves, next: 0 };
+      if (moves.length > 0 || this.#completedLeft === 0) return { move, state: move.state, moves, next: 0 };
     }
     this.#undo(move);
     return null;
@@ -137,10 +137,10 @@ class Search<State, Input, Output> {
     // An operation cannot take effect after a response that came before its call.
     let firstReturn = Infinity;
     const moves: Move[] = [];
-    for (let at = this.#answeredDone.lowestAbsent; at < this.#answered.length; at++) {
+    for (let at = this.#completedPlaced.lowestAbsent; at < this.#completed.length; at++) {
       const operation = this.#operation(at, false);
       if (operation.call > firstReturn) break;
-      if (this.#answeredDone.has(at)) continue;
+      if (this.#completedPlaced.has(at)) continue;
       firstReturn = Math.min(firstReturn, operation.return ?? Infinity);
       const next = this.#step(state, operation);
       // Rule 1: an observation that tells nothing new takes effect now.
@@ -151,7 +151,7 @@ class Search<State, Input, Output> {
     const groups = without === null ? this.#alike : this.#alikeAndDependent;
     for (const group of groups) {
       // Rule 3: of equal requests, the one that was called first takes effect first.
-      const at = group.find((candidate) => !this.#openDone.has(candidate));
+      const at = group.find((candidate) => !this.#openPlaced.has(candidate));
       if (at === undefined || this.#operation(at, true).call > firstReturn) continue;
       const next = this.#step(state, this.#operation(at, true));
       if (next !== null && next !== state) moves.push({ at, isOpen: true, state: next });
@@ -191,17 +191,17 @@ class Search<State, Input, Output> {
   }
 
   #do(move: Move): void {
-    (move.isOpen ? this.#openDone : this.#answeredDone).add(move.at);
-    if (!move.isOpen) this.#answeredLeft--;
+    (move.isOpen ? this.#openPlaced : this.#completedPlaced).add(move.at);
+    if (!move.isOpen) this.#completedLeft--;
   }
 
   #undo(move: Move): void {
-    (move.isOpen ? this.#openDone : this.#answeredDone).delete(move.at);
-    if (!move.isOpen) this.#answeredLeft++;
+    (move.isOpen ? this.#openPlaced : this.#completedPlaced).delete(move.at);
+    if (!move.isOpen) this.#completedLeft++;
   }
 
   #operation(at: number, isOpen: boolean): Operation<Input, Output> {
-    return must((isOpen ? this.#open : this.#answered)[at], `there is no operation ${at}`);
+    return must((isOpen ? this.#open : this.#completed)[at], `there is no operation ${at}`);
   }
 
   #returnOf(move: Move): number {

@@ -22,13 +22,13 @@ const loaded = new Map<string, Promise<unknown>>();
  * @typeParam T what the module exports
  */
 export async function loadBundled<T>(entry: string): Promise<T> {
-  const known = loaded.get(entry) ?? loadAnew(entry);
+  const known = loaded.get(entry) ?? buildAndLoad(entry);
   loaded.set(entry, known);
   return known as Promise<T>;
 }
 
 /** Builds a module with some of its sources changed, and loads it beside those that may be loaded already. */
-export async function loadAnew<T>(entry: string, plugins: Plugin[] = []): Promise<T> {
+export async function buildAndLoad<T>(entry: string, plugins: Plugin[] = []): Promise<T> {
   const { outputFiles } = await build({
     entryPoints: [join(ROOT, entry)],
     bundle: true,

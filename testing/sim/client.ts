@@ -42,7 +42,7 @@ export interface ClientStyle {
   /** Part of the operations that are writes, and reads with a token; the rest are linearizable reads. */
   readonly writes: number;
   readonly tokenReads: number;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** Longest pause between a response and the next request. */
   readonly thinkMs: number;
 }
@@ -59,7 +59,7 @@ export interface ClientContext {
   readonly safety: Safety;
   readonly ledger: Ledger;
   /** Calls back once a node has published something. */
-  readonly onPublished: (node: SimNode, look: () => boolean) => void;
+  readonly onPublished: (node: SimNode, check: () => boolean) => void;
   readonly failed: (error: unknown) => void;
   readonly trace: (line: () => string) => void;
   readonly active: () => boolean;
@@ -96,16 +96,16 @@ export class Client {
 
   /** Begins its first operation soon. */
   start(): void {
-    this.#later(0);
+    this.#scheduleNext(0);
   }
 
-  #later(thinkMs: number): void {
+  #scheduleNext(thinkMs: number): void {
     const { scheduler, random, style } = this.#context;
     scheduler.after(random.between(1, style.thinkMs) + thinkMs, null, () => this.#next());
   }
 
   /** Runs a check; what it throws ends the run. */
-  #judge(check: () => void): void {
+  #runCheck(check: () => void): void {
     try {
       check();
     } catch (error) {
@@ -132,7 +132,7 @@ export class Client {
     const operations = random
       .shuffle(KEYS)
       .slice(0, count)
-      .map((key, place) => this.#operation(key, `${scope}.${place}`));
+      .map((key, ordinal) => this.#operation(key, `${scope}.${ordinal}`));
     return { scope, operations, tries: 0, unknown: false };
   }
 
@@ -148,7 +148,7 @@ export class Client {
     const { scheduler, random, nodes, ledger } = this.#context;
     write.tries += 1;
     const node = random.pick(nodes);
-    if (node.node === null) return this.#again(write);
+    if (node.node === null) return this.#retry(write);
     const command: Command = {
       level: 1,
       actor: { keyId: 'client', name: 'client' },
@@ -161,13 +161,13 @@ export class Client {
       if (ended) return;
       ended = true;
       cancel();
-      this.#judge(() => this.#ended(write, node, outcome));
+      this.#runCheck(() => this.#ended(write, node, outcome));
     };
-    const cancel = scheduler.after(this.#context.style.patienceMs, null, () => end(null));
+    const cancel = scheduler.after(this.#context.style.timeoutMs, null, () => end(null));
     ledger.counts.writes += 1;
     const host = node.node;
     // A paused process handles no input until it resumes.
-    const deadlineMs = 0.8 * this.#context.style.patienceMs;
+    const deadlineMs = 0.8 * this.#context.style.timeoutMs;
     node.run(() =>
       host.propose(this.#context.group, {
         bytes: encodeCommand(command),
@@ -186,24 +186,24 @@ export class Client {
     if (outcome === null || outcome.kind === 'unknown') {
       write.unknown = true;
       ledger.counts.unknown += 1;
-      this.#again(write);
+      this.#retry(write);
     } else if (outcome.kind === 'applied') {
       this.#acknowledged(write, outcome.applied.resultPosition, outcome.applied.result?.kind === 'written', outcome.applied.replayed);
-      this.#later(0);
+      this.#scheduleNext(0);
     } else {
-      this.#again(write);
+      this.#retry(write);
     }
   }
 
   /** Retries with the same idempotency key on any node, or gives up. */
-  #again(write: Write): void {
+  #retry(write: Write): void {
     const { scheduler, random, ledger, active } = this.#context;
     if (write.tries < TRIES_MAX && active() && random.chance(0.85)) {
       scheduler.after(random.between(5, 200), null, () => this.#attempt(write));
       return;
     }
     if (!write.unknown) ledger.never.add(write.scope);
-    this.#later(20);
+    this.#scheduleNext(20);
   }
 
   #acknowledged(write: Write, position: LogPosition, written: boolean, replayed: boolean): void {
@@ -239,7 +239,7 @@ export class Client {
     const token = this.#token;
     this.#whenApplied(node, token.index, (machine) => {
       this.#context.ledger.counts.tokenReads += 1;
-      this.#look(node, machine, token, token.index);
+      this.#readAndCheck(node, machine, token, token.index);
     });
   }
 
@@ -249,23 +249,23 @@ export class Client {
     const floor = Math.max(ledger.acknowledged, history.last);
     const token = this.#token;
     let ended = false;
-    const give = (): void => {
+    const giveUp = (): void => {
       if (ended) return;
       ended = true;
-      this.#later(5);
+      this.#scheduleNext(5);
     };
     const host = node.node;
-    if (host === null) return give();
-    const cancel = scheduler.after(this.#context.style.patienceMs, null, give);
+    if (host === null) return giveUp();
+    const cancel = scheduler.after(this.#context.style.timeoutMs, null, giveUp);
     node.run(() =>
       host.readIndex(this.#context.group, {
-        deadlineMs: node.monotonicMs() + 0.8 * this.#context.style.patienceMs,
+        deadlineMs: node.monotonicMs() + 0.8 * this.#context.style.timeoutMs,
         settle: (outcome) => {
           if (ended) return;
-          if (outcome.kind !== 'ok') return give();
+          if (outcome.kind !== 'ok') return giveUp();
           ended = true;
           cancel();
-          this.#judge(() =>
+          this.#runCheck(() =>
             assert(
               outcome.index >= floor,
               () => `stale read: ${node.name} was told to read at ${outcome.index}, but ${floor} had been applied before it was asked`,
@@ -273,7 +273,7 @@ export class Client {
           );
           this.#whenApplied(node, Math.max(outcome.index, token.index), (machine) => {
             ledger.counts.linearizableReads += 1;
-            this.#look(node, machine, token, floor);
+            this.#readAndCheck(node, machine, token, floor);
           });
         },
       }),
@@ -284,28 +284,28 @@ export class Client {
   #whenApplied(node: SimNode, index: number, then: (machine: SimMachine) => void): void {
     const { scheduler, onPublished, group } = this.#context;
     let ended = false;
-    const look = (): boolean => {
+    const check = (): boolean => {
       if (ended) return true;
       const machine = node.machine(group);
       if (machine === null || node.paused || (node.node?.view(group).appliedIndex ?? 0) < index) return false;
       ended = true;
       cancel();
-      this.#judge(() => then(machine));
-      this.#later(0);
+      this.#runCheck(() => then(machine));
+      this.#scheduleNext(0);
       return true;
     };
-    const cancel = scheduler.after(this.#context.style.patienceMs, null, () => {
-      if (!ended) this.#later(0);
+    const cancel = scheduler.after(this.#context.style.timeoutMs, null, () => {
+      if (!ended) this.#scheduleNext(0);
       ended = true;
     });
-    if (!look()) onPublished(node, look);
+    if (!check()) onPublished(node, check);
   }
 
   /** Reads one key of a replica's state, and checks the result. */
-  #look(node: SimNode, machine: SimMachine, token: LogPosition, atLeast: number): void {
+  #readAndCheck(node: SimNode, machine: SimMachine, token: LogPosition, atLeast: number): void {
     const { random, history, trace } = this.#context;
     const key = random.pick(KEYS);
-    const { applied, value, position } = machine.look(NAMESPACE, key);
+    const { applied, value, position } = machine.readKey(NAMESPACE, key);
     trace(() => `${this.#context.name} reads ${key} at ${node.name}, applied ${applied.term}:${applied.index}`);
     assert(applied.index >= atLeast, () => `${node.name} answers from ${applied.index}, asked for ${atLeast}`);
     const verdict = checkApplied(

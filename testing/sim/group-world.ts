@@ -18,10 +18,10 @@ export class GroupWorld {
   /** Where states were last compared. */
   readonly #compared = new WeakMap<SimMachine, number>();
 
-  /** @param judged whether the reference knows all commands of this group */
-  constructor(group: string, nodes: readonly SimNode[], judged: boolean) {
+  /** @param hasReference whether the reference knows all commands of this group */
+  constructor(group: string, nodes: readonly SimNode[], hasReference: boolean) {
     this.group = group;
-    this.history = new History(GENESIS.index, judged);
+    this.history = new History(GENESIS.index, hasReference);
     this.safety = new Safety(nodes, this.history, group);
     this.#nodes = nodes;
   }
@@ -49,8 +49,8 @@ export class GroupWorld {
 
   /** At the very end, when nothing happens any more. */
   checkEnd(): void {
-    const places = this.#nodes.map((node) => `${node.name} ${String(node.applied(this.group)?.index)}`);
-    assert(this.converged, () => `the replicas of ${this.group} did not converge to ${this.history.last}: ${places.join(', ')}`);
+    const positions = this.#nodes.map((node) => `${node.name} ${String(node.applied(this.group)?.index)}`);
+    assert(this.converged, () => `the replicas of ${this.group} did not converge to ${this.history.last}: ${positions.join(', ')}`);
     this.compareHashes({ all: true });
     this.safety.checkLogs();
     this.safety.checkApplied();

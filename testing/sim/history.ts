@@ -37,13 +37,13 @@ export class History {
   #stamp: Stamp | null = null;
 
   /** What entries gave where they were applied first, in a log whose commands the reference does not know. */
-  readonly #given = new Map<number, string | null>();
-  readonly #judged: boolean;
+  readonly #firstOutcomes = new Map<number, string | null>();
+  readonly #hasReference: boolean;
 
-  /** @param judged whether the reference says what applying an entry gives, or whoever is the first to apply it */
-  constructor(firstIndex: number, judged = true) {
+  /** @param hasReference whether the reference says what applying an entry gives, or whoever is the first to apply it */
+  constructor(firstIndex: number, hasReference = true) {
     this.#last = firstIndex;
-    this.#judged = judged;
+    this.#hasReference = hasReference;
   }
 
   /** The highest index that anybody has applied. */
@@ -72,13 +72,13 @@ export class History {
   /** What applying gave: the same as everywhere, and what the reference says. */
   applied(node: string, { position, result, replayed, resultPosition }: Applied): void {
     const entry = must(this.#entries.get(position.index), 'an applied entry is known');
-    const given = result === null ? null : outcomeText({ result, replayed, resultPosition });
-    if (!this.#judged && !this.#given.has(position.index)) this.#given.set(position.index, given);
-    const outcome = this.#judged ? entry.outcome : this.#given.get(position.index);
+    const actual = result === null ? null : outcomeText({ result, replayed, resultPosition });
+    if (!this.#hasReference && !this.#firstOutcomes.has(position.index)) this.#firstOutcomes.set(position.index, actual);
+    const outcome = this.#hasReference ? entry.outcome : this.#firstOutcomes.get(position.index);
     assert(
-      given === outcome,
+      actual === outcome,
       () =>
-        `${node} answers ${String(given)} at ${position.term}:${position.index}, ${this.#judged ? 'the reference says' : 'the first said'} ${String(outcome)}`,
+        `${node} answers ${String(actual)} at ${position.term}:${position.index}, ${this.#hasReference ? 'the reference says' : 'the first said'} ${String(outcome)}`,
     );
   }
 
@@ -108,7 +108,7 @@ export class History {
     const decoded = entry.type === 'normal' && entry.data.length > 0 ? decodeCommand(entry.data) : null;
     const stamp = decoded?.stamp ?? null;
     if (decoded !== null) this.#checkStamp(entry, must(stamp, 'a command has a stamp'));
-    const outcome = decoded === null || stamp === null || !this.#judged ? null : this.#perform(decoded.command, entry, stamp);
+    const outcome = decoded === null || stamp === null || !this.#hasReference ? null : this.#perform(decoded.command, entry, stamp);
     this.#entries.set(entry.index, {
       term: entry.term,
       type: entry.type,
@@ -137,9 +137,9 @@ export class History {
     if (scope !== undefined && !outcome.replayed) this.#effects.set(scope, position);
     if (!outcome.replayed && outcome.result.kind === 'written' && command.body.type === 'write') {
       for (const operation of command.body.operations) {
-        const place = `${command.body.namespace}/${operation.key}`;
-        const versions = this.#versions.get(place) ?? [];
-        this.#versions.set(place, versions);
+        const path = `${command.body.namespace}/${operation.key}`;
+        const versions = this.#versions.get(path) ?? [];
+        this.#versions.set(path, versions);
         versions.push({ index: entry.index, value: operation.op === 'put' ? operation.value : null });
       }
     }

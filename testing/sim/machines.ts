@@ -15,7 +15,7 @@ import { type ReferenceImage, ReferenceState } from './reference-state.ts';
 import { type EncryptionState, UNENCRYPTED } from '../../server/state/encryption/types.ts';
 
 /** What a client saw of one key, and the very position of the state it was read from. */
-export interface Look {
+export interface KeyRead {
   readonly applied: LogPosition;
   readonly value: string | null;
   readonly position: LogPosition | null;
@@ -24,7 +24,7 @@ export interface Look {
 export interface SimMachine extends StateMachine {
   serialize(): Uint8Array;
   /** One key, in one transaction with the applied position. */
-  look(namespace: string, key: string): Look;
+  readKey(namespace: string, key: string): KeyRead;
   termAt(index: number): number | 'below-floor' | 'not-applied';
   /** Only the SQLite machine has one. The services read through it. */
   reader(): StateReader;
@@ -55,7 +55,7 @@ class SqliteSimMachine implements SimMachine {
     return this.#reader;
   }
 
-  look(namespace: string, key: string): Look {
+  readKey(namespace: string, key: string): KeyRead {
     const { applied, data } = this.reader().read({ type: 'entry', namespace, key });
     return { applied, value: data?.value ?? null, position: data?.position ?? null };
   }
@@ -206,7 +206,7 @@ class ReferenceMachine implements SimMachine {
     return { position, ...this.#state.apply(command, position, stamp), stamp };
   }
 
-  look(namespace: string, key: string): Look {
+  readKey(namespace: string, key: string): KeyRead {
     const live = this.#state.live(namespace, key);
     return { applied: this.#applied, value: live?.value ?? null, position: live?.position ?? null };
   }

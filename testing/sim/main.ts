@@ -69,13 +69,13 @@ async function main(): Promise<number> {
       help: { type: 'boolean' },
     },
   });
-  const asked = values['external-log'] ?? values['shared-log'];
-  const world = LOG_WORLDS.find((each) => each === asked);
+  const requested = values['external-log'] ?? values['shared-log'];
+  const world = LOG_WORLDS.find((each) => each === requested);
   const without = (values.without ?? '').split(',').filter((word) => word !== '');
   if (values.rollouts === true && values.help !== true) return fleet(values, without);
   const kind = values.state;
   const known = kind === undefined || kind === 'sqlite' || kind === 'reference';
-  if (values.help === true || !without.every(isFault) || !known || (asked !== undefined && world === undefined)) {
+  if (values.help === true || !without.every(isFault) || !known || (requested !== undefined && world === undefined)) {
     console.log(USAGE);
     return 2;
   }
@@ -97,7 +97,7 @@ async function main(): Promise<number> {
   }
   if (values.seed !== undefined)
     return (await replay({ ...overrides, seed: Number(values.seed) }, Number(values.lines ?? 200), console.log)) === null ? 0 : 1;
-  const failure = await runMany({ from: Number(values.from ?? 1), count: Number(values.seeds ?? 100), overrides, say: console.log });
+  const failure = await runMany({ from: Number(values.from ?? 1), count: Number(values.seeds ?? 100), overrides, print: console.log });
   return failure === null ? 0 : 1;
 }
 

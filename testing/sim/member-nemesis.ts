@@ -9,20 +9,20 @@ import type { NemesisContext } from './nemesis.ts';
 import type { SimNode } from './sim-node.ts';
 
 const AUTHOR = { actor: { keyId: 'admin', name: 'admin' }, requestId: 'sim' };
-const ASK_MS = 2_000;
+const REQUEST_TIMEOUT_MS = 2_000;
 
 export class MemberNemesis {
   readonly #context: NemesisContext;
   /** Invariant: at most one member is on its way out at a time; a majority of disks is never lost. */
-  #going: { readonly node: SimNode; readonly id: string; readonly kind: 'replace' | 'rejoin' } | null = null;
+  #leaving: { readonly node: SimNode; readonly id: string; readonly kind: 'replace' | 'rejoin' } | null = null;
   #losses = 0;
 
   constructor(context: NemesisContext) {
     this.#context = context;
   }
 
-  get mended(): boolean {
-    return this.#going === null;
+  get recovered(): boolean {
+    return this.#leaving === null;
   }
 
   get losses(): number {
@@ -45,7 +45,7 @@ export class MemberNemesis {
   changeRole(): void {
     const { nodes, random } = this.#context;
     const node = random.pick(nodes.slice(3));
-    this.#ask(node, { type: 'role', name: node.name, readReplica: random.chance(0.7) });
+    this.#requestChange(node, { type: 'role', name: node.name, readReplica: random.chance(0.7) });
   }
 
   /** Wipes and restarts a node that was removed, such as by a change that was requested twice and made twice. */
@@ -64,9 +64,9 @@ export class MemberNemesis {
   }
 
   #begin(node: SimNode, kind: 'replace' | 'rejoin'): boolean {
-    if (this.#going !== null || !this.#allVote()) return false;
-    this.#going = { node, id: node.id, kind };
-    this.#later();
+    if (this.#leaving !== null || !this.#allVote()) return false;
+    this.#leaving = { node, id: node.id, kind };
+    this.#scheduleStep();
     return true;
   }
 
@@ -84,19 +84,19 @@ export class MemberNemesis {
     );
   }
 
-  #later(): void {
+  #scheduleStep(): void {
     const { scheduler, random } = this.#context;
-    scheduler.after(random.between(100, 800), null, () => this.#goOn());
+    scheduler.after(random.between(100, 800), null, () => this.#step());
   }
 
-  #goOn(): void {
-    const going = this.#going;
-    if (going === null) return;
-    const member = this.#member(going.node.name);
-    if (member !== undefined && member.id !== going.id) {
-      if (member.id === going.node.id && going.node.serving && this.#allVote()) this.#going = null;
-    } else this.#ask(going.node, member === undefined ? this.#add(going.node, null) : this.#first(going));
-    this.#later();
+  #step(): void {
+    const leaving = this.#leaving;
+    if (leaving === null) return;
+    const member = this.#member(leaving.node.name);
+    if (member !== undefined && member.id !== leaving.id) {
+      if (member.id === leaving.node.id && leaving.node.serving && this.#allVote()) this.#leaving = null;
+    } else this.#requestChange(leaving.node, member === undefined ? this.#add(leaving.node, null) : this.#first(leaving));
+    this.#scheduleStep();
   }
 
   #first({ node, kind }: { readonly node: SimNode; readonly kind: 'replace' | 'rejoin' }): MemberChange {
@@ -115,13 +115,13 @@ export class MemberNemesis {
     return (first?.members() ?? []).find((member) => member.name === name);
   }
 
-  #ask(about: SimNode, change: MemberChange): void {
+  #requestChange(about: SimNode, change: MemberChange): void {
     const { nodes, random, trace } = this.#context;
-    const asked = random.pick(nodes.filter((node) => node !== about));
-    trace(() => `${asked.name} is asked for ${JSON.stringify(change)}`);
-    asked.run(() => {
-      void asked.node?.changeMembers(change, AUTHOR, ASK_MS).then(
-        (outcome) => trace(() => `${asked.name} answers ${JSON.stringify(outcome)}`),
+    const target = random.pick(nodes.filter((node) => node !== about));
+    trace(() => `${target.name} is asked for ${JSON.stringify(change)}`);
+    target.run(() => {
+      void target.node?.changeMembers(change, AUTHOR, REQUEST_TIMEOUT_MS).then(
+        (outcome) => trace(() => `${target.name} answers ${JSON.stringify(outcome)}`),
         () => undefined,
       );
     });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { assert } from '../../lib/kernel/assert.ts';
-import { loadAnew, ROOT } from './bundled.ts';
+import { buildAndLoad, ROOT } from './bundled.ts';
 import type { Mutant } from './mutants.ts';
 
 /** One change to the text of one file. */
@@ -37,7 +37,7 @@ function changing(mutant: Change, changed: string[]): Plugin {
  */
 export async function loadMutant<T>(entry: string, mutant: Change, plugins: readonly Plugin[] = []): Promise<T> {
   const changed: string[] = [];
-  const loaded = await loadAnew<T>(entry, [changing(mutant, changed), ...plugins]);
+  const loaded = await buildAndLoad<T>(entry, [changing(mutant, changed), ...plugins]);
   assert(changed.length === 1, () => `${mutant.file} is no part of the simulation`);
   return loaded;
 }

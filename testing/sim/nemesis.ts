@@ -32,12 +32,12 @@ export class Nemesis {
     this.#context = context;
     this.#members = new MemberNemesis(context);
     context.network.conditions = context.profile.network;
-    this.#later();
+    this.#scheduleFault();
   }
 
-  #later(): void {
+  #scheduleFault(): void {
     const { scheduler, random, profile } = this.#context;
-    scheduler.after(random.between(0.2, 1.8) * profile.faultEveryMs, null, () => this.#strike());
+    scheduler.after(random.between(0.2, 1.8) * profile.faultEveryMs, null, () => this.#injectFault());
   }
 
   /** Runs once after a while, unless everything was healed first. */
@@ -47,7 +47,7 @@ export class Nemesis {
     });
   }
 
-  #strike(): void {
+  #injectFault(): void {
     if (!this.#active) return;
     const { random, profile, nodes, trace } = this.#context;
     const total = profile.faults.reduce((sum, { weight }) => sum + weight, 0);
@@ -58,7 +58,7 @@ export class Nemesis {
       trace(() => `fault: ${fault.kind} (${node.name})`);
       this.#faults[fault.kind](node);
     }
-    this.#later();
+    this.#scheduleFault();
   }
 
   /** Something happens at a node that a crash may be waiting for. */
@@ -71,8 +71,8 @@ export class Nemesis {
   }
 
   /** Whether every member that was lost or removed has a successor that votes. */
-  get mended(): boolean {
-    return this.#members.mended;
+  get recovered(): boolean {
+    return this.#members.recovered;
   }
 
   get losses(): number {
@@ -85,7 +85,7 @@ export class Nemesis {
 
   /** A process has ended by itself. */
   ended(node: SimNode): void {
-    this.#context.scheduler.after(0, null, () => this.#down(node, 'keep-all'));
+    this.#context.scheduler.after(0, null, () => this.#crashAndRestart(node, 'keep-all'));
   }
 
   #powerLoss(): CrashMode {
@@ -93,21 +93,21 @@ export class Nemesis {
   }
 
   #crash(node: SimNode): void {
-    this.#down(node, this.#context.random.chance(0.5) ? 'keep-all' : this.#powerLoss());
+    this.#crashAndRestart(node, this.#context.random.chance(0.5) ? 'keep-all' : this.#powerLoss());
   }
 
-  #down(node: SimNode, mode: CrashMode): void {
+  #crashAndRestart(node: SimNode, mode: CrashMode): void {
     const { random, scheduler } = this.#context;
     node.crash(mode);
     scheduler.after(random.chance(0.6) ? random.between(1, 100) : random.between(100, 1500), null, () => node.boot());
   }
 
   readonly #faults: Readonly<Record<FaultKind, (node: SimNode) => void>> = {
-    kill: (node) => this.#down(node, 'keep-all'),
+    kill: (node) => this.#crashAndRestart(node, 'keep-all'),
     stop: (node) => this.#shutDown(node),
-    'power-loss': (node) => this.#down(node, this.#powerLoss()),
+    'power-loss': (node) => this.#crashAndRestart(node, this.#powerLoss()),
     'power-loss-of-all': () => {
-      for (const node of this.#context.nodes) this.#down(node, this.#powerLoss());
+      for (const node of this.#context.nodes) this.#crashAndRestart(node, this.#powerLoss());
     },
     'crash-at-a-point': (node) => {
       const { random } = this.#context;
@@ -117,19 +117,19 @@ export class Nemesis {
       node.pause();
       this.#after(this.#context.random.between(50, 1200), () => node.resume());
     },
-    isolate: (node) => this.#part((a, b) => a === node || b === node),
+    isolate: (node) => this.#partition((a, b) => a === node || b === node),
     split: () => {
       const { random, nodes } = this.#context;
       const side = new Set(random.shuffle(nodes).slice(0, 1 + random.int(nodes.length - 1)));
-      this.#part((a, b) => side.has(a) !== side.has(b));
+      this.#partition((a, b) => side.has(a) !== side.has(b));
     },
     'one-way-cut': (node) => {
       const inwards = this.#context.random.chance(0.5);
-      this.#part((a, b) => (inwards ? b : a) === node);
+      this.#partition((a, b) => (inwards ? b : a) === node);
     },
     'lone-cut': (node) => {
       const other = this.#context.random.pick(this.#context.nodes);
-      this.#part((a, b) => (a === node && b === other) || (a === other && b === node));
+      this.#partition((a, b) => (a === node && b === other) || (a === other && b === node));
     },
     'slow-disk': (node) => {
       const { random } = this.#context;
@@ -174,7 +174,7 @@ export class Nemesis {
     void node.shutDown(random.pick([0, 100, 500])).then(() => void scheduler.after(waitMs, null, () => node.boot()));
   }
 
-  #part(cut: (from: SimNode, to: SimNode) => boolean): void {
+  #partition(cut: (from: SimNode, to: SimNode) => boolean): void {
     const { network, nodes, random } = this.#context;
     for (const a of nodes) for (const b of nodes) if (a !== b && cut(a, b)) network.cut(a.name, b.name);
     this.#after(random.between(50, 2500), () => network.healAll());
@@ -221,7 +221,7 @@ export class Nemesis {
   }
 
   /** Heals everything: from now on nothing goes wrong any more. */
-  makePeace(): void {
+  heal(): void {
     const { network, nodes } = this.#context;
     this.#active = false;
     network.conditions = CALM;

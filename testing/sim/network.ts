@@ -33,7 +33,7 @@ export interface Link {
   silentSinceMs: number | null;
 }
 
-const LOOK_MS = 60;
+const POLL_MS = 60;
 const SILENCE_MS = 700;
 
 function pairOf(a: string, b: string): string {
@@ -54,7 +54,7 @@ export class SimNetwork {
   constructor(scheduler: Scheduler, random: Random) {
     this.scheduler = scheduler;
     this.random = random;
-    this.#look();
+    this.#checkLinks();
   }
 
   attach(transport: SimTransport): void {
@@ -98,7 +98,7 @@ export class SimNetwork {
   }
 
   /** Sends bytes that may be lost, repeated or late. `deliver` gets whoever has the name when they arrive. */
-  scatter(from: string, to: string, deliver: (receiver: SimTransport, link: Link) => void): void {
+  sendUnreliable(from: string, to: string, deliver: (receiver: SimTransport, link: Link) => void): void {
     const { random, conditions } = this;
     const copies = random.chance(conditions.drop) ? 0 : random.chance(conditions.duplicate) ? 2 : 1;
     for (let i = 0; i < copies; i += 1) {
@@ -114,7 +114,7 @@ export class SimNetwork {
   }
 
   /** Sends bytes that arrive once and whole, or not at all because the link ended first. */
-  carry(link: Link, from: SimTransport, deliver: (receiver: SimTransport) => void): void {
+  sendReliable(link: Link, from: SimTransport, deliver: (receiver: SimTransport) => void): void {
     const receiver = link.sides[0] === from ? link.sides[1] : link.sides[0];
     if (this.random.chance(this.conditions.reset)) {
       this.breakLink(link);
@@ -124,7 +124,7 @@ export class SimNetwork {
       if (!link.up) return;
       // As TCP does: what does not pass is sent again, until the connection is given up.
       if (this.passes(from.name, receiver.name)) this.scheduler.after(0, receiver.lifeline, () => link.up && deliver(receiver));
-      else this.scheduler.after(LOOK_MS, null, attempt);
+      else this.scheduler.after(POLL_MS, null, attempt);
     };
     this.scheduler.after(this.delayMs(), null, attempt);
   }
@@ -140,32 +140,32 @@ export class SimNetwork {
   }
 
   /** Watches links, and makes those that are wanted. */
-  #look(): void {
+  #checkLinks(): void {
     const names = [...this.#transports.keys()].toSorted();
-    for (const [place, name] of names.entries()) {
-      for (const other of names.slice(place + 1)) this.#lookAt(name, other);
+    for (const [index, name] of names.entries()) {
+      for (const other of names.slice(index + 1)) this.#checkLink(name, other);
     }
-    this.scheduler.after(LOOK_MS * this.random.between(0.8, 1.2), null, () => this.#look());
+    this.scheduler.after(POLL_MS * this.random.between(0.8, 1.2), null, () => this.#checkLinks());
   }
 
-  #lookAt(name: string, other: string): void {
+  #checkLink(name: string, other: string): void {
     const [a, b] = [this.#transports.get(name), this.#transports.get(other)];
     if (a === undefined || b === undefined) return;
-    const through = this.passes(name, other) && this.passes(other, name);
+    const isReachable = this.passes(name, other) && this.passes(other, name);
     const link = this.#links.get(pairOf(name, other));
     if (link !== undefined) {
-      if (through) {
+      if (isReachable) {
         link.silentSinceMs = null;
-        for (const side of link.sides) side.heard(side === a ? other : name);
+        for (const side of link.sides) side.markSeen(side === a ? other : name);
       } else {
         link.silentSinceMs ??= this.scheduler.nowMs;
         if (this.scheduler.nowMs - link.silentSinceMs > SILENCE_MS) this.breakLink(link);
       }
       return;
     }
-    const wanted = a.lists(other) || b.lists(name);
-    const rests = (this.#notBefore.get(pairOf(name, other)) ?? 0) > this.scheduler.nowMs;
-    if (through && wanted && !rests && !a.lifeline.paused && !b.lifeline.paused) this.#shakeHands(a, b);
+    const isListed = a.lists(other) || b.lists(name);
+    const isBackingOff = (this.#notBefore.get(pairOf(name, other)) ?? 0) > this.scheduler.nowMs;
+    if (isReachable && isListed && !isBackingOff && !a.lifeline.paused && !b.lifeline.paused) this.#shakeHands(a, b);
   }
 
   #shakeHands(a: SimTransport, b: SimTransport): void {

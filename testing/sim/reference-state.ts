@@ -33,7 +33,7 @@ export interface ReferenceImage {
   readonly records: readonly (readonly [string, Record])[];
 }
 
-function place(namespace: string, key: string): string {
+function pathOf(namespace: string, key: string): string {
   return `${namespace}/${key}`;
 }
 
@@ -59,7 +59,7 @@ export class ReferenceState {
 
   /** The live value of a key, with the position of its last change. */
   live(namespace: string, key: string): { readonly value: string; readonly position: LogPosition } | null {
-    const head = this.#heads.get(place(namespace, key));
+    const head = this.#heads.get(pathOf(namespace, key));
     return head === undefined || head.value === null ? null : { value: head.value, position: head.position };
   }
 
@@ -82,7 +82,7 @@ export class ReferenceState {
     const exists = this.#namespaces.has(namespace);
     if (!exists && !body.createNamespace) return { kind: 'refused', code: 'namespace-not-found' };
     for (const [ordinal, operation] of operations.entries()) {
-      const refusal = this.#judge(namespace, operation, ordinal);
+      const refusal = this.#validate(namespace, operation, ordinal);
       if (refusal !== null) return refusal;
     }
     this.#namespaces.add(namespace);
@@ -93,8 +93,8 @@ export class ReferenceState {
     };
   }
 
-  #judge(namespace: string, operation: Operation, ordinal: number): CommandResult | null {
-    const head = this.#heads.get(place(namespace, operation.key));
+  #validate(namespace: string, operation: Operation, ordinal: number): CommandResult | null {
+    const head = this.#heads.get(pathOf(namespace, operation.key));
     const live = head === undefined || head.value === null ? null : head;
     const { ifMatch, ifAbsent } = operation;
     const matches = ifMatch === undefined || (live?.position.index === ifMatch.index && live.position.term === ifMatch.term);
@@ -111,7 +111,7 @@ export class ReferenceState {
 
   #change(namespace: string, operation: Operation, position: LogPosition, stamp: Stamp): Change {
     const { key } = operation;
-    const at = place(namespace, key);
+    const at = pathOf(namespace, key);
     const before = this.#heads.get(at);
     const created = before === undefined || before.value === null;
     const revision = (before?.revision ?? 0) + 1;

@@ -6,7 +6,7 @@ export interface Runs {
   readonly from: number;
   readonly count: number;
   readonly overrides?: ProfileOverrides | undefined;
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 }
 
 /** Sums over runs. */
@@ -37,7 +37,7 @@ const ZERO: SimulationResult['counts'] = {
   undone: 0,
 };
 
-function added(a: Tally['counts'], b: Tally['counts']): Tally['counts'] {
+function sumCounts(a: Tally['counts'], b: Tally['counts']): Tally['counts'] {
   return Object.fromEntries(
     Object.entries(a).map(([name, value]) => [name, value + b[name as keyof Tally['counts']]]),
   ) as unknown as Tally['counts'];
@@ -48,7 +48,7 @@ export async function runSeeds(
   from: number,
   count: number,
   overrides: ProfileOverrides = {},
-  each: (tally: Tally) => void = () => undefined,
+  onProgress: (tally: Tally) => void = () => undefined,
 ): Promise<{ readonly tally: Tally; readonly failure: SimulationResult | null }> {
   const tally: Tally = { runs: 0, events: 0, wallMs: 0, counts: ZERO };
   const startedMs = performance.now();
@@ -56,10 +56,10 @@ export async function runSeeds(
     const result = await simulate({ ...overrides, seed });
     tally.runs += 1;
     tally.events += result.events;
-    tally.counts = added(tally.counts, result.counts);
+    tally.counts = sumCounts(tally.counts, result.counts);
     tally.wallMs = performance.now() - startedMs;
     if (result.alarm !== null) return { tally, failure: result };
-    each(tally);
+    onProgress(tally);
   }
   return { tally, failure: null };
 }
@@ -70,7 +70,7 @@ export function describeTally({ runs, events, wallMs, counts }: Tally): string {
 }
 
 /** Runs one seed and prints the last lines of its trace. @returns its alarm */
-export async function replay(options: SimulationOptions, lines: number, say: (line: string) => void): Promise<Error | null> {
+export async function replay(options: SimulationOptions, lines: number, print: (line: string) => void): Promise<Error | null> {
   const last: string[] = [];
   const result = await simulate({
     ...options,
@@ -79,13 +79,13 @@ export async function replay(options: SimulationOptions, lines: number, say: (li
       if (last.length > lines) last.shift();
     },
   });
-  for (const line of last) say(line);
+  for (const line of last) print(line);
   const faults = result.profile.faults.map(({ kind }) => kind).join(', ');
-  say(
+  print(
     `seed ${result.seed}: ${result.profile.nodes} nodes, state machine ${result.profile.kind.name}, faults ${faults === '' ? 'none' : faults}`,
   );
-  say(`${result.events} events in ${(result.atMs / 1000).toFixed(1)} virtual seconds, trace ${result.traceHash.toString(16)}`);
-  say(result.alarm === null ? 'every promise was kept' : `ALARM: ${result.alarm.stack ?? result.alarm.message}`);
+  print(`${result.events} events in ${(result.atMs / 1000).toFixed(1)} virtual seconds, trace ${result.traceHash.toString(16)}`);
+  print(result.alarm === null ? 'every promise was kept' : `ALARM: ${result.alarm.stack ?? result.alarm.message}`);
   return result.alarm;
 }
 
@@ -110,15 +110,15 @@ export function replayCommand(
 }
 
 /** Runs many seeds; a seed that fails is replayed and shortened. */
-export async function runMany({ from, count, overrides = {}, say }: Runs): Promise<SimulationResult | null> {
-  const { tally, failure } = await runSeeds(from, count, overrides, (now) => {
-    if (now.runs % 200 === 0) say(describeTally(now));
+export async function runMany({ from, count, overrides = {}, print }: Runs): Promise<SimulationResult | null> {
+  const { tally, failure } = await runSeeds(from, count, overrides, (current) => {
+    if (current.runs % 200 === 0) print(describeTally(current));
   });
-  say(describeTally(tally));
+  print(describeTally(tally));
   if (failure === null) return null;
-  await replay({ ...overrides, seed: failure.seed }, 40, say);
+  await replay({ ...overrides, seed: failure.seed }, 40, print);
   const without = await shorten({ ...overrides, seed: failure.seed });
-  say(`replay: ${replayCommand(failure.seed, overrides.without ?? new Set(), overrides)}`);
-  if (without.size > 0) say(`with fewer faults: ${replayCommand(failure.seed, without, overrides)}`);
+  print(`replay: ${replayCommand(failure.seed, overrides.without ?? new Set(), overrides)}`);
+  if (without.size > 0) print(`with fewer faults: ${replayCommand(failure.seed, without, overrides)}`);
   return failure;
 }

@@ -16,7 +16,7 @@ export class Safety {
   /** Configurations that have been in force somewhere, by their text. */
   readonly #confs = new Map<string, ConfState>();
   /** The same configurations by identity, to skip repeats: one is passed with everything that a node publishes. */
-  readonly #told = new WeakSet<ConfState>();
+  readonly #seenConfs = new WeakSet<ConfState>();
   /** What each node knew to be committed when it was last checked. */
   readonly #commits = new Map<SimNode, { readonly term: number; readonly commitIndex: number; readonly leads: boolean }>();
 
@@ -38,9 +38,9 @@ export class Safety {
     const { hardState } = durable;
     const { type, term } = message;
     assert(hardState.term >= term, () => `${node.name} sends ${type} of term ${term}, on its disk is ${hardState.term}`);
-    if (type === 'app' || type === 'heartbeat' || type === 'snap') this.#leads(node, term);
-    if (type === 'vote-resp' && message.granted) this.#voted(node.id, term, message.to);
-    if (type === 'vote') this.#voted(node.id, term, node.id);
+    if (type === 'app' || type === 'heartbeat' || type === 'snap') this.#recordLeader(node, term);
+    if (type === 'vote-resp' && message.granted) this.#recordVote(node.id, term, message.to);
+    if (type === 'vote') this.#recordVote(node.id, term, node.id);
     if (hardState.term > term) return;
     if (type === 'vote-resp' && message.granted)
       assert(
@@ -79,23 +79,23 @@ export class Safety {
       lastTerm <= term,
       () => `the log of ${node.name} ends with an entry of term ${lastTerm}, which it has not reached: it is in ${term}`,
     );
-    if (vote !== null) this.#voted(node.id, term, vote);
+    if (vote !== null) this.#recordVote(node.id, term, vote);
   }
 
   configured(conf: ConfState): void {
-    if (this.#told.has(conf)) return;
-    this.#told.add(conf);
+    if (this.#seenConfs.has(conf)) return;
+    this.#seenConfs.add(conf);
     this.#confs.set(JSON.stringify(conf), conf);
   }
 
-  #voted(voter: PeerId, term: number, candidate: PeerId): void {
+  #recordVote(voter: PeerId, term: number, candidate: PeerId): void {
     const key = `${voter} ${term}`;
     const known = this.#votes.get(key) ?? candidate;
     assert(known === candidate, () => `${voter} votes for ${known} and for ${candidate} in term ${term}`);
     this.#votes.set(key, candidate);
   }
 
-  #leads(node: SimNode, term: number): void {
+  #recordLeader(node: SimNode, term: number): void {
     const known = this.#leaders.get(term);
     if (known === node.id) return;
     assert(known === undefined, () => `two leaders in term ${term}: ${String(known)} and ${node.id}`);
@@ -119,13 +119,13 @@ export class Safety {
 
   /** Committed is durable: an entry that is applied, or acknowledged to a client, is on the disks of a quorum. */
   checkDurable({ term, index }: LogPosition): void {
-    const holds = (id: PeerId): boolean => this.#nodes.some((node) => node.held(id, this.#group, index, term));
-    const enough = [...this.#confs.values()].some((conf) => quorumReached(conf, holds));
+    const hasEntry = (id: PeerId): boolean => this.#nodes.some((node) => node.hadEntry(id, this.#group, index, term));
+    const hasQuorum = [...this.#confs.values()].some((conf) => quorumReached(conf, hasEntry));
     assert(
-      enough,
+      hasQuorum,
       () =>
         `${term}:${index} counts as committed, but only ${this.#nodes
-          .filter(({ id }) => holds(id))
+          .filter(({ id }) => hasEntry(id))
           .map(({ name }) => name)
           .join(',')} have it on disk`,
     );
@@ -133,8 +133,8 @@ export class Safety {
 
   /** Log matching: two logs that agree at a position agree in everything before it. */
   checkLogs(): void {
-    for (const [place, one] of this.#nodes.entries()) {
-      for (const other of this.#nodes.slice(place + 1)) {
+    for (const [position, one] of this.#nodes.entries()) {
+      for (const other of this.#nodes.slice(position + 1)) {
         const [a, b] = [one.log(this.#group), other.log(this.#group)];
         if (a === null || b === null) continue;
         let agreed = false;

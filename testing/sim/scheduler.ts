@@ -23,7 +23,7 @@ interface Event {
 export class Lifeline {
   alive = true;
   paused = false;
-  readonly held: Event[] = [];
+  readonly deferred: Event[] = [];
 }
 
 /** Thrown when a process exits from inside its own code. */
@@ -32,9 +32,9 @@ export class ProcessExit extends Error {
 }
 
 /** Events between two yields to the real event loop, which the test runner needs for its own I/O. */
-const BREATHE_EVENTS = 5000;
+const YIELD_EVERY_EVENTS = 5000;
 
-function before(a: Event, b: Event): boolean {
+function isBefore(a: Event, b: Event): boolean {
   if (a.atMs !== b.atMs) return a.atMs < b.atMs;
   return a.order !== b.order ? a.order < b.order : a.number < b.number;
 }
@@ -44,7 +44,7 @@ export class Scheduler {
   readonly #heap: Event[] = [];
   #nowMs = 0;
   #events = 0;
-  #numbered = 0;
+  #lastNumber = 0;
   /** FNV-1a over time and number of every event that ran: equal runs have equal traces. */
   #trace = 0x811c9dc5;
 
@@ -72,8 +72,8 @@ export class Scheduler {
 
   /** Runs once after `delayMs`, as long as `owner` lives. @returns a function that cancels the event */
   after(delayMs: number, owner: Lifeline | null, run: () => void): () => void {
-    this.#numbered += 1;
-    const event: Event = { atMs: this.#nowMs + Math.max(0, delayMs), order: this.#random.u32(), number: this.#numbered, owner, run };
+    this.#lastNumber += 1;
+    const event: Event = { atMs: this.#nowMs + Math.max(0, delayMs), order: this.#random.u32(), number: this.#lastNumber, owner, run };
     this.#push(event);
     return () => {
       event.run = null;
@@ -83,21 +83,21 @@ export class Scheduler {
   /** Lets a stopped process go on: what was due meanwhile runs now, in its order. */
   resume(lifeline: Lifeline): void {
     lifeline.paused = false;
-    for (const [place, event] of lifeline.held.splice(0).entries()) {
+    for (const [position, event] of lifeline.deferred.splice(0).entries()) {
       event.atMs = this.#nowMs;
       // Before anything else of this moment.
-      event.order = place - 1e9;
+      event.order = position - 1e9;
       this.#push(event);
     }
   }
 
   /** Runs events until `untilMs` of virtual time, or until `done` returns true. `afterEvent` runs after every event and its microtasks. */
-  run(untilMs: number, look: () => void, done: () => boolean): Promise<void> {
+  run(untilMs: number, afterEvent: () => void, done: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       let started = false;
       const step = (): void => {
         try {
-          if (started) look();
+          if (started) afterEvent();
           started = true;
           const event = done() ? null : this.#next(untilMs);
           if (event === null) {
@@ -109,8 +109,8 @@ export class Scheduler {
           reject(error instanceof Error ? error : new Error(String(error)));
           return;
         }
-        const breathe = this.#events % BREATHE_EVENTS === 0;
-        queueMicrotask(() => (breathe ? setImmediate(step) : nextTick(step)));
+        const shouldYield = this.#events % YIELD_EVERY_EVENTS === 0;
+        queueMicrotask(() => (shouldYield ? setImmediate(step) : nextTick(step)));
       };
       nextTick(step);
     });
@@ -138,7 +138,7 @@ export class Scheduler {
       this.#nowMs = Math.max(this.#nowMs, top.atMs);
       if (top.run === null || top.owner?.alive === false) continue;
       if (top.owner?.paused === true) {
-        top.owner.held.push(top);
+        top.owner.deferred.push(top);
         continue;
       }
       return top;
@@ -151,7 +151,7 @@ export class Scheduler {
     heap.push(event);
     while (at > 0) {
       const parent = (at - 1) >> 1;
-      if (before(heap[parent] as Event, event)) break;
+      if (isBefore(heap[parent] as Event, event)) break;
       heap[at] = heap[parent] as Event;
       at = parent;
     }
@@ -166,8 +166,8 @@ export class Scheduler {
     for (;;) {
       const [left, right] = [2 * at + 1, 2 * at + 2];
       if (left >= heap.length) break;
-      const least = right < heap.length && before(heap[right] as Event, heap[left] as Event) ? right : left;
-      if (!before(heap[least] as Event, last)) break;
+      const least = right < heap.length && isBefore(heap[right] as Event, heap[left] as Event) ? right : left;
+      if (!isBefore(heap[least] as Event, last)) break;
       heap[at] = heap[least] as Event;
       at = least;
     }

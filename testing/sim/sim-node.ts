@@ -46,7 +46,7 @@ export interface NodeWatcher {
   /** The process wants to end. */
   fatal(node: SimNode, reason: string, error: Error): void;
   /** A process begins. */
-  booted(node: SimNode, life: ConsensusNode): void;
+  booted(node: SimNode, consensus: ConsensusNode): void;
   /** Other nodes report that it is no longer a member. */
   removed(node: SimNode): void;
   failed(error: unknown): void;
@@ -90,7 +90,7 @@ export class SimNode {
   durable = new DurableLogs();
   stateDisk: StateDisk;
   /** What lost disks had confirmed as durable, by member id. */
-  readonly #lost = new Map<PeerId, DurableLogs>();
+  readonly #lostLogs = new Map<PeerId, DurableLogs>();
   /** How long a sync takes. */
   diskMs: { min: number; max: number } = { min: 0.3, max: 3 };
   wallSkewMs: number;
@@ -287,9 +287,9 @@ export class SimNode {
     try {
       const store = MemoryLogStore.open(this.disk, { segmentBytes, cacheBytes: 16 * 1024, random: () => this.#random.u32() });
       for (const group of this.durable.names()) {
-        const [promised, found] = [this.durable.group(group), store.group(group)];
-        if (!this.damaged) promised.compare(this.name, found);
-        promised.takeOver(found);
+        const [confirmed, found] = [this.durable.group(group), store.group(group)];
+        if (!this.damaged) confirmed.compare(this.name, found);
+        confirmed.takeOver(found);
       }
       return new WatchedLogStore(store, this.durable, {
         appending: () => watcher.appending(this),
@@ -361,19 +361,19 @@ export class SimNode {
   /** Replaces the disk with an empty one. No process may be running. */
   wipe(): void {
     assert(this.#process === null, () => `${this.name} still uses its disk`);
-    this.#lost.set(this.id, this.durable);
+    this.#lostLogs.set(this.id, this.durable);
     this.stateDisk.close();
     this.disk = this.#newDisk();
     this.durable = new DurableLogs();
-    this.stateDisk = new StateDisk(this.#options.kind, this.#random.fork(`state ${this.#lost.size}`));
+    this.stateDisk = new StateDisk(this.#options.kind, this.#random.fork(`state ${this.#lostLogs.size}`));
     this.#identity = this.#options.empty;
     this.#clockDisk.ms = 0;
     this.#options.watcher.trace(() => `${this.name} has lost its disk`);
   }
 
   /** Whether this member's disk has confirmed the entry, even if the disk was lost since. */
-  held(id: PeerId, group: string, index: number, term: number): boolean {
-    const logs = this.id === id ? this.durable : this.#lost.get(id);
+  hadEntry(id: PeerId, group: string, index: number, term: number): boolean {
+    const logs = this.id === id ? this.durable : this.#lostLogs.get(id);
     return logs?.group(group).has(index, term) ?? false;
   }
 

@@ -50,7 +50,7 @@ export interface SimulationResult {
 }
 
 /** Events between two checks of whole logs. */
-const LONG_LOOK_EVENTS = 400;
+const FULL_CHECK_EVENTS = 400;
 /** Hashing databases is expensive, so only every nth full check compares hashes. */
 const HASHES_EVERY = 5;
 const SETTLE_MS = 30_000;
@@ -79,7 +79,7 @@ export class Simulation {
     this.#random = new Random(options.seed);
     this.#profile = drawProfile(this.#random.fork('profile'), options);
     this.#scheduler = new Scheduler(this.#random.fork('order'));
-    this.#supervisor = new Supervisor(this.#scheduler, options.trace, () => this.#look());
+    this.#supervisor = new Supervisor(this.#scheduler, options.trace, () => this.#checkPeriodically());
     const network = new SimNetwork(this.#scheduler, this.#random.fork('network'));
     this.#nodes = this.#makeNodes(network);
     const others = this.#otherGroups();
@@ -98,7 +98,7 @@ export class Simulation {
   }
 
   #otherGroups(): readonly string[] {
-    return Array.from({ length: this.#profile.groups }, (_, place) => `g${place + 1}`);
+    return Array.from({ length: this.#profile.groups }, (_, at) => `g${at + 1}`);
   }
 
   #moveWorld(groups: readonly string[]): MoveWorld {
@@ -124,7 +124,7 @@ export class Simulation {
   /** Stands in for the registry: a node sees each group once it has applied the index of its creation. */
   #lister(): GroupLister {
     const groups = this.#otherGroups();
-    const created = groups.map((_, place) => CREATED_AT + place * CREATED_EVERY);
+    const created = groups.map((_, at) => CREATED_AT + at * CREATED_EVERY);
     const epoch: GroupLister['epoch'] = (main) => created.filter((index) => index <= main.applied().index).length;
     // Only roles change in these worlds: the members are those of the beginning.
     const firstOf = (main: StateMachine): ListedGroup['first'] => main.members().map(({ readReplica: _role, ...member }) => member);
@@ -135,7 +135,7 @@ export class Simulation {
   #makeNodes(network: SimNetwork): readonly SimNode[] {
     const { nodes, kind, forming, timing, limits, checkpoints, segmentBytes } = this.#profile;
     const tampering = this.#options.tampering ?? {};
-    const names = Array.from({ length: nodes }, (_, place) => `n${place + 1}`);
+    const names = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
     const members = names.map((name) => ({ id: `${name}@0`, name, incarnation: '0', peer: `${name}:1`, url: `http://${name}` }));
     return members.map(({ name }) => {
       const formed: NodeIdentity = {
@@ -176,7 +176,7 @@ export class Simulation {
       if (this.#moves === null) this.#startClients();
       else this.#moves.start();
       await this.#supervisor.pass(this.#profile.chaosMs, () => false);
-      this.#nemesis.makePeace();
+      this.#nemesis.heal();
       this.#supervisor.trace(() => 'peace');
       await this.#demandProgress();
     } catch (error) {
@@ -225,8 +225,8 @@ export class Simulation {
       const client = new Client({
         name,
         style: reads
-          ? { writes: 0, tokenReads: 0.2, patienceMs: 60, thinkMs: 15 }
-          : { writes: 0.55, tokenReads: 0.25, patienceMs: 1500, thinkMs: 60 },
+          ? { writes: 0, tokenReads: 0.2, timeoutMs: 60, thinkMs: 15 }
+          : { writes: 0.55, tokenReads: 0.25, timeoutMs: 1500, thinkMs: 60 },
         scheduler: this.#scheduler,
         random: this.#random.fork(name),
         nodes: this.#nodes,
@@ -234,7 +234,7 @@ export class Simulation {
         history: world.history,
         safety: world.safety,
         ledger: world.ledger,
-        onPublished: (node, look) => void this.#supervisor.looksAt(node).push(look),
+        onPublished: (node, waiter) => void this.#supervisor.looksAt(node).push(waiter),
         failed: (error) => this.#supervisor.failed(error),
         trace: (line) => this.#supervisor.trace(line),
         active: () => this.#clientsActive,
@@ -243,10 +243,10 @@ export class Simulation {
     }
   }
 
-  #look(): void {
+  #checkPeriodically(): void {
     const { events } = this.#scheduler;
-    if (events % LONG_LOOK_EVENTS !== 0) return;
-    const isHashed = events % (HASHES_EVERY * LONG_LOOK_EVENTS) === 0;
+    if (events % FULL_CHECK_EVENTS !== 0) return;
+    const isHashed = events % (HASHES_EVERY * FULL_CHECK_EVENTS) === 0;
     for (const world of this.#worlds) {
       world.safety.checkLogs();
       if (isHashed) world.compareHashes({ all: false });
@@ -259,17 +259,17 @@ export class Simulation {
     const acked = (): readonly number[] =>
       moves === null ? this.#worlds.map(({ ledger }) => ledger.acks.size) : [moves.truth.acknowledged];
     const before = acked();
-    const isEnough = (): boolean => acked().every((count, place) => count > (before[place] ?? 0) + this.#profile.clients);
+    const isEnough = (): boolean => acked().every((count, at) => count > (before[at] ?? 0) + this.#profile.clients);
     await this.#supervisor.pass(SETTLE_MS, () => isEnough() && (moves === null || moves.complete));
-    for (const [place, count] of acked().entries())
+    for (const [at, count] of acked().entries())
       assert(
-        count > (before[place] ?? 0),
-        () => `no write of ${this.#worlds[place]?.group} was acknowledged within ${SETTLE_MS} ms after everything was healed`,
+        count > (before[at] ?? 0),
+        () => `no write of ${this.#worlds[at]?.group} was acknowledged within ${SETTLE_MS} ms after everything was healed`,
       );
     this.#clientsActive = false;
     const isAtRest = (): boolean => this.#worlds.every(({ converged }) => converged) && (moves === null || moves.settled);
-    await this.#supervisor.pass(SETTLE_MS, () => this.#nemesis.mended && isAtRest());
-    assert(this.#nemesis.mended, () => `a lost disk has no successor that votes within ${SETTLE_MS} ms after everything was healed`);
+    await this.#supervisor.pass(SETTLE_MS, () => this.#nemesis.recovered && isAtRest());
+    assert(this.#nemesis.recovered, () => `a lost disk has no successor that votes within ${SETTLE_MS} ms after everything was healed`);
     for (const world of this.#worlds) world.checkEnd();
     moves?.checkEnd();
   }
@@ -300,7 +300,7 @@ export class Simulation {
         if (node.diskFails && error.name === 'LogWriteError') this.#nemesis.ended(node);
         else this.#supervisor.failed(new InvariantError(`${node.name} ends: ${reason}: ${error.message}`, { cause: error }));
       },
-      booted: (node, life) => this.#moves?.booted(node, life),
+      booted: (node, consensus) => this.#moves?.booted(node, consensus),
       removed: (node) => this.#nemesis.removed(node),
       failed: (error) => this.#supervisor.failed(error),
       trace: (line) => this.#supervisor.trace(line),

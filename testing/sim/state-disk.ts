@@ -15,7 +15,7 @@ import type {
 import { StateCorruptionError } from '../../server/state/errors.ts';
 import { confOfMembers, type MemberInfo } from '../../server/state/member-info.ts';
 import type { Applied, ApplyInput, StateIdentity, StateMachine } from '../../server/state/types.ts';
-import type { Look, MachineKind, SimMachine } from './machines.ts';
+import type { KeyRead, MachineKind, SimMachine } from './machines.ts';
 import type { Random } from './random.ts';
 import type { Lifeline, Scheduler } from './scheduler.ts';
 
@@ -63,9 +63,9 @@ export class StateDisk {
   group(id: string): GroupDisk {
     const known = this.#groups.get(id);
     if (known !== undefined) return known;
-    const made = new GroupDisk(this.kind, this.#random.fork(id));
-    this.#groups.set(id, made);
-    return made;
+    const created = new GroupDisk(this.kind, this.#random.fork(id));
+    this.#groups.set(id, created);
+    return created;
   }
 
   /** Simulates a crash of the process that uses the disk. */
@@ -223,27 +223,27 @@ class SimStateStorage implements StateStorage {
     disk.put({ bytes, generation: 1, installedAt: null });
   }
 
-  #soon(): Promise<void> {
+  #delay(): Promise<void> {
     return new Promise((resolve) => {
       this.#scheduler.after(this.#random.between(0.2, 40), this.#lifeline, resolve);
     });
   }
 
   async copy(group: string): Promise<OutgoingSnapshot> {
-    await this.#soon();
+    await this.#delay();
     const machine = this.#disk.group(group).live;
     if (machine === null) throw new Error(`group ${group} has no state to copy`);
     const [position, confState] = [machine.applied(), machine.confState()];
     const bytes = machine.serialize();
-    await this.#soon();
-    return { position, confState, sizeBytes: bytes.byteLength, chunks: () => cut(bytes), dispose: () => undefined };
+    await this.#delay();
+    return { position, confState, sizeBytes: bytes.byteLength, chunks: () => toChunks(bytes), dispose: () => undefined };
   }
 
   async stage(group: string, expected: LogPosition, chunks: AsyncIterable<Uint8Array>): Promise<StagedState> {
     const parts: Uint8Array[] = [];
     for await (const chunk of chunks) parts.push(chunk);
     const bytes = Buffer.concat(parts);
-    await this.#soon();
+    await this.#delay();
     const found = this.#disk.kind.load(bytes);
     const { term, index } = found.applied();
     found.close();
@@ -268,7 +268,7 @@ class SimStateStorage implements StateStorage {
   }
 }
 
-async function* cut(bytes: Uint8Array): AsyncIterable<Uint8Array> {
+async function* toChunks(bytes: Uint8Array): AsyncIterable<Uint8Array> {
   const length = Math.ceil(bytes.byteLength / CHUNKS);
   for (let at = 0; at < bytes.byteLength; at += length) yield bytes.subarray(at, at + length);
 }
@@ -279,14 +279,14 @@ class WatchedMachine implements StateMachine {
   readonly inner: SimMachine;
   readonly #watcher: StateWatcher;
   readonly #random: Random;
-  readonly #keep: (bytes: Uint8Array) => void;
+  readonly #persist: (bytes: Uint8Array) => void;
   #sinceCheckpoint = 0;
 
-  constructor(inner: SimMachine, watcher: StateWatcher, random: Random, keep: (bytes: Uint8Array) => void) {
+  constructor(inner: SimMachine, watcher: StateWatcher, random: Random, persist: (bytes: Uint8Array) => void) {
     this.inner = inner;
     this.#watcher = watcher;
     this.#random = random;
-    this.#keep = keep;
+    this.#persist = persist;
   }
 
   get identity(): StateIdentity {
@@ -313,7 +313,7 @@ class WatchedMachine implements StateMachine {
   checkpoint(): number | null {
     if (this.#random.chance(0.1)) return null;
     const { index } = this.inner.applied();
-    this.#keep(this.inner.serialize());
+    this.#persist(this.inner.serialize());
     this.#sinceCheckpoint = 0;
     this.#watcher.point('checkpoint');
     return index;
@@ -324,8 +324,8 @@ class WatchedMachine implements StateMachine {
     return this.#sinceCheckpoint * 1000;
   }
 
-  look(namespace: string, key: string): Look {
-    return this.inner.look(namespace, key);
+  look(namespace: string, key: string): KeyRead {
+    return this.inner.readKey(namespace, key);
   }
 
   applied = (): LogPosition => this.inner.applied();

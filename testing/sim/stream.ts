@@ -5,16 +5,16 @@ import type { SimTransport } from './transport.ts';
 
 type Part = { readonly kind: 'chunk'; readonly bytes: Uint8Array } | { readonly kind: 'end' } | { readonly kind: 'broken' };
 
-const CUT = (): PeerError => new PeerError('outcome-unknown', 'cut', 'the stream was cut');
+const streamCutError = (): PeerError => new PeerError('outcome-unknown', 'cut', 'the stream was cut');
 
 /** A queue of parts that the receiver awaits in order. */
 class Inbox implements AsyncIterable<Uint8Array> {
   readonly #parts: Part[] = [];
-  readonly #taken: () => void;
+  readonly #onTaken: () => void;
   #waiting: ((part: Part) => void) | null = null;
 
-  constructor(taken: () => void) {
-    this.#taken = taken;
+  constructor(onTaken: () => void) {
+    this.#onTaken = onTaken;
   }
 
   put(part: Part): void {
@@ -36,9 +36,9 @@ class Inbox implements AsyncIterable<Uint8Array> {
     for (;;) {
       const part = await this.#take();
       if (part.kind === 'end') return;
-      if (part.kind === 'broken') throw CUT();
+      if (part.kind === 'broken') throw streamCutError();
       yield part.bytes;
-      this.#taken();
+      this.#onTaken();
     }
   }
 }
@@ -49,15 +49,15 @@ export class SimStream {
   readonly #link: Link;
   readonly #sender: SimTransport;
   readonly #meta: Uint8Array;
-  readonly #gone = new AbortController();
+  readonly #aborter = new AbortController();
   readonly #inbox: Inbox;
   readonly #receiver: SimTransport;
   #opened = false;
   #failure: Error | null = null;
-  #answer: Uint8Array | null = null;
+  #response: Uint8Array | null = null;
   /** Wakes the sender, which waits to send the next chunk or for the response. */
   #wake: (() => void) | null = null;
-  #room = true;
+  #canSend = true;
 
   constructor(network: SimNetwork, link: Link, sender: SimTransport, meta: Uint8Array) {
     this.#network = network;
@@ -65,33 +65,33 @@ export class SimStream {
     this.#sender = sender;
     this.#meta = meta.slice();
     this.#receiver = link.sides[0] === sender ? link.sides[1] : link.sides[0];
-    this.#inbox = new Inbox(() => this.#back(() => (this.#room = true)));
+    this.#inbox = new Inbox(() => this.#sendBack(() => (this.#canSend = true)));
   }
 
   /** Resolves when the receiver has taken the chunk. @throws PeerError */
   async send(chunk: Uint8Array): Promise<void> {
-    this.#room = false;
+    this.#canSend = false;
     this.#forward({ kind: 'chunk', bytes: chunk });
-    await this.#until(() => this.#room || this.#answer !== null);
+    await this.#until(() => this.#canSend || this.#response !== null);
   }
 
   /** @returns the receiver's response @throws PeerError */
   async finish(): Promise<Uint8Array> {
     this.#forward({ kind: 'end' });
-    await this.#until(() => this.#answer !== null);
-    return this.#answer ?? new Uint8Array(0);
+    await this.#until(() => this.#response !== null);
+    return this.#response ?? new Uint8Array(0);
   }
 
   /** Ends both sides. */
   fail(error: Error): void {
     this.#failure ??= error;
-    this.#gone.abort();
+    this.#aborter.abort();
     this.#wake?.();
     this.#network.scheduler.after(0, this.#receiver.lifeline, () => this.#inbox.put({ kind: 'broken' }));
   }
 
-  async #until(holds: () => boolean): Promise<void> {
-    while (!holds()) {
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) {
       if (this.#failure !== null) throw this.#failure;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -101,7 +101,7 @@ export class SimStream {
   }
 
   #forward(part: Part): void {
-    this.#network.carry(this.#link, this.#sender, (receiver) => {
+    this.#network.sendReliable(this.#link, this.#sender, (receiver) => {
       this.#open(receiver);
       this.#inbox.put(part);
     });
@@ -116,24 +116,24 @@ export class SimStream {
   }
 
   async #serve(receiver: SimTransport, from: RemotePeer): Promise<void> {
-    const unwatch = receiver.whileUp(this.#link, () => this.fail(CUT()));
+    const unwatch = receiver.whileUp(this.#link, () => this.fail(streamCutError()));
     try {
-      const answer = await receiver.handlers.onStream(
+      const response = await receiver.handlers.onStream(
         from,
         { meta: this.#meta, chunks: this.#inbox },
-        { timeoutMs: null, signal: this.#gone.signal },
+        { timeoutMs: null, signal: this.#aborter.signal },
       );
-      this.#back(() => (this.#answer = answer));
+      this.#sendBack(() => (this.#response = response));
     } catch (error) {
-      this.#back(() => (this.#failure ??= new PeerError('remote', 'internal', String(error))));
+      this.#sendBack(() => (this.#failure ??= new PeerError('remote', 'internal', String(error))));
     } finally {
       unwatch();
     }
   }
 
   /** From the receiver to the sender. */
-  #back(change: () => void): void {
-    this.#network.carry(this.#link, this.#receiver, () => {
+  #sendBack(change: () => void): void {
+    this.#network.sendReliable(this.#link, this.#receiver, () => {
       change();
       this.#wake?.();
     });

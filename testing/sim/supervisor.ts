@@ -25,9 +25,9 @@ export class Supervisor<Node> {
   }
 
   looksAt(node: Node): (() => boolean)[] {
-    const looks = this.#looks.get(node) ?? [];
-    this.#looks.set(node, looks);
-    return looks;
+    const waiters = this.#looks.get(node) ?? [];
+    this.#looks.set(node, waiters);
+    return waiters;
   }
 
   published(node: Node): void {
@@ -35,7 +35,7 @@ export class Supervisor<Node> {
     if (looks.length > 0)
       this.#looks.set(
         node,
-        looks.filter((look) => !look()),
+        looks.filter((check) => !check()),
       );
   }
 

@@ -18,7 +18,7 @@ import type { Lifeline } from './scheduler.ts';
 import { SimStream } from './stream.ts';
 
 /** What is known about a peer. */
-interface Seen {
+interface PeerRecord {
   lastHeardMs: number | null;
   hello: RemotePeer['hello'] | null;
   refused: PeerState['refused'];
@@ -53,7 +53,7 @@ export class SimTransport implements PeerTransport {
   readonly #network: SimNetwork;
   readonly #options: SimTransportOptions;
   #listed: ReadonlySet<string> = new Set();
-  readonly #seen = new Map<string, Seen>();
+  readonly #peers = new Map<string, PeerRecord>();
   readonly #queued = new Map<string, { readonly group: string; readonly bytes: Uint8Array }[]>();
   readonly #pending = new Set<Pending>();
 
@@ -106,10 +106,10 @@ export class SimTransport implements PeerTransport {
       const clock = this.handlers.clock();
       const link = this.#network.link(this, to);
       if (link === null) continue;
-      this.#network.scatter(this.name, to, (receiver, current) => {
+      this.#network.sendUnreliable(this.name, to, (receiver, current) => {
         const from = current.remote.get(receiver);
         if (from === undefined) return;
-        receiver.heard(this.name);
+        receiver.markSeen(this.name);
         receiver.handlers.onClock(from, clock);
         for (const { group, bytes } of frames) receiver.handlers.onRaft(from, group, [decodeMessage(bytes.slice())]);
       });
@@ -122,7 +122,7 @@ export class SimTransport implements PeerTransport {
     const link = this.#network.link(this, to);
     if (link === null) return Promise.reject(new PeerError('unreachable', 'not-connected', `${to} is not connected`));
     const { scheduler } = this.#network;
-    const gone = new AbortController();
+    const aborter = new AbortController();
     const sent = body.slice();
     return new Promise((resolve, reject) => {
       const end = (settle: () => void): void => {
@@ -136,21 +136,21 @@ export class SimTransport implements PeerTransport {
       const pending: Pending = { link, reject: fail };
       this.#pending.add(pending);
       const giveUp = (code: string): void => {
-        gone.abort();
+        aborter.abort();
         fail(new PeerError('outcome-unknown', code, `${to} did not answer ${method}: ${code}`));
       };
       const cancel = scheduler.after(timeoutMs, this.lifeline, () => giveUp('timeout'));
       signal?.addEventListener('abort', aborted);
-      const answer =
+      const respond =
         (settle: () => void) =>
         (receiver: SimTransport): void =>
-          this.#network.carry(link, receiver, () => end(settle));
-      this.#network.carry(link, this, (receiver) => {
+          this.#network.sendReliable(link, receiver, () => end(settle));
+      this.#network.sendReliable(link, this, (receiver) => {
         const from = link.remote.get(receiver);
         if (from === undefined) return;
-        void receiver.handlers.onRequest(from, method, sent, { timeoutMs, signal: gone.signal }).then(
-          (bytes) => answer(() => resolve(bytes.slice()))(receiver),
-          (error: unknown) => answer(() => reject(remoteError(error)))(receiver),
+        void receiver.handlers.onRequest(from, method, sent, { timeoutMs, signal: aborter.signal }).then(
+          (bytes) => respond(() => resolve(bytes.slice()))(receiver),
+          (error: unknown) => respond(() => reject(remoteError(error)))(receiver),
         );
       });
     });
@@ -180,10 +180,10 @@ export class SimTransport implements PeerTransport {
   linkMade(link: Link): void {
     const remote = link.remote.get(this);
     if (remote === undefined || !link.up) return;
-    const seen = this.#see(remote.name);
-    seen.hello = remote.hello;
-    seen.refused = null;
-    this.heard(remote.name);
+    const peer = this.#recordOf(remote.name);
+    peer.hello = remote.hello;
+    peer.refused = null;
+    this.markSeen(remote.name);
     this.#changed(remote.name);
   }
 
@@ -195,25 +195,25 @@ export class SimTransport implements PeerTransport {
   }
 
   /** Calls `onBroken` when the link ends. Returns a function that unsubscribes. */
-  whileUp(link: Link, broken: () => void): () => void {
-    const pending: Pending = { link, reject: broken };
+  whileUp(link: Link, onBroken: () => void): () => void {
+    const pending: Pending = { link, reject: onBroken };
     this.#pending.add(pending);
     return () => void this.#pending.delete(pending);
   }
 
   refused(name: string, reason: PeerRefusal, by: 'us' | 'peer'): void {
-    this.#see(name).refused = { reason, by };
+    this.#recordOf(name).refused = { reason, by };
     this.#changed(name);
   }
 
-  heard(name: string): void {
-    if (!this.lifeline.paused) this.#see(name).lastHeardMs = this.#options.monotonicMs();
+  markSeen(name: string): void {
+    if (!this.lifeline.paused) this.#recordOf(name).lastHeardMs = this.#options.monotonicMs();
   }
 
-  #see(name: string): Seen {
-    const seen = this.#seen.get(name) ?? { lastHeardMs: null, hello: null, refused: null };
-    this.#seen.set(name, seen);
-    return seen;
+  #recordOf(name: string): PeerRecord {
+    const peer = this.#peers.get(name) ?? { lastHeardMs: null, hello: null, refused: null };
+    this.#peers.set(name, peer);
+    return peer;
   }
 
   #changed(name: string): void {
@@ -222,28 +222,28 @@ export class SimTransport implements PeerTransport {
   }
 
   state(name: string): PeerState | null {
-    const seen = this.#seen.get(name);
-    if (seen === undefined && !this.lists(name)) return null;
+    const peer = this.#peers.get(name);
+    if (peer === undefined && !this.lists(name)) return null;
     const connected = this.#network.link(this, name) !== null;
     return {
       connected,
       raftConnected: connected,
       bulkConnected: connected,
-      lastHeardMs: seen?.lastHeardMs ?? null,
+      lastHeardMs: peer?.lastHeardMs ?? null,
       rttMs: null,
       bytesIn: 0,
       bytesOut: 0,
-      refused: seen?.refused ?? null,
-      hello: seen?.hello ?? null,
+      refused: peer?.refused ?? null,
+      hello: peer?.hello ?? null,
     };
   }
 
   lastHeardMs(name: string): number | null {
-    return this.#seen.get(name)?.lastHeardMs ?? null;
+    return this.#peers.get(name)?.lastHeardMs ?? null;
   }
 
   states(): ReadonlyMap<string, PeerState> {
-    const names = new Set([...this.#listed, ...this.#seen.keys()]);
+    const names = new Set([...this.#listed, ...this.#peers.keys()]);
     return new Map(
       [...names].flatMap((name) => {
         const state = this.state(name);
@@ -257,7 +257,7 @@ export class SimTransport implements PeerTransport {
     return NO_PEER_STATS;
   }
 
-  reconnect(names: readonly string[] = [...this.#seen.keys()]): void {
+  reconnect(names: readonly string[] = [...this.#peers.keys()]): void {
     for (const name of names) {
       const link = this.#network.link(this, name);
       if (link !== null) this.#network.breakLink(link);

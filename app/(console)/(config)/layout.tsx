@@ -4,17 +4,17 @@ import { policiesQuery } from '@/components/policies/queries.ts';
 import { namespacesQuery } from '@/components/shell/queries/namespaces.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { TreeLayout } from '@/components/entries/tree/tree-layout.tsx';
 
 /** Layout of the configuration, with the tree of namespaces beside the page. */
 export default async function ConfigLayout({ children }: { readonly children: ReactNode }): Promise<ReactElement> {
-  const reader = await serverReader();
+  const api = await serverApi();
   const queries = renderQueries();
   // Failures are ignored here, because the tree itself shows that it is still waiting.
-  await Promise.all([failureOf(queries.infiniteQuery(namespacesQuery(reader))), failureOf(queries.query(policiesQuery(reader)))]);
+  await Promise.all([failureOf(queries.infiniteQuery(namespacesQuery(api))), failureOf(queries.query(policiesQuery(api)))]);
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <TreeLayout>{children}</TreeLayout>
     </Hydrate>
   );

@@ -3,7 +3,7 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { latestQuery } from '@/components/entries/queries/latest-changes.ts';
 import { Attention, ServiceActivity } from '@/components/change-requests/attention.tsx';
 import { FirstAccount } from '@/components/identity/first-account.tsx';
@@ -12,12 +12,12 @@ import { ConfigHome } from '@/components/entries/home/home-page.tsx';
 export const metadata: Metadata = { title: 'Configuration' };
 
 export default async function HomePage(): Promise<ReactElement> {
-  const reader = await serverReader();
+  const api = await serverApi();
   const queries = renderQueries();
   // If the server cannot read this in time, the browser asks again.
-  await failureOf(queries.query(latestQuery(reader)));
+  await failureOf(queries.query(latestQuery(api)));
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <ConfigHome offer={<FirstAccount />} attention={<Attention />} Activity={ServiceActivity} />
     </Hydrate>
   );

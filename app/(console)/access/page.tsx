@@ -5,7 +5,7 @@ import { administers } from '@/components/shell/administers.ts';
 import { apiKeysQuery } from '@/components/identity/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { signedIn } from '@/app/_server/signed-in.ts';
 import { ApiKeysPage, NoAccess } from '@/components/identity/api-keys-page.tsx';
 import { redirect } from 'next/navigation';
@@ -14,14 +14,14 @@ import { paths } from '@/components/shell/paths.ts';
 export const metadata: Metadata = { title: 'Access' };
 
 export default async function Page(): Promise<ReactElement> {
-  const [reader, who] = await Promise.all([serverReader(), signedIn()]);
+  const [api, who] = await Promise.all([serverApi(), signedIn()]);
   if (who.kind === 'signed-in' && !administers(who.session) && who.session.issuer !== undefined) redirect(paths.ownKeys);
   // Only people who may manage the whole cluster see its keys. For all others, the request would fail.
   if (who.kind !== 'signed-in' || !administers(who.session)) return <NoAccess />;
   const queries = renderQueries();
-  const failure = await failureOf(queries.infiniteQuery(apiKeysQuery(reader)));
+  const failure = await failureOf(queries.infiniteQuery(apiKeysQuery(api)));
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <ApiKeysPage failure={failure} />
     </Hydrate>
   );

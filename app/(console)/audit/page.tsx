@@ -7,7 +7,7 @@ import { policiesQuery } from '@/components/policies/queries.ts';
 import { PoliciesProvider } from '@/components/policies/policies-provider.tsx';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { AuditPage } from '@/components/audit/audit-page.tsx';
 
 export const metadata: Metadata = { title: 'Audit' };
@@ -17,19 +17,19 @@ interface Props {
 }
 
 export default async function Page({ searchParams }: Props): Promise<ReactElement> {
-  const asked = await searchParams;
+  const params = await searchParams;
   const filter = auditFilterFrom((name) => {
-    const value = asked[name];
+    const value = params[name];
     return typeof value === 'string' ? value : value?.[0];
   });
-  const reader = await serverReader();
+  const api = await serverApi();
   const queries = renderQueries();
   const [failure] = await Promise.all([
-    failureOf(queries.infiniteQuery(auditQuery(reader, filter))),
-    failureOf(queries.query(policiesQuery(reader))),
+    failureOf(queries.infiniteQuery(auditQuery(api, filter))),
+    failureOf(queries.query(policiesQuery(api))),
   ]);
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <PoliciesProvider>
         <AuditPage failure={failure} />
       </PoliciesProvider>

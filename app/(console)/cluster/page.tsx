@@ -6,23 +6,23 @@ import { clusterAuditQuery, journalQuery } from '@/components/cluster/queries.ts
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { firstStatus } from '@/app/_server/first-status.ts';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { ClusterPage } from '@/components/cluster/cluster-page.tsx';
 
 export const metadata: Metadata = { title: 'Cluster' };
 
 export default async function Page(): Promise<ReactElement> {
-  const [reader, status] = await Promise.all([serverReader(), firstStatus()]);
+  const [api, status] = await Promise.all([serverApi(), firstStatus()]);
   const queries = renderQueries();
   const group = status === null ? undefined : firstGroup(status)?.id;
   // A node that does not respond at once would delay the page, so the browser asks it instead.
   const nodes = status?.nodes.filter(({ state, ageMs }) => state === 'live' && ageMs === 0).map(({ id }) => id) ?? [];
   await Promise.all([
-    failureOf(queries.query(clusterAuditQuery(reader))),
-    ...(group === undefined ? [] : nodes.map(async (node) => failureOf(queries.query(journalQuery(reader, group, node))))),
+    failureOf(queries.query(clusterAuditQuery(api))),
+    ...(group === undefined ? [] : nodes.map(async (node) => failureOf(queries.query(journalQuery(api, group, node))))),
   ]);
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <ClusterPage />
     </Hydrate>
   );

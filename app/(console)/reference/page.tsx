@@ -3,18 +3,18 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { ReferencePage } from '@/components/api-reference/reference-page.tsx';
 import { openapiQuery } from '@/components/api-reference/queries.ts';
 
 export const metadata: Metadata = { title: 'API' };
 
 export default async function Page(): Promise<ReactElement> {
-  const reader = await serverReader();
+  const api = await serverApi();
   const queries = renderQueries();
-  const failure = await failureOf(queries.query(openapiQuery(reader)));
+  const failure = await failureOf(queries.query(openapiQuery(api)));
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <ReferencePage failure={failure} />
     </Hydrate>
   );

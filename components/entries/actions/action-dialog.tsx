@@ -127,9 +127,9 @@ function Export({
 
 function BulkDelete({ namespace, entries, onClose, onChanged }: Props & { readonly entries: readonly ListedEntry[] }): ReactElement {
   // Undo needs whole values, and a list has only the start of long ones.
-  const { data: edits = [], notice } = useSnapshot(async (reader) => {
+  const { data: edits = [], notice } = useSnapshot(async (api) => {
     const long = await currentEntries(
-      reader,
+      api,
       entries.filter(({ truncated }) => truncated),
     );
     return [...entries.filter(({ truncated }) => !truncated), ...long].flatMap((entry): readonly Edit[] =>

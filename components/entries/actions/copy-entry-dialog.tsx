@@ -14,7 +14,7 @@ import { usePolicyOf } from '../../policies/environment.tsx';
 import { nearNames } from '../near-names.ts';
 import { paths } from '../../shell/paths.ts';
 import { NameField, type NameFieldProps } from '../../ui/form-fields.tsx';
-import { isKey, isNamespace, keyFault, namespaceFault } from '../../../lib/contract/names.ts';
+import { isKey, isNamespace, keyError, namespaceError } from '../../../lib/contract/names.ts';
 import { isOwnKey, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { keys } from '../../shell/queries/keys.ts';
@@ -32,7 +32,7 @@ export interface CopyEntryProps {
 
 /** Duplicates or renames an entry. It never overwrites another one, and a masked value stays masked if the user may change the policy. */
 export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: CopyEntryProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const router = useRouter();
   const queries = useQueryClient();
   const policyOf = usePolicyOf();
@@ -68,7 +68,7 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
   const keepMarks = async (report: (done: string) => void): Promise<void> => {
     if (!administers || !(unmasked || unpinned)) return;
     for (const list of [...(unmasked ? (['secret'] as const) : []), ...(unpinned ? (['own'] as const) : [])]) {
-      await addPattern(reader, target, list, key);
+      await addPattern(api, target, list, key);
       report(`Marked ${key} as ${list === 'own' ? 'environment-specific' : list}.`);
     }
     await showAcknowledged(queries, keys.policies());
@@ -85,7 +85,7 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
         router.push(paths.entry(target, key));
       }}
     >
-      <NameField first label="New key" value={key} error={keyFault(key)} onChange={setKey} />
+      <NameField first label="New key" value={key} error={keyError(key)} onChange={setKey} />
       {rename ? null : <TargetField value={target} onChange={setTarget} />}
       {notice}
     </Review>
@@ -95,7 +95,7 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
 function TargetField({ value, onChange }: Pick<NameFieldProps, 'value' | 'onChange'>): ReactElement {
   const names = useNamespaceNames();
   const hint = names === undefined || names.includes(value) ? undefined : newNamespaceHint(nearNames(value, names)[0] ?? null);
-  return <NameField label="To namespace" value={value} suggestions={names} hint={hint} error={namespaceFault(value)} onChange={onChange} />;
+  return <NameField label="To namespace" value={value} suggestions={names} hint={hint} error={namespaceError(value)} onChange={onChange} />;
 }
 
 function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {

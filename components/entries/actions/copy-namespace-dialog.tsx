@@ -13,7 +13,7 @@ import { useNeedsApproval, useNeedsRollout, usePolicies, usePolicyOf } from '../
 import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { toast } from '../../ui/toast.ts';
-import { namespaceFault } from '../../../lib/contract/names.ts';
+import { namespaceError } from '../../../lib/contract/names.ts';
 import type { Namespace } from '../../../lib/contract/model.ts';
 import { isRestrictedKey, type PolicyContent } from '../../../lib/contract/policy.ts';
 import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
@@ -21,7 +21,7 @@ import { unlessMissing } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { NAMESPACE_EXISTS, UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './action-messages.ts';
 import { reachText } from '../../../lib/contract/reach-text.ts';
-import { LATEST, type Reader } from '../../shell/queries/reader.ts';
+import { LATEST, type ConsoleApi } from '../../shell/queries/reader.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import type { AnswerMeta } from '../../../lib/client/types.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
@@ -40,8 +40,8 @@ export interface CopyNamespaceProps {
 
 /** Duplicates a namespace. A rename also takes the policy along, and deletes the source once every entry is copied. */
 export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps): ReactElement {
-  const { reader } = useConsole();
-  const { namespaces, policies } = reader.client;
+  const { api } = useConsole();
+  const { namespaces, policies } = api.client;
   const router = useRouter();
   const queries = useQueryClient();
   const policyOf = usePolicyOf();
@@ -66,12 +66,12 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     rename;
   const obstacle = data?.isSource === true ? IS_SOURCE : underReview ? UNDER_REVIEW : null;
   const isTaken = data !== undefined && !isFree(target, data.about, data.existing, listed.get(target));
-  const fault =
+  const error =
     obstacle ??
-    namespaceFault(target) ??
+    namespaceError(target) ??
     (isTaken ? NAMESPACE_EXISTS : may(rename ? 'admin' : 'editor', target) ? null : `You do not have permission to create ${target}`);
   const edits = useMemo((): readonly Edit[] => {
-    if (data === undefined || fault !== null) return [];
+    if (data === undefined || error !== null) return [];
     const [source, destination] = [masksAmong(policyOf(namespace), data.entries), masksAmong(policyOf(target), data.entries)];
     return data.entries.flatMap((entry) => {
       const { key, value } = entry;
@@ -88,14 +88,14 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       if (rename) return [copy, { namespace, key, before: storedOf(entry), after: null }];
       return secret && !withSecrets ? [] : [copy];
     });
-  }, [data, fault, policyOf, namespace, target, administers, rename, withSecrets]);
+  }, [data, error, policyOf, namespace, target, administers, rename, withSecrets]);
 
   const prepare = async (report: (done: string) => void): Promise<void> => {
     if (!administers || data === undefined) return;
     // Patterns that the target does not inherit become part of its own policy.
     const [source, destination] = [policyOf(namespace), policyOf(target)];
     const lost = (list: 'own' | 'secret' | 'restricted'): string[] =>
-      (source[list] ?? []).filter(({ from }) => !(destination[list] ?? []).some((kept) => kept.from === from)).map(({ value }) => value);
+      (source[list] ?? []).filter(({ from }) => !(destination[list] ?? []).some((rule) => rule.from === from)).map(({ value }) => value);
     const carried = rename ? data.policy.own?.policy : null;
     const merged = (policy: Policy): Policy => ({
       ...carried,
@@ -108,17 +108,17 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       secret: [...new Set([...(policy.secret ?? []), ...lost('secret')])],
       restricted: lost('restricted').length === 0 ? policy.restricted : [...new Set([...(policy.restricted ?? []), ...lost('restricted')])],
     });
-    if (carried?.inherits !== undefined) await validateLinks(reader, target, merged);
+    if (carried?.inherits !== undefined) await validateLinks(api, target, merged);
     const { data: record, meta } = await namespaces.put(target, { description: data.about.description, owner: data.about.owner });
     wrote(meta, { namespace: target, revisions: [], record });
     report(`Created ${target}.`);
     if (!carried && lost('own').length + lost('secret').length + lost('restricted').length === 0) return;
-    await updatePolicy(reader, target, merged);
+    await updatePolicy(api, target, merged);
     report('Copied its settings.');
     await showAcknowledged(queries, keys.policies());
   };
   const finish = async (): Promise<void> => {
-    const meta = await deleteSource(reader, namespace);
+    const meta = await deleteSource(api, namespace);
     if (meta !== null) wrote(meta, { namespace, revisions: null, record: null });
   };
   return (
@@ -126,14 +126,14 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       {...(rename ? renameTexts(namespace, target) : duplicateTexts(namespace, target, listed.get(namespace)?.inherits !== undefined))}
       {...(rename ? { deletes: namespace, finish } : {})}
       edits={edits}
-      ready={data !== undefined && fault === null && (administers || edits.length > 0)}
+      ready={data !== undefined && error === null && (administers || edits.length > 0)}
       indivisible
       undoable={false}
       prepare={prepare}
       onDone={() => router.push(paths.namespace(target))}
       onClose={onClose}
     >
-      <NameField first label="New path" value={target} error={target === start && obstacle === null ? null : fault} onChange={setTarget} />
+      <NameField first label="New path" value={target} error={target === start && obstacle === null ? null : error} onChange={setTarget} />
       {rename ? null : (
         <CheckField checked={withSecrets} onChange={setWithSecrets}>
           Include secrets
@@ -145,8 +145,8 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
 }
 
 /** A refused link must not leave an empty namespace. With `strict-namespaces`, that the target is absent is the last objection. */
-async function validateLinks(reader: Reader, target: string, update: (policy: Policy) => Policy): Promise<void> {
-  await updatePolicy(reader, target, update, { dryRun: true }).catch((error: unknown) => {
+async function validateLinks(api: ConsoleApi, target: string, update: (policy: Policy) => Policy): Promise<void> {
+  await updatePolicy(api, target, update, { dryRun: true }).catch((error: unknown) => {
     if (!isConfmanError(error, 'link-conflict')) throw error;
     if (!error.message.includes(`no namespace ${target}:`)) throw new Error(inSettingsTerms(error.message), { cause: error });
   });
@@ -165,16 +165,16 @@ function distinct<T>(items: readonly T[]): T[] {
 }
 
 /** @returns null if nothing was deleted */
-async function deleteSource(reader: Reader, namespace: string): Promise<AnswerMeta | null> {
-  const { namespaces, policies } = reader.client;
+async function deleteSource(api: ConsoleApi, namespace: string): Promise<AnswerMeta | null> {
+  const { namespaces, policies } = api.client;
   const left = await unlessMissing(namespaces.get(namespace, LATEST));
   if (left === null) return null;
   if (left.entries > 0) {
-    toast({ look: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
+    toast({ variant: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
     return null;
   }
   if ((await policies.get(namespace, LATEST)).data.own?.policy?.inherits !== undefined)
-    await updatePolicy(reader, namespace, (policy) => ({ ...policy, inherits: undefined }), { confirm: namespace });
+    await updatePolicy(api, namespace, (policy) => ({ ...policy, inherits: undefined }), { confirm: namespace });
   return (await namespaces.delete(namespace, { confirm: namespace })).meta;
 }
 

@@ -20,13 +20,13 @@ export interface CreateNamespaceProps {
 
 /** Dialog that creates a namespace. It does not change an existing one. Afterwards the tree and the namespace are read again. */
 export function CreateNamespace({ parent, noun = 'namespace', onClose, onCreated }: CreateNamespaceProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const wrote = useOwnWrite();
   const mutation = useMutation({
     mutationFn: async ({ namespace, description, owner }: NewNamespace) => {
       if (await exists(namespace)) throw new NamespaceExistsError();
-      return reader.client.namespaces.put(namespace, {
+      return api.client.namespaces.put(namespace, {
         ...(description === '' ? {} : { description }),
         ...(owner === '' ? {} : { owner }),
       });
@@ -40,7 +40,7 @@ export function CreateNamespace({ parent, noun = 'namespace', onClose, onCreated
 
   async function exists(namespace: string): Promise<boolean> {
     try {
-      await reader.client.namespaces.get(namespace, LATEST);
+      await api.client.namespaces.get(namespace, LATEST);
       return true;
     } catch (error) {
       if (isNotFound(error)) return false;

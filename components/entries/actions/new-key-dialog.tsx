@@ -9,7 +9,7 @@ import { leafOf } from '../../../lib/changes/stages.ts';
 import { Field, NativeSelect, TextArea, TextInput } from '../../ui/field.tsx';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
-import { isKey, keyFault } from '../../../lib/contract/names.ts';
+import { isKey, keyError } from '../../../lib/contract/names.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
 import { TYPE_LABELS } from '../labels.ts';
 import { paths } from '../../shell/paths.ts';
@@ -47,7 +47,7 @@ export function NewKey({
     : [];
   return (
     <Review split title="New key" edits={edits} onClose={onClose}>
-      <NameField first label="Key" placeholder="db/pool-size" value={key} error={key === '' ? null : keyFault(key)} onChange={setKey} />
+      <NameField first label="Key" placeholder="db/pool-size" value={key} error={key === '' ? null : keyError(key)} onChange={setKey} />
       <div className={cx('grid gap-3', environments.length > 1 && 'sm:grid-cols-3')}>
         {environments.map((namespace) => (
           <div key={namespace} className="flex flex-col gap-1">

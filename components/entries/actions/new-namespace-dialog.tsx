@@ -1,7 +1,7 @@
 'use client';
 
 import { type ReactElement, useState } from 'react';
-import { namespaceFault } from '../../../lib/contract/names.ts';
+import { namespaceError } from '../../../lib/contract/names.ts';
 import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
 import { FormDialog } from '../../ui/form-dialog.tsx';
 
@@ -21,16 +21,16 @@ export interface NewNamespaceDialogProps {
 }
 
 export function NewNamespaceDialog({ noun, parent, pending, error, onSubmit, onClose }: NewNamespaceDialogProps): ReactElement {
-  const [fault, setFault] = useState<string | null>(null);
+  const [nameError, setNameError] = useState<string | null>(null);
   const submit = (form: FormData): void => {
     const namespace = fieldText(form, 'namespace');
-    const wrong = namespaceFault(namespace);
-    setFault(wrong);
-    if (wrong === null) onSubmit({ namespace, description: fieldText(form, 'description'), owner: fieldText(form, 'owner') });
+    const validationError = namespaceError(namespace);
+    setNameError(validationError);
+    if (validationError === null) onSubmit({ namespace, description: fieldText(form, 'description'), owner: fieldText(form, 'owner') });
   };
   return (
     <FormDialog title={`New ${noun}`} submit={`Create ${noun}`} pending={pending} error={error} onSubmit={submit} onClose={onClose}>
-      <Field label="Path" hint="Up to 8 segments, for example teams/payments/prod" error={fault}>
+      <Field label="Path" hint="Up to 8 segments, for example teams/payments/prod" error={nameError}>
         {(control) => (
           <TextInput
             {...control}
@@ -39,7 +39,7 @@ export function NewNamespaceDialog({ noun, parent, pending, error, onSubmit, onC
             className="font-mono"
             spellCheck={false}
             autoCapitalize="none"
-            onChange={() => setFault(null)}
+            onChange={() => setNameError(null)}
           />
         )}
       </Field>

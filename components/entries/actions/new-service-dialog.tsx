@@ -15,7 +15,7 @@ import { ImportSourceFields } from '../../import-export/import-source.tsx';
 import { isProduction, leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
-import { namespaceFault } from '../../../lib/contract/names.ts';
+import { namespaceError } from '../../../lib/contract/names.ts';
 import { importEdits } from '../../../lib/changes/import-edits.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { LATEST } from '../../shell/queries/reader.ts';
@@ -23,7 +23,7 @@ import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 
 /** Creates the environments of a service, optionally from a file, and continues to the Connect dialog. */
 export function NewService({ parent, onClose }: { readonly parent: string; readonly onClose: () => void }): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const router = useRouter();
   const queries = useQueryClient();
   const start = parent === '' ? '' : `${parent}/`;
@@ -42,14 +42,14 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   const taken = existing?.find(
     ({ namespace, entries }) => (entries > 0 || policies.get(namespace)?.inherits !== undefined) && environments.includes(namespace),
   );
-  const nameFault = namespaceFault(service) ?? (taken === undefined ? null : `${taken.namespace} already exists`);
-  const listFault =
+  const nameError = namespaceError(service) ?? (taken === undefined ? null : `${taken.namespace} already exists`);
+  const listError =
     environments.length === 0
       ? 'Name at least one environment'
-      : nameFault === null
-        ? (environments.map(namespaceFault).find(Boolean) ?? null)
+      : nameError === null
+        ? (environments.map(namespaceError).find(Boolean) ?? null)
         : null;
-  const valid = existing !== undefined && nameFault === null && listFault === null;
+  const valid = existing !== undefined && nameError === null && listError === null;
   const { separator } = preview;
   const edits = useMemo(
     () =>
@@ -60,12 +60,12 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   const prepare = async (report: (done: string) => void): Promise<void> => {
     // Production is protected before it exists, in case a later step fails.
     for (const namespace of labelled ? production : []) {
-      await updatePolicy(reader, namespace, (policy) => ({ ...policy, label: 'production', colour: 'red', protected: true }));
+      await updatePolicy(api, namespace, (policy) => ({ ...policy, label: 'production', colour: 'red', protected: true }));
       report(`Protected ${namespace}.`);
       await showAcknowledged(queries, keys.policies());
     }
     for (const namespace of environments.filter((name) => !existing?.some((one) => one.namespace === name))) {
-      const { data, meta } = await reader.client.namespaces.put(namespace);
+      const { data, meta } = await api.client.namespaces.put(namespace);
       wrote(meta, { namespace, revisions: [], record: data });
       report(`Created ${namespace}.`);
     }
@@ -92,10 +92,10 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
           label="Name"
           placeholder="payments"
           value={service}
-          error={service === start ? null : nameFault}
+          error={service === start ? null : nameError}
           onChange={setService}
         />
-        <NameField label="Environments" hint="Separated by commas" value={listed} error={listFault} onChange={setListed} />
+        <NameField label="Environments" hint="Separated by commas" value={listed} error={listError} onChange={setListed} />
       </div>
       {production.length === 0 ? null : (
         <CheckField checked={labelled} onChange={setLabelled}>

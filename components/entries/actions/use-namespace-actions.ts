@@ -21,11 +21,11 @@ export function useEditNamespace(
   namespace: string,
   onDone: () => void,
 ): MutationState<{ readonly description: string; readonly owner: string }> {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const wrote = useOwnWrite();
   const mutation = useMutation({
-    mutationFn: (about: { readonly description: string; readonly owner: string }) => reader.client.namespaces.put(namespace, about),
+    mutationFn: (about: { readonly description: string; readonly owner: string }) => api.client.namespaces.put(namespace, about),
     onSuccess: ({ data, meta }) => {
       wrote(meta, { namespace, revisions: [], record: data });
       refreshAfterWrite(queries, [namespace]);
@@ -37,12 +37,12 @@ export function useEditNamespace(
 
 /** Deletes a namespace with its entries. */
 export function useDeleteNamespace(namespace: string, onDone: () => void): MutationState<void> {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const wrote = useOwnWrite();
   const mutation = useMutation({
     // The dialog has already asked the user to type the name.
-    mutationFn: () => reader.client.namespaces.delete(namespace, { confirm: namespace }),
+    mutationFn: () => api.client.namespaces.delete(namespace, { confirm: namespace }),
     onSuccess: ({ meta }) => {
       onDone();
       wrote(meta, { namespace, revisions: null, record: null });
@@ -58,16 +58,16 @@ export function useExport(
   only: ReadonlySet<string> | null,
   onDone: (count: number) => void,
 ): MutationState<TransferFormat> {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const mutation = useMutation({
     mutationFn: async (format: TransferFormat) => {
-      const all = await reader.client.config.list(namespace, { ...reader.options(null), values: true, limit: 1000 }).all();
+      const all = await api.client.config.list(namespace, { ...api.options(null), values: true, limit: 1000 }).all();
       const chosen = await Promise.all(
         all
           .filter(({ key }) => only?.has(key) ?? true)
           .map(async (entry) =>
             entry.restricted === true
-              ? { ...entry, value: (await reader.client.config.getRevision(namespace, entry.key, entry.revision)).data.value }
+              ? { ...entry, value: (await api.client.config.getRevision(namespace, entry.key, entry.revision)).data.value }
               : entry,
           ),
       );

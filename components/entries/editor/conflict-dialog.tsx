@@ -41,7 +41,7 @@ export interface ConflictDialogProps {
  * a new instance.
  */
 export function ConflictDialog(props: ConflictDialogProps): ReactElement {
-  return props.theirs === null ? <GoneDialog {...props} /> : <MergeDialog {...props} theirs={props.theirs} />;
+  return props.theirs === null ? <DeletedDialog {...props} /> : <MergeDialog {...props} theirs={props.theirs} />;
 }
 
 function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readonly theirs: Entry }): ReactElement {
@@ -106,7 +106,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
           {same ? null : (
             <>
               <Button onClick={() => props.onEdit(merge.result, merge.type)}>Keep editing</Button>
-              <Button type="submit" look="primary" disabled={merge.open > 0} aria-keyshortcuts="Control+Enter">
+              <Button type="submit" variant="primary" disabled={merge.open > 0} aria-keyshortcuts="Control+Enter">
                 Save result
                 <Kbd>Ctrl ⏎</Kbd>
               </Button>
@@ -131,14 +131,14 @@ function progressText(conflicts: number, open: number): string {
   return `You both changed the same ${places}. The rest is merged.${open === 0 ? '' : ` ${pluralize(open, 'choice', 'choices')} left.`}`;
 }
 
-function GoneDialog({ namespace, draft, message, onMessage, onClose, onSave, onTakeTheirs }: ConflictDialogProps): ReactElement {
-  const again = useRef<HTMLButtonElement>(null);
+function DeletedDialog({ namespace, draft, message, onMessage, onClose, onSave, onTakeTheirs }: ConflictDialogProps): ReactElement {
+  const recreateButton = useRef<HTMLButtonElement>(null);
   return (
     <Dialog
       open
       onOpenChange={onClose}
       where={<ChangesIn namespace={namespace} />}
-      initialFocus={again}
+      initialFocus={recreateButton}
       title="This key was deleted before you saved"
       description="Nothing was saved, and your text is safe. Close this dialog to keep editing."
     >
@@ -147,7 +147,7 @@ function GoneDialog({ namespace, draft, message, onMessage, onClose, onSave, onT
       </DialogBody>
       <DialogFooter>
         <Button onClick={onTakeTheirs}>Discard my text</Button>
-        <Button ref={again} look="primary" onClick={() => onSave(draft.value, draft.type)}>
+        <Button ref={recreateButton} variant="primary" onClick={() => onSave(draft.value, draft.type)}>
           Recreate with my text
         </Button>
       </DialogFooter>

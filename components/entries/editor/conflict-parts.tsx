@@ -64,7 +64,7 @@ export function ConflictParts({
         </div>
       ) : null}
       {conflicts.map((conflict, at) => (
-        <Place
+        <Conflict
           key={at}
           title={conflicts.length === 1 ? 'Changed by both' : `Place ${formatNumber(at + 1)} of ${formatNumber(conflicts.length)}`}
           conflict={conflict}
@@ -77,7 +77,7 @@ export function ConflictParts({
   );
 }
 
-interface PlaceProps {
+interface ConflictProps {
   readonly title: string;
   readonly conflict: ConflictPart;
   readonly choice: MergeChoice | null;
@@ -85,7 +85,7 @@ interface PlaceProps {
   readonly onChoose: (choice: MergeChoice) => void;
 }
 
-function Place({ title, conflict, choice, disabled, onChoose }: PlaceProps): ReactElement {
+function Conflict({ title, conflict, choice, disabled, onChoose }: ConflictProps): ReactElement {
   const name = useId();
   const radio = (value: MergeChoice, label: string): ReactElement => (
     <label className="flex cursor-pointer items-center gap-1.5 text-sm font-medium">

@@ -29,7 +29,7 @@ export interface DraftNoticesProps {
   /** Whether somebody has changed the entry while the user was editing it. */
   readonly newer: boolean;
   /** Whether the entry was deleted while the page was open. */
-  readonly gone: boolean;
+  readonly deleted: boolean;
   readonly outcome: SaveOutcome;
   readonly onDiscard: () => void;
   readonly onMerge: () => void;
@@ -46,7 +46,7 @@ export function DraftNotices({
   entry,
   since,
   newer,
-  gone,
+  deleted,
   outcome,
   onDiscard,
   onMerge,
@@ -56,13 +56,13 @@ export function DraftNotices({
     <>
       {readOnly ? (
         <Notice
-          look="info"
+          variant="info"
           title={isNew ? 'You do not have permission to create keys here.' : 'As a viewer, you can read this key but not change it.'}
         />
       ) : null}
       {restored ? (
         <Notice
-          look="info"
+          variant="info"
           live="polite"
           title="Your unsaved changes have been restored."
           actions={
@@ -74,7 +74,7 @@ export function DraftNotices({
       ) : null}
       {onOther === null || readOnly ? null : (
         <Notice
-          look="info"
+          variant="info"
           live="polite"
           title="This browser keeps another draft of this entry, from another tab."
           actions={
@@ -86,7 +86,7 @@ export function DraftNotices({
       )}
       {!newer || entry === null ? null : (
         <Notice
-          look="warn"
+          variant="warn"
           live="polite"
           title={
             <>
@@ -98,7 +98,7 @@ export function DraftNotices({
               <Button size="sm" onClick={onDiscard}>
                 Use theirs, discard mine
               </Button>
-              <Button size="sm" look="primary" onClick={onMerge}>
+              <Button size="sm" variant="primary" onClick={onMerge}>
                 Compare and merge
               </Button>
             </>
@@ -107,8 +107,8 @@ export function DraftNotices({
           Your text is safe. Compare the two versions and keep what you need from each.
         </Notice>
       )}
-      {gone ? (
-        <Notice look="warn" live="polite" title="This key has been deleted">
+      {deleted ? (
+        <Notice variant="warn" live="polite" title="This key has been deleted">
           {readOnly ? null : 'You still see its last value below. If you save it, the key is created again.'}
         </Notice>
       ) : null}
@@ -140,7 +140,7 @@ function Saved({ version, replayed, overtaken }: SavedProps): ReactElement | nul
   if (restored)
     return (
       <Notice
-        look="warn"
+        variant="warn"
         live="polite"
         title={<span className="tnum">Saved as version {version}, but the cluster has been restored since</span>}
       >
@@ -149,7 +149,7 @@ function Saved({ version, replayed, overtaken }: SavedProps): ReactElement | nul
     );
   return (
     <Notice
-      look="ok"
+      variant="ok"
       live="polite"
       title={
         <span className="tnum" data-testid="saved" title={`Version ${version}`}>
@@ -177,7 +177,7 @@ function ChangedNotice({ seen, entry, onSeen }: ChangedNoticeProps): ReactElemen
   return (
     <div className="flex shrink-0 flex-col gap-2">
       <Notice
-        look="info"
+        variant="info"
         live="polite"
         title={
           <>

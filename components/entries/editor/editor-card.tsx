@@ -2,7 +2,7 @@
 
 import { Check, TriangleAlert, WandSparkles } from 'lucide-react';
 import { type ReactElement, useEffect, useRef, useState } from 'react';
-import type { ValueFault } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/fault.ts';
 import { problemAtLine } from '../review/edit-messages.ts';
 import { TYPE_LABELS } from '../labels.ts';
 import { AllowedSelect } from './allowed-values.tsx';
@@ -18,7 +18,7 @@ import { type Draft, isDirty } from './draft.ts';
 export interface EditorCardProps {
   /** Values that the key's schemas allow, if they list them. */
   readonly allowed: readonly string[] | null;
-  readonly schemaFault: ValueFault | null;
+  readonly schemaError: ValueViolation | null;
   readonly draft: Draft;
   readonly readOnly: boolean;
   /** Whether another problem has to be solved before the entry can be saved. */
@@ -33,7 +33,7 @@ export interface EditorCardProps {
 /** Card with the editor of a value, the result of its validation, and its actions. */
 export function EditorCard(props: EditorCardProps): ReactElement {
   const { draft, readOnly, blocked, takesFocus, onChange, onReview, onDiscard } = props;
-  const [fault, setFault] = useState<ValueFault | null>(null);
+  const [error, setError] = useState<ValueViolation | null>(null);
   const [refused, setRefused] = useState(false);
   const editor = useRef<Editor | null>(null);
   const dirty = isDirty(draft);
@@ -48,7 +48,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
   /** Opens the review. If the node would refuse the value, jumps to the mistake instead. */
   const review = async (): Promise<void> => {
     const found = await checkValue(draft.type, draft.value);
-    setFault(found);
+    setError(found);
     setRefused(found !== null);
     if (found === null) onReview();
     else editor.current?.goTo(found.line, found.column);
@@ -65,7 +65,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
           onChange={(value) => {
             onChange(value);
             setRefused(false);
-            void checkValue(draft.type, value).then(setFault);
+            void checkValue(draft.type, value).then(setError);
           }}
           onSave={() => void review()}
         />
@@ -77,8 +77,8 @@ export function EditorCard(props: EditorCardProps): ReactElement {
           label="Value"
           takesFocus={takesFocus}
           onChange={onChange}
-          onFault={(found) => {
-            setFault(found);
+          onValidate={(found) => {
+            setError(found);
             if (found === null) setRefused(false);
           }}
           onSave={() => void review()}
@@ -89,7 +89,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
       )}
       <div className="flex flex-wrap items-center gap-2 border-t bg-sunken px-3 py-2">
         <Validity
-          fault={(draft.type === 'text' ? null : fault) ?? props.schemaFault}
+          error={(draft.type === 'text' ? null : error) ?? props.schemaError}
           type={TYPE_LABELS[draft.type]}
           plain={draft.type === 'text'}
           refused={refused}
@@ -99,7 +99,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
           <div className="ml-auto flex flex-wrap items-center gap-2">
             <output className="text-xs text-ink-faint">{dirty ? 'Unsaved changes' : draft.base === null ? null : 'No changes'}</output>
             {formats ? (
-              <Button size="sm" look="quiet" onClick={() => void format()}>
+              <Button size="sm" variant="quiet" onClick={() => void format()}>
                 <WandSparkles aria-hidden />
                 Format
               </Button>
@@ -111,7 +111,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
             ) : null}
             <Button
               size="sm"
-              look="primary"
+              variant="primary"
               disabled={blocked || (!dirty && draft.base !== null)}
               onClick={() => void review()}
               aria-keyshortcuts="Control+S"
@@ -136,14 +136,14 @@ interface PlainValueProps extends Pick<EditorCardProps, 'allowed'> {
 
 /** Switch for a boolean value, or field for a number. Neither needs the code editor. */
 function PlainValue({ draft: { value, type }, allowed, readOnly, takesFocus, onChange, onSave }: PlainValueProps): ReactElement {
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    if (takesFocus) place.current?.querySelector<HTMLElement>('input, select, button')?.focus();
+    if (takesFocus) container.current?.querySelector<HTMLElement>('input, select, button')?.focus();
   }, [takesFocus]);
   return (
-    <div ref={place} className="flex flex-1 items-start p-4">
+    <div ref={container} className="flex flex-1 items-start p-4">
       {type === 'boolean' && (value === 'true' || value === 'false') ? (
-        <Switch label="Value" checked={value === 'true'} disabled={readOnly} words={value} onChange={(on) => onChange(String(on))} />
+        <Switch label="Value" checked={value === 'true'} disabled={readOnly} stateText={value} onChange={(on) => onChange(String(on))} />
       ) : allowed !== null ? (
         <AllowedSelect
           allowed={allowed}
@@ -173,22 +173,22 @@ function PlainValue({ draft: { value, type }, allowed, readOnly, takesFocus, onC
 }
 
 function Validity({
-  fault,
+  error,
   type,
   plain,
   refused,
   onGo,
 }: {
-  readonly fault: ValueFault | null;
+  readonly error: ValueViolation | null;
   readonly type: string;
   readonly plain: boolean;
   /** Whether the user wanted to review the value although it is invalid. */
   readonly refused: boolean;
-  readonly onGo: (fault: ValueFault) => void;
+  readonly onGo: (error: ValueViolation) => void;
 }): ReactElement | null {
-  if (plain && fault === null)
+  if (plain && error === null)
     return <span className="text-xs text-ink-faint max-sm:hidden">To leave the editor, press Escape, then Tab.</span>;
-  if (fault === null) {
+  if (error === null) {
     return (
       <span className="inline-flex items-center gap-1 text-xs text-ok">
         <Check className="size-3.5" aria-hidden />
@@ -200,13 +200,13 @@ function Validity({
     <span role={refused ? 'alert' : undefined} className="min-w-0">
       <button
         type="button"
-        onClick={() => onGo(fault)}
+        onClick={() => onGo(error)}
         className="inline-flex min-w-0 items-center gap-1 rounded-sm text-left text-xs text-bad hover:underline"
       >
         <TriangleAlert className="size-3.5 shrink-0" aria-hidden />
         <span>
           {refused ? 'This cannot be saved yet. ' : null}
-          {problemAtLine(fault.line, fault.detail)}
+          {problemAtLine(error.line, error.detail)}
         </span>
       </button>
     </span>

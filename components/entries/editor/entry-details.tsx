@@ -54,7 +54,7 @@ export function EntryDetails({ entry }: Props): ReactElement {
 
 function ViewAll({ href, of }: { readonly href: string; readonly of: string }): ReactElement {
   return (
-    <Link href={href} aria-label={`View all: ${of}`} className={cx(buttonStyle({ look: 'quiet', size: 'sm' }), '-mr-2')}>
+    <Link href={href} aria-label={`View all: ${of}`} className={cx(buttonStyle({ variant: 'quiet', size: 'sm' }), '-mr-2')}>
       View all
     </Link>
   );
@@ -65,14 +65,14 @@ function DescriptionPanel({ entry }: Props): ReactElement {
   const needsApproval = useNeedsApproval()(namespace, [entry]);
   const propose = (next: string): void =>
     openReview({ edits: [{ namespace, key, before: storedOf(entry), after: storedOf(entry), description: next.trim() }] });
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const writes = useMay('editor', namespace);
   const [typed, setTyped] = useState<string | null>(null);
   const wrote = useOwnWrite();
   const save = useMutation({
     mutationFn: async (next: string) =>
-      reader.client.config.batch(namespace, { operations: [{ op: 'describe', key, description: next.trim() }] }),
+      api.client.config.batch(namespace, { operations: [{ op: 'describe', key, description: next.trim() }] }),
     onSuccess: ({ meta }, next) => {
       const { value = null, updatedBy: author, updatedAt: time } = entry;
       wrote(meta, { namespace, revisions: [{ ...entry, value, author, time, deleted: false, description: next.trim() }] });
@@ -85,7 +85,7 @@ function DescriptionPanel({ entry }: Props): ReactElement {
       title="Description"
       actions={
         writes ? (
-          <Button look="quiet" size="sm" className="-mr-2" aria-label="Edit description" onClick={() => setTyped(typed ?? description)}>
+          <Button variant="quiet" size="sm" className="-mr-2" aria-label="Edit description" onClick={() => setTyped(typed ?? description)}>
             Edit
           </Button>
         ) : null
@@ -112,7 +112,12 @@ function DescriptionPanel({ entry }: Props): ReactElement {
           <Button size="sm" onClick={() => setTyped(null)}>
             Cancel
           </Button>
-          <Button size="sm" look="primary" disabled={save.isPending} onClick={() => (needsApproval ? propose(typed) : save.mutate(typed))}>
+          <Button
+            size="sm"
+            variant="primary"
+            disabled={save.isPending}
+            onClick={() => (needsApproval ? propose(typed) : save.mutate(typed))}
+          >
             {needsApproval ? 'Propose' : 'Save'}
           </Button>
         </div>
@@ -141,8 +146,8 @@ export function OtherEnvironments({ entry }: { readonly entry: Pick<Entry, 'name
 }
 
 function OtherValue({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement {
-  const { reader } = useConsole();
-  const { data, error } = useQuery(entryQuery(reader, namespace, entryKey));
+  const { api } = useConsole();
+  const { data, error } = useQuery(entryQuery(api, namespace, entryKey));
   const { entries, unknown } = useInheritedIn([namespace]);
   const isOwn = !isConfmanError(error, 'entry-not-found');
   const inherited = isOwn ? undefined : entries.get(editId({ namespace, key: entryKey }));
@@ -169,10 +174,10 @@ function OtherValue({ namespace, entryKey }: { readonly namespace: string; reado
 }
 
 function RecentHistory({ entry: { namespace, key } }: Props): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const { data } = useQuery({
     queryKey: [...keys.history(namespace, key), 'recent'],
-    queryFn: async ({ signal }) => reader.client.config.history(namespace, key, { ...reader.options(1), limit: ROWS_MAX, signal }).page(),
+    queryFn: async ({ signal }) => api.client.config.history(namespace, key, { ...api.options(1), limit: ROWS_MAX, signal }).page(),
   });
   return (
     <Panel flush title="Recent history" actions={<ViewAll of="Recent history" href={paths.history(namespace, key)} />}>

@@ -19,13 +19,13 @@ const ConflictDialog = lazyPart(async () => (await import('./conflict-dialog.tsx
 /** The open dialog. A merge stays with the version of its start, because a newer one would discard what was typed in it. */
 export type OpenDialog = 'review' | { readonly mergeWith: Entry | null } | null;
 
-export interface EntryDialogsProps {
+export interface Props {
   readonly namespace: string;
   readonly entryKey: string;
   /** Latest version of the entry that this page has read. */
   readonly entry: Entry | null;
   readonly draft: Draft;
-  readonly act: (action: DraftAction) => void;
+  readonly dispatch: (action: DraftAction) => void;
   readonly saving: Saving;
   readonly open: OpenDialog;
   readonly onOpen: (open: OpenDialog) => void;
@@ -33,7 +33,7 @@ export interface EntryDialogsProps {
 }
 
 /** Dialogs between typing and saving: the review, the merge if somebody else has saved first, and a new sign-in. */
-export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, open, onOpen, onSaved }: EntryDialogsProps): ReactElement {
+export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, saving, open, onOpen, onSaved }: Props): ReactElement {
   const { session } = useConsole();
   const router = useRouter();
   const { outcome, save, reset } = saving;
@@ -61,10 +61,10 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
     if (saved === null) return;
     onOpen(null);
     if (saved.request !== undefined) {
-      act({ type: 'discarded' });
+      dispatch({ type: 'discarded' });
       return router.push(paths.request(saved.request));
     }
-    act({ type: 'saved', version: saved.version, value, entryType: type });
+    dispatch({ type: 'saved', version: saved.version, value, entryType: type });
     setMessage('');
     onSaved(saved, value, type);
   };
@@ -75,12 +75,12 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
   // The entry may have changed again during a merge. After a conflict, the page may not have read yet what the server has reported.
   const noticeNewer = (): void => {
     const newest = outcome.kind === 'conflict' ? null : baseOf(entry);
-    if (newest !== null) act({ type: 'read', base: newest });
+    if (newest !== null) dispatch({ type: 'read', base: newest });
   };
 
   const take = (theirs: Entry | null, value: string, type: EntryType): Base | null => {
     const onto = baseOf(theirs);
-    act({ type: 'merged', onto, value, entryType: type });
+    dispatch({ type: 'merged', onto, value, entryType: type });
     noticeNewer();
     return onto;
   };
@@ -93,8 +93,8 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
   };
 
   const takeTheirs = (theirs: Entry | null): void => {
-    act({ type: 'rebased', onto: baseOf(theirs) });
-    act({ type: 'discarded' });
+    dispatch({ type: 'rebased', onto: baseOf(theirs) });
+    dispatch({ type: 'discarded' });
     noticeNewer();
     close();
     if (theirs === null) router.push(paths.namespace(namespace));
@@ -146,10 +146,10 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
 }
 
 /** Loads the dialogs in advance, because the node may be unavailable when they are needed. */
-function usePreloadedDialogs(wanted: boolean): void {
+function usePreloadedDialogs(enabled: boolean): void {
   useEffect(() => {
-    if (wanted) for (const part of [ReviewDialog, ConflictDialog]) part.preload();
-  }, [wanted]);
+    if (enabled) for (const part of [ReviewDialog, ConflictDialog]) part.preload();
+  }, [enabled]);
 }
 
 export function baseOf(entry: Entry | null): Base | null {

@@ -2,7 +2,7 @@
 
 import { type ReactElement, type ReactNode, useEffect, useMemo, useState } from 'react';
 import { TYPE_LABELS } from '../labels.ts';
-import { useSchemaFault } from './schema-hint.tsx';
+import { useSchemaError } from './schema-hint.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useValueFocus } from './focus-value.ts';
 import { useDraft } from './use-draft.ts';
@@ -31,7 +31,7 @@ export interface EntryEditorProps {
   /** Entry that was read; null for a new one. */
   readonly entry: Entry | null;
   /** Whether the entry existed but has been deleted. */
-  readonly gone?: boolean | undefined;
+  readonly deleted?: boolean | undefined;
   /** Content beside the type, such as who has changed the entry when, and how fresh the data is. */
   readonly about?: ReactNode;
   /** Panels below the editor. */
@@ -46,22 +46,22 @@ export interface EntryEditorProps {
 
 /** Everything that is needed to edit one entry: its type, its value, the review, the save and its result. */
 export function EntryEditor(props: EntryEditorProps): ReactElement {
-  const { namespace, entryKey, entry, gone = false, about, notices, blocked = null, onSaved } = props;
+  const { namespace, entryKey, entry, deleted = false, about, notices, blocked = null, onSaved } = props;
   const { clusterId } = useConsole();
   const base = useMemo(() => baseOf(entry), [entry]);
   const name = `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`;
-  const { draft, act, restored, hasOthers, showOther } = useDraft(name, base);
-  useInheritedType(props, act);
+  const { draft, dispatch, restored, hasOthers, showOther } = useDraft(name, base);
+  useInheritedType(props, dispatch);
   const saving = useSave(namespace, entryKey);
   const [open, setOpen] = useState<OpenDialog>(null);
   const readOnly = !useMay('editor', namespace);
   const chosenByName = useValueFocus(paths.entry(namespace, entryKey));
   const [revealed, setRevealed] = useState(false);
   const [seen, setSeen] = useState<Seen | null>(() => (entry === null ? null : seenOf(entry)));
-  const see = (): void => setSeen(entry === null ? null : seenOf(entry));
+  const markSeen = (): void => setSeen(entry === null ? null : seenOf(entry));
   const discard = (): void => {
-    act({ type: 'discarded' });
-    see();
+    dispatch({ type: 'discarded' });
+    markSeen();
   };
   const saved = ({ revision }: Saved, value: string, type: EntryType): void => {
     setSeen({ revision, value, type });
@@ -69,7 +69,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   };
 
   const review = (): void => {
-    if (readOnly || blocked !== null || (draft.base !== null && !isDirty(draft) && !gone)) return;
+    if (readOnly || blocked !== null || (draft.base !== null && !isDirty(draft) && !deleted)) return;
     saving.reset();
     if (draft.newer !== null) return setOpen({ mergeWith: entry });
     setOpen('review');
@@ -77,16 +77,16 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   };
 
   const allowed = useAllowedValues(namespace, entryKey, draft.type);
-  const schemaFault = useSchemaFault(namespace, entryKey, isDirty(draft) ? draft : null);
+  const schemaError = useSchemaError(namespace, entryKey, isDirty(draft) ? draft : null);
   const editor = (
     <EditorCard
       allowed={allowed}
-      schemaFault={schemaFault}
+      schemaError={schemaError}
       draft={draft}
       readOnly={readOnly}
       blocked={blocked !== null}
       takesFocus={chosenByName || revealed}
-      onChange={(value) => act({ type: 'typed', value })}
+      onChange={(value) => dispatch({ type: 'typed', value })}
       onReview={review}
       onDiscard={discard}
     />
@@ -96,7 +96,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   return (
     <div className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground px-4 py-3 sm:py-4">
       <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
-        <TypeChoice type={draft.type} readOnly={readOnly} onChange={(entryType) => act({ type: 'type-chosen', entryType })} />
+        <TypeChoice type={draft.type} readOnly={readOnly} onChange={(entryType) => dispatch({ type: 'type-chosen', entryType })} />
         {about}
       </div>
       {notices}
@@ -110,11 +110,11 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
         entry={entry}
         since={draft.newer === null && changedSince(seen, entry) !== null ? seen : null}
         newer={draft.newer !== null}
-        gone={gone}
+        deleted={deleted}
         outcome={saving.outcome}
         onDiscard={discard}
         onMerge={review}
-        onSeen={see}
+        onSeen={markSeen}
       />
       <div className={cx('flex shrink-0 flex-col', heightOf(draft))}>
         {entry === null ? (
@@ -137,7 +137,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
         entryKey={entryKey}
         entry={entry}
         draft={draft}
-        act={act}
+        dispatch={dispatch}
         saving={saving}
         open={open}
         onOpen={setOpen}
@@ -148,11 +148,11 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
 }
 
 /** A new entry gets the type of the value that it overrides. */
-function useInheritedType({ namespace, entryKey: key, entry }: EntryEditorProps, act: (action: DraftAction) => void): void {
+function useInheritedType({ namespace, entryKey: key, entry }: EntryEditorProps, dispatch: (action: DraftAction) => void): void {
   const entryType = useInheritedIn(entry === null ? [namespace] : []).entries.get(editId({ namespace, key }))?.type;
   useEffect(() => {
-    if (entryType !== undefined) act({ type: 'type-chosen', entryType });
-  }, [entryType, act]);
+    if (entryType !== undefined) dispatch({ type: 'type-chosen', entryType });
+  }, [entryType, dispatch]);
 }
 
 /** Returns a height for the editor that suits its value. */

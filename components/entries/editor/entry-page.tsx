@@ -44,11 +44,11 @@ export interface EntryPageProps {
 
 /** Page that shows and edits one entry. */
 export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const writes = useMay('editor', namespace);
   const router = useRouter();
-  const [work, setWork] = useState<EntryAction | null>(null);
-  const query = useQuery(entryQuery(reader, namespace, entryKey));
+  const [action, setAction] = useState<EntryAction | null>(null);
+  const query = useQuery(entryQuery(api, namespace, entryKey));
   const entry = query.data?.data;
   const isRestricted = isRestrictedKey(useEnvironment(namespace), entryKey) || entry?.restricted === true;
   const state = readState(query, failure);
@@ -57,15 +57,15 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
   const offered = inherited.entries.get(editId({ namespace, key: entryKey }));
   // Information about a deleted entry must not look as if it still existed. A draft for it is kept.
   const notices = missing ? (
-    offered && <Notice look="info" title={`${entryKey} is now inherited from ${offered.namespace}`} />
+    offered && <Notice variant="info" title={`${entryKey} is now inherited from ${offered.namespace}`} />
   ) : (
-    <ReadNotices state={state} queryKey={entryQuery(reader, namespace, entryKey).queryKey} data={query.data} />
+    <ReadNotices state={state} queryKey={entryQuery(api, namespace, entryKey).queryKey} data={query.data} />
   );
   return (
     <InheritedProvider value={inherited}>
       <Breadcrumbs
         namespace={namespace}
-        actions={entry === undefined || missing || !writes ? null : <EntryMenu entry={entry} onAction={setWork} />}
+        actions={entry === undefined || missing || !writes ? null : <EntryMenu entry={entry} onAction={setAction} />}
       >
         <h1 className="font-mono text-base font-semibold break-words">{entryKey}</h1>
         <EntryTabs namespace={namespace} entryKey={entryKey} current="value" />
@@ -82,7 +82,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
           namespace={namespace}
           entryKey={entryKey}
           entry={entry}
-          gone={missing}
+          deleted={missing}
           notices={notices}
           about={<About entry={entry} />}
           context={missing ? null : <EntryDetails entry={entry} />}
@@ -98,14 +98,14 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
       <VersionLine read={query.data?.meta} namespaces={[namespace]}>
         {false}
       </VersionLine>
-      {work === null ? null : (
+      {action === null ? null : (
         <Suspense>
           <ActionDialog
             namespace={namespace}
-            work={work}
-            onClose={() => setWork(null)}
+            work={action}
+            onClose={() => setAction(null)}
             onChanged={() => {
-              if (work.kind === 'delete') router.push(paths.namespace(namespace));
+              if (action.kind === 'delete') router.push(paths.namespace(namespace));
             }}
           />
         </Suspense>
@@ -115,7 +115,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
 }
 
 function WithoutEntry({ namespace, entryKey, writes }: Omit<EntryPageProps, 'failure'> & { readonly writes: boolean }): ReactElement {
-  const { entries, unknown, troubled } = useInherited();
+  const { entries, unknown, degraded } = useInherited();
   const inherited = entries.get(editId({ namespace, key: entryKey }));
   return (
     <>
@@ -123,12 +123,12 @@ function WithoutEntry({ namespace, entryKey, writes }: Omit<EntryPageProps, 'fai
       {inherited !== undefined ? (
         <InheritedEntry namespace={namespace} entry={inherited} />
       ) : unknown.length > 0 ? (
-        <div className="flex p-4">{troubled === undefined ? <EditorSkeleton /> : null}</div>
+        <div className="flex p-4">{degraded === undefined ? <EditorSkeleton /> : null}</div>
       ) : (
         <EmptyState title="Key not found" lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
           <div className="flex flex-wrap justify-center gap-2">
             {!writes ? null : (
-              <Link href={paths.newEntry(namespace, entryKey)} className={buttonStyle({ look: 'primary' })}>
+              <Link href={paths.newEntry(namespace, entryKey)} className={buttonStyle({ variant: 'primary' })}>
                 Create key
               </Link>
             )}
@@ -165,7 +165,7 @@ function EditorSkeleton(): ReactElement {
 }
 
 /** Menu with actions on an entry as a whole. */
-function EntryMenu({ entry, onAction }: { readonly entry: Entry; readonly onAction: (work: EntryAction) => void }): ReactElement {
+function EntryMenu({ entry, onAction }: { readonly entry: Entry; readonly onAction: (action: EntryAction) => void }): ReactElement {
   return (
     <Menu
       parts={[

@@ -36,7 +36,7 @@ export function InheritedEntry({ namespace, entry }: { readonly namespace: strin
         label="Value"
         takesFocus={unsaved !== undefined}
         onChange={(next) => (unsaved === undefined ? undefined : override(next))}
-        onFault={() => undefined}
+        onValidate={() => undefined}
         onSave={() => undefined}
       />
     </div>

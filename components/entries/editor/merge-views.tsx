@@ -4,7 +4,7 @@ import { type ReactElement, useState } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { Button } from '../../ui/button.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
-import type { ValueFault } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/fault.ts';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
 import { problemAtLine } from '../review/edit-messages.ts';
@@ -21,7 +21,7 @@ export interface MergeViewsProps {
 /** Editor for the result of a merge, with comparisons to both versions. */
 export function MergeViews({ draft, theirs, merge, onSave }: MergeViewsProps): ReactElement {
   const [view, setView] = useState<'result' | 'theirs' | 'mine'>('result');
-  const [fault, setFault] = useState<ValueFault | null>(null);
+  const [error, setError] = useState<ValueViolation | null>(null);
   const compared = (before: string, beforeLabel: string): ReactElement => (
     <DiffView before={before} after={merge.result} beforeLabel={beforeLabel} afterLabel="Result" type={merge.type} />
   );
@@ -43,15 +43,15 @@ export function MergeViews({ draft, theirs, merge, onSave }: MergeViewsProps): R
                   readOnly={false}
                   label="Result of the merge"
                   onChange={merge.edit}
-                  onFault={setFault}
+                  onValidate={setError}
                   onSave={onSave}
                 />
               </div>
-              {fault === null ? null : <p className="text-xs text-bad">{problemAtLine(fault.line, fault.detail)}</p>}
+              {error === null ? null : <p className="text-xs text-bad">{problemAtLine(error.line, error.detail)}</p>}
               {merge.byHand && merge.conflicts.length > 0 ? (
                 <p className="flex flex-wrap items-center gap-2 text-xs text-ink-soft">
                   You have edited the result, so your choices above no longer affect it.
-                  <Button size="sm" look="quiet" onClick={merge.startAgain}>
+                  <Button size="sm" variant="quiet" onClick={merge.startAgain}>
                     Start over from the choices
                   </Button>
                 </p>

@@ -7,7 +7,7 @@ import { useDebouncedAddress } from '../../shell/navigation/use-debounced-addres
 import { useFocusAtStart } from '../../ui/focus.ts';
 import { paths } from '../../shell/paths.ts';
 import { Field, TextInput } from '../../ui/field.tsx';
-import { keyFault } from '../../../lib/contract/names.ts';
+import { keyError } from '../../../lib/contract/names.ts';
 import { Breadcrumbs } from '../breadcrumbs.tsx';
 import { EntryEditor } from './entry-editor.tsx';
 import { Link } from '../../ui/link.tsx';
@@ -28,7 +28,7 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
   useDebouncedAddress(key, named, (typed) => write(paths.newEntry(namespace, typed === '' ? undefined : typed)));
   const field = useRef<HTMLInputElement>(null);
   useFocusAtStart(field, named === '');
-  const fault = key === '' ? null : keyFault(key);
+  const error = key === '' ? null : keyError(key);
   return (
     <>
       <Breadcrumbs namespace={namespace}>
@@ -38,11 +38,11 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
         namespace={namespace}
         entryKey={key}
         entry={null}
-        blocked={keyFault(key)}
+        blocked={keyError(key)}
         notices={<NewNamespaceNote namespace={namespace} entryKey={key} />}
         onSaved={() => router.replace(paths.entry(namespace, key))}
         about={
-          <Field label="Key" hint="For example db/url" error={fault} className="order-first w-full max-w-xl">
+          <Field label="Key" hint="For example db/url" error={error} className="order-first w-full max-w-xl">
             {(control) => (
               <TextInput
                 {...control}
@@ -68,7 +68,7 @@ function NewNamespaceNote({ namespace, entryKey }: { readonly namespace: string;
   const near = nearNames(namespace, names);
   return (
     <Notice
-      look="warn"
+      variant="warn"
       live="polite"
       title={`${namespace} is a new namespace`}
       actions={near.map((name) => (

@@ -50,7 +50,7 @@ export function RestrictedEntry({ entry, writes }: { readonly entry: Entry; read
           </Field>
           <div className="flex justify-end gap-2">
             <Button onClick={close}>Cancel</Button>
-            <Button look="primary" disabled={value === ''} onClick={review}>
+            <Button variant="primary" disabled={value === ''} onClick={review}>
               Review
             </Button>
           </div>

@@ -5,17 +5,17 @@ import type { Content } from '../../../lib/changes/edit.ts';
 import { useSchemas } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
-import type { ValueFault } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/fault.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 
 /** Pause in typing before a value is validated. */
-const REST_MS = 300;
+const DEBOUNCE_MS = 300;
 
 /** Validates a value against the schemas of its key with a dry run. Returns the first error; null if there is none, or none is known yet. */
-export function useSchemaFault(namespace: string, key: string, content: Content | null): ValueFault | null {
-  const { client } = useConsole().reader;
+export function useSchemaError(namespace: string, key: string, content: Content | null): ValueViolation | null {
+  const { client } = useConsole().api;
   const schemas = useSchemas(namespace, key);
-  const [fault, setFault] = useState<(ValueFault & Content) | null>(null);
+  const [schemaError, setSchemaError] = useState<(ValueViolation & Content) | null>(null);
   const { value, type } = content ?? {};
   useEffect(() => {
     if (schemas.length === 0 || value === undefined || type === undefined) return;
@@ -23,7 +23,7 @@ export function useSchemaFault(namespace: string, key: string, content: Content 
     const report = (error: unknown): void => {
       if (abort.signal.aborted) return;
       const first = isConfmanError(error, 'schema-mismatch') ? error.problem?.errors?.[0] : undefined;
-      setFault(
+      setSchemaError(
         first === undefined
           ? null
           : {
@@ -39,14 +39,14 @@ export function useSchemaFault(namespace: string, key: string, content: Content 
     const timer = setTimeout(
       () =>
         void client.config.dryRun(namespace, key, { value, type }, { retry: false, signal: abort.signal }).then(() => report(null), report),
-      REST_MS,
+      DEBOUNCE_MS,
     );
     return () => {
       clearTimeout(timer);
       abort.abort();
     };
   }, [client, schemas, namespace, key, value, type]);
-  return schemas.length > 0 && fault?.value === value && fault?.type === type ? fault : null;
+  return schemas.length > 0 && schemaError?.value === value && schemaError?.type === type ? schemaError : null;
 }
 
 /** The schema error of a value that is being edited; nothing if it has none. */
@@ -59,10 +59,10 @@ export function SchemaHint({
   readonly entryKey: string;
   readonly content: Content | null;
 }): ReactElement | null {
-  const fault = useSchemaFault(namespace, entryKey, content);
-  return fault === null ? null : (
+  const schemaError = useSchemaError(namespace, entryKey, content);
+  return schemaError === null ? null : (
     <p role="alert" className="text-xs text-bad">
-      <span className="font-mono">{entryKey}</span> ({leafOf(namespace)}): {fault.detail}
+      <span className="font-mono">{entryKey}</span> ({leafOf(namespace)}): {schemaError.detail}
     </p>
   );
 }

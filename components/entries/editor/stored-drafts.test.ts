@@ -21,8 +21,8 @@ function memory(): DraftStorage {
 describe('stored drafts', () => {
   test('of two tabs with one entry stay apart, and each tab finds its own again', () => {
     const storage = memory();
-    new StoredDrafts(storage, 'entry', 'a').keep(typed('one'), 1);
-    new StoredDrafts(storage, 'entry', 'b').keep(typed('two'), 2);
+    new StoredDrafts(storage, 'entry', 'a').store(typed('one'), 1);
+    new StoredDrafts(storage, 'entry', 'b').store(typed('two'), 2);
     expect(new StoredDrafts(storage, 'entry', 'a').take()?.value).toBe('one');
     expect(new StoredDrafts(storage, 'entry', 'b').take()?.value).toBe('two');
     expect(new StoredDrafts(storage, 'entry 2', 'a').take()).toBeNull();
@@ -30,13 +30,13 @@ describe('stored drafts', () => {
 
   test('of closed tabs come back one after the other, the newest first', () => {
     const storage = memory();
-    new StoredDrafts(storage, 'entry', 'a').keep(typed('one'), 1);
-    new StoredDrafts(storage, 'entry', 'b').keep(typed('two'), 2);
+    new StoredDrafts(storage, 'entry', 'a').store(typed('one'), 1);
+    new StoredDrafts(storage, 'entry', 'b').store(typed('two'), 2);
     const next = new StoredDrafts(storage, 'entry', 'c');
     expect([next.take()?.value, next.others()]).toEqual(['two', 1]);
     expect([next.exchange('x')?.value, next.others()]).toEqual(['one', 1]);
     expect([next.exchange('y')?.value, next.others()]).toEqual(['two', 1]);
-    next.keep(null, 3);
+    next.store(null, 3);
     expect([next.take()?.value, next.others()]).toEqual(['one', 0]);
     expect(next.exchange('z')).toBeNull();
   });
@@ -44,11 +44,11 @@ describe('stored drafts', () => {
   test('that are taken from an open tab are noticed there, and are offered once when it stores them again', () => {
     const storage = memory();
     const living = new StoredDrafts(storage, 'entry', 'a');
-    living.keep(typed('one'), 1);
+    living.store(typed('one'), 1);
     expect(new StoredDrafts(storage, 'entry', 'b').take()?.value).toBe('one');
     expect(living.isTaken({ key: 'entry#a', newValue: null })).toBe(true);
     expect(living.isTaken({ key: 'entry#b', newValue: null })).toBe(false);
-    living.keep(typed('one'), 2);
+    living.store(typed('one'), 2);
     const next = new StoredDrafts(storage, 'entry', 'c');
     expect([next.take()?.value, next.others()]).toEqual(['one', 0]);
   });

@@ -8,7 +8,7 @@ import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
 /** The part of `localStorage` that drafts need. */
 export type DraftStorage = Pick<Storage, 'length' | 'key' | 'getItem' | 'setItem' | 'removeItem'>;
 
-interface Kept {
+interface StoredDraft {
   /** Name in the storage. */
   readonly at: string;
   readonly draft: Draft;
@@ -39,7 +39,7 @@ export class StoredDrafts {
     if (chosen === undefined) return null;
     // The same text may be there twice, because a tab that is still open keeps a draft that another one has taken over.
     for (const { at, draft } of all) if (at !== this.#own && isSame(draft, chosen.draft)) this.#storage.removeItem(at);
-    if (own === undefined) this.keep(chosen.draft, chosen.savedMs);
+    if (own === undefined) this.store(chosen.draft, chosen.savedMs);
     return chosen.draft;
   }
 
@@ -55,7 +55,7 @@ export class StoredDrafts {
     if (next === undefined) return null;
     if (own !== undefined) this.#write(`${this.#name}#${freshName}`, own.draft, own.savedMs);
     this.#storage.removeItem(next.at);
-    this.keep(next.draft, next.savedMs);
+    this.store(next.draft, next.savedMs);
     return next.draft;
   }
 
@@ -64,7 +64,7 @@ export class StoredDrafts {
     return this.#all().filter(({ at }) => at !== this.#own).length;
   }
 
-  keep(draft: Draft | null, nowMs: number): void {
+  store(draft: Draft | null, nowMs: number): void {
     if (draft === null) this.#storage.removeItem(this.#own);
     else this.#write(this.#own, draft, nowMs);
   }
@@ -79,11 +79,11 @@ export class StoredDrafts {
   }
 
   /** All drafts of the entry, newest first. */
-  #all(): readonly Kept[] {
+  #all(): readonly StoredDraft[] {
     const names = Array.from({ length: this.#storage.length }, (_, at) => this.#storage.key(at) ?? '');
     return names
       .filter((at) => at === this.#name || at.startsWith(`${this.#name}#`))
-      .flatMap((at) => parseKept(at, this.#storage.getItem(at)) ?? [])
+      .flatMap((at) => parseStored(at, this.#storage.getItem(at)) ?? [])
       .toSorted((a, b) => b.savedMs - a.savedMs);
   }
 }
@@ -92,7 +92,7 @@ function isSame(a: Draft, b: Draft): boolean {
   return a.value === b.value && a.type === b.type && a.base?.version === b.base?.version;
 }
 
-function parseKept(at: string, text: string | null): Kept | null {
+function parseStored(at: string, text: string | null): StoredDraft | null {
   try {
     const content: unknown = JSON.parse(text ?? 'null');
     if (typeof content !== 'object' || content === null) return null;

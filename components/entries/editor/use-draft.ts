@@ -5,11 +5,11 @@ import { type Base, type Draft, type DraftAction, draftReducer, isDirty, newDraf
 import { StoredDrafts, newTabName, tabName } from './stored-drafts.ts';
 
 /** Pause after typing before the draft is stored. */
-const KEEP_MS = 300;
+const STORE_DELAY_MS = 300;
 
 export interface DraftState {
   readonly draft: Draft;
-  readonly act: (action: DraftAction) => void;
+  readonly dispatch: (action: DraftAction) => void;
   /** Whether the shown text is a draft that was kept in this browser. */
   readonly restored: boolean;
   /** Whether the browser keeps other drafts of this entry, from other tabs. */
@@ -26,44 +26,44 @@ export interface DraftState {
  * @param base the entry that was read; null for a new one
  */
 export function useDraft(name: string, base: Base | null): DraftState {
-  const [draft, act] = useReducer(draftReducer, base, (first) => newDraft(first));
+  const [draft, dispatch] = useReducer(draftReducer, base, (first) => newDraft(first));
   const [restored, setRestored] = useState(false);
-  const [looked, setLooked] = useState(false);
+  const [loaded, setLoaded] = useState(false);
   const [hasOthers, setHasOthers] = useState(false);
 
   const restore = useEffectEvent((from: string) => {
-    const kept = inStorage(from, (drafts) => drafts.take());
-    setLooked(true);
+    const stored = inStorage(from, (drafts) => drafts.take());
+    setLoaded(true);
     setHasOthers(inStorage(from, (drafts) => drafts.others() > 0) ?? false);
-    if (kept === null || !isDirty(kept) || (kept.value === draft.value && kept.type === draft.type)) return;
-    act({ type: 'restored', draft: kept });
+    if (stored === null || !isDirty(stored) || (stored.value === draft.value && stored.type === draft.type)) return;
+    dispatch({ type: 'restored', draft: stored });
     setRestored(true);
   });
   // oxlint-disable-next-line react/set-state-in-effect -- the first render must be the same as that of the server, which has no storage
   useEffect(() => restore(name), [name]);
 
   useEffect(() => {
-    if (base !== null) act({ type: 'read', base });
+    if (base !== null) dispatch({ type: 'read', base });
   }, [base]);
 
   useEffect(() => {
     // The stored draft must be read first. Otherwise it would be overwritten.
-    if (!looked) return;
-    const timer = setTimeout(() => keepDraft(name, draft), KEEP_MS);
+    if (!loaded) return;
+    const timer = setTimeout(() => storeDraft(name, draft), STORE_DELAY_MS);
     return () => clearTimeout(timer);
-  }, [name, draft, looked]);
+  }, [name, draft, loaded]);
 
   // When the page is closed, the draft is stored without a pause.
-  const keepNow = useEffectEvent(() => {
-    if (looked) keepDraft(name, draft);
+  const storeNow = useEffectEvent(() => {
+    if (loaded) storeDraft(name, draft);
   });
   // Another tab takes a draft that looks as if it was left. It is stored again, because this tab still has it.
-  const keepAgain = useEffectEvent((event: StorageEvent) => {
-    if (isDirty(draft) && inStorage(name, (drafts) => drafts.isTaken(event)) === true) keepNow();
+  const storeAgain = useEffectEvent((event: StorageEvent) => {
+    if (isDirty(draft) && inStorage(name, (drafts) => drafts.isTaken(event)) === true) storeNow();
   });
   useEffect(() => {
-    const onHide = (): void => keepNow();
-    const onStorage = (event: StorageEvent): void => keepAgain(event);
+    const onHide = (): void => storeNow();
+    const onStorage = (event: StorageEvent): void => storeAgain(event);
     window.addEventListener('pagehide', onHide);
     window.addEventListener('storage', onStorage);
     return () => {
@@ -74,16 +74,16 @@ export function useDraft(name: string, base: Base | null): DraftState {
   }, []);
 
   const showOther = (): void => {
-    keepDraft(name, draft);
+    storeDraft(name, draft);
     const other = inStorage(name, (drafts) => drafts.exchange(newTabName()));
     setHasOthers(inStorage(name, (drafts) => drafts.others() > 0) ?? false);
     if (other === null) return;
-    act({ type: 'discarded' });
-    act({ type: 'restored', draft: other });
+    dispatch({ type: 'discarded' });
+    dispatch({ type: 'restored', draft: other });
     setRestored(true);
   };
 
-  return { draft, act, restored: restored && isDirty(draft), hasOthers, showOther };
+  return { draft, dispatch, restored: restored && isDirty(draft), hasOthers, showOther };
 }
 
 /** Works with the stored drafts of an entry; null if the storage is disabled or full. The page still has the text then. */
@@ -95,6 +95,6 @@ function inStorage<T>(name: string, work: (drafts: StoredDrafts) => T): T | null
   }
 }
 
-function keepDraft(name: string, draft: Draft): void {
-  inStorage(name, (drafts) => drafts.keep(isDirty(draft) ? draft : null, Date.now()));
+function storeDraft(name: string, draft: Draft): void {
+  inStorage(name, (drafts) => drafts.store(isDirty(draft) ? draft : null, Date.now()));
 }

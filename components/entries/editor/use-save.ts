@@ -38,7 +38,7 @@ export interface Saving {
 
 /** Saves an entry. A repeated request keeps its idempotency key, so it never writes twice, even if a response was lost. */
 export function useSave(namespace: string, key: string): Saving {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });
   const submit = useSubmit();
@@ -60,7 +60,7 @@ export function useSave(namespace: string, key: string): Saving {
       return saved;
     } catch (error) {
       // Unlike a write, a refused change request does not return the current entry.
-      const [current] = isConfmanError(error, 'out-of-date') ? await currentEntries(reader, [{ namespace, key }]).catch(() => []) : [];
+      const [current] = isConfmanError(error, 'out-of-date') ? await currentEntries(api, [{ namespace, key }]).catch(() => []) : [];
       setOutcome(current === undefined ? outcomeOf(error) : { kind: 'conflict', current });
       return null;
     }
@@ -68,7 +68,7 @@ export function useSave(namespace: string, key: string): Saving {
 
   const check = async ({ value, type }: SaveRequest): Promise<void> => {
     try {
-      await reader.client.config.dryRun(namespace, key, { value, type }, { retry: false, timeoutMs: SAVE_MS });
+      await api.client.config.dryRun(namespace, key, { value, type }, { retry: false, timeoutMs: SAVE_MS });
     } catch (error) {
       // Other problems are reported when the entry is saved, if they still exist.
       if (error instanceof ConfmanError && (error.status === 422 || error.status === 413)) setOutcome(outcomeOf(error));

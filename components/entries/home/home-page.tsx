@@ -30,15 +30,15 @@ type ConfigHomeProps = Pick<ServiceCardsProps, 'Activity'> & { readonly attentio
 
 /** First page of the configuration: the services and their latest changes, or the way to the first service. */
 export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): ReactElement {
-  const { reader, session, command } = useConsole();
-  const namespaces = useInfiniteQuery(namespacesQuery(reader)).data?.pages.flatMap(({ data }) => data.items);
-  const options = latestQuery(reader);
+  const { api, session, command } = useConsole();
+  const namespaces = useInfiniteQuery(namespacesQuery(api)).data?.pages.flatMap(({ data }) => data.items);
+  const options = latestQuery(api);
   const latest = useQuery(options);
   const [open, dialog] = useActionDialog('');
   const hydrated = useHydrated();
   const create =
     session.role === 'admin' ? (
-      <Button look="primary" disabled={!hydrated} onClick={() => open({ kind: 'new-service' })}>
+      <Button variant="primary" disabled={!hydrated} onClick={() => open({ kind: 'new-service' })}>
         <Plus aria-hidden />
         New service
       </Button>

@@ -3,7 +3,7 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import { isConfmanError, isNotFound } from '../../../lib/client/errors.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent, Entry, Revision } from '../../../lib/contract/model.ts';
-import { LATEST, type Reader } from '../../shell/queries/reader.ts';
+import { LATEST, type ConsoleApi } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 import { type Withheld, withheldOf } from '../../../lib/contract/restricted.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
@@ -24,26 +24,26 @@ export async function unlessMissing<T>(read: Promise<Answer<T>>): Promise<T | nu
 
 /** Returns the latest entry of each key, in order; null for a missing one. */
 export async function currentEntries(
-  { client }: Reader,
-  wanted: readonly Pick<Entry, 'namespace' | 'key'>[],
+  { client }: ConsoleApi,
+  names: readonly Pick<Entry, 'namespace' | 'key'>[],
 ): Promise<readonly (Entry | null)[]> {
-  return mapConcurrently(wanted, CONCURRENCY, async ({ namespace, key }) =>
+  return mapConcurrently(names, CONCURRENCY, async ({ namespace, key }) =>
     unlessMissing(client.config.get(namespace, key, { ...LATEST, restricted: 'omit' })),
   );
 }
 
-type Kept = Pick<Revision, 'type' | 'version' | 'purged'> & Withheld & { readonly value: string };
+type RetainedValue = Pick<Revision, 'type' | 'version' | 'purged'> & Withheld & { readonly value: string };
 
 /** The response for a purged revision has neither its type nor its version. */
-const PURGED: Kept = { purged: true, value: '', type: 'text', version: '' };
+const PURGED: RetainedValue = { purged: true, value: '', type: 'text', version: '' };
 
 export interface PastChange {
   readonly event: AuditEvent;
   readonly edits: readonly {
     readonly namespace: string;
     readonly key: string;
-    readonly before: Kept | null;
-    readonly after: Kept | null;
+    readonly before: RetainedValue | null;
+    readonly after: RetainedValue | null;
   }[];
   /** Keys whose revisions are past the retention. */
   readonly expired: readonly string[];
@@ -55,7 +55,7 @@ export interface PastChange {
  * @param time of the change, if known. It saves reading the later events
  */
 export function pastChangeQuery(
-  reader: Reader,
+  api: ConsoleApi,
   namespace: string,
   version: string,
   time: string | undefined,
@@ -64,19 +64,19 @@ export function pastChangeQuery(
     queryKey: keys.pastChange(namespace, version),
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async ({ client, queryKey, signal }) => {
-      const options = { ...reader.options(time === undefined ? null : failuresOf(client, queryKey)), signal };
+      const options = { ...api.options(time === undefined ? null : failuresOf(client, queryKey)), signal };
       const span = time === undefined ? LATEST : { from: time, to: new Date(Date.parse(time) + 1).toISOString() };
       const events: AuditEvent[] = [];
-      for await (const event of reader.client.audit({ ...options, ...span, namespace, limit: 1000 })) {
+      for await (const event of api.client.audit({ ...options, ...span, namespace, limit: 1000 })) {
         if (event.version === version) events.unshift(event);
         else if (events.length > 0) break;
       }
       // The events of a request's publication have only its number as their message.
       const event = events.findLast(({ action }) => !/^(?:request|rollout)\./.test(action)) ?? events.at(-1);
       if (event === undefined) return null;
-      const kept = async (key: string, revision: number | null): Promise<Kept | null | 'expired'> => {
+      const valueAt = async (key: string, revision: number | null): Promise<RetainedValue | null | 'expired'> => {
         if (revision === null) return null;
-        const found = await unlessMissing(reader.client.config.getRevision(namespace, key, revision, options)).catch((error: unknown) => {
+        const found = await unlessMissing(api.client.config.getRevision(namespace, key, revision, options)).catch((error: unknown) => {
           if (isConfmanError(error, 'revision-purged')) return 'purged' as const;
           throw error;
         });
@@ -87,7 +87,7 @@ export function pastChangeQuery(
       const expired: string[] = [];
       const edits = await mapConcurrently(events.filter(isChange), CONCURRENCY, async ({ key, oldRevision, newRevision }) => {
         if (key === null || oldRevision === newRevision) return [];
-        const [before, after] = await Promise.all([kept(key, oldRevision), kept(key, newRevision)]);
+        const [before, after] = await Promise.all([valueAt(key, oldRevision), valueAt(key, newRevision)]);
         if (before !== 'expired' && after !== 'expired') return [{ namespace, key, before, after }];
         expired.push(key);
         return [];

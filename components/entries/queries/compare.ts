@@ -3,7 +3,7 @@ import type { ListEntriesOptions } from '../../../lib/client/resources/config.ts
 import type { Answer } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { Reader } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 
 const PAGE = 1000;
@@ -16,19 +16,19 @@ const KEYS_MAX = 16;
  * @param at a version or a time, to read the entries as they were then; null for the present ones. The past does not change, so it is read
  * only once
  */
-export function wholeQuery(reader: Reader, namespace: string, at: string | null = null) {
+export function wholeQuery(api: ConsoleApi, namespace: string, at: string | null = null) {
   return queryOptions({
     queryKey: at === null ? keys.whole(namespace) : keys.past(namespace, at),
     queryFn: async ({ client, queryKey, signal }) =>
-      allEntries(reader, namespace, { ...reader.options(failuresOf(client, queryKey)), at: at ?? undefined, signal }),
+      allEntries(api, namespace, { ...api.options(failuresOf(client, queryKey)), at: at ?? undefined, signal }),
     ...(at === null ? {} : { staleTime: Number.POSITIVE_INFINITY }),
   });
 }
 
-async function allEntries(reader: Reader, namespace: string, options: ListEntriesOptions): Promise<Answer<readonly Entry[]>> {
+async function allEntries(api: ConsoleApi, namespace: string, options: ListEntriesOptions): Promise<Answer<readonly Entry[]>> {
   let first: Answer<unknown> | null = null;
   const entries: Entry[] = [];
-  for await (const page of reader.client.config.list(namespace, { ...options, values: true, limit: PAGE }).pages()) {
+  for await (const page of api.client.config.list(namespace, { ...options, values: true, limit: PAGE }).pages()) {
     first ??= page;
     entries.push(...page.data.items);
   }
@@ -42,7 +42,7 @@ async function allEntries(reader: Reader, namespace: string, options: ListEntrie
  */
 export async function refreshWhole(
   queries: QueryClient,
-  reader: Reader,
+  api: ConsoleApi,
   namespace: string,
   changed: readonly string[] | null,
 ): Promise<void> {
@@ -54,7 +54,7 @@ export async function refreshWhole(
   try {
     const found = await Promise.all(
       changed.map(async (key) => {
-        const { data } = await reader.client.config.list(namespace, { ...reader.options(0), prefix: key, values: true, limit: 1 }).page();
+        const { data } = await api.client.config.list(namespace, { ...api.options(0), prefix: key, values: true, limit: 1 }).page();
         return { key, entry: data.items[0]?.key === key ? data.items[0] : null };
       }),
     );
@@ -69,12 +69,12 @@ export function withChanges(
   entries: readonly Entry[],
   found: readonly { readonly key: string; readonly entry: Entry | null }[],
 ): readonly Entry[] {
-  const news = new Map(found.map(({ key, entry }) => [key, entry]));
-  const kept = entries.flatMap((entry) => {
-    const newer = news.get(entry.key);
+  const updates = new Map(found.map(({ key, entry }) => [key, entry]));
+  const remaining = entries.flatMap((entry) => {
+    const newer = updates.get(entry.key);
     if (newer === undefined) return [entry];
-    news.delete(entry.key);
+    updates.delete(entry.key);
     return newer === null ? [] : [newer.revision > entry.revision ? newer : entry];
   });
-  return [...kept, ...[...news.values()].filter((entry) => entry !== null)];
+  return [...remaining, ...[...updates.values()].filter((entry) => entry !== null)];
 }

@@ -4,7 +4,7 @@ import type { Entry } from '../../../lib/contract/model.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
 import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { Reader } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 
 /**
@@ -24,14 +24,14 @@ export function listed(entry: Entry): ListedEntry {
 }
 
 /** Query for the entries of a namespace with the beginning of each value. All pages show the same state. */
-export function entriesQuery(reader: Reader, namespace: string) {
+export function entriesQuery(api: ConsoleApi, namespace: string) {
   return infiniteQueryOptions({
     queryKey: keys.entries(namespace),
     initialPageParam: undefined as string | undefined,
     queryFn: async ({ client, queryKey, pageParam, signal }): Promise<Answer<EntryList>> => {
-      const { data, meta } = await reader.client.config
+      const { data, meta } = await api.client.config
         .list(namespace, {
-          ...reader.options(failuresOf(client, queryKey)),
+          ...api.options(failuresOf(client, queryKey)),
           values: true,
           limit: pageParam === undefined ? FIRST_PAGE : PAGE,
           cursor: pageParam,
@@ -45,10 +45,10 @@ export function entriesQuery(reader: Reader, namespace: string) {
 }
 
 /** Query for one entry with its value. */
-export function entryQuery(reader: Reader, namespace: string, key: string) {
+export function entryQuery(api: ConsoleApi, namespace: string, key: string) {
   return queryOptions({
     queryKey: keys.entry(namespace, key),
     queryFn: ({ client, queryKey, signal }) =>
-      reader.client.config.get(namespace, key, { ...reader.options(failuresOf(client, queryKey)), signal }),
+      api.client.config.get(namespace, key, { ...api.options(failuresOf(client, queryKey)), signal }),
   });
 }

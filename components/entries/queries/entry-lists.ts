@@ -2,7 +2,7 @@ import type { QueryClient } from '@tanstack/react-query';
 import { listed } from './entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { type EntryPages, withEntry } from './patch-entries.ts';
-import type { Reader } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/reader.ts';
 
 /** Maximum number of keys that are read one by one. If more have changed, the whole list is read again. */
 const KEYS_MAX = 16;
@@ -13,12 +13,12 @@ const KEYS_MAX = 16;
  */
 export class EntryLists {
   readonly #queries: QueryClient;
-  readonly #reader: Reader;
+  readonly #api: ConsoleApi;
   readonly #waiting = new Map<string, Set<string>>();
 
-  constructor(queries: QueryClient, reader: Reader) {
+  constructor(queries: QueryClient, api: ConsoleApi) {
     this.#queries = queries;
-    this.#reader = reader;
+    this.#api = api;
   }
 
   /** @param changed keys of the namespace that have changed; null if they are not known */
@@ -55,7 +55,7 @@ export class EntryLists {
 
   /** @returns whether the list contains all changes now */
   async #patch(namespace: string, changed: readonly string[]): Promise<boolean> {
-    const { client, options } = this.#reader;
+    const { client, options } = this.#api;
     const queryKey = keys.entries(namespace);
     try {
       const found = await Promise.all(

@@ -3,7 +3,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditList } from '../../../lib/contract/schemas/audit.ts';
 import type { DeletedList, History } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { Reader } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 
 /** Revisions per page. There are few, because each includes its value. */
@@ -12,39 +12,37 @@ const DELETED_PAGE = 100;
 const CHANGES_PAGE = 200;
 
 /** Query for all retained revisions of a key, newest first. Works for a deleted key too. */
-export function historyQuery(reader: Reader, namespace: string, key: string) {
+export function historyQuery(api: ConsoleApi, namespace: string, key: string) {
   return infiniteQueryOptions({
     queryKey: keys.history(namespace, key),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<History>> =>
-      reader.client.config
-        .history(namespace, key, { ...reader.options(failuresOf(client, queryKey)), limit: HISTORY_PAGE, cursor: pageParam, signal })
+      api.client.config
+        .history(namespace, key, { ...api.options(failuresOf(client, queryKey)), limit: HISTORY_PAGE, cursor: pageParam, signal })
         .page(),
     getNextPageParam: (last: Answer<History>) => last.data.nextCursor ?? undefined,
   });
 }
 
 /** Query for the audit events of a namespace, newest first. Those of the namespaces below it are not included. */
-export function changesQuery(reader: Reader, namespace: string) {
+export function changesQuery(api: ConsoleApi, namespace: string) {
   return infiniteQueryOptions({
     queryKey: keys.changes(namespace),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<AuditList>> =>
-      reader.client
-        .audit({ ...reader.options(failuresOf(client, queryKey)), namespace, limit: CHANGES_PAGE, cursor: pageParam, signal })
-        .page(),
+      api.client.audit({ ...api.options(failuresOf(client, queryKey)), namespace, limit: CHANGES_PAGE, cursor: pageParam, signal }).page(),
     getNextPageParam: (last: Answer<AuditList>) => last.data.nextCursor ?? undefined,
   });
 }
 
 /** Query for the deleted keys of a namespace. */
-export function deletedQuery(reader: Reader, namespace: string) {
+export function deletedQuery(api: ConsoleApi, namespace: string) {
   return infiniteQueryOptions({
     queryKey: keys.deleted(namespace),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<DeletedList>> =>
-      reader.client.config
-        .deleted(namespace, { ...reader.options(failuresOf(client, queryKey)), limit: DELETED_PAGE, cursor: pageParam, signal })
+      api.client.config
+        .deleted(namespace, { ...api.options(failuresOf(client, queryKey)), limit: DELETED_PAGE, cursor: pageParam, signal })
         .page(),
     getNextPageParam: (last: Answer<DeletedList>) => last.data.nextCursor ?? undefined,
   });

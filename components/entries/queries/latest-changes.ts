@@ -2,7 +2,7 @@ import { queryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { Reader } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 import { SHARING_HEADLINE } from '../../../lib/contract/policy-text.ts';
 
@@ -42,16 +42,16 @@ export function latestChanges(events: readonly AuditEvent[]): readonly LatestCha
 }
 
 /** Query for the namespaces that were changed last. */
-export function latestQuery(reader: Reader) {
+export function latestQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.latest(),
     queryFn: async ({ client, queryKey, signal }): Promise<Answer<readonly LatestChange[]>> => {
-      const options = { ...reader.options(failuresOf(client, queryKey)), limit: PAGE, signal };
-      const first = await reader.client.audit(options).page();
+      const options = { ...api.options(failuresOf(client, queryKey)), limit: PAGE, signal };
+      const first = await api.client.audit(options).page();
       const events = [...first.data.items];
       let cursor = first.data.nextCursor;
       for (let page = 1; page < PAGES_MAX && cursor !== null && latestChanges(events).length < NAMESPACES; page += 1) {
-        const { data } = await reader.client.audit({ ...options, cursor }).page();
+        const { data } = await api.client.audit({ ...options, cursor }).page();
         events.push(...data.items);
         cursor = data.nextCursor;
       }

@@ -1,7 +1,7 @@
 import type { QueryClient, UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { Comparison } from '../../../lib/contract/schemas/compare.ts';
-import type { Reader } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 import { keys } from '../../shell/queries/keys.ts';
 
@@ -19,14 +19,14 @@ export interface MatrixView {
 export type Matrix = Answer<Comparison> & { readonly offset: number };
 
 /** Query for a window of keys across namespaces, with the start of each value. */
-export function matrixQuery(reader: Reader, namespaces: readonly string[], view: MatrixView): UseQueryOptions<Matrix> {
+export function matrixQuery(api: ConsoleApi, namespaces: readonly string[], view: MatrixView): UseQueryOptions<Matrix> {
   const { search, differences, offset, inherited } = view;
   return {
     queryKey: keys.matrix(namespaces, view),
     queryFn: async ({ client, queryKey, signal }) => ({
       offset,
-      ...(await reader.client.namespaces.compare(namespaces, {
-        ...reader.options(failuresOf(client, queryKey)),
+      ...(await api.client.namespaces.compare(namespaces, {
+        ...api.options(failuresOf(client, queryKey)),
         search,
         offset,
         only: differences ? 'differences' : undefined,

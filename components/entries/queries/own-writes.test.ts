@@ -12,21 +12,21 @@ import { matrixQuery } from './matrix.ts';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { onlyNewer } from '../../shell/queries/newest.ts';
 import { showWrite } from './own-writes.ts';
-import type { Reader } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/reader.ts';
 import { searchQuery } from './search.ts';
 
 const apis = startTestApis();
-let reader: Reader;
+let api: ConsoleApi;
 let services = 0;
 
 beforeAll(async () => {
-  reader = { client: createClient({ endpoints: await apis.listen(), key: apis.adminKey }), options: () => ({}) };
+  api = { client: createClient({ endpoints: await apis.listen(), key: apis.adminKey }), options: () => ({}) };
 });
 afterAll(async () => apis.close());
 
 /** Saves a value, or deletes the key for null, and tells the cache. */
 async function save(cache: QueryClient, namespace: string, key: string, value: string | null): Promise<void> {
-  const { config } = reader.client;
+  const { config } = api.client;
   const { meta } = await (value === null ? config.delete(namespace, key) : config.put(namespace, key, { value }));
   const { items } = (await config.history(namespace, key, { limit: 1 }).page()).data;
   showWrite(cache, { namespace, token: meta.token!, revisions: items });
@@ -34,20 +34,20 @@ async function save(cache: QueryClient, namespace: string, key: string, value: s
 
 async function service(): Promise<readonly [dev: string, prod: string]> {
   const names = [`s${++services}/dev`, `s${services}/prod`] as const;
-  for (const name of names) await reader.client.config.put(name, 'b', { value: 'first' });
+  for (const name of names) await api.client.config.put(name, 'b', { value: 'first' });
   return names;
 }
 
 /** What the pages show of two namespaces. Only what the cache lacks is read. */
 async function shown(cache: QueryClient, names: readonly [string, string], search: string): Promise<unknown> {
   const cached = { staleTime: 'static' } as const;
-  const matrix = (await cache.query({ ...matrixQuery(reader, names, { search, differences: false, offset: 0 }), ...cached })).data;
+  const matrix = (await cache.query({ ...matrixQuery(api, names, { search, differences: false, offset: 0 }), ...cached })).data;
   return {
     rows: matrix.items.map(({ key, state, cells }) => [key, state, cells.map(({ preview, version }) => [preview, version])]),
     totals: [matrix.total, search === '' ? matrix.counts : null],
-    entries: (await cache.infiniteQuery({ ...entriesQuery(reader, names[1]), ...cached })).pages[0]?.data.items,
-    whole: (await cache.query({ ...wholeQuery(reader, names[0]), ...cached })).data.toSorted((a, b) => a.key.localeCompare(b.key)),
-    history: (await cache.infiniteQuery({ ...historyQuery(reader, names[1], 'b'), ...cached })).pages[0]?.data.items,
+    entries: (await cache.infiniteQuery({ ...entriesQuery(api, names[1]), ...cached })).pages[0]?.data.items,
+    whole: (await cache.query({ ...wholeQuery(api, names[0]), ...cached })).data.toSorted((a, b) => a.key.localeCompare(b.key)),
+    history: (await cache.infiniteQuery({ ...historyQuery(api, names[1], 'b'), ...cached })).pages[0]?.data.items,
   };
 }
 
@@ -70,21 +70,21 @@ test('after any saves, the cache has without reading what the node would respond
 
 test('drops what a save cannot be added to, and keeps other namespaces', async () => {
   const [[dev, prod], cache] = [await service(), new QueryClient()];
-  await cache.infiniteQuery(searchQuery(reader, 'first', 'value'));
-  await cache.query(latestQuery(reader));
-  await cache.infiniteQuery(historyQuery(reader, prod, 'b'));
-  for (const name of [dev, prod]) await cache.query(entryQuery(reader, name, 'b'));
-  const kept = (): readonly unknown[] => dehydrate(cache).queries.map(({ queryKey }) => queryKey);
-  const { meta } = await reader.client.config.put(prod, 'b', { value: 'by somebody else' });
+  await cache.infiniteQuery(searchQuery(api, 'first', 'value'));
+  await cache.query(latestQuery(api));
+  await cache.infiniteQuery(historyQuery(api, prod, 'b'));
+  for (const name of [dev, prod]) await cache.query(entryQuery(api, name, 'b'));
+  const cachedKeys = (): readonly unknown[] => dehydrate(cache).queries.map(({ queryKey }) => queryKey);
+  const { meta } = await api.client.config.put(prod, 'b', { value: 'by somebody else' });
   await save(cache, prod, 'b', 'mine');
-  expect(kept()).toEqual([keys.entry(dev, 'b'), keys.entry(prod, 'b')]);
+  expect(cachedKeys()).toEqual([keys.entry(dev, 'b'), keys.entry(prod, 'b')]);
   showWrite(cache, { namespace: prod, token: meta.token!, revisions: null });
-  expect(kept()).toEqual([keys.entry(dev, 'b')]);
+  expect(cachedKeys()).toEqual([keys.entry(dev, 'b')]);
 });
 
 test('neither a read nor a server render from before a save brings the old value back', async () => {
   const [[, prod], cache, render] = [await service(), new QueryClient(), new QueryClient()];
-  const options = entryQuery(reader, prod, 'b');
+  const options = entryQuery(api, prod, 'b');
   const old = await render.query(options);
   cache.setQueryData(options.queryKey, old);
   let respond: (response: typeof old) => void = () => undefined;
@@ -98,12 +98,12 @@ test('neither a read nor a server render from before a save brings the old value
 
 test('lists a namespace that a save has created, and no longer one that was deleted', async () => {
   const cache = new QueryClient();
-  const { queryKey } = namespacesQuery(reader);
+  const { queryKey } = namespacesQuery(api);
   const listed = (): readonly string[] | undefined => cache.getQueryData(queryKey)?.pages[0]?.data.items.map(({ namespace }) => namespace);
-  await cache.infiniteQuery(namespacesQuery(reader));
+  await cache.infiniteQuery(namespacesQuery(api));
   await save(cache, 'new', 'key', 'value');
   expect(listed()).toContain('new');
-  const { meta } = await reader.client.namespaces.delete('new');
+  const { meta } = await api.client.namespaces.delete('new');
   showWrite(cache, { namespace: 'new', token: meta.token!, revisions: null, record: null });
   expect(listed()).not.toContain('new');
 });

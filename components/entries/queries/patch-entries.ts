@@ -22,8 +22,8 @@ export function withEntry(list: EntryPages, key: string, entry: Entry | null): E
   const page = list.pages[number];
   if (page === undefined || (at === -1 && page.data.nextCursor !== null)) return null;
   const { items } = page.data;
-  const place = items.findIndex((item) => compareKeys(key, item.key) <= 0);
-  const index = place === -1 ? items.length : place;
+  const position = items.findIndex((item) => compareKeys(key, item.key) <= 0);
+  const index = position === -1 ? items.length : position;
   const known = items[index]?.key === key ? items[index] : undefined;
   if (known === undefined && entry === null) return list;
   if (known !== undefined && entry !== null && known.revision >= entry.revision) return list;

@@ -19,8 +19,8 @@ export function withCell(matrix: Matrix, view: MatrixView, revision: Revision): 
   const { namespaces, items, counts, total } = matrix.data;
   const { key } = revision;
   const column = namespaces.indexOf(revision.namespace);
-  const place = items.findIndex((row) => compareKeys(key, row.key) <= 0);
-  const at = place === -1 ? items.length : place;
+  const position = items.findIndex((row) => compareKeys(key, row.key) <= 0);
+  const at = position === -1 ? items.length : position;
   const known = items[at]?.key === key ? items[at] : undefined;
   if (known === undefined) {
     const isInWindow = (at > 0 || matrix.offset === 0) && (at < items.length || matrix.offset + items.length >= total);

@@ -1,6 +1,6 @@
 /** Removes purged values from the query cache. */
 import type { Query, QueryClient } from '@tanstack/react-query';
-import type { Reader } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/reader.ts';
 import { fullClient } from '../../../lib/client/create-client.ts';
 
 const POLL_MS = 1000;
@@ -24,7 +24,7 @@ export function dropPurged(queries: QueryClient): void {
 }
 
 /** A purge is audited before it reaches the groups, so a refetch can still get the value. This drops it again when the purge has ended. */
-export async function followPurge(queries: QueryClient, { client }: Reader): Promise<void> {
+export async function followPurge(queries: QueryClient, { client }: ConsoleApi): Promise<void> {
   dropPurged(queries);
   for (let isPurging = true; isPurging;) {
     await new Promise((resolve) => {

@@ -2,23 +2,23 @@ import { infiniteQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { SearchPage } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { Reader } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 
 export const SEARCH_PAGE = 50;
 
 /** Whether a search looks at keys, values or both. */
-export type SearchWhere = 'both' | 'key' | 'value';
+export type SearchScope = 'both' | 'key' | 'value';
 
 /** Query for the entries of all namespaces that contain a text, with their values. */
-export function searchQuery(reader: Reader, search: string, where: SearchWhere, limit = SEARCH_PAGE) {
+export function searchQuery(api: ConsoleApi, search: string, where: SearchScope, limit = SEARCH_PAGE) {
   return infiniteQueryOptions({
     queryKey: keys.search(search, where, limit),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<SearchPage>> =>
-      reader.client
+      api.client
         .search({
-          ...reader.options(failuresOf(client, queryKey)),
+          ...api.options(failuresOf(client, queryKey)),
           search,
           in: where === 'both' ? ['key', 'value'] : [where],
           values: true,

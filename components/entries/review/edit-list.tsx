@@ -75,7 +75,7 @@ export function EditList({ namespace, edits, related, ...parts }: EditListProps)
 export function Effects({ resolution: { effects, gap } }: { readonly resolution: Resolution }): ReactElement {
   return (
     <>
-      {gap === null ? null : <Notice look="warn" title={gap} />}
+      {gap === null ? null : <Notice variant="warn" title={gap} />}
       {effects.length === 0 ? null : <p className="text-sm text-ink-soft">This also changes what these namespaces inherit:</p>}
       {byNamespace(effects).map((group) => (
         <EditList key={group.namespace} {...group} />
@@ -112,7 +112,7 @@ function EditRow({
         </span>
         <span className="flex flex-wrap items-baseline gap-x-3 gap-y-1 text-xs">
           {masked && [before, after].some((side) => side !== null && !isWithheld(side)) ? (
-            <Button size="sm" look="quiet" className="-my-1 -ml-2" aria-label={`Show the value of ${key}`} onClick={reveal}>
+            <Button size="sm" variant="quiet" className="-my-1 -ml-2" aria-label={`Show the value of ${key}`} onClick={reveal}>
               {MASK}
               <Eye aria-hidden />
             </Button>
@@ -121,7 +121,7 @@ function EditRow({
           )}
           <TypeChange before={before} after={after} />
           {long ? (
-            <Button size="sm" look="quiet" className="-my-1 ml-auto" aria-expanded={open} onClick={() => setOpen(!open)}>
+            <Button size="sm" variant="quiet" className="-my-1 ml-auto" aria-expanded={open} onClick={() => setOpen(!open)}>
               Full diff
             </Button>
           ) : null}
@@ -132,7 +132,7 @@ function EditRow({
       {edit.description ? <p className="-mt-1 text-xs break-words text-ink-faint md:pl-18">{edit.description}</p> : null}
       {warning === undefined ? null : (
         <Notice
-          look="warn"
+          variant="warn"
           title={warning}
           actions={
             onSkip && (
@@ -167,12 +167,12 @@ interface SidesProps {
 }
 
 function FullDiff({ before, after }: SidesProps): ReactElement {
-  const [old, young] = [before?.value ?? '', after?.value ?? ''];
+  const [old, next] = [before?.value ?? '', after?.value ?? ''];
   return (
     <>
       {/* The line-by-line diff does not draw whitespace. */}
-      {old.replaceAll(/\s/g, '') === young.replaceAll(/\s/g, '') ? <InlineDiff before={before} after={after} /> : null}
-      <DiffView before={old} after={young} beforeLabel="Before" afterLabel="After" type={(after ?? before)?.type ?? 'text'} />
+      {old.replaceAll(/\s/g, '') === next.replaceAll(/\s/g, '') ? <InlineDiff before={before} after={after} /> : null}
+      <DiffView before={old} after={next} beforeLabel="Before" afterLabel="After" type={(after ?? before)?.type ?? 'text'} />
     </>
   );
 }
@@ -189,7 +189,7 @@ function TypeChange({ before, after }: SidesProps): ReactElement | null {
 
 /** Old and new value on one line, cut to the part that differs. */
 export function InlineDiff({ before, after, plain = false }: SidesProps & { readonly plain?: boolean }): ReactElement {
-  const [old, young] = excerptsOf(before?.value ?? '', after?.value ?? '');
+  const [old, next] = excerptsOf(before?.value ?? '', after?.value ?? '');
   return (
     <span className="min-w-0 font-mono text-xs leading-5 break-words text-ink-soft">
       {before === null ? null : before.purged === true ? (
@@ -205,7 +205,7 @@ export function InlineDiff({ before, after, plain = false }: SidesProps & { read
       ) : after.restricted === true ? (
         <RestrictedTag />
       ) : (
-        <Part excerpt={plain ? { ...young, lead: young.lead + young.changed, changed: '' } : young} Tag="ins" />
+        <Part excerpt={plain ? { ...next, lead: next.lead + next.changed, changed: '' } : next} Tag="ins" />
       )}
     </span>
   );

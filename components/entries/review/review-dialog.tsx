@@ -38,7 +38,7 @@ function OverlapNotice({ edits }: { readonly edits: readonly Edit[] }): ReactEle
   );
   if (requests.length === 0) return null;
   return (
-    <Notice look="warn" title="Open change requests change the same keys. Whichever is published second has to be merged.">
+    <Notice variant="warn" title="Open change requests change the same keys. Whichever is published second has to be merged.">
       {requests.slice(0, SHOWN_MAX).map((request) => (
         <Link
           key={paths.request(request)}
@@ -163,7 +163,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         <DialogNotices>
           {props.notices}
           <OutageNotice namespaces={groups.map(({ namespace }) => namespace)} />
-          {obstacle === null ? null : <Notice look="bad" live="polite" title={obstacle} />}
+          {obstacle === null ? null : <Notice variant="bad" live="polite" title={obstacle} />}
           <RolloutNotices previews={props.rollouts} entries={edits} />
         </DialogNotices>
         {/* The message is outside the scrolling part, so that focusing it never hides the first changes. */}
@@ -210,7 +210,7 @@ function ReviewButtons({ steps, edits, saving, ready, onRollOut, ...props }: Rev
       )}
       <Button
         type="submit"
-        look={edits.length > 0 && props.resolution.edits.every((edit) => edit.after === null) ? 'danger' : 'primary'}
+        variant={edits.length > 0 && props.resolution.edits.every((edit) => edit.after === null) ? 'danger' : 'primary'}
         aria-disabled={steps.needsReview ? edits.length === 0 : !ready}
         // A double click on Review must not save.
         onClick={(event) => (event.detail > 1 ? event.preventDefault() : undefined)}

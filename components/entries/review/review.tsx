@@ -44,7 +44,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
     [resolution.edits, refusals],
   );
   const invalid = remaining.filter((edit) => refusals.has(editId(edit))).length;
-  const kept = remaining.filter((edit) => edit.after === null && refusals.has(editId(edit))).length;
+  const undeletable = remaining.filter((edit) => edit.after === null && refusals.has(editId(edit))).length;
   const save = async (chosen: ReviewChoices): Promise<void> => {
     setChoices(chosen);
     const all = await run.save(message.trim(), chosen, resolution.order.after);
@@ -59,7 +59,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
   const close = (): void => {
     onClose();
     if (saved.length > 0) toastSaved(saved, undefined, proposal.undoable);
-    if (run.prepared.length > 0) toast({ look: 'bad', title: 'Stopped before the end', detail: run.prepared.join(' ') });
+    if (run.prepared.length > 0) toast({ variant: 'bad', title: 'Stopped before the end', detail: run.prepared.join(' ') });
   };
   return (
     <ReviewDialog
@@ -73,18 +73,18 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
       notices={
         <>
           <RunFailure run={run} indivisible={proposal.indivisible === true} onRetry={() => void save(choices)} />
-          {invalid === kept ? null : (
+          {invalid === undeletable ? null : (
             <Notice
-              look="bad"
+              variant="bad"
               live="polite"
-              title={`${pluralize(invalid - kept, 'value is', 'values are')} invalid. The reasons are in the list.`}
+              title={`${pluralize(invalid - undeletable, 'value is', 'values are')} invalid. The reasons are in the list.`}
             />
           )}
-          {kept === 0 ? null : (
-            <Notice look="bad" live="polite" title={`${pluralize(kept, 'required key', 'required keys')} cannot be deleted.`} />
+          {undeletable === 0 ? null : (
+            <Notice variant="bad" live="polite" title={`${pluralize(undeletable, 'required key', 'required keys')} cannot be deleted.`} />
           )}
           {run.prepared.length === 0 || outcome.kind === 'saving' ? null : (
-            <Notice look="info" live="polite" title="Partly done. Trying again continues from here">
+            <Notice variant="info" live="polite" title="Partly done. Trying again continues from here">
               {run.prepared.join(' ')}
               {proposal.deletes === undefined ? null : ` ${proposal.deletes} is deleted last.`}
             </Notice>
@@ -130,12 +130,12 @@ function RunFailure({
   if (outcome.kind === 'conflict') {
     if (culprit?.before === null)
       return (
-        <Notice look="warn" live="assertive" title={`The key ${culprit.key} already exists`}>
+        <Notice variant="warn" live="assertive" title={`The key ${culprit.key} already exists`}>
           {indivisible ? null : CONFLICT_HINT}
         </Notice>
       );
     return (
-      <Notice look="warn" live="assertive" title={`Somebody else has just changed ${culprit?.key ?? 'Settings'}`}>
+      <Notice variant="warn" live="assertive" title={`Somebody else has just changed ${culprit?.key ?? 'Settings'}`}>
         {indivisible ? 'Their change was not overwritten. Close this dialog and start again.' : CONFLICT_HINT}
       </Notice>
     );
@@ -169,7 +169,7 @@ function RunProgress({ run: { saved, remaining, outcome } }: { readonly run: Cha
   ] as const;
   return (
     <Notice
-      look="info"
+      variant="info"
       live="polite"
       title={`${formatNumber(done.length)} of ${pluralize(done.length + remaining.length, 'change', 'changes')} saved`}
     >

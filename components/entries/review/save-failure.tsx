@@ -25,7 +25,7 @@ export function SaveFailure({ outcome, type, role, onRetry }: SaveFailureProps):
       : refusal(outcome, type, role);
   return (
     <Notice
-      look={outcome.kind === 'unknown' ? 'warn' : 'bad'}
+      variant={outcome.kind === 'unknown' ? 'warn' : 'bad'}
       live="assertive"
       title={title}
       actions={
@@ -59,13 +59,13 @@ function refusal(
         body: `You are signed in as ${ROLE_LABELS[role]}. Your text is safe. ${message}`,
       };
     case 'invalid-value': {
-      const faults = problem?.errors ?? [];
+      const errors = problem?.errors ?? [];
       return {
         title: `Not saved: this is not valid ${TYPE_LABELS[type]}`,
         body:
-          faults.length === 0
+          errors.length === 0
             ? message
-            : faults.map(({ line, detail }) => (line === undefined ? detail : problemAtLine(line, detail))).join(' '),
+            : errors.map(({ line, detail }) => (line === undefined ? detail : problemAtLine(line, detail))).join(' '),
       };
     }
     case 'schema-mismatch':

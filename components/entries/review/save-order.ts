@@ -17,9 +17,9 @@ export function inWriteOrder(batches: readonly EditBatch[], after: WriteOrder['a
 }
 
 /** The requests among saved batches that the edits of a namespace have to wait for. */
-export function awaitedAmong(saved: readonly SavedBatch[], first: ReadonlySet<string> | undefined): readonly Dependency[] {
+export function dependenciesAmong(saved: readonly SavedBatch[], prerequisites: ReadonlySet<string> | undefined): readonly Dependency[] {
   return saved.flatMap(({ namespace, request }) =>
-    request !== undefined && first?.has(namespace) === true ? { namespace, number: request.number, iteration: 1 } : [],
+    request !== undefined && prerequisites?.has(namespace) === true ? { namespace, number: request.number, iteration: 1 } : [],
   );
 }
 

@@ -36,13 +36,13 @@ export interface Submission extends EditBatch, ReviewChoices {
  */
 export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
   const {
-    reader: { client },
+    api: { client },
     session,
   } = useConsole();
   const queries = useQueryClient();
   const [needsApproval, needsRollout] = [useNeedsApproval(), useNeedsRollout()];
   const policyOf = usePolicyOf();
-  const wrote = useOwnWrite();
+  const recordWrite = useOwnWrite();
   const idempotent = useIdempotent();
   return async (submission) => {
     const { namespace, edits, message, draft, confirmed, rollout, proposed = [], dependsOn = [] } = submission;
@@ -73,8 +73,8 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
     // The page of a new entry shows it at once too.
     const [only] = 'key' in data ? revisions : [];
     if (only !== undefined)
-      queries.setQueryData<Answer<Entry>>(keys.entry(namespace, only.key), (known) => ({ data: entryOf(only, known?.data), meta }));
-    wrote(meta, { namespace, revisions });
+      queries.setQueryData<Answer<Entry>>(keys.entry(namespace, only.key), (cached) => ({ data: entryOf(only, cached?.data), meta }));
+    recordWrite(meta, { namespace, revisions });
     return {
       namespace,
       edits,

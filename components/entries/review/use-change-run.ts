@@ -15,7 +15,7 @@ import type { Proposal } from './proposal.ts';
 import { changedSinceText, DELETED_SINCE } from './edit-messages.ts';
 import { refreshAfterWrite, useSubmit } from './submit.ts';
 import type { WriteOrder } from '../../../lib/changes/write-order.ts';
-import { awaitedAmong, inWriteOrder } from './save-order.ts';
+import { dependenciesAmong, inWriteOrder } from './save-order.ts';
 import type { CoreClient } from '../../../lib/client/core-client.ts';
 
 export interface ChangeRun {
@@ -35,7 +35,7 @@ export interface ChangeRun {
 
 /** Saves a proposal, and tracks exactly which of its edits are saved. */
 export function useChangeRun(proposal: Proposal): ChangeRun {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const submit = useSubmit();
   const [saved, setSaved] = useState<readonly SavedBatch[]>([]);
@@ -56,7 +56,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
 
   /** Bases edits on the current entries, so that the user sees what a second save would overwrite. */
   const rebase = async (edits: readonly Edit[]): Promise<void> => {
-    const entries = await currentEntries(reader, edits);
+    const entries = await currentEntries(api, edits);
     const next = new Map(rebased);
     for (const [at, edit] of edits.entries()) {
       const entry = entries[at] ?? null;
@@ -70,19 +70,19 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
   };
 
   const fail = async (error: unknown, edits: readonly Edit[]): Promise<void> => {
-    const named = isConfmanError(error)
+    const failedOperation = isConfmanError(error)
       ? (failedOperationOf(error, edits.map(operationOf)) ?? edits.find(({ key }) => key === error.problem?.errors?.[0]?.key))
       : undefined;
     const failed: SaveOutcome =
       isConfmanError(error, 'entry-not-found') || isConfmanError(error, 'out-of-date')
         ? { kind: 'conflict', current: null }
         : outcomeOf(error);
-    setCulprit(edits.find(({ key }) => (named === undefined ? failed.kind === 'conflict' : key === named.key)) ?? null);
+    setCulprit(edits.find(({ key }) => (failedOperation === undefined ? failed.kind === 'conflict' : key === failedOperation.key)) ?? null);
     try {
       if (failed.kind === 'conflict' && proposal.indivisible !== true) await rebase(edits);
       setOutcome(failed);
-    } catch (unread) {
-      setOutcome({ kind: 'refused', code: 'unreachable', message: String(unread), problem: null });
+    } catch (readError) {
+      setOutcome({ kind: 'refused', code: 'unreachable', message: String(readError), problem: null });
     }
   };
 
@@ -92,7 +92,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
     let done = saved;
     let sending: readonly Edit[] = [];
     try {
-      const edits = await revealEdits(reader.client, remaining);
+      const edits = await revealEdits(api.client, remaining);
       if (done.length === 0) await proposal.prepare?.((step) => setPrepared((before) => [...new Set([...before, step])]));
       for (const batch of inWriteOrder(batchesOf(edits, proposal.deletes), after)) {
         if (stopped.current) {
@@ -100,7 +100,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
           return null;
         }
         sending = batch.edits;
-        done = [...done, await submit({ ...batch, message, ...choices, dependsOn: awaitedAmong(done, after.get(batch.namespace)) })];
+        done = [...done, await submit({ ...batch, message, ...choices, dependsOn: dependenciesAmong(done, after.get(batch.namespace)) })];
         setSaved(done);
         proposal.onSettled?.(batch.edits);
       }

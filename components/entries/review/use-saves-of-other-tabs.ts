@@ -12,19 +12,19 @@ import { useLive } from '../../shell/live/live-provider.tsx';
 export function useSavesOfOtherTabs(): void {
   const live = useLive();
   const status = live.connection === 'lost' ? null : live.status;
-  const { clusterId, reader } = useConsole();
+  const { clusterId, api } = useConsole();
   const queries = useQueryClient();
   useEffect(() => {
     if (status === null || !isStalled(status, status.node)) return;
     for (const [namespace, token] of allSaves(clusterId)) {
       // Saves from before a restore from a backup belong to another history.
       if (ownWritesOf(queries).get(namespace) === token || !token.startsWith(`${status.cluster.id}.${status.cluster.lineage}/`)) continue;
-      reader.client.session.observe(token);
+      api.client.session.observe(token);
       void import('../queries/own-writes.ts').then(
         ({ showWrite }) => showWrite(queries, { namespace, token, revisions: null }),
         // The next status tries again.
         () => undefined,
       );
     }
-  }, [status, clusterId, queries, reader]);
+  }, [status, clusterId, queries, api]);
 }

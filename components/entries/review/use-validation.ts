@@ -10,7 +10,7 @@ import type { ResolvedEdits } from '../../inheritance/resolve-edits.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 
 /** Pause in typing before edits are validated. */
-const REST_MS = 300;
+const DEBOUNCE_MS = 300;
 const NONE: ReadonlyMap<string, string> = new Map();
 
 /**
@@ -18,7 +18,7 @@ const NONE: ReadonlyMap<string, string> = new Map();
  * saved. Returns the reasons by `editId`. Other problems are reported by the save itself.
  */
 export function useValidation(edits: readonly Edit[], enabled: boolean, { outcomes }: ResolvedEdits): ReadonlyMap<string, string> {
-  const { client } = useConsole().reader;
+  const { client } = useConsole().api;
   const [result, setResult] = useState({ edits, refusals: NONE });
   useEffect(() => {
     if (!enabled) return;
@@ -35,7 +35,7 @@ export function useValidation(edits: readonly Edit[], enabled: boolean, { outcom
       }
       setResult({ edits, refusals });
     };
-    const timer = setTimeout(() => void validate().catch(() => undefined), REST_MS);
+    const timer = setTimeout(() => void validate().catch(() => undefined), DEBOUNCE_MS);
     return () => {
       clearTimeout(timer);
       abort.abort();

@@ -39,9 +39,9 @@ export interface MatrixTableProps {
   readonly service: string;
   readonly matrix: Matrix;
   /** The only environment that a phone shows. */
-  readonly onPhone: string | undefined;
+  readonly phoneColumn: string | undefined;
   readonly editing: CellEditing;
-  readonly writes: (namespace: string) => boolean;
+  readonly canWrite: (namespace: string) => boolean;
   readonly renderActions: (key: string, cells: readonly CellValue[], tabIndex: number) => ReactNode;
   /** Asks for the window of rows that the screen needs. */
   readonly onOffset: (offset: number) => void;
@@ -55,7 +55,8 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
       offset,
       data: { namespaces, items, total },
     },
-    writes,
+    canWrite,
+    phoneColumn,
     onOffset,
   } = props;
   const proposals = useProposals();
@@ -67,16 +68,16 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
     () => items.flatMap(({ key, cells }) => cells.map(({ preview }, at) => ({ namespace: namespaces[at] ?? '', key, value: preview }))),
     [items, namespaces],
   );
-  const owesFocus = useRef(false);
+  const isFocusPending = useRef(false);
   const needed = Math.floor(first / MATRIX_STEP) * MATRIX_STEP;
   useEffect(() => onOffset(needed), [needed, onOffset]);
   // The row that a key moves to may have to be loaded first.
   useLayoutEffect(() => {
-    const cell = owesFocus.current
+    const cell = isFocusPending.current
       ? scroller.current?.querySelector<HTMLTableRowElement>(`[data-row="${cursor.row}"]`)?.cells[cursor.column]
       : undefined;
     if (cell === undefined) return;
-    owesFocus.current = false;
+    isFocusPending.current = false;
     (cell.querySelector<HTMLElement>('button, select, a') ?? cell).focus();
   });
 
@@ -94,7 +95,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
     if (down === undefined || right === undefined) return;
     event.preventDefault();
     const row = Math.max(0, Math.min(total - 1, cursor.row + down));
-    owesFocus.current = true;
+    isFocusPending.current = true;
     scrollTo(row);
     setCursor({ row, column: Math.max(0, Math.min(namespaces.length, cursor.column + right)) });
   };
@@ -115,7 +116,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
               Key
             </th>
             {namespaces.map((namespace, at) => (
-              <ColumnHead key={namespace} namespace={namespace} next={namespaces[at + 1]} writes={writes} onPhone={props.onPhone} />
+              <ColumnHead key={namespace} namespace={namespace} next={namespaces[at + 1]} canWrite={canWrite} phoneColumn={phoneColumn} />
             ))}
           </>
         }
@@ -149,26 +150,26 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
 function ColumnHead({
   namespace,
   next,
-  writes,
-  onPhone,
-}: Pick<MatrixTableProps, 'writes' | 'onPhone'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
+  canWrite,
+  phoneColumn,
+}: Pick<MatrixTableProps, 'canWrite' | 'phoneColumn'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
   const needsApproval = useNeedsApproval()(namespace);
   const promote = `Promote ${leafOf(namespace)} to ${leafOf(next ?? '')}`;
   return (
-    <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1', namespace !== onPhone && 'max-sm:hidden')}>
+    <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1', namespace !== phoneColumn && 'max-sm:hidden')}>
       <span className="flex @container items-center gap-2">
         <Link href={paths.namespace(namespace)} className="truncate text-sm font-semibold text-ink hover:text-accent hover:underline">
           {leafOf(namespace)}
         </Link>
         <EnvironmentBadge namespace={namespace} />
-        {needsApproval ? <Sign Icon={GitPullRequest} label="Changes need approval" /> : null}
-        {writes(namespace) ? null : <Sign Icon={Lock} label="Read-only" />}
-        {next === undefined || !writes(next) ? null : (
+        {needsApproval ? <StatusIcon Icon={GitPullRequest} label="Changes need approval" /> : null}
+        {canWrite(namespace) ? null : <StatusIcon Icon={Lock} label="Read-only" />}
+        {next === undefined || !canWrite(next) ? null : (
           <Link
             href={paths.compare(namespace, next)}
             aria-label={promote}
             title={promote}
-            className={cx(buttonStyle({ look: 'quiet', size: 'sm' }), 'ml-auto')}
+            className={cx(buttonStyle({ variant: 'quiet', size: 'sm' }), 'ml-auto')}
           >
             <span className="@max-[13rem]:hidden">Promote</span>
             <ArrowRight aria-hidden />
@@ -179,7 +180,7 @@ function ColumnHead({
   );
 }
 
-function Sign({
+function StatusIcon({
   Icon,
   label,
   warns = false,
@@ -207,8 +208,8 @@ interface MatrixRowProps extends MatrixTableProps {
 function MatrixRow({
   matrix,
   editing,
-  writes,
-  onPhone,
+  canWrite,
+  phoneColumn,
   proposals,
   renderActions,
   row,
@@ -251,11 +252,11 @@ function MatrixRow({
             {description === undefined ? null : <span className="block truncate text-2xs text-ink-faint max-lg:hidden">{description}</span>}
           </Link>
           {state === 'type' ? (
-            <Sign Icon={TriangleAlert} label="Types differ" warns />
+            <StatusIcon Icon={TriangleAlert} label="Types differ" warns />
           ) : own ? (
-            <Sign Icon={Pin} label="Environment-specific" />
+            <StatusIcon Icon={Pin} label="Environment-specific" />
           ) : state === 'different' ? (
-            <Sign Icon={EqualNot} label="Values differ" />
+            <StatusIcon Icon={EqualNot} label="Values differ" />
           ) : null}
           {renderActions(key, cells, tabIndex)}
         </span>
@@ -263,7 +264,7 @@ function MatrixRow({
       {cells.map((cell, at) => {
         const name = `${key} in ${leafOf(cell.namespace)}`;
         const { changedBy = null, renamed = null } = row.cells[at] ?? {};
-        const why =
+        const missingReason =
           cell.stored !== null || cell.isOffered === true
             ? undefined
             : renamed !== null
@@ -275,11 +276,11 @@ function MatrixRow({
           <td
             key={cell.namespace}
             onFocus={() => onFocus(at + 1)}
-            title={why}
-            className={cx('group border-b border-l border-line/60 pr-1 pl-3', cell.namespace !== onPhone && 'max-sm:hidden')}
+            title={missingReason}
+            className={cx('group border-b border-l border-line/60 pr-1 pl-3', cell.namespace !== phoneColumn && 'max-sm:hidden')}
           >
             <span className="flex items-center gap-2">
-              <ValueCell cell={cell} name={name} tabIndex={tabIndex} editing={writes(cell.namespace) ? editing : undefined} />
+              <ValueCell cell={cell} name={name} tabIndex={tabIndex} editing={canWrite(cell.namespace) ? editing : undefined} />
               <PendingChange requests={proposals(cell, cell.stored !== null)} entryKey={key} tabIndex={tabIndex} />
               {state === 'type' ? <span className="text-2xs text-warn">{TYPE_LABELS[cell.type]}</span> : null}
               <Link
@@ -288,7 +289,7 @@ function MatrixRow({
                 aria-label={`Open ${name}`}
                 title={`Open ${name}`}
                 className={cx(
-                  buttonStyle({ look: 'quiet', size: 'icon-xs' }),
+                  buttonStyle({ variant: 'quiet', size: 'icon-xs' }),
                   'opacity-0 group-focus-within:opacity-100 group-hover:opacity-100 pointer-coarse:opacity-100',
                 )}
               >

@@ -32,19 +32,19 @@ import { KeyFilter, NewKeyButton } from '../table/toolbar.tsx';
 /** Limit of the compare endpoint. */
 const COLUMNS_MAX = 6;
 /** Pause in scrolling before other rows are requested. */
-const SCROLL_REST_MS = 60;
+const SCROLL_DEBOUNCE_MS = 60;
 
 export interface ServiceMatrixProps {
   readonly service: string;
   readonly environments: readonly string[];
   /** Shows the open change requests of the environments. */
   readonly RequestsBar: ComponentType<{ readonly namespaces: readonly string[] }>;
-  readonly onAction: (work: EntryAction) => void;
+  readonly onAction: (action: EntryAction) => void;
 }
 
 /** The keys of a service across its environments. Filters and columns are part of the URL. */
 export function ServiceMatrix({ service, environments, RequestsBar, onAction }: ServiceMatrixProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const may = useMayIn();
   const { query: address, write } = useAddress();
   const set = (field: string, value: string): void => {
@@ -57,21 +57,21 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
   const differences = address.get('show') === 'differences';
   const [filter, setFilter] = useState(search);
   useDebouncedAddress(filter.trim(), search, (typed) => set('filter', typed));
-  const named = environments.filter((namespace) => address.get('columns')?.split(',').includes(leafOf(namespace)));
-  const columns = (named.length === 0 ? environments : named).slice(-COLUMNS_MAX);
-  const onPhone = columns.find((namespace) => leafOf(namespace) === address.get('environment')) ?? columns.at(-1);
+  const requestedColumns = environments.filter((namespace) => address.get('columns')?.split(',').includes(leafOf(namespace)));
+  const columns = (requestedColumns.length === 0 ? environments : requestedColumns).slice(-COLUMNS_MAX);
+  const phoneColumn = columns.find((namespace) => leafOf(namespace) === address.get('environment')) ?? columns.at(-1);
   const writable = columns.filter((namespace) => may('editor', namespace));
 
-  const [wanted, setWanted] = useState(0);
+  const [requestedOffset, setRequestedOffset] = useState(0);
   const [offset, setOffset] = useState(0);
   useEffect(() => {
-    const timer = setTimeout(() => setOffset(wanted), SCROLL_REST_MS);
+    const timer = setTimeout(() => setOffset(requestedOffset), SCROLL_DEBOUNCE_MS);
     return () => clearTimeout(timer);
-  }, [wanted]);
+  }, [requestedOffset]);
   const inherited = useInheritedIn(columns);
   const policies = usePolicies();
   const isLinked = columns.some((namespace) => policies.get(namespace)?.inherits !== undefined);
-  const options = matrixQuery(reader, columns, { search, differences, offset, inherited: isLinked || undefined });
+  const options = matrixQuery(api, columns, { search, differences, offset, inherited: isLinked || undefined });
   // `keepPreviousData` would keep a copy of the previous rows, which lacks later saves.
   const query = useQuery({ ...options, placeholderData: (previous) => previous });
   const matrix = query.data;
@@ -85,7 +85,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
           onChange={(event) => setFilter(event.target.value)}
           className="w-56 max-sm:flex-[1_1_10rem]"
         />
-        <PhoneColumn columns={columns} shown={onPhone} onChange={(name) => set('environment', name)} />
+        <PhoneColumn columns={columns} shown={phoneColumn} onChange={(name) => set('environment', name)} />
         <CheckField checked={differences} onChange={(on) => set('show', on ? 'differences' : '')}>
           Only differences
         </CheckField>
@@ -106,10 +106,10 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
           key={`${differences} ${search}`}
           service={service}
           matrix={matrix}
-          onPhone={onPhone}
+          phoneColumn={phoneColumn}
           editing={editing}
-          writes={(namespace) => may('editor', namespace)}
-          onOffset={setWanted}
+          canWrite={(namespace) => may('editor', namespace)}
+          onOffset={setRequestedOffset}
           renderActions={(key, cells, tabIndex) => <RowMenu path={service} entryKey={key} cells={cells} tabIndex={tabIndex} />}
         />
       ) : search !== '' || differences ? (
@@ -193,7 +193,7 @@ function ColumnsMenu({
     <Menu
       parts={parts}
       trigger={
-        <Button look="quiet">
+        <Button variant="quiet">
           <Columns3 aria-hidden />
           <span className="max-sm:sr-only">Environments</span>
           {columns.length < environments.length ? ` ${columns.length}/${environments.length}` : null}

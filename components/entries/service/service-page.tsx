@@ -24,8 +24,8 @@ const ConnectDialog = lazyPart(async () => (await import('../../watch/connect-di
 
 /** Page of a path: its environments side by side or, if it has none, the services below it. */
 export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, 'service' | 'RequestsBar'>): ReactElement {
-  const { reader } = useConsole();
-  const options = namespacesQuery(reader);
+  const { api } = useConsole();
+  const options = namespacesQuery(api);
   const list = useInfiniteQuery(options);
   const names = useNamespaceNames();
   const environments = useMemo(() => environmentsOf(service, names ?? []), [service, names]);

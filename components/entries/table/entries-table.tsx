@@ -63,7 +63,7 @@ export interface EntriesTableProps {
   /** Selected entries; undefined if none can be selected. */
   readonly selection?: Selection | undefined;
   /** Called when the user approaches the last row and more entries may exist. */
-  readonly onEndInSight?: (() => void) | undefined;
+  readonly onNearEnd?: (() => void) | undefined;
 }
 
 /**
@@ -79,7 +79,7 @@ export function EntriesTable({
   editing,
   renderActions,
   selection,
-  onEndInSight,
+  onNearEnd,
 }: EntriesTableProps): ReactElement {
   const columns = useMemo((): readonly SortColumn[] => ['key', ...shown], [shown]);
 
@@ -121,8 +121,8 @@ export function EntriesTable({
   // This number changes when more rows arrive, so the effect runs again if the end is still near.
   const endInSight = windowed.end >= rows.length - 20 ? rows.length : null;
   useEffect(() => {
-    if (endInSight !== null) onEndInSight?.();
-  }, [endInSight, onEndInSight]);
+    if (endInSight !== null) onNearEnd?.();
+  }, [endInSight, onNearEnd]);
 
   return (
     <VirtualTable
@@ -133,7 +133,7 @@ export function EntriesTable({
       onKeyDown={onKeyDown}
       head={
         <>
-          {selection === undefined ? null : <ChooseAll rows={rows} selection={selection} />}
+          {selection === undefined ? null : <SelectAll rows={rows} selection={selection} />}
           {columns.map((column) => (
             <HeaderCell key={column} column={column} sorting={sorting} onSort={() => onSort(nextSorting(sorting, column))} />
           ))}
@@ -146,7 +146,7 @@ export function EntriesTable({
         const entry = rows[index];
         return (
           entry && (
-            <EntryLine
+            <EntryRow
               requests={proposals(entry, !('inherited' in entry))}
               key={entry.key}
               entry={entry}
@@ -203,7 +203,7 @@ function HeaderCell({
 }
 
 /** Checkbox that selects all visible entries or none. */
-function ChooseAll({ rows, selection }: { readonly rows: readonly Entry[]; readonly selection: Selection }): ReactElement {
+function SelectAll({ rows, selection }: { readonly rows: readonly Entry[]; readonly selection: Selection }): ReactElement {
   const some = selection.chosen.size > 0;
   const all = some && rows.every(({ key }) => selection.chosen.has(key));
   return (
@@ -227,7 +227,7 @@ function ChooseAll({ rows, selection }: { readonly rows: readonly Entry[]; reado
   );
 }
 
-interface EntryLineProps extends Pick<EntriesTableProps, 'editing' | 'renderActions'> {
+interface EntryRowProps extends Pick<EntriesTableProps, 'editing' | 'renderActions'> {
   readonly entry: ListedEntry;
   readonly index: number;
   /** Whether the entry is selected; null if none can be selected. */
@@ -240,7 +240,7 @@ interface EntryLineProps extends Pick<EntriesTableProps, 'editing' | 'renderActi
 }
 
 /** Row of one entry. It is rendered again only if its own properties change, because scrolling moves dozens of rows. */
-const EntryLine = memo(function EntryLine({
+const EntryRow = memo(function EntryLine({
   entry,
   index,
   chosen,
@@ -251,7 +251,7 @@ const EntryLine = memo(function EntryLine({
   requests,
   editing,
   renderActions,
-}: EntryLineProps): ReactElement {
+}: EntryRowProps): ReactElement {
   const has = (column: SortColumn): boolean => columns.includes(column);
   const cell = 'h-9 truncate border-b border-line/60 px-2';
   const value: CellValue = {

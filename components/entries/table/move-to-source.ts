@@ -2,7 +2,7 @@ import { type Edit, storedOf } from '../../../lib/changes/edit.ts';
 import type { PolicyInForce } from '../../../lib/contract/policy.ts';
 import { isSameValue } from '../../../lib/contract/resolution.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
-import { LATEST, type Reader } from '../../shell/queries/reader.ts';
+import { LATEST, type ConsoleApi } from '../../shell/queries/reader.ts';
 import { currentEntries } from '../queries/change.ts';
 import type { Proposal } from '../review/proposal.ts';
 
@@ -10,23 +10,23 @@ interface Move {
   readonly namespace: string;
   readonly key: string;
   readonly source: string;
-  readonly writes: (namespace: string) => boolean;
+  readonly canWrite: (namespace: string) => boolean;
   readonly policyOf: (namespace: string) => PolicyInForce;
 }
 
 /** Puts an own value into a source, and deletes it in all consumers that hold the same one and that the user may change. */
-export async function moveToSource(reader: Reader, { namespace, key, source, writes, policyOf }: Move): Promise<Proposal> {
-  const { consumers } = (await reader.client.inheritance.reach(source, { ...LATEST, keys: [key] })).data;
+export async function moveToSource(api: ConsoleApi, { namespace, key, source, canWrite, policyOf }: Move): Promise<Proposal> {
+  const { consumers } = (await api.client.inheritance.reach(source, { ...LATEST, keys: [key] })).data;
   const others = consumers.flatMap((one) =>
-    one.overrides.length > 0 && one.namespace !== namespace && writes(one.namespace) ? one.namespace : [],
+    one.overrides.length > 0 && one.namespace !== namespace && canWrite(one.namespace) ? one.namespace : [],
   );
-  const [offered = null, ...held] = await currentEntries(
-    reader,
+  const [offered = null, ...ownEntries] = await currentEntries(
+    api,
     [source, namespace, ...others].map((one) => ({ namespace: one, key })),
   );
-  const [own] = held;
+  const [own] = ownEntries;
   if (own?.value === undefined) throw new Error(`${key} in ${namespace} has been deleted or restricted since.`);
-  const equal = held.flatMap((entry) => (entry !== null && isSameValue(entry, own) ? entry : []));
+  const equal = ownEntries.flatMap((entry) => (entry !== null && isSameValue(entry, own) ? entry : []));
   const secret = equal.some((entry) => isSecretKey(policyOf(entry.namespace), key, own.value));
   const put: Edit = {
     namespace: source,

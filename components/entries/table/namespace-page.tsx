@@ -28,13 +28,13 @@ import { incrementalFilter } from '../../../lib/kernel/incremental-filter.ts';
 import { type Inherited, InheritedNotices, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
-import { lazyPart, sidePart } from '../../ui/lazy-part.ts';
+import { lazyPart, optionalPart } from '../../ui/lazy-part.ts';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { KeyFilter, NewKeyButton } from './toolbar.tsx';
 import type { SelectionBarProps } from './selection-bar.tsx';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
 
-const SelectionBar = sidePart(async () => (await import('./selection-bar.tsx')).SelectionBar);
+const SelectionBar = optionalPart(async () => (await import('./selection-bar.tsx')).SelectionBar);
 
 /** Number of selected entries, and actions on them. The actions are loaded with the first selection. */
 function SelectedEntries(props: SelectionBarProps): ReactElement {
@@ -60,9 +60,9 @@ export interface NamespacePageProps {
 
 /** Page with the entries of a namespace. */
 export function NamespacePage({ namespace, aboutFailure, entriesFailure, requestsBar }: NamespacePageProps): ReactElement {
-  const { reader } = useConsole();
-  const about = useQuery(namespaceQuery(reader, namespace));
-  const list = useInfiniteQuery(entriesQuery(reader, namespace));
+  const { api } = useConsole();
+  const details = useQuery(namespaceQuery(api, namespace));
+  const list = useInfiniteQuery(entriesQuery(api, namespace));
   const { view, change } = useTableView();
   const deferredFilter = useDeferredValue(view.filter.trim().toLowerCase());
 
@@ -75,11 +75,11 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const entries = useMemo(() => matching(all), [matching, all]);
   const { inherits, sharedWith } = usePolicies().get(namespace) ?? {};
   const state = readState(list, entriesFailure);
-  const missing = readState(about, aboutFailure).failure?.code === 'namespace-not-found';
-  const writes = useMay('editor', namespace);
+  const missing = readState(details, aboutFailure).failure?.code === 'namespace-not-found';
+  const canWrite = useMay('editor', namespace);
 
   // Filtering, sorting and resolving need every key, so the whole list is loaded for them.
-  const more = useNextPage(list, deferredFilter !== '' || view.sorting !== null || inherited.entries.size > 0);
+  const loadMore = useNextPage(list, deferredFilter !== '' || view.sorting !== null || inherited.entries.size > 0);
 
   const { selection, clear } = useSelection();
   const chosen = useMemo(
@@ -87,15 +87,15 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
     [loaded, selection.chosen],
   );
   const first = chosen[0];
-  const [setWork, dialog] = useActionDialog(namespace, clear);
+  const [openAction, dialog] = useActionDialog(namespace, clear);
   const { editing, hasEdits, controls } = useCellEditing([namespace]);
   const renderActions = useCallback(
     (cell: CellValue, tabIndex: number) => (
-      <RowMenu path={cell.namespace} entryKey={cell.key} cells={[cell]} tabIndex={tabIndex} onAction={setWork} />
+      <RowMenu path={cell.namespace} entryKey={cell.key} cells={[cell]} tabIndex={tabIndex} onAction={openAction} />
     ),
-    [setWork],
+    [openAction],
   );
-  const total = Math.max(about.data?.data.entries ?? 0, all.length);
+  const total = Math.max(details.data?.data.entries ?? 0, all.length);
   return (
     <InheritedProvider value={inherited}>
       <PathHeader path={namespace} current="Keys" />
@@ -107,27 +107,27 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
           className={cx('w-56 max-sm:flex-[1_1_6rem]', first !== undefined && 'max-sm:hidden')}
         />
         {first === undefined ? (
-          <Counted
-            said={list.data === undefined ? null : countText(deferredFilter === '' ? total : entries.length, total)}
+          <TableControls
+            summary={list.data === undefined ? null : countText(deferredFilter === '' ? total : entries.length, total)}
             loading={deferredFilter !== '' && list.hasNextPage ? loaded.length : null}
             view={view}
             onView={change}
-            writes={writes}
-            newKey={<NewKeyButton hasEdits={hasEdits} onClick={() => setWork({ kind: 'new-key', environments: [namespace] })} />}
+            canWrite={canWrite}
+            newKey={<NewKeyButton hasEdits={hasEdits} onClick={() => openAction({ kind: 'new-key', environments: [namespace] })} />}
           />
         ) : (
           <SelectedEntries
             count={chosen.length}
-            onCopy={() => setWork({ kind: 'copy', key: first.key })}
-            onRename={() => setWork({ kind: 'rename', key: first.key })}
-            onExport={() => setWork({ kind: 'export', only: selection.chosen, count: chosen.length })}
-            onDelete={() => setWork({ kind: 'delete', entries: chosen })}
+            onCopy={() => openAction({ kind: 'copy', key: first.key })}
+            onRename={() => openAction({ kind: 'rename', key: first.key })}
+            onExport={() => openAction({ kind: 'export', only: selection.chosen, count: chosen.length })}
+            onDelete={() => openAction({ kind: 'delete', entries: chosen })}
             onClear={clear}
           />
         )}
       </div>
       {missing ? null : (
-        <ReadNotices className="px-4 py-3" state={state} queryKey={entriesQuery(reader, namespace).queryKey} data={list.data} />
+        <ReadNotices className="px-4 py-3" state={state} queryKey={entriesQuery(api, namespace).queryKey} data={list.data} />
       )}
       <InheritedNotices table={state} />
       {list.data !== undefined ? (
@@ -138,12 +138,12 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
             filter={deferredFilter}
             view={view}
             onView={change}
-            editing={writes ? editing : undefined}
+            editing={canWrite ? editing : undefined}
             renderActions={renderActions}
-            writes={writes}
-            selection={writes ? selection : undefined}
-            onImport={() => setWork({ kind: 'import' })}
-            onMore={more}
+            canWrite={canWrite}
+            selection={canWrite ? selection : undefined}
+            onImport={() => openAction({ kind: 'import' })}
+            onMore={loadMore}
             onClear={() => change({ filter: '' })}
           />
         </SecretsAmong>
@@ -168,23 +168,23 @@ function withInherited(namespace: string, own: readonly ListedEntry[], inherited
   return inKeyOrder(new Map([...offered, ...own].map((entry) => [entry.key, entry])).values());
 }
 
-interface CountedProps {
+interface TableControlsProps {
   /** Text with the number of all entries, or of those that are shown. */
-  readonly said: string | null;
+  readonly summary: string | null;
   /** Number of entries that are loaded, if a filter is waiting for the rest; null otherwise. */
   readonly loading: number | null;
-  readonly writes: boolean;
+  readonly canWrite: boolean;
   readonly newKey: ReactNode;
   readonly view: TableView;
   readonly onView: (part: Partial<TableView>) => void;
 }
 
 /** Right half of the bar if no entry is selected. */
-function Counted({ said, loading, writes, newKey, view: { columns }, onView }: CountedProps): ReactElement {
+function TableControls({ summary, loading, canWrite, newKey, view: { columns }, onView }: TableControlsProps): ReactElement {
   return (
     <>
       <output className="tnum text-xs text-ink-faint">
-        {said}
+        {summary}
         {loading === null ? null : ` · ${formatNumber(loading)} loaded so far`}
       </output>
       <span className="ml-auto" />
@@ -196,13 +196,13 @@ function Counted({ said, loading, writes, newKey, view: { columns }, onView }: C
           onToggle: (on) => onView({ columns: OPTIONAL_COLUMNS.filter((each) => (each === column ? on : columns.includes(each))) }),
         }))}
         trigger={
-          <Button look="quiet" className="max-sm:hidden">
+          <Button variant="quiet" className="max-sm:hidden">
             <Columns3 aria-hidden />
             Columns
           </Button>
         }
       />
-      {writes ? newKey : null}
+      {canWrite ? newKey : null}
     </>
   );
 }
@@ -214,7 +214,7 @@ interface EntriesProps extends Pick<EntriesTableProps, 'editing' | 'renderAction
   readonly view: TableView;
   readonly onView: (part: Partial<TableView>) => void;
 
-  readonly writes: boolean;
+  readonly canWrite: boolean;
   readonly selection: Selection | undefined;
   readonly onImport: () => void;
   readonly onMore: () => void;
@@ -223,7 +223,7 @@ interface EntriesProps extends Pick<EntriesTableProps, 'editing' | 'renderAction
 
 /** The table of entries, or the reason why there is none. */
 function Entries(props: EntriesProps): ReactElement | null {
-  const { namespace, entries, filter, view, writes, selection, onView, editing, renderActions, onImport, onMore, onClear } = props;
+  const { namespace, entries, filter, view, canWrite, selection, onView, editing, renderActions, onImport, onMore, onClear } = props;
   const isHydrated = useHydrated();
   if (entries.length > 0) {
     return (
@@ -236,7 +236,7 @@ function Entries(props: EntriesProps): ReactElement | null {
         editing={editing}
         renderActions={renderActions}
         selection={selection}
-        onEndInSight={onMore}
+        onNearEnd={onMore}
       />
     );
   }
@@ -244,7 +244,7 @@ function Entries(props: EntriesProps): ReactElement | null {
   if (!isHydrated) return null;
   return (
     <Suspense>
-      <NoEntries filter={filter} writes={writes} onImport={onImport} onClear={onClear} />
+      <NoEntries filter={filter} canWrite={canWrite} onImport={onImport} onClear={onClear} />
     </Suspense>
   );
 }
@@ -255,22 +255,22 @@ function countText(shown: number, total: number): string {
 
 /** Returns a function that loads the next page of a list. With `whole`, all pages are loaded, one after the other. */
 function useNextPage({ hasNextPage, isFetching, fetchNextPage }: UseInfiniteQueryResult, whole: boolean): () => void {
-  const more = useCallback(() => {
+  const loadMore = useCallback(() => {
     if (hasNextPage && !isFetching) void fetchNextPage();
   }, [hasNextPage, isFetching, fetchNextPage]);
   useEffect(() => {
-    if (whole) more();
-  }, [whole, more]);
-  return more;
+    if (whole) loadMore();
+  }, [whole, loadMore]);
+  return loadMore;
 }
 
-interface Selecting {
+interface SelectionState {
   readonly selection: Selection;
   readonly clear: () => void;
 }
 
 /** Remembers which entries of a namespace are selected. */
-function useSelection(): Selecting {
+function useSelection(): SelectionState {
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   const clear = useCallback(() => setChosen(new Set()), []);
   const selection = useMemo(
@@ -291,28 +291,28 @@ function useSelection(): Selecting {
   return { selection, clear };
 }
 
-interface TableViewing {
+interface TableViewState {
   readonly view: TableView;
   readonly change: (part: Partial<TableView>) => void;
 }
 
 /** Keeps the view of a table in the URL, so that it can be reopened and shared. */
-function useTableView(): TableViewing {
-  const asked = viewQuery(viewFrom(useSearchParams()));
-  const [view, setView] = useState(() => viewFrom(new URLSearchParams(asked)));
-  const [seen, setSeen] = useState(asked);
+function useTableView(): TableViewState {
+  const urlQuery = viewQuery(viewFrom(useSearchParams()));
+  const [view, setView] = useState(() => viewFrom(new URLSearchParams(urlQuery)));
+  const [seen, setSeen] = useState(urlQuery);
   /**
    * Address that was written below, until the router reports it. Any other address from the router is older, and must not replace the view.
    */
   const [written, setWritten] = useState<string | null>(null);
-  if (asked !== seen) {
-    setSeen(asked);
-    if (written === null) setView(viewFrom(new URLSearchParams(asked)));
-    else if (written === asked) setWritten(null);
+  if (urlQuery !== seen) {
+    setSeen(urlQuery);
+    if (written === null) setView(viewFrom(new URLSearchParams(urlQuery)));
+    else if (written === urlQuery) setWritten(null);
   }
-  useDebouncedAddress(viewQuery(view), asked, (wanted) => {
-    setWritten(wanted);
-    window.history.replaceState(null, '', `${window.location.pathname}${wanted}`);
+  useDebouncedAddress(viewQuery(view), urlQuery, (query) => {
+    setWritten(query);
+    window.history.replaceState(null, '', `${window.location.pathname}${query}`);
   });
   return { view, change: (part) => setView((before) => ({ ...before, ...part })) };
 }

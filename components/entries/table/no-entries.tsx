@@ -10,13 +10,13 @@ import { Link } from '../../ui/link.tsx';
 
 export interface NoEntriesProps {
   readonly filter: string;
-  readonly writes: boolean;
+  readonly canWrite: boolean;
   readonly onImport: () => void;
   readonly onClear: () => void;
 }
 
 /** Says why the page of a namespace has no table. */
-export function NoEntries({ filter, writes, onImport, onClear }: NoEntriesProps): ReactElement {
+export function NoEntries({ filter, canWrite, onImport, onClear }: NoEntriesProps): ReactElement {
   if (filter !== '') {
     return (
       <EmptyState title={`No key matches “${filter}”.`} lead="">
@@ -30,8 +30,8 @@ export function NoEntries({ filter, writes, onImport, onClear }: NoEntriesProps)
     );
   }
   return (
-    <EmptyState title="No keys yet" lead={writes ? 'Choose New key, or import a file.' : ''}>
-      {writes ? <Button onClick={onImport}>Import</Button> : null}
+    <EmptyState title="No keys yet" lead={canWrite ? 'Choose New key, or import a file.' : ''}>
+      {canWrite ? <Button onClick={onImport}>Import</Button> : null}
     </EmptyState>
   );
 }

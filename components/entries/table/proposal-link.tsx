@@ -24,11 +24,11 @@ export interface ProposalLinkProps {
 
 /** Links to the request that changes an entry, with the proposed value and the progress of its rollout. */
 export function ProposalLink({ request, entryKey, others, tabIndex }: ProposalLinkProps): ReactElement {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const isRolling = isActive(request.rollout?.state);
-  const changes = useQuery(requestQuery(reader, request)).data?.data.changes ?? [];
+  const changes = useQuery(requestQuery(api, request)).data?.data.changes ?? [];
   const change = changes.find(({ key }) => key === entryKey);
-  const rollout = useQuery({ ...rolloutQuery(reader, request), enabled: isRolling }).data?.data;
+  const rollout = useQuery({ ...rolloutQuery(api, request), enabled: isRolling }).data?.data;
   const values = [change?.value, change?.base?.value];
   const ofRequest = masksAmong(
     useEnvironment(request.namespace),

@@ -7,10 +7,10 @@ import type { RequestSummary } from '../../../lib/contract/schemas/change-reques
 import { useInherited } from '../../inheritance/inherited.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
-import { sidePart } from '../../ui/lazy-part.ts';
+import { optionalPart } from '../../ui/lazy-part.ts';
 import type { ProposalLinkProps } from './proposal-link.tsx';
 
-const ProposalLink = sidePart(async () => (await import('./proposal-link.tsx')).ProposalLink);
+const ProposalLink = optionalPart(async () => (await import('./proposal-link.tsx')).ProposalLink);
 
 /** Returns the open change requests of a cell, or those of the source that it gets its value from. A rollout comes first. */
 export type Proposals = (cell: Pick<Edit, 'namespace' | 'key'>, isOwn: boolean) => readonly RequestSummary[] | undefined;

@@ -36,7 +36,7 @@ function action(label: string, Icon: LucideIcon, run: () => Promise<void> | void
     try {
       await run();
     } catch (error) {
-      toast({ look: 'bad', title: error instanceof Error ? error.message : String(error) });
+      toast({ variant: 'bad', title: error instanceof Error ? error.message : String(error) });
     }
   };
   return { kind: 'action', label, Icon, onChoose: () => void attempt() };
@@ -44,7 +44,7 @@ function action(label: string, Icon: LucideIcon, run: () => Promise<void> | void
 
 export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElement {
   const { path, entryKey: key, cells, onAction } = row;
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const may = useMayIn();
   const marks = useMarks(row);
   const single = cells.find(({ namespace }) => namespace === path);
@@ -54,7 +54,7 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
   const plain = writable.filter((cell) => !overriding.includes(cell));
   const link = single === undefined ? `${paths.service(path)}?filter=${encodeURIComponent(key)}` : paths.entry(path, key);
   const deletions = async (chosen: readonly CellValue[]): Promise<readonly Edit[]> =>
-    (await currentEntries(reader, chosen)).flatMap((entry) =>
+    (await currentEntries(api, chosen)).flatMap((entry) =>
       entry === null ? [] : [{ namespace: entry.namespace, key, before: storedOf(entry), after: null }],
     );
   const remove = async (): Promise<void> => {
@@ -73,9 +73,7 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
   ];
   const copyValue = ({ namespace, stored, truncated }: CellValue): MenuPart =>
     action(single === undefined ? `Copy value of ${leafOf(namespace)}` : 'Copy value', Clipboard, async () =>
-      copyText(
-        truncated || stored?.restricted === true ? (await reader.client.config.get(namespace, key)).data.value : (stored?.value ?? ''),
-      ),
+      copyText(truncated || stored?.restricted === true ? (await api.client.config.get(namespace, key)).data.value : (stored?.value ?? '')),
     );
   parts.unshift(...cells.filter(({ stored }) => stored !== null).map(copyValue));
   if (writable.length > 0) {
@@ -98,19 +96,19 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
 
 /** Actions that move an own value into a source, or lead to the setting that links one. */
 function useSharing({ path, entryKey: key, cells }: RowMenuProps, own: readonly CellValue[]): readonly MenuPart[] {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const [may, policies, policyOf, router] = [useMayIn(), usePolicies(), usePolicyOf(), useRouter()];
-  const writes = (namespace: string): boolean => may('editor', namespace);
+  const canWrite = (namespace: string): boolean => may('editor', namespace);
   if (cells.every(({ namespace }) => (policies.get(namespace)?.inherits ?? policies.get(namespace)?.sharedWith) === undefined))
     return may('admin', path)
       ? [action('Share with other services', Share2, () => router.push(`${paths.settings(path)}#shared-values`))]
       : [];
   return own.flatMap(({ namespace, stored }) =>
     (stored?.restricted === true ? [] : (policies.get(namespace)?.inherits ?? []))
-      .filter(writes)
+      .filter(canWrite)
       .map((source) =>
         action(`Move ${namespace === path ? '' : `${leafOf(namespace)} `}to ${source}`, Share2, async () =>
-          openReview(await moveToSource(reader, { namespace, key, source, writes, policyOf })),
+          openReview(await moveToSource(api, { namespace, key, source, canWrite, policyOf })),
         ),
       ),
   );
@@ -118,18 +116,18 @@ function useSharing({ path, entryKey: key, cells }: RowMenuProps, own: readonly 
 
 /** Actions that mark a key as secret, restricted or environment-specific in the policy of the table's path. */
 function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPart[] {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queries = useQueryClient();
   const may = useMayIn();
   const policyOf = usePolicyOf();
   const router = useRouter();
   // A pattern cannot name such a key without matching others.
   if (!may('admin', path) || /^!|\*/.test(key)) return [];
-  const saveIn = async (targets: readonly string[], write: (at: string) => Promise<void>): Promise<void> => {
+  const saveIn = async (targets: readonly string[], write: (target: string) => Promise<void>): Promise<void> => {
     const saved: string[] = [];
-    for (const at of new Set(targets)) {
-      await (saved.length === 0 ? write(at) : afterSteps(`Saved: ${saved.join(', ')}. ${at}:`, write(at)));
-      saved.push(at);
+    for (const target of new Set(targets)) {
+      await (saved.length === 0 ? write(target) : afterSteps(`Saved: ${saved.join(', ')}. ${target}:`, write(target)));
+      saved.push(target);
       await showAcknowledged(queries, keys.policies());
     }
     void queries.invalidateQueries({ queryKey: keys.matrices() });
@@ -143,15 +141,15 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
       .filter(({ from, value }) => isWithin(from, path) && matchesPattern(value.replace(/^!/, ''), key));
     const exemption = nearer.find(({ value }) => value.startsWith('!') && value !== `!${key}`);
     if (!secret && exemption !== undefined) throw new Error(`${key} is unmasked ${patternHint(exemption.value, exemption.from)}`);
-    await saveIn([path, ...nearer.map(({ from }) => from)], async (at) => addPattern(reader, at, 'secret', secret ? `!${key}` : key));
+    await saveIn([path, ...nearer.map(({ from }) => from)], async (target) => addPattern(api, target, 'secret', secret ? `!${key}` : key));
   };
   const own = cells.flatMap(({ namespace }) => policyOf(namespace).own).filter(({ value }) => matchesPattern(value, key));
   const fixed = own.find(({ value, from }) => value !== key || from === '' || !may('admin', from));
   const markOwn = async (): Promise<void> => {
-    if (own.length === 0) return saveIn([path], async (at) => addPattern(reader, at, 'own', key));
+    if (own.length === 0) return saveIn([path], async (target) => addPattern(api, target, 'own', key));
     return saveIn(
       own.map(({ from }) => from),
-      async (at) => updatePolicy(reader, at, (policy) => ({ ...policy, own: policy.own?.filter((pattern) => pattern !== key) })),
+      async (target) => updatePolicy(api, target, (policy) => ({ ...policy, own: policy.own?.filter((pattern) => pattern !== key) })),
     );
   };
   return [

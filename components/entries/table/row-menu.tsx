@@ -16,7 +16,7 @@ export interface RowMenuProps {
   readonly cells: readonly CellValue[];
   readonly tabIndex: number;
   /** Opens the dialogs for a single entry. */
-  readonly onAction?: ((work: EntryAction) => void) | undefined;
+  readonly onAction?: ((action: EntryAction) => void) | undefined;
 }
 
 /** Actions on the key of a table row. */
@@ -29,7 +29,7 @@ export function RowMenu(props: RowMenuProps): ReactElement {
       trigger={
         <Button
           size="icon-xs"
-          look="quiet"
+          variant="quiet"
           className="relative z-1 align-middle"
           tabIndex={props.tabIndex}
           aria-label={`Actions for ${props.entryKey}`}

@@ -17,7 +17,7 @@ export function SelectionBar({ count, onCopy, onRename, onExport, onDelete, onCl
   return (
     <div className="flex flex-1 flex-wrap items-center gap-2">
       <output className="tnum text-sm font-medium text-accent">{formatNumber(count)} selected</output>
-      <Button size="sm" look="quiet" onClick={onClear}>
+      <Button size="sm" variant="quiet" onClick={onClear}>
         <X aria-hidden />
         Clear selection
       </Button>
@@ -38,7 +38,7 @@ export function SelectionBar({ count, onCopy, onRename, onExport, onDelete, onCl
           <Download aria-hidden />
           Export
         </Button>
-        <Button size="sm" look="danger" onClick={onDelete}>
+        <Button size="sm" variant="danger" onClick={onDelete}>
           <Trash2 aria-hidden />
           Delete
         </Button>

@@ -10,7 +10,7 @@ export interface Sorting {
 const byName = new Intl.Collator('en', { numeric: true }).compare;
 const byCode = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
 
-const orders: Readonly<Record<SortColumn, (a: Entry, b: Entry) => number>> = {
+const comparators: Readonly<Record<SortColumn, (a: Entry, b: Entry) => number>> = {
   key: (a, b) => byName(a.key, b.key),
   value: (a, b) => byName(a.value ?? '', b.value ?? ''),
   type: (a, b) => byCode(a.type, b.type),
@@ -22,12 +22,12 @@ const orders: Readonly<Record<SortColumn, (a: Entry, b: Entry) => number>> = {
 /** Sorts entries by a column. Equal entries keep their order; null keeps the order of all entries. */
 export function sortEntries(entries: readonly Entry[], sorting: Sorting | null): readonly Entry[] {
   if (sorting === null) return entries;
-  const order = orders[sorting.column];
+  const order = comparators[sorting.column];
   return entries.toSorted(sorting.descending ? (a, b) => order(b, a) : order);
 }
 
 /** Returns the order after a click on the head of a column: ascending, then descending, then unsorted. */
-export function nextSorting(now: Sorting | null, column: SortColumn): Sorting | null {
-  if (now?.column !== column) return { column, descending: false };
-  return now.descending ? null : { column, descending: true };
+export function nextSorting(current: Sorting | null, column: SortColumn): Sorting | null {
+  if (current?.column !== column) return { column, descending: false };
+  return current.descending ? null : { column, descending: true };
 }

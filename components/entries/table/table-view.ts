@@ -25,14 +25,14 @@ export interface TableView {
 const COLUMNS_BY_DEFAULT: readonly OptionalColumn[] = ['value', 'type', 'updatedAt', 'updatedBy'];
 
 /** Reads the view from URL parameters. Invalid parts are ignored. */
-export function viewFrom(address: Pick<URLSearchParams, 'get'>): TableView {
-  const sort = address.get('sort') ?? '';
+export function viewFrom(params: Pick<URLSearchParams, 'get'>): TableView {
+  const sort = params.get('sort') ?? '';
   const column = (['key', ...OPTIONAL_COLUMNS] as readonly SortColumn[]).find((each) => each === sort.replace(/^-/, ''));
-  const asked = address.get('columns')?.split(',');
+  const requested = params.get('columns')?.split(',');
   return {
-    filter: address.get('filter') ?? '',
+    filter: params.get('filter') ?? '',
     sorting: column === undefined ? null : { column, descending: sort.startsWith('-') },
-    columns: asked === undefined ? COLUMNS_BY_DEFAULT : OPTIONAL_COLUMNS.filter((each) => asked.includes(each)),
+    columns: requested === undefined ? COLUMNS_BY_DEFAULT : OPTIONAL_COLUMNS.filter((each) => requested.includes(each)),
   };
 }
 

@@ -24,7 +24,7 @@ export function KeyFilter(props: ComponentProps<'input'>): ReactElement {
 export function NewKeyButton({ hasEdits, onClick }: { readonly hasEdits: boolean; readonly onClick: () => void }): ReactElement {
   useShortcut('n', onClick);
   return (
-    <Button look={hasEdits ? 'plain' : 'primary'} onClick={onClick} aria-keyshortcuts="n">
+    <Button variant={hasEdits ? 'plain' : 'primary'} onClick={onClick} aria-keyshortcuts="n">
       <Plus aria-hidden />
       New key
     </Button>

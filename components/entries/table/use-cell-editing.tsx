@@ -67,11 +67,11 @@ function PendingBar({ edits }: { readonly edits: readonly Edit[] }): ReactElemen
       className="flex shrink-0 flex-wrap items-center gap-2 border-t border-accent/30 bg-accent-wash px-4 py-2"
     >
       <output className="tnum mr-2 text-sm font-medium">{pluralize(edits.length, 'unsaved change', 'unsaved changes')}</output>
-      <Button look="primary" onClick={review} aria-keyshortcuts="Control+S">
+      <Button variant="primary" onClick={review} aria-keyshortcuts="Control+S">
         Review
         <Kbd>Ctrl S</Kbd>
       </Button>
-      <Button look="quiet" onClick={discard}>
+      <Button variant="quiet" onClick={discard}>
         Discard
       </Button>
       {edits.map((edit) => (

@@ -8,7 +8,7 @@ import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
 import { type Edit, type StoredContent, editId } from '../../../lib/changes/edit.ts';
 import { AllowedSelect, useAllowedValues } from '../editor/allowed-values.tsx';
-import { useSchemaFault } from '../editor/schema-hint.tsx';
+import { useSchemaError } from '../editor/schema-hint.tsx';
 import { Badge } from '../../ui/badge.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Switch } from '../../ui/switch.tsx';
@@ -63,20 +63,20 @@ export interface ValueCellProps {
 
 /** A value on one line that is edited in place. Secrets are shown on request. */
 export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellProps): ReactElement {
-  const place = useRef<HTMLSpanElement>(null);
+  const container = useRef<HTMLSpanElement>(null);
   const [typing, setTyping] = useState(false);
   const unsaved = editing?.pending.get(editId(given))?.after?.value;
   const { cell, value, offered, secret, isRestricted, isUnknown } = useResolvedCell(given, unsaved);
   const leave = (refocus: boolean): void => {
     if (!refocus) return setTyping(false);
     flushSync(() => setTyping(false));
-    place.current?.querySelector('button')?.focus();
+    container.current?.querySelector('button')?.focus();
   };
   if (value === undefined && !typing && isUnknown) return <Badge className="border-dashed">Unknown</Badge>;
   const shown = <ShownValue cell={cell} name={name} tabIndex={tabIndex} editing={editing} value={value} onType={() => setTyping(true)} />;
   return (
     <span
-      ref={place}
+      ref={container}
       className={cx(
         '-mx-1.5 flex h-7 min-w-0 flex-1 items-center rounded-sm px-1.5',
         offered !== undefined && '@container',
@@ -134,10 +134,10 @@ function useResolvedCell(given: CellValue, unsaved: string | undefined): Resolve
 
 /** Marks an unsaved value that violates a schema. */
 function SchemaMark({ cell: { namespace, key, type }, value }: { readonly cell: CellValue; readonly value: string }): ReactElement | null {
-  const fault = useSchemaFault(namespace, key, { value, type });
-  return fault === null ? null : (
-    <span data-fault title={fault.detail} className="ml-3 max-w-[60%] truncate text-2xs text-bad">
-      {fault.detail}
+  const violation = useSchemaError(namespace, key, { value, type });
+  return violation === null ? null : (
+    <span data-fault title={violation.detail} className="ml-3 max-w-[60%] truncate text-2xs text-bad">
+      {violation.detail}
     </span>
   );
 }
@@ -167,7 +167,7 @@ function ShownValue({
         <Switch
           label={`Value of ${name}`}
           checked={value === 'true'}
-          words={value}
+          stateText={value}
           onChange={(on) => editing.onChange(cell, String(on))}
           tabIndex={tabIndex}
         />

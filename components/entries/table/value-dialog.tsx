@@ -13,7 +13,7 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
 import { currentEntries } from '../queries/change.ts';
 import { checkValue } from '../../../lib/values/check-value.ts';
-import type { ValueFault } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/fault.ts';
 
 export interface ValueDialogProps {
   readonly cell: CellValue;
@@ -24,19 +24,19 @@ export interface ValueDialogProps {
 /** Edits a long or structured value of a table. Closing it keeps a valid edit for the review; only Cancel drops it. */
 export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): ReactElement {
   const body = useRef<HTMLDivElement>(null);
-  const { data: whole, notice } = useSnapshot(async (reader): Promise<CellValue> => {
+  const { data: fullCell, notice } = useSnapshot(async (api): Promise<CellValue> => {
     if (!cell.truncated) return cell;
-    const [entry] = await currentEntries(reader, [cell]);
+    const [entry] = await currentEntries(api, [cell]);
     return { ...cell, stored: entry ? storedOf(entry) : null, type: entry?.type ?? cell.type, truncated: false };
   });
   const [typed, setTyped] = useState(editing.pending.get(editId(cell))?.after?.value);
-  const [fault, setFault] = useState<ValueFault | null>(null);
+  const [error, setError] = useState<ValueViolation | null>(null);
   const keep = async (): Promise<void> => {
-    if (whole !== undefined && typed !== undefined) {
-      const found = await checkValue(whole.type, typed);
-      setFault(found);
+    if (fullCell !== undefined && typed !== undefined) {
+      const found = await checkValue(fullCell.type, typed);
+      setError(found);
       if (found !== null) return;
-      editing.onChange(whole, typed);
+      editing.onChange(fullCell, typed);
     }
     onClose();
   };
@@ -51,18 +51,18 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
       keepsInput
     >
       <div ref={body} tabIndex={-1} className="flex h-96 min-h-0 flex-col outline-none">
-        {whole === undefined ? (
+        {fullCell === undefined ? (
           <DialogBody>{notice}</DialogBody>
         ) : (
-          <Secret namespace={cell.namespace} entryKey={cell.key} values={[whole.stored?.value]} takesFocus>
+          <Secret namespace={cell.namespace} entryKey={cell.key} values={[fullCell.stored?.value]} takesFocus>
             <CodeEditor
-              value={typed ?? whole.stored?.value ?? whole.start ?? ''}
-              type={whole.type}
+              value={typed ?? fullCell.stored?.value ?? fullCell.start ?? ''}
+              type={fullCell.type}
               readOnly={false}
               label="Value"
               takesFocus
               onChange={setTyped}
-              onFault={setFault}
+              onValidate={setError}
               onSave={() => void keep()}
             />
           </Secret>
@@ -74,9 +74,9 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
           entryKey={cell.key}
           content={typed === undefined ? null : { value: typed, type: cell.type }}
         />
-        <output className="mr-auto text-xs text-bad">{fault === null ? null : problemAtLine(fault.line, fault.detail)}</output>
+        <output className="mr-auto text-xs text-bad">{error === null ? null : problemAtLine(error.line, error.detail)}</output>
         <Button onClick={onClose}>Cancel</Button>
-        <Button look="primary" onClick={() => void keep()}>
+        <Button variant="primary" onClick={() => void keep()}>
           Keep for review
         </Button>
       </DialogFooter>

@@ -1,7 +1,7 @@
 /** A namespace as a YAML map in which every value is a string, so that `no`, `1.10` and `007` stay as they are typed. */
 import { Document, isMap, isScalar, LineCounter, parseDocument } from 'yaml';
 import type { Entry } from '../../../lib/contract/model.ts';
-import { keyFault } from '../../../lib/contract/names.ts';
+import { keyError } from '../../../lib/contract/names.ts';
 import { checkValue } from '../../../lib/values/check-value.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
 import { MASK } from '../../policies/secret-masking.tsx';
@@ -65,19 +65,19 @@ export async function editsOfText(
   inherited: readonly Entry[] = [],
 ): Promise<readonly Edit[]> {
   const offered = new Map(inherited.map((entry) => [entry.key, entry]));
-  const [was, is] = [parse(original), parse(edited)];
+  const [oldLines, newLines] = [parse(original), parse(edited)];
   const current = new Map(entries.map((entry) => [entry.key, entry]));
   const edits: Edit[] = [];
-  for (const key of new Set([...is.keys(), ...was.keys()])) {
-    const wanted = is.get(key);
-    if (wanted?.value === was.get(key)?.value) continue;
+  for (const key of new Set([...newLines.keys(), ...oldLines.keys()])) {
+    const line = newLines.get(key);
+    if (line?.value === oldLines.get(key)?.value) continue;
     const entry = current.get(key);
     edits.push({
       namespace,
       key,
       before: entry === undefined ? null : storedOf(entry),
-      after: wanted === undefined ? null : await contentOf(key, wanted, entry ?? offered.get(key)),
-      warning: entry === undefined && was.has(key) ? DELETED_SINCE : undefined,
+      after: line === undefined ? null : await contentOf(key, line, entry ?? offered.get(key)),
+      warning: entry === undefined && oldLines.has(key) ? DELETED_SINCE : undefined,
     });
   }
   return edits.filter((edit) => !changesNothing(edit));
@@ -85,9 +85,9 @@ export async function editsOfText(
 
 async function contentOf(key: string, { value, line }: Line, entry: Entry | undefined): Promise<Content> {
   const type = entry?.type ?? suggestType(value);
-  const fault =
-    keyFault(key) ??
+  const error =
+    keyError(key) ??
     (value.includes(MASK.slice(0, 2)) ? 'replace the whole mask with the new value' : (await checkValue(type, value))?.detail);
-  if (fault !== undefined) throw lineError(line, `${key}: ${fault}`);
+  if (error !== undefined) throw lineError(line, `${key}: ${error}`);
   return { value, type };
 }

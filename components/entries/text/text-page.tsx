@@ -33,8 +33,8 @@ import { VersionLine } from '../version-line.tsx';
 
 /** Page that edits all entries of a namespace as one text. */
 export function TextPage({ namespace }: { readonly namespace: string }): ReactElement {
-  const { reader } = useConsole();
-  const options = wholeQuery(reader, namespace);
+  const { api } = useConsole();
+  const options = wholeQuery(api, namespace);
   const query = useQuery(options);
   return (
     <>
@@ -58,7 +58,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
   const router = useRouter();
   const policy = useEnvironment(namespace);
   const masks = useMemo(() => masksAmong(policy, entries), [policy, entries]);
-  const writes = useMay('editor', namespace);
+  const canWrite = useMay('editor', namespace);
   const own = new Set(entries.map(({ key }) => key));
   const inherited = [...useInheritedIn([namespace]).entries.values()].filter(({ key }) => !own.has(key));
   // The time of the newest entry serves as the version of the text: later entries are concurrent changes. Saves that were added to
@@ -73,10 +73,10 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
     }),
     [read, entries, masks],
   );
-  const { draft, act } = useDraft(`confman_text_${clusterId}_${namespace}`, base);
+  const { draft, dispatch } = useDraft(`confman_text_${clusterId}_${namespace}`, base);
   const discard = (): void => {
-    act({ type: 'rebased', onto: base });
-    act({ type: 'discarded' });
+    dispatch({ type: 'rebased', onto: base });
+    dispatch({ type: 'discarded' });
   };
   const review = useMutation({
     mutationFn: async () => {
@@ -118,20 +118,20 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
             Discard changes
           </Button>
         ) : null}
-        <Button look="primary" disabled={!writes || !isDirty(draft)} onClick={() => review.mutate()} aria-keyshortcuts="Control+S">
+        <Button variant="primary" disabled={!canWrite || !isDirty(draft)} onClick={() => review.mutate()} aria-keyshortcuts="Control+S">
           Review
           <Kbd>Ctrl S</Kbd>
         </Button>
       </div>
-      {review.error === null ? null : <Notice look="bad" live="assertive" className="m-3" title={review.error.message} />}
+      {review.error === null ? null : <Notice variant="bad" live="assertive" className="m-3" title={review.error.message} />}
       <CodeEditor
         value={draft.value}
         type="yaml"
-        readOnly={!writes}
+        readOnly={!canWrite}
         label="Keys as text"
         takesFocus
-        onChange={(value) => act({ type: 'typed', value })}
-        onFault={() => undefined}
+        onChange={(value) => dispatch({ type: 'typed', value })}
+        onValidate={() => undefined}
         onSave={() => review.mutate()}
       />
     </>

@@ -16,10 +16,10 @@ import { lazyPart } from '../../ui/lazy-part.ts';
 const CreateNamespace = lazyPart(async () => (await import('../actions/create-namespace.tsx')).CreateNamespace);
 
 export function TreeLayout({ children }: { readonly children: ReactNode }): ReactElement {
-  const { reader, session } = useConsole();
+  const { api, session } = useConsole();
   const router = useRouter();
   const path = usePathname();
-  const list = useInfiniteQuery(namespacesQuery(reader));
+  const list = useInfiniteQuery(namespacesQuery(api));
   const namespaces = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
   // On a phone the tree covers the page, so it closes when the next page opens.
   const [treeOpenAt, setTreeOpenAt] = useState<string | null>(null);
@@ -43,7 +43,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
     <PoliciesProvider>
       <div className="flex min-h-0 flex-1 flex-col">
         <div className="flex items-center border-b bg-surface px-3 py-1.5 md:hidden">
-          <Button look="quiet" size="sm" onClick={() => setTreeOpenAt(treeOpen ? null : path)} aria-expanded={treeOpen}>
+          <Button variant="quiet" size="sm" onClick={() => setTreeOpenAt(treeOpen ? null : path)} aria-expanded={treeOpen}>
             <FolderTree aria-hidden />
             Namespaces
           </Button>

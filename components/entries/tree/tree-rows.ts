@@ -21,7 +21,7 @@ interface Branch {
   readonly children: Map<string, Branch>;
 }
 
-function grow(namespaces: readonly Namespace[]): Branch {
+function buildTree(namespaces: readonly Namespace[]): Branch {
   const root: Branch = { path: '', label: '', namespace: null, children: new Map() };
   for (const namespace of namespaces) {
     let branch = root;
@@ -47,8 +47,8 @@ const byName = new Intl.Collator('en', { numeric: true }).compare;
  * @param filter text that a path must contain, without regard to case. With a filter, all folders are open
  */
 export function treeRows(namespaces: readonly Namespace[], closed: ReadonlySet<string>, filter: string): readonly TreeRow[] {
-  const wanted = filter.trim().toLowerCase();
-  const kept = wanted === '' ? namespaces : namespaces.filter(({ namespace }) => namespace.toLowerCase().includes(wanted));
+  const query = filter.trim().toLowerCase();
+  const matching = query === '' ? namespaces : namespaces.filter(({ namespace }) => namespace.toLowerCase().includes(query));
   const rows: TreeRow[] = [];
   const walk = (branch: Branch, depth: number): void => {
     for (const child of [...branch.children.values()].toSorted((a, b) => (depth === 0 ? byName : byStage)(a.label, b.label))) {
@@ -59,12 +59,12 @@ export function treeRows(namespaces: readonly Namespace[], closed: ReadonlySet<s
         label = `${label}/${only.label}`;
       }
       const hasChildren = shown.children.size > 0;
-      const open = hasChildren && (wanted !== '' || !closed.has(shown.path));
+      const open = hasChildren && (query !== '' || !closed.has(shown.path));
       rows.push({ path: shown.path, label, depth, namespace: shown.namespace, hasChildren, open });
       if (open) walk(shown, depth + 1);
     }
   };
-  walk(grow(kept), 0);
+  walk(buildTree(matching), 0);
   return rows;
 }
 

@@ -9,14 +9,14 @@ import { isOlder } from '../queries/newest.ts';
  * @param token state after which events report every change
  */
 export function catchUp(queries: QueryClient, token: string): void {
-  const late = new Set(
+  const outdated = new Set(
     queries
       .getQueryCache()
       .getAll()
       .filter(({ state }) => isOlder(state.data, token))
       .map(({ queryKey: [family] }) => family),
   );
-  if (late.size === 0) return;
-  late.delete(keys.audit({})[0]);
-  void queries.invalidateQueries({ predicate: ({ queryKey: [family] }) => late.has(family) });
+  if (outdated.size === 0) return;
+  outdated.delete(keys.audit({})[0]);
+  void queries.invalidateQueries({ predicate: ({ queryKey: [family] }) => outdated.has(family) });
 }

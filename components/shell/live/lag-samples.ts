@@ -38,6 +38,6 @@ export function sampleOf(status: ClusterStatus, atMs: number): Sample {
 
 /** Adds a sample, and removes the oldest ones. */
 export function withSample(samples: readonly Sample[], sample: Sample): readonly Sample[] {
-  const kept = samples.filter(({ atMs }) => atMs > sample.atMs - HISTORY_MS && atMs < sample.atMs);
-  return [...kept.slice(-(SAMPLES_MAX - 1)), sample];
+  const recent = samples.filter(({ atMs }) => atMs > sample.atMs - HISTORY_MS && atMs < sample.atMs);
+  return [...recent.slice(-(SAMPLES_MAX - 1)), sample];
 }

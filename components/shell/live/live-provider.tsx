@@ -43,8 +43,8 @@ export function useStaleness(groups?: readonly string[]): Staleness | null {
 /** Calls `onEvent` for every event of the stream, no matter which tab holds it. */
 export function useLiveEvents(onEvent: (event: string, data: unknown) => void): void {
   const stream = useContext(Context);
-  const heard = useEffectEvent(onEvent);
-  useEffect(() => stream?.listen((event, data) => heard(event, data)), [stream]);
+  const handleEvent = useEffectEvent(onEvent);
+  useEffect(() => stream?.listen((event, data) => handleEvent(event, data)), [stream]);
 }
 
 /** Provides the event stream and the cluster's status. Cached data is read again if events may have been missed. */
@@ -57,20 +57,20 @@ export function LiveProvider({
   readonly renderedAt: number;
   readonly children: ReactNode;
 }): ReactElement {
-  const { reader, clusterId } = useConsole();
+  const { api, clusterId } = useConsole();
   const queries = useQueryClient();
   const [stream] = useState(
     () =>
-      new LiveStream(reader.client, `confman-events-${clusterId}`, first, renderedAt, {
+      new LiveStream(api.client, `confman-events-${clusterId}`, first, renderedAt, {
         onStart: (token) => catchUp(queries, token),
         onGap: () => void queries.invalidateQueries(),
       }),
   );
 
   useEffect(() => {
-    const ending = new AbortController();
-    void stream.run(ending.signal);
-    return () => ending.abort();
+    const controller = new AbortController();
+    void stream.run(controller.signal);
+    return () => controller.abort();
   }, [stream]);
 
   return <Context value={stream}>{children}</Context>;

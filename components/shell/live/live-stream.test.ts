@@ -10,10 +10,10 @@ const at = (index: number): string => `0123abcd.89abcdef/5:${index}`;
 const event = (name: string, id: string | null): ConsoleEvent => ({ type: 'event', event: name, id, data: { changes: [] } });
 
 /** Creates a tab of a browser. If it holds the stream, the stream contains the given events and then stays open. */
-function tab(said: readonly ConsoleEvent[], signal: AbortSignal) {
+function tab(streamed: readonly ConsoleEvent[], signal: AbortSignal) {
   const hooks = { onStart: vi.fn<LiveHooks['onStart']>(), onGap: vi.fn<LiveHooks['onGap']>(), onEvent: vi.fn<LiveListener>() };
   async function* events(): AsyncGenerator<ConsoleEvent> {
-    yield* said;
+    yield* streamed;
     await new Promise((resolve) => {
       signal.addEventListener('abort', resolve, { once: true });
     });

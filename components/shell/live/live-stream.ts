@@ -5,7 +5,7 @@ import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { runInElectedTab } from './tab-election.ts';
 
 /** Pause before a refused stream is requested again. */
-const REFUSED_MS = 5_000;
+const RETRY_MS = 5_000;
 
 /** Messages between the tabs: the events of the shared stream, and the request of a new tab for the current state. */
 export type LiveMessage =
@@ -41,42 +41,42 @@ export type LiveListener = (event: string, data: unknown) => void;
  */
 export class LiveStream {
   #state: LiveState;
-  readonly #listeners = new Set<() => void>();
-  readonly #hearers = new Set<LiveListener>();
+  readonly #stateListeners = new Set<() => void>();
+  readonly #eventListeners = new Set<LiveListener>();
   readonly #client: CoreClient;
   readonly #name: string;
   readonly #hooks: LiveHooks;
   #channel: BroadcastChannel | null = null;
-  #holdsStream = false;
+  #ownsStream = false;
   /** Whether the stream has reported the state from which it contains all changes. */
-  #whole = false;
+  #isComplete = false;
   /** State up to which the stream has reported all changes; null before it has begun. */
-  #toldUpTo: string | null = null;
+  #reportedUpTo: string | null = null;
   /** Whether this tab knows the state from which it receives all changes. */
   #started = false;
 
-  constructor(client: CoreClient, name: string, first: ClusterStatus | null, nowMs: number, hooks: LiveHooks) {
+  constructor(client: CoreClient, name: string, initial: ClusterStatus | null, nowMs: number, hooks: LiveHooks) {
     this.#client = client;
     this.#name = name;
     this.#hooks = hooks;
     this.#state = {
       connection: 'connecting',
       partial: false,
-      status: first,
-      statusAtMs: first === null ? null : nowMs,
-      samples: first === null ? [] : [sampleOf(first, nowMs)],
+      status: initial,
+      statusAtMs: initial === null ? null : nowMs,
+      samples: initial === null ? [] : [sampleOf(initial, nowMs)],
     };
   }
 
   readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    this.#stateListeners.add(listener);
+    return () => this.#stateListeners.delete(listener);
   };
 
-  /** Passes every event to `hearer` until the returned function is called. */
-  listen(hearer: LiveListener): () => void {
-    this.#hearers.add(hearer);
-    return () => void this.#hearers.delete(hearer);
+  /** Passes every event to `listener` until the returned function is called. */
+  listen(listener: LiveListener): () => void {
+    this.#eventListeners.add(listener);
+    return () => void this.#eventListeners.delete(listener);
   }
 
   readonly state = (): LiveState => this.#state;
@@ -86,59 +86,60 @@ export class LiveStream {
     if (typeof BroadcastChannel !== 'undefined') {
       const channel = new BroadcastChannel(this.#name);
       this.#channel = channel;
-      channel.addEventListener('message', ({ data }: MessageEvent<LiveMessage>) => this.#hear(data));
+      channel.addEventListener('message', ({ data }: MessageEvent<LiveMessage>) => this.#receive(data));
       channel.postMessage({ type: 'hello' } satisfies LiveMessage);
       signal.addEventListener('abort', () => channel.close(), { once: true });
     }
-    await runInElectedTab(this.#name, signal, (turn) => this.#hold(turn));
+    await runInElectedTab(this.#name, signal, (turn) => this.#readStream(turn));
   }
 
-  async #hold(signal: AbortSignal): Promise<void> {
-    this.#holdsStream = true;
+  async #readStream(signal: AbortSignal): Promise<void> {
+    this.#ownsStream = true;
     while (!signal.aborted) {
       try {
         for await (const event of this.#client.events({ topics: ['cluster', 'changes', 'audit', 'moves', 'readers', 'requests'], signal }))
-          this.#take(event);
+          this.#onEvent(event);
       } catch {
         if (signal.aborted) break;
         // The stream was refused, for example because the session has ended. The page tries again, because the user may sign in again
         // without leaving it.
-        this.#tell({ type: 'connection', connection: 'lost', partial: false });
-        await rest(REFUSED_MS, signal);
+        this.#broadcast({ type: 'connection', connection: 'lost', partial: false });
+        await sleep(RETRY_MS, signal);
       }
     }
-    this.#holdsStream = false;
+    this.#ownsStream = false;
   }
 
-  #take(event: ConsoleEvent): void {
+  #onEvent(event: ConsoleEvent): void {
     switch (event.type) {
       case 'connected':
-        this.#whole = false;
-        this.#tell({ type: 'connection', connection: 'live', partial: false });
+        this.#isComplete = false;
+        this.#broadcast({ type: 'connection', connection: 'live', partial: false });
         return;
       case 'disconnected':
-        this.#tell({ type: 'connection', connection: 'lost', partial: false });
+        this.#broadcast({ type: 'connection', connection: 'lost', partial: false });
         return;
       case 'event':
         // A stream with all changes begins with a bookmark.
-        if (event.event === 'bookmark') this.#whole = true;
-        if (this.#state.partial === this.#whole) this.#tell({ type: 'connection', connection: 'live', partial: !this.#whole });
-        if (event.id !== null) this.#toldUpTo = event.id;
-        if (event.event === 'bookmark' && event.id !== null) this.#tell({ type: 'from', token: event.id });
-        this.#tell({ type: 'event', event: event.event, data: event.data });
+        if (event.event === 'bookmark') this.#isComplete = true;
+        if (this.#state.partial === this.#isComplete)
+          this.#broadcast({ type: 'connection', connection: 'live', partial: !this.#isComplete });
+        if (event.id !== null) this.#reportedUpTo = event.id;
+        if (event.event === 'bookmark' && event.id !== null) this.#broadcast({ type: 'from', token: event.id });
+        this.#broadcast({ type: 'event', event: event.event, data: event.data });
     }
   }
 
   /** Handles a message in this tab, and sends it to the others. */
-  #tell(message: LiveMessage): void {
+  #broadcast(message: LiveMessage): void {
     this.#channel?.postMessage(message);
-    this.#hear(message);
+    this.#receive(message);
   }
 
-  #hear(message: LiveMessage): void {
+  #receive(message: LiveMessage): void {
     switch (message.type) {
       case 'hello':
-        if (!this.#holdsStream) return;
+        if (!this.#ownsStream) return;
         this.#channel?.postMessage({
           type: 'connection',
           connection: this.#state.connection,
@@ -146,7 +147,7 @@ export class LiveStream {
         } satisfies LiveMessage);
         if (this.#state.status !== null)
           this.#channel?.postMessage({ type: 'event', event: 'cluster', data: this.#state.status } satisfies LiveMessage);
-        if (this.#toldUpTo !== null) this.#channel?.postMessage({ type: 'from', token: this.#toldUpTo } satisfies LiveMessage);
+        if (this.#reportedUpTo !== null) this.#channel?.postMessage({ type: 'from', token: this.#reportedUpTo } satisfies LiveMessage);
         return;
       case 'from':
         if (this.#started) return;
@@ -160,26 +161,26 @@ export class LiveStream {
         return;
       }
       case 'event':
-        if (message.event === 'cluster') this.#takeStatus(message.data as ClusterStatus);
+        if (message.event === 'cluster') this.#setStatus(message.data as ClusterStatus);
         // There were more changes than the node remembers for a stream.
         if (message.event === 'compacted') this.#hooks.onGap();
-        for (const hearer of this.#hearers) hearer(message.event, message.data);
+        for (const listener of this.#eventListeners) listener(message.event, message.data);
     }
   }
 
-  #takeStatus(status: ClusterStatus): void {
+  #setStatus(status: ClusterStatus): void {
     const nowMs = Date.now();
     this.#set({ ...this.#state, status, statusAtMs: nowMs, samples: withSample(this.#state.samples, sampleOf(status, nowMs)) });
   }
 
   #set(state: LiveState): void {
     this.#state = state;
-    for (const listener of this.#listeners) listener();
+    for (const listener of this.#stateListeners) listener();
   }
 }
 
 /** Resolves after some time, or when the signal aborts. */
-function rest(ms: number, signal: AbortSignal): Promise<void> {
+function sleep(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, ms);
     signal.addEventListener('abort', () => (clearTimeout(timer), resolve()), { once: true });

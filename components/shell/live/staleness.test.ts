@@ -3,21 +3,21 @@ import type { Reason } from '../../../lib/contract/cluster.ts';
 import { statusOf } from '../testing/status-fixture.ts';
 import { stalenessOf } from './staleness.ts';
 
-function heard(lagMs: number, ...reasons: readonly Omit<Reason, 'text' | 'help'>[]): Parameters<typeof stalenessOf>[0] {
+function liveState(lagMs: number, ...reasons: readonly Omit<Reason, 'text' | 'help'>[]): Parameters<typeof stalenessOf>[0] {
   const status = statusOf({ commit: 9, leader: 'n2', replicas: [{ node: 'n1', last: 9, applied: 8, lagMs }] });
   const cluster = { ...status.cluster, reasons: reasons.map((reason) => ({ ...reason, text: '', help: '' })) };
   return { status: { ...status, cluster }, connection: 'live', statusAtMs: 1000 };
 }
 
 test('a node is current while it applies a write, and while another node or group has a problem', () => {
-  expect(stalenessOf(heard(100), 1500)).toBeNull();
-  expect(stalenessOf(heard(0, { code: 'read-replica-stale', node: 'eu1', group: 'default' }), 1500)).toBeNull();
-  expect(stalenessOf(heard(0, { code: 'no-leader', group: 'far' }), 1500, ['default'])).toBeNull();
+  expect(stalenessOf(liveState(100), 1500)).toBeNull();
+  expect(stalenessOf(liveState(0, { code: 'read-replica-stale', node: 'eu1', group: 'default' }), 1500)).toBeNull();
+  expect(stalenessOf(liveState(0, { code: 'no-leader', group: 'far' }), 1500, ['default'])).toBeNull();
 });
 
 test('names the cause, with an age that grows between two statuses', () => {
-  expect(stalenessOf(heard(4000), 1500)).toEqual({ node: 'n1', cause: 'is behind', ageMs: 4500 });
-  expect(stalenessOf(heard(0), 7000)).toMatchObject({ cause: 'does not respond', ageMs: 6000 });
-  expect(stalenessOf(heard(0, { code: 'store-unreachable', node: 'n1', group: 'default' }), 1500)?.cause).toBe('is cut off');
-  expect(stalenessOf(heard(0, { code: 'no-leader', group: 'far' }), 1500, ['default', 'far'])?.cause).toBe('has no leader');
+  expect(stalenessOf(liveState(4000), 1500)).toEqual({ node: 'n1', cause: 'is behind', ageMs: 4500 });
+  expect(stalenessOf(liveState(0), 7000)).toMatchObject({ cause: 'does not respond', ageMs: 6000 });
+  expect(stalenessOf(liveState(0, { code: 'store-unreachable', node: 'n1', group: 'default' }), 1500)?.cause).toBe('is cut off');
+  expect(stalenessOf(liveState(0, { code: 'no-leader', group: 'far' }), 1500, ['default', 'far'])?.cause).toBe('has no leader');
 });

@@ -12,10 +12,10 @@ export interface Staleness {
   readonly ageMs: number | null;
 }
 
-type Heard = Pick<LiveState, 'connection' | 'statusAtMs'>;
+type Contact = Pick<LiveState, 'connection' | 'statusAtMs'>;
 
 /** Whether the connection is lost, or the latest status is too old to rely on. */
-export function isSilent({ connection, statusAtMs }: Heard, nowMs: number): boolean {
+export function isSilent({ connection, statusAtMs }: Contact, nowMs: number): boolean {
   return connection === 'lost' || (connection === 'live' && nowMs - (statusAtMs ?? nowMs) > SILENT_MS);
 }
 
@@ -24,7 +24,7 @@ export function isSilent({ connection, statusAtMs }: Heard, nowMs: number): bool
  *
  * @param shown groups that matter; by default all
  */
-export function stalenessOf(live: Heard & Pick<LiveState, 'status'>, nowMs: number, shown?: readonly string[]): Staleness | null {
+export function stalenessOf(live: Contact & Pick<LiveState, 'status'>, nowMs: number, shown?: readonly string[]): Staleness | null {
   if (live.status === null) return null;
   const { node, groups, cluster } = live.status;
   const matters = (group: string | undefined): boolean => group === undefined || (shown?.includes(group) ?? true);

@@ -18,7 +18,7 @@ class Tabs {
       });
       this.holding.delete(tab);
     };
-    this.#runs.push(runInElectedTab(name, end.signal, hold, { locks: undefined, answerMs: 40, checkMs: 100 }));
+    this.#runs.push(runInElectedTab(name, end.signal, hold, { locks: undefined, responseMs: 40, checkMs: 100 }));
     return tab;
   }
 
@@ -57,8 +57,8 @@ test('is not taken from the tab that does it by one that comes later', async () 
 });
 
 test("uses the browser's locks where they are available", async () => {
-  const asked: string[] = [];
-  const locks = { request: (name: string) => Promise.resolve(asked.push(name)) };
+  const requested: string[] = [];
+  const locks = { request: (name: string) => Promise.resolve(requested.push(name)) };
   await runInElectedTab('stream', new AbortController().signal, () => Promise.resolve(), { locks });
-  expect(asked).toEqual(['stream']);
+  expect(requested).toEqual(['stream']);
 });

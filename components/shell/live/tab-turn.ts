@@ -8,24 +8,24 @@ export class Turn {
   readonly #id = Math.random().toString(36).slice(2);
   readonly #channel: BroadcastChannel;
   readonly #signal: AbortSignal;
-  readonly #answerMs: number;
+  readonly #responseMs: number;
   readonly #checkMs: number;
-  #holding: AbortController | null = null;
+  #working: AbortController | null = null;
   /** Whether another tab holds the turn, or has priority. */
   #taken = false;
   #wake = (): void => undefined;
 
-  constructor(channel: BroadcastChannel, signal: AbortSignal, answerMs: number, checkMs: number) {
+  constructor(channel: BroadcastChannel, signal: AbortSignal, responseMs: number, checkMs: number) {
     this.#channel = channel;
     this.#signal = signal;
-    this.#answerMs = answerMs;
+    this.#responseMs = responseMs;
     this.#checkMs = checkMs;
   }
 
-  async run(hold: (signal: AbortSignal) => Promise<void>): Promise<void> {
-    const onMessage = ({ data }: MessageEvent<Message>): void => this.#hear(data);
+  async run(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    const onMessage = ({ data }: MessageEvent<Message>): void => this.#receive(data);
     const onAbort = (): void => {
-      this.#holding?.abort();
+      this.#working?.abort();
       this.#wake();
     };
     this.#channel.addEventListener('message', onMessage);
@@ -33,18 +33,18 @@ export class Turn {
     try {
       while (!this.#signal.aborted) {
         this.#taken = false;
-        this.#tell('ask');
-        await this.#rest(this.#answerMs);
+        this.#broadcast('ask');
+        await this.#sleep(this.#responseMs);
         if (this.#signal.aborted) break;
         if (this.#taken) {
-          await this.#rest(this.#checkMs);
+          await this.#sleep(this.#checkMs);
           continue;
         }
-        this.#holding = new AbortController();
-        this.#tell('held');
-        await hold(this.#holding.signal);
-        this.#holding = null;
-        this.#tell('left');
+        this.#working = new AbortController();
+        this.#broadcast('held');
+        await work(this.#working.signal);
+        this.#working = null;
+        this.#broadcast('left');
       }
     } finally {
       this.#channel.removeEventListener('message', onMessage);
@@ -52,20 +52,20 @@ export class Turn {
     }
   }
 
-  #tell(type: Message['type']): void {
+  #broadcast(type: Message['type']): void {
     this.#channel.postMessage({ type, id: this.#id } satisfies Message);
   }
 
-  #hear({ type, id }: Message): void {
+  #receive({ type, id }: Message): void {
     switch (type) {
       case 'ask':
-        if (this.#holding !== null) this.#tell('held');
+        if (this.#working !== null) this.#broadcast('held');
         else if (id < this.#id) this.#taken = true;
         return;
       case 'held':
-        if (this.#holding === null) this.#taken = true;
-        else if (id < this.#id) this.#holding.abort();
-        else this.#tell('held');
+        if (this.#working === null) this.#taken = true;
+        else if (id < this.#id) this.#working.abort();
+        else this.#broadcast('held');
         return;
       case 'left':
         this.#wake();
@@ -73,7 +73,7 @@ export class Turn {
   }
 
   /** Resolves after some time, or when another tab gives up the turn, or when the signal aborts. */
-  #rest(ms: number): Promise<void> {
+  #sleep(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, ms);
       this.#wake = () => {

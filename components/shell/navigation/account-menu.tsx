@@ -24,7 +24,7 @@ export function AccountMenu(props: AccountMenuProps): ReactElement {
       load={load}
       popup={props}
       trigger={
-        <Button look="quiet" aria-label={`Account: ${key.name}`} title={ROLE_LABELS[role]}>
+        <Button variant="quiet" aria-label={`Account: ${key.name}`} title={ROLE_LABELS[role]}>
           <CircleUserRound aria-hidden />
           <span className="max-w-40 truncate max-sm:hidden">{key.name}</span>
         </Button>

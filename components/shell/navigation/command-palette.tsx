@@ -32,12 +32,12 @@ export interface CommandPaletteProps {
   readonly query: string;
   readonly onQuery: (query: string) => void;
   /** Whether a search for entries is running. */
-  readonly looking: boolean;
+  readonly isSearching: boolean;
   readonly onClose: () => void;
 }
 
 /** A single field for all commands. Arrows move between them, Enter runs one, and Escape closes the palette. */
-export function CommandPalette({ groups, query, onQuery, looking, onClose }: CommandPaletteProps): ReactElement {
+export function CommandPalette({ groups, query, onQuery, isSearching, onClose }: CommandPaletteProps): ReactElement {
   const field = useRef<HTMLInputElement>(null);
   return (
     <CSPProvider nonce={useNonce()}>
@@ -101,7 +101,7 @@ export function CommandPalette({ groups, query, onQuery, looking, onClose }: Com
                 )}
               </Autocomplete.List>
               <Autocomplete.Empty className="px-4 py-6 text-center text-sm text-ink-soft empty:hidden">
-                {looking ? 'Searching' : 'No results. Try another word.'}
+                {isSearching ? 'Searching' : 'No results. Try another word.'}
               </Autocomplete.Empty>
             </Autocomplete.Root>
           </Dialog.Popup>

@@ -31,7 +31,7 @@ export function Popup({ trigger, inbox }: NavDrawerProps & PopupProps): ReactEle
           <Base.Popup className="fixed inset-y-0 left-0 z-50 flex w-72 max-w-[86vw] flex-col border-r bg-surface shadow-float transition duration-150 outline-none data-ending-style:-translate-x-4 data-ending-style:opacity-0 data-starting-style:-translate-x-4 data-starting-style:opacity-0">
             <div className="flex h-12 items-center gap-3 border-b pr-2 pl-4">
               <Base.Title className="min-w-0 flex-1 truncate font-semibold">{clusterName}</Base.Title>
-              <Base.Close className={buttonStyle({ look: 'quiet', size: 'icon-sm' })} aria-label="Close">
+              <Base.Close className={buttonStyle({ variant: 'quiet', size: 'icon-sm' })} aria-label="Close">
                 <X aria-hidden />
               </Base.Close>
             </div>

@@ -20,7 +20,7 @@ export function NavDrawer(props: NavDrawerProps): ReactElement {
       load={load}
       popup={props}
       trigger={
-        <Button look="quiet" size="icon" className="-ml-2 lg:hidden" aria-label="Open navigation">
+        <Button variant="quiet" size="icon" className="-ml-2 lg:hidden" aria-label="Open navigation">
           <Menu aria-hidden />
         </Button>
       }

@@ -18,7 +18,7 @@ export function PaletteButton({ onOpen }: { readonly onOpen: () => void }): Reac
       event.preventDefault();
       onOpen();
     },
-    { first: true },
+    { capture: true },
   );
   return (
     <Button

@@ -11,7 +11,7 @@ export interface TypeAheadProps {
 
 /** Collects what is typed until the field has the focus, so that no letter is lost or triggers a shortcut of the page. */
 export function useTypeAhead({ active, onType, onClose }: TypeAheadProps): void {
-  const take = (event: KeyboardEvent): void => {
+  const onKey = (event: KeyboardEvent): void => {
     if (event.target instanceof HTMLElement && event.target.closest('[role=dialog] input') !== null) return;
     if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
     if (event.key === 'Escape') onClose();
@@ -21,5 +21,5 @@ export function useTypeAhead({ active, onType, onClose }: TypeAheadProps): void 
     event.preventDefault();
     event.stopPropagation();
   };
-  usePageKeys(take, { first: true, active });
+  usePageKeys(onKey, { capture: true, active });
 }

@@ -3,7 +3,7 @@
 import { useEffect, useEffectEvent } from 'react';
 
 /** Pause after a change before the address is written, because browsers do not allow to write it after every key. */
-const REST_MS = 150;
+const DEBOUNCE_MS = 150;
 /**
  * Events that come before a click does anything: a pointer goes down, or the focus leaves a field. The click itself comes last, for software
  * that causes clicks alone. Writing renders the page, and React loses a click on a checkbox if it renders during that click.
@@ -14,23 +14,23 @@ const BEFORE_CLICKS = ['pointerdown', 'focusout', 'click'] as const;
  * Writes the state of a page into its address after a pause, or before a click. A write after the click could undo the navigation that the
  * click has started.
  *
- * @param wanted query for the state that is shown
+ * @param desired query for the state that is shown
  * @param written query in the address
  */
-export function useDebouncedAddress(wanted: string, written: string, write: (wanted: string) => void): void {
+export function useDebouncedAddress(desired: string, written: string, write: (desired: string) => void): void {
   const writeNow = useEffectEvent(write);
   useEffect(() => {
-    if (wanted === written) return;
+    if (desired === written) return;
     const end = (): void => {
       clearTimeout(timer);
-      for (const event of BEFORE_CLICKS) document.removeEventListener(event, settle, { capture: true });
+      for (const event of BEFORE_CLICKS) document.removeEventListener(event, flush, { capture: true });
     };
-    const settle = (): void => {
+    const flush = (): void => {
       end();
-      writeNow(wanted);
+      writeNow(desired);
     };
-    const timer = setTimeout(settle, REST_MS);
-    for (const event of BEFORE_CLICKS) document.addEventListener(event, settle, { capture: true });
+    const timer = setTimeout(flush, DEBOUNCE_MS);
+    for (const event of BEFORE_CLICKS) document.addEventListener(event, flush, { capture: true });
     return end;
-  }, [wanted, written]);
+  }, [desired, written]);
 }

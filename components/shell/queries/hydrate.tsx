@@ -15,9 +15,9 @@ export interface HydrateProps {
 /** Adds the data that the server has read to the cache of the page, except where the cache already has a later version. */
 export function Hydrate({ state, dropped, children }: HydrateProps): ReactElement {
   const queries = useQueryClient();
-  const { takeDropped } = useConsole();
-  const take = useEffectEvent(takeDropped);
-  useEffect(() => take(dropped), [dropped]);
+  const { addDropped } = useConsole();
+  const report = useEffectEvent(addDropped);
+  useEffect(() => report(dropped), [dropped]);
   // Each state is compared with the cache only once, when it arrives.
   const newer = useMemo(() => onlyNewer(state, queries), [state, queries]);
   return <HydrationBoundary state={newer}>{children}</HydrationBoundary>;

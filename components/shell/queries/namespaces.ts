@@ -2,28 +2,28 @@ import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { NamespaceList } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from './keys.ts';
-import type { Reader } from './reader.ts';
+import type { ConsoleApi } from './reader.ts';
 import { failuresOf } from './retry.ts';
 
 /** Largest page that the API allows, since the tree shows all namespaces. */
 const PAGE = 1000;
 
 /** Query for all namespaces, in pages. */
-export function namespacesQuery(reader: Reader) {
+export function namespacesQuery(api: ConsoleApi) {
   return infiniteQueryOptions({
     queryKey: keys.namespaces(),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<NamespaceList>> =>
-      reader.client.namespaces.list({ ...reader.options(failuresOf(client, queryKey)), limit: PAGE, cursor: pageParam, signal }).page(),
+      api.client.namespaces.list({ ...api.options(failuresOf(client, queryKey)), limit: PAGE, cursor: pageParam, signal }).page(),
     getNextPageParam: (last: Answer<NamespaceList>) => last.data.nextCursor ?? undefined,
   });
 }
 
 /** Query for one namespace with its description, owner and number of entries. */
-export function namespaceQuery(reader: Reader, namespace: string) {
+export function namespaceQuery(api: ConsoleApi, namespace: string) {
   return queryOptions({
     queryKey: keys.namespace(namespace),
     queryFn: ({ client, queryKey, signal }) =>
-      reader.client.namespaces.get(namespace, { ...reader.options(failuresOf(client, queryKey)), signal }),
+      api.client.namespaces.get(namespace, { ...api.options(failuresOf(client, queryKey)), signal }),
   });
 }

@@ -2,7 +2,7 @@ import type { DehydratedState, QueryClient } from '@tanstack/react-query';
 import type { AnswerMeta } from '../../../lib/client/types.ts';
 import { type Token, TokenError, parseToken } from '../../../lib/contract/token.ts';
 
-interface PagedAnswer {
+interface PagedResponse {
   readonly pages: readonly { readonly meta: AnswerMeta }[];
 }
 
@@ -23,7 +23,11 @@ export function ownWritesOf(cache: QueryClient): Map<string, string> {
 
 export function metaOf(data: unknown): ShownMeta | undefined {
   if (typeof data !== 'object' || data === null) return undefined;
-  return 'meta' in data ? (data as { readonly meta: AnswerMeta }).meta : 'pages' in data ? (data as PagedAnswer).pages[0]?.meta : undefined;
+  return 'meta' in data
+    ? (data as { readonly meta: AnswerMeta }).meta
+    : 'pages' in data
+      ? (data as PagedResponse).pages[0]?.meta
+      : undefined;
 }
 
 /** Returns the token of the state from which a cached response was read; null if it has none. */
@@ -54,16 +58,16 @@ export function isNewer(a: unknown, b: unknown): boolean {
 
 /** Whether a response was read from an earlier state than a token names, in some group. */
 export function isOlder(data: unknown, than: string): boolean {
-  const [read, wanted] = [tokenOf(data), parseToken(than)];
-  return wanted.some(({ group, history, index }) =>
+  const [read, target] = [tokenOf(data), parseToken(than)];
+  return target.some(({ group, history, index }) =>
     read?.some((element) => element.group === group && element.history === history && element.index < index),
   );
 }
 
 /** Whether a response is at least as new as `required`, which is one element of a token. */
 export function reaches(data: unknown, required: string): boolean {
-  const [token, wanted] = [tokenOf(data), parseToken(required)];
-  return token !== null && wanted.every(({ group, index }) => token.some((element) => element.group === group && element.index >= index));
+  const [token, target] = [tokenOf(data), parseToken(required)];
+  return token !== null && target.every(({ group, index }) => token.some((element) => element.group === group && element.index >= index));
 }
 
 /**
@@ -76,8 +80,8 @@ export function onlyNewer(state: DehydratedState, cache: QueryClient, nowMs = Da
     .filter((query) => !writes.some((token) => isOlder(query.state.data, token)))
     .filter((query) => !isNewer(cache.getQueryData(query.queryKey), query.state.data))
     .map((query) => {
-      const known = cache.getQueryState(query.queryKey)?.dataUpdatedAt ?? 0;
-      return { ...query, dehydratedAt: nowMs, state: { ...query.state, dataUpdatedAt: Math.max(nowMs, known + 1) } };
+      const cachedAt = cache.getQueryState(query.queryKey)?.dataUpdatedAt ?? 0;
+      return { ...query, dehydratedAt: nowMs, state: { ...query.state, dataUpdatedAt: Math.max(nowMs, cachedAt + 1) } };
     });
   return { ...state, queries };
 }

@@ -2,12 +2,12 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { ShardPlacement } from '../../../lib/contract/schemas/shards.ts';
 import { keys } from './keys.ts';
-import type { Reader } from './reader.ts';
+import type { ConsoleApi } from './reader.ts';
 
 /** Query for the group of a namespace, and the reason. */
-export function placementQuery(reader: Reader, namespace: string): UseQueryOptions<Answer<ShardPlacement>> {
+export function placementQuery(api: ConsoleApi, namespace: string): UseQueryOptions<Answer<ShardPlacement>> {
   return {
     queryKey: keys.placement(namespace),
-    queryFn: async ({ signal }) => reader.client.shards.placement(namespace, { ...reader.options(null), signal }),
+    queryFn: async ({ signal }) => api.client.shards.placement(namespace, { ...api.options(null), signal }),
   };
 }

@@ -5,7 +5,7 @@ import type { ReadOptions } from '../../../lib/client/types.ts';
  * How queries read: the client, and options such as mode, node and maximum wait. Server and browser each have their own instance and share
  * the queries.
  */
-export interface Reader {
+export interface ConsoleApi {
   readonly client: CoreClient;
   /**
    * Returns the options of one read.

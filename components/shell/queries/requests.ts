@@ -3,7 +3,7 @@ import type { RequestName } from '../../../lib/client/resources/change-requests.
 import type { Answer } from '../../../lib/client/types.ts';
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
-import type { Reader } from './reader.ts';
+import type { ConsoleApi } from './reader.ts';
 import { keys } from './keys.ts';
 
 export type RequestFilter = 'waiting' | RequestState;
@@ -12,16 +12,16 @@ type ListPage = Answer<RequestList>;
 
 /** Query for the change requests of all namespaces, newest first. */
 export function requestsQuery(
-  reader: Reader,
+  api: ConsoleApi,
   filter: RequestFilter,
 ): UseInfiniteQueryOptions<ListPage, Error, InfiniteData<ListPage>, QueryKey, string | undefined> {
   return {
     queryKey: keys.requestList(filter),
     initialPageParam: undefined,
     queryFn: async ({ pageParam, signal }) =>
-      reader.client.changeRequests
+      api.client.changeRequests
         .list({
-          ...reader.options(null),
+          ...api.options(null),
           ...(filter === 'waiting' ? { waitingFor: 'me' } : { state: filter }),
           limit: 50,
           cursor: pageParam,
@@ -34,22 +34,22 @@ export function requestsQuery(
 
 /** @param iteration an earlier iteration, whose changes are wanted */
 export function requestQuery(
-  reader: Reader,
+  api: ConsoleApi,
   { namespace, number }: RequestName,
   iteration?: number,
 ): UseQueryOptions<Answer<ChangeRequest>> {
   return {
     queryKey: keys.request(namespace, number, iteration),
-    queryFn: async ({ signal }) => reader.client.changeRequests.get({ namespace, number }, { ...reader.options(null), iteration, signal }),
+    queryFn: async ({ signal }) => api.client.changeRequests.get({ namespace, number }, { ...api.options(null), iteration, signal }),
   };
 }
 
 /** Query for the latest request that reverts a published one and is not closed; null if there is none. */
-export function revertQuery(reader: Reader, { namespace, number }: RequestName): UseQueryOptions<RequestSummary | null> {
+export function revertQuery(api: ConsoleApi, { namespace, number }: RequestName): UseQueryOptions<RequestSummary | null> {
   return {
     queryKey: keys.revert(namespace, number),
     queryFn: async ({ signal }) => {
-      const listing = reader.client.changeRequests.list({ ...reader.options(null), namespace, limit: 200, signal });
+      const listing = api.client.changeRequests.list({ ...api.options(null), namespace, limit: 200, signal });
       for await (const { data } of listing.pages()) {
         const found = data.items.find(({ reverts, state }) => reverts === number && state !== 'closed');
         if (found !== undefined || data.items.some((one) => one.number <= number)) return found ?? null;

@@ -9,7 +9,7 @@ interface Pages {
   readonly fetchNextPage: (options?: FetchNextPageOptions) => Promise<{ readonly isFetchNextPageError: boolean }>;
 }
 
-export interface More {
+export interface LoadMore {
   /** Loads the next page; null if there is none. */
   readonly load: (() => void) | null;
   readonly isLoading: boolean;
@@ -19,19 +19,19 @@ export interface More {
  * Loads one more page of a list when the user asks for it. A change of the list makes the cache read the shown pages again, which cancels
  * the request for the next one. It is then made once more, and never cancels such a read itself.
  */
-export function useLoadMore(list: Pages, queryKey: QueryKey): More {
+export function useLoadMore(list: Pages, queryKey: QueryKey): LoadMore {
   const { data, hasNextPage, isFetching, fetchNextPage } = list;
   const of = hashKey(queryKey);
   const count = data?.pages.length ?? 0;
-  const [wanted, setWanted] = useState<{ readonly of: string; readonly count: number } | null>(null);
-  const isOwed = hasNextPage && wanted?.of === of && wanted.count > count;
+  const [requested, setRequested] = useState<{ readonly of: string; readonly count: number } | null>(null);
+  const isPending = hasNextPage && requested?.of === of && requested.count > count;
   useEffect(() => {
-    if (!isOwed || isFetching) return;
+    if (!isPending || isFetching) return;
     const load = async (): Promise<void> => {
       const { isFetchNextPageError } = await fetchNextPage({ cancelRefetch: false });
-      if (isFetchNextPageError) setWanted(null);
+      if (isFetchNextPageError) setRequested(null);
     };
     void load();
-  }, [isOwed, isFetching, fetchNextPage]);
-  return { load: hasNextPage ? () => setWanted({ of, count: count + 1 }) : null, isLoading: isOwed };
+  }, [isPending, isFetching, fetchNextPage]);
+  return { load: hasNextPage ? () => setRequested({ of, count: count + 1 }) : null, isLoading: isPending };
 }

@@ -7,8 +7,8 @@ import { useConsole } from '../console-provider.tsx';
 
 /** Returns all namespaces that the user may read; undefined until the tree has loaded all of them. */
 export function useNamespaceNames(): readonly string[] | undefined {
-  const { reader } = useConsole();
-  const { data, hasNextPage } = useInfiniteQuery(namespacesQuery(reader));
+  const { api } = useConsole();
+  const { data, hasNextPage } = useInfiniteQuery(namespacesQuery(api));
   return useMemo(
     () => (data === undefined || hasNextPage ? undefined : data.pages.flatMap((page) => page.data.items.map(({ namespace }) => namespace))),
     [data, hasNextPage],

@@ -12,7 +12,7 @@ const PAGES_MAX = 10;
 
 /** Returns the open change requests that the user may see, newest first. */
 export function useOpenRequests(): readonly RequestSummary[] {
-  const { data, hasNextPage, isFetching, isError, fetchNextPage } = useInfiniteQuery(requestsQuery(useConsole().reader, 'open'));
+  const { data, hasNextPage, isFetching, isError, fetchNextPage } = useInfiniteQuery(requestsQuery(useConsole().api, 'open'));
   const loaded = data?.pages.length ?? 0;
   useEffect(() => {
     if (hasNextPage && !isFetching && !isError && loaded < PAGES_MAX) void fetchNextPage({ cancelRefetch: false });

@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, useId } from 'react';
 import { Notice } from '../../ui/notice.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
-import type { Reader } from './reader.ts';
+import type { ConsoleApi } from './reader.ts';
 import { useConsole } from '../console-provider.tsx';
 import { keys } from './keys.ts';
 
@@ -16,14 +16,14 @@ export interface Snapshot<T> {
 
 /** Reads the data of a dialog once. It is never refetched, because edits must not change while the user reviews them. */
 export function useSnapshot<T>(
-  read: (reader: Reader) => Promise<T>,
+  read: (api: ConsoleApi) => Promise<T>,
   placeholder: ReactElement | null = <SkeletonLines lines={3} />,
 ): Snapshot<T> {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const queryKey = keys.snapshot(useId());
-  const { data, error } = useQuery({ queryKey, queryFn: async () => read(reader), staleTime: 'static', gcTime: 0 });
+  const { data, error } = useQuery({ queryKey, queryFn: async () => read(api), staleTime: 'static', gcTime: 0 });
   return {
     data,
-    notice: data !== undefined ? null : error === null ? placeholder : <Notice look="bad" live="assertive" title={error.message} />,
+    notice: data !== undefined ? null : error === null ? placeholder : <Notice variant="bad" live="assertive" title={error.message} />,
   };
 }

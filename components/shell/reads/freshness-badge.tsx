@@ -57,7 +57,7 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
   const lags = replicas.flatMap(({ node, lag }) => (lagOf(node) === undefined ? lag : lagOf(node)) ?? []);
   const isAdded = own?.included === false && read.withOwnWrites === true;
   const included = own?.included === true || isAdded;
-  const said = [
+  const summary = [
     ...(stale ? [warning] : []),
     ...versionTexts(read, own, isAdded),
     `served by ${replicas.length > 1 ? replica.node : `${replica.node} (${replica.role})`}`,
@@ -84,7 +84,7 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
           ) : (
             <Icon className="size-3 shrink-0" aria-hidden />
           )}
-          <span className={cx(own !== null && !included && !stale && 'text-warn')}>{said}</span>
+          <span className={cx(own !== null && !included && !stale && 'text-warn')}>{summary}</span>
         </button>
       }
     />

@@ -58,7 +58,7 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
   const hydrated = useHydrated();
   return (
     <Notice
-      look="wait"
+      variant="wait"
       live="polite"
       title={
         <span data-testid="waiting">
@@ -92,7 +92,7 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
   if (code === 'unauthenticated') {
     return (
       <Notice
-        look="warn"
+        variant="warn"
         live="assertive"
         title="Signed out"
         actions={
@@ -108,14 +108,14 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
   if (code === 'forbidden') {
     // The same request would be refused again, so there is no button to repeat it.
     return (
-      <Notice look="warn" live="assertive" title="You do not have access to this">
+      <Notice variant="warn" live="assertive" title="You do not have access to this">
         Ask an administrator, or sign in as somebody else. The node says: {message}
       </Notice>
     );
   }
   if (code === 'history-expired')
     return (
-      <Notice look="info" live="polite" title="These values have expired or were purged">
+      <Notice variant="info" live="polite" title="These values have expired or were purged">
         {message}
       </Notice>
     );
@@ -126,7 +126,7 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
       </a>
     );
     return (
-      <Notice look="bad" live="assertive" title="These values cannot be decrypted on this node" actions={toCluster}>
+      <Notice variant="bad" live="assertive" title="These values cannot be decrypted on this node" actions={toCluster}>
         {message}
       </Notice>
     );
@@ -134,7 +134,7 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
   const unreachable = code === 'unreachable' || code === 'deadline';
   return (
     <Notice
-      look="bad"
+      variant="bad"
       live="assertive"
       title={unreachable ? 'This node cannot be reached' : 'This could not be loaded'}
       actions={

@@ -16,7 +16,7 @@ export function RestoredNotice({
   return (
     <div className="px-3 pt-3 sm:px-4">
       <Notice
-        look="warn"
+        variant="warn"
         live="assertive"
         title="This cluster was restored"
         actions={

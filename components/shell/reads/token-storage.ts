@@ -25,8 +25,8 @@ export function tokenStorage(slots: readonly Slot[]): SessionStorage {
     },
     save(state) {
       const next = parseToken(state.token);
-      const kept = new Set(historiesOf(next));
-      const dropped = new Set(historiesOf(own).filter((history) => !kept.has(history)));
+      const retained = new Set(historiesOf(next));
+      const dropped = new Set(historiesOf(own).filter((history) => !retained.has(history)));
       own = next;
       const others = stored();
       const rest = others === null ? [] : parseToken(others.token).filter(({ history }) => !dropped.has(history));

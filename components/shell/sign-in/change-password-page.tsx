@@ -25,14 +25,14 @@ export function ChangePassword(): ReactElement {
     const form = new FormData(event.currentTarget);
     // Not trimmed: spaces belong to the password.
     const [password, newPassword] = [form.get('password') as string, form.get('new') as string];
-    const fault =
+    const validationError =
       password === '' || newPassword === ''
         ? 'Enter your current password and a new one.'
         : newPassword === form.get('repeated')
           ? null
           : 'The passwords do not match.';
-    setError(fault);
-    if (fault !== null) return;
+    setError(validationError);
+    if (validationError !== null) return;
     setState('saving');
     try {
       await createClient({ endpoints: [''] }).users.changePassword({ password, newPassword });
@@ -51,12 +51,12 @@ export function ChangePassword(): ReactElement {
   return (
     <form method="post" onSubmit={(event) => void submit(event)} className="flex flex-col gap-4" noValidate>
       {error === null ? null : (
-        <Notice look="bad" live="assertive" title="The password was not changed">
+        <Notice variant="bad" live="assertive" title="The password was not changed">
           {error}
         </Notice>
       )}
       {state === 'saved' ? (
-        <Notice look="ok" live="polite" title="Your password has been changed." />
+        <Notice variant="ok" live="polite" title="Your password has been changed." />
       ) : (
         <>
           <Field label="Current password">
@@ -68,7 +68,7 @@ export function ChangePassword(): ReactElement {
           <Field label="Repeat password">
             {(control) => <TextInput {...control} {...SECRET} name="repeated" autoComplete="new-password" />}
           </Field>
-          <Button type="submit" look="primary" size="lg" disabled={!hydrated || state === 'saving'}>
+          <Button type="submit" variant="primary" size="lg" disabled={!hydrated || state === 'saving'}>
             Change password
           </Button>
         </>

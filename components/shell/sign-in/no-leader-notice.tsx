@@ -22,7 +22,7 @@ export function NoLeaderNotice(): ReactElement | null {
     return () => clearInterval(timer);
   }, []);
   return node === null ? null : (
-    <Notice look="warn" live="polite" title={`${node} has no leader`} className="mb-4">
+    <Notice variant="warn" live="polite" title={`${node} has no leader`} className="mb-4">
       Until it has one, only API keys can sign in, and nothing can be saved.
     </Notice>
   );

@@ -18,7 +18,7 @@ export interface PasswordFormProps {
 
 export function PasswordForm({ field, invited, pending, error, onSubmit }: PasswordFormProps): ReactElement {
   const hydrated = useHydrated();
-  const [fault, setFault] = useState<string | null>(null);
+  const [fieldError, setFieldError] = useState<string | null>(null);
   const isNew = invited !== undefined;
   const hint = `At least ${PASSWORD_CHARS_MIN} characters`;
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
@@ -26,10 +26,10 @@ export function PasswordForm({ field, invited, pending, error, onSubmit }: Passw
     const form = new FormData(event.currentTarget);
     // Not trimmed: spaces belong to the password.
     const password = form.get('password') as string;
-    const unfit =
+    const validationError =
       Array.from(password).length < PASSWORD_CHARS_MIN ? hint : password === form.get('repeated') ? null : 'The passwords do not match.';
-    setFault(isNew ? unfit : null);
-    if (!isNew || unfit === null) onSubmit({ username: fieldText(form, 'username'), password });
+    setFieldError(isNew ? validationError : null);
+    if (!isNew || validationError === null) onSubmit({ username: fieldText(form, 'username'), password });
   };
   const secret = {
     type: 'password',
@@ -52,11 +52,11 @@ export function PasswordForm({ field, invited, pending, error, onSubmit }: Passw
           />
         )}
       </Field>
-      <Field label="Password" hint={isNew ? hint : undefined} error={fault ?? error}>
+      <Field label="Password" hint={isNew ? hint : undefined} error={fieldError ?? error}>
         {(control) => <TextInput {...control} {...secret} ref={isNew ? field : undefined} name="password" />}
       </Field>
       {isNew ? <Field label="Repeat password">{(control) => <TextInput {...control} {...secret} name="repeated" />}</Field> : null}
-      <Button type="submit" look="primary" size="lg" disabled={!hydrated || pending}>
+      <Button type="submit" variant="primary" size="lg" disabled={!hydrated || pending}>
         {pending ? 'Signing in' : isNew ? 'Set password and sign in' : 'Sign in with password'}
       </Button>
     </form>

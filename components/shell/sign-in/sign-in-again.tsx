@@ -15,22 +15,22 @@ const POLL_MS = 2_000;
 
 /** Dialog for signing in without leaving the page, if the session has ended while the user was typing. */
 export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly onDone: () => void }): ReactElement {
-  const { session, reader } = useConsole();
+  const { session, api } = useConsole();
   const isLocal = session.issuer === LOCAL_ISSUER;
   const { pending, error, signIn } = useSignIn(onDone, isLocal ? WRONG_PASSWORD : WRONG_KEY);
   const poll = useEffectEvent(async () => {
-    const now = await reader.client.signIn.whoAmI({ session: false }).catch(() => null);
-    if (now !== null) onDone();
+    const identity = await api.client.signIn.whoAmI({ session: false }).catch(() => null);
+    if (identity !== null) onDone();
   });
   useEffect(() => {
-    const look = (): void => {
+    const pollIfVisible = (): void => {
       if (!document.hidden) void poll();
     };
-    const timer = setInterval(look, POLL_MS);
-    addEventListener('focus', look);
+    const timer = setInterval(pollIfVisible, POLL_MS);
+    addEventListener('focus', pollIfVisible);
     return () => {
       clearInterval(timer);
-      removeEventListener('focus', look);
+      removeEventListener('focus', pollIfVisible);
     };
   }, []);
   const Form = isLocal ? PasswordForm : SignInForm;
@@ -39,7 +39,7 @@ export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly
     <Dialog open={open} onOpenChange={() => onDone()} title="Signed out" description={SESSION_ENDED} initialFocus={field}>
       <DialogBody className="flex flex-col gap-4">
         {session.issuer !== undefined && !isLocal ? (
-          <a href="/api/v1/session/start" target="_blank" rel="noreferrer" className={buttonStyle({ look: 'plain', size: 'lg' })}>
+          <a href="/api/v1/session/start" target="_blank" rel="noreferrer" className={buttonStyle({ variant: 'plain', size: 'lg' })}>
             Sign in with SSO in a new tab
           </a>
         ) : null}

@@ -47,7 +47,7 @@ export function SignInForm({ field, isOnly = true, pending, error, onSubmit }: S
           />
         )}
       </Field>
-      <Button type="submit" look={isOnly ? 'primary' : 'plain'} size="lg" disabled={!hydrated || pending}>
+      <Button type="submit" variant={isOnly ? 'primary' : 'plain'} size="lg" disabled={!hydrated || pending}>
         {pending ? 'Signing in' : 'Sign in'}
       </Button>
     </form>

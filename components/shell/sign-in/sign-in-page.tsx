@@ -56,7 +56,7 @@ export function SignIn({ next, provider, passwords, keys, problem }: SignInProps
       {problem === null ? null : <SignInProblem code={problem} />}
       {/* Ordinary links, because a script cannot follow redirects over other sites. */}
       {provider === null ? null : (
-        <a ref={button} href={start} className={buttonStyle({ look: 'primary', size: 'lg' })}>
+        <a ref={button} href={start} className={buttonStyle({ variant: 'primary', size: 'lg' })}>
           {provider}
         </a>
       )}
@@ -109,7 +109,7 @@ export function AcceptInvitation(): ReactElement {
   return (
     <div className="flex flex-col gap-4">
       {invalid === invitation ? (
-        <Notice look="warn" live="assertive" title={INVALID_INVITATION} />
+        <Notice variant="warn" live="assertive" title={INVALID_INVITATION} />
       ) : (
         <PasswordForm
           field={field}

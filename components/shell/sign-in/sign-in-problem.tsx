@@ -28,7 +28,7 @@ const UNKNOWN_PROBLEM = {
 } as const;
 
 /** Formats the claims that the node has put into the fragment. */
-function shownText(fragment: string): string {
+function claimsText(fragment: string): string {
   try {
     return JSON.stringify(JSON.parse(decodeURIComponent(fragment)), null, 2);
   } catch {
@@ -38,25 +38,25 @@ function shownText(fragment: string): string {
 
 /** Explains why a sign-in through the provider has failed, and what can be done about it. */
 export function SignInProblem({ code }: { readonly code: string }): ReactElement {
-  const shown = shownText(useFragment());
+  const claims = claimsText(useFragment());
   const [copied, setCopied] = useState(false);
   // Only known texts are shown, because anybody can craft a URL.
   const { title, help } = PROBLEMS[code] ?? UNKNOWN_PROBLEM;
   const isRefused = code === 'no-access' || code === 'groups-left-out';
   return (
     <>
-      <Notice look={isRefused ? 'info' : 'bad'} live="assertive" title={title}>
+      <Notice variant={isRefused ? 'info' : 'bad'} live="assertive" title={title}>
         {help}
       </Notice>
-      {!isRefused || shown === '' ? null : (
+      {!isRefused || claims === '' ? null : (
         <div className="flex flex-col gap-2">
           <Field
             label="Your claims from the identity provider"
             hint="Send this text to an administrator: an access rule can use any of it."
           >
-            {(control) => <TextArea {...control} readOnly rows={6} value={shown} className="font-mono text-xs" />}
+            {(control) => <TextArea {...control} readOnly rows={6} value={claims} className="font-mono text-xs" />}
           </Field>
-          <Button size="sm" onClick={() => void writeClipboard(shown).then(setCopied)}>
+          <Button size="sm" onClick={() => void writeClipboard(claims).then(setCopied)}>
             {copied ? 'Copied' : 'Copy'}
           </Button>
         </div>

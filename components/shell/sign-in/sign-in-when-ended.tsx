@@ -29,15 +29,15 @@ export function SignInWhenEnded({ hasEnded, onDone, children }: SignInWhenEndedP
     onDone();
     void queries.invalidateQueries();
   };
-  const question = hasEnded ? (
+  const prompt = hasEnded ? (
     <Suspense>
       <SignInAgain open onDone={done} />
     </Suspense>
   ) : null;
   return (
     <>
-      <NestedDialogContext value={{ dialog: question, onOpen }}>{children}</NestedDialogContext>
-      {dialogs === 0 ? question : null}
+      <NestedDialogContext value={{ dialog: prompt, onOpen }}>{children}</NestedDialogContext>
+      {dialogs === 0 ? prompt : null}
     </>
   );
 }

@@ -10,7 +10,7 @@ export const WRONG_PASSWORD = 'Wrong username or password. If you forgot it, an 
 export const WRONG_KEY =
   'This cluster does not recognize that key. Check that you copied all of it, and that it has not expired or been revoked.';
 
-export interface SigningIn {
+export interface SignInState {
   readonly pending: boolean;
   readonly error: string | null;
   readonly signIn: (credential: string | PasswordSignInRequest) => Promise<void>;
@@ -22,7 +22,7 @@ export interface SigningIn {
  * @param onDone called after a successful sign-in. The form stays disabled if this opens another page
  * @param rejected text for a credential that the node rejects
  */
-export function useSignIn(onDone: () => void, rejected: string = WRONG_KEY): SigningIn {
+export function useSignIn(onDone: () => void, rejected: string = WRONG_KEY): SignInState {
   const [pending, setPending] = useState(false);
   const [error, setError] = useState<string | null>(null);
   return {

@@ -12,17 +12,17 @@ const init = (method: string): FetchInit => ({
 });
 
 test('only a change that is refused because the session has ended asks for a new sign-in', async () => {
-  const asked: string[] = [];
+  const prompts: string[] = [];
   const send = (status: number, body = '{"code":"unauthenticated","detail":"send an API key"}') =>
     watchSession(
       async () => new Response(body, { status }),
-      () => asked.push('sign in'),
+      () => prompts.push('sign in'),
     );
   await send(401)('/', init('GET'));
   await send(403)('/', init('PUT'));
-  expect(asked).toEqual([]);
+  expect(prompts).toEqual([]);
   const refused = await send(401)('/', init('PUT'));
-  expect(asked).toEqual(['sign in']);
+  expect(prompts).toEqual(['sign in']);
   expect(JSON.parse(await refused.text())).toEqual({ code: 'unauthenticated', detail: 'Your session had ended. Please try again.' });
   expect(await (await send(401, '<html>')('/', init('PUT'))).text()).toBe('<html>');
 });

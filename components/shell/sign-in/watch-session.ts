@@ -7,17 +7,17 @@ import type { Fetch } from '../../../lib/client/fetch.ts';
 export function watchSession(send: Fetch, onEnded: () => void): Fetch {
   let isStreamRefused = false;
   return async (url, init) => {
-    const answer = await send(url, init);
+    const response = await send(url, init);
     if (url.includes('/api/v1/events')) {
       // The stream ends with the session and reconnects. Only its first refusal counts, so that the dialog can be dismissed.
-      const isRefused = answer.status === 401 || answer.status === 403;
+      const isRefused = response.status === 401 || response.status === 403;
       if (isRefused && !isStreamRefused) onEnded();
       isStreamRefused = isRefused;
     }
-    if (answer.status !== 401 || init.method === 'GET') return answer;
+    if (response.status !== 401 || init.method === 'GET') return response;
     onEnded();
-    const body = explained(await answer.text());
-    return { status: answer.status, headers: answer.headers, body: null, text: async () => body };
+    const body = explained(await response.text());
+    return { status: response.status, headers: response.headers, body: null, text: async () => body };
   };
 }
 

@@ -13,7 +13,7 @@ export interface StatusSketch {
 
 /** Creates a status for tests from the few facts that matter to them. */
 export function statusOf({ commit, leader, term = 3, replicas, nodes, silent = [] }: StatusSketch): ClusterStatus {
-  const leads = leader === undefined ? (replicas[0]?.node ?? null) : leader;
+  const leaderId = leader === undefined ? (replicas[0]?.node ?? null) : leader;
   const ageOf = (node: string): number => (silent.includes(node) ? 12_000 : 0);
   return {
     cluster: {
@@ -21,7 +21,7 @@ export function statusOf({ commit, leader, term = 3, replicas, nodes, silent = [
       lineage: 'bbbbbbbb',
       name: 'test',
       level: 1,
-      verdict: leads === null ? 'unavailable' : 'healthy',
+      verdict: leaderId === null ? 'unavailable' : 'healthy',
       reasons: [],
       canLose: Math.floor((replicas.length - 1) / 2),
     },
@@ -40,18 +40,18 @@ export function statusOf({ commit, leader, term = 3, replicas, nodes, silent = [
     groups: [
       {
         id: 'default',
-        leader: leads,
+        leader: leaderId,
         term,
         commitIndex: commit,
         members: replicas.map(({ node, last, applied, lagMs = 0 }): ReplicaRow => ({
           node,
-          role: node === leads ? 'leader' : 'follower',
+          role: node === leaderId ? 'leader' : 'follower',
           voter: true,
           term,
           lastIndex: last,
           commitIndex: Math.min(last, commit),
           appliedIndex: applied,
-          lagEntries: leads === null ? null : Math.max(0, commit - applied),
+          lagEntries: leaderId === null ? null : Math.max(0, commit - applied),
           lagMs,
           lastContactMs: 0,
           snapshotIndex: 0,

@@ -19,19 +19,19 @@ const PLACEMENTS_MAX = 12;
  * @param namespaces none for policies and other data of the whole cluster
  */
 function useOutage(namespaces: readonly string[] = []): string | null {
-  const { reader } = useConsole();
+  const { api } = useConsole();
   const { status } = useLive();
   const stale = useStaleness();
   const down = status === null ? [] : summarize(status).leaderless;
-  const asked = down.length === 0 || namespaces.length > PLACEMENTS_MAX ? [] : namespaces;
-  const places = useQueries({ queries: asked.map((namespace) => placementQuery(reader, namespace)) });
+  const queried = down.length === 0 || namespaces.length > PLACEMENTS_MAX ? [] : namespaces;
+  const placements = useQueries({ queries: queried.map((namespace) => placementQuery(api, namespace)) });
   if (stale?.cause === 'does not respond' || stale?.cause === 'is cut off') return `${stale.node} ${stale.cause}`;
   if (status?.cluster.verdict !== 'unavailable') return null;
   if (down.length === 0) return causeOf(status);
   const isNeeded = (group: string): boolean =>
     namespaces.length === 0
       ? group === DEFAULT_GROUP
-      : asked.length === 0 || places.some(({ data, isError }) => isError || data?.data.group === group);
+      : queried.length === 0 || placements.some(({ data, isError }) => isError || data?.data.group === group);
   const group = down.find(isNeeded);
   return group === undefined ? null : `group ${group} has no leader`;
 }
@@ -40,7 +40,7 @@ function useOutage(namespaces: readonly string[] = []): string | null {
 export function OutageNotice({ namespaces }: { readonly namespaces?: readonly string[] | undefined }): ReactElement | null {
   const cause = useOutage(namespaces);
   return cause === null ? null : (
-    <Notice className="[[role=alert]~&]:hidden" look="warn" live="polite" title={`Cannot save: ${cause}`}>
+    <Notice className="[[role=alert]~&]:hidden" variant="warn" live="polite" title={`Cannot save: ${cause}`}>
       What you have entered is kept. Save it when this notice has gone.
     </Notice>
   );

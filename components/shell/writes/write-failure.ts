@@ -10,6 +10,6 @@ export function lacksLeader(error: Error | null): boolean {
 export function writeFailure(error: Error | null): FormError | null {
   if (error === null) return null;
   return isConfmanError(error) && error.outcomeUnknown
-    ? { look: 'warn', title: 'No response in time', body: 'The change may have been made. Check whether it was saved.' }
+    ? { variant: 'warn', title: 'No response in time', body: 'The change may have been made. Check whether it was saved.' }
     : { title: 'The request failed', body: error.message };
 }

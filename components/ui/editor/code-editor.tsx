@@ -3,7 +3,7 @@
 import { type ReactElement, useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { reportMissing } from '../missing-parts.ts';
-import type { ValueFault } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/fault.ts';
 import { useNonce } from '../nonce.tsx';
 import type * as CodeMirror from './codemirror.ts';
 
@@ -15,7 +15,7 @@ export interface CodeEditorProps {
   /** Whether the editor gets the focus as soon as it is loaded. */
   readonly takesFocus?: boolean | undefined;
   readonly onChange: (value: string) => void;
-  readonly onFault: (fault: ValueFault | null) => void;
+  readonly onValidate: (error: ValueViolation | null) => void;
   readonly onSave: () => void;
   /** Called with the editor when it is loaded, so that the caller can jump to a line. */
   readonly onReady?: ((editor: CodeMirror.Editor) => void) | undefined;
@@ -26,29 +26,29 @@ export interface CodeEditorProps {
  * field is kept.
  */
 export function CodeEditor(props: CodeEditorProps): ReactElement {
-  const { value, type, readOnly, label, takesFocus = false, onChange, onFault, onSave, onReady } = props;
+  const { value, type, readOnly, label, takesFocus = false, onChange, onValidate, onSave, onReady } = props;
   const nonce = useNonce();
   const [editor, setEditor] = useState<CodeMirror.Editor | null>(null);
   const [failed, setFailed] = useState(false);
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const field = useRef<HTMLTextAreaElement>(null);
   const hadFocus = useRef(false);
   const changed = useEffectEvent(onChange);
-  const faulted = useEffectEvent(onFault);
+  const validated = useEffectEvent(onValidate);
   const saved = useEffectEvent(onSave);
 
   const create = useEffectEvent((createEditor: typeof CodeMirror.createEditor): CodeMirror.Editor | null => {
-    if (place.current === null) return null;
+    if (container.current === null) return null;
     hadFocus.current = document.activeElement === field.current && field.current !== null;
     const created = createEditor({
-      parent: place.current,
+      parent: container.current,
       value,
       type,
       readOnly,
       label,
       nonce,
       onChange: (next) => changed(next),
-      onFault: (fault) => faulted(fault),
+      onValidate: (error) => validated(error),
       onSave: () => saved(),
     });
     setEditor(created);
@@ -57,25 +57,25 @@ export function CodeEditor(props: CodeEditorProps): ReactElement {
   });
 
   useEffect(() => {
-    let gone = false;
+    let unmounted = false;
     let created: CodeMirror.Editor | null = null;
-    let takeBack: (() => void) | null = null;
+    let clearReport: (() => void) | null = null;
     const start = async (): Promise<void> => {
       try {
         const { createEditor } = await import('./codemirror.ts');
-        takeBack?.();
+        clearReport?.();
         setFailed(false);
-        if (!gone && created === null) created = create(createEditor);
+        if (!unmounted && created === null) created = create(createEditor);
       } catch {
-        if (gone) return;
+        if (unmounted) return;
         setFailed(true);
-        takeBack ??= reportMissing(() => void start());
+        clearReport ??= reportMissing(() => void start());
       }
     };
     void start();
     return () => {
-      gone = true;
-      takeBack?.();
+      unmounted = true;
+      clearReport?.();
       created?.destroy();
     };
   }, []);
@@ -90,7 +90,7 @@ export function CodeEditor(props: CodeEditorProps): ReactElement {
 
   return (
     <div className="relative flex min-h-0 flex-1 flex-col">
-      <div ref={place} className={editor === null ? 'hidden' : 'min-h-0 flex-1 overflow-hidden [&>.cm-editor]:h-full'} />
+      <div ref={container} className={editor === null ? 'hidden' : 'min-h-0 flex-1 overflow-hidden [&>.cm-editor]:h-full'} />
       {editor === null ? (
         <textarea
           ref={field}

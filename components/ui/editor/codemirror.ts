@@ -14,10 +14,10 @@ import { Compartment, EditorState, type Extension, type Transaction } from '@cod
 import { drawSelection, EditorView, highlightActiveLine, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import type { EntryType } from '../../../lib/contract/model.ts';
-import type { ValueFault } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/fault.ts';
 import { checkValue } from './check-value.ts';
 
-const look = EditorView.theme({
+const theme = EditorView.theme({
   '&': { color: 'var(--ink)', backgroundColor: 'transparent', fontSize: '13px', height: '100%' },
   '&.cm-focused': { outline: 'none' },
   '.cm-scroller': { fontFamily: 'var(--font-geist-mono), ui-monospace, monospace', lineHeight: '20px' },
@@ -79,7 +79,7 @@ function language(type: EntryType): Extension {
   return [];
 }
 
-function named(label: string): Extension {
+function labelled(label: string): Extension {
   // An editable text is in the tab order anyway. An explicit `tabindex` also makes it count as the way into the scrolling element around it.
   return EditorView.contentAttributes.of({ 'aria-label': label, spellcheck: 'false', tabindex: '0' });
 }
@@ -120,7 +120,7 @@ export interface EditorOptions {
   /** Nonce for the style elements that the editor adds. */
   readonly nonce: string;
   readonly onChange: (value: string) => void;
-  readonly onFault: (fault: ValueFault | null) => void;
+  readonly onValidate: (error: ValueViolation | null) => void;
   readonly onSave: () => void;
 }
 
@@ -143,11 +143,11 @@ export function createEditor(options: EditorOptions): Editor {
   const check = (type: EntryType): Extension => [
     linter(
       async (view): Promise<readonly Diagnostic[]> => {
-        const fault = await checkValue(type, view.state.doc.toString());
-        options.onFault(fault);
-        if (fault === null) return [];
-        const from = Math.min(fault.offset, view.state.doc.length);
-        return [{ from, to: Math.min(from + 1, view.state.doc.length), severity: 'error', message: fault.detail }];
+        const error = await checkValue(type, view.state.doc.toString());
+        options.onValidate(error);
+        if (error === null) return [];
+        const from = Math.min(error.offset, view.state.doc.length);
+        return [{ from, to: Math.min(from + 1, view.state.doc.length), severity: 'error', message: error.detail }];
       },
       { delay: 250 },
     ),
@@ -184,8 +184,8 @@ export function createEditor(options: EditorOptions): Editor {
           ...lintKeymap,
           indentWithTab,
         ]),
-        named(options.label),
-        look,
+        labelled(options.label),
+        theme,
         colours,
         languagePart.of(language(options.type)),
         lintPart.of(check(options.type)),
@@ -202,8 +202,8 @@ export function createEditor(options: EditorOptions): Editor {
 
   return {
     setValue(value) {
-      const now = view.state.sliceDoc();
-      if (now === value) return;
+      const current = view.state.sliceDoc();
+      if (current === value) return;
       // The replacement is a separate step of the undo history. Undoing it restores everything that was typed, even if it was typed just
       // before.
       const annotations = isolateHistory.of('full');
@@ -242,7 +242,7 @@ export function createDiff(options: DiffOptions): () => void {
   const common: Extension = [
     EditorView.cspNonce.of(options.nonce),
     lineNumbers(),
-    look,
+    theme,
     colours,
     language(options.type),
     EditorState.readOnly.of(true),
@@ -253,8 +253,8 @@ export function createDiff(options: DiffOptions): () => void {
   if (options.sideBySide) {
     const merge = new MergeView({
       parent: options.parent,
-      a: { doc: options.before, extensions: [common, named(options.beforeLabel)] },
-      b: { doc: options.after, extensions: [common, named(options.afterLabel)] },
+      a: { doc: options.before, extensions: [common, labelled(options.beforeLabel)] },
+      b: { doc: options.after, extensions: [common, labelled(options.afterLabel)] },
       collapseUnchanged: collapse,
       gutter: true,
     });
@@ -266,7 +266,7 @@ export function createDiff(options: DiffOptions): () => void {
       doc: options.after,
       extensions: [
         common,
-        named(options.afterLabel),
+        labelled(options.afterLabel),
         unifiedMergeView({ original: options.before, mergeControls: false, collapseUnchanged: collapse, gutter: true }),
       ],
     }),

@@ -23,32 +23,32 @@ const SIDE_BY_SIDE = '860px';
 /** Compares two texts: side by side if there is enough room, and otherwise in one column. */
 export function DiffView({ before, after, beforeLabel, afterLabel, type, fill = false }: DiffViewProps): ReactElement {
   const nonce = useNonce();
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const wide = useMinWidth(SIDE_BY_SIDE);
   const [failed, setFailed] = useState(false);
 
   useEffect(() => {
-    let gone = false;
+    let unmounted = false;
     let remove = (): void => undefined;
-    let takeBack: (() => void) | null = null;
+    let clearReport: (() => void) | null = null;
     const show = async (): Promise<void> => {
       try {
         const { createDiff } = await import('./codemirror.ts');
-        takeBack?.();
-        if (gone || place.current === null) return;
+        clearReport?.();
+        if (unmounted || container.current === null) return;
         remove();
         setFailed(false);
-        remove = createDiff({ parent: place.current, before, after, beforeLabel, afterLabel, type, nonce, sideBySide: wide });
+        remove = createDiff({ parent: container.current, before, after, beforeLabel, afterLabel, type, nonce, sideBySide: wide });
       } catch {
-        if (gone) return;
+        if (unmounted) return;
         setFailed(true);
-        takeBack ??= reportMissing(() => void show());
+        clearReport ??= reportMissing(() => void show());
       }
     };
     void show();
     return () => {
-      gone = true;
-      takeBack?.();
+      unmounted = true;
+      clearReport?.();
       remove();
     };
   }, [before, after, beforeLabel, afterLabel, type, nonce, wide]);
@@ -60,7 +60,7 @@ export function DiffView({ before, after, beforeLabel, afterLabel, type, fill = 
         <div className={cx('flex-1 px-3 py-1.5', !wide && 'border-l-2 border-l-bad-mark')}>{beforeLabel}</div>
         <div className={cx('flex-1 border-l px-3 py-1.5', !wide && 'border-l-2 border-l-ok-mark')}>{afterLabel}</div>
       </div>
-      <div ref={place} className={cx('scroll-thin min-h-24 overflow-auto', fill ? 'flex-1' : 'max-h-[46vh]')} />
+      <div ref={container} className={cx('scroll-thin min-h-24 overflow-auto', fill ? 'flex-1' : 'max-h-[46vh]')} />
       {failed ? (
         <div className="grid grid-cols-2 font-mono text-xs">
           <textarea readOnly value={before} rows={12} aria-label={beforeLabel} className="resize-none bg-transparent p-3" />

@@ -24,7 +24,7 @@ test('every kind of command that writes succeeds, and one that only reads still 
     EDITOR: 'echo 70 >',
   };
 
-  for (const [line, says] of [
+  for (const [line, expected] of [
     [`import --from env ${file} -n staging --infer-types --yes`, '2 new'],
     [`apply --from env ${file} -n prod --infer-types --yes`, '2 added'],
     ['put staging SIZE 200', 'changed, revision 2'],
@@ -37,7 +37,7 @@ test('every kind of command that writes succeeds, and one that only reads still 
     ['requests publish prod 1', 'published'],
   ] as const) {
     const { code, out, err } = await confman(line.split(' '), env);
-    expect([code, out + err], line).toEqual([0, expect.stringContaining(says)]);
+    expect([code, out + err], line).toEqual([0, expect.stringContaining(expected)]);
   }
   expect((await cluster.get(leader, 'prod', 'SIZE')).json['value']).toBe('50');
 

@@ -1,5 +1,5 @@
 /** The routes that are about the node itself, and neither read values nor write. They work whatever it has applied. */
-import { joinKey, questionProof } from '../../../server/auth/join-proof.ts';
+import { joinKey, requestProof } from '../../../server/auth/join-proof.ts';
 import type { Row } from './scene.ts';
 
 const get = (path: string): Row => ({ prepare: () => ({ path }) });
@@ -21,9 +21,9 @@ export const NODE_ROWS: Readonly<Record<string, Row>> = {
   finishSignIn: get('/session/callback'),
   join: {
     prepare: ({ mark, stage }) => {
-      const question = { id: mark, nonce: '0'.repeat(64) };
-      const proof = questionProof(joinKey(stage.leader.spec.env['CONFMAN_CLUSTER_SECRET'] ?? ''), question);
-      return { path: '/cluster/join', body: { ...question, proof } };
+      const request = { id: mark, nonce: '0'.repeat(64) };
+      const proof = requestProof(joinKey(stage.leader.spec.env['CONFMAN_CLUSTER_SECRET'] ?? ''), request);
+      return { path: '/cluster/join', body: { ...request, proof } };
     },
   },
   requestPermit: {

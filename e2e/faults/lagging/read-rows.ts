@@ -15,20 +15,21 @@ const put = async (s: Scene): Promise<unknown> => s.put();
 const link = async (s: Scene): Promise<unknown> => s.link();
 const request = async (s: Scene): Promise<unknown> => s.request();
 const policy = async (s: Scene): Promise<unknown> => s.policy({ label: s.mark });
-const clusterPolicy = async (s: Scene): Promise<unknown> => s.lead('PUT', '/policy', { label: s.mark });
+const clusterPolicy = async (s: Scene): Promise<unknown> => s.callLeader('PUT', '/policy', { label: s.mark });
 const invite = async (s: Scene): Promise<unknown> => s.invite();
 const webhook = async (s: Scene): Promise<unknown> => s.webhook();
 const route = async (s: Scene): Promise<unknown> => s.reshard('PUT', '/cluster/routes', { prefix: s.mark, group: 'g' });
 
 /** A response that does not show the change has at least its version. */
-const atVersion = (path: string): Row => row(async (s) => ({ path, shows: (await s.lead('PUT', '/policy', { label: s.mark })).version }));
+const atVersion = (path: string): Row =>
+  row(async (s) => ({ path, shows: (await s.callLeader('PUT', '/policy', { label: s.mark })).version }));
 
 export const READ_ROWS: Readonly<Record<string, Row>> = {
   listNamespaces: after(put, (s) => `/namespaces?prefix=${s.namespace}`),
   getNamespace: after(put, (s) => s.at),
   listEntries: after(put, (s) => `${s.at}/config`),
   listDeleted: after(
-    async (s) => s.put('v', s.mark).then(async () => s.lead('DELETE', `${s.at}/config/${s.mark}`)),
+    async (s) => s.put('v', s.mark).then(async () => s.callLeader('DELETE', `${s.at}/config/${s.mark}`)),
     (s) => `${s.at}/deleted`,
   ),
   getEntry: after(put, (s) => `${s.at}/config/k`),
@@ -70,7 +71,7 @@ export const READ_ROWS: Readonly<Record<string, Row>> = {
   readRegistry: after(route, () => '/cluster/registry', 'raft'),
   placement: after(route, (s) => ({ path: `/cluster/placement?namespace=${s.mark}`, shows: '"g"' }), 'raft'),
   listKeys: after(
-    async (s) => s.lead('POST', '/keys', { name: s.mark, role: 'viewer' }),
+    async (s) => s.callLeader('POST', '/keys', { name: s.mark, role: 'viewer' }),
     () => '/keys?limit=1000',
   ),
   listAccessRules: after(invite, () => '/access-rules'),
@@ -86,13 +87,13 @@ export const READ_ROWS: Readonly<Record<string, Row>> = {
     () => '/people?limit=1000',
   ),
   listOwnKeys: after(
-    async (s) => s.lead('POST', '/session/keys', { name: s.mark }, s.user),
+    async (s) => s.callLeader('POST', '/session/keys', { name: s.mark }, s.user),
     () => '/session/keys',
     'user',
   ),
   listUsers: after(invite, () => '/users'),
   listLeftovers: row(async (s) => {
-    await s.lead('POST', '/keys', { name: `left-${s.mark}`, role: 'viewer' }, (await s.signUp()).session);
+    await s.callLeader('POST', '/keys', { name: `left-${s.mark}`, role: 'viewer' }, (await s.signUp()).session);
     return { path: `/users/${s.mark}/leftovers`, shows: `left-${s.mark}` };
   }),
   watch: row(async (s) => {

@@ -113,11 +113,11 @@ async function start(log: LogKind, role: 'follower' | 'read replica'): Promise<T
   const stage = { cluster, leader, receiver: receiver.url };
   const node = cluster.others(leader).at(-1) as NodeProcess;
   const scene = new Scene(stage, 'near');
-  await until('encryption is on', async () => (await scene.lead('GET', '/cluster/encryption')).text.includes('"phase":"idle"'));
+  await until('encryption is on', async () => (await scene.callLeader('GET', '/cluster/encryption')).text.includes('"phase":"idle"'));
   if (log === RAFT) {
     await scene.reshard('POST', '/cluster/groups', { id: 'g', members: voters.map(({ id }) => id) });
     const second = voters.find((one) => one !== leader && one !== node) as NodeProcess;
-    await until('another node leads g', async () => scene.lead('POST', '/cluster/groups/g/leader', { node: second.id }));
+    await until('another node leads g', async () => scene.callLeader('POST', '/cluster/groups/g/leader', { node: second.id }));
     await scene.reshard('PUT', '/cluster/routes', { prefix: 'far', group: 'g' });
     await scene.reshard('PUT', '/cluster/routes', { prefix: 'near', group: 'default' });
   }
@@ -136,10 +136,10 @@ test('a follower that has lost only the leader of default returns nothing new of
   const trial = await start(RAFT, 'follower');
   const { cluster, leader } = trial.stage;
   const setup = new Scene(trial.stage, 'near');
-  const key = (await setup.lead('POST', '/keys', { name: 'revoked', role: 'admin' })).json;
+  const key = (await setup.callLeader('POST', '/keys', { name: 'revoked', role: 'admin' })).json;
   await cluster.getAt(setup.token, trial.node, 'near', 'k');
   await cluster.lab(trial.node, { dropPeers: [leader.id] });
-  await setup.lead('DELETE', `/keys/${String(key['id'])}`);
+  await setup.callLeader('DELETE', `/keys/${String(key['id'])}`);
   const { version, token } = await new Scene(trial.stage, 'far').put('unseen');
   await until('it has the value', async () => {
     const row = (await cluster.status(trial.node)).groups.find(({ id }) => id === 'g')?.members.find(({ node }) => node === trial.node.id);
@@ -182,11 +182,11 @@ for (const [log, role] of [
     test('honours tokens and revocations that it has not applied', async () => {
       const trial = await start(log, role);
       const setup = new Scene(trial.stage, 'near');
-      const key = (await setup.lead('POST', '/keys', { name: 'revoked', role: 'admin' })).json;
+      const key = (await setup.callLeader('POST', '/keys', { name: 'revoked', role: 'admin' })).json;
       const user = await setup.signUp();
       await trial.hold();
-      await setup.lead('DELETE', `/keys/${String(key['id'])}`);
-      await setup.lead('DELETE', `/people/${user.id}`);
+      await setup.callLeader('DELETE', `/keys/${String(key['id'])}`);
+      await setup.callLeader('DELETE', `/people/${user.id}`);
       // The node knows neither this user nor her session.
       await trial.signUp();
       const revokedFor = ({ needs }: Row): Credential => (needs === 'user' ? user.session : bearer(key['secret']));
@@ -217,14 +217,16 @@ for (const [log, role] of [
       });
       await trial.each(NODE_ROWS, async (id, scene, row) => {
         const call = await row.prepare(scene);
-        const { secret } = (await scene.lead('POST', '/keys', { name: scene.mark, role: 'admin' })).json;
+        const { secret } = (await scene.callLeader('POST', '/keys', { name: scene.mark, role: 'admin' })).json;
         await trial.write(id, 'with a new key', scene, row, { as: bearer(secret), ...call }, { 'x-confman-min-version': scene.token });
         return call;
       });
 
-      const revokedAt = (await setup.lead('GET', '/audit?action=key.revoked&limit=1000')).json['items'] as { readonly time: string }[];
+      const revokedAt = (await setup.callLeader('GET', '/audit?action=key.revoked&limit=1000')).json['items'] as {
+        readonly time: string;
+      }[];
       const since = `from=${revokedAt.at(-1)?.time}`;
-      expect((await setup.lead('GET', `/audit?actor=revoked&${since}`)).json['items']).toEqual([]);
+      expect((await setup.callLeader('GET', `/audit?actor=revoked&${since}`)).json['items']).toEqual([]);
       expect(trial.findings).toEqual([]);
     });
 
@@ -237,7 +239,7 @@ for (const [log, role] of [
       const entry = `/namespaces/${fleet.namespace}/config/v`;
       await until('the agent serves', async () => (await fetch(urlOf(agent, entry))).ok);
       const scene = new Scene(trial.stage, 'near');
-      const headers = { ...BRIEFLY, 'x-confman-min-version': (await scene.lead('PUT', entry, { value: scene.mark })).token };
+      const headers = { ...BRIEFLY, 'x-confman-min-version': (await scene.callLeader('PUT', entry, { value: scene.mark })).token };
       const served: string[] = [];
       for (const { id, method, path } of ROUTES.values()) {
         const call = { path: path.replace(':namespace', fleet.namespace).replace(':key', 'v'), body: method === 'GET' ? undefined : {} };

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { namespacePath } from '../../../lib/contract/api-paths.ts';
 import { formatToken, mergeTokens, parseToken } from '../../../lib/contract/token.ts';
 import type { RealCluster } from '../../cluster/cluster.ts';
-import { type RawAnswer, rawRequest } from '../../cluster/http.ts';
+import { type RawResponse, rawRequest } from '../../cluster/http.ts';
 import type { NodeProcess } from '../../cluster/node-process.ts';
 import { movesEnd } from '../../cluster/registry.ts';
 import { until } from '../../../testing/harness/until.ts';
@@ -44,7 +44,9 @@ export const urlOf = ({ url }: Pick<NodeProcess, 'url'>, path: string): string =
 
 export const bearer = (secret: unknown): Credential => ({ authorization: `Bearer ${String(secret)}` });
 
-export const sessionOf = ({ headers }: Pick<RawAnswer, 'headers'>): Credential => ({ cookie: headers['set-cookie']?.split(';')[0] ?? '' });
+export const sessionOf = ({ headers }: Pick<RawResponse, 'headers'>): Credential => ({
+  cookie: headers['set-cookie']?.split(';')[0] ?? '',
+});
 
 export class Scene {
   /** Occurs nowhere else, and is valid as any name or value. */
@@ -70,7 +72,7 @@ export class Scene {
   }
 
   /** @throws Error unless the leader accepts the request */
-  async lead(method: string, path: string, body?: unknown, as = bearer(this.stage.cluster.adminKey)): Promise<RawAnswer> {
+  async callLeader(method: string, path: string, body?: unknown, as = bearer(this.stage.cluster.adminKey)): Promise<RawResponse> {
     const { leader } = this.stage;
     const headers = { ...as, origin: leader.url, 'x-confman-min-version': this.token, 'x-confman-max-wait': '30s' };
     const response = await rawRequest(urlOf(leader, path), { method, body, headers });
@@ -79,12 +81,12 @@ export class Scene {
     return response;
   }
 
-  async put(value = this.mark, key = 'k', at = this.at): Promise<RawAnswer> {
-    return this.lead('PUT', `${at}/config/${key}`, { value });
+  async put(value = this.mark, key = 'k', at = this.at): Promise<RawResponse> {
+    return this.callLeader('PUT', `${at}/config/${key}`, { value });
   }
 
   async policy(content: object, at = this.at): Promise<void> {
-    await this.lead('PUT', `${at}/policy?confirm=true`, content);
+    await this.callLeader('PUT', `${at}/policy?confirm=true`, content);
   }
 
   /** Makes the namespace inherit the mark. @returns the path of the source */
@@ -101,9 +103,12 @@ export class Scene {
   async request(policy: object | null = null, ...steps: (readonly [step: string, body?: object, as?: Credential])[]): Promise<string> {
     await this.put('old');
     if (policy !== null) await this.policy(policy);
-    await this.lead('POST', `${this.at}/change-requests`, { title: this.mark, operations: [{ op: 'put', key: 'k', value: this.mark }] });
+    await this.callLeader('POST', `${this.at}/change-requests`, {
+      title: this.mark,
+      operations: [{ op: 'put', key: 'k', value: this.mark }],
+    });
     const path = `${this.at}/change-requests/1`;
-    for (const [step, body, as] of steps) await this.lead('POST', `${path}/${step}`, { iteration: 1, ...body }, as);
+    for (const [step, body, as] of steps) await this.callLeader('POST', `${path}/${step}`, { iteration: 1, ...body }, as);
     return path;
   }
 
@@ -114,53 +119,56 @@ export class Scene {
     const response = await fetch(urlOf(leader, `/watch?namespace=${this.namespace}&subtree=false&values=true`), { headers });
     // The stream would end if its response were collected.
     this.cleanups.push(async () => response.body?.cancel());
-    await until('the instance is known', async () => (await this.lead('GET', `${this.at}/rollout`)).json['instances'] === 1);
+    await until('the instance is known', async () => (await this.callLeader('GET', `${this.at}/rollout`)).json['instances'] === 1);
   }
 
   /** Starts a rollout that waits for a person. */
   async rollout(): Promise<{ readonly path: string; readonly id: string }> {
     const request = await this.request();
     await this.subscribe();
-    await this.lead('POST', `${request}/publish`, { iteration: 1, rollout: { stages: [100], bake: 'manual' } });
+    await this.callLeader('POST', `${request}/publish`, { iteration: 1, rollout: { stages: [100], bake: 'manual' } });
     const path = `${request}/rollout`;
-    await until('the instance is selected', async () => (await this.lead('GET', path)).text.includes(`"name":"${this.mark}"`));
-    return { path, id: String((await this.lead('GET', path)).json['id']) };
+    await until('the instance is selected', async () => (await this.callLeader('GET', path)).text.includes(`"name":"${this.mark}"`));
+    return { path, id: String((await this.callLeader('GET', path)).json['id']) };
   }
 
   /** Invites an administrator whose username is the mark. @returns the body that accepts the invitation */
   async invite(): Promise<{ readonly username: string; readonly invitation: string; readonly password: string }> {
-    const { json } = await this.lead('POST', '/users', { username: this.mark, role: 'admin' });
+    const { json } = await this.callLeader('POST', '/users', { username: this.mark, role: 'admin' });
     return { username: this.mark, invitation: String(json['url']).split('token=')[1] ?? '', password: PASSWORD };
   }
 
   /** Invites an administrator, who signs in. */
   async signUp(): Promise<{ readonly id: string; readonly session: Credential }> {
-    const response = await this.lead('POST', '/session/password', await this.invite(), {});
-    await this.lead('GET', '/people');
+    const response = await this.callLeader('POST', '/session/password', await this.invite(), {});
+    await this.callLeader('GET', '/people');
     return { id: (response.json['actor'] as { readonly id: string }).id, session: sessionOf(response) };
   }
 
   async webhook(): Promise<string> {
     const path = `/webhooks/${this.mark}`;
-    await this.lead('PUT', path, { url: this.stage.receiver, namespaces: [this.namespace] });
-    this.cleanups.push(async () => this.lead('DELETE', path).catch(() => null));
+    await this.callLeader('PUT', path, { url: this.stage.receiver, namespaces: [this.namespace] });
+    this.cleanups.push(async () => this.callLeader('DELETE', path).catch(() => null));
     return path;
   }
 
   /** @returns the id of the first delivery of a webhook */
   async delivery(path: string): Promise<string> {
-    return until('it is delivered', async () => ((await this.lead('GET', path)).json['deliveries'] as { readonly id: string }[])[0]?.id);
+    return until(
+      'it is delivered',
+      async () => ((await this.callLeader('GET', path)).json['deliveries'] as { readonly id: string }[])[0]?.id,
+    );
   }
 
   /** Changes the shard map, once no move or rewrite is in its way, and waits for the moves. */
   async reshard(method: string, path: string, body?: unknown): Promise<void> {
-    await until(`${method} ${path}`, async () => this.lead(method, path, body));
+    await until(`${method} ${path}`, async () => this.callLeader(method, path, body));
     await this.settle();
   }
 
   /** Waits until the cluster's background work has ended. */
   async settle(): Promise<void> {
     await movesEnd(this.stage.cluster, this.stage.leader);
-    await until('no group is retiring', async () => !(await this.lead('GET', '/cluster/registry')).text.includes('retiring'));
+    await until('no group is retiring', async () => !(await this.callLeader('GET', '/cluster/registry')).text.includes('retiring'));
   }
 }

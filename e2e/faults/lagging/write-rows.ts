@@ -28,10 +28,10 @@ const invite = async (s: Scene): Promise<unknown> => s.invite();
 /** A read replica that is never started. */
 async function memberOf(s: Scene): Promise<object> {
   const [peer, port] = await freePorts(2);
-  s.cleanups.push(async () => s.lead('DELETE', `/cluster/members/${s.mark}`).catch(() => null));
+  s.cleanups.push(async () => s.callLeader('DELETE', `/cluster/members/${s.mark}`).catch(() => null));
   return { id: s.mark, peer: `127.0.0.1:${peer}`, url: `http://127.0.0.1:${port}`, readReplica: true };
 }
-const member = async (s: Scene): Promise<unknown> => s.lead('POST', '/cluster/members', await memberOf(s));
+const member = async (s: Scene): Promise<unknown> => s.callLeader('POST', '/cluster/members', await memberOf(s));
 
 /** The lagging node must not lead the group, which would then apply nothing either. */
 function groupOf(s: Scene): object {
@@ -46,14 +46,15 @@ const reshard = (call: (scene: Scene) => RouteCall, undo: (scene: Scene) => Prom
     return call(s);
   }, 'raft');
 const allPartitions = { partitions: Array.from({ length: 256 }, (_, at) => at), to: 'default' };
-const gather = async (s: Scene): Promise<unknown> => s.lead('POST', '/cluster/partitions/move', allPartitions).then(async () => s.settle());
+const gather = async (s: Scene): Promise<unknown> =>
+  s.callLeader('POST', '/cluster/partitions/move', allPartitions).then(async () => s.settle());
 
 export const WRITE_ROWS: Readonly<Record<string, Row>> = {
   putNamespace: row((s) => ({ path: s.at, body: { description: s.mark } })),
   deleteNamespace: after(put, (s) => ({ path: s.at })),
   // The lagging node may know the policy, and not its deletion.
   putEntry: after(
-    async (s) => s.policy(REVIEW).then(async () => s.lead('DELETE', `${s.at}/policy`)),
+    async (s) => s.policy(REVIEW).then(async () => s.callLeader('DELETE', `${s.at}/policy`)),
     (s) => ({ path: `${s.at}/config/k`, body: { value: s.mark } }),
   ),
   deleteEntry: after(put, (s) => ({ path: `${s.at}/config/k` })),
@@ -69,7 +70,7 @@ export const WRITE_ROWS: Readonly<Record<string, Row>> = {
   ),
   putClusterPolicy: row((s) => ({ path: '/policy', body: { label: s.mark } })),
   deleteClusterPolicy: after(
-    async (s) => s.lead('PUT', '/policy', { label: s.mark }),
+    async (s) => s.callLeader('PUT', '/policy', { label: s.mark }),
     () => ({ path: '/policy' }),
   ),
   createChangeRequest: after(put, (s) => ({
@@ -80,7 +81,7 @@ export const WRITE_ROWS: Readonly<Record<string, Row>> = {
   reviewChangeRequest: step('reviews', { verdict: 'approve' }, async (s) => s.request(REVIEW), 'user'),
   dismissReview: row(async (s) => {
     const path = await s.request(REVIEW, ['reviews', { verdict: 'request-changes', text: 'No' }, s.user]);
-    const { actor } = (await s.lead('GET', '/session', undefined, s.user)).json;
+    const { actor } = (await s.callLeader('GET', '/session', undefined, s.user)).json;
     return { path: `${path}/dismissals`, body: { iteration: 1, reviewer: (actor as { readonly id: string }).id, reason: 'Away' } };
   }),
   commentOnChangeRequest: step('comments', { text: 'Why?' }),
@@ -99,7 +100,7 @@ export const WRITE_ROWS: Readonly<Record<string, Row>> = {
     return { path: '/readers', body, headers: { 'x-confman-instance': s.instance } };
   }),
   putWebhook: row((s) => {
-    s.cleanups.push(async () => s.lead('DELETE', `/webhooks/${s.mark}`).catch(() => null));
+    s.cleanups.push(async () => s.callLeader('DELETE', `/webhooks/${s.mark}`).catch(() => null));
     return { path: `/webhooks/${s.mark}`, body: { url: s.stage.receiver, paused: true }, shows: '"secret":"whsec_' };
   }),
   deleteWebhook: row(async (s) => ({ path: await s.webhook() })),
@@ -112,7 +113,7 @@ export const WRITE_ROWS: Readonly<Record<string, Row>> = {
     shows: '"pending":[]',
   })),
   redactText: after(
-    async (s) => s.lead('PUT', s.at, { description: `leaked-${s.mark}` }),
+    async (s) => s.callLeader('PUT', s.at, { description: `leaked-${s.mark}` }),
     (s) => ({ path: '/redactions?confirm=true', body: { text: `leaked-${s.mark}` }, shows: '"description"' }),
   ),
   transferLeader: row((s) => ({ path: '/cluster/groups/default/leader', body: { node: s.stage.leader.id } })),
@@ -143,14 +144,16 @@ export const WRITE_ROWS: Readonly<Record<string, Row>> = {
   abortMove: row((s) => ({ path: `/cluster/moves/${s.mark}`, refusal: 'move-not-found' }), 'raft'),
   createKey: row((s) => ({ path: '/keys', body: { name: s.mark, role: 'viewer' }, shows: '"secret":"confman_' })),
   recoverKey: row((s) => {
-    const made = { name: s.mark, secretHash: randomBytes(32).toString('hex') };
-    const proof = recoveryProof(joinKey(s.stage.leader.spec.env['CONFMAN_CLUSTER_SECRET'] ?? ''), made);
-    return { path: '/keys/recover', body: { ...made, proof }, as: {} };
+    const newKey = { name: s.mark, secretHash: randomBytes(32).toString('hex') };
+    const proof = recoveryProof(joinKey(s.stage.leader.spec.env['CONFMAN_CLUSTER_SECRET'] ?? ''), newKey);
+    return { path: '/keys/recover', body: { ...newKey, proof }, as: {} };
   }),
-  revokeKey: row(async (s) => ({ path: `/keys/${String((await s.lead('POST', '/keys', { name: s.mark, role: 'viewer' })).json['id'])}` })),
+  revokeKey: row(async (s) => ({
+    path: `/keys/${String((await s.callLeader('POST', '/keys', { name: s.mark, role: 'viewer' })).json['id'])}`,
+  })),
   signIn: row(async (s) => ({
     path: '/session',
-    body: { key: (await s.lead('POST', '/keys', { name: s.mark, role: 'viewer' })).json['secret'] },
+    body: { key: (await s.callLeader('POST', '/keys', { name: s.mark, role: 'viewer' })).json['secret'] },
     as: {},
     shows: s.mark,
   })),
@@ -163,7 +166,7 @@ export const WRITE_ROWS: Readonly<Record<string, Row>> = {
   endSessions: row(async (s) => ({ path: `/people/${(await s.signUp()).id}/sessions` })),
   createOwnKey: row((s) => ({ path: '/session/keys', body: { name: s.mark }, shows: '"secret":"confman_' }), 'user'),
   revokeOwnKey: row(
-    async (s) => ({ path: `/session/keys/${String((await s.lead('POST', '/session/keys', { name: s.mark }, s.user)).json['id'])}` }),
+    async (s) => ({ path: `/session/keys/${String((await s.callLeader('POST', '/session/keys', { name: s.mark }, s.user)).json['id'])}` }),
     'user',
   ),
   inviteUser: row((s) => ({ path: '/users', body: { username: s.mark, role: 'editor' }, shows: '"grants":[{"role":"editor"' })),

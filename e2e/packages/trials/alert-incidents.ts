@@ -26,7 +26,7 @@ import {
 } from './alert-sites.ts';
 import type { Labels } from './prometheus.ts';
 
-interface Caused {
+interface ActiveIncident {
   /** Labels by which the alerts must name what is at fault. */
   readonly labels?: Labels;
   readonly fix: () => unknown;
@@ -38,13 +38,13 @@ export interface Incident {
   readonly title: string;
   readonly open: (onEnd: OnEnd) => Promise<Site>;
   /** @param site the result of `open`, which earlier incidents may have used */
-  readonly cause: (site: Site) => Promise<Caused> | Caused;
+  readonly cause: (site: Site) => Promise<ActiveIncident> | ActiveIncident;
 }
 
 function incident<S extends Site>(
   title: string,
   open: (onEnd: OnEnd) => Promise<S>,
-  cause: (site: S) => Promise<Caused> | Caused,
+  cause: (site: S) => Promise<ActiveIncident> | ActiveIncident,
 ): Incident {
   return { title, open, cause: cause as Incident['cause'] };
 }
@@ -64,7 +64,7 @@ async function restart(node: NodeProcess, meanwhile?: () => unknown): Promise<vo
   node.start();
 }
 
-function cut({ network }: RealCluster, one: NodeProcess, others: readonly NodeProcess[]): Caused {
+function cut({ network }: RealCluster, one: NodeProcess, others: readonly NodeProcess[]): ActiveIncident {
   for (const { id } of others) {
     network.cut(one.id, id);
     network.cut(id, one.id);

@@ -33,7 +33,7 @@ async function prepare(onEnd: OnEnd, options: RealClusterOptions): Promise<RealC
 /** Starts the nodes, and scrapes them with a viewer's key. A node waits up to a second for the reports of the others. */
 async function monitor(onEnd: OnEnd, cluster: RealCluster, scrapeSeconds = 2): Promise<Site> {
   const nodes = cluster.nodes as Nodes;
-  for (const node of nodes) if (!node.runs) node.start();
+  for (const node of nodes) if (!node.isRunning) node.start();
   await cluster.ready();
   const run: Site['run'] = async (node, ...args) =>
     until(`confman ${args.join(' ')}`, async () => {

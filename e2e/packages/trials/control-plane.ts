@@ -32,7 +32,7 @@ export const hasKubernetes = programs !== null && client !== null && hasEtcd;
 
 export const kubectlProgram = (): string => join(client!, 'kubectl');
 
-interface Ending {
+interface RunResult {
   readonly status: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -48,9 +48,9 @@ export class ControlPlane {
     try {
       await plane.#boot();
     } catch (error) {
-      const said = readFileSync(join(plane.#dir, 'kube-apiserver.log'), 'utf8').slice(-3000);
+      const log = readFileSync(join(plane.#dir, 'kube-apiserver.log'), 'utf8').slice(-3000);
       await plane.stop();
-      throw new Error(`the control plane does not start: ${said}`, { cause: error });
+      throw new Error(`the control plane does not start: ${log}`, { cause: error });
     }
     return plane;
   }
@@ -85,11 +85,11 @@ export class ControlPlane {
       contexts: [{ name: 'test', context: { cluster: 'test', user: 'admin' } }],
       'current-context': 'test',
     };
-    const own = { kubeconfig: this.#put('kubeconfig', JSON.stringify(config)), 'leader-elect': false, 'secure-port': 0 };
+    const commonFlags = { kubeconfig: this.#put('kubeconfig', JSON.stringify(config)), 'leader-elect': false, 'secure-port': 0 };
     await until('the API server is ready', () => this.try(['get', '--raw', '/readyz']).stdout === 'ok');
     // Machines never report anything after their first state, and stay ready all the same.
-    this.#run('kube-controller-manager', { ...own, 'service-account-private-key-file': key, 'node-monitor-grace-period': '24h' });
-    this.#run('kube-scheduler', own);
+    this.#run('kube-controller-manager', { ...commonFlags, 'service-account-private-key-file': key, 'node-monitor-grace-period': '24h' });
+    this.#run('kube-scheduler', commonFlags);
   }
 
   get kubeconfig(): string {
@@ -109,7 +109,7 @@ export class ControlPlane {
   }
 
   /** Runs kubectl, with an object for its standard input if there is one. */
-  try(args: readonly string[], input?: object): Ending {
+  try(args: readonly string[], input?: object): RunResult {
     const env = { PATH: process.env['PATH'], HOME: this.#dir, KUBECONFIG: this.kubeconfig } as unknown as NodeJS.ProcessEnv;
     return spawnSync(kubectlProgram(), args, { env, encoding: 'utf8', input: JSON.stringify(input ?? null), maxBuffer: 1 << 28 });
   }

@@ -23,8 +23,8 @@ const NODES = ['n1', 'n2', 'n3'];
 const USER = 10_001;
 
 const folder = mkdtempSync(join(tmpdir(), 'confman-image-'));
-const kept = process.env['CONFMAN_IMAGES'];
-const images = ['--root', join(kept ?? folder, 'images'), '--runroot', join(folder, 'run'), '--storage-driver', 'vfs'];
+const imageCache = process.env['CONFMAN_IMAGES'];
+const images = ['--root', join(imageCache ?? folder, 'images'), '--runroot', join(folder, 'run'), '--storage-driver', 'vfs'];
 const key = `confman_${randomBytes(24).toString('hex')}`;
 const secret = randomBytes(24).toString('hex');
 const running: ChildProcess[] = [];
@@ -49,7 +49,7 @@ function settings(node: string): Record<string, string> {
     CONFMAN_ID: node,
     CONFMAN_LISTEN: `127.0.0.1:${ports[at]}`,
     CONFMAN_PEER_LISTEN: `127.0.0.1:${ports[at + 1]}`,
-    CONFMAN_INITIAL_CLUSTER: NODES.map((id, place) => `${id}=127.0.0.1:${ports[place * 2 + 1]}`).join(','),
+    CONFMAN_INITIAL_CLUSTER: NODES.map((id, index) => `${id}=127.0.0.1:${ports[index * 2 + 1]}`).join(','),
     CONFMAN_CLUSTER_SECRET: secret,
     CONFMAN_ADMIN_KEY: key,
   };

@@ -9,68 +9,68 @@ import { InstallDirectory, startUp } from '../install-directory.ts';
 
 /** npm 12 does not run on every supported version of Node.js. */
 const node = await ensureNode(24);
-const places: InstallDirectory[] = [];
+const directories: InstallDirectory[] = [];
 let product = '';
 
-function newPlace(...where: ConstructorParameters<typeof InstallDirectory>): InstallDirectory {
-  const place = new InstallDirectory(...where);
-  places.push(place);
-  return place;
+function newDirectory(...args: ConstructorParameters<typeof InstallDirectory>): InstallDirectory {
+  const directory = new InstallDirectory(...args);
+  directories.push(directory);
+  return directory;
 }
 
 beforeAll(async () => {
-  ({ product } = await makePackages(newPlace().put('files')));
+  ({ product } = await makePackages(newDirectory().put('files')));
 });
 afterAll(() => {
-  for (const place of places) place.remove();
+  for (const directory of directories) directory.remove();
 });
 
-async function install(place: InstallDirectory, ...args: string[]): Promise<string> {
-  const ending = await place.run('npm', ['install', '--global', '--prefix', place.put('prefix'), ...args]);
+async function install(directory: InstallDirectory, ...args: string[]): Promise<string> {
+  const ending = await directory.run('npm', ['install', '--global', '--prefix', directory.put('prefix'), ...args]);
   expect(ending, ending.err).toMatchObject({ code: 0 });
-  return join(place.dir, 'prefix', 'bin', 'confman');
+  return join(directory.dir, 'prefix', 'bin', 'confman');
 }
 
 /** Follows the first steps of the README on one node. */
-async function tryOut(place: InstallDirectory, confman: string, env: Record<string, string> = {}): Promise<object> {
-  const up = await startUp(place, confman, ['--nodes', '1', '--data', place.put('data')], env);
+async function tryOut(directory: InstallDirectory, confman: string, env: Record<string, string> = {}): Promise<object> {
+  const up = await startUp(directory, confman, ['--nodes', '1', '--data', directory.put('data')], env);
   const own = { ...env, CONFMAN_ENDPOINT: up.urls[0]!, CONFMAN_KEY: up.adminKey };
-  const put = await place.run(confman, ['put', 'shop', 'greeting', 'hello'], { env: own });
-  const get = await place.run(confman, ['get', 'shop', 'greeting'], { env: own });
+  const put = await directory.run(confman, ['put', 'shop', 'greeting', 'hello'], { env: own });
+  const get = await directory.run(confman, ['get', 'shop', 'greeting'], { env: own });
   const page = await (await Console.signIn(up.urls[0]!, up.adminKey)).open('/namespace/shop');
   return { complaints: put.err + get.err, read: get.out, shown: /greeting/.exec(page)?.[0], ending: await up.stop() };
 }
 const WORKS = { complaints: '', read: 'hello', shown: 'greeting', ending: 0 };
 
 test('the packed file, under a prefix of its own: called through a link, read-only, by a user without a home', async () => {
-  const place = newPlace();
-  await install(place, product);
-  place.freeze('prefix');
-  symlinkSync(join(place.dir, 'prefix'), join(place.put('links'), 'confman'));
-  expect(await tryOut(place, join(place.dir, 'links', 'confman', 'bin', 'confman'), { HOME: '/nonexistent' })).toEqual({
+  const directory = newDirectory();
+  await install(directory, product);
+  directory.freeze('prefix');
+  symlinkSync(join(directory.dir, 'prefix'), join(directory.put('links'), 'confman'));
+  expect(await tryOut(directory, join(directory.dir, 'links', 'confman', 'bin', 'confman'), { HOME: '/nonexistent' })).toEqual({
     ...WORKS,
     complaints: expect.stringMatching(/^(confman: the version token could not be saved: .*\n){2}$/) as unknown,
   });
 });
 
 test('a file that npm packs from the git URL of a clone', async () => {
-  const place = newPlace();
-  expect(await tryOut(place, await install(place, await place.pack(place.clone('clone'))))).toEqual(WORKS);
+  const directory = newDirectory();
+  expect(await tryOut(directory, await install(directory, await directory.pack(directory.clone('clone'))))).toEqual(WORKS);
 });
 
 describe.runIf(node !== null)('with Node.js 24 (by micromamba, or CONFMAN_NODE_24)', () => {
   test.each([[], ['--ignore-scripts']])(
     'the packed file, by an npm that runs no scripts, with the flags %j',
     async (...flags: string[]) => {
-      const place = newPlace(node!, ensureStrictNpm());
-      expect(await tryOut(place, await install(place, ...flags, product))).toEqual(WORKS);
+      const directory = newDirectory(node!, ensureStrictNpm());
+      expect(await tryOut(directory, await install(directory, ...flags, product))).toEqual(WORKS);
     },
   );
 
   test('a file from the git URL of a clone, by an npm that takes nothing from git unless told to', async () => {
-    const place = newPlace(node!, ensureStrictNpm());
-    const url = place.clone('clone');
-    await expect(place.pack(url)).rejects.toThrow('EALLOWGIT');
-    expect(await tryOut(place, await install(place, await place.pack(url, '--allow-git=all')))).toEqual(WORKS);
+    const directory = newDirectory(node!, ensureStrictNpm());
+    const url = directory.clone('clone');
+    await expect(directory.pack(url)).rejects.toThrow('EALLOWGIT');
+    expect(await tryOut(directory, await install(directory, await directory.pack(url, '--allow-git=all')))).toEqual(WORKS);
   });
 });

@@ -37,7 +37,7 @@ const nameOf = ({ metadata }: { metadata: { name: string } }): string => metadat
 const isReady = ({ status }: Pod): boolean => status.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
 
 /** A namespace in which the set of one folder is applied. */
-class InstallDirectory {
+class Installation {
   readonly #name: string;
   readonly #files: string;
 
@@ -70,7 +70,7 @@ class InstallDirectory {
   }
 
   /** Waits for a pod that has a machine, and is not the one with this id. */
-  async placed(name: string, before?: string): Promise<Pod> {
+  async scheduled(name: string, before?: string): Promise<Pod> {
     return until(`${name} has a machine`, () => {
       const pod = this.pod(name);
       return pod.metadata.uid !== before && pod.spec.nodeName !== undefined && pod;
@@ -105,7 +105,7 @@ class InstallDirectory {
     });
     const others = this.pods().filter((pod) => nameOf(pod) !== name && (pod.metadata.deletionTimestamp !== undefined || !isReady(pod)));
     this.end(name);
-    await this.placed(name, uid);
+    await this.scheduled(name, uid);
     return others.map(nameOf);
   }
 
@@ -128,7 +128,7 @@ function edit(file: string, from: string, to: string): void {
 }
 
 describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)', () => {
-  let place: InstallDirectory;
+  let installation: Installation;
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'confman-manifests-'));
@@ -138,7 +138,7 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
     plane = await ControlPlane.start();
     for (const number of [1, 2, 3]) plane.addMachine(`machine-${number}`);
     for (const number of [1, 2, 3, 4, 5, 6, 7, 8]) addVolume(`volume-${number}`);
-    place = new InstallDirectory('several', 'kubernetes');
+    installation = new Installation('several', 'kubernetes');
   });
   afterAll(async () => {
     await plane.stop();
@@ -146,118 +146,119 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
   });
 
   test('all objects are accepted without a warning, and to apply them again changes nothing', async () => {
-    place.apply();
-    await until('there are three pods', () => place.pods().length === 3);
-    const versions = (): string => place.kubectl('get', 'secret,service,pdb', '--output=jsonpath={.items[*].metadata.resourceVersion}');
-    const generation = (): string => place.kubectl('get', 'statefulset', 'confman', '--output=jsonpath={.metadata.generation}');
-    await until('the budget counts them', () => place.budget()?.expectedPods === 3);
+    installation.apply();
+    await until('there are three pods', () => installation.pods().length === 3);
+    const versions = (): string =>
+      installation.kubectl('get', 'secret,service,pdb', '--output=jsonpath={.items[*].metadata.resourceVersion}');
+    const generation = (): string => installation.kubectl('get', 'statefulset', 'confman', '--output=jsonpath={.metadata.generation}');
+    await until('the budget counts them', () => installation.budget()?.expectedPods === 3);
     const before = [versions(), generation()];
-    place.apply();
+    installation.apply();
     expect([versions(), generation()]).toEqual(before);
   });
 
   test('each pod gets a machine and a volume of its own, and every file that its settings name', async () => {
     const pods = ['confman-0', 'confman-1', 'confman-2'];
-    const machines = await Promise.all(pods.map(async (name) => (await place.placed(name)).spec.nodeName));
+    const machines = await Promise.all(pods.map(async (name) => (await installation.scheduled(name)).spec.nodeName));
     expect(new Set(machines).size).toBe(3);
-    expect(Object.keys(place.claims())).toEqual(pods.map((name) => `data-${name}`));
-    expect(new Set(Object.values(place.claims())).size).toBe(3);
-    const [secret] = place.list('secrets') as readonly { data: Record<string, string> }[];
+    expect(Object.keys(installation.claims())).toEqual(pods.map((name) => `data-${name}`));
+    expect(new Set(Object.values(installation.claims())).size).toBe(3);
+    const [secret] = installation.list('secrets') as readonly { data: Record<string, string> }[];
     const files = Object.values(podProcess('confman-0').env).filter((value) => value.startsWith('/etc/confman/'));
     expect(new Set(files.map((file) => basename(file)))).toEqual(new Set(Object.keys(secret!.data)));
   });
 
   test('the backup job is accepted, and keeps to the strictest level of Pod Security', () => {
-    const applied = place.kubectl('apply', '-k', join(folder, 'kubernetes-backup'), '--dry-run=server', '--warnings-as-errors');
+    const applied = installation.kubectl('apply', '-k', join(folder, 'kubernetes-backup'), '--dry-run=server', '--warnings-as-errors');
     expect(applied).toContain('cronjob.batch/confman-backup created');
   });
 
   test('a pod has its name before it is ready, and gets clients afterwards', async () => {
     const names = ['confman-0', 'confman-1', 'confman-2'];
-    for (const name of names) place.report(name, false);
+    for (const name of names) installation.report(name, false);
     const named = (): readonly unknown[] =>
-      place.endpoints('confman-nodes').flatMap(({ hostname, conditions }) => (conditions.ready ? [hostname] : []));
+      installation.endpoints('confman-nodes').flatMap(({ hostname, conditions }) => (conditions.ready ? [hostname] : []));
     await until('all have a name', () => named().length === 3);
     expect(new Set(named())).toEqual(new Set(names));
-    const served = (): number => place.endpoints('confman').filter(({ conditions }) => conditions.ready).length;
-    await until('the service knows them', () => place.endpoints('confman').length === 3);
+    const served = (): number => installation.endpoints('confman').filter(({ conditions }) => conditions.ready).length;
+    await until('the service knows them', () => installation.endpoints('confman').length === 3);
     expect(served()).toBe(0);
-    for (const name of names) place.report(name, true);
+    for (const name of names) installation.report(name, true);
     await until('all get clients', () => served() === 3);
   });
 
   test('a machine that is emptied takes one pod away, and no second one before the first is ready again', async () => {
-    await until('one may go', () => place.evict('confman-0') === '');
-    expect(place.evict('confman-1')).toContain('disruption budget');
-    expect(await place.replace('confman-0')).toEqual([]);
-    place.report('confman-0', true);
-    await until('the next one may go', () => place.evict('confman-1') === '');
-    await place.replace('confman-1');
-    place.report('confman-1', true);
+    await until('one may go', () => installation.evict('confman-0') === '');
+    expect(installation.evict('confman-1')).toContain('disruption budget');
+    expect(await installation.replace('confman-0')).toEqual([]);
+    installation.report('confman-0', true);
+    await until('the next one may go', () => installation.evict('confman-1') === '');
+    await installation.replace('confman-1');
+    installation.report('confman-1', true);
   });
 
   test('a new version replaces one pod after the other, and waits for a pod that does not get ready', async () => {
     edit('kubernetes/kustomization.yaml', `newTag: ${manifest.version}`, 'newTag: broken');
-    place.apply();
-    expect(await place.replace('confman-2')).toEqual([]);
-    place.report('confman-2', false);
-    const updated = (): string => place.kubectl('get', 'statefulset', 'confman', '--output=jsonpath={.status.updatedReplicas}');
+    installation.apply();
+    expect(await installation.replace('confman-2')).toEqual([]);
+    installation.report('confman-2', false);
+    const updated = (): string => installation.kubectl('get', 'statefulset', 'confman', '--output=jsonpath={.status.updatedReplicas}');
     await until('the controllers have seen it', () => updated() === '1');
-    expect(place.pods().filter(({ metadata }) => metadata.deletionTimestamp !== undefined)).toEqual([]);
+    expect(installation.pods().filter(({ metadata }) => metadata.deletionTimestamp !== undefined)).toEqual([]);
     edit('kubernetes/kustomization.yaml', 'newTag: broken', 'newTag: next');
-    place.apply();
+    installation.apply();
     for (const name of ['confman-2', 'confman-1', 'confman-0']) {
-      expect(await place.replace(name)).toEqual([]);
-      place.report(name, true);
+      expect(await installation.replace(name)).toEqual([]);
+      installation.report(name, true);
     }
-    expect(place.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill('confman:next'));
+    expect(installation.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill('confman:next'));
   });
 
   test('growing gives the fourth and fifth pod a machine and a volume of their own, and the budget counts them', async () => {
-    place.kubectl('scale', 'statefulset', 'confman', '--replicas', '5');
+    installation.kubectl('scale', 'statefulset', 'confman', '--replicas', '5');
     edit('kubernetes/nodes.yaml', 'replicas: 3', 'replicas: 5');
-    place.apply();
-    const reason = () => place.pod('confman-4').status.conditions?.[0]?.message;
+    installation.apply();
+    const reason = () => installation.pod('confman-4').status.conditions?.[0]?.message;
     await until('there is no machine for them', () => reason()?.includes('anti-affinity'));
     for (const number of [4, 5]) plane.addMachine(`machine-${number}`);
     for (const name of ['confman-3', 'confman-4']) {
-      await place.placed(name);
-      place.report(name, true);
+      await installation.scheduled(name);
+      installation.report(name, true);
     }
-    expect(new Set(place.pods().map(({ spec }) => spec.nodeName)).size).toBe(5);
-    await until('the budget counts them', () => place.budget()?.currentHealthy === 5);
+    expect(new Set(installation.pods().map(({ spec }) => spec.nodeName)).size).toBe(5);
+    await until('the budget counts them', () => installation.budget()?.currentHealthy === 5);
   });
 
   test('shrinking takes the last pods away, and keeps their volumes until they are deleted', async () => {
-    place.kubectl('scale', 'statefulset', 'confman', '--replicas', '3');
+    installation.kubectl('scale', 'statefulset', 'confman', '--replicas', '3');
     edit('kubernetes/nodes.yaml', 'replicas: 5', 'replicas: 3');
-    place.apply();
+    installation.apply();
     for (const name of ['confman-4', 'confman-3']) {
-      await until(`${name} is to end`, () => place.pod(name).metadata.deletionTimestamp);
-      place.end(name);
+      await until(`${name} is to end`, () => installation.pod(name).metadata.deletionTimestamp);
+      installation.end(name);
     }
-    await until('they are gone', () => place.pods().length === 3);
-    expect(Object.keys(place.claims())).toHaveLength(5);
-    place.kubectl('delete', 'pvc', 'data-confman-3', 'data-confman-4');
-    expect(Object.keys(place.claims())).toHaveLength(3);
+    await until('they are gone', () => installation.pods().length === 3);
+    expect(Object.keys(installation.claims())).toHaveLength(5);
+    installation.kubectl('delete', 'pvc', 'data-confman-3', 'data-confman-4');
+    expect(Object.keys(installation.claims())).toHaveLength(3);
   });
 
   test('a set that is deleted leaves its volumes, and takes them up when it is applied again', async () => {
-    const claims = place.claims();
-    place.kubectl('delete', '-k', join(folder, 'kubernetes'), '--wait=false');
+    const claims = installation.claims();
+    installation.kubectl('delete', '-k', join(folder, 'kubernetes'), '--wait=false');
     for (const name of ['confman-2', 'confman-1', 'confman-0']) {
-      await until(`${name} is to end`, () => place.pod(name).metadata.deletionTimestamp);
-      place.end(name);
+      await until(`${name} is to end`, () => installation.pod(name).metadata.deletionTimestamp);
+      installation.end(name);
     }
-    await until('nothing is left', () => place.pods().length === 0);
-    expect(place.claims()).toEqual(claims);
-    place.apply();
-    for (const name of ['confman-0', 'confman-1', 'confman-2']) await place.placed(name);
-    expect(place.claims()).toEqual(claims);
+    await until('nothing is left', () => installation.pods().length === 0);
+    expect(installation.claims()).toEqual(claims);
+    installation.apply();
+    for (const name of ['confman-0', 'confman-1', 'confman-2']) await installation.scheduled(name);
+    expect(installation.claims()).toEqual(claims);
   });
 
   test('on an external log, three pods are admitted without volumes', async () => {
-    const stateless = new InstallDirectory('stateless', 'kubernetes-external-log');
+    const stateless = new Installation('stateless', 'kubernetes-external-log');
     stateless.apply();
     await until('all have a machine', () => stateless.pods().filter(({ spec }) => spec.nodeName !== undefined).length === 3);
     expect([stateless.list('statefulsets'), stateless.claims()]).toEqual([[], {}]);
@@ -265,8 +266,8 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
 
   test('on a single machine all pods run', async () => {
     for (const number of [2, 3, 4, 5]) plane.kubectl(['cordon', `machine-${number}`]);
-    const single = new InstallDirectory('single', 'kubernetes-single-machine');
+    const single = new Installation('single', 'kubernetes-single-machine');
     single.apply();
-    for (const name of ['confman-0', 'confman-1', 'confman-2']) expect((await single.placed(name)).spec.nodeName).toBe('machine-1');
+    for (const name of ['confman-0', 'confman-1', 'confman-2']) expect((await single.scheduled(name)).spec.nodeName).toBe('machine-1');
   });
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { apiFixture, ask } from '../../../server/features/testing/api-fixture.ts';
+import { apiFixture, sendRequest } from '../../../server/features/testing/api-fixture.ts';
 import { ControlPlane, hasKubernetes } from './control-plane.ts';
 
 const [issuer, audience] = ['https://kubernetes.default.svc', 'https://config.example.com'];
@@ -30,9 +30,9 @@ test.runIf(hasKubernetes)('a service account token is verified with keys that an
     { claim: 'sub', is: 'system:serviceaccount:default:web' },
     { claim: '/kubernetes.io/namespace', is: 'default' },
   ];
-  await ask(app, 'PUT', '/api/v1/access-rules/web', { issuer, when, role: 'viewer', namespaces: ['shop'] });
+  await sendRequest(app, 'PUT', '/api/v1/access-rules/web', { issuer, when, role: 'viewer', namespaces: ['shop'] });
   const sessionOf = async (...args: string[]): Promise<unknown> =>
-    (await ask(app, 'GET', '/api/v1/session', undefined, { authorization: `Bearer ${tokenOf(...args)}` })).json();
+    (await sendRequest(app, 'GET', '/api/v1/session', undefined, { authorization: `Bearer ${tokenOf(...args)}` })).json();
   expect(await sessionOf('web', '--audience', audience)).toMatchObject({ actor: { kind: 'workload' }, role: 'viewer', scope: ['shop'] });
   expect(await sessionOf('confman', '--audience', audience)).toMatchObject({ code: 'no-access' });
   expect(await sessionOf('web')).toMatchObject({ code: 'unauthenticated' });

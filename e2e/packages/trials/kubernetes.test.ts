@@ -22,12 +22,12 @@ let key = '';
 let ports: readonly number[] = [];
 let client: NodeClient;
 const running = new Map<string, ChildProcess>();
-const said = new Map<string, string>();
+const outputs = new Map<string, string>();
 const url = (pod: string): string => `https://localhost:${ports[PODS.indexOf(pod) * 2]}`;
 const volume = (pod: string): string => join(folder, 'volumes', pod);
 
 /** Replaces DNS names and folders of the container by those of this machine. */
-function here(text: string): string {
+function localised(text: string): string {
   const named = PODS.reduce(
     (before, pod, at) =>
       before
@@ -40,11 +40,11 @@ function here(text: string): string {
 
 function startPod(pod: string): void {
   const { command, env } = podProcess(pod);
-  const [program = '', ...args] = command.map(here);
+  const [program = '', ...args] = command.map(localised);
   const at = PODS.indexOf(pod);
   mkdirSync(volume(pod), { recursive: true });
   const listen = { CONFMAN_LISTEN: `127.0.0.1:${ports[at * 2]}`, CONFMAN_PEER_LISTEN: `127.0.0.1:${ports[at * 2 + 1]}` };
-  const all = { ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, here(value)])), ...listen };
+  const all = { ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, localised(value)])), ...listen };
   const child = spawn(program, args, {
     env: {
       PATH: [join(folder, 'bin'), process.env['PATH']].join(delimiter),
@@ -54,7 +54,7 @@ function startPod(pod: string): void {
     } as unknown as NodeJS.ProcessEnv,
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  child.stderr.on('data', (chunk: Buffer) => said.set(pod, (said.get(pod) ?? '') + chunk.toString()));
+  child.stderr.on('data', (chunk: Buffer) => outputs.set(pod, (outputs.get(pod) ?? '') + chunk.toString()));
   running.set(pod, child);
 }
 
@@ -127,11 +127,11 @@ test('the CronJob saves a backup with a backup-only key, and the metric shows it
     spec: { jobTemplate: { spec: { template: { spec: { containers: [{ args: string[]; env: { name: string; value: string }[] }] } } } } };
   }
   const [{ args, env }] = (documents('kubernetes-backup/backup.yaml')[1] as Job).spec.jobTemplate.spec.template.spec.containers;
-  writeFileSync(here('/etc/confman/backup-key'), confman('keys', 'create', 'backups', '--backup-only').stdout, { mode: 0o440 });
+  writeFileSync(localised('/etc/confman/backup-key'), confman('keys', 'create', 'backups', '--backup-only').stdout, { mode: 0o440 });
   const backups = volume('backups');
   mkdirSync(backups);
   const lastBackup = (): number => {
-    const curl = ['-s', '--cacert', here('/etc/confman/ca.crt'), '-H', `X-Api-Key: ${key}`, `${url('confman-0')}/metrics`];
+    const curl = ['-s', '--cacert', localised('/etc/confman/ca.crt'), '-H', `X-Api-Key: ${key}`, `${url('confman-0')}/metrics`];
     return Number(/^confman_backup_last_success_timestamp_seconds (\d+)$/m.exec(spawnSync('curl', curl, { encoding: 'utf8' }).stdout)?.[1]);
   };
   expect(lastBackup()).toBe(0);
@@ -139,7 +139,7 @@ test('the CronJob saves a backup with a backup-only key, and the metric shows it
     join(folder, 'bin', 'confman'),
     args.map((arg) => (arg === '/backups' ? backups : arg)),
     {
-      env: Object.fromEntries(env.map(({ name, value }) => [name, value === '/tmp' ? folder : here(value)])) as NodeJS.ProcessEnv,
+      env: Object.fromEntries(env.map(({ name, value }) => [name, value === '/tmp' ? folder : localised(value)])) as NodeJS.ProcessEnv,
       encoding: 'utf8',
     },
   );
@@ -152,7 +152,7 @@ test('a pod whose volume is lost says so, and comes back once it is replaced', a
   await stopPod('confman-2', 'SIGKILL');
   rmSync(volume('confman-2'), { recursive: true });
   startPod('confman-2');
-  await until('it says that its disk was wiped', () => said.get('confman-2')?.includes('wiped-node'));
+  await until('it says that its disk was wiped', () => outputs.get('confman-2')?.includes('wiped-node'));
   expect(await readiness('confman-2')).toContain('wiped-node');
   const replaced = confman('members', 'replace', 'confman-2', '--yes');
   expect(replaced, replaced.stderr).toMatchObject({ status: 0 });
@@ -161,16 +161,16 @@ test('a pod whose volume is lost says so, and comes back once it is replaced', a
 
 test('a fourth pod is no member until it is added, and leaves before the set shrinks', async () => {
   startPod('confman-3');
-  await until('it says what it waits for', () => said.get('confman-3')?.includes('not a member of this cluster yet'));
+  await until('it says what it waits for', () => outputs.get('confman-3')?.includes('not a member of this cluster yet'));
   const address = (port: number): string => `localhost:${ports[6 + port]}`;
   const added = confman('members', 'add', 'confman-3', '--peer', address(1), '--url', `https://${address(0)}`);
   expect(added, added.stderr).toMatchObject({ status: 0 });
   await ready('confman-3');
   const removed = confman('members', 'rm', 'confman-3', '--yes');
   expect(removed, removed.stderr).toMatchObject({ status: 0 });
-  const gone = running.get('confman-3')!;
-  await until('it ends by itself', () => gone.exitCode !== null);
-  expect(gone.exitCode).toBe(6);
+  const removedPod = running.get('confman-3')!;
+  await until('it ends by itself', () => removedPod.exitCode !== null);
+  expect(removedPod.exitCode).toBe(6);
 });
 
 test("the manual's steps restore a backup after all volumes are lost", async () => {
@@ -181,7 +181,7 @@ test("the manual's steps restore a backup after all volumes are lost", async () 
   for (const pod of PODS) rmSync(volume(pod), { recursive: true });
   mkdirSync(join(volume('confman-0'), 'lost+found'), { recursive: true });
   const { env } = processOf((documents('kubernetes/restore.yaml')[1] as { spec: PodSpec }).spec.containers[0], 'confman-restore');
-  const inPod = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, here(value)])) as NodeJS.ProcessEnv;
+  const inPod = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, localised(value)])) as NodeJS.ProcessEnv;
   const paths: Readonly<Record<string, string>> = {
     '/backups/FILE': join(volume('backups'), file),
     '/var/lib/confman': volume('confman-0'),
@@ -189,7 +189,7 @@ test("the manual's steps restore a backup after all volumes are lost", async () 
 
   /** Does what a command does to processes. `kubernetes-helm.test.ts` runs those of kubectl on an API server. */
   const follow = async (words: readonly string[]): Promise<void> => {
-    const args = words.map((word) => paths[word] ?? here(word.replace('.confman.svc', '.default.svc')));
+    const args = words.map((word) => paths[word] ?? localised(word.replace('.confman.svc', '.default.svc')));
     const succeeded = { status: 0 };
     if (words[0] === 'confman') expect(confman(...args.slice(1))).toMatchObject(succeeded);
     else if (words.includes('restore-backup'))

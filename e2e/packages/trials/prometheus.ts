@@ -92,12 +92,14 @@ export class Prometheus {
 
   /** Waits until an alert fires with these labels. */
   async fires(name: string, labels: Labels = {}): Promise<void> {
-    const wanted = Object.entries({ ...labels, alertname: `Confman${name}`, alertstate: 'firing' });
-    const look = async (): Promise<boolean> => {
+    const expected = Object.entries({ ...labels, alertname: `Confman${name}`, alertstate: 'firing' });
+    const check = async (): Promise<boolean> => {
       const active = await this.#query('ALERTS');
-      return active.some((alert) => wanted.every(([label, value]) => alert[label] === value)) || expect.unreachable(JSON.stringify(active));
+      return (
+        active.some((alert) => expected.every(([label, value]) => alert[label] === value)) || expect.unreachable(JSON.stringify(active))
+      );
     };
-    await until(`${name} fires with ${JSON.stringify(labels)}`, look, WAIT_MS);
+    await until(`${name} fires with ${JSON.stringify(labels)}`, check, WAIT_MS);
   }
 
   /**
@@ -107,14 +109,14 @@ export class Prometheus {
   async clears(names: readonly string[]): Promise<void> {
     const rangeMs = 2_000 * this.#scrapeSeconds;
     const [range, startMs] = [`[${rangeMs}ms]`, performance.now()];
-    const look = async (): Promise<boolean> => {
+    const check = async (): Promise<boolean> => {
       if (performance.now() - startMs < rangeMs) return false;
       const found = await this.#query(`min_over_time(up${range}) == 1 or last_over_time(ALERTS${range}) or ALERTS`);
       const active = found.filter(({ alertname = '' }) => names.includes(shortName(alertname)));
       const scraped = found.filter(({ alertname }) => alertname === undefined).map(({ instance }) => `http://${instance}`);
-      const unscraped = this.#cluster.nodes.filter(({ runs, url }) => runs && !scraped.includes(url)).map(({ id }) => id);
+      const unscraped = this.#cluster.nodes.filter(({ isRunning, url }) => isRunning && !scraped.includes(url)).map(({ id }) => id);
       return active.length + unscraped.length === 0 || expect.unreachable(JSON.stringify({ active, unscraped }));
     };
-    await until('the alerts clear', look, WAIT_MS);
+    await until('the alerts clear', check, WAIT_MS);
   }
 }

@@ -13,7 +13,7 @@ import { WAIT_MS_MAX } from '../../../server/features/consul/parameters.ts';
 import { TestAuthority } from '../../../server/peers/testing/certificates.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
-import { type RawAnswer, type RawRequest, rawRequest } from '../../cluster/http.ts';
+import { type RawResponse, type RawRequest, rawRequest } from '../../cluster/http.ts';
 import { freePorts } from '../../../testing/harness/ports.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
@@ -139,9 +139,9 @@ describe.each(PROXIES)('$title', (proxy) => {
   let url: string;
 
   const credential = () => ({ authorization: `Bearer ${cluster.adminKey}` });
-  const request = async (path: string, { headers, ...rest }: RawRequest = {}): Promise<RawAnswer> =>
+  const request = async (path: string, { headers, ...rest }: RawRequest = {}): Promise<RawResponse> =>
     rawRequest(url + path, { ca, headers: { ...credential(), 'x-confman-consistency': 'linearizable', ...headers }, ...rest });
-  const put = async (value: string): Promise<RawAnswer> =>
+  const put = async (value: string): Promise<RawResponse> =>
     request(`/api/v1/namespaces/${namespace}/config/k`, { method: 'PUT', body: { value } });
 
   beforeAll(async () => {

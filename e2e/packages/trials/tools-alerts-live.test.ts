@@ -81,6 +81,6 @@ describe.runIf(hasPrometheus)('an alert fires, and clears after the advised fix'
       await site.prometheus.clears(alerts);
       await tidy?.();
       await site.prometheus.clears([...FAULTS, ...alerts]);
-      expect(site.nodes.filter(({ runs }) => !runs).map(({ said }) => said)).toEqual([]);
+      expect(site.nodes.filter(({ isRunning }) => !isRunning).map(({ output }) => output)).toEqual([]);
     });
 });

@@ -39,10 +39,10 @@ function ownEnv(env: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
 
 /** Starts a program that runs until the tests end. Its output is in a file that is named for it. */
 function start(program: string, name: string, args: readonly string[], env: Readonly<Record<string, string>> = {}): () => string {
-  const said = join(folder, `${name}.log`);
-  const log = openSync(said, 'w');
+  const logFile = join(folder, `${name}.log`);
+  const log = openSync(logFile, 'w');
   children.push(spawn(program, args, { cwd: folder, env: ownEnv(env), stdio: ['ignore', log, log] }));
-  return () => readFileSync(said, 'utf8');
+  return () => readFileSync(logFile, 'utf8');
 }
 
 /** Runs a program to its end, and returns what it prints. @throws Error if it fails */
@@ -84,11 +84,11 @@ describe.runIf(consul !== null)("Consul's own command line", () => {
   test('watches a key at one node while it changes at another', async () => {
     const env = { CONSUL_HTTP_ADDR: addressOf(1), CONSUL_HTTP_TOKEN: cluster.adminKey };
     kv(0, ['put', 'shop/watched', 'one']);
-    const said = start(consul!, 'watch', ['watch', '-type=key', '-key=shop/watched', 'cat'], env);
+    const output = start(consul!, 'watch', ['watch', '-type=key', '-key=shop/watched', 'cat'], env);
     for (const value of ['one', 'two']) {
       kv(2, ['put', 'shop/watched', value]);
       const stored = Buffer.from(value).toString('base64');
-      expect(await until(`the watch prints ${value}`, () => said().includes(`"Value":"${stored}"`))).toBe(true);
+      expect(await until(`the watch prints ${value}`, () => output().includes(`"Value":"${stored}"`))).toBe(true);
     }
   });
 });
@@ -96,7 +96,7 @@ describe.runIf(consul !== null)("Consul's own command line", () => {
 describe.runIf(traefik !== null)('Traefik', () => {
   test('takes its routes from a node, follows them after that node was away, and passes names with slashes on', async () => {
     const [port] = await freePorts(1);
-    const asked = cluster.nodes[1]!;
+    const provider = cluster.nodes[1]!;
     const config = {
       entryPoints: { web: { address: `127.0.0.1:${port}` } },
       global: { checkNewVersion: false, sendAnonymousUsage: false },
@@ -108,41 +108,41 @@ describe.runIf(traefik !== null)('Traefik', () => {
     };
     const leadTo = async (at: number): Promise<void> => {
       await route('services/nodes/loadBalancer/servers/0/url', cluster.nodes[at]!.url);
-      const answered = async (): Promise<boolean> => {
-        const answer = await fetch(`http://127.0.0.1:${port}/health/ready`);
-        return ((await answer.json()) as { node?: string }).node === cluster.nodes[at]!.id;
+      const isRouted = async (): Promise<boolean> => {
+        const response = await fetch(`http://127.0.0.1:${port}/health/ready`);
+        return ((await response.json()) as { node?: string }).node === cluster.nodes[at]!.id;
       };
-      expect(await until(`Traefik leads to ${cluster.nodes[at]!.id}`, answered)).toBe(true);
+      expect(await until(`Traefik leads to ${cluster.nodes[at]!.id}`, isRouted)).toBe(true);
     };
     await route('routers/all/rule', 'PathPrefix(`/`)');
     await route('routers/all/service', 'nodes');
     await leadTo(2);
-    await asked.kill();
-    asked.start();
+    await provider.kill();
+    provider.start();
     await cluster.ready();
     await leadTo(0);
 
     await cluster.put(cluster.nodes[0]!, 'a/b', 'c/d', 'found');
     const headers = { authorization: `Bearer ${cluster.adminKey}` };
-    const answer = await fetch(`http://127.0.0.1:${port}/api/v1/namespaces/a%2Fb/config/c%2Fd`, { headers });
-    expect(await answer.json()).toMatchObject({ value: 'found' });
+    const response = await fetch(`http://127.0.0.1:${port}/api/v1/namespaces/a%2Fb/config/c%2Fd`, { headers });
+    expect(await response.json()).toMatchObject({ value: 'found' });
   });
 });
 
 describe.runIf(vault !== null)('Vault', () => {
   let env: Readonly<Record<string, string>> = {};
-  const ask = (args: readonly string[], input?: string): string => run(vault!, args, env, input);
+  const runVault = (args: readonly string[], input?: string): string => run(vault!, args, env, input);
 
   beforeAll(async () => {
     const [port] = await freePorts(1);
     env = { VAULT_ADDR: `http://127.0.0.1:${port}`, VAULT_TOKEN: 'root' };
     start(vault!, 'vault', ['server', '-dev', '-dev-root-token-id=root', `-dev-listen-address=127.0.0.1:${port}`]);
-    await until('Vault answers', () => ask(['status']) !== '');
+    await until('Vault answers', () => runVault(['status']) !== '');
   });
 
   test('exports its secrets in a form that an import reads', async () => {
-    ask(['kv', 'put', 'secret/shop/db', 'host=db.internal', 'password=a"b$c\nd']);
-    put('moved/shop/db.json', ask(['kv', 'get', '-format=json', 'secret/shop/db']));
+    runVault(['kv', 'put', 'secret/shop/db', 'host=db.internal', 'password=a"b$c\nd']);
+    put('moved/shop/db.json', runVault(['kv', 'get', '-format=json', 'secret/shop/db']));
     const own = { CONFMAN_ENDPOINT: cluster.nodes[0]!.url, CONFMAN_KEY: cluster.adminKey };
     const ending = await confman(['import', '--from', 'vault', join(folder, 'moved'), '--yes'], own);
     expect(ending, ending.err).toMatchObject({ code: 0, out: '2 new, 0 changed, 0 equal (imported), 0 refused\n' });
@@ -151,12 +151,12 @@ describe.runIf(vault !== null)('Vault', () => {
 
   test('vouches for programs by tokens, which are no use without a rule', async () => {
     const issuer = `${env['VAULT_ADDR']}/v1/identity/oidc`;
-    ask(['auth', 'enable', 'userpass']);
-    ask(['policy', 'write', 'tokens', '-'], 'path "identity/oidc/token/*" { capabilities = ["read"] }');
-    ask(['write', 'auth/userpass/users/web', 'password=web', 'policies=tokens']);
-    ask(['write', 'identity/oidc/key/programs', 'allowed_client_ids=*', 'algorithm=ES256']);
-    ask(['write', 'identity/oidc/role/web', 'key=programs', 'client_id=confman-of-shop']);
-    const session = ask(['login', '-token-only', '-method=userpass', 'username=web', 'password=web']).trim();
+    runVault(['auth', 'enable', 'userpass']);
+    runVault(['policy', 'write', 'tokens', '-'], 'path "identity/oidc/token/*" { capabilities = ["read"] }');
+    runVault(['write', 'auth/userpass/users/web', 'password=web', 'policies=tokens']);
+    runVault(['write', 'identity/oidc/key/programs', 'allowed_client_ids=*', 'algorithm=ES256']);
+    runVault(['write', 'identity/oidc/role/web', 'key=programs', 'client_id=confman-of-shop']);
+    const session = runVault(['login', '-token-only', '-method=userpass', 'username=web', 'password=web']).trim();
     const token = run(vault!, ['read', '-field=token', 'identity/oidc/token/web'], { ...env, VAULT_TOKEN: session }).trim();
     put('issuers.json', JSON.stringify([{ issuer, audience: 'confman-of-shop' }]));
 
@@ -188,8 +188,8 @@ test.runIf(prometheus !== null)('Prometheus reads the metrics of every node, and
   const own = [`--config.file=${config}`, `--storage.tsdb.path=${join(folder, 'metrics')}`, `--web.listen-address=127.0.0.1:${port}`];
   start(prometheus!, 'prometheus', own);
   const led = async (): Promise<boolean> => {
-    const answer = await fetch(`http://127.0.0.1:${port}/api/v1/query?query=sum(confman_raft_has_leader)`);
-    const { data } = (await answer.json()) as { data: { result: readonly { value: readonly [number, string] }[] } };
+    const response = await fetch(`http://127.0.0.1:${port}/api/v1/query?query=sum(confman_raft_has_leader)`);
+    const { data } = (await response.json()) as { data: { result: readonly { value: readonly [number, string] }[] } };
     return data.result[0]?.value[1] === '3';
   };
   expect(await until('Prometheus sees a leader at three nodes', led)).toBe(true);

@@ -22,30 +22,30 @@ const changed = execFileSync(
 ).trim();
 const FROM = process.env['CONFMAN_UPGRADE_FROM'] ?? `${changed}~1`;
 
-let place: InstallDirectory;
+let directory: InstallDirectory;
 let cluster: RealCluster;
 let newer = '';
 
 /** Returns the installation of a node. Each node has its own, as if it were on a separate machine. */
-const installation = (node: string): string => join(place.dir, node, 'lib', 'node_modules', '@confman', 'confman');
+const installation = (node: string): string => join(directory.dir, node, 'lib', 'node_modules', '@confman', 'confman');
 /** When the program of a node was installed. Its text may be that of the older version, where only comments have changed since. */
 const installedAtMs = (node: string): number => statSync(join(installation(node), 'dist', 'node.mjs')).ctimeMs;
 
 async function install(node: string, what: string): Promise<void> {
-  const ending = await place.run('npm', ['install', '--global', '--prefix', place.put(node), what]);
+  const ending = await directory.run('npm', ['install', '--global', '--prefix', directory.put(node), what]);
   expect(ending, ending.err).toMatchObject({ code: 0 });
 }
 
 beforeAll(async () => {
-  place = new InstallDirectory();
-  newer = (await makePackages(place.put('files'))).product;
+  directory = new InstallDirectory();
+  newer = (await makePackages(directory.put('files'))).product;
   // Installing takes minutes on a busy machine. All revisions that are written in this time must be kept, because they are checked
   // afterwards.
   cluster = await RealCluster.prepare({ flags: ['--history-keep', '1000/1d'] });
   const commit = execFileSync('git', ['rev-parse', '--verify', `${FROM}^{commit}`], { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
-  await install('n1', await place.pack(`${place.clone('clone')}#${commit}`));
+  await install('n1', await directory.pack(`${directory.clone('clone')}#${commit}`));
   for (const node of cluster.nodes) {
-    if (node.id !== 'n1') await place.run('cp', ['-a', 'n1', node.id]);
+    if (node.id !== 'n1') await directory.run('cp', ['-a', 'n1', node.id]);
     node.program = join(installation(node.id), 'dist', 'node.mjs');
     node.start();
   }
@@ -53,7 +53,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await cluster?.stop();
-  place.remove();
+  directory.remove();
 });
 
 test('node by node: stopped, installed, started; no acknowledged write is lost, and a client sees no error', async () => {

@@ -29,8 +29,8 @@ import { debounce, settledAtMs } from './debounce.ts';
 import { noEvidence } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
 import { onDelayed, originAfter, retreat, retreatBeforeStart } from './origin.ts';
-import { end, leave, onDraining, onEnded, onStays, onToldToEnd } from './shutdown.ts';
-import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
+import { end, leave, onDraining, onEnded, onStays, onShutdownRequested } from './shutdown.ts';
+import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, ProgramInput } from './types.ts';
 import {
   awaitsPermit,
   fallbackCause,
@@ -49,10 +49,10 @@ import {
 import { confirm, fail, onAbsent, onChecked, onLoadEnded, onLoaded, onNotLoaded, onReported, onWorked } from './verdicts.ts';
 
 /** Time for which a request that has replaced another is kept. Otherwise frequent writes would end each one before its response. */
-const askAgainMs = 1000;
+const requestAgainMs = 1000;
 
 /** @param failure why `offered` has failed in an earlier process */
-export function begin<W extends Wanted>(offered: W, lastKnownGood: W | null, failure: Failure | null, nowMs: number): Supervisor<W> {
+export function begin<W extends ProgramInput>(offered: W, lastKnownGood: W | null, failure: Failure | null, nowMs: number): Supervisor<W> {
   return {
     phase: 'running',
     current: { ...offered, files: '' },
@@ -81,7 +81,7 @@ export function begin<W extends Wanted>(offered: W, lastKnownGood: W | null, fai
 }
 
 /** @throws InvariantError */
-export function step<W extends Wanted>(
+export function step<W extends ProgramInput>(
   state: Supervisor<W>,
   event: SupervisorEvent<W>,
   nowMs: number,
@@ -94,14 +94,15 @@ export function step<W extends Wanted>(
   assertInvariants(state, event, reacted, options);
   const [{ outage, current, leaving, phase }, effects] = reacted;
   const after = { ...reacted[0], downSinceMs: outage?.failure === undefined ? null : (state.downSinceMs ?? nowMs) };
-  const isNews = outage?.status !== state.outage?.status || JSON.stringify(outage?.failure) !== JSON.stringify(state.outage?.failure);
+  const hasOutageChanged =
+    outage?.status !== state.outage?.status || JSON.stringify(outage?.failure) !== JSON.stringify(state.outage?.failure);
   // This comes first, so that the cluster counts the instance before it gets its permit back.
-  return isNews && !leaving && phase !== 'ended'
+  return hasOutageChanged && !leaving && phase !== 'ended'
     ? [after, [{ type: 'availability', wanted: current, outage }, ...effects]]
     : [after, effects];
 }
 
-function assertInvariants<W extends Wanted>(
+function assertInvariants<W extends ProgramInput>(
   before: Supervisor<W>,
   { type: event }: SupervisorEvent<W>,
   [after, effects]: Step<W>,
@@ -109,11 +110,11 @@ function assertInvariants<W extends Wanted>(
 ): void {
   const check = (number: number, holds: boolean): void =>
     assert(holds, () => `instance: invariant ${number} is broken by ${event}, with the effects ${effects.map(({ type }) => type).join()}`);
-  const getsNoOthers = before.current.files === '' || ['gone', 'outdated', 'overwritten'].includes(event);
+  const needsNoPermit = before.current.files === '' || ['gone', 'outdated', 'overwritten'].includes(event);
   const hasPermit = before.permit !== null && (!awaitsPermit(before) || event === 'permitted');
   const isHeld =
     before.isHeld && before.current.candidate === undefined && after.origin?.isReturning !== true && !['delayed', 'ended'].includes(event);
-  const maySwitch = unpaced === true || getsNoOthers || hasPermit || (after.outage?.failure !== undefined && !isHeld);
+  const maySwitch = unpaced === true || needsNoPermit || hasPermit || (after.outage?.failure !== undefined && !isHeld);
   effects.forEach((effect) => {
     const { type } = effect;
     if (type === 'start') check(1, before.environment === null || event === 'gone');
@@ -129,7 +130,7 @@ function assertInvariants<W extends Wanted>(
 }
 
 /** Time at which the next `time` event is due; null if nothing waits for it. */
-export function dueAtMs<W extends Wanted>(
+export function dueAtMs<W extends ProgramInput>(
   { phase, settling, killAtMs, leaving, evidence, permit }: Supervisor<W>,
   options: SupervisorOptions,
 ): number | null {
@@ -140,13 +141,18 @@ export function dueAtMs<W extends Wanted>(
   return times.length === 0 ? null : Math.min(...times);
 }
 
-function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+function react<W extends ProgramInput>(
+  state: Supervisor<W>,
+  event: SupervisorEvent<W>,
+  nowMs: number,
+  options: SupervisorOptions,
+): Step<W> {
   const { current } = state;
   switch (event.type) {
     case 'begin':
       return state.offered.files === '' ? [state, []] : load(state, targetOf(state, options), options.starts, nowMs, options);
     case 'wanted':
-      return [onWanted(state, event, nowMs, options), []];
+      return [onOffered(state, event, nowMs, options), []];
     case 'outdated':
       return [{ ...state, current: { ...current, files: '' }, settling: null }, []];
     case 'overwritten':
@@ -174,7 +180,7 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'declined':
       return fail(state, event.failure, options);
     case 'told-to-end':
-      return onToldToEnd(state, event.failure, nowMs, options);
+      return onShutdownRequested(state, event.failure, nowMs, options);
     case 'last-check':
       return leave(state, event.failure, nowMs, options);
     case 'stays':
@@ -182,29 +188,29 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'ended':
       return state.phase === 'running' ? onEnded(state, event, nowMs, options) : [{ ...state, status: event.status }, []];
     case 'gone':
-      return onGone(state, nowMs, options);
+      return onAllExited(state, nowMs, options);
     case 'time':
       return onTime(state, nowMs, options);
   }
 }
 
-function onPermitted<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
+function onPermitted<W extends ProgramInput>(state: Supervisor<W>): Supervisor<W> {
   const { permit } = state;
   return permit !== null && awaitsPermit(state) ? { ...state, permit: { ...permit, state: 'granted' }, isHeld: false } : state;
 }
 
-function onOverwritten<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+function onOverwritten<W extends ProgramInput>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   return state.leaving || state.isLoading ? [state, []] : load(state, state.current, false, nowMs, options);
 }
 
-function onGone<W extends Wanted>(stopped: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+function onAllExited<W extends ProgramInput>(stopped: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   if (stopped.phase !== 'stopping') return [stopped, []];
   const state = retreatBeforeStart(stopped, options);
   const target = targetOf(state, options);
   return state.leaving ? end(state, state.status) : andThen(claim(state, target), (next) => load(next, target, true, nowMs, options));
 }
 
-function onWanted<W extends Wanted>(
+function onOffered<W extends ProgramInput>(
   state: Supervisor<W>,
   { wanted, random, urgent = false }: Extract<SupervisorEvent<W>, { type: 'wanted' }>,
   nowMs: number,
@@ -218,7 +224,7 @@ function onWanted<W extends Wanted>(
   return { ...state, offered: wanted, settling: current.files === '' || options.settleMs + options.splayMs === 0 ? null : settling };
 }
 
-function onTime<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+function onTime<W extends ProgramInput>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   const { phase, killAtMs, evidence, settling, permit } = state;
   if (phase === 'stopping') return nowMs < (killAtMs ?? Infinity) ? [state, []] : [{ ...state, killAtMs: null }, [{ type: 'kill' }]];
   const isUp = !options.checked && nowMs >= (evidence.uptimeAtMs ?? Infinity);
@@ -233,13 +239,13 @@ function onTime<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: 
 }
 
 /** Draws the consequences of the state, whichever event has led to it. */
-function advance<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+function advance<W extends ProgramInput>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   const confirmed = andThen(adopt(state, options), (next) => confirm(next, nowMs, options));
   return andThen(confirmed, (next) => switchToTarget(retreat(next), nowMs, options));
 }
 
 /** If the program would get what it has, it is up to date without a switch. */
-function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOptions): Step<W> {
+function adopt<W extends ProgramInput>(state: Supervisor<W>, options: SupervisorOptions): Step<W> {
   const target = targetOf(state, options);
   if (needsSwitch(state, target, options)) return [state, []];
   const { current, permit, evidence } = state;
@@ -265,7 +271,7 @@ function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOption
 }
 
 /** Requests the permit, or begins the switch. */
-function switchToTarget<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+function switchToTarget<W extends ProgramInput>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   const { permit, settling, current, evidence } = state;
   const newest = targetOf(state, options);
   if (settling !== null || state.isLoading || !needsSwitch(state, newest, options)) return [state, []];
@@ -273,9 +279,12 @@ function switchToTarget<W extends Wanted>(state: Supervisor<W>, nowMs: number, o
   const waits = isPaced && mustWait(state);
   const target = waits && permit?.keptUntilMs !== undefined && haveSameCandidate(permit.wanted, newest) ? permit.wanted : newest;
   if (waits && permit?.wanted !== target) {
-    const keptUntilMs = awaitsPermit(state) ? nowMs + askAgainMs : undefined;
+    const keptUntilMs = awaitsPermit(state) ? nowMs + requestAgainMs : undefined;
     const mayServe = hasUsedPermit(state) && evidence.uptimeAtMs !== null;
-    return [{ ...state, permit: { wanted: target, state: mayServe ? 'extending' : 'asked', keptUntilMs } }, [ask(state, target, false)]];
+    return [
+      { ...state, permit: { wanted: target, state: mayServe ? 'extending' : 'asked', keptUntilMs } },
+      [requestPermit(state, target, false)],
+    ];
   }
   if (waits && awaitsPermit(state)) return [state, []];
   return andThen(isPaced ? claim(state, target) : [state, []], (claimed) => {
@@ -286,21 +295,27 @@ function switchToTarget<W extends Wanted>(state: Supervisor<W>, nowMs: number, o
 }
 
 /** Counts as switching from now on. A program that does not serve asks for the permit only to be counted. */
-function claim<W extends Wanted>(state: Supervisor<W>, target: W): Step<W> {
+function claim<W extends ProgramInput>(state: Supervisor<W>, target: W): Step<W> {
   const { permit, knownBad, lastKnownGood, current } = state;
   if (permit === null && knownBad !== null && target === lastKnownGood && current.candidate === undefined) return [state, []];
-  const isHeld = permit?.wanted === target && !awaitsPermit(state);
-  return [{ ...state, permit: { wanted: target, state: 'used' } }, isHeld ? [] : [ask(state, target, true)]];
+  const hasPermit = permit?.wanted === target && !awaitsPermit(state);
+  return [{ ...state, permit: { wanted: target, state: 'used' } }, hasPermit ? [] : [requestPermit(state, target, true)]];
 }
 
-function ask<W extends Wanted>({ current }: Supervisor<W>, to: W, failing: boolean): SupervisorEffect<W> {
+function requestPermit<W extends ProgramInput>({ current }: Supervisor<W>, to: W, failing: boolean): SupervisorEffect<W> {
   return { type: 'ask', from: current, to, failing };
 }
 
-function load<W extends Wanted>(state: Supervisor<W>, wanted: W, starts: boolean, nowMs: number, options: SupervisorOptions): Step<W> {
+function load<W extends ProgramInput>(
+  state: Supervisor<W>,
+  wanted: W,
+  starts: boolean,
+  nowMs: number,
+  options: SupervisorOptions,
+): Step<W> {
   const { current, evidence } = state;
   const keepsChecks = options.keepsChecks === true && wanted.candidate !== undefined && haveSameCandidate(current, wanted);
-  const kept = { ...evidence, uptimeAtMs: options.checked ? evidence.uptimeAtMs : null, isProven: false, overdue: null };
+  const carriedEvidence = { ...evidence, uptimeAtMs: options.checked ? evidence.uptimeAtMs : null, isProven: false, overdue: null };
   const next: Supervisor<W> = {
     ...state,
     phase: 'running',
@@ -308,7 +323,7 @@ function load<W extends Wanted>(state: Supervisor<W>, wanted: W, starts: boolean
     environment: starts ? wanted.environment : (state.environment ?? wanted.environment),
     isEnvironmentOnTrial: starts ? wanted.candidate !== undefined : state.isEnvironmentOnTrial,
     isLoading: options.awaitsLoads === true,
-    evidence: keepsChecks ? kept : noEvidence(nowMs, !starts),
+    evidence: keepsChecks ? carriedEvidence : noEvidence(nowMs, !starts),
     isAccepted: false,
     isBlamed: false,
     isHeld: state.isHeld && (wanted === current || wanted === state.origin?.ran),

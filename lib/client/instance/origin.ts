@@ -1,12 +1,12 @@
 /** The transitions of the machine in `machine.ts` that keep the end of a candidate from uncovering values that may be held back. */
 import { ID_SEPARATOR } from '../view/merge.ts';
-import type { Candidate, Supervisor, SupervisorOptions, Wanted } from './types.ts';
+import type { Candidate, Supervisor, SupervisorOptions, ProgramInput } from './types.ts';
 import { hasUsedPermit, haveSameCandidate, isFailing, needsSwitch, same, targetOf } from './values.ts';
 
-const rolloutsOf = ({ candidate }: Wanted): readonly string[] => candidate?.ids.flatMap((id) => id.split(ID_SEPARATOR)) ?? [];
+const rolloutsOf = ({ candidate }: ProgramInput): readonly string[] => candidate?.ids.flatMap((id) => id.split(ID_SEPARATOR)) ?? [];
 
 /** The value of `origin` once the program has `next`. */
-export function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, options: SupervisorOptions): Supervisor<W>['origin'] {
+export function originAfter<W extends ProgramInput>(state: Supervisor<W>, next: W, options: SupervisorOptions): Supervisor<W>['origin'] {
   const { current, origin, evidence, isAccepted, isHeld } = state;
   // A return to a fallback that would happen anyway must not delay a fix.
   if (next.candidate === undefined)
@@ -22,7 +22,7 @@ export function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, opt
 }
 
 /** The origin of a program whose candidates change. @param keepsValues whether its values stay the same */
-function betweenCandidates<W extends Wanted>(
+function betweenCandidates<W extends ProgramInput>(
   state: Supervisor<W>,
   last: Candidate<W>,
   next: Candidate<W>,
@@ -42,18 +42,18 @@ function betweenCandidates<W extends Wanted>(
 }
 
 /** A program that is held back while it has a candidate needs other values than the published ones to return to. */
-export function onDelayed<W extends Wanted>(state: Supervisor<W>, isHeld: boolean): Supervisor<W> {
+export function onDelayed<W extends ProgramInput>(state: Supervisor<W>, isHeld: boolean): Supervisor<W> {
   const { current, offered, origin } = state;
   const needsOrigin = isHeld && origin === null && current.candidate !== undefined;
   return { ...state, isHeld, origin: needsOrigin ? lastWorking(state, offered.candidate?.published ?? offered) : origin };
 }
 
-function lastWorking<W extends Wanted>({ lastKnownGood, hasWorked }: Supervisor<W>, published: W): Supervisor<W>['origin'] {
+function lastWorking<W extends ProgramInput>({ lastKnownGood, hasWorked }: Supervisor<W>, published: W): Supervisor<W>['origin'] {
   return hasWorked && lastKnownGood !== null && !same(lastKnownGood, published) ? { ran: lastKnownGood, isReturning: false } : null;
 }
 
 /** A program that is failing, or still has its permit, does not wait after a rollback. So it returns to its origin as after a rejection. */
-export function retreat<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
+export function retreat<W extends ProgramInput>(state: Supervisor<W>): Supervisor<W> {
   const { origin, current, offered } = state;
   if (origin === null || !(isFailing(state) || hasUsedPermit(state))) return state;
   const hasEnded = rolloutsOf(current).some((id) => !rolloutsOf(offered).includes(id));
@@ -61,7 +61,7 @@ export function retreat<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
 }
 
 /** The same if the rollback comes while the program is being stopped for the candidate. */
-export function retreatBeforeStart<W extends Wanted>(state: Supervisor<W>, options: SupervisorOptions): Supervisor<W> {
+export function retreatBeforeStart<W extends ProgramInput>(state: Supervisor<W>, options: SupervisorOptions): Supervisor<W> {
   const wanted = state.permit?.wanted;
   if (wanted?.candidate === undefined || !hasUsedPermit(state)) return state;
   const { origin } = retreat({ ...state, current: wanted, origin: originAfter(state, wanted, options) });

@@ -1,16 +1,16 @@
 /** Tests on virtual time when the machine asks for its permit, waits for it, and returns it. */
 import { describe, expect, test } from 'vitest';
-import { candidate, healthy, status500, wanted, World } from '../testing/instance-world.ts';
-import type { Wanted } from './types.ts';
+import { candidate, healthy, status500, input, World } from '../testing/instance-world.ts';
+import type { ProgramInput } from './types.ts';
 
 describe('permits', () => {
   test('a healthy program waits for its permit, and keeps it until the values are proven', () => {
     const world = healthy({ paced: true });
-    world.change(wanted(2));
+    world.change(input(2));
     world.check(null, null);
     expect(world.take()).toEqual(['ask 2']);
     world.event({ type: 'permitted' });
-    world.gone();
+    world.allExited();
     world.check(null);
     expect(world.take()).toEqual(['stop', 'start 2']);
     world.check(null);
@@ -19,16 +19,16 @@ describe('permits', () => {
 
   test('a request follows newer values, and ends when the change is taken back', () => {
     const world = healthy({ paced: true });
-    for (const number of [2, 3, 1]) world.change(wanted(number));
+    for (const number of [2, 3, 1]) world.change(input(number));
     world.event({ type: 'permitted' });
     expect(world.take()).toEqual(['ask 2', 'ask 3', 'cancel', 'accept 1']);
   });
 
   test('a fallback without a health check counts as down for the minimum uptime', () => {
-    const world = new World(wanted(2), { good: wanted(1), fallback: true, reported: true, minUptimeMs: 10_000 });
+    const world = new World(input(2), { good: input(1), fallback: true, reported: true, minUptimeMs: 10_000 });
     const reports = (): readonly string[] => world.take().filter((line) => line.startsWith('availability'));
     world.exit(1);
-    world.gone();
+    world.allExited();
     world.passTo(9999);
     expect(reports()).toEqual(['availability 2 failing', 'availability 1 unready']);
     world.passTo(10_000);
@@ -37,22 +37,22 @@ describe('permits', () => {
 
   test('one failed check does not show that a program is down, so its next switch depends on the limit', () => {
     const world = healthy({ paced: true });
-    world.change(wanted(2));
+    world.change(input(2));
     world.event({ type: 'permitted' });
-    world.gone();
+    world.allExited();
     world.check(null, status500);
-    world.change(wanted(3));
+    world.change(input(3));
     expect(world.state.permit?.state).toBe('extending');
   });
 
   test('a rollback returns its permit at the first pass', () => {
     const world = healthy({ paced: true });
-    for (const values of [candidate(wanted(2), wanted(1)), wanted(1)]) {
+    for (const values of [candidate(input(2), input(1)), input(1)]) {
       world.check(null, null);
       world.take();
       world.change(values);
       world.event({ type: 'permitted' });
-      world.gone();
+      world.allExited();
     }
     world.check(null);
     expect(world.take()).toEqual(['ask 1', 'stop', 'start 1', 'release']);
@@ -60,7 +60,7 @@ describe('permits', () => {
 
   test('a rollback by a reload keeps its permit for the minimum uptime', () => {
     const world = healthy({ paced: true, starts: false, reloads: true });
-    for (const values of [candidate(wanted(1, 'b'), wanted(1)), wanted(1)]) {
+    for (const values of [candidate(input(1, 'b'), input(1)), input(1)]) {
       world.check(null, null);
       world.take();
       world.change(values);
@@ -76,15 +76,15 @@ describe('permits', () => {
     'a rejection returns to what ran before and was %s, and asks again for the values that it has skipped',
     (was) => {
       const world =
-        was === 'accepted' ? healthy({ paced: true }) : new World(wanted(1), { paced: true, checked: true, minUptimeMs: 10_000 });
+        was === 'accepted' ? healthy({ paced: true }) : new World(input(1), { paced: true, checked: true, minUptimeMs: 10_000 });
       world.check(null);
-      world.change(wanted(2));
-      world.change(candidate(wanted(3), wanted(2)));
+      world.change(input(2));
+      world.change(candidate(input(3), input(2)));
       world.event({ type: 'permitted' });
-      world.gone();
+      world.allExited();
       world.take();
       world.exit(1);
-      world.gone();
+      world.allExited();
       world.check(null, null);
       expect(world.take()).toEqual(['reject 3 program', 'stop', 'ask 1 at once', 'start 1', 'release', 'accept 1', 'ask 2']);
     },
@@ -98,35 +98,35 @@ describe('permits', () => {
     { past: 'has the first, which is published', first: 2, second: 8, overrides: true, returnsTo: 8 },
   ])('the rejection of a second candidate returns to $returnsTo if the program $past', ({ first, second, overrides, returnsTo }) => {
     const world = healthy();
-    const hidesChange = (other: Wanted): boolean => overrides && other.environment !== String(first);
-    world.change({ ...wanted(8), candidate: { ids: ['first'], published: wanted(first), needsStart: false, hidesChange } });
+    const hidesChange = (other: ProgramInput): boolean => overrides && other.environment !== String(first);
+    world.change({ ...input(8), candidate: { ids: ['first'], published: input(first), needsStart: false, hidesChange } });
     world.check(null, null);
-    world.change(candidate(wanted(9), wanted(second)));
+    world.change(candidate(input(9), input(second)));
     world.exit(1);
-    world.gone();
+    world.allExited();
     expect(world.take().slice(-3)).toEqual(['reject 9 program', 'stop', `start ${returnsTo}`]);
   });
 
   test('a rollback while the program is being stopped for its candidate starts no values that it has skipped', () => {
     const world = healthy({ paced: true });
-    world.change(wanted(2));
+    world.change(input(2));
     world.event({ type: 'delayed', isHeld: true });
-    world.change(candidate(wanted(3), wanted(2)));
+    world.change(candidate(input(3), input(2)));
     world.event({ type: 'permitted' });
     world.take();
-    world.change(wanted(2));
+    world.change(input(2));
     world.check(null, null);
     expect(world.take()).toEqual(['ask 1 at once', 'start 1', 'release', 'accept 1', 'ask 2']);
   });
 
   test('a pass within the minimum uptime of a reload may come from the old process, so the new one still counts as starting', () => {
     const world = healthy({ starts: false, reloads: true });
-    world.change(candidate(wanted(1, 'b'), wanted(1)));
+    world.change(candidate(input(1, 'b'), input(1)));
     world.check(null, status500);
     world.event({ type: 'told-to-end' });
     expect(world.take()).toEqual(['reload 1b', 'abandon 1b http-probe']);
-    const slow = new World(wanted(1), { starts: false, reloads: true, checked: true, minUptimeMs: 30_000 });
-    slow.change(candidate(wanted(1, 'b'), wanted(1)));
+    const slow = new World(input(1), { starts: false, reloads: true, checked: true, minUptimeMs: 30_000 });
+    slow.change(candidate(input(1, 'b'), input(1)));
     slow.check(null, status500, status500, status500, status500);
     expect(slow.take()).toEqual(['reload 1b']);
     slow.check(status500);
@@ -135,27 +135,27 @@ describe('permits', () => {
 
   test('a program that has failed without a switch does not wait at its origin for a recovery', () => {
     const world = healthy({ paced: true });
-    world.change(wanted(2));
-    world.change(candidate(wanted(1), wanted(2)));
+    world.change(input(2));
+    world.change(candidate(input(1), input(2)));
     world.check(status500, status500, status500);
-    world.change(wanted(3));
-    expect(world.state.current).toEqual(wanted(3));
+    world.change(input(3));
+    expect(world.state.current).toEqual(input(3));
   });
 
   test('a failing program stays held through a candidate that it has already', () => {
     const world = healthy({ paced: true });
-    world.change(wanted(2));
+    world.change(input(2));
     world.event({ type: 'delayed', isHeld: true });
     world.check(status500, status500, status500);
-    world.change(candidate(wanted(1), wanted(2)));
-    expect([world.state.current, world.take().at(-1)]).toEqual([wanted(1), 'ask 2']);
+    world.change(candidate(input(1), input(2)));
+    expect([world.state.current, world.take().at(-1)]).toEqual([input(1), 'ask 2']);
   });
 
   test('a shutdown while last known good values start is no failure', () => {
     const world = healthy();
-    world.change(candidate(wanted(2), wanted(1)));
+    world.change(candidate(input(2), input(1)));
     world.check(null, null);
-    world.change(wanted(1));
+    world.change(input(1));
     world.check(status500);
     world.take();
     world.event({ type: 'told-to-end' });
@@ -163,10 +163,10 @@ describe('permits', () => {
   });
 
   test('a program that was failing before a candidate tries it without rejecting it, and reports its availability', () => {
-    const world = new World(wanted(1), { checked: true, minUptimeMs: 0, limitsCandidates: true, startupMs: 5000, reported: true });
+    const world = new World(input(1), { checked: true, minUptimeMs: 0, limitsCandidates: true, startupMs: 5000, reported: true });
     world.check(null, status500, status500, status500);
     expect(world.take()).toEqual(['accept 1', 'proven 1', 'availability 1 unready', 'availability 1 failing', 'failed http-probe']);
-    world.change(candidate(wanted(2), wanted(1)));
+    world.change(candidate(input(2), input(1)));
     world.check(status500, status500, status500, status500);
     expect(world.take()).toEqual(['stop', 'start 2']);
     world.check(null);
@@ -177,30 +177,30 @@ describe('permits', () => {
     { checks: 1, verdict: ['reject 2 http-probe'] },
     { checks: 4, verdict: [] },
   ])('a program that has failed $checks checks of its start before a candidate has the verdict $verdict', ({ checks, verdict }) => {
-    const world = new World(wanted(1), { checked: true, limitsCandidates: true });
+    const world = new World(input(1), { checked: true, limitsCandidates: true });
     world.check(...Array.from({ length: checks }, () => status500));
-    world.change(candidate(wanted(2), wanted(1)));
+    world.change(candidate(input(2), input(1)));
     world.check(...Array.from({ length: 13 }, () => status500));
     expect(world.take().filter((line) => line.startsWith('reject'))).toEqual(verdict);
   });
 
   test('a return to a fallback that fails ends its permit, and a recovery withdraws only that failure', () => {
     const world = healthy({ paced: true, fallback: true, keepsFallback: true });
-    const switchTo = (values: Wanted): void => {
+    const switchTo = (values: ProgramInput): void => {
       world.change(values);
       world.event({ type: 'permitted' });
-      world.gone();
+      world.allExited();
     };
-    switchTo(wanted(2));
+    switchTo(input(2));
     world.exit(1);
-    world.gone();
+    world.allExited();
     world.check(null, null);
     world.take();
     world.check(status500, status500, status500, null);
     expect(world.take()).toEqual(['failed http-probe']);
-    switchTo(candidate(wanted(3), wanted(2)));
+    switchTo(candidate(input(3), input(2)));
     world.exit(1);
-    world.gone();
+    world.allExited();
     world.take();
     world.check(...Array.from({ length: 12 }, () => status500));
     expect([world.take(), world.state.permit]).toEqual([['failed http-probe'], null]);
@@ -209,9 +209,9 @@ describe('permits', () => {
   });
 
   test.for([false, true])('a program that never reads is excused, unless it has passed a check: %s', (hasPassed) => {
-    const world = new World(wanted(1), { starts: false, reloads: true, checked: true, minUptimeMs: 0, reported: true });
+    const world = new World(input(1), { starts: false, reloads: true, checked: true, minUptimeMs: 0, reported: true });
     world.check(hasPassed ? null : status500);
-    world.change(candidate(wanted(2), wanted(1)));
+    world.change(candidate(input(2), input(1)));
     for (const type of ['absent', 'not-loaded'] as const) world.event({ type, failure: { source: 'fetch' } });
     expect(world.take().includes('reject 2 fetch')).toBe(hasPassed);
   });
@@ -219,9 +219,9 @@ describe('permits', () => {
   test('a program that recovers says so, unless it has fallen back', () => {
     for (const fallback of [false, true]) {
       const world = healthy({ paced: true, fallback });
-      world.change(wanted(2));
+      world.change(input(2));
       world.event({ type: 'permitted' });
-      world.gone();
+      world.allExited();
       world.check(null, status500, status500, status500);
       world.change();
       world.check(null, null);
@@ -236,9 +236,9 @@ describe('permits', () => {
   test.for(['has its permit', 'is failing'])('changes that never stop do not keep a program from restarting that %s', (condition) => {
     const world = healthy({ paced: true });
     if (condition === 'is failing') world.check(status500, status500, status500);
-    else world.change(wanted(2));
+    else world.change(input(2));
     for (let number = 3; number < 20; number++) {
-      world.want(wanted(number));
+      world.offer(input(number));
       world.passTo(world.now + 100);
       world.event({ type: 'permitted' });
     }
@@ -247,7 +247,7 @@ describe('permits', () => {
 
   test('a program that fails while it waits goes ahead', () => {
     const world = healthy({ paced: true });
-    world.change(wanted(2));
+    world.change(input(2));
     world.check(status500, status500);
     expect(world.take()).toEqual(['ask 2']);
     world.check(status500);

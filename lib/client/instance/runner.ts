@@ -4,9 +4,9 @@ import type { Permits } from '../permits.ts';
 import { pacedParts } from '../switch.ts';
 import type { Snapshot } from '../view/state.ts';
 import { dueAtMs, step } from './machine.ts';
-import type { PermitEffect, ProgramEffect, Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
+import type { PermitEffect, ProgramEffect, Supervisor, SupervisorEvent, SupervisorOptions, ProgramInput } from './types.ts';
 
-export interface RunnerParts<W extends Wanted> {
+export interface RunnerDependencies<W extends ProgramInput> {
   readonly environment: Environment;
   readonly options: SupervisorOptions;
   /** null if the instance is not paced. */
@@ -20,19 +20,19 @@ export interface RunnerParts<W extends Wanted> {
   readonly perform: (effect: ProgramEffect<W>) => void;
 }
 
-export class Runner<W extends Wanted> {
-  readonly #parts: RunnerParts<W>;
+export class Runner<W extends ProgramInput> {
+  readonly #dependencies: RunnerDependencies<W>;
   readonly #queue: SupervisorEvent<W>[] = [];
   #state: Supervisor<W>;
   #permits: Permits | null;
   #isBusy = false;
   #cancelTimer: (() => void) | null = null;
-  #asking: AbortController | null = null;
+  #permitRequest: AbortController | null = null;
 
-  constructor(state: Supervisor<W>, parts: RunnerParts<W>) {
+  constructor(state: Supervisor<W>, dependencies: RunnerDependencies<W>) {
     this.#state = state;
-    this.#parts = parts;
-    this.#permits = parts.permits;
+    this.#dependencies = dependencies;
+    this.#permits = dependencies.permits;
   }
 
   get state(): Supervisor<W> {
@@ -47,7 +47,7 @@ export class Runner<W extends Wanted> {
   /** Runs `work`, and only then the events that it has dispatched. */
   batch(work: () => unknown): void {
     if (this.#isBusy) return void work();
-    const { environment, options, onStep } = this.#parts;
+    const { environment, options, onStep } = this.#dependencies;
     this.#isBusy = true;
     try {
       work();
@@ -56,7 +56,7 @@ export class Runner<W extends Wanted> {
         const [state, effects] = step(before, event, environment.now(), options);
         this.#state = state;
         // A program that goes on under its permit no longer asks for other values.
-        if (state.permit?.state === 'used') this.#asking?.abort();
+        if (state.permit?.state === 'used') this.#permitRequest?.abort();
         onStep(before);
         for (const effect of effects) this.#perform(effect);
       }
@@ -72,16 +72,16 @@ export class Runner<W extends Wanted> {
   /** Reports the shutdown, and ends the pacing. A request for a permit is given up, so its values are not loaded. */
   leave(): void {
     const { current, evidence } = this.#state;
-    this.#asking?.abort();
-    this.#permits?.stop(this.#parts.snapshots(current), evidence.failed);
+    this.#permitRequest?.abort();
+    this.#permits?.stop(this.#dependencies.snapshots(current), evidence.failed);
     this.#permits = null;
   }
 
   #perform(effect: PermitEffect<W> | ProgramEffect<W>): void {
-    const { snapshots, uses, perform } = this.#parts;
+    const { snapshots, uses, perform } = this.#dependencies;
     const permits = this.#permits;
-    if (['ask', 'cancel', 'release', 'failed'].includes(effect.type)) this.#asking?.abort();
-    if (effect.type === 'ask') this.#ask(effect);
+    if (['ask', 'cancel', 'release', 'failed'].includes(effect.type)) this.#permitRequest?.abort();
+    if (effect.type === 'ask') this.#requestPermit(effect);
     else if (effect.type === 'release' || effect.type === 'cancel') permits?.[effect.type]();
     else if (effect.type === 'recovered') permits?.recover();
     else if (effect.type === 'availability') permits?.setOutage(snapshots(effect.wanted), effect.outage);
@@ -93,8 +93,8 @@ export class Runner<W extends Wanted> {
     }
   }
 
-  #ask({ from, to, failing }: Extract<PermitEffect<W>, { type: 'ask' }>): void {
-    const { snapshots, uses } = this.#parts;
+  #requestPermit({ from, to, failing }: Extract<PermitEffect<W>, { type: 'ask' }>): void {
+    const { snapshots, uses } = this.#dependencies;
     if (this.#permits === null) return this.dispatch({ type: 'permitted' });
     const change = {
       from: snapshots(from),
@@ -104,8 +104,8 @@ export class Runner<W extends Wanted> {
     };
     // A switch that is not paced happens in this turn of the event loop, before anybody sees the token of its write.
     const waits = !failing && pacedParts(change).length > 0;
-    this.#asking = waits ? new AbortController() : null;
-    const signal = this.#asking?.signal;
+    this.#permitRequest = waits ? new AbortController() : null;
+    const signal = this.#permitRequest?.signal;
     const mayServe = waits && this.#state.permit?.state === 'extending';
     const acquired = this.#permits
       .acquire({ ...change, mayServe }, signal, (state) => this.dispatch({ type: 'delayed', isHeld: state === 'held' }))

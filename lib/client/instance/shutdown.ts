@@ -1,7 +1,7 @@
 /** The transitions of the machine in `machine.ts` that end a program. */
 import type { Failure } from '../../contract/instances.ts';
 import { mayReachOldProcess } from './evidence.ts';
-import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
+import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, ProgramInput } from './types.ts';
 import { fallbackCause, hasUsedPermit, isExcused, isNew, andThen, unready } from './values.ts';
 import { fail, revoke } from './verdicts.ts';
 
@@ -10,7 +10,7 @@ import { fail, revoke } from './verdicts.ts';
  *
  * @param failure the reason, if the program has named one
  */
-export function onToldToEnd<W extends Wanted>(
+export function onShutdownRequested<W extends ProgramInput>(
   before: Supervisor<W>,
   failure: Failure | undefined,
   nowMs: number,
@@ -27,7 +27,12 @@ export function onToldToEnd<W extends Wanted>(
 }
 
 /** @param failure the result of the latest check */
-export function leave<W extends Wanted>(state: Supervisor<W>, failure: Failure | null, nowMs: number, options: SupervisorOptions): Step<W> {
+export function leave<W extends ProgramInput>(
+  state: Supervisor<W>,
+  failure: Failure | null,
+  nowMs: number,
+  options: SupervisorOptions,
+): Step<W> {
   const { current, lastKnownGood, evidence } = state;
   if (!state.leaving) return [state, []];
   if (failure === null || evidence.failed !== null) return [state, [{ type: 'leave', failure }]];
@@ -40,7 +45,7 @@ export function leave<W extends Wanted>(state: Supervisor<W>, failure: Failure |
   return isStarting && lastKnownGood !== null && !isNew(state) ? [state, [left]] : blame(state, failure);
 }
 
-function blame<W extends Wanted>(state: Supervisor<W>, failure: Failure): Step<W> {
+function blame<W extends ProgramInput>(state: Supervisor<W>, failure: Failure): Step<W> {
   const { current, evidence } = state;
   const left = { type: 'leave', failure } as const;
   if (evidence.failed !== null) return [state, [left]];
@@ -52,7 +57,7 @@ function blame<W extends Wanted>(state: Supervisor<W>, failure: Failure): Step<W
 }
 
 /** The verdict of the shutdown must not let the program pass a hold, so its values are on trial again. */
-export function onStays<W extends Wanted>(state: Supervisor<W>, { checked }: SupervisorOptions): Supervisor<W> {
+export function onStays<W extends ProgramInput>(state: Supervisor<W>, { checked }: SupervisorOptions): Supervisor<W> {
   const { evidence } = state;
   if (evidence.failed === null) return { ...state, leaving: false };
   const onTrial = {
@@ -66,7 +71,7 @@ export function onStays<W extends Wanted>(state: Supervisor<W>, { checked }: Sup
   return { ...state, leaving: false, evidence: onTrial, outage: null };
 }
 
-export function onDraining<W extends Wanted>(
+export function onDraining<W extends ProgramInput>(
   state: Supervisor<W>,
   isOver: boolean,
   nowMs: number,
@@ -76,7 +81,7 @@ export function onDraining<W extends Wanted>(
 }
 
 /** The program has ended without a restart. After a shutdown signal, the processes that it has started get the grace period. */
-export function onEnded<W extends Wanted>(
+export function onEnded<W extends ProgramInput>(
   before: Supervisor<W>,
   { status, failure }: Extract<SupervisorEvent<W>, { type: 'ended' }>,
   nowMs: number,
@@ -97,6 +102,6 @@ export function onEnded<W extends Wanted>(
   });
 }
 
-export function end<W extends Wanted>(state: Supervisor<W>, status: number): Step<W> {
+export function end<W extends ProgramInput>(state: Supervisor<W>, status: number): Step<W> {
   return [{ ...state, phase: 'ended', settling: null, killAtMs: null, status }, [{ type: 'exit', status }]];
 }

@@ -30,7 +30,7 @@ export interface SupervisorOptions extends DebounceOptions, EvidenceOptions {
 }
 
 /** Settings in the form in which a program gets them. Equal texts mean equal settings. */
-export interface Wanted {
+export interface ProgramInput {
   readonly environment: string;
   /** Empty if there are no usable settings, or the files are not in place. */
   readonly files: string;
@@ -56,7 +56,7 @@ export interface Outage {
   readonly failure?: Failure | undefined;
 }
 
-export interface Supervisor<W extends Wanted> {
+export interface Supervisor<W extends ProgramInput> {
   readonly phase: 'running' | 'stopping' | 'ended';
   /** Settings that the program has now. */
   readonly current: W;
@@ -80,7 +80,7 @@ export interface Supervisor<W extends Wanted> {
   /** The settings that were accepted last. If they fail before `endMs`, `previous` is last known good again. */
   readonly probation: { readonly values: W; readonly previous: W; readonly endMs: number } | null;
   /** Published settings that have failed, and for which `lastKnownGood` stands in. They are in doubt if that has failed too. */
-  readonly knownBad: { readonly wanted: Wanted; readonly failure: Failure; readonly isInDoubt: boolean } | null;
+  readonly knownBad: { readonly wanted: ProgramInput; readonly failure: Failure; readonly isInDoubt: boolean } | null;
   /**
    * What the program ran before a candidate, if it has thereby skipped published values. Those may be held back, so a rejection returns it
    * here, and it then asks for their permit. A fallback while newer values are held takes the same way.
@@ -111,7 +111,7 @@ export interface Supervisor<W extends Wanted> {
   readonly status: number;
 }
 
-export type SupervisorEvent<W extends Wanted> =
+export type SupervisorEvent<W extends ProgramInput> =
   | { readonly type: 'begin' }
   /** New settings have arrived. `random` is uniform in [0, 1). `urgent` ones are not splayed. */
   | { readonly type: 'wanted'; readonly wanted: W; readonly random: number; readonly urgent?: boolean }
@@ -152,10 +152,10 @@ export type SupervisorEvent<W extends Wanted> =
   /** No process of the program runs any more. This comes only after `stop` or `await-gone`, and after `ended`. */
   | { readonly type: 'gone' };
 
-export type SupervisorEffect<W extends Wanted> = PermitEffect<W> | ProgramEffect<W>;
+export type SupervisorEffect<W extends ProgramInput> = PermitEffect<W> | ProgramEffect<W>;
 
 /** What `runner.ts` carries out for every driver. */
-export type PermitEffect<W extends Wanted> =
+export type PermitEffect<W extends ProgramInput> =
   /** Ask for a restart permit, in place of an earlier request. A `failing` program goes ahead without it. */
   | { readonly type: 'ask'; readonly from: W; readonly to: W; readonly failing: boolean }
   /** Return the permit, because the program works with its new values. */
@@ -169,7 +169,7 @@ export type PermitEffect<W extends Wanted> =
   /** The values of the first start have worked. No permit has told the cluster so. */
   | { readonly type: 'proven'; readonly wanted: W };
 
-export type ProgramEffect<W extends Wanted> =
+export type ProgramEffect<W extends ProgramInput> =
   /** Give up a candidate at a shutdown without a verdict, because the failure may have another cause. */
   | { readonly type: 'abandon'; readonly wanted: W; readonly failure: Failure }
   /** Write the files, and then start or reload the program. `isNew` values are published, and differ from the last known good ones. */
@@ -201,4 +201,4 @@ export type ProgramEffect<W extends Wanted> =
   | { readonly type: 'kill' }
   | { readonly type: 'exit'; readonly status: number };
 
-export type Step<W extends Wanted> = readonly [Supervisor<W>, readonly SupervisorEffect<W>[]];
+export type Step<W extends ProgramInput> = readonly [Supervisor<W>, readonly SupervisorEffect<W>[]];

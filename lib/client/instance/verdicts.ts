@@ -1,10 +1,10 @@
 /** The transitions of the machine in `machine.ts` that evaluate values: they work, or they fail. */
 import { type Evidence, checked, failureIn, loaded, mayReachOldProcess } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
-import type { Step, Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
+import type { Step, Supervisor, SupervisorEvent, SupervisorOptions, ProgramInput } from './types.ts';
 import { fallbackCause, hasUsedPermit, isExcused, isNew, running, same, andThen, unready } from './values.ts';
 
-export function onLoaded<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+export function onLoaded<W extends ProgramInput>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   if (state.evidence.uptimeAtMs !== null) return [state, []];
   // If only `apply` has failed, the program may have served all along, so that excuses no failed check.
   const { outage } = state;
@@ -20,12 +20,12 @@ export function onLoaded<W extends Wanted>(state: Supervisor<W>, nowMs: number, 
 }
 
 /** A program that was down before can neither reload nor fetch. */
-export function onNotLoaded<W extends Wanted>(state: Supervisor<W>, failure: Failure, options: SupervisorOptions): Step<W> {
+export function onNotLoaded<W extends ProgramInput>(state: Supervisor<W>, failure: Failure, options: SupervisorOptions): Step<W> {
   return isExcused(state) && ['reload', 'fetch'].includes(failure.source) ? [state, []] : fail(state, failure, options);
 }
 
 /** The program counts as down since before its candidate, unless a passed check has shown that it runs. */
-export function onAbsent<W extends Wanted>(
+export function onAbsent<W extends ProgramInput>(
   state: Supervisor<W>,
   failure: Failure,
   { checked: hasCheck }: SupervisorOptions,
@@ -34,18 +34,22 @@ export function onAbsent<W extends Wanted>(
 }
 
 /** A pass during the load says nothing about its result, so the permit waits for the next one. */
-export function onLoadEnded<W extends Wanted>(state: Supervisor<W>, overdue: Failure | null, options: SupervisorOptions): Supervisor<W> {
+export function onLoadEnded<W extends ProgramInput>(
+  state: Supervisor<W>,
+  overdue: Failure | null,
+  options: SupervisorOptions,
+): Supervisor<W> {
   const evidence = { ...state.evidence, isProven: state.evidence.isProven && !options.checked };
   const ended = { ...state, evidence, isLoading: false };
   return overdue === state.evidence.overdue ? ended : withEvidence(ended, { ...evidence, overdue });
 }
 
 /** A single failure counts as down, because the program decides itself how many of its checks may fail. */
-export function onReported<W extends Wanted>(state: Supervisor<W>, failing: Failure | null): Supervisor<W> {
+export function onReported<W extends ProgramInput>(state: Supervisor<W>, failing: Failure | null): Supervisor<W> {
   return withEvidence(state, { ...state.evidence, failing, hasPassed: state.evidence.hasPassed && failing === null });
 }
 
-export function onChecked<W extends Wanted>(
+export function onChecked<W extends ProgramInput>(
   state: Supervisor<W>,
   { health, isJoining = false }: Extract<SupervisorEvent<W>, { type: 'checked' }>,
   nowMs: number,
@@ -65,17 +69,17 @@ export function onChecked<W extends Wanted>(
 }
 
 /** Whether the failed checks of the current values also count for the next ones. Otherwise frequent writes put off the verdict. */
-function carriesChecks<W extends Wanted>(state: Supervisor<W>, { keepsChecks }: SupervisorOptions): boolean {
+function carriesChecks<W extends ProgramInput>(state: Supervisor<W>, { keepsChecks }: SupervisorOptions): boolean {
   return keepsChecks === true && state.current.candidate === undefined && fallbackCause(state) === null;
 }
 
-function outageOf<W extends Wanted>(state: Supervisor<W>, evidence: Evidence): Supervisor<W>['outage'] {
+function outageOf<W extends ProgramInput>(state: Supervisor<W>, evidence: Evidence): Supervisor<W>['outage'] {
   const failure = failureIn(evidence);
   return failure === null ? null : unready(state, failure);
 }
 
 /** Records that the program is down, or no longer is, without a verdict on its values. */
-function withEvidence<W extends Wanted>(state: Supervisor<W>, evidence: Evidence): Supervisor<W> {
+function withEvidence<W extends ProgramInput>(state: Supervisor<W>, evidence: Evidence): Supervisor<W> {
   const outage = outageOf(state, evidence);
   return {
     ...state,
@@ -85,7 +89,7 @@ function withEvidence<W extends Wanted>(state: Supervisor<W>, evidence: Evidence
 }
 
 /** The program says that values work, which needs no further evidence. */
-export function onWorked<W extends Wanted>(
+export function onWorked<W extends ProgramInput>(
   state: Supervisor<W>,
   { values, isCurrent }: Extract<SupervisorEvent<W>, { type: 'worked' }>,
   nowMs: number,
@@ -101,7 +105,7 @@ export function onWorked<W extends Wanted>(
 }
 
 /** Withdraws the report of a failure, returns the permit and accepts the values, as far as the evidence allows. */
-export function confirm<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+export function confirm<W extends ProgramInput>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   const { evidence, current, lastKnownGood } = state;
   if (failureIn(evidence) !== null || current.files === '') return [state, []];
   // Values that have worked before need no minimum uptime. After a reload, however, the check may still have reached the old process.
@@ -116,7 +120,7 @@ export function confirm<W extends Wanted>(state: Supervisor<W>, nowMs: number, o
 }
 
 /** @param values the current ones, in the form in which they are saved */
-function accept<W extends Wanted>(state: Supervisor<W>, values: W, nowMs: number, options: SupervisorOptions): Step<W> {
+function accept<W extends ProgramInput>(state: Supervisor<W>, values: W, nowMs: number, options: SupervisorOptions): Step<W> {
   const { current, lastKnownGood, knownBad } = state;
   const accepted = { ...state, isAccepted: true, hasWorked: state.hasWorked || state.outage === null };
   const proven =
@@ -129,7 +133,12 @@ function accept<W extends Wanted>(state: Supervisor<W>, values: W, nowMs: number
 }
 
 /** Makes values the last known good ones. */
-function remember<W extends Wanted>(state: Supervisor<W>, values: W, nowMs: number, { probationMs }: SupervisorOptions): Supervisor<W> {
+function remember<W extends ProgramInput>(
+  state: Supervisor<W>,
+  values: W,
+  nowMs: number,
+  { probationMs }: SupervisorOptions,
+): Supervisor<W> {
   const { lastKnownGood: previous } = state;
   const begins = probationMs !== undefined && previous !== null && previous !== values && state.probation?.values !== values;
   const probation = begins ? { values, previous, endMs: nowMs + probationMs } : state.probation;
@@ -137,7 +146,7 @@ function remember<W extends Wanted>(state: Supervisor<W>, values: W, nowMs: numb
 }
 
 /** A check may pass before new values have had any effect, so a failure soon afterwards takes their acceptance back. */
-export function revoke<W extends Wanted>(state: Supervisor<W>, nowMs: number): Step<W> {
+export function revoke<W extends ProgramInput>(state: Supervisor<W>, nowMs: number): Step<W> {
   const { probation, current, lastKnownGood } = state;
   if (probation?.values !== current || lastKnownGood !== current || nowMs >= probation.endMs) return [state, []];
   if (fallbackCause(state) !== null) return [state, []];
@@ -145,20 +154,20 @@ export function revoke<W extends Wanted>(state: Supervisor<W>, nowMs: number): S
 }
 
 /** The values of the program do not work: rejects a candidate, or falls back from published ones. */
-export function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, options: SupervisorOptions): Step<W> {
+export function fail<W extends ProgramInput>(before: Supervisor<W>, failure: Failure, options: SupervisorOptions): Step<W> {
   const { current, offered, lastKnownGood, knownBad, evidence } = before;
   if (evidence.failed !== null) return [before, []];
-  const judged = { ...before, evidence: { ...evidence, failed: failure } };
+  const withFailure = { ...before, evidence: { ...evidence, failed: failure } };
   if (current.candidate !== undefined) {
     const origin = before.origin === null ? null : { ...before.origin, isReturning: true };
     const isSameRollout = offered.candidate?.ids.some((id) => current.candidate?.ids.includes(id)) === true;
     const published = (isSameRollout ? offered.candidate?.published : undefined) ?? offered;
-    const rejected = { ...judged, origin, outage: unready(before, failure), offered: published, settling: null };
+    const rejected = { ...withFailure, origin, outage: unready(before, failure), offered: published, settling: null };
     return [rejected, [{ type: 'reject', wanted: current, failure }]];
   }
   // The values that it has skipped may be held back, so a program that fails at its origin awaits a response.
   const isHeld = before.isHeld || current === before.origin?.ran;
-  const state = { ...judged, origin: null, isHeld, outage: { status: 'failing', failure } as const };
+  const state = { ...withFailure, origin: null, isHeld, outage: { status: 'failing', failure } as const };
   const isFallback = knownBad !== null && current === lastKnownGood;
   const areNew = !isFallback && isNew(state);
   const fallsBack = options.fallback && areNew;

@@ -24,6 +24,6 @@ test('keeps the old file when the disk takes only a part of the new one', () => 
   // The limit is 8 blocks of 512 bytes, so the first write ends after 4 KiB and the next one fails.
   const script = 'ulimit -f 8; exec "$0" --import tsx --input-type=module -e "$1"';
   const env = { ...process.env, TSX_DISABLE_CACHE: '1' };
-  const told = execFileSync('sh', ['-c', script, process.execPath, program], { encoding: 'utf8', env, cwd: import.meta.dirname });
-  expect([told.trim(), readFileSync(file, 'utf8'), readdirSync(dir)]).toEqual(['EFBIG', 'the old one', ['kept.json']]);
+  const output = execFileSync('sh', ['-c', script, process.execPath, program], { encoding: 'utf8', env, cwd: import.meta.dirname });
+  expect([output.trim(), readFileSync(file, 'utf8'), readdirSync(dir)]).toEqual(['EFBIG', 'the old one', ['kept.json']]);
 });

@@ -37,7 +37,7 @@ export function createNodeClient(options: NodeClientOptions): NodeClient {
   // A token is replaced from time to time, so the path of its file identifies the client instead.
   const scope = JSON.stringify([tokenFile ?? (typeof key === 'string' ? key : null), [...options.endpoints].toSorted()]);
   const onError = (error: unknown): void => {
-    tellOfFile(options, file ?? '', error);
+    reportFileError(options, file ?? '', error);
   };
   const cache = file === undefined ? undefined : new LastKnownGood({ file, scope, bytesMax: options.lastKnownGoodBytesMax, onError });
   const name = options.name ?? `${hostname()}/${process.pid}`;
@@ -45,9 +45,9 @@ export function createNodeClient(options: NodeClientOptions): NodeClient {
   const exchange = new Exchange({ ...options, key, headers, fetch, cache, onNotice: options.onNotice ?? warnOfCallback });
   return {
     client: new ConfmanClient(exchange),
-    close: async (how) => {
+    close: async (closeOptions) => {
       const subscriptions = [...exchange.subscriptions];
-      for (const subscription of subscriptions) subscription.close(how);
+      for (const subscription of subscriptions) subscription.close(closeOptions);
       cache?.flush();
       await Promise.all(subscriptions.map(async (subscription) => subscription.leave?.()));
       await close();
@@ -66,7 +66,7 @@ function warnOfCallback(notice: Notice): void {
  * Reports an error of the file, through `onNotice` or else as a warning of the process. Otherwise nobody would notice it until the cluster
  * is down.
  */
-function tellOfFile({ onNotice }: NodeClientOptions, file: string, error: unknown): void {
+function reportFileError({ onNotice }: NodeClientOptions, file: string, error: unknown): void {
   const message = `the last-known-good file ${file} failed: ${error instanceof Error ? error.message : String(error)}`;
   if (onNotice !== undefined) onNotice({ type: 'file-failed', file, message });
   else process.emitWarning(message, { type: 'ConfmanWarning', code: 'CONFMAN_FILE_FAILED' });

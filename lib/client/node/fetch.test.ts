@@ -25,29 +25,29 @@ describe.each([
 
   test('sends method, headers and body, and gives status, headers and text', async () => {
     server.script(({ body }) => ({ status: 201, headers: { 'x-one': '1', etag: '"5:42"' }, body: JSON.stringify({ echo: body }) }));
-    const answer = await node.fetch(`${server.url}/a%2Fb?c=d%20e`, {
+    const fetched = await node.fetch(`${server.url}/a%2Fb?c=d%20e`, {
       ...plain,
       method: 'PUT',
       headers: { 'x-sent': 'yes' },
       body: 'grüße',
       signal: new AbortController().signal,
     });
-    expect([answer.status, answer.headers.get('X-One'), answer.headers.get('absent')]).toEqual([201, '1', null]);
-    expect(JSON.parse(await answer.text())).toEqual({ echo: 'grüße' });
-    expect(server.asked[0]).toMatchObject({ method: 'PUT', path: '/a%2Fb?c=d%20e', body: 'grüße' });
-    expect(server.asked[0]?.headers['x-sent']).toBe('yes');
+    expect([fetched.status, fetched.headers.get('X-One'), fetched.headers.get('absent')]).toEqual([201, '1', null]);
+    expect(JSON.parse(await fetched.text())).toEqual({ echo: 'grüße' });
+    expect(server.requests[0]).toMatchObject({ method: 'PUT', path: '/a%2Fb?c=d%20e', body: 'grüße' });
+    expect(server.requests[0]?.headers['x-sent']).toBe('yes');
   });
 
   test('does not follow redirects by itself', async () => {
     server.script(() => ({ status: 307, headers: { location: '/elsewhere' } }));
-    const answer = await node.fetch(`${server.url}/`, { ...plain, method: 'GET', headers: {}, signal: new AbortController().signal });
-    await answer.text();
-    expect([answer.status, answer.headers.get('location')]).toEqual([307, '/elsewhere']);
+    const fetched = await node.fetch(`${server.url}/`, { ...plain, method: 'GET', headers: {}, signal: new AbortController().signal });
+    await fetched.text();
+    expect([fetched.status, fetched.headers.get('location')]).toEqual([307, '/elsewhere']);
   });
 
   test('streams a body, and cancels it', async () => {
     let closed: () => void = () => undefined;
-    const gone = new Promise<void>((resolve) => {
+    const disconnected = new Promise<void>((resolve) => {
       closed = resolve;
     });
     server.script(() => ({
@@ -56,13 +56,13 @@ describe.each([
         response.write(eventText('a', null, 1));
       },
     }));
-    const answer = await node.fetch(`${server.url}/`, { ...plain, method: 'GET', headers: {}, signal: new AbortController().signal });
-    const reader = answer.body?.getReader();
+    const fetched = await node.fetch(`${server.url}/`, { ...plain, method: 'GET', headers: {}, signal: new AbortController().signal });
+    const reader = fetched.body?.getReader();
     const first = await reader?.read();
     expect(new TextDecoder().decode(first?.value)).toBe(eventText('a', null, 1));
     const pending = reader?.read().catch(() => null);
     await reader?.cancel();
-    await gone;
+    await disconnected;
     await pending;
   });
 
@@ -91,8 +91,8 @@ describe.each([
     const init = { ...plain, method: 'GET', headers: {} };
     const open = new AbortController();
     for (let at = 0; at < 3; at += 1) await narrow.fetch(`${server.url}/stream`, { ...init, lasting: true, signal: open.signal });
-    const answer = await narrow.fetch(`${server.url}/`, { ...init, signal: AbortSignal.timeout(10_000) });
-    expect(await answer.text()).toBe('1');
+    const fetched = await narrow.fetch(`${server.url}/`, { ...init, signal: AbortSignal.timeout(10_000) });
+    expect(await fetched.text()).toBe('1');
     open.abort();
     await narrow.close();
   });
@@ -104,8 +104,8 @@ describe.each([
         response.write('x');
       },
     }));
-    const answer = await node.fetch(`${server.url}/`, { ...plain, method: 'GET', headers: {}, signal: controller.signal });
-    const text = answer.text();
+    const fetched = await node.fetch(`${server.url}/`, { ...plain, method: 'GET', headers: {}, signal: controller.signal });
+    const text = fetched.text();
     controller.abort();
     await expect(text).rejects.toThrow(/abort/i);
     await expect(node.fetch(`${server.url}/`, { ...plain, method: 'GET', headers: {}, signal: controller.signal })).rejects.toThrow(

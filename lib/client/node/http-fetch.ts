@@ -35,7 +35,7 @@ export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
     const secure = url.startsWith('https:');
     const { method, headers, body, signal, lasting } = init;
     const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) };
-    const answered = new Promise<IncomingMessage>((resolve, reject) => {
+    const responded = new Promise<IncomingMessage>((resolve, reject) => {
       const outgoing = (secure ? requestHttps : requestHttp)(url, {
         method,
         headers: { ...headers, ...length },
@@ -48,7 +48,7 @@ export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
       outgoing.on('response', resolve);
       outgoing.end(body);
     });
-    const incoming = await untilAborted(signal, answered, (late) => late.destroy());
+    const incoming = await untilAborted(signal, responded, (late) => late.destroy());
     return toFetchAnswer(incoming.statusCode ?? 0, incoming.headers, incoming);
   };
   return {

@@ -6,7 +6,7 @@ import { createClient } from '../create-client.ts';
 import { problem, ScriptedServer, versioned } from '../testing/scripted-server.ts';
 import { createNodeClient } from './create-node-client.ts';
 import { LastKnownGood } from './last-known-good.ts';
-import type { KeptAnswer } from '../cache.ts';
+import type { CachedResponse } from '../cache.ts';
 import type { Notice } from '../types.ts';
 
 const history = 'aaaaaaaa.00000001';
@@ -20,29 +20,36 @@ afterEach(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-const kept = (path: string, body = '{}'): KeptAnswer => ({ path, body, version: '1:1', token: `${history}/1:1`, etag: null, atMs: 1000 });
+const cached = (path: string, body = '{}'): CachedResponse => ({
+  path,
+  body,
+  version: '1:1',
+  token: `${history}/1:1`,
+  etag: null,
+  atMs: 1000,
+});
 
 describe('the file', () => {
   test('returns cached responses after a restart, and is readable by its owner only', async () => {
     const first = new LastKnownGood({ file, scope: 'key' });
-    await first.store(kept('/a', '{"ü":1}'));
+    await first.store(cached('/a', '{"ü":1}'));
     first.flush();
     expect(statSync(file).mode & 0o777).toBe(0o600);
-    expect(await new LastKnownGood({ file, scope: 'key' }).load('/a')).toEqual(kept('/a', '{"ü":1}'));
+    expect(await new LastKnownGood({ file, scope: 'key' }).load('/a')).toEqual(cached('/a', '{"ü":1}'));
     expect(readFileSync(file, 'utf8')).not.toContain('"key"');
   });
 
   test('counts as empty for another key, and when a byte of it is wrong', async () => {
     const first = new LastKnownGood({ file, scope: 'key' });
-    await first.store(kept('/a', '{"value":"old"}'));
+    await first.store(cached('/a', '{"value":"old"}'));
     first.flush();
     expect(await new LastKnownGood({ file, scope: 'other' }).load('/a')).toBeNull();
     writeFileSync(file, readFileSync(file, 'utf8').replace('old', 'odd'));
     expect(await new LastKnownGood({ file, scope: 'key' }).load('/a')).toBeNull();
     writeFileSync(file, readFileSync(file, 'utf8').replace('confman-last-known-good-1', 'confman-last-known-good-2'));
-    const told: unknown[] = [];
-    expect(await new LastKnownGood({ file, scope: 'key', onError: (error) => told.push(error) }).load('/a')).toBeNull();
-    expect(String(told[0])).toContain('does not have format confman-last-known-good-1');
+    const reported: unknown[] = [];
+    expect(await new LastKnownGood({ file, scope: 'key', onError: (error) => reported.push(error) }).load('/a')).toBeNull();
+    expect(String(reported[0])).toContain('does not have format confman-last-known-good-1');
     writeFileSync(file, 'not json at all');
     const errors: unknown[] = [];
     expect(await new LastKnownGood({ file, scope: 'key', onError: (error) => errors.push(error) }).load('/a')).toBeNull();
@@ -51,7 +58,7 @@ describe('the file', () => {
 
   test('stays within its bound by forgetting the oldest', async () => {
     const cache = new LastKnownGood({ file, scope: 'key', bytesMax: 2000 });
-    for (let number = 0; number < 10; number++) await cache.store(kept(`/${number}`, 'x'.repeat(500)));
+    for (let number = 0; number < 10; number++) await cache.store(cached(`/${number}`, 'x'.repeat(500)));
     cache.flush();
     expect(statSync(file).size).toBeLessThan(2500);
     expect(await cache.load('/0')).toBeNull();
@@ -62,16 +69,16 @@ describe('the file', () => {
     const errors: unknown[] = [];
     const cache = new LastKnownGood({ file: join(dir, 'lkg.json', 'below-a-file'), scope: 'key', onError: (error) => errors.push(error) });
     writeFileSync(file, '');
-    await cache.store(kept('/a'));
+    await cache.store(cached('/a'));
     cache.flush();
     expect(errors).toHaveLength(1);
-    expect(await cache.load('/a')).toEqual(kept('/a'));
+    expect(await cache.load('/a')).toEqual(cached('/a'));
   });
 
   test('forgets at once, on disk too, what a write may have changed', async () => {
     const cache = new LastKnownGood({ file, scope: 'key' });
-    await cache.store(kept('/api/v1/namespaces/a/config/k'));
-    await cache.store(kept('/api/v1/namespaces/ab/config/k'));
+    await cache.store(cached('/api/v1/namespaces/a/config/k'));
+    await cache.store(cached('/api/v1/namespaces/ab/config/k'));
     await cache.drop('/api/v1/namespaces/a/');
     const again = new LastKnownGood({ file, scope: 'key' });
     expect(await again.load('/api/v1/namespaces/a/config/k')).toBeNull();
@@ -118,7 +125,7 @@ describe('a client with the file', () => {
     writeFileSync(tokenFile, 'four.five.six');
     await running.client.config.get('app', 'k');
     await running.close();
-    expect(server.asked.map(({ headers }) => headers.authorization)).toEqual(['Bearer one.two.three', 'Bearer four.five.six']);
+    expect(server.requests.map(({ headers }) => headers.authorization)).toEqual(['Bearer one.two.three', 'Bearer four.five.six']);
     server.script(() => problem('no-leader'));
     const restarted = createNodeClient({ ...options, timeouts: { beforeCacheMs: 50 } });
     expect((await restarted.client.config.get('app', 'k')).meta.fromCache).toBe(true);
@@ -163,9 +170,9 @@ describe('a client with the file', () => {
   test('caches nothing that was read during its own write, but does cache a late response', async () => {
     const cache = new LastKnownGood({ file, scope: '' });
     const client = createClient({ endpoints: [server.url], cache });
-    let answerRead: () => void = () => undefined;
+    let respondToRead: () => void = () => undefined;
     const written = new Promise<void>((resolve) => {
-      answerRead = resolve;
+      respondToRead = resolve;
     });
     server.script(async ({ method }) => {
       if (method === 'GET') await written;
@@ -173,12 +180,12 @@ describe('a client with the file', () => {
     });
     const reading = client.config.get('app', 'k');
     await client.config.put('app', 'k', { value: 'y' });
-    answerRead();
+    respondToRead();
     await reading;
     expect(await cache.load('/api/v1/namespaces/app/config/k')).toBeNull();
     // The first request gets no response. It is retried, because nothing is cached.
-    const asked = server.asked.length;
-    server.script((_, number) => (number === asked + 1 ? { handle: () => undefined } : versioned(`${history}/1:1`, entry)));
+    const requestCount = server.requests.length;
+    server.script((_, number) => (number === requestCount + 1 ? { handle: () => undefined } : versioned(`${history}/1:1`, entry)));
     await createClient({ endpoints: [server.url], cache, timeouts: { beforeCacheMs: 20 } }).config.get('app', 'k');
     expect(await cache.load('/api/v1/namespaces/app/config/k')).not.toBeNull();
   });

@@ -6,7 +6,7 @@
  */
 import { createHash } from 'node:crypto';
 import { readFileIfAny, replaceFile } from './atomic-file.ts';
-import type { AnswerCache, KeptAnswer } from '../cache.ts';
+import type { ResponseCache, CachedResponse } from '../cache.ts';
 
 export interface LastKnownGoodOptions {
   readonly file: string;
@@ -20,12 +20,12 @@ export interface LastKnownGoodOptions {
   /** Time between a change and writing the file. */
   readonly delayMs?: number | undefined;
   /** Converts a file of an older format. @returns null if the text is not in that format */
-  readonly migrate?: ((text: string) => readonly KeptAnswer[] | null) | undefined;
+  readonly migrate?: ((text: string) => readonly CachedResponse[] | null) | undefined;
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-interface Kept {
-  readonly answer: KeptAnswer;
+interface CacheEntry {
+  readonly response: CachedResponse;
   /** Size of the response in the file. */
   readonly bytes: number;
 }
@@ -33,33 +33,33 @@ interface Kept {
 const format = 'confman-last-known-good-1';
 const bytesMaxDefault = 64 * 1024 * 1024;
 
-export class LastKnownGood implements AnswerCache {
+export class LastKnownGood implements ResponseCache {
   #options: LastKnownGoodOptions;
   readonly #bytesMax: number;
   /** Responses by path, least recently used first. */
-  readonly #kept = new Map<string, Kept>();
+  readonly #cached = new Map<string, CacheEntry>();
   #bytes = 0;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: LastKnownGoodOptions) {
     this.#options = options;
     this.#bytesMax = options.bytesMax ?? bytesMaxDefault;
-    for (const answer of this.#read()) this.#keep(answer);
+    for (const response of this.#read()) this.#add(response);
   }
 
-  load(path: string): Promise<KeptAnswer | null> {
-    return Promise.resolve(this.#kept.get(path)?.answer ?? null);
+  load(path: string): Promise<CachedResponse | null> {
+    return Promise.resolve(this.#cached.get(path)?.response ?? null);
   }
 
-  store(answer: KeptAnswer): Promise<void> {
-    this.#keep(answer);
+  store(response: CachedResponse): Promise<void> {
+    this.#add(response);
     this.#writeSoon();
     return Promise.resolve();
   }
 
   drop(pathPrefix: string, only: (path: string) => boolean = () => true): Promise<void> {
-    const paths = [...this.#kept.keys()].filter((path) => path.startsWith(pathPrefix) && only(path));
-    for (const path of paths) this.#forget(path);
+    const paths = [...this.#cached.keys()].filter((path) => path.startsWith(pathPrefix) && only(path));
+    for (const path of paths) this.#remove(path);
     // The file is written at once, because after a crash it must not contain responses that a write has changed.
     if (paths.length > 0) this.flush();
     return Promise.resolve();
@@ -79,7 +79,7 @@ export class LastKnownGood implements AnswerCache {
   /** Continues in another file and scope with the responses so far, after a rotation of the credential. */
   moveTo(file: string, scope: string): void {
     this.#options = { ...this.#options, file, scope };
-    if (this.#kept.size > 0) this.flush();
+    if (this.#cached.size > 0) this.flush();
   }
 
   #writeSoon(): void {
@@ -88,43 +88,43 @@ export class LastKnownGood implements AnswerCache {
     }, this.#options.delayMs ?? 1000).unref();
   }
 
-  #keep(answer: KeptAnswer): void {
-    this.#forget(answer.path);
-    const bytes = Buffer.byteLength(JSON.stringify(answer)) + 1;
-    this.#kept.set(answer.path, { answer, bytes });
+  #add(response: CachedResponse): void {
+    this.#remove(response.path);
+    const bytes = Buffer.byteLength(JSON.stringify(response)) + 1;
+    this.#cached.set(response.path, { response, bytes });
     this.#bytes += bytes;
-    for (const path of this.#kept.keys()) {
+    for (const path of this.#cached.keys()) {
       if (this.#bytes <= this.#bytesMax) return;
-      this.#forget(path);
+      this.#remove(path);
     }
   }
 
-  #forget(path: string): void {
-    const known = this.#kept.get(path);
+  #remove(path: string): void {
+    const known = this.#cached.get(path);
     if (known === undefined) return;
-    this.#kept.delete(path);
+    this.#cached.delete(path);
     this.#bytes -= known.bytes;
   }
 
   #encode(): string {
-    const answers = JSON.stringify([...this.#kept.values()].map(({ answer }) => answer));
-    return `${JSON.stringify({ format, scope: sha256(this.#options.scope), checksum: sha256(answers) })}\n${answers}\n`;
+    const responses = JSON.stringify([...this.#cached.values()].map(({ response }) => response));
+    return `${JSON.stringify({ format, scope: sha256(this.#options.scope), checksum: sha256(responses) })}\n${responses}\n`;
   }
 
-  #read(): readonly KeptAnswer[] {
+  #read(): readonly CachedResponse[] {
     try {
       const text = readFileIfAny(this.#options.file);
       if (text === null) return [];
       const migrated = this.#options.migrate?.(text) ?? null;
       if (migrated !== null) return migrated;
       const end = text.indexOf('\n');
-      const answers = text.slice(end + 1, -1);
+      const responses = text.slice(end + 1, -1);
       const header: unknown = JSON.parse(text.slice(0, end));
-      const expected = { format, scope: sha256(this.#options.scope), checksum: sha256(answers) };
+      const expected = { format, scope: sha256(this.#options.scope), checksum: sha256(responses) };
       if (isOtherFormat(header)) throw new Error(`${this.#options.file} does not have format ${format}: it counts as empty`);
       if (JSON.stringify(header) !== JSON.stringify(expected)) return [];
       // The checksum proves that `#encode` wrote this text.
-      return JSON.parse(answers) as readonly KeptAnswer[];
+      return JSON.parse(responses) as readonly CachedResponse[];
     } catch (error) {
       this.#options.onError?.(error);
       return [];

@@ -34,9 +34,9 @@ export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
     const { origin, pathname, search, protocol } = new URL(url);
     const { method, headers, body, signal, lasting = false } = init;
     const agent = agentFor(protocol === 'https:', lasting);
-    const answered = agent.request({ origin, path: `${pathname}${search}`, method, headers, body: body ?? null, signal });
-    const answer = await untilAborted(signal, answered, (late) => late.body.on('error', () => undefined).destroy());
-    return toFetchAnswer(answer.statusCode, answer.headers, answer.body);
+    const responded = agent.request({ origin, path: `${pathname}${search}`, method, headers, body: body ?? null, signal });
+    const response = await untilAborted(signal, responded, (late) => late.body.on('error', () => undefined).destroy());
+    return toFetchAnswer(response.statusCode, response.headers, response.body);
   };
   return {
     fetch,

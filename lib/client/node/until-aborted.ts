@@ -2,11 +2,11 @@
 import { onAbort } from '../../kernel/on-abort.ts';
 
 /**
- * Resolves as `begun` does, or rejects as soon as the signal aborts.
+ * Resolves as `pending` does, or rejects as soon as the signal aborts.
  *
- * @param letGo releases the value of `begun` if it arrives after the abort
+ * @param dispose releases the value of `pending` if it arrives after the abort
  */
-export async function untilAborted<T>(signal: AbortSignal, begun: Promise<T>, letGo: (late: T) => void): Promise<T> {
+export async function untilAborted<T>(signal: AbortSignal, pending: Promise<T>, dispose: (late: T) => void): Promise<T> {
   let release = (): void => undefined;
   const aborted = new Promise<never>((_, reject) => {
     release = onAbort(signal, () =>
@@ -14,19 +14,19 @@ export async function untilAborted<T>(signal: AbortSignal, begun: Promise<T>, le
     );
   });
   try {
-    return await Promise.race([begun, aborted]);
+    return await Promise.race([pending, aborted]);
   } catch (error) {
-    void discard(begun, letGo);
+    void discard(pending, dispose);
     throw error;
   } finally {
     release();
   }
 }
 
-async function discard<T>(begun: Promise<T>, letGo: (late: T) => void): Promise<void> {
+async function discard<T>(pending: Promise<T>, dispose: (late: T) => void): Promise<void> {
   try {
-    letGo(await begun);
+    dispose(await pending);
   } catch {
-    // If `begun` fails after the abort, there is nothing to release.
+    // If `pending` fails after the abort, there is nothing to release.
   }
 }

@@ -4,7 +4,7 @@ import { type Health, afterCheck, beginHealth } from '../instance/health.ts';
 import { isLive } from '../instance/evidence.ts';
 import { begin, dueAtMs, step } from '../instance/machine.ts';
 import type { Failure } from '../../contract/instances.ts';
-import type { Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from '../instance/types.ts';
+import type { Supervisor, SupervisorEvent, SupervisorOptions, ProgramInput } from '../instance/types.ts';
 
 const options: SupervisorOptions = {
   settleMs: 250,
@@ -18,8 +18,8 @@ const options: SupervisorOptions = {
   limitsCandidates: false,
   fallback: false,
 };
-export const wanted = (number: number, files = ' '): Wanted => ({ environment: String(number), files });
-export const candidate = (values: Wanted, published: Wanted, needsStart = false): Wanted => ({
+export const input = (number: number, files = ' '): ProgramInput => ({ environment: String(number), files });
+export const candidate = (values: ProgramInput, published: ProgramInput, needsStart = false): ProgramInput => ({
   ...values,
   candidate: { ids: ['r'], published, needsStart },
 });
@@ -30,7 +30,7 @@ interface Setup extends Partial<SupervisorOptions> {
   readonly paced?: boolean;
   /** Whether the reports of its availability are logged. */
   readonly reported?: boolean;
-  readonly good?: Wanted;
+  readonly good?: ProgramInput;
   /** Why the first values failed in an earlier process. */
   readonly failure?: Failure;
 }
@@ -40,11 +40,11 @@ export class World {
   readonly #options: SupervisorOptions & Setup;
   #health: Health<Failure> = beginHealth(0, 0);
   now = 0;
-  state: Supervisor<Wanted>;
+  state: Supervisor<ProgramInput>;
   readonly log: string[] = [];
   running = 0;
 
-  constructor(first: Wanted, setup: Setup = {}) {
+  constructor(first: ProgramInput, setup: Setup = {}) {
     this.#options = { ...options, ...setup };
     this.state = begin(first, setup.good ?? null, setup.failure ?? null, 0);
     this.event({ type: 'begin' });
@@ -55,7 +55,7 @@ export class World {
     return isLive(this.state.evidence, this.now, this.#options);
   }
 
-  event(event: SupervisorEvent<Wanted>): void {
+  event(event: SupervisorEvent<ProgramInput>): void {
     const [state, effects] = step(this.state, event, this.now, this.#options);
     const { paced = false, startupMs } = this.#options;
     this.state = state;
@@ -91,7 +91,7 @@ export class World {
     return this.log.splice(0).map((line) => line.replace(/^\d+ /, ''));
   }
 
-  gone(): void {
+  allExited(): void {
     this.running--;
     this.event({ type: 'gone' });
   }
@@ -117,21 +117,21 @@ export class World {
     this.now = now;
   }
 
-  want(value: Wanted): void {
+  offer(value: ProgramInput): void {
     this.event({ type: 'wanted', wanted: value, random: 0 });
   }
 
   /** Lets new values settle, and a program that is being stopped end. */
-  change(value?: Wanted): void {
-    if (value !== undefined) this.want(value);
+  change(value?: ProgramInput): void {
+    if (value !== undefined) this.offer(value);
     this.passTo(this.now + 250);
-    if (this.state.phase === 'stopping') this.gone();
+    if (this.state.phase === 'stopping') this.allExited();
   }
 }
 
 /** A program with a health check, whose values 1 have been accepted. */
 export function healthy(setup: Setup = {}): World {
-  const world = new World(wanted(1), { checked: true, minUptimeMs: 10_000, ...setup });
+  const world = new World(input(1), { checked: true, minUptimeMs: 10_000, ...setup });
   world.check(null, null);
   expect(world.take()).toEqual(['accept 1']);
   return world;

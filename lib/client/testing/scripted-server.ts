@@ -3,7 +3,7 @@ import { type IncomingHttpHeaders, type Server, type ServerResponse, createServe
 import { PROBLEMS, type ProblemCode, problemType } from '../../contract/problems.ts';
 import type { AddressInfo } from 'node:net';
 
-export interface Asked {
+export interface RecordedRequest {
   readonly method: string;
   /** Path and query. */
   readonly path: string;
@@ -11,7 +11,7 @@ export interface Asked {
   readonly body: string;
 }
 
-export interface Scripted {
+export interface ScriptedResponse {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   /** Body of the response, sent as JSON unless it is a string. */
@@ -20,10 +20,10 @@ export interface Scripted {
   readonly handle?: (response: ServerResponse) => void;
 }
 
-export type Script = (asked: Asked, number: number) => Scripted | Promise<Scripted>;
+export type Script = (request: RecordedRequest, number: number) => ScriptedResponse | Promise<ScriptedResponse>;
 
 export class ScriptedServer {
-  readonly asked: Asked[] = [];
+  readonly requests: RecordedRequest[] = [];
   readonly #server: Server;
   #script: Script = () => ({ status: 500 });
 
@@ -32,14 +32,14 @@ export class ScriptedServer {
       const chunks: Buffer[] = [];
       request.on('data', (chunk: Buffer) => chunks.push(chunk));
       request.on('end', () => {
-        const asked = {
+        const recorded = {
           method: request.method ?? '',
           path: request.url ?? '',
           headers: request.headers,
           body: Buffer.concat(chunks).toString('utf8'),
         };
-        this.asked.push(asked);
-        void this.#answer(asked, response);
+        this.requests.push(recorded);
+        void this.#respond(recorded, response);
       });
     });
   }
@@ -70,8 +70,8 @@ export class ScriptedServer {
     });
   }
 
-  async #answer(asked: Asked, response: ServerResponse): Promise<void> {
-    const { status = 200, headers = {}, body, handle } = await this.#script(asked, this.asked.length);
+  async #respond(request: RecordedRequest, response: ServerResponse): Promise<void> {
+    const { status = 200, headers = {}, body, handle } = await this.#script(request, this.requests.length);
     if (handle !== undefined) {
       handle(response);
       return;
@@ -86,13 +86,13 @@ export function problem(
   code: ProblemCode,
   extra: Readonly<Record<string, unknown>> = {},
   headers: Readonly<Record<string, string>> = {},
-): Scripted {
+): ScriptedResponse {
   const { status, title, retryable } = PROBLEMS[code];
   return { status, headers, body: { type: problemType(code), title, status, detail: '', instance: 'r-1', code, retryable, ...extra } };
 }
 
 /** Returns a response with a version, as all responses of the API have. */
-export function versioned(token: string, body: unknown, headers: Readonly<Record<string, string>> = {}): Scripted {
+export function versioned(token: string, body: unknown, headers: Readonly<Record<string, string>> = {}): ScriptedResponse {
   return { headers: { 'x-confman-token': token, 'x-confman-version': token.replaceAll(/[0-9a-f.]+\//g, ''), ...headers }, body };
 }
 

@@ -1,6 +1,6 @@
 /** A client of a node in memory, with fake timers. Its variables are replaced before each test. */
 import { afterEach, beforeEach, vi } from 'vitest';
-import type { AnswerCache, KeptAnswer } from '../cache.ts';
+import type { ResponseCache, CachedResponse } from '../cache.ts';
 import { type ConfmanClient, createClient } from '../create-client.ts';
 import type { Notice } from '../types.ts';
 import type { SubscribeOptions, View } from '../view/view.ts';
@@ -10,16 +10,16 @@ export let node: MemoryNode;
 export let client: ConfmanClient;
 export let notices: Notice[];
 export let applied: unknown[];
-export let file: Map<string, KeptAnswer>;
+export let file: Map<string, CachedResponse>;
 
 /** Call at the top of a test file. */
 export function viewFixture(): void {
   beforeEach(() => {
     vi.useFakeTimers();
-    [node, notices, applied, file] = [new MemoryNode(), [], [], new Map<string, KeptAnswer>()];
-    const cache: AnswerCache = {
+    [node, notices, applied, file] = [new MemoryNode(), [], [], new Map<string, CachedResponse>()];
+    const cache: ResponseCache = {
       load: (path) => Promise.resolve(file.get(path) ?? null),
-      store: (answer) => Promise.resolve(void file.set(answer.path, answer)),
+      store: (response) => Promise.resolve(void file.set(response.path, response)),
       drop: () => Promise.resolve(),
     };
     const timeouts = { streamIdleMs: 86_400_000 };

@@ -1,12 +1,12 @@
 /** The part of a view in rollouts: it lays a candidate over the published entries, which stay untouched beneath it. */
-import { type TrialParts, type TrialReport, Trial } from './trial.ts';
+import { type TrialDependencies, type TrialReport, Trial } from './trial.ts';
 import type { Failure } from '../../contract/instances.ts';
 import type { FinalStatus, RejectionReason } from '../../contract/rollouts.ts';
 import type { CandidateChange, RolloutEvent } from '../../contract/schemas/rollouts.ts';
 import type { FullEntry } from '../resources/config.ts';
 import type { EntryChange, Snapshot } from './state.ts';
 
-interface CandidateParts extends TrialParts {
+interface CandidateDependencies extends TrialDependencies {
   readonly onReject: (reason: RejectionReason) => void;
   /** Called when a candidate has come or gone without a change of the published entries. */
   readonly onChange: (changes: readonly EntryChange[]) => void;
@@ -25,14 +25,14 @@ const leaveMs = 3000;
 const pastMax = 16;
 
 export class Candidate {
-  readonly #parts: CandidateParts;
+  readonly #dependencies: CandidateDependencies;
   readonly #unsent = new Map<AbortController, Promise<unknown>>();
   #current: Current | null = null;
   #past: readonly string[] = [];
   #isLeaving = false;
 
-  constructor(parts: CandidateParts) {
-    this.#parts = parts;
+  constructor(dependencies: CandidateDependencies) {
+    this.#dependencies = dependencies;
   }
 
   /** The rollout whose candidate the view has; null if it has none. */
@@ -46,12 +46,12 @@ export class Candidate {
   }
 
   entry(key: string): FullEntry | undefined {
-    return (this.#current?.entries.has(key) === true ? this.#current : this.#parts.state).entries.get(key);
+    return (this.#current?.entries.has(key) === true ? this.#current : this.#dependencies.state).entries.get(key);
   }
 
   /** Returns the same object until the entries change. */
   snapshot(): Snapshot {
-    const published = this.#parts.state.snapshot();
+    const published = this.#dependencies.state.snapshot();
     const current = this.#current;
     if (current === null) return published;
     if (current.snapshot?.rollout?.published === published) return current.snapshot;
@@ -65,12 +65,12 @@ export class Candidate {
 
   receive(event: RolloutEvent): void {
     if (event.id === this.#current?.trial.id || (event.id !== null && this.#past.includes(event.id))) return;
-    const { state, onChange } = this.#parts;
+    const { state, onChange } = this.#dependencies;
     if (this.#current !== null) onChange(this.#drop());
-    if (event.id === null || !this.#fits(event.changes)) return;
+    if (event.id === null || !this.#matchesBase(event.changes)) return;
     const { id, changes } = event;
     this.#past = [id, ...this.#past].slice(0, pastMax);
-    const trial = new Trial(id, this.#parts);
+    const trial = new Trial(id, this.#dependencies);
     const differences = changes.map((change) => ({
       key: change.key,
       entry: this.#entryOf(change),
@@ -90,7 +90,7 @@ export class Candidate {
     if (this.#current === null) return changes;
     const { entries } = this.#current;
     const others = changes.filter(({ key }) => !entries.has(key));
-    return others.length === changes.length && !this.#parts.state.head.deleted ? changes : [...others, ...this.#drop()];
+    return others.length === changes.length && !this.#dependencies.state.head.deleted ? changes : [...others, ...this.#drop()];
   }
 
   /** The trial of a rollout's candidate, unless it has ended. */
@@ -105,9 +105,9 @@ export class Candidate {
     if (why === 'unaffected' || why === 'left') this.#finish(trial, { status: why, failure: why === 'left' ? failure : undefined });
     else {
       this.#finish(trial, { status: 'rejected', reason: why, failure });
-      this.#parts.onReject(why);
+      this.#dependencies.onReject(why);
     }
-    this.#parts.onChange(changes);
+    this.#dependencies.onChange(changes);
   }
 
   /**
@@ -119,7 +119,7 @@ export class Candidate {
     const trial = this.#current?.trial;
     if (trial !== undefined) this.decline(trial.id, trial.failure === null ? 'left' : 'unhealthy', trial.failure ?? undefined);
     if (this.#unsent.size === 0) return;
-    const cancel = this.#parts.exchange.environment.after(leaveMs, () => {
+    const cancel = this.#dependencies.exchange.environment.after(leaveMs, () => {
       for (const sending of this.#unsent.keys()) sending.abort();
     });
     await Promise.all(this.#unsent.values());
@@ -134,14 +134,14 @@ export class Candidate {
     );
   }
 
-  #fits(changes: readonly CandidateChange[]): boolean {
-    return changes.every(({ key, revision }) => (this.#parts.state.entries.get(key)?.revision ?? 0) === revision);
+  #matchesBase(changes: readonly CandidateChange[]): boolean {
+    return changes.every(({ key, revision }) => (this.#dependencies.state.entries.get(key)?.revision ?? 0) === revision);
   }
 
   /** A candidate has no version, so its entry keeps the metadata of its base. */
   #entryOf({ key, type, value }: CandidateChange): FullEntry | null {
     if (type === null || value === null) return null;
-    const { state, exchange } = this.#parts;
+    const { state, exchange } = this.#dependencies;
     const now = new Date(exchange.environment.now()).toISOString();
     const unwritten = {
       namespace: state.head.namespace,

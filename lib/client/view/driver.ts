@@ -20,7 +20,7 @@ import type { SnapshotSource } from './source.ts';
 import type { Snapshot } from './state.ts';
 import { Throttle } from './throttle.ts';
 
-interface DriverParts {
+interface DriverDependencies {
   readonly exchange: Exchange;
   readonly closed: AbortSignal;
   readonly source: SnapshotSource;
@@ -44,7 +44,7 @@ const slowStartMs = 100;
 const overdue: Failure = { source: 'apply', timedOut: true };
 
 export class ViewDriver {
-  readonly #parts: DriverParts;
+  readonly #dependencies: DriverDependencies;
   readonly #options: SubscribeOptions;
   readonly #machine: SupervisorOptions;
   readonly #runner: Runner<Values>;
@@ -58,10 +58,10 @@ export class ViewDriver {
   #left: Promise<void> | null = null;
   #onLeft: (() => void) | null = null;
 
-  constructor(parts: DriverParts, options: SubscribeOptions) {
-    const { exchange, source, shown, layers, permits } = parts;
+  constructor(dependencies: DriverDependencies, options: SubscribeOptions) {
+    const { exchange, source, shown, layers, permits } = dependencies;
     const { environment } = exchange;
-    this.#parts = parts;
+    this.#dependencies = dependencies;
     this.#options = options;
     this.#machine = machineOptions(options);
     this.#throttle = new Throttle(environment);
@@ -87,7 +87,7 @@ export class ViewDriver {
 
   /** Offers the first state. Resolves when the program has it, or one that stands in for it. @throws what `apply` throws */
   async open(): Promise<void> {
-    if (this.#options.apply === undefined || this.#parts.closed.aborted) return this.offer();
+    if (this.#options.apply === undefined || this.#dependencies.closed.aborted) return this.offer();
     return new Promise((resolve, reject) => {
       this.#opening = { resolve, reject };
       this.offer();
@@ -96,16 +96,18 @@ export class ViewDriver {
 
   /** Offers the current state to the program. A snapshot costs as much as the whole namespace, so none is taken that would be skipped. */
   offer(): void {
-    const { layers, shown, source } = this.#parts;
+    const { layers, shown, source } = this.#dependencies;
     const { apply, healthy } = this.#options;
     if (apply === undefined) {
       this.#monitor.stop();
       const needsSnapshot = source.isPersistent || healthy !== undefined || layers.isLinked;
-      return this.#soon(() => (needsSnapshot ? this.accept(shown.snapshot()) : layers.report({ version: layers.changeToken ?? '0:0' })));
+      return this.#scheduleAccept(() =>
+        needsSnapshot ? this.accept(shown.snapshot()) : layers.report({ version: layers.changeToken ?? '0:0' }),
+      );
     }
     const id = this.#call?.snapshot.rollout?.id;
     if (id !== undefined && id !== layers.id) this.#call?.controller.abort(new ConfmanError('aborted', 'the candidate was withdrawn'));
-    if (this.#call?.isOverdue !== false) this.#want(layers.snapshot());
+    if (this.#call?.isOverdue !== false) this.#dispatchOffer(layers.snapshot());
   }
 
   /** The program uses `snapshot`. With `healthy`, it counts as working once that has passed. */
@@ -113,18 +115,18 @@ export class ViewDriver {
     const { rollout, fallback, token } = snapshot;
     const { apply, healthy } = this.#options;
     if (rollout !== undefined && !this.#isCurrent(snapshot)) return;
-    if (apply === undefined) this.#want(fallback?.published ?? snapshot);
+    if (apply === undefined) this.#dispatchOffer(fallback?.published ?? snapshot);
     const isCurrent = apply === undefined || this.#isCurrent(snapshot);
     if (healthy !== undefined && isCurrent) {
       // The machine knows this state already, but `offer` has stopped its checks.
       if (!this.#monitor.isRunning && this.#runner.state.evidence.uptimeAtMs !== null) this.#startChecks(null);
       this.#runner.dispatch({ type: 'loaded' });
       // The program may have revoked its acceptance, which the machine does not learn.
-      if (rollout !== undefined && this.#runner.state.isAccepted) this.#works(snapshot);
+      if (rollout !== undefined && this.#runner.state.isAccepted) this.#onAccepted(snapshot);
     }
     if (healthy === undefined && (isCurrent || fallback === undefined))
-      this.#runner.dispatch({ type: 'worked', values: this.#parts.shown.valuesOf(snapshot), isCurrent });
-    this.#parts.layers.report({ version: token ?? '0:0', ...(fallback && { fallback: fallback.failure }), ...usage }, snapshot);
+      this.#runner.dispatch({ type: 'worked', values: this.#dependencies.shown.valuesOf(snapshot), isCurrent });
+    this.#dependencies.layers.report({ version: token ?? '0:0', ...(fallback && { fallback: fallback.failure }), ...usage }, snapshot);
   }
 
   setFailing(failure: Failure | null): void {
@@ -138,13 +140,13 @@ export class ViewDriver {
     this.#runner.batch(() => {
       if (why !== 'unaffected' && why !== 'left' && this.#isCurrent(snapshot))
         this.#runner.dispatch({ type: 'declined', failure: failure ?? { source: 'program' } });
-      this.#parts.layers.decline(rollout.id, why, failure, snapshot.layers);
+      this.#dependencies.layers.decline(rollout.id, why, failure, snapshot.layers);
     });
   }
 
   /** Takes no further part in rollouts. @param hasFailed whether the program ends because it has failed */
   async leave(hasFailed: boolean): Promise<void> {
-    const { closed, permits, layers } = this.#parts;
+    const { closed, permits, layers } = this.#dependencies;
     const isFirst = this.#left === null;
     this.#left ??= new Promise((resolve) => (this.#onLeft = resolve));
     if (hasFailed) this.#throttle.flush();
@@ -162,11 +164,11 @@ export class ViewDriver {
     this.#throttle.flush();
     void this.leave(hasFailed);
     this.#monitor.stop();
-    this.#parts.source.refresh(0);
+    this.#dependencies.source.refresh(0);
   }
 
-  #want(snapshot: Snapshot): void {
-    this.#runner.dispatch({ type: 'wanted', wanted: this.#parts.shown.offered(snapshot), random: 0 });
+  #dispatchOffer(snapshot: Snapshot): void {
+    this.#runner.dispatch({ type: 'wanted', wanted: this.#dependencies.shown.offered(snapshot), random: 0 });
   }
 
   /** Whether `apply` got this state last. A candidate stays the same one when other keys change beneath it. */
@@ -175,12 +177,13 @@ export class ViewDriver {
     return rollout?.id === given?.rollout?.id && (rollout !== undefined || (token === given?.token && layers === given.layers));
   }
 
-  #soon(work: () => void): void {
-    if (this.#options.autoAccept !== false && !this.#parts.closed.aborted) this.#throttle.schedule(this.#parts.layers.size, work);
+  #scheduleAccept(work: () => void): void {
+    if (this.#options.autoAccept !== false && !this.#dependencies.closed.aborted)
+      this.#throttle.schedule(this.#dependencies.layers.size, work);
   }
 
   #perform(effect: ProgramEffect<Values>): void {
-    const { source, layers, shown, closed, onFallback } = this.#parts;
+    const { source, layers, shown, closed, onFallback } = this.#dependencies;
     const { leaving, lastKnownGood, current } = this.#runner.state;
     if (effect.type === 'check') this.#startChecks(effect.resumes);
     if (effect.type === 'last-check') void this.#checkLast(current.candidate !== undefined && !closed.aborted);
@@ -191,7 +194,7 @@ export class ViewDriver {
     if (snapshot === undefined) return;
     const id = snapshot.rollout?.id ?? '';
     if (effect.type === 'reload') this.#reload(effect.fallback === null ? snapshot : shown.standInFor(snapshot), effect.keepsChecks);
-    if (effect.type === 'accept' && effect.fallback === null) this.#works(snapshot);
+    if (effect.type === 'accept' && effect.fallback === null) this.#onAccepted(snapshot);
     if (effect.type === 'revoke') source.save({ ...snapshot, fromCache: false });
     if (effect.type === 'abandon') layers.decline(id, 'left', effect.failure);
     if (effect.type === 'reject')
@@ -199,34 +202,34 @@ export class ViewDriver {
   }
 
   #reload(snapshot: Snapshot, keepsChecks: boolean): void {
-    if (snapshot.rollout === undefined && this.#options.apply !== undefined) this.#parts.layers.revokeAcceptance();
+    if (snapshot.rollout === undefined && this.#options.apply !== undefined) this.#dependencies.layers.revokeAcceptance();
     if (keepsChecks) this.#monitor.suspend();
     else this.#monitor.stop();
     void this.#apply(snapshot);
   }
 
   #startChecks(resumes: Health<Failure> | null): void {
-    if (this.#parts.closed.aborted) return;
+    if (this.#dependencies.closed.aborted) return;
     if (resumes === null) this.#monitor.start(this.#machine.startupMs);
     else this.#monitor.resume(resumes);
   }
 
-  #works(snapshot: Snapshot): void {
-    const { layers, source } = this.#parts;
+  #onAccepted(snapshot: Snapshot): void {
+    const { layers, source } = this.#dependencies;
     for (const trial of layers.trials(snapshot)) trial.accept();
     if (snapshot.rollout === undefined && snapshot !== source.lastKnownGood) source.save(snapshot);
   }
 
   #leave(): void {
     this.#runner.leave();
-    void this.#parts.layers.leave();
+    void this.#dependencies.layers.leave();
     this.#onLeft?.();
-    if (!this.#parts.closed.aborted) this.#runner.dispatch({ type: 'stays' });
+    if (!this.#dependencies.closed.aborted) this.#runner.dispatch({ type: 'stays' });
   }
 
   async #apply(snapshot: Snapshot): Promise<void> {
     const { apply, applyTimeoutMs = applyTimeoutMsDefault, autoAccept, fallback } = this.#options;
-    const { exchange, closed, onError } = this.#parts;
+    const { exchange, closed, onError } = this.#dependencies;
     if (apply === undefined || closed.aborted) return;
     const controller = new AbortController();
     const expire = (): void => this.#expire(call, new ConfmanError('deadline', `apply has not finished within ${applyTimeoutMs} ms`));
@@ -254,7 +257,7 @@ export class ViewDriver {
     cancelTimer();
     // An overdue call that finishes after a later one may have put its older state to use.
     if (this.#call !== call) return this.#call === null ? this.#runner.dispatch({ type: 'overwritten' }) : undefined;
-    if (snapshot.rollout === undefined) this.#soon(() => this.accept(snapshot));
+    if (snapshot.rollout === undefined) this.#scheduleAccept(() => this.accept(snapshot));
     else if (autoAccept !== false) this.accept(snapshot);
     this.#opening?.resolve();
     [this.#opening, this.#call] = [null, null];
@@ -267,7 +270,7 @@ export class ViewDriver {
    * @returns a function that ends the report
    */
   #beginStart(snapshot: Snapshot): () => void {
-    const { exchange, permits, closed } = this.#parts;
+    const { exchange, permits, closed } = this.#dependencies;
     let isReported = false;
     const cancel = exchange.environment.after(slowStartMs, () => {
       isReported = this.#runner.state.outage === null;
@@ -283,7 +286,7 @@ export class ViewDriver {
     const hasFailed = this.#options.applyTimeoutMs !== undefined || this.#options.fallback === true;
     call.isOverdue = true;
     call.controller.abort(error);
-    this.#parts.onError(error);
+    this.#dependencies.onError(error);
     this.#endLoad(hasFailed ? overdue : null, overdue);
     if (hasFailed) void this.#failOpening(call.snapshot, error);
   }
@@ -299,7 +302,7 @@ export class ViewDriver {
 
   /** Makes `open` reject, unless it has settled, or `fallback` has another state to try. */
   async #failOpening(snapshot: Snapshot, error: unknown): Promise<void> {
-    const { shown, closed } = this.#parts;
+    const { shown, closed } = this.#dependencies;
     // If `apply` has thrown at once, the machine has yet to learn of it.
     await Promise.resolve();
     if (this.#options.fallback === true && !closed.aborted && shown.snapshot() !== snapshot) return;
@@ -310,25 +313,25 @@ export class ViewDriver {
   async #check(signal: AbortSignal): Promise<Failure | null> {
     const failure = { source: 'health-function' } as const;
     const limit = linkedSignal(signal);
-    const ask = async (): Promise<Failure | null> => ((await this.#options.healthy?.()) === false ? failure : null);
-    const timeout = pause(this.#parts.exchange.environment, REPORT_MS, limit.signal).then(
+    const callHealthy = async (): Promise<Failure | null> => ((await this.#options.healthy?.()) === false ? failure : null);
+    const timeout = pause(this.#dependencies.exchange.environment, REPORT_MS, limit.signal).then(
       () => ({ ...failure, timedOut: true }),
       () => null,
     );
-    const result = await Promise.race([ask().catch(() => failure), timeout]);
+    const result = await Promise.race([callHealthy().catch(() => failure), timeout]);
     limit.abort();
     return result;
   }
 
   /** Whatever ends the program may have noticed a failure of the candidate since the latest check. */
   async #checkLast(runs: boolean): Promise<void> {
-    this.#runner.dispatch({ type: 'last-check', failure: runs ? await this.#check(this.#parts.closed) : null });
+    this.#runner.dispatch({ type: 'last-check', failure: runs ? await this.#check(this.#dependencies.closed) : null });
   }
 
   #onResult(health: Health<Failure>): void {
     const { current, evidence } = this.#runner.state;
     if (health.verdict === 'failed' && health.cause !== null && evidence.failed === null && current.candidate === undefined)
-      this.#parts.onError(new Error(failureText(health.cause)));
+      this.#dependencies.onError(new Error(failureText(health.cause)));
     this.#runner.dispatch({ type: 'checked', health });
   }
 }

@@ -12,7 +12,7 @@ import { type Demand, Freshness } from './freshness.ts';
 import type { Loaded, SnapshotSource } from './source.ts';
 import type { EntryChange, NamespaceState } from './state.ts';
 
-export interface FeedParts {
+export interface FeedDependencies {
   readonly exchange: Exchange;
   readonly source: SnapshotSource;
   readonly state: NamespaceState;
@@ -34,7 +34,7 @@ const streamGraceMs = 25;
 const refusedRetry = { attemptsMax: Infinity, pauseMsBase: 1000, pauseMsMax: 30_000 };
 
 export class Feed {
-  readonly #parts: FeedParts;
+  readonly #dependencies: FeedDependencies;
   readonly #freshness = new Freshness();
   /** Writes of this client that have resolved and that the view lacks. */
   readonly #missedWrites = new Set<Demand>();
@@ -50,10 +50,10 @@ export class Feed {
   #unconfirmed: { token: string | null; readonly included: readonly Demand[] } | null = null;
 
   /** @param error why the first state may be out of date */
-  constructor(parts: FeedParts, error: ConfmanError | null) {
-    this.#parts = parts;
+  constructor(dependencies: FeedDependencies, error: ConfmanError | null) {
+    this.#dependencies = dependencies;
     this.#error = error;
-    if (!parts.state.head.fromCache) this.advance();
+    if (!dependencies.state.head.fromCache) this.advance();
   }
 
   get error(): ConfmanError | null {
@@ -61,12 +61,12 @@ export class Feed {
   }
 
   get stale(): boolean {
-    return this.#error !== null || this.#missedWrites.size > 0 || this.#parts.closed.aborted;
+    return this.#error !== null || this.#missedWrites.size > 0 || this.#dependencies.closed.aborted;
   }
 
   /** Releases those who wait for the version that the state has reached. */
   advance(): void {
-    this.#freshness.advance(this.#parts.state.head.token);
+    this.#freshness.advance(this.#dependencies.state.head.token);
   }
 
   /** Opens the stream again, unless it is still catching up. */
@@ -81,13 +81,13 @@ export class Feed {
       waiting.abort();
     });
     if (demand === null) return;
-    const { environment, timeouts } = this.#parts.exchange;
-    const waiting = linkedSignal(this.#parts.closed, ...(signal === undefined ? [] : [signal]));
+    const { environment, timeouts } = this.#dependencies.exchange;
+    const waiting = linkedSignal(this.#dependencies.closed, ...(signal === undefined ? [] : [signal]));
     const deadline = startDeadline(environment, timeoutMs ?? timeouts.totalMs, waiting.signal);
     let failure: unknown = null;
     try {
       await pause(environment, streamGraceMs, deadline.signal);
-      this.#freshness.resolve(demand, await this.#parts.source.resolve(token, { signal: deadline.signal }));
+      this.#freshness.resolve(demand, await this.#dependencies.source.resolve(token, { signal: deadline.signal }));
       this.#reopenIfRequested();
       await new Promise<void>((resolve) => void onAbort(deadline.signal, resolve));
     } catch (error) {
@@ -101,22 +101,22 @@ export class Feed {
 
   /** Waits until the state has every write that is acknowledged by now. */
   async catchUp(limits: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
-    const { source, closed } = this.#parts;
+    const { source, closed } = this.#dependencies;
     await this.atLeast(await source.resolve('0:0', { signal: closed, ...limits }, 'linearizable'), limits);
   }
 
   /** Waits until a write of this client is visible. If it cannot become so in time, the view is stale until it is. */
   async afterWrite(token: string): Promise<void> {
     // The write may have come from a client with a session of its own. The next list has to include it.
-    this.#parts.exchange.session.observe(token);
+    this.#dependencies.exchange.session.observe(token);
     try {
-      if (!this.stale) return await this.atLeast(token, { timeoutMs: this.#parts.exchange.timeouts.beforeCacheMs });
+      if (!this.stale) return await this.atLeast(token, { timeoutMs: this.#dependencies.exchange.timeouts.beforeCacheMs });
     } catch {
       // The write has succeeded, so its caller gets no error.
     }
     const missed: Demand | null = this.#freshness.demand(token, () => void (missed !== null && this.#missedWrites.delete(missed)));
     if (missed !== null) this.#missedWrites.add(missed);
-    this.#parts.onStatus();
+    this.#dependencies.onStatus();
   }
 
   /** A new stream reports its position as soon as it has caught up, whereas an idle one does so only every 5 s. */
@@ -129,7 +129,7 @@ export class Feed {
   }
 
   async run(): Promise<void> {
-    const { exchange, state, source, prefix, instanceHeaders, closed: signal } = this.#parts;
+    const { exchange, state, source, prefix, instanceHeaders, closed: signal } = this.#dependencies;
     const { environment, retry } = exchange;
     let mustList = state.head.fromCache;
     let links: Links | undefined;
@@ -167,7 +167,7 @@ export class Feed {
         this.#error = isConfmanError(cause) ? cause : new ConfmanError('invalid-answer', String(cause), { cause });
         // After a restore, no node can honour that token. The next stream says again if the links have changed.
         if (!this.#error.retryable) links = undefined;
-        this.#parts.onStatus();
+        this.#dependencies.onStatus();
         const delayMs = pauseBefore(failures++, this.#error.retryable ? retry : refusedRetry, null, () => environment.random());
         await pause(environment, delayMs, signal).catch(() => undefined);
       } finally {
@@ -180,29 +180,29 @@ export class Feed {
   async #relist(links: Links | undefined): Promise<void> {
     // The list demands the session's token, which includes these.
     const included = [...this.#missedWrites];
-    const loaded = await this.#parts.source.relist(this.#parts.closed, links);
+    const loaded = await this.#dependencies.source.relist(this.#dependencies.closed, links);
     const { snapshot, error } = loaded;
-    this.#parts.source.adopt(loaded);
-    this.#parts.onList(loaded);
-    const { candidate, state } = this.#parts;
+    this.#dependencies.source.adopt(loaded);
+    this.#dependencies.onList(loaded);
+    const { candidate, state } = this.#dependencies;
     this.#unconfirmed = { token: snapshot.token, included };
     const changes = candidate.rebase(state.replace({ ...snapshot, token: this.#shownToken(snapshot.token) }));
     this.#confirm();
     [this.#error, this.#streamVersion] = [error, links?.token];
-    this.#parts.onChange(changes);
-    this.#parts.onStatus();
+    this.#dependencies.onChange(changes);
+    this.#dependencies.onStatus();
   }
 
   /** The token that the view may have, now that its published entries are at `token`. */
   #shownToken<T extends string | null>(token: T): T | string {
     if (this.#unconfirmed === null) return token;
     this.#unconfirmed.token = token;
-    return this.#parts.state.head.token ?? '0:0';
+    return this.#dependencies.state.head.token ?? '0:0';
   }
 
   /** Gives a listed state its token, unless it has a candidate that may have been withdrawn. @returns whether there is a new snapshot */
   #confirm(isOfferKnown = false): boolean {
-    const { candidate, state } = this.#parts;
+    const { candidate, state } = this.#dependencies;
     if (this.#unconfirmed === null || (candidate.id !== null && !isOfferKnown)) return false;
     state.setToken(this.#unconfirmed.token);
     for (const demand of this.#unconfirmed.included) this.#freshness.release(demand);
@@ -211,28 +211,30 @@ export class Feed {
   }
 
   #receive(item: LiveItem, stream: LinkedSignal): void {
-    const nowMs = this.#parts.exchange.environment.now();
+    const nowMs = this.#dependencies.exchange.environment.now();
     switch (item.type) {
       case 'change': {
-        const changes = this.#parts.candidate.rebase(this.#parts.state.apply(item.change, this.#shownToken(item.token), nowMs));
+        const changes = this.#dependencies.candidate.rebase(
+          this.#dependencies.state.apply(item.change, this.#shownToken(item.token), nowMs),
+        );
         this.#confirm();
-        this.#parts.onChange(changes);
+        this.#dependencies.onChange(changes);
         break;
       }
       case 'rollout': {
-        this.#parts.state.confirm(this.#shownToken(item.token), null);
+        this.#dependencies.state.confirm(this.#shownToken(item.token), null);
         const isNew = this.#confirm(true);
-        this.#parts.candidate.receive(item.rollout);
-        if (isNew) this.#parts.onChange([]);
+        this.#dependencies.candidate.receive(item.rollout);
+        if (isNew) this.#dependencies.onChange([]);
         this.advance();
         break;
       }
       case 'heartbeat':
-        this.#parts.state.confirm(this.#shownToken(item.token), item.stale ? null : nowMs);
-        if (this.#confirm()) this.#parts.onChange([]);
+        this.#dependencies.state.confirm(this.#shownToken(item.token), item.stale ? null : nowMs);
+        if (this.#confirm()) this.#dependencies.onChange([]);
         this.advance();
         [this.#error, this.#idleStream] = [item.stale ? staleReplicaError() : null, stream];
-        this.#parts.source.refresh();
+        this.#dependencies.source.refresh();
         this.#reopenIfRequested();
         break;
       case 'disconnected':
@@ -244,6 +246,6 @@ export class Feed {
       case 'relinked':
       case 'bookmark':
     }
-    this.#parts.onStatus();
+    this.#dependencies.onStatus();
   }
 }

@@ -10,7 +10,7 @@ import { Reporter } from './reporter.ts';
 import type { Listed, Loaded } from './source.ts';
 import { type EntryChange, NamespaceState } from './state.ts';
 
-export interface LayerParts {
+export interface LayerDependencies {
   readonly exchange: Exchange;
   readonly options: SubscribeOptions;
   readonly closed: AbortSignal;
@@ -31,13 +31,16 @@ export class Layer {
   readonly reporter: Reporter;
   readonly #lifetime: LinkedSignal;
 
-  constructor({ exchange, options, closed: viewClosed, onList, onStatus, onReject, ...parts }: LayerParts, { source, loaded }: Listed) {
+  constructor(
+    { exchange, options, closed: viewClosed, onList, onStatus, onReject, ...dependencies }: LayerDependencies,
+    { source, loaded }: Listed,
+  ) {
     const { namespace } = loaded.snapshot;
-    const state = new NamespaceState(loaded.snapshot, parts.pacedChanges);
+    const state = new NamespaceState(loaded.snapshot, dependencies.pacedChanges);
     const instance = isInstance(options) ? instanceId(exchange, namespace) : '';
     const checked = options.healthy !== undefined || options.checked;
     const headers = instance === '' ? undefined : instanceHeaders(instance, { ...options, checked });
-    const onChange = (changes: readonly EntryChange[]): void => parts.onChange(this, changes);
+    const onChange = (changes: readonly EntryChange[]): void => dependencies.onChange(this, changes);
     const candidate = new Candidate({ exchange, state, instance, onReject, onChange, onUnavailable: () => this.feed.reopen() });
     this.#lifetime = linkedSignal(viewClosed);
     const shared = { exchange, state, prefix: options.prefix, closed: this.#lifetime.signal };

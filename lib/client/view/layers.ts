@@ -11,14 +11,14 @@ import { pause } from '../environment.ts';
 import { type ConfmanError, isConfmanError } from '../errors.ts';
 import type { FullEntry } from '../resources/config.ts';
 import type { CallOptions } from '../types.ts';
-import { Layer, type LayerParts } from './layer.ts';
+import { Layer, type LayerDependencies } from './layer.ts';
 import { ID_SEPARATOR, commonToken, completeUpTo, coveringToken, isWithoutEffect, mergeLayers } from './merge.ts';
 import type { UsageReport } from './reporter.ts';
 import type { Listed, Loaded } from './source.ts';
 import { type EntryChange, type Snapshot, differences } from './state.ts';
 import type { Trial } from './trial.ts';
 
-interface LayersParts extends Omit<LayerParts, 'onChange' | 'onList' | 'pacedChanges'> {
+interface LayersDependencies extends Omit<LayerDependencies, 'onChange' | 'onList' | 'pacedChanges'> {
   readonly onChange: (changes: readonly EntryChange[]) => void;
 }
 
@@ -46,7 +46,7 @@ interface Tokens {
 }
 
 export class Layers {
-  readonly #parts: LayersParts;
+  readonly #dependencies: LayersDependencies;
   readonly #own: Layer;
   #sources: readonly Layer[] = [];
   /** What readers see; null without sources, when that is the own layer. */
@@ -56,10 +56,10 @@ export class Layers {
   #relinks = 0;
   /** Above the count of every closed layer, because a program may still run the values of a source that is linked again. */
   #pacedChanges = 0;
-  #known: Tokens | null = null;
+  #cachedTokens: Tokens | null = null;
 
-  constructor(parts: LayersParts, first: Listed) {
-    this.#parts = parts;
+  constructor(dependencies: LayersDependencies, first: Listed) {
+    this.#dependencies = dependencies;
     first.source.adopt(first.loaded);
     this.#own = this.#open(first);
     this.#sources = (first.loaded.sources ?? []).flatMap((one) => (typeof one === 'string' ? [] : this.#open(one)));
@@ -125,9 +125,9 @@ export class Layers {
   #tokens(shown: Snapshot): Tokens {
     const heads = this.#barrier === null ? this.#all.map(({ state }) => state.head.token) : [completeUpTo(shown)];
     const of = [shown.token, ...heads].join(' ');
-    if (this.#known?.of === of) return this.#known;
+    if (this.#cachedTokens?.of === of) return this.#cachedTokens;
     const complete = commonToken(heads);
-    return (this.#known = { of, complete, token: coveringToken([complete, shown.token]) });
+    return (this.#cachedTokens = { of, complete, token: coveringToken([complete, shown.token]) });
   }
 
   /** A source may learn that it is unlinked a moment before the own layer does, which then removes it. */
@@ -145,7 +145,7 @@ export class Layers {
 
   /** The own layer comes first, because the version may have changed the links. @param token null for the latest version */
   async atLeast(token: string | null, { signal, timeoutMs }: Pick<CallOptions, 'signal' | 'timeoutMs'>): Promise<void> {
-    const { environment, timeouts } = this.#parts.exchange;
+    const { environment, timeouts } = this.#dependencies.exchange;
     const endMs = environment.now() + (timeoutMs ?? timeouts.totalMs);
     const limits = (): { signal?: AbortSignal | undefined; timeoutMs: number } => ({
       signal,
@@ -165,7 +165,7 @@ export class Layers {
     const written = this.#all.find((layer) => layer.namespace === namespace);
     if (written === undefined) return;
     await written.feed.afterWrite(token);
-    await this.#untilShown({ timeoutMs: this.#parts.exchange.timeouts.beforeCacheMs }).catch((error: unknown) => {
+    await this.#untilShown({ timeoutMs: this.#dependencies.exchange.timeouts.beforeCacheMs }).catch((error: unknown) => {
       if (this.#barrier !== null && isConfmanError(error)) this.#fail(this.#barrier, error);
     });
   }
@@ -205,7 +205,10 @@ export class Layers {
 
   #open(listed: Listed): Layer {
     const onChange = (layer: Layer, changes: readonly EntryChange[]): void => this.#changed(layer, changes);
-    return new Layer({ ...this.#parts, pacedChanges: this.#pacedChanges, onChange, onList: (loaded) => this.#relink(loaded) }, listed);
+    return new Layer(
+      { ...this.#dependencies, pacedChanges: this.#pacedChanges, onChange, onList: (loaded) => this.#relink(loaded) },
+      listed,
+    );
   }
 
   #relink({ sources }: Loaded): void {
@@ -221,7 +224,7 @@ export class Layers {
     }
     // The new links may rely on writes that a stream has yet to deliver, and a key may have moved between the lists of two layers.
     const isOther = before.length !== this.#sources.length || before.some((layer, at) => layer !== this.#sources[at]);
-    if (isOther && this.#sources.length > 0) this.#hold([`\0${++this.#relinks}`], this.#own);
+    if (isOther && this.#sources.length > 0) this.#addToBarrier([`\0${++this.#relinks}`], this.#own);
     for (const layer of this.#sources.filter((one) => !before.includes(one))) {
       if (this.#isLeaving) void layer.candidate.leave();
       void layer.feed.run();
@@ -231,7 +234,7 @@ export class Layers {
   #changed(layer: Layer, changes: readonly EntryChange[]): void {
     if (layer !== this.#own && !this.#sources.includes(layer)) return;
     layer.feed.advance();
-    if (this.#shown === null) return this.#parts.onChange(changes);
+    if (this.#shown === null) return this.#dependencies.onChange(changes);
     // A key that only a withdrawn candidate had does not count, so nothing delays a rollback.
     const isShown = (key: string): boolean =>
       this.#barrier?.deleted.has(key) === true ||
@@ -240,7 +243,7 @@ export class Layers {
       ...changes.filter(({ key, entry }) => entry === null && isShown(key)).map(({ key }) => key),
       ...this.#uncovered(layer),
     ];
-    if (deleted.length > 0 && this.#sources.length > 0 && !this.#own.state.head.deleted) this.#hold(deleted, layer);
+    if (deleted.length > 0 && this.#sources.length > 0 && !this.#own.state.head.deleted) this.#addToBarrier(deleted, layer);
     if (this.#barrier === null) this.#show();
     else if (this.#barrier.error !== null) this.#withdraw();
   }
@@ -249,12 +252,12 @@ export class Layers {
   #uncovered({ namespace, state }: Layer): readonly string[] {
     const { omitted = [] } = this.#shown?.layers?.find((one) => one.namespace === namespace) ?? {};
     if (omitted === state.head.omitted) return [];
-    const isGone = (key: string): boolean => state.head.omitted?.has(key) !== true && !state.entries.has(key);
-    return [...omitted].filter((key) => isGone(key) && this.#barrier?.deleted.has(key) !== true);
+    const isDeleted = (key: string): boolean => state.head.omitted?.has(key) !== true && !state.entries.has(key);
+    return [...omitted].filter((key) => isDeleted(key) && this.#barrier?.deleted.has(key) !== true);
   }
 
   /** Shows nothing new until all layers have caught up. Even `by` may lag, and have the key again. */
-  #hold(keys: readonly string[], by: Layer): void {
+  #addToBarrier(keys: readonly string[], by: Layer): void {
     const isFirst = this.#barrier === null;
     this.#barrier ??= { deleted: new Map(), waiting: new Set(), error: null };
     for (const key of keys) {
@@ -276,7 +279,7 @@ export class Layers {
   }
 
   async #catchUp(barrier: Barrier): Promise<void> {
-    const { exchange, closed } = this.#parts;
+    const { exchange, closed } = this.#dependencies;
     const { environment, retry } = exchange;
     for (let [failures, round] = [0, this.#due(barrier)]; round.length > 0 && !closed.aborted; round = this.#due(barrier)) {
       for (const deletion of round) deletion.isNew = false;
@@ -297,20 +300,20 @@ export class Layers {
     this.#barrier = null;
     this.#show();
     for (const resolve of barrier.waiting) resolve();
-    this.#parts.onStatus();
+    this.#dependencies.onStatus();
   }
 
   #fail(barrier: Barrier, error: ConfmanError): void {
     barrier.error = error;
     this.#withdraw();
-    this.#parts.onStatus();
+    this.#dependencies.onStatus();
   }
 
   /** The failure of a layer that has been unlinked meanwhile does not count. */
   async #each(layers: readonly Layer[], work: (layer: Layer) => Promise<void>): Promise<void> {
     const run = async (layer: Layer): Promise<void> =>
       work(layer).catch((error: unknown) => {
-        if (!layer.isClosed || this.#parts.closed.aborted) throw error;
+        if (!layer.isClosed || this.#dependencies.closed.aborted) throw error;
       });
     await Promise.all(layers.map(run));
   }
@@ -318,11 +321,11 @@ export class Layers {
   async #untilShown({ signal, timeoutMs }: { readonly signal?: AbortSignal | undefined; readonly timeoutMs: number }): Promise<void> {
     const barrier = this.#barrier;
     if (barrier === null) return;
-    const deadline = startDeadline(this.#parts.exchange.environment, timeoutMs, signal);
+    const deadline = startDeadline(this.#dependencies.exchange.environment, timeoutMs, signal);
     const releases: (() => void)[] = [];
     await new Promise<void>((resolve) => {
       barrier.waiting.add(resolve);
-      releases.push(() => barrier.waiting.delete(resolve), onAbort(deadline.signal, resolve), onAbort(this.#parts.closed, resolve));
+      releases.push(() => barrier.waiting.delete(resolve), onAbort(deadline.signal, resolve), onAbort(this.#dependencies.closed, resolve));
     });
     for (const release of releases) release();
     deadline.close();
@@ -357,6 +360,6 @@ export class Layers {
   #switchTo(next: Snapshot): void {
     const before = this.#shown;
     this.#shown = this.#sources.length === 0 && this.#barrier === null ? null : next;
-    if (before !== null && before !== next) this.#parts.onChange(differences(before.entries, next.entries));
+    if (before !== null && before !== next) this.#dependencies.onChange(differences(before.entries, next.entries));
   }
 }

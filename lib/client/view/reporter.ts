@@ -4,7 +4,7 @@ import type { Exchange } from '../exchange.ts';
 import { type ReaderUsage, Readers } from '../resources/readers.ts';
 import type { NamespaceState } from './state.ts';
 
-interface ReporterParts {
+interface ReporterDependencies {
   readonly exchange: Exchange;
   readonly state: NamespaceState;
   readonly prefix: string | undefined;
@@ -23,15 +23,15 @@ export function isUnknownField(error: unknown): boolean {
 }
 
 export class Reporter {
-  readonly #parts: ReporterParts;
+  readonly #dependencies: ReporterDependencies;
   #cancel: (() => void) | null = null;
 
-  constructor(parts: ReporterParts) {
-    this.#parts = parts;
+  constructor(dependencies: ReporterDependencies) {
+    this.#dependencies = dependencies;
   }
 
   report(usage: UsageReport): void {
-    const { exchange, closed } = this.#parts;
+    const { exchange, closed } = this.#dependencies;
     if (closed.aborted) return;
     this.stop();
     this.#cancel = exchange.environment.after(reportMs, () => this.report(usage));
@@ -44,7 +44,7 @@ export class Reporter {
   }
 
   async #send({ version, ...usage }: UsageReport): Promise<void> {
-    const { exchange, state, prefix, closed } = this.#parts;
+    const { exchange, state, prefix, closed } = this.#dependencies;
     const readers = new Readers(exchange);
     // A view with a prefix gets no event for other keys, and is up to date all the same.
     const reached = prefix !== undefined && version === state.changeToken ? (state.head.token ?? version) : version;

@@ -1,13 +1,13 @@
 /** What the readers of a view see: a candidate if there is one, or else the published state, unless the machine has fallen back from that. */
 import type { Failure } from '../../contract/instances.ts';
-import type { Wanted } from '../instance/types.ts';
+import type { ProgramInput } from '../instance/types.ts';
 import type { FullEntry } from '../resources/config.ts';
 import { hidesChange } from '../switch.ts';
 import type { Layers } from './layers.ts';
 import { type EntryChange, type Snapshot, differences } from './state.ts';
 
 /** A snapshot as the machine knows it. `files` is only a serial number, so `apply` gets every state, even one with the same values. */
-export interface Values extends Wanted {
+export interface Values extends ProgramInput {
   readonly snapshots: readonly Snapshot[];
 }
 
@@ -28,7 +28,7 @@ export class Shown {
   #serial = 0;
   #standIn: Snapshot | null = null;
   /** The published state from which the view has fallen back, and the state that the listeners know. */
-  #failed: { readonly published: Snapshot; told: Snapshot } | null = null;
+  #failed: { readonly published: Snapshot; notified: Snapshot } | null = null;
 
   constructor(layers: Layers) {
     this.#layers = layers;
@@ -84,7 +84,7 @@ export class Shown {
     if (good === null || snapshot === undefined || published !== this.#layers.published()) return false;
     this.#standIn = { ...snapshot, fromCache: true, fallback: { failure, published } };
     this.#values.set(this.#standIn, good);
-    this.#failed = { published, told: this.#layers.snapshot() };
+    this.#failed = { published, notified: this.#layers.snapshot() };
     return true;
   }
 
@@ -93,8 +93,8 @@ export class Shown {
     const failed = this.#failed;
     if (failed === null) return changes;
     if (differences(failed.published.entries, this.#layers.published().entries).length > 0) this.#failed = null;
-    const before = failed.told;
-    failed.told = this.snapshot();
-    return differences(before.entries, failed.told.entries);
+    const before = failed.notified;
+    failed.notified = this.snapshot();
+    return differences(before.entries, failed.notified.entries);
   }
 }

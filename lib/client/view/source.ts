@@ -5,7 +5,7 @@ import type { ConsistencyMode, Entry } from '../../contract/model.ts';
 import type { InheritedList, Namespace } from '../../contract/schemas/entries.ts';
 import { type ConfmanError, isConfmanError, staleReplicaError } from '../errors.ts';
 import { acceptsCached, query } from '../request.ts';
-import type { AnswerCache, KeptAnswer } from '../cache.ts';
+import type { ResponseCache, CachedResponse } from '../cache.ts';
 import type { Exchange } from '../exchange.ts';
 import type { Page } from '../listing.ts';
 import type { FullEntry } from '../resources/config.ts';
@@ -55,7 +55,7 @@ export interface SourceOptions extends Pick<ReadOptions, 'restricted'> {
   /** Only keys that start with this text. */
   readonly prefix?: string | undefined;
   /** Store of the last known good state: by default the client's, and none with `null`. */
-  readonly cache?: AnswerCache | null | undefined;
+  readonly cache?: ResponseCache | null | undefined;
   /** Greatest age of a last known good state to start from. */
   readonly maxAgeMs?: number | undefined;
   /** With `false`, only the namespace's own entries. */
@@ -81,7 +81,7 @@ const restartsMax = 3;
 const refreshMs = 60_000;
 
 /** Returns a snapshot in the form in which caches store it. */
-export function storedSnapshot({ namespace, token, entries, confirmedAtMs }: Snapshot, options: SourceOptions = {}): KeptAnswer {
+export function storedSnapshot({ namespace, token, entries, confirmedAtMs }: Snapshot, options: SourceOptions = {}): CachedResponse {
   const body = JSON.stringify({ items: [...entries.values()], nextCursor: null });
   return { path: snapshotPath(namespace, options), body, token, version: null, etag: null, atMs: confirmedAtMs };
 }
@@ -95,7 +95,7 @@ export class SnapshotSource {
   readonly #exchange: Exchange;
   readonly #namespace: string;
   readonly #options: SourceOptions;
-  readonly #cache: AnswerCache | null;
+  readonly #cache: ResponseCache | null;
   #saved: { readonly snapshot: Snapshot; readonly atMs: number } | null = null;
   /** The state that an earlier process has saved, until this one saves its own. */
   #loaded: Snapshot | null = null;
@@ -282,9 +282,9 @@ export class SnapshotSource {
   /** Makes a snapshot the last known good state. */
   save(snapshot: Snapshot): void {
     // A state that was only loaded must not replace what another process has saved since.
-    const isNews = !snapshot.fromCache || (this.#saved?.snapshot === snapshot && this.#saved.atMs < snapshot.confirmedAtMs);
+    const shouldStore = !snapshot.fromCache || (this.#saved?.snapshot === snapshot && this.#saved.atMs < snapshot.confirmedAtMs);
     [this.#saved, this.#loaded] = [{ snapshot, atMs: snapshot.confirmedAtMs }, null];
-    if (isNews) void this.#cache?.store(storedSnapshot(snapshot, this.#options));
+    if (shouldStore) void this.#cache?.store(storedSnapshot(snapshot, this.#options));
   }
 
   /** Updates the age of the saved state, if the cluster has confirmed it more than `afterMs` later. */
@@ -303,12 +303,12 @@ export class SnapshotSource {
       (await cache.load(this.#listPath(undefined)));
     if (first === null) return null;
     const pages: Page<FullEntry>[] = [];
-    for (let kept: KeptAnswer | null = first; kept !== null;) {
-      const page = JSON.parse(kept.body) as Page<FullEntry>;
-      const isWanted = ({ namespace }: FullEntry): boolean => this.#options.inherit !== false || namespace === this.#namespace;
-      pages.push({ ...page, items: page.items.filter(isWanted) });
+    for (let cached: CachedResponse | null = first; cached !== null;) {
+      const page = JSON.parse(cached.body) as Page<FullEntry>;
+      const isIncluded = ({ namespace }: FullEntry): boolean => this.#options.inherit !== false || namespace === this.#namespace;
+      pages.push({ ...page, items: page.items.filter(isIncluded) });
       if (page.nextCursor === null) return { ...this.#snapshotOf(pages, first.token, first.atMs), fromCache: true };
-      kept = await cache.load(this.#listPath(page.nextCursor));
+      cached = await cache.load(this.#listPath(page.nextCursor));
     }
     return null;
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Trial, type TrialParts } from './trial.ts';
+import { Trial, type TrialDependencies } from './trial.ts';
 
 test.each([
   { hasRecovered: true, reports: ['applying with a failure', 'applying', 'left'] },
@@ -8,7 +8,11 @@ test.each([
   const sent: string[] = [];
   const call = async ({ body }: { readonly body: { readonly status: string; readonly failure?: object } }): Promise<void> =>
     void sent.push(body.failure === undefined ? body.status : `${body.status} with a failure`);
-  const trial = new Trial('r1', { exchange: { call }, state: { head: { namespace: 'shop' } }, instance: 'i1' } as unknown as TrialParts);
+  const trial = new Trial('r1', {
+    exchange: { call },
+    state: { head: { namespace: 'shop' } },
+    instance: 'i1',
+  } as unknown as TrialDependencies);
   trial.setFailing({ source: 'http-probe', status: 500 });
   if (hasRecovered) trial.setFailing(null);
   trial.stop();
@@ -21,7 +25,11 @@ test('a withdrawal that is still on its way is repeated before the program leave
   let isLost = false;
   const call = async ({ body }: { readonly body: { readonly status: string; readonly failure?: object } }): Promise<void> =>
     isLost ? new Promise(() => undefined) : void delivered.push(body.failure === undefined ? body.status : 'failure');
-  const trial = new Trial('r1', { exchange: { call }, state: { head: { namespace: 'shop' } }, instance: 'i1' } as unknown as TrialParts);
+  const trial = new Trial('r1', {
+    exchange: { call },
+    state: { head: { namespace: 'shop' } },
+    instance: 'i1',
+  } as unknown as TrialDependencies);
   trial.accept();
   trial.setFailing({ source: 'http-probe', status: 500 });
   isLost = true;

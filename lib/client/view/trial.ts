@@ -9,7 +9,7 @@ import type { Exchange } from '../exchange.ts';
 import { isUnknownField } from './reporter.ts';
 import type { NamespaceState } from './state.ts';
 
-export interface TrialParts {
+export interface TrialDependencies {
   readonly exchange: Exchange;
   readonly state: NamespaceState;
   readonly instance: string;
@@ -25,16 +25,16 @@ export interface TrialReport<Status> {
 
 export class Trial {
   readonly id: string;
-  readonly #parts: TrialParts;
+  readonly #dependencies: TrialDependencies;
   readonly #ended = new AbortController();
   #isAccepted = false;
   #failure: Failure | null = null;
   /** Whether any live report has named a failure. Its withdrawal may have been lost. */
   #hasReportedFailure = false;
 
-  constructor(id: string, parts: TrialParts) {
+  constructor(id: string, dependencies: TrialDependencies) {
     this.id = id;
-    this.#parts = parts;
+    this.#dependencies = dependencies;
   }
 
   /** What fails in the program while it has this candidate. */
@@ -45,7 +45,7 @@ export class Trial {
   async start(): Promise<void> {
     const { signal } = this.#ended;
     while (!signal.aborted)
-      await Promise.all([this.#report(), pause(this.#parts.exchange.environment, REPORT_MS, signal).catch(() => undefined)]);
+      await Promise.all([this.#report(), pause(this.#dependencies.exchange.environment, REPORT_MS, signal).catch(() => undefined)]);
   }
 
   accept(): void {
@@ -73,7 +73,7 @@ export class Trial {
 
   /** Retries a final report until the cluster has committed or refused it. */
   async finish(report: TrialReport<FinalStatus>, signal: AbortSignal): Promise<void> {
-    const { environment, retry } = this.#parts.exchange;
+    const { environment, retry } = this.#dependencies.exchange;
     // The cluster evaluates an instance that leaves by its last live report.
     if (report.status === 'left' && this.#hasReportedFailure && this.#failure === null) await this.#report(signal);
     for (let failures = 0; !(await this.#send(report, signal)) && !signal.aborted; failures++) {
@@ -90,7 +90,7 @@ export class Trial {
 
   /** @returns false if a retry may help */
   async #send(report: TrialReport<LiveStatus | FinalStatus>, signal: AbortSignal): Promise<boolean> {
-    const { exchange, state, instance, onUnavailable } = this.#parts;
+    const { exchange, state, instance, onUnavailable } = this.#dependencies;
     const body = { namespace: state.head.namespace, version: state.head.token ?? '0:0', rollout: this.id, ...report };
     const headers = { [INSTANCE_HEADER]: instance };
     try {

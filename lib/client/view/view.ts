@@ -79,7 +79,7 @@ export class View {
     let view: View | null = null;
     const subscription: Subscription = {
       namespace,
-      close: (how) => (view === null ? lifetime.abort() : view.close(how)),
+      close: (closeOptions) => (view === null ? lifetime.abort() : view.close(closeOptions)),
       leave: async () => view?.leave(),
       afterWrite: async (...write) => (view === null ? void earlyWrites.push(write) : view.#layers.afterWrite(...write)),
     };

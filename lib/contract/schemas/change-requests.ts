@@ -1,7 +1,7 @@
 /** Schemas of change requests: proposed changes to one namespace, which are reviewed and then published at once. */
 import * as z from 'zod';
 import { COMMENT_CHARS_MAX, REQUEST_ORIGINS, REQUEST_STATES, STEP_KINDS, TITLE_CHARS_MAX } from '../change-requests.ts';
-import { ACTOR_KINDS, textFault } from '../names.ts';
+import { ACTOR_KINDS, textError } from '../names.ts';
 import {
   BATCH_OPERATIONS_MAX,
   EntryDescription,
@@ -22,7 +22,7 @@ import { RolloutId, RolloutPlan } from './rollouts.ts';
 import { ROLLOUT_STATES } from '../rollouts.ts';
 
 function filledText(maxLength: number, description: string): z.ZodString {
-  return validated((text) => (text.trim() === '' ? 'it may not be empty' : textFault(text, maxLength)), {
+  return validated((text) => (text.trim() === '' ? 'it may not be empty' : textError(text, maxLength)), {
     description,
     minLength: 1,
     maxLength,
@@ -33,7 +33,7 @@ const Title = filledText(TITLE_CHARS_MAX, 'One line; becomes the message of the 
   /^[^\r\n]*$/,
   'a title is one line',
 );
-const LongText = validated((text) => textFault(text, COMMENT_CHARS_MAX), { description: 'Plain text', maxLength: COMMENT_CHARS_MAX });
+const LongText = validated((text) => textError(text, COMMENT_CHARS_MAX), { description: 'Plain text', maxLength: COMMENT_CHARS_MAX });
 const Reason = filledText(MESSAGE_CHARS_MAX, 'Recorded in the request');
 const Iteration = z.int().min(1).meta({ description: 'The iteration that the caller has seen. Every edit starts a new one' });
 
@@ -66,7 +66,7 @@ export type ProposedOperation = z.infer<typeof ProposedOperation>;
 const TOO_MANY = `a change request has at most ${BATCH_OPERATIONS_MAX} operations`;
 
 const Origin = z.enum(REQUEST_ORIGINS).meta({ description: 'A later run of `confman apply` supersedes `apply`, and never `manual`' });
-const place = { index: z.int().min(1), count: z.int().min(2) };
+const partFields = { index: z.int().min(1), count: z.int().min(2) };
 const Follows = z.int().min(1).meta({ description: 'Number of the request with the part before, which has to be published first' });
 const PART = { description: 'Place of the request in a change that needs several' };
 
@@ -78,7 +78,7 @@ export const NewChangeRequest = z
     operations: z.array(ProposedOperation).min(1, 'a change request has at least one operation').max(BATCH_OPERATIONS_MAX, TOO_MANY),
     origin: Origin.optional(),
     part: z
-      .strictObject({ ...place, follows: Follows.optional() })
+      .strictObject({ ...partFields, follows: Follows.optional() })
       .refine(({ index, count }) => index <= count, 'index may not be greater than count')
       .refine(({ index, follows }) => (index === 1) === (follows === undefined), 'every part but the first needs follows')
       .optional()
@@ -198,7 +198,7 @@ export const RequestSummary = z
     origin: Origin.optional(),
     part: z
       .object({
-        ...place,
+        ...partFields,
         follows: Follows.nullable(),
         waitsFor: z.int().nullable().meta({ description: '`follows`, until that is published' }),
       })

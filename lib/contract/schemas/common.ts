@@ -1,7 +1,7 @@
 /** Building blocks of the API's schemas. Requests are strict, so unknown fields are refused. Responses may get new fields. */
 import * as z from 'zod';
 import { ENTRY_TYPES, ROLES } from '../model.ts';
-import { baseUrlFault, hostPortFault, keyFault, labelFault, namespaceFault, nodeIdFault, textFault } from '../names.ts';
+import { baseUrlError, hostPortError, keyError, labelError, namespaceError, nodeIdError, textError } from '../names.ts';
 
 export const MESSAGE_CHARS_MAX = 1000;
 export const DESCRIPTION_CHARS_MAX = 2000;
@@ -18,7 +18,7 @@ export const REQUEST_ID_CHARS_MAX = 128;
 
 /** Returns the schema of a string that is checked by a function like those of `names.ts`, whose result becomes the message. */
 export function validated(
-  judge: (text: string) => string | null,
+  validate: (text: string) => string | null,
   meta: {
     readonly description: string;
     readonly minLength?: number;
@@ -30,64 +30,64 @@ export function validated(
   return z
     .string()
     .superRefine((text, context) => {
-      const fault = judge(text);
-      if (fault !== null) context.addIssue({ code: 'custom', message: fault });
+      const error = validate(text);
+      if (error !== null) context.addIssue({ code: 'custom', message: error });
     })
     .meta({ ...meta });
 }
 
-export const NamespaceName = validated(namespaceFault, {
+export const NamespaceName = validated(namespaceError, {
   description: 'A path of 1 to 8 segments; each is a letter or digit, then at most 62 of A-Z a-z 0-9 . _ -',
   pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}(/[A-Za-z0-9][A-Za-z0-9._-]{0,62}){0,7}$',
   examples: ['teams/payments/prod'],
 });
 
-export const KeyName = validated(keyFault, {
+export const KeyName = validated(keyError, {
   description: 'Printable Unicode in NFC; no control characters, no leading or trailing space or "/", no "//", no segment "." or ".."',
   minLength: 1,
   maxLength: 256,
   examples: ['db/url'],
 });
 
-export const NodeId = validated(nodeIdFault, {
+export const NodeId = validated(nodeIdError, {
   description: 'Name of a node',
   pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$',
   examples: ['n1'],
 });
 
-export const HostPort = validated(hostPortFault, {
+export const HostPort = validated(hostPortError, {
   description: 'host:port',
   maxLength: 300,
   examples: ['node4.example.com:8444', '[::1]:6101'],
 });
 
-export const BaseUrl = validated(baseUrlFault, {
+export const BaseUrl = validated(baseUrlError, {
   description: 'http or https with a host and optionally a port, without a path',
   maxLength: 500,
   examples: ['https://node4.example.com:8443'],
 });
 
-export const Message = validated((text) => textFault(text, MESSAGE_CHARS_MAX), {
+export const Message = validated((text) => textError(text, MESSAGE_CHARS_MAX), {
   description: 'Why the change is made; kept with the revision and in the audit',
   maxLength: MESSAGE_CHARS_MAX,
 });
 
-export const EntryDescription = validated((text) => textFault(text, DESCRIPTION_CHARS_MAX), {
+export const EntryDescription = validated((text) => textError(text, DESCRIPTION_CHARS_MAX), {
   description: 'What the key is for; empty removes the description. Changing only this writes no revision and wakes no watcher',
   maxLength: DESCRIPTION_CHARS_MAX,
 });
 
-export const Description = validated((text) => textFault(text, DESCRIPTION_CHARS_MAX), {
+export const Description = validated((text) => textError(text, DESCRIPTION_CHARS_MAX), {
   description: 'What the namespace is for',
   maxLength: DESCRIPTION_CHARS_MAX,
 });
 
-export const Owner = validated((text) => labelFault(text, OWNER_CHARS_MAX), {
+export const Owner = validated((text) => labelError(text, OWNER_CHARS_MAX), {
   description: 'Who is responsible for the namespace',
   maxLength: OWNER_CHARS_MAX,
 });
 
-export const KeyLabel = validated((text) => (text.length === 0 ? 'it may not be empty' : labelFault(text, KEY_NAME_CHARS_MAX)), {
+export const KeyLabel = validated((text) => (text.length === 0 ? 'it may not be empty' : labelError(text, KEY_NAME_CHARS_MAX)), {
   description: 'Name of an API key, unique among the keys in force',
   minLength: 1,
   maxLength: KEY_NAME_CHARS_MAX,

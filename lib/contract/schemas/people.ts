@@ -1,14 +1,14 @@
 /** Schemas of access rules, and of the people who sign in. */
 import * as z from 'zod';
 import { Message, Role, SCOPE_PREFIXES_MAX, Time, Version, validated, pageOf, Reveal } from './common.ts';
-import { scopeFault } from '../names.ts';
-import { ruleNameFault } from '../users.ts';
+import { scopeError } from '../names.ts';
+import { ruleNameError } from '../users.ts';
 
 const CONDITIONS_MAX = 16;
 const CLAIM_CHARS_MAX = 200;
 const CLAIM_VALUE_CHARS_MAX = 1000;
 
-export const ScopePattern = validated(scopeFault, {
+export const ScopePattern = validated(scopeError, {
   description: 'A namespace and all below it. A segment `*` matches any one segment',
   examples: ['shop', '*/prod'],
 });
@@ -72,7 +72,7 @@ export const AccessRule = z
   .meta({ id: 'AccessRule' });
 export type AccessRule = z.infer<typeof AccessRule>;
 
-export const RuleName = validated(ruleNameFault, {
+export const RuleName = validated(ruleNameError, {
   description: 'Name of an access rule',
   pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$',
   examples: ['platform-team'],

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { POLICY_COLOURS } from '../policy.ts';
 import { SOURCES_MAX } from '../inheritance.ts';
-import { KEY_CHARS_MAX, keyFault, labelFault } from '../names.ts';
+import { KEY_CHARS_MAX, keyError, labelError } from '../names.ts';
 import { Message, NamespaceName, NextCursor, Time, Version } from './common.ts';
 import { OriginChange } from './inheritance.ts';
 import { ScopePattern } from './people.ts';
@@ -17,13 +17,13 @@ const Pattern = z
   .string()
   .min(1)
   .max(KEY_CHARS_MAX + 1)
-  .refine((text) => labelFault(text, KEY_CHARS_MAX + 1) === null, { error: 'it may only have printable characters' })
+  .refine((text) => labelError(text, KEY_CHARS_MAX + 1) === null, { error: 'it may only have printable characters' })
   .meta({ description: '`*` is any text without `/`, `**` any text', examples: ['db/url', '**password**'] });
 
 const Label = z
   .string()
   .min(1)
-  .refine((text) => labelFault(text, LABEL_CHARS_MAX) === null, { error: `it has 1 to ${LABEL_CHARS_MAX} printable characters` });
+  .refine((text) => labelError(text, LABEL_CHARS_MAX) === null, { error: `it has 1 to ${LABEL_CHARS_MAX} printable characters` });
 
 const APPROVALS_MAX = 10;
 const Names = z.array(z.string().min(1).max(128)).max(PATHS_MAX);
@@ -48,7 +48,7 @@ const SchemaRule = z.strictObject({
 
 const RequiredKey = z
   .string()
-  .refine((text) => keyFault(text) === null, { error: 'it must be a valid key' })
+  .refine((text) => keyError(text) === null, { error: 'it must be a valid key' })
   .refine((text) => !text.includes('*'), { error: 'a required key is one key, not a pattern: list each of them' });
 
 const fields = {

@@ -30,20 +30,20 @@ const Subtree = flag(true, '`false`: the namespace alone; otherwise those below 
 const Values = flag(true);
 const NamespaceText = z.string().max(600);
 
-const clean = (text: string): boolean => !/\p{Cc}|\p{Cs}/u.test(text);
+const hasNoControlChars = (text: string): boolean => !/\p{Cc}|\p{Cs}/u.test(text);
 
 /** Prefix of a namespace or key. It may end anywhere, so only characters that no name can contain are refused. */
 const Prefix = z
   .string()
   .max(600)
-  .refine(clean, { error: 'it may not have control characters' })
+  .refine(hasNoControlChars, { error: 'it may not have control characters' })
   .meta({ description: 'Only names that start with this' })
   .default('');
 
 const SearchText = z
   .string()
   .max(500)
-  .refine(clean, { error: 'it may not have control characters' })
+  .refine(hasNoControlChars, { error: 'it may not have control characters' })
   .meta({ description: 'Text to find, without regard to case' });
 
 const SearchIn = z

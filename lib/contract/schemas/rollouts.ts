@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { UNAVAILABLE_STATES } from '../restarts.ts';
 import { FAILURE_SOURCES, SIGNAL_NAME } from '../instances.ts';
-import { textFault } from '../names.ts';
+import { textError } from '../names.ts';
 import {
   FINAL_STATUSES,
   LIVE_STATUSES,
@@ -16,9 +16,9 @@ import {
 import { type EntryType, KeyName, MESSAGE_CHARS_MAX, NamespaceName, NextCursor, Time, Version, validated } from './common.ts';
 
 const isWithinHours = (text: string, hours: number): boolean => planMs(text) >= 1000 && planMs(text) <= hours * 3_600_000;
-const STAGES = 'stages are up to 10 rising whole percentages that end in 100, such as 1, 10, 50, 100';
-const UNAVAILABLE = 'maxUnavailable is a number of instances from 1 to 10000, or a percentage from "1%" to "100%"';
-const MINIMUM = 'minInstances is a number from 1 to 10000';
+const STAGES_RULE = 'stages are up to 10 rising whole percentages that end in 100, such as 1, 10, 50, 100';
+const UNAVAILABLE_RULE = 'maxUnavailable is a number of instances from 1 to 10000, or a percentage from "1%" to "100%"';
+const MIN_INSTANCES_RULE = 'minInstances is a number from 1 to 10000';
 
 export const InstanceFailure = z
   .strictObject({
@@ -32,9 +32,9 @@ export const InstanceFailure = z
 
 const FullPlan = z.strictObject({
   stages: z
-    .array(z.int(STAGES))
-    .max(10, STAGES)
-    .refine((all) => all.at(-1) === 100 && all.every((one, at) => one > (all[at - 1] ?? 0)), STAGES)
+    .array(z.int(STAGES_RULE))
+    .max(10, STAGES_RULE)
+    .refine((all) => all.at(-1) === 100 && all.every((one, at) => one > (all[at - 1] ?? 0)), STAGES_RULE)
     .meta({ description: 'Rising percentages of the affected instances, ending in 100' }),
   bake: z
     .string()
@@ -51,13 +51,16 @@ const FullPlan = z.strictObject({
     .optional()
     .meta({ description: 'Must return 2xx throughout; its host must be in `webhook-allow`' }),
   maxUnavailable: z
-    .union([z.int().min(1, UNAVAILABLE).max(SELECTED_MAX, UNAVAILABLE), z.string().regex(/^(?:[1-9]\d?|100)%$/, UNAVAILABLE)], UNAVAILABLE)
+    .union(
+      [z.int().min(1, UNAVAILABLE_RULE).max(SELECTED_MAX, UNAVAILABLE_RULE), z.string().regex(/^(?:[1-9]\d?|100)%$/, UNAVAILABLE_RULE)],
+      UNAVAILABLE_RULE,
+    )
     .optional()
     .meta({ description: 'Instances of a service that may switch at once, as a number or a percentage. Absent below command level 7' }),
   minInstances: z
-    .int(MINIMUM)
-    .min(1, MINIMUM)
-    .max(SELECTED_MAX, MINIMUM)
+    .int(MIN_INSTANCES_RULE)
+    .min(1, MIN_INSTANCES_RULE)
+    .max(SELECTED_MAX, MIN_INSTANCES_RULE)
     .optional()
     .meta({ description: 'Fewest instances that must take part, of all services together' }),
   requireHealthCheck: z.boolean().optional().meta({ description: 'Every instance must have a health check' }),
@@ -80,7 +83,7 @@ export const RolloutControl = z
   .strictObject({
     id: RolloutId,
     action: z.enum(ROLLOUT_ACTIONS),
-    emergency: validated((text) => (text.trim() === '' ? 'it may not be empty' : textFault(text, MESSAGE_CHARS_MAX)), {
+    emergency: validated((text) => (text.trim() === '' ? 'it may not be empty' : textError(text, MESSAGE_CHARS_MAX)), {
       description: 'Reason for ending the timed bake of a required plan; for administrators',
       minLength: 1,
       maxLength: MESSAGE_CHARS_MAX,

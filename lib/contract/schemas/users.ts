@@ -1,6 +1,6 @@
 /** Schemas of local users, invitations and sign-in links. */
 import * as z from 'zod';
-import { LEFTOVER_KINDS, PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN, usernameFault } from '../users.ts';
+import { LEFTOVER_KINDS, PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN, usernameError } from '../users.ts';
 import { KeyLabel, Reveal, Role, Time, Version, validated } from './common.ts';
 import { AccessRule, Grant } from './people.ts';
 
@@ -15,7 +15,7 @@ export const ResetUserRequest = z
 export type ResetUserRequest = z.infer<typeof ResetUserRequest>;
 
 export const InviteUserRequest = ResetUserRequest.extend({
-  username: validated(usernameFault, { description: 'Name for signing in, and the claim `sub`', examples: ['ana'] }),
+  username: validated(usernameError, { description: 'Name for signing in, and the claim `sub`', examples: ['ana'] }),
   role: Role.optional().meta({ description: 'Also creates the access rule `user-USERNAME` with this role' }),
   namespaces: AccessRule.shape.namespaces,
   reveal: Reveal,

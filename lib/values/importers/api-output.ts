@@ -1,10 +1,10 @@
 /** Reads the JSON or YAML output of other systems' command lines and APIs. */
-import { plainFault } from '../plain-fault.ts';
+import { plainViolation } from '../plain-fault.ts';
 import { decodeText } from '../decode-text.ts';
-import { isFault } from '../fault.ts';
+import { isViolation } from '../fault.ts';
 import { formatJson, jsonMembers } from '../format-json.ts';
 import { yamlTexts } from '../yaml-entries.ts';
-import { type Found, type FoundSetting, type Remark, SourceError } from './types.ts';
+import { type FoundSettings, type FoundSetting, type Remark, SourceError } from './types.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -18,20 +18,20 @@ function textIn(value: unknown): string {
 
 /** @throws SourceError when the text is not JSON */
 export function jsonOf(text: string): unknown {
-  const fault = plainFault('json', text);
-  if (fault !== null) throw new SourceError(`it is not JSON: line ${fault.line}, column ${fault.column}: ${fault.detail}`);
+  const violation = plainViolation('json', text);
+  if (violation !== null) throw new SourceError(`it is not JSON: line ${violation.line}, column ${violation.column}: ${violation.detail}`);
   return JSON.parse(text);
 }
 
 /** Decodes a Base64 value, which may not be text. */
-function textOfBase64(letters64: string): { readonly text: string | null; readonly fault: string | null } {
-  let letters: string;
+function textOfBase64(base64: string): { readonly text: string | null; readonly fault: string | null } {
+  let binary: string;
   try {
-    letters = atob(letters64);
+    binary = atob(base64);
   } catch {
     return { text: null, fault: 'it is not base64' };
   }
-  return decodeText(Uint8Array.from(letters, (letter) => letter.charCodeAt(0)));
+  return decodeText(Uint8Array.from(binary, (letter) => letter.charCodeAt(0)));
 }
 
 /** Whether the content is the output of `consul kv export`, or of `GET /v1/kv/?recurse`, whose field names are capitalised. */
@@ -43,7 +43,7 @@ export function isConsul(content: unknown): content is readonly Fields[] {
   );
 }
 
-export function readConsul(content: unknown): Found {
+export function readConsul(content: unknown): FoundSettings {
   if (Array.isArray(content) && content.length === 0) return { settings: [], skipped: [], refused: [] };
   if (!isConsul(content)) throw new SourceError('it is not what "consul kv export" writes: a list of key, flags and value');
   return decodedItems(
@@ -65,19 +65,19 @@ export function isEtcd(content: unknown): content is Fields {
   );
 }
 
-export function readEtcd(content: unknown): Found {
+export function readEtcd(content: unknown): FoundSettings {
   if (!isEtcd(content)) throw new SourceError('it is not what "etcdctl get "" --prefix -w json" writes: a header and kvs');
   const items = Array.isArray(content['kvs']) ? (content['kvs'] as readonly Fields[]) : [];
   const count = Number(content['count'] ?? items.length);
   if (content['more'] === true || count > items.length)
     throw new SourceError(`it has ${items.length} of ${Math.max(count, items.length + 1)} keys or more: get them all, without --limit`);
   const names = items.map(({ key }) => textOfBase64(String(key)));
-  const odd = names.findIndex(({ fault }) => fault !== null);
-  if (odd !== -1) throw new SourceError(`the key of item ${odd + 1} cannot be read: ${names[odd]?.fault ?? ''}`);
+  const invalidIndex = names.findIndex(({ fault }) => fault !== null);
+  if (invalidIndex !== -1) throw new SourceError(`the key of item ${invalidIndex + 1} cannot be read: ${names[invalidIndex]?.fault ?? ''}`);
   return decodedItems(items.map(({ value }, at) => ({ key: (names[at]?.text ?? '').replace(/^\//, ''), value: textIn(value), flags: 0 })));
 }
 
-function decodedItems(items: readonly { readonly key: string; readonly value: string; readonly flags: number }[]): Found {
+function decodedItems(items: readonly { readonly key: string; readonly value: string; readonly flags: number }[]): FoundSettings {
   const found = { settings: [] as FoundSetting[], skipped: [] as Remark[], refused: [] as Remark[] };
   for (const { key, value, flags } of items) {
     const { text, fault } = textOfBase64(value);
@@ -95,7 +95,7 @@ export function isVault(content: unknown): boolean {
 }
 
 /** @param secret path of the secret, which the output does not contain; empty to use the names of the fields alone */
-export function readVault(text: string, secret: string): Found {
+export function readVault(text: string, secret: string): FoundSettings {
   const content = jsonOf(text);
   if (!isVault(content)) throw new SourceError('it is not what "vault kv get -format=json" writes: request_id and data');
   let data = memberOf(text, 'data');
@@ -111,8 +111,8 @@ export function readVault(text: string, secret: string): Found {
   return { settings, skipped: [], refused: [] };
 }
 
-function memberOf(text: string | null, wanted: string): string | null {
-  return text === null ? null : (jsonMembers(text)?.find(({ name }) => name === wanted)?.value ?? null);
+function memberOf(text: string | null, memberName: string): string | null {
+  return text === null ? null : (jsonMembers(text)?.find(({ name }) => name === memberName)?.value ?? null);
 }
 
 function typeOfJson(source: string): 'json' | 'number' | 'boolean' {
@@ -130,9 +130,9 @@ export function isKubernetes(content: unknown): boolean {
  *
  * @throws SourceError if the text has none, or is not YAML
  */
-export function readKubernetes(text: string): Found {
+export function readKubernetes(text: string): FoundSettings {
   const documents = yamlTexts(text);
-  if (isFault(documents)) throw new SourceError(`line ${documents.line}, column ${documents.column}: ${documents.detail}`);
+  if (isViolation(documents)) throw new SourceError(`line ${documents.line}, column ${documents.column}: ${documents.detail}`);
   const objects = documents.flatMap(objectsOf);
   const items = objects.filter(({ kind }) => kind === 'ConfigMap' || kind === 'Secret');
   if (items.length === 0 && !documents.some(isKubernetes)) throw new SourceError('it is not a ConfigMap, a Secret or a list of them');
@@ -174,7 +174,7 @@ function nameOf(object: Fields): string {
 }
 
 /** Reads the settings from output whose structure identifies the system; null for any other content. */
-export function readAnswer(content: unknown, text: string): { readonly system: string; readonly found: Found } | null {
+export function readApiOutput(content: unknown, text: string): { readonly system: string; readonly found: FoundSettings } | null {
   if (isConsul(content)) return { system: 'Consul', found: readConsul(content) };
   if (isRecord(content) && Array.isArray(content['kvs']) && isEtcd(content)) return { system: 'etcd', found: readEtcd(content) };
   if (isVault(content)) return { system: 'Vault', found: readVault(text, '') };

@@ -2,9 +2,9 @@
 import { unzipSync } from 'fflate';
 import { decodeText } from '../decode-text.ts';
 import { readProperties } from '../properties.ts';
-import { valueFault } from '../value-fault.ts';
+import { valueViolation } from '../value-fault.ts';
 import { yamlData } from '../yaml-entries.ts';
-import { type Found, type FoundSetting, type Remark, SourceError, type SourceFile } from './types.ts';
+import { type FoundSettings, type FoundSetting, type Remark, SourceError, type SourceFile } from './types.ts';
 
 /** Largest size of an archive when unpacked; ordinary ones hold texts of a few kilobytes each. */
 const ARCHIVE_BYTES_MAX = 256 * 1024 * 1024;
@@ -55,7 +55,7 @@ function apolloItems(text: string): readonly { readonly key: string; readonly va
 }
 
 /** Reads an archive of Apollo: `owner/app/ENV/app+cluster+namespace.properties`. Other formats keep their extension in the namespace. */
-export function readApollo(files: readonly SourceFile[]): Found {
+export function readApollo(files: readonly SourceFile[]): FoundSettings {
   const found = { settings: [] as FoundSetting[], skipped: [] as Remark[], refused: [] as Remark[] };
   for (const { path, bytes } of files) {
     const [, app, environment, name, ...more] = path.split('/');
@@ -69,15 +69,15 @@ export function readApollo(files: readonly SourceFile[]): Found {
       found.refused.push({ at: path, text: fault ?? '' });
       continue;
     }
-    const place = [app, environment, ...(cluster === 'default' ? [] : [cluster])];
+    const segments = [app, environment, ...(cluster === 'default' ? [] : [cluster])];
     const items = apolloItems(text);
     if (!item.endsWith('.properties')) {
       const value = items?.find(({ key }) => key === APOLLO_CONTENT)?.value ?? text;
-      found.settings.push({ at: path, namespace: place.join('/'), path: item, value, type: null });
+      found.settings.push({ at: path, namespace: segments.join('/'), path: item, value, type: null });
       continue;
     }
     const shared = item.slice(0, -'.properties'.length);
-    const namespace = [...place, ...(shared === 'application' ? [] : [shared])].join('/');
+    const namespace = [...segments, ...(shared === 'application' ? [] : [shared])].join('/');
     try {
       for (const { key, value } of items ?? readProperties(text))
         found.settings.push({ at: `${path}: ${key}`, namespace, path: key, value, type: null });
@@ -90,13 +90,13 @@ export function readApollo(files: readonly SourceFile[]): Found {
 }
 
 /** Reads an archive of either system, which its file names identify. */
-export function readArchive(file: SourceFile): Found {
+export function readArchive(file: SourceFile): FoundSettings {
   const files = unzip(file);
   return files.some(({ path }) => /\/[^/+]+\+[^/+]+\+[^/+]+$/.test(path)) ? readApollo(files) : readNacos(files);
 }
 
 /** Reads an archive of Nacos: `GROUP/dataId`. The archive does not contain the name of the namespace. */
-export function readNacos(files: readonly SourceFile[]): Found {
+export function readNacos(files: readonly SourceFile[]): FoundSettings {
   const found = { settings: [] as FoundSetting[], skipped: [] as Remark[], refused: [] as Remark[] };
   const types = nacosTypes(files);
   for (const { path, bytes } of files) {
@@ -105,7 +105,7 @@ export function readNacos(files: readonly SourceFile[]): Found {
     if (text === null || fault !== null) found.refused.push({ at: path, text: fault ?? '' });
     else {
       const type = types.get(path) ?? null;
-      found.settings.push({ at: path, path, value: text, type: type !== null && valueFault(type, text) === null ? type : null });
+      found.settings.push({ at: path, path, value: text, type: type !== null && valueViolation(type, text) === null ? type : null });
     }
   }
   return found;

@@ -1,15 +1,15 @@
 import { strToU8, zipSync } from 'fflate';
 import { describe, expect, test } from 'vitest';
 import { parseDocument } from '../documents.ts';
-import { type PlaceOptions, type Source, convertSource } from './convert.ts';
+import { type ConvertOptions, type Source, convertSource } from './convert.ts';
 
-const nowhere: PlaceOptions = { namespace: null, split: null, existing: new Set() };
+const nowhere: ConvertOptions = { namespace: null, split: null, existing: new Set() };
 const file = (path: string, content: string | Uint8Array) => ({ path, bytes: typeof content === 'string' ? strToU8(content) : content });
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const zip = (files: Readonly<Record<string, string>>): Uint8Array =>
   zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, strToU8(text)])));
 
-async function move(source: Source, files: Parameters<typeof convertSource>[1], options: Partial<PlaceOptions> = {}) {
+async function convert(source: Source, files: Parameters<typeof convertSource>[1], options: Partial<ConvertOptions> = {}) {
   const { entries, skipped, refused } = await convertSource(source, files, { ...nowhere, ...options });
   return {
     entries: entries.map(({ namespace, key, value }) => [namespace, key, value]),
@@ -28,7 +28,7 @@ describe('settings of another system', () => {
   ]);
 
   test('of Consul go where its protocol puts them', async () => {
-    expect(await move('consul', [file('kv.json', consul)], { existing: new Set(['config/shop']) })).toEqual({
+    expect(await convert('consul', [file('kv.json', consul)], { existing: new Set(['config/shop']) })).toEqual({
       entries: [
         ['config', 'shop,prod/db', 'postgres://db'],
         ['config/shop', 'db/host', 'db.internal'],
@@ -40,10 +40,10 @@ describe('settings of another system', () => {
   });
 
   test('are split after the requested number of segments, below the requested namespace', async () => {
-    const { entries, refused } = await move('consul', [file('kv.json', consul)], { split: 2, namespace: 'moved' });
+    const { entries, refused } = await convert('consul', [file('kv.json', consul)], { split: 2, namespace: 'moved' });
     expect(entries).toEqual([['moved/config/shop', 'db/host', 'db.internal']]);
     expect(refused).toEqual(['raw/bytes', 'config/shop,prod/db', 'top']);
-    expect((await move('consul', [file('kv.json', consul)], { namespace: 'moved' })).entries[0]).toEqual([
+    expect((await convert('consul', [file('kv.json', consul)], { namespace: 'moved' })).entries[0]).toEqual([
       'moved',
       'config/shop,prod/db',
       'postgres://db',
@@ -52,20 +52,22 @@ describe('settings of another system', () => {
 
   test('of etcd keep their empty values, and a partial listing is refused', async () => {
     const kvs = [{ key: base64('/shop/db'), value: base64('db') }, { key: base64('shop/none') }];
-    const answer = { header: { revision: 7 }, kvs, count: 2 };
-    expect((await move('etcd', [file('a.json', JSON.stringify(answer))])).entries).toEqual([
+    const response = { header: { revision: 7 }, kvs, count: 2 };
+    expect((await convert('etcd', [file('a.json', JSON.stringify(response))])).entries).toEqual([
       ['shop', 'db', 'db'],
       ['shop', 'none', ''],
     ]);
     for (const part of [{ more: true }, { count: 3 }])
-      await expect(move('etcd', [file('a.json', JSON.stringify({ ...answer, ...part }))])).rejects.toThrow('get them all, without --limit');
+      await expect(convert('etcd', [file('a.json', JSON.stringify({ ...response, ...part }))])).rejects.toThrow(
+        'get them all, without --limit',
+      );
   });
 
   test('of Vault lie below the path of their file, with the digits that they have', async () => {
     const second =
       '{"request_id":"a","data":{"data":{"user":"shop","pin":12345678901234567890,"on":true,"in":{"a":1.10}},"metadata":{"version":3}}}';
     const first = '{"request_id":"a","data":{"user":"old"}}';
-    expect((await move('vault', [file('secret/db.json', second), file('kv/old.json', first)])).entries).toEqual([
+    expect((await convert('vault', [file('secret/db.json', second), file('kv/old.json', first)])).entries).toEqual([
       ['secret', 'db/user', 'shop'],
       ['secret', 'db/pin', '12345678901234567890'],
       ['secret', 'db/on', 'true'],
@@ -73,15 +75,15 @@ describe('settings of another system', () => {
       ['kv', 'old/user', 'old'],
     ]);
     const deleted = '{"request_id":"a","data":{"data":null,"metadata":{"version":3}}}';
-    await expect(move('vault', [file('secret/db.json', deleted)])).rejects.toThrow('this version of the secret is deleted');
-    const some = await move('vault', [file('secret/db.json', deleted), file('kv/old.json', first)]);
+    await expect(convert('vault', [file('secret/db.json', deleted)])).rejects.toThrow('this version of the secret is deleted');
+    const some = await convert('vault', [file('secret/db.json', deleted), file('kv/old.json', first)]);
     expect(some.entries).toEqual([['kv', 'old/user', 'old']]);
     expect(some.refused).toEqual(['secret/db.json']);
   });
 
   test('of Kubernetes are decoded where they are secrets', async () => {
     const text = `apiVersion: v1\nkind: List\nitems:\n- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: shop}\n  data: {LEVEL: info}\n- apiVersion: v1\n  kind: Secret\n  metadata: {name: db}\n  data: {PASSWORD: ${base64('s3cret')}}\n`;
-    expect((await move('kubernetes', [file('a.yaml', text)], { namespace: 'shop' })).entries).toEqual([
+    expect((await convert('kubernetes', [file('a.yaml', text)], { namespace: 'shop' })).entries).toEqual([
       ['shop', 'shop/LEVEL', 'info'],
       ['shop', 'db/PASSWORD', 's3cret'],
     ]);
@@ -100,7 +102,7 @@ describe('settings of another system', () => {
       ['shop/EMPTY', ''],
       ['db/PASSWORD', 's3cret'],
     ];
-    expect(await move('kubernetes', [file('a.yaml', text)], { namespace: 'shop' })).toEqual({
+    expect(await convert('kubernetes', [file('a.yaml', text)], { namespace: 'shop' })).toEqual({
       entries: entries.map((entry) => ['shop', ...entry]),
       skipped: ['web'],
       refused: ['shop/IN'],
@@ -111,17 +113,19 @@ describe('settings of another system', () => {
     ).toEqual(entries);
 
     const list = { kind: 'SecretList', apiVersion: 'v1', items: [{ metadata: { name: 'db' }, data: { PASSWORD: base64('s3cret') } }] };
-    expect((await move('kubernetes', [file('a.json', JSON.stringify(list))], { namespace: 'shop' })).entries).toEqual([
+    expect((await convert('kubernetes', [file('a.json', JSON.stringify(list))], { namespace: 'shop' })).entries).toEqual([
       ['shop', 'PASSWORD', 's3cret'],
     ]);
     const replaced = `kind: Secret\nx: &x {A: 01}\ndata: {PASSWORD: ${base64('old')}}\nstringData:\n  <<: *x\n  PASSWORD: new\n`;
-    expect((await move('kubernetes', [file('a.yaml', replaced)], { namespace: 'shop' })).entries).toEqual([
+    expect((await convert('kubernetes', [file('a.yaml', replaced)], { namespace: 'shop' })).entries).toEqual([
       ['shop', 'A', '01'],
       ['shop', 'PASSWORD', 'new'],
     ]);
     const twice = [secret, secret].join('---\n');
-    expect((await move('kubernetes', [file('a.yaml', twice)], { namespace: 'shop' })).refused).toEqual(['db/PASSWORD']);
-    await expect(move('kubernetes', [file('a.yaml', `${map}  MODE: 1\n`)], { namespace: 'shop' })).rejects.toThrow('"MODE" occurs twice');
+    expect((await convert('kubernetes', [file('a.yaml', twice)], { namespace: 'shop' })).refused).toEqual(['db/PASSWORD']);
+    await expect(convert('kubernetes', [file('a.yaml', `${map}  MODE: 1\n`)], { namespace: 'shop' })).rejects.toThrow(
+      '"MODE" occurs twice',
+    );
   });
 
   test.each([
@@ -129,7 +133,7 @@ describe('settings of another system', () => {
     ['json', '{"A": "1", "B": "2", "A": "3"}'],
     ['properties', 'A=1\nB=2\nA=3\n'],
   ] as const)('of %s with equal names have the last value, as in every program that reads them', async (format, text) => {
-    const moved = await move(format, [file('a', text)], { namespace: 'shop' });
+    const moved = await convert(format, [file('a', text)], { namespace: 'shop' });
     expect(moved.entries).toEqual([
       ['shop', 'A', '3'],
       ['shop', 'B', '2'],
@@ -146,7 +150,7 @@ describe('settings of another system', () => {
       'ann/shop/PROD/shop+east+redis.properties': 'host=r',
       'ann/shop/PROD/shop+default+limits.yml': 'max: 1\n',
     });
-    expect((await move('apollo', [file('a.zip', archive)])).entries).toEqual([
+    expect((await convert('apollo', [file('a.zip', archive)])).entries).toEqual([
       ['shop/PROD', 'timeout', '5'],
       ['shop/PROD', 'path', 'C:\\app'],
       ['shop/PROD', 'limits.yml', 'max: 1\n'],
@@ -167,7 +171,7 @@ describe('settings of another system', () => {
       'apollo/shop/DEV/shop+default+limits.yml': rows({ key: 'content', value: 'max: 1\n' }),
       'apollo/shop/DEV/shop+default+list.json': '[{"key": "content", "value": 1}]',
     });
-    expect((await move('apollo', [file('a.zip', archive)])).entries).toEqual([
+    expect((await convert('apollo', [file('a.zip', archive)])).entries).toEqual([
       ['shop/DEV', 'db.url', 'jdbc:a=b\nc'],
       ['shop/DEV', 'empty', ''],
       ['shop/DEV', 'limits.yml', 'max: 1\n'],
@@ -186,19 +190,19 @@ describe('settings of another system', () => {
       ['G/odd', null],
       ['G/shop', 'yaml'],
     ]);
-    await expect(move('nacos', [file('a.zip', archive)])).rejects.toThrow('give --namespace');
-    await expect(move('nacos', [file('a.zip', 'PK')], { namespace: 'shop' })).rejects.toThrow('a.zip is not a zip archive');
+    await expect(convert('nacos', [file('a.zip', archive)])).rejects.toThrow('give --namespace');
+    await expect(convert('nacos', [file('a.zip', 'PK')], { namespace: 'shop' })).rejects.toThrow('a.zip is not a zip archive');
   });
 
   test('of Spring stay files, and documents bring their own namespace or need one', async () => {
     const yaml = '# why\nserver: {port: 80}\n---\nspring: {}\n';
-    expect((await move('spring', [file('shop-prod.yml', yaml), file('sub/x.properties', 'a=1')])).entries).toEqual([
+    expect((await convert('spring', [file('shop-prod.yml', yaml), file('sub/x.properties', 'a=1')])).entries).toEqual([
       ['config', 'shop-prod.yml', yaml],
       ['config', 'sub/x.properties', 'a=1'],
     ]);
-    expect((await move('env', [file('.env', 'A=1\n')], { namespace: 'shop' })).entries).toEqual([['shop', 'A', '1']]);
-    await expect(move('env', [file('.env', 'A=1\n')])).rejects.toThrow('give --namespace');
+    expect((await convert('env', [file('.env', 'A=1\n')], { namespace: 'shop' })).entries).toEqual([['shop', 'A', '1']]);
+    await expect(convert('env', [file('.env', 'A=1\n')])).rejects.toThrow('give --namespace');
     const exported = '{"confman": 1, "namespace": "shop/prod", "entries": [{"key": "a", "type": "text", "value": "x"}]}';
-    expect((await move('json', [file('a.json', exported)])).entries).toEqual([['shop/prod', 'a', 'x']]);
+    expect((await convert('json', [file('a.json', exported)])).entries).toEqual([['shop/prod', 'a', 'x']]);
   });
 });

@@ -1,13 +1,13 @@
 /** Converts the configuration of other systems into entries. */
-import { keyFault, namespaceFault } from '../../contract/names.ts';
-import { homeOf } from '../../contract/paths.ts';
+import { keyError, namespaceError } from '../../contract/names.ts';
+import { newEntryNameOf } from '../../contract/paths.ts';
 import { ROOT_NAMESPACE } from '../../contract/hierarchy.ts';
 import { decodeText } from '../decode-text.ts';
-import { IMPORT_FORMATS, type ImportFormat, documentFault, parseDocument } from '../documents.ts';
+import { IMPORT_FORMATS, type ImportFormat, documentError, parseDocument } from '../documents.ts';
 import type { Shape } from '../shape.ts';
 import { jsonOf, readConsul, readEtcd, readKubernetes, readVault } from './api-output.ts';
 import { readApollo, readNacos, unzip } from './archives.ts';
-import { type Found, type FoundSetting, type Remark, SourceError, type SourceFile } from './types.ts';
+import { type FoundSettings, type FoundSetting, type Remark, SourceError, type SourceFile } from './types.ts';
 
 export const SOURCES = ['consul', 'etcd', 'vault', 'kubernetes', 'apollo', 'nacos', 'spring', ...IMPORT_FORMATS] as const;
 export type Source = (typeof SOURCES)[number];
@@ -15,7 +15,7 @@ export type Source = (typeof SOURCES)[number];
 /** Folder in which Spring looks for configuration by default. */
 const SPRING_NAMESPACE = 'config';
 
-export interface PlaceOptions extends Shape {
+export interface ConvertOptions extends Shape {
   /** Namespace that all entries go into or below; null for none. */
   readonly namespace: string | null;
   /** Number of segments of a path that form the namespace; null to divide it as the key-value protocol of Consul does. */
@@ -45,28 +45,28 @@ export interface Converted {
  * @param files one file, or those of a folder for systems that keep many
  * @throws SourceError when the files are not in the format of the system
  */
-export async function convertSource(source: Source, files: readonly SourceFile[], options: PlaceOptions): Promise<Converted> {
+export async function convertSource(source: Source, files: readonly SourceFile[], options: ConvertOptions): Promise<Converted> {
   const { found, namespace } = await readSource(source, files, options);
   const named = options.namespace ?? namespace;
-  const place = { ...options, namespace: named === null ? null : joinedPath(options.prefix, named) };
+  const target = { ...options, namespace: named === null ? null : joinedPath(options.prefix, named) };
   if (named === null && (source === 'nacos' || source === 'kubernetes' || isFormat(source)))
     throw new SourceError('it does not name a namespace: give --namespace');
   const entries: ConvertedEntry[] = [];
   const refused = [...found.refused];
   const taken = new Map<string, string>();
   for (const setting of found.settings) {
-    const placed = placeOf(setting, place);
-    const reason = typeof placed === 'string' ? placed : (namespaceFault(placed.namespace) ?? keyFault(placed.key));
-    if (typeof placed === 'string' || reason !== null) refused.push({ at: setting.at, line: setting.line, text: reason ?? '' });
+    const entryName = entryNameOf(setting, target);
+    const reason = typeof entryName === 'string' ? entryName : (namespaceError(entryName.namespace) ?? keyError(entryName.key));
+    if (typeof entryName === 'string' || reason !== null) refused.push({ at: setting.at, line: setting.line, text: reason ?? '' });
     else {
-      const name = `${placed.namespace} ${placed.key}`;
+      const name = `${entryName.namespace} ${entryName.key}`;
       const other = taken.get(name);
       taken.set(name, other ?? setting.at);
-      if (other === undefined) entries.push({ ...setting, ...placed });
+      if (other === undefined) entries.push({ ...setting, ...entryName });
       else refused.push({ at: setting.at, text: `${other} would be the same entry, ${name}` });
     }
   }
-  return { namespace: isFormat(source) ? place.namespace : null, entries, skipped: found.skipped, refused };
+  return { namespace: isFormat(source) ? target.namespace : null, entries, skipped: found.skipped, refused };
 }
 
 export function isFormat(source: Source): source is ImportFormat {
@@ -77,14 +77,14 @@ async function readSource(
   source: Source,
   files: readonly SourceFile[],
   shape: Shape,
-): Promise<{ readonly found: Found; readonly namespace: string | null }> {
+): Promise<{ readonly found: FoundSettings; readonly namespace: string | null }> {
   const [only] = files;
   if (only === undefined) throw new SourceError('there is nothing in it');
   if (isFormat(source)) return readFormat(source, only, shape);
   return { found: readSystem(source, files, only), namespace: source === 'spring' ? SPRING_NAMESPACE : null };
 }
 
-function readSystem(source: Exclude<Source, ImportFormat>, files: readonly SourceFile[], only: SourceFile): Found {
+function readSystem(source: Exclude<Source, ImportFormat>, files: readonly SourceFile[], only: SourceFile): FoundSettings {
   switch (source) {
     case 'consul':
       return readConsul(jsonOf(textOf(only)));
@@ -93,7 +93,7 @@ function readSystem(source: Exclude<Source, ImportFormat>, files: readonly Sourc
     case 'kubernetes':
       return readKubernetes(textOf(only));
     case 'vault':
-      return files.length === 1 ? vaultFile(only) : joined(files.map(oneOfMany));
+      return files.length === 1 ? vaultFile(only) : joined(files.map(tryVaultFile));
     case 'apollo':
       return readApollo(unzip(only));
     case 'nacos':
@@ -103,12 +103,12 @@ function readSystem(source: Exclude<Source, ImportFormat>, files: readonly Sourc
   }
 }
 
-function vaultFile(file: SourceFile): Found {
+function vaultFile(file: SourceFile): FoundSettings {
   return readVault(textOf(file), file.path.replace(/\.json$/i, ''));
 }
 
 /** Reads one secret of a folder. One that cannot be read is refused by its name, so that the others can be imported. */
-function oneOfMany(file: SourceFile): Found {
+function tryVaultFile(file: SourceFile): FoundSettings {
   try {
     return vaultFile(file);
   } catch (error) {
@@ -118,7 +118,7 @@ function oneOfMany(file: SourceFile): Found {
 }
 
 /** Keeps a file of Spring as one entry, with its comments, since Spring reads whole files. */
-function springFile({ path, bytes }: SourceFile): Found {
+function springFile({ path, bytes }: SourceFile): FoundSettings {
   const { text, fault } = decodeText(bytes);
   if (text === null || fault !== null) return { settings: [], skipped: [], refused: [{ at: path, text: fault ?? '' }] };
   const note = path.includes('/')
@@ -127,7 +127,7 @@ function springFile({ path, bytes }: SourceFile): Found {
   return { settings: [{ at: path, path, value: text, type: null, note }], skipped: [], refused: [] };
 }
 
-function joined(parts: readonly Found[]): Found {
+function joined(parts: readonly FoundSettings[]): FoundSettings {
   return {
     settings: parts.flatMap(({ settings }) => settings),
     skipped: parts.flatMap(({ skipped }) => skipped),
@@ -145,10 +145,10 @@ async function readFormat(
   format: ImportFormat,
   file: SourceFile,
   shape: Shape,
-): Promise<{ readonly found: Found; readonly namespace: string | null }> {
+): Promise<{ readonly found: FoundSettings; readonly namespace: string | null }> {
   const text = textOf(file);
   const parsed = await parseDocument(format, text, shape);
-  const unreadable = documentFault(text, parsed);
+  const unreadable = documentError(text, parsed);
   if (unreadable !== null) throw new SourceError(unreadable);
   if (parsed.kind === 'fault') throw new SourceError(parsed.message);
   const good = parsed.entries.filter(({ fault }) => fault === undefined);
@@ -173,9 +173,9 @@ async function readFormat(
 }
 
 /** Returns namespace and key of a setting, or why it cannot have any. */
-function placeOf(
+function entryNameOf(
   setting: FoundSetting,
-  { namespace, prefix = null, split, existing }: PlaceOptions,
+  { namespace, prefix = null, split, existing }: ConvertOptions,
 ): { readonly namespace: string; readonly key: string } | string {
   const below = (inner: string): string => joinedPath(namespace ?? prefix, inner);
   if (setting.namespace !== undefined) return { namespace: below(setting.namespace), key: setting.path };
@@ -185,7 +185,7 @@ function placeOf(
     return { namespace: below(segments.slice(0, split).join('/')), key: segments.slice(split).join('/') };
   }
   if (namespace !== null) return { namespace, key: setting.path };
-  const home = homeOf(setting.path, (name) => existing.has(below(name))) ?? { namespace: ROOT_NAMESPACE, key: setting.path };
+  const home = newEntryNameOf(setting.path, (name) => existing.has(below(name))) ?? { namespace: ROOT_NAMESPACE, key: setting.path };
   return { namespace: prefix !== null && home.namespace === ROOT_NAMESPACE ? prefix : below(home.namespace), key: home.key };
 }
 

@@ -26,7 +26,7 @@ export interface Remark {
   readonly text: string;
 }
 
-export interface Found {
+export interface FoundSettings {
   readonly settings: readonly FoundSetting[];
   /** Parts of the source that are not settings, and why. */
   readonly skipped: readonly Remark[];

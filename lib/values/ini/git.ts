@@ -42,9 +42,9 @@ function valueAt(text: string, start: number, line: number): { readonly value: s
     }
     if (letter === '"') isQuoted = !isQuoted;
     if (letter === '\\') at += 1;
-    const meant = letter === '\\' ? ESCAPED[text[at] ?? '\n'] : letter === '"' ? '' : letter;
-    if (meant === undefined) throw new Error(`line ${line} has an escape that git does not know: a backslash is written \\\\`);
-    value += pending + meant;
+    const decoded = letter === '\\' ? ESCAPED[text[at] ?? '\n'] : letter === '"' ? '' : letter;
+    if (decoded === undefined) throw new Error(`line ${line} has an escape that git does not know: a backslash is written \\\\`);
+    value += pending + decoded;
     pending = '';
   }
   if (isQuoted) throw new Error(`the quote " in line ${line} is not closed`);

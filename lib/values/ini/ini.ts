@@ -97,7 +97,7 @@ export function writeIni(entries: readonly ParsedEntry[], shape: Shape): string 
     const [outer, inner] = path.slice(0, -1);
     const header = outer === undefined ? '' : `[${outer}${inner === undefined ? '' : ` ${inQuotes(inner)}`}]\n`;
     const lines = valuesOf(entry, dialect, path).map((value) => {
-      const line = dialect.spellings(path.at(-1) ?? '', value).find((each) => givesBack(dialect, `${header}${each}\n`, path, value));
+      const line = dialect.spellings(path.at(-1) ?? '', value).find((each) => roundTrips(dialect, `${header}${each}\n`, path, value));
       if (line !== undefined) return `${line}\n`;
       throw new Error(`${entry.key}: ${dialect.title} cannot hold this ${isWritable(dialect, header, path) ? 'value' : 'key'}`);
     });
@@ -116,12 +116,12 @@ function valuesOf({ type, value }: ParsedEntry, dialect: Dialect, path: readonly
   return items.map((item) => (item.type === 'boolean' ? item.value === 'true' : item.value));
 }
 
-function givesBack(dialect: Dialect, text: string, path: readonly string[], value: string | boolean): boolean {
+function roundTrips(dialect: Dialect, text: string, path: readonly string[], value: string | boolean): boolean {
   // Programs differ in whether a carriage return ends a line, and a null character ends a string in C.
   const [only, ...others] = text.includes('\r') || text.includes('\0') ? [] : (readIn(dialect, text) ?? []);
   return others.length === 0 && only?.path.join('\n') === path.join('\n') && String(only.value) === String(value);
 }
 
 function isWritable(dialect: Dialect, header: string, path: readonly string[]): boolean {
-  return givesBack(dialect, `${header}${dialect.spellings(path.at(-1) ?? '', '1')[0]}\n`, path, '1');
+  return roundTrips(dialect, `${header}${dialect.spellings(path.at(-1) ?? '', '1')[0]}\n`, path, '1');
 }

@@ -6,9 +6,9 @@ import type { Precedence, Setting } from './dialect.ts';
 
 /** Groups settings by their section. MySQL's includes come last, so that their files override the others. */
 export function inSections<T extends Pick<Setting, 'path'>>(settings: readonly T[]): readonly (readonly T[])[] {
-  const placeOf = ({ path }: T): number => (path.length > 1 ? 1 : INCLUDE.test(path[0] ?? '') ? 2 : 0);
-  const placed = settings.toSorted((a, b) => placeOf(a) - placeOf(b));
-  return [...groupBy(placed, ({ path }) => JSON.stringify(path.slice(0, -1))).values()];
+  const rankOf = ({ path }: T): number => (path.length > 1 ? 1 : INCLUDE.test(path[0] ?? '') ? 2 : 0);
+  const sorted = settings.toSorted((a, b) => rankOf(a) - rankOf(b));
+  return [...groupBy(sorted, ({ path }) => JSON.stringify(path.slice(0, -1))).values()];
 }
 
 /** A setting with its position in an export. */

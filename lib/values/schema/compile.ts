@@ -54,7 +54,7 @@ function isPattern(value: unknown): boolean {
   }
 }
 
-const ONE = words(
+const SINGLE_SCHEMA = words(
   'items additionalItems unevaluatedItems contains additionalProperties unevaluatedProperties propertyNames not if then else',
 );
 const LISTS = words('allOf anyOf oneOf prefixItems');
@@ -117,7 +117,7 @@ export function targetOf({ lookup }: CompiledSchema, schema: Schema): Schema | b
 /** The subschemas in the argument of a keyword, each with its relative pointer. */
 function subschemasOf(keyword: string, value: unknown): readonly (readonly [string, unknown])[] {
   if (!LISTS.has(keyword) && !MAPS.has(keyword) && !(keyword === 'items' && Array.isArray(value)))
-    return ONE.has(keyword) ? [['', value]] : [];
+    return SINGLE_SCHEMA.has(keyword) ? [['', value]] : [];
   return Object.entries(value as Record<string, unknown>)
     .filter(([, one]) => keyword !== 'dependencies' || !isNames(one))
     .map(([name, one]) => [`/${escapePointer(name)}`, one]);
@@ -125,7 +125,7 @@ function subschemasOf(keyword: string, value: unknown): readonly (readonly [stri
 
 function warningOf(schema: Schema, keyword: string, draft: SchemaDraft): string | null {
   if (ANNOTATIONS.has(keyword) || keyword.startsWith('x-')) return null;
-  if (keyword !== 'const' && !ONE.has(keyword) && !ARGUMENTS.some(([keywords]) => keywords.has(keyword)))
+  if (keyword !== 'const' && !SINGLE_SCHEMA.has(keyword) && !ARGUMENTS.some(([keywords]) => keywords.has(keyword)))
     return 'unknown keyword: it has no effect';
   if (keyword === 'format' && !Object.hasOwn(format, schema.format ?? '')) return 'unknown format: it has no effect';
   return keyword !== '$ref' && hidesSiblings(schema, draft) ? 'up to draft 7, a keyword beside $ref has no effect' : null;

@@ -1,7 +1,7 @@
 /** Parses the value of an entry into the data that schemas validate. */
 import { isCollection, isNode, isPair, isScalar, visit } from 'yaml';
 import type { EntryType } from '../../contract/model.ts';
-import { isFault } from '../fault.ts';
+import { isViolation } from '../fault.ts';
 import { readJson } from '../json.ts';
 import { composeYaml, type YamlDocument } from '../yaml.ts';
 
@@ -57,7 +57,7 @@ function jsonInstance(text: string): Instance {
   });
   const shifted = (direction: 1 | -1): unknown => {
     const parts = inexact.map(
-      ({ offset, rounded }, at) => text.slice(inexact[at - 1]?.end ?? 0, offset) + JSON.stringify(beside(rounded, direction)),
+      ({ offset, rounded }, at) => text.slice(inexact[at - 1]?.end ?? 0, offset) + JSON.stringify(adjacentDouble(rounded, direction)),
     );
     return JSON.parse(parts.join('') + text.slice(inexact.at(-1)?.end ?? 0));
   };
@@ -77,14 +77,14 @@ function yamlInstance(document: YamlDocument): Instance {
   const toData = (): unknown => JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 }), untagged));
   const inexact: (Inexact & { readonly node: { value: unknown } })[] = [];
   visit(document, {
-    Scalar(place, node) {
+    Scalar(role, node) {
       const found =
-        place !== 'key' && typeof node.value === 'number' ? inexactAt(node.range?.[0] ?? 0, node.source ?? '', node.value) : null;
+        role !== 'key' && typeof node.value === 'number' ? inexactAt(node.range?.[0] ?? 0, node.source ?? '', node.value) : null;
       if (found !== null) inexact.push({ ...found, node });
     },
   });
   const shifted = (direction: 1 | -1): unknown => {
-    for (const { node, rounded } of inexact) node.value = beside(rounded, direction);
+    for (const { node, rounded } of inexact) node.value = adjacentDouble(rounded, direction);
     return toData();
   };
   return { data: toData(), offsetOf: (path) => yamlOffset(document, path), inexact, shifted };
@@ -99,7 +99,7 @@ export function instancesOf(type: EntryType, value: string): readonly Instance[]
   if (type === 'text') return [plainInstance(value)];
   if (type !== 'yaml') return [jsonInstance(value)];
   const documents = composeYaml(value, { merge: true });
-  if (isFault(documents)) throw new SyntaxError(documents.detail);
+  if (isViolation(documents)) throw new SyntaxError(documents.detail);
   const instances = documents.filter(({ contents }) => contents !== null && contents.range[1] > contents.range[0]).map(yamlInstance);
   return instances.length > 0 ? instances : [plainInstance(null)];
 }
@@ -135,6 +135,6 @@ function inexactAt(offset: number, source: string, rounded: number): Inexact | n
 }
 
 /** Returns a double just above (1) or below (-1) all numbers that are rounded to this one. */
-function beside(rounded: number, direction: 1 | -1): number {
+function adjacentDouble(rounded: number, direction: 1 | -1): number {
   return rounded + direction * Math.max(Math.abs(rounded) * Number.EPSILON, Number.MIN_VALUE);
 }

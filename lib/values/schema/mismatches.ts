@@ -103,11 +103,11 @@ export function standardMismatches(compiled: CompiledSchema, data: unknown): rea
   const errors = errorsOf(compiled, data);
   const found = new Map<string, Mismatch>();
   for (const error of errors) {
-    const place = `${error.instanceLocation}/`;
+    const location = `${error.instanceLocation}/`;
     // The validator also reports a declared property that does not match as an additional one.
-    if (error.keyword === 'false' && [...found.keys()].some((known) => known.startsWith(place))) continue;
+    if (error.keyword === 'false' && [...found.keys()].some((known) => known.startsWith(location))) continue;
     const detail = detailOf(compiled, error);
-    if (detail !== null) found.set(`${place} ${detail}`, { path: stepsOf(error.instanceLocation), detail });
+    if (detail !== null) found.set(`${location} ${detail}`, { path: stepsOf(error.instanceLocation), detail });
     if (found.size === MISMATCHES_MAX) break;
   }
   return found.size === 0 && errors.length > 0 ? [{ path: [], detail: 'must match the schema' }] : [...found.values()];

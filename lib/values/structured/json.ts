@@ -1,6 +1,6 @@
 /** Writes entries as JSON, with the content of JSON and YAML entries as data. */
 import { isNode, isScalar, visit } from 'yaml';
-import { isFault } from '../fault.ts';
+import { isViolation } from '../fault.ts';
 import { formatJson } from '../format-json.ts';
 import { JSON_NUMBER } from '../plain-fault.ts';
 import { composeYaml, YAML_LEVELS_MAX } from '../yaml.ts';
@@ -27,15 +27,15 @@ export function jsonOf(tree: Tree): string {
 function yamlAsJson({ key, value }: ParsedEntry): string {
   const refusal = (reason: string): Error => new Error(`${key}: its YAML ${reason}, which only --format yaml can write`);
   const documents = composeYaml(value, { merge: true });
-  if (isFault(documents) || documents.length > 1) throw refusal('is not one document');
+  if (isViolation(documents) || documents.length > 1) throw refusal('is not one document');
   const [document] = documents;
   if (document === undefined) return 'null';
   // Each scalar is replaced by its JSON text, which passes through the resolution of aliases and merge keys.
-  visit(document, (place, node) => {
+  visit(document, (role, node) => {
     if (isNode(node) && node.tag !== undefined && !PLAIN_TAG.test(node.tag)) throw refusal('has a tag');
     if (!isScalar(node)) {
-      if (place === 'key') throw refusal('has a key that is not text');
-    } else if (typeof node.value !== 'symbol') node.value = scalarJson(node.value, node.source ?? '', place === 'key');
+      if (role === 'key') throw refusal('has a key that is not text');
+    } else if (typeof node.value !== 'symbol') node.value = scalarJson(node.value, node.source ?? '', role === 'key');
   });
   let chars = 0;
   const write = (data: unknown, level: number): string => {

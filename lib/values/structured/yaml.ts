@@ -1,6 +1,6 @@
 /** Writes entries as YAML, with the source of JSON and YAML entries in their places. */
 import { isCollection } from 'yaml';
-import { isFault } from '../fault.ts';
+import { isViolation } from '../fault.ts';
 import { formatJson } from '../format-json.ts';
 import { composeYaml } from '../yaml.ts';
 import { yamlString } from '../yaml-text.ts';
@@ -10,18 +10,18 @@ import type { Members, Tree } from './tree.ts';
 const MARKER = /^(?:---|\.\.\.)(?:\s|$)/m;
 
 export function writeYaml(members: Members): string {
-  return members.length === 0 ? '{}\n' : `${written({ kind: 'map', members }, 0).slice(1)}\n`;
+  return members.length === 0 ? '{}\n' : `${treeText({ kind: 'map', members }, 0).slice(1)}\n`;
 }
 
 /** Returns what follows a colon or a dash: a space and a value, or lines that are indented to `column`. */
-function written(tree: Tree, column: number): string {
+function treeText(tree: Tree, column: number): string {
   if (tree.kind === 'entry') return entryText(tree.entry, column);
   const start = `\n${' '.repeat(column)}`;
   if (tree.kind === 'map')
-    return tree.members.map(([name, member]) => `${start}${yamlString(name, null)}:${written(member, column + 2)}`).join('');
+    return tree.members.map(([name, member]) => `${start}${yamlString(name, null)}:${treeText(member, column + 2)}`).join('');
   return tree.items
     .map((item) => {
-      const text = written(item, column + 2);
+      const text = treeText(item, column + 2);
       return `${start}-${item.kind === 'entry' ? text : ` ${text.trimStart()}`}`;
     })
     .join('');
@@ -42,6 +42,6 @@ function entryText({ type, value }: ParsedEntry, column: number): string {
 
 function isBlock(source: string): boolean {
   const documents = composeYaml(source);
-  const contents = isFault(documents) ? null : documents[0]?.contents;
+  const contents = isViolation(documents) ? null : documents[0]?.contents;
   return isCollection(contents) && contents.flow !== true;
 }

@@ -22,15 +22,15 @@ export class ProviderProcess {
   }
 
   /** Sets the claims of people, which count from their next sign-in on. */
-  know(people: PeopleClaims): void {
+  setClaims(people: PeopleClaims): void {
     writeFileSync(join(this.#folder, 'claims.json'), JSON.stringify(people));
   }
 
   async start(): Promise<void> {
     const port = this.issuer === '' ? '0' : new URL(this.issuer).port;
     const program = ['--import', 'tsx', join(import.meta.dirname, 'provider-main.ts')];
-    const given = [join(this.#folder, 'claims.json'), this.#redirects.join(','), ProviderProcess.clientSecret, port];
-    const child = spawn(process.execPath, [...program, ...given], { stdio: ['pipe', 'pipe', 'ignore'] });
+    const args = [join(this.#folder, 'claims.json'), this.#redirects.join(','), ProviderProcess.clientSecret, port];
+    const child = spawn(process.execPath, [...program, ...args], { stdio: ['pipe', 'pipe', 'ignore'] });
     this.#child = child;
     const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
     ({ issuer: this.issuer } = JSON.parse(line) as { readonly issuer: string });
@@ -68,14 +68,14 @@ export class TestBrowser {
     const jar = this.cookies(origin);
     const cookie = [...jar].map(([name, value]) => `${name}=${value}`).join('; ');
     const headers = { ...(init.headers as Record<string, string>), ...(cookie === '' ? {} : { cookie }) };
-    const answer = await fetch(url, { ...init, headers, redirect: 'manual' });
-    for (const set of answer.headers.getSetCookie()) {
+    const response = await fetch(url, { ...init, headers, redirect: 'manual' });
+    for (const set of response.headers.getSetCookie()) {
       const [pair = ''] = set.split(';');
       const [name, value] = [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)];
       if (value === '' || /max-age=0|expires=Thu, 01 Jan 1970/i.test(set)) jar.delete(name);
       else jar.set(name, value);
     }
-    return answer;
+    return response;
   }
 
   /** Signs in at the provider as `login`. Returns the URL to which the provider sends the browser back. */
@@ -84,17 +84,17 @@ export class TestBrowser {
     let url = first;
     for (let step = 0; step < 20; step += 1) {
       if (new URL(url).origin !== origin) return url;
-      let answer = await this.send(url);
-      if (answer.status === 200) {
-        const html = await answer.text();
+      let response = await this.send(url);
+      if (response.status === 200) {
+        const html = await response.text();
         const action = /<form[^>]+action="([^"]+)"/.exec(html)?.[1] ?? '';
         const prompt = /name="prompt" value="([^"]+)"/.exec(html)?.[1] ?? '';
-        answer = await this.send(new URL(action, url).href, {
+        response = await this.send(new URL(action, url).href, {
           method: 'POST',
           body: new URLSearchParams({ prompt, login, password: 'x' }),
         });
       }
-      url = new URL(answer.headers.get('location') ?? '', url).href;
+      url = new URL(response.headers.get('location') ?? '', url).href;
     }
     throw new Error(`the provider did not come to an end: ${url}`);
   }

@@ -6,7 +6,7 @@ import { type CryptoKey, type JWK, SignJWT, exportJWK, generateKeyPair } from 'j
 
 export class TestIssuer {
   readonly #server = createServer((request, response) => {
-    this.asked.push(request.url ?? '');
+    this.requestedPaths.push(request.url ?? '');
     const isKnown = this.keysToken === '' || request.headers.authorization === `Bearer ${this.keysToken}`;
     const status = this.isDown ? 503 : isKnown ? this.#statusOf(request) : 401;
     let body = '';
@@ -15,7 +15,7 @@ export class TestIssuer {
       if (request.url === '/token') this.tokenRequest = { authorization: request.headers.authorization, body };
       response
         .writeHead(status, { 'content-type': 'application/json' })
-        .end(JSON.stringify(status === 200 ? this.#answer(request.url) : {}));
+        .end(JSON.stringify(status === 200 ? this.#responseBody(request.url) : {}));
     });
   });
   /** The last request to the token endpoint. */
@@ -23,7 +23,7 @@ export class TestIssuer {
   /** Error status of the UserInfo endpoint; null if there is no such endpoint. */
   userInfoStatus: number | null = null;
   /** Paths that were requested. */
-  readonly asked: string[] = [];
+  readonly requestedPaths: string[] = [];
   isDown = false;
   /** Token that requests for keys must carry, as in Kubernetes; empty for none. */
   keysToken = '';
@@ -52,7 +52,7 @@ export class TestIssuer {
     return url === '/jwks' && !/jwk-set\+json|\*\/\*/.test(headers.accept ?? '') ? 406 : 200;
   }
 
-  #answer(path: string | undefined): object {
+  #responseBody(path: string | undefined): object {
     if (path === '/jwks') return { keys: this.#published };
     if (path === '/token') return { access_token: 'of no use', token_type: 'bearer', id_token: this.idToken };
     return {

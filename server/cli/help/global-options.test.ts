@@ -1,10 +1,10 @@
 /** Runs every command with every global option, and checks that the option either has its effect or is reported. */
 import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { type Asked, ScriptedServer, problem } from '../../../lib/client/testing/scripted-server.ts';
+import { type RecordedRequest, ScriptedServer, problem } from '../../../lib/client/testing/scripted-server.ts';
 import { COMMANDS, createProgram } from '../program.ts';
 import { CliFixture } from '../testing/cli-fixture.ts';
-import { type Ended, captureIo } from '../testing/test-io.ts';
+import { type CliResult, captureIo } from '../testing/test-io.ts';
 import { apiKey } from '../testing/test-node.ts';
 
 const cli = new CliFixture();
@@ -20,23 +20,23 @@ const INVOCATIONS: Readonly<Record<string, string>> = {
   'log create': 'log create --log invalid',
 };
 
-type Effect = (asked: readonly Asked[], ended: Ended) => boolean;
+type Effect = (requests: readonly RecordedRequest[], ended: CliResult) => boolean;
 const sends =
   (header: string, value: string): Effect =>
-  (asked) =>
-    asked.length > 0 && asked.every(({ headers }) => String(headers[header]).includes(value));
+  (requests) =>
+    requests.length > 0 && requests.every(({ headers }) => String(headers[header]).includes(value));
 const reads =
   (header: string, value: string): Effect =>
-  (asked, ended) =>
+  (requests, ended) =>
     sends(header, value)(
-      asked.filter(({ method, path }) => method === 'GET' || path.endsWith('/backup')),
+      requests.filter(({ method, path }) => method === 'GET' || path.endsWith('/backup')),
       ended,
     );
 
 /** For each option, a value and how its effect shows. `--output` comes first, while the examples can still succeed. */
 const OPTIONS: Readonly<Record<string, readonly [value: string, effect: Effect]>> = {
   // A watch prints nothing before the first change.
-  output: ['json', (asked, { stdout, stderr }) => /^[[{]/m.test(stdout || stderr) || asked[0]?.path.includes('/watch') === true],
+  output: ['json', (requests, { stdout, stderr }) => /^[[{]/m.test(stdout || stderr) || requests[0]?.path.includes('/watch') === true],
   version: ['', () => false],
   config: ['absent.yaml', (_, { stderr }) => stderr.includes('absent.yaml')],
   endpoint: ['nowhere', (_, { stderr }) => stderr.includes('endpoint')],
@@ -49,7 +49,7 @@ const OPTIONS: Readonly<Record<string, readonly [value: string, effect: Effect]>
   'min-version': ['1:2', sends('x-confman-min-version', '1:')],
   'max-wait': ['7s', sends('x-confman-max-wait', '7000ms')],
   // A command that streams first asks which node its endpoint is.
-  node: ['n1', (asked, ended) => sends('x-confman-node', 'n1')(asked, ended) || asked[0]?.path === '/api/v1/session'],
+  node: ['n1', (requests, ended) => sends('x-confman-node', 'n1')(requests, ended) || requests[0]?.path === '/api/v1/session'],
   // A command that ignores the option also fails in the end, but names a limit of seconds.
   timeout: ['1ms', (_, { stderr }) => /deadline|unreachable|no node/.test(stderr) && !/within \d{4}/.test(stderr)],
 };
@@ -78,10 +78,10 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
 
       const stop = new AbortController();
       // Each run has its own proxy, because requests of a failed command may arrive after it has ended.
-      const proxy = await ScriptedServer.start((asked) => {
+      const proxy = await ScriptedServer.start((request) => {
         if (kind === 'watch' || (name === 'agent' && option !== 'timeout')) stop.abort();
         if (option === 'timeout' && kind !== 'download') return { handle: () => undefined };
-        return asked.headers.authorization === `Bearer ${apiKey}` ? cli.api.pass(asked) : problem('unauthenticated');
+        return request.headers.authorization === `Bearer ${apiKey}` ? cli.api.pass(request) : problem('unauthenticated');
       });
       onTestFinished(() => proxy.stop());
       // These commands retry until --wait is over.
@@ -94,7 +94,7 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
         ...(/login|password/.test(name) ? { stdin: 'current\nnew' } : {}),
       });
       const reported = new RegExp(`--${option} has no effect on ${name}`).test(ended.stderr);
-      if (!reported && !hasEffect(proxy.asked, ended)) silent.push(`--${option}: ${ended.stderr}`);
+      if (!reported && !hasEffect(proxy.requests, ended)) silent.push(`--${option}: ${ended.stderr}`);
     }
     expect(silent).toEqual([]);
   },

@@ -76,7 +76,7 @@ test('docs/reference/cli.md shows every command and option', () => {
   const parts = COMMANDS.flatMap((row, at) => [row.section === COMMANDS[at - 1]?.section ? '' : `## ${row.section}`, ...commandText(row)]);
   const text = readFileSync(page, 'utf8');
   const generated = [START, '## Global options', optionTable(program), ...parts].filter((part) => part !== '').join('\n\n');
-  const wanted = `${text.split(START)[0]}${generated}\n`;
-  if (process.env['CONFMAN_REWRITE'] === '1') writeFileSync(page, wanted);
-  expect(readFileSync(page, 'utf8')).toBe(wanted);
+  const expected = `${text.split(START)[0]}${generated}\n`;
+  if (process.env['CONFMAN_REWRITE'] === '1') writeFileSync(page, expected);
+  expect(readFileSync(page, 'utf8')).toBe(expected);
 });

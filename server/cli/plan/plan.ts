@@ -3,7 +3,7 @@ import { isConfmanError } from '../../../lib/client/errors.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
 import { type PlanOptions as TypeOptions, type Typed, planEntry } from '../../../lib/changes/plan-import.ts';
-import { valueFault } from '../../../lib/values/value-fault.ts';
+import { valueViolation } from '../../../lib/values/value-fault.ts';
 import { unreadableFile, unreadableOver } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
 import { COMMAND } from '../../libraries/config/command-name.ts';
@@ -36,7 +36,7 @@ export interface Change extends Origin {
 export interface PlannedNamespace {
   readonly current: ReadonlyMap<string, Entry>;
   /** All entries of the source in their order, also those that are unchanged or refused. */
-  readonly wanted: Map<string, Pick<SourceEntry, 'key' | 'expands'> & { readonly value?: string | undefined }>;
+  readonly desired: Map<string, Pick<SourceEntry, 'key' | 'expands'> & { readonly value?: string | undefined }>;
   /** Keys that a saved plan masks as a whole, because it no longer knows what they expand. */
   readonly masked?: readonly string[] | undefined;
   /** False for a namespace without files, which is read only to be pruned. */
@@ -114,21 +114,21 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
       throw error;
     });
     const demands = (key: string): boolean => options.strict && deletes !== 'none' && !pruner.spares(namespace, key);
-    plan.namespaces.set(namespace, { current, wanted: new Map(), hasSource: covered.has(namespace), demands });
+    plan.namespaces.set(namespace, { current, desired: new Map(), hasSource: covered.has(namespace), demands });
   });
   const linked = await readLinked(connection, plan);
   const planNamespace = async ([namespace, { current }]: [string, PlannedNamespace], replacedBy: ReplacedBy): Promise<void> => {
-    const wanted = new Map<string, SourceEntry>();
+    const desired = new Map<string, SourceEntry>();
     for (const entry of members.get(namespace) ?? []) {
-      const other = wanted.get(entry.key);
-      wanted.set(entry.key, other ?? entry);
+      const other = desired.get(entry.key);
+      desired.set(entry.key, other ?? entry);
       if (other === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options, replacedBy);
       else plan.refused.push({ ...originOf(entry), reason: `${locationOf(other)} is the same entry, ${namespace} ${entry.key}` });
     }
     if (deletes === 'none') return;
-    const { deleted, notes, refused } = pruner.prune(namespace, current.values(), (key) => wanted.has(key));
+    const { deleted, notes, refused } = pruner.prune(namespace, current.values(), (key) => desired.has(key));
     const surplus = deleted.map(deletionOf);
-    const accounted = new Set([...wanted.keys(), ...deleted.map(({ key }) => key)]);
+    const accounted = new Set([...desired.keys(), ...deleted.map(({ key }) => key)]);
     spared.push({ namespace, keys: [...current.keys()].filter((key) => !accounted.has(key)) });
     plan.notes.push(...notes);
     plan.refused.push(...refused);
@@ -206,13 +206,13 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
     refuse(error instanceof Error ? error.message : String(error));
     return;
   }
-  plan.namespaces.get(namespace)?.wanted.set(entry.key, { key: entry.key, value, expands: entry.expands });
+  plan.namespaces.get(namespace)?.desired.set(entry.key, { key: entry.key, value, expands: entry.expands });
   const replaced = now === null ? replacedBy(namespace, entry.key, value) : null;
   const mayBeText =
     entry.type === undefined &&
     !options.strict &&
     ((now ?? replaced) === null || options.retype === true || options.retypeKeys?.includes(entry.key) === true);
-  const { type, note } = mayBeText ? await typeOfFile(path, value, valueFault) : { type: entry.type ?? typeOfName(path), note: null };
+  const { type, note } = mayBeText ? await typeOfFile(path, value, valueViolation) : { type: entry.type ?? typeOfName(path), note: null };
   const row = await planEntry({ ...entry, value, type }, now, options, replaced);
   const conflict = options.strict ? conflictLine(value) : null;
   const unreadable = wholeFile ? unreadableOver(now ?? replaced, value, options.strict) : null;
@@ -221,9 +221,9 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   else if (row.reason !== null) refuse(row.reason, row.valueLine);
   else if (conflict !== null) refuse(CONFLICT, conflict);
   else {
-    const operation = operationOf({ key: row.key, before: now, after: row.wanted, description: row.wanted.description });
+    const operation = operationOf({ key: row.key, before: now, after: row.desired, description: row.desired.description });
     plan.changes.push({ ...origin, namespace, wholeFile, now, operation });
-    for (const text of [note, row.wanted.note, contentNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
+    for (const text of [note, row.desired.note, contentNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
   }
 }
 

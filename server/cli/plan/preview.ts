@@ -49,9 +49,9 @@ export function layerChanges(linked: Linked, written: readonly Written[]): reado
   const now = untyped ? resolveChanges(linked.layers, []) : null;
   return concerned.map(({ namespace, operation: { op, key, type, value, secret } }) => {
     if (op === 'delete') return { op, namespace, key };
-    const kept = (): EntryType | undefined =>
+    const currentType = (): EntryType | undefined =>
       (now?.get(namespace)?.at(key).before ?? linked.entriesOf(namespace).find((one) => one.key === key))?.type;
-    return { op: 'put', entry: { namespace, key, type: type ?? kept() ?? 'text', value: value ?? undefined, secret } };
+    return { op: 'put', entry: { namespace, key, type: type ?? currentType() ?? 'text', value: value ?? undefined, secret } };
   });
 }
 

@@ -2,7 +2,7 @@
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { flagOption, listOption, warnOfOptions } from '../arguments.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { type Kept, type Note, type Refused, type Source, originOf } from './source.ts';
+import { type KeepRule, type Note, type Refused, type Source, originOf } from './source.ts';
 import type { Entry } from '../../../lib/contract/schemas/entries.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Run } from '../declaration.ts';
@@ -35,27 +35,27 @@ export async function warnOfPruneOptions(run: Run, flag: 'prune' | 'delete'): Pr
 export class Pruner {
   readonly #source: Source;
   readonly #options: PruneOptions;
-  readonly #kept: ReadonlyMap<string, readonly Kept[]>;
+  readonly #keepRules: ReadonlyMap<string, readonly KeepRule[]>;
   /** Records of the source and patterns of `--keep` that have matched an entry. */
-  readonly #matched = new Set<Kept | string>();
+  readonly #matched = new Set<KeepRule | string>();
 
   constructor(source: Source, options: PruneOptions) {
     this.#source = source;
     this.#options = options;
-    this.#kept = groupBy(source.kept, ({ namespace }) => namespace);
+    this.#keepRules = groupBy(source.kept, ({ namespace }) => namespace);
   }
 
-  prune(namespace: string, current: Iterable<Entry>, isWanted: (key: string) => boolean): Pruned {
+  prune(namespace: string, current: Iterable<Entry>, isInSource: (key: string) => boolean): Pruned {
     const isKept = this.#matcher(namespace);
-    const fates = groupBy([...current], ({ key, restricted }) => {
+    const byOutcome = groupBy([...current], ({ key, restricted }) => {
       const kept = isKept(key);
-      if (isWanted(key)) return 'wanted';
+      if (isInSource(key)) return 'wanted';
       if (kept) return 'kept';
       if (this.#source.ignores(namespace, key)) return 'ignored';
       return restricted === true && !this.#options.pruneRestricted ? 'unreadable' : 'deleted';
     });
-    const note = (fate: 'kept' | 'ignored' | 'unreadable', text: (entries: readonly Entry[]) => string): readonly Note[] => {
-      const entries = fates.get(fate);
+    const note = (outcome: 'kept' | 'ignored' | 'unreadable', text: (entries: readonly Entry[]) => string): readonly Note[] => {
+      const entries = byOutcome.get(outcome);
       return entries === undefined ? [] : [{ path: namespace, text: text(entries) }];
     };
     const notes = [
@@ -63,7 +63,7 @@ export class Pruner {
       ...note('kept', (entries) => `kept, as the files or --keep ask: ${names(entries)}`),
       ...note('unreadable', (entries) => `kept without --prune-restricted, since you cannot read or restore them: ${names(entries)}`),
     ];
-    const deleted = fates.get('deleted') ?? [];
+    const deleted = byOutcome.get('deleted') ?? [];
     const empty = deleted.length === 0 ? [] : this.#source.emptyFiles.filter((file) => file.namespace === namespace);
     return { deleted: empty.length === 0 ? deleted : [], notes, refused: empty.map((file) => ({ ...originOf(file), reason: EMPTY_FILE })) };
   }
@@ -76,15 +76,15 @@ export class Pruner {
   /** Returns a note for each pattern that has protected nothing. To be called after all namespaces. */
   unmatched(): readonly Note[] {
     return [
-      ...this.#source.kept.filter((kept) => !this.#matched.has(kept)).map(originOf),
+      ...this.#source.kept.filter((rule) => !this.#matched.has(rule)).map(originOf),
       ...this.#options.keep.filter((pattern) => !this.#matched.has(pattern)).map((pattern) => ({ path: `--keep ${pattern}` })),
     ].map((origin) => ({ ...origin, text: 'no entry matches, so it keeps nothing; * stops at /, and ** does not' }));
   }
 
   #matcher(namespace: string): (key: string) => boolean {
-    const kept = this.#kept.get(namespace) ?? [];
-    const wild = kept.filter(({ pattern }) => pattern.includes('*'));
-    const exact = groupBy(kept, ({ pattern }) => pattern);
+    const rules = this.#keepRules.get(namespace) ?? [];
+    const wild = rules.filter(({ pattern }) => pattern.includes('*'));
+    const exact = groupBy(rules, ({ pattern }) => pattern);
     return (key) => {
       const matches = [
         ...(exact.get(key) ?? []),

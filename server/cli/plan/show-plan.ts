@@ -21,16 +21,16 @@ export async function readSecrecy(connection: Connection, plan: Plan): Promise<S
 }
 
 export function secrecyIn(policyOf: PolicyOf, { namespaces, masked }: Plan): SecrecyOf {
-  const known = new Map<string, { readonly masks: Masks; readonly expanding: ReadonlySet<string> }>();
+  const cache = new Map<string, { readonly masks: Masks; readonly expanding: ReadonlySet<string> }>();
   return (change) => {
     const { namespace, operation } = change;
-    let found = known.get(namespace);
+    let found = cache.get(namespace);
     if (found === undefined) {
       const planned = namespaces.get(namespace);
-      const wanted = [...(planned?.wanted.values() ?? [])];
-      const masks = masksAmong(policyInForce(namespace, policyOf), [...(planned?.current.values() ?? []), ...wanted]);
-      found = { masks, expanding: new Set([...keysExpandingSecrets(masks, wanted), ...(planned?.masked ?? [])]) };
-      known.set(namespace, found);
+      const desired = [...(planned?.desired.values() ?? [])];
+      const masks = masksAmong(policyInForce(namespace, policyOf), [...(planned?.current.values() ?? []), ...desired]);
+      found = { masks, expanding: new Set([...keysExpandingSecrets(masks, desired), ...(planned?.masked ?? [])]) };
+      cache.set(namespace, found);
     }
     return found.expanding.has(operation.key) || masked?.has(`${namespace} ${operation.key}`) === true
       ? 'whole'

@@ -32,7 +32,7 @@ export interface Refused extends Origin {
 }
 
 /** A key or pattern that the source lacks on purpose. */
-export interface Kept extends Origin {
+export interface KeepRule extends Origin {
   readonly namespace: string;
   readonly pattern: string;
 }
@@ -45,7 +45,7 @@ export interface Source {
   readonly prefix: string | null;
   /** Whether `.confmanignore` excludes the file that an entry would have. Such an entry is never deleted. */
   readonly ignores: (namespace: string, key: string) => boolean;
-  readonly kept: readonly Kept[];
+  readonly kept: readonly KeepRule[];
   /** Documents with nothing but white space. */
   readonly emptyFiles: readonly (Origin & { readonly namespace: string })[];
   readonly refused: readonly Refused[];

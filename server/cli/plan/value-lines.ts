@@ -10,8 +10,8 @@ export type Side = { readonly type?: EntryType | undefined; readonly value?: str
 /** Returns the values as they may be shown; null if they are masked as a whole. */
 export function shownValues(before: Side, after: Side, secrecy: Secrecy): MaskedPair | null {
   if (secrecy === 'none') return { before: before?.value ?? null, after: after?.value ?? null };
-  const [old = null, young = null] = [before, after].map((side) => side && { ...side, type: side.type ?? 'text' });
-  return secrecy === 'whole' ? null : maskFields(old, young);
+  const [oldSide = null, newSide = null] = [before, after].map((side) => side && { ...side, type: side.type ?? 'text' });
+  return secrecy === 'whole' ? null : maskFields(oldSide, newSide);
 }
 
 /** Returns the type of an entry, or `number -> text` if it changes. */
@@ -20,8 +20,8 @@ export function typesText(before: Side, after: Side): string {
 }
 
 /** @param head the line that names the key */
-export function valueLines(head: string, old: Side, young: Side, secrecy: Secrecy): readonly string[] {
-  const shown = shownValues(old, young, secrecy);
+export function valueLines(head: string, oldSide: Side, newSide: Side, secrecy: Secrecy): readonly string[] {
+  const shown = shownValues(oldSide, newSide, secrecy);
   if (shown === null || shown.before === shown.after) return [`${head}: ********`];
   const { before, after } = shown;
   const values = [before, after].filter((value) => value !== null);

@@ -2,29 +2,29 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
-import { type Ended, type TestProcess, TestWorkspace } from './test-io.ts';
+import { type CliResult, type TestProcess, TestWorkspace } from './test-io.ts';
 import { apiKey, TestNode } from './test-node.ts';
 import type { TestApiOptions } from '../../features/testing/test-api.ts';
 
 export class CliFixture {
   api!: TestNode;
-  bed!: TestWorkspace;
+  workspace!: TestWorkspace;
 
   constructor(options: TestApiOptions = {}) {
     beforeEach(async () => {
       this.api = await TestNode.start(options);
-      this.bed = new TestWorkspace();
+      this.workspace = new TestWorkspace();
     });
     afterEach(async () => {
       await this.api.stop();
-      this.bed.remove();
+      this.workspace.remove();
     });
   }
 
   /** Runs a command line as an administrator. Single quotes group words. */
-  readonly confman = (line: string, process: TestProcess = {}): Promise<Ended> => {
+  readonly confman = (line: string, process: TestProcess = {}): Promise<CliResult> => {
     const argv = (line.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ''));
-    return this.bed.run(argv, { ...process, env: { CONFMAN_ENDPOINT: this.api.url, CONFMAN_KEY: apiKey, ...process.env } });
+    return this.workspace.run(argv, { ...process, env: { CONFMAN_ENDPOINT: this.api.url, CONFMAN_KEY: apiKey, ...process.env } });
   };
 
   readonly write = (files: Readonly<Record<string, string>>): void => {
@@ -35,7 +35,7 @@ export class CliFixture {
   };
 
   path(path: string): string {
-    return join(this.bed.cwd, path);
+    return join(this.workspace.cwd, path);
   }
 
   /** Returns `namespace key=value` for all entries. */

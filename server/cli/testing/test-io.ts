@@ -17,7 +17,7 @@ export interface TestProcess {
   readonly onOutput?: (stdout: string) => void;
 }
 
-export interface Ended {
+export interface CliResult {
   readonly code: number;
   readonly stdout: string;
   readonly stdoutBytes: Buffer;
@@ -35,7 +35,7 @@ export class TestWorkspace {
     writeFileSync(join(this.cwd, 'package.json'), '{"version":"1.2.3"}');
   }
 
-  async run(argv: readonly string[], process: TestProcess = {}): Promise<Ended> {
+  async run(argv: readonly string[], process: TestProcess = {}): Promise<CliResult> {
     const env = { HOME: this.cwd, XDG_STATE_HOME: join(this.cwd, 'state'), ...process.env };
     const { io, ended } = captureIo(this.cwd, { ...process, env });
     return ended(await runBuiltCli(argv, io));
@@ -47,7 +47,7 @@ export class TestWorkspace {
 }
 
 /** Returns a process whose output is recorded. */
-export function captureIo(cwd: string, process: TestProcess): { readonly io: Io; readonly ended: (code: number) => Ended } {
+export function captureIo(cwd: string, process: TestProcess): { readonly io: Io; readonly ended: (code: number) => CliResult } {
   const [stdout, stderr] = [new Capture(process.terminal, process.onOutput), new Capture(process.terminal)];
   const typed = [...(process.typed ?? [])];
   const io: Io = {

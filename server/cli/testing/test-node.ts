@@ -1,7 +1,7 @@
 /** The real API on an in-memory cluster, behind a proxy that records requests and can inject failures. */
 import { type ServerResponse, request } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { type Asked, type Scripted, ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
+import { type RecordedRequest, type ScriptedResponse, ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
 import { TEST_ADMIN_SECRET } from '../../engine/testing/test-cluster.ts';
 import { type TestApiOptions, type TestApis, startTestApis } from '../../features/testing/test-api.ts';
 import { toEntry } from '../../services/rows.ts';
@@ -13,18 +13,18 @@ const ALL = { prefix: '', after: null, rowsMax: 100_000 } as const;
 
 export class TestNode {
   readonly apis: TestApis;
-  /** The proxy. Its `asked` lists all requests. */
+  /** The proxy. Its `received` lists all requests. */
   readonly server: ScriptedServer;
   /** Runs before each request. Returns a response to send instead of the API's, or null. */
-  intercept: (asked: Asked) => Scripted | null = () => null;
+  intercept: (received: RecordedRequest) => ScriptedResponse | null = () => null;
   /** Passes a request to the API. */
-  readonly pass: (asked: Asked) => Scripted;
+  readonly pass: (received: RecordedRequest) => ScriptedResponse;
 
   private constructor(apis: TestApis, server: ScriptedServer, upstream: string) {
     this.apis = apis;
     this.server = server;
-    this.pass = (asked) => ({ handle: (response) => forward(upstream, asked, response) });
-    server.script((asked) => this.intercept(asked) ?? this.pass(asked));
+    this.pass = (received) => ({ handle: (response) => forward(upstream, received, response) });
+    server.script((received) => this.intercept(received) ?? this.pass(received));
   }
 
   /** Starts a cluster. The proxy leads to its node `n1`. */
@@ -78,7 +78,7 @@ export class TestNode {
   }
 }
 
-function forward(upstream: string, { method, path, headers, body }: Asked, response: ServerResponse): void {
+function forward(upstream: string, { method, path, headers, body }: RecordedRequest, response: ServerResponse): void {
   const outgoing = request(upstream, { method, path, headers }, (incoming) => {
     response.writeHead(incoming.statusCode ?? 502, incoming.headers).flushHeaders();
     pipeline(incoming, response).catch(() => incoming.destroy());

@@ -1,40 +1,40 @@
 /** Lets many callers wait until their conditions hold. Every condition is checked again when the gate opens. */
 
-interface Sleeper {
-  readonly holds: () => boolean;
-  readonly wake: (held: boolean) => void;
+interface Waiter {
+  readonly condition: () => boolean;
+  readonly wake: (isMet: boolean) => void;
 }
 
 export class Gate {
-  readonly #sleepers = new Set<Sleeper>();
+  readonly #waiters = new Set<Waiter>();
 
   /** Checks all conditions again, because something has changed. */
   open(): void {
-    for (const sleeper of this.#sleepers) {
-      if (sleeper.holds()) sleeper.wake(true);
+    for (const waiter of this.#waiters) {
+      if (waiter.condition()) waiter.wake(true);
     }
   }
 
   /** Waits for the condition. @returns whether it held before the time was up or the signal was aborted */
   async until(
-    holds: () => boolean,
+    condition: () => boolean,
     { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
   ): Promise<boolean> {
-    if (holds()) return true;
+    if (condition()) return true;
     if (signal?.aborted === true || timeoutMs <= 0) return false;
     return new Promise<boolean>((resolve) => {
-      const timer = setTimeout(() => sleeper.wake(false), timeoutMs);
-      const onAbort = (): void => sleeper.wake(false);
-      const sleeper: Sleeper = {
-        holds,
-        wake: (held) => {
+      const timer = setTimeout(() => waiter.wake(false), timeoutMs);
+      const onAbort = (): void => waiter.wake(false);
+      const waiter: Waiter = {
+        condition,
+        wake: (isMet) => {
           clearTimeout(timer);
-          this.#sleepers.delete(sleeper);
+          this.#waiters.delete(waiter);
           signal?.removeEventListener('abort', onAbort);
-          resolve(held);
+          resolve(isMet);
         },
       };
-      this.#sleepers.add(sleeper);
+      this.#waiters.add(waiter);
       signal?.addEventListener('abort', onAbort);
     });
   }

@@ -4,14 +4,14 @@
  */
 import { encodeCommand } from '../../state/codec.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
-import type { Applied, ApplyInput, CommandBody, Query, QueryName, ReadAnswer, StateReader } from '../../state/types.ts';
+import type { Applied, ApplyInput, CommandBody, Query, QueryName, StateReadResult, StateReader } from '../../state/types.ts';
 import type { ProposeOutcome } from '../types.ts';
 
 /** What happens to a proposal. */
 export type Fate = 'commit' | 'lose-answer' | 'lose' | 'no-leader';
 
 /** Returns a random integer from 0 up to, but not including, `below`. */
-export type Chance = (below: number) => number;
+export type RandomInt = (below: number) => number;
 
 export const WORLD_START_MS = 1_700_000_000_000;
 
@@ -52,15 +52,15 @@ class WorldGroup {
 
 export class GroupWorld {
   readonly groups: ReadonlyMap<string, WorldGroup>;
-  readonly #chance: Chance;
+  readonly #randomInt: RandomInt;
   readonly #level: number;
   #ms = WORLD_START_MS;
 
   /** @param level level of the commands in all groups */
-  constructor(ids: readonly string[], chance: Chance, level = 2) {
+  constructor(ids: readonly string[], randomInt: RandomInt, level = 2) {
     this.#level = level;
     this.groups = new Map(ids.map((id) => [id, new WorldGroup(id, level)]));
-    this.#chance = chance;
+    this.#randomInt = randomInt;
   }
 
   group(id: string): WorldGroup {
@@ -91,7 +91,7 @@ export class GroupWorld {
     const [first, ...others] = group.replicas;
     // The other replicas lag behind by a random number of proposals.
     const applied = first === undefined ? null : group.catchUp(first, group.log.length);
-    for (const replica of others) if (this.#chance(12) === 0) group.catchUp(replica, group.log.length);
+    for (const replica of others) if (this.#randomInt(12) === 0) group.catchUp(replica, group.log.length);
     if (applied === null) throw new TypeError('a group has replicas');
     return fate === 'lose-answer' ? { kind: 'unknown', reason: 'leadership-lost' } : { kind: 'applied', applied };
   }
@@ -108,15 +108,15 @@ export class GroupWorld {
   }
 
   /** Reads from a random replica. One that has not applied `index` applies it first. */
-  read<N extends QueryName>(id: string, query: Query<N>, index = 0): ReadAnswer<N> {
+  read<N extends QueryName>(id: string, query: Query<N>, index = 0): StateReadResult<N> {
     const group = this.group(id);
-    const replica = group.replicas[this.#chance(REPLICAS)] ?? group.replicas[0];
+    const replica = group.replicas[this.#randomInt(REPLICAS)] ?? group.replicas[0];
     if (replica === undefined || index > group.log.length) throw new TypeError(`nobody has applied ${index} of ${id}`);
-    if (replica.machine.applied().index < index) group.catchUp(replica, index + this.#chance(group.log.length - index + 1));
+    if (replica.machine.applied().index < index) group.catchUp(replica, index + this.#randomInt(group.log.length - index + 1));
     return replica.reader.read(query);
   }
 
-  readLatest<N extends QueryName>(id: string, query: Query<N>): ReadAnswer<N> {
+  readLatest<N extends QueryName>(id: string, query: Query<N>): StateReadResult<N> {
     return this.read(id, query, this.group(id).log.length);
   }
 

@@ -42,13 +42,13 @@ export class TestCluster {
   /** Fates of the next proposals, in order. Proposals after them are committed. */
   readonly fates: ProposalFate[] = [];
   /** Names of nodes that no other node reaches. */
-  readonly cut = new Set<string>();
+  readonly partitioned = new Set<string>();
   /** Names of nodes whose responses to relayed requests are lost. */
   readonly mute = new Set<string>();
   /** Number of read index requests, including those without a response. */
-  questions = 0;
+  readIndexRequests = 0;
   /** Delays read index responses until it resolves. */
-  answersHeld: Promise<void> | null = null;
+  readIndexDelay: Promise<void> | null = null;
   #term: number;
   readonly #clock = new HybridClock();
   readonly #genesis: Genesis;

@@ -3,7 +3,7 @@ import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { Genesis } from '../../state/genesis.ts';
-import type { Applied, Query, QueryName, ReadAnswer, StateIdentity, StateReader } from '../../state/types.ts';
+import type { Applied, Query, QueryName, StateReadResult, StateIdentity, StateReader } from '../../state/types.ts';
 import {
   type BackupOutcome,
   type Engine,
@@ -18,7 +18,7 @@ import {
   type ProposeOutcome,
   type ProposedCommand,
   type ReadIndexOutcome,
-  type RelayAnswer,
+  type RelayResponse,
   type RelayOutcome,
   type RelayRequest,
   type ReplicaCondition,
@@ -59,13 +59,13 @@ export class TestEngine implements Engine {
   readonly #cluster: TestCluster;
   readonly #replicas = new Map<string, Replica>();
   /** Groups of which this node has no replica, even if the registry lists them. */
-  readonly without = new Set<string>();
+  readonly missingGroups = new Set<string>();
   /** Gate that opens whenever something changes that a caller may wait for. */
   readonly #changed = new Gate();
-  readonly #held = new Set<string>();
+  readonly #pausedGroups = new Set<string>();
   #clockOffsetMs = 0;
   #dropPeers: readonly string[] = [];
-  #handler: ((request: RelayRequest) => Promise<RelayAnswer>) | null = null;
+  #handler: ((request: RelayRequest) => Promise<RelayResponse>) | null = null;
   #waiters = 0;
   #stopping = false;
 
@@ -78,9 +78,9 @@ export class TestEngine implements Engine {
   }
 
   /** Pauses or resumes applying, to imitate a slow follower. */
-  holdApply(held: boolean, group = GROUP): void {
-    if (held) this.#held.add(group);
-    else this.#held.delete(group);
+  pauseApply(paused: boolean, group = GROUP): void {
+    if (paused) this.#pausedGroups.add(group);
+    else this.#pausedGroups.delete(group);
     this.catchUp();
   }
 
@@ -95,7 +95,7 @@ export class TestEngine implements Engine {
         this.#replicas.delete(id);
         continue;
       }
-      if (this.#replicas.has(id) || this.without.has(id)) continue;
+      if (this.#replicas.has(id) || this.missingGroups.has(id)) continue;
       this.#replicas.set(id, replicaFrom(this.#cluster.begin(id, level), this.keyring));
       this.#catchUp(id);
     }
@@ -103,7 +103,7 @@ export class TestEngine implements Engine {
 
   #catchUp(group: string): void {
     const { state, results, listeners } = this.#replica(group);
-    if (this.#held.has(group)) return;
+    if (this.#pausedGroups.has(group)) return;
     const from = state.applied().index;
     const entries = this.#cluster.logOf(group)?.slice(from) ?? [];
     if (entries.length === 0) return;
@@ -185,10 +185,10 @@ export class TestEngine implements Engine {
 
   async readIndex(group: string, options: WaitOptions): Promise<ReadIndexOutcome> {
     if (this.#stopping) return { kind: 'stopping' };
-    this.#cluster.questions += 1;
+    this.#cluster.readIndexRequests += 1;
     const commitIndex = this.#cluster.logOf(group)?.length ?? 0;
-    await this.#cluster.answersHeld;
-    if (this.#cluster.leader === null || this.#cluster.cut.has(this.nodeId)) return { kind: 'no-leader' };
+    await this.#cluster.readIndexDelay;
+    if (this.#cluster.leader === null || this.#cluster.partitioned.has(this.nodeId)) return { kind: 'no-leader' };
     if (!(await this.#changed.until(() => this.#cluster.quorum, options)))
       return { kind: options.signal?.aborted === true ? 'aborted' : 'timeout' };
     return { kind: 'ok', index: commitIndex, term: this.#cluster.term };
@@ -207,12 +207,12 @@ export class TestEngine implements Engine {
     }
   }
 
-  read<N extends QueryName>(group: string, query: Query<N>): ReadAnswer<N> {
+  read<N extends QueryName>(group: string, query: Query<N>): StateReadResult<N> {
     if (this.condition !== 'ok') throw new ReplicaUnavailableError(this.condition);
     return this.#replica(group).reader.read(query);
   }
 
-  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
+  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<StateReadResult<N>> {
     return Promise.resolve(this.read(group, query));
   }
 
@@ -326,12 +326,12 @@ export class TestEngine implements Engine {
   async relay(node: string, request: RelayRequest, _options: WaitOptions): Promise<RelayOutcome> {
     const target = this.#cluster.engines.find((engine) => engine.nodeId === node);
     if (target === undefined) return { kind: 'unknown-node' };
-    if (target.#handler === null || this.#cluster.cut.has(node)) return { kind: 'unreachable' };
+    if (target.#handler === null || this.#cluster.partitioned.has(node)) return { kind: 'unreachable' };
     const answer = structuredClone(await target.#handler(structuredClone(request)));
     return this.#cluster.mute.has(node) ? { kind: 'timeout' } : { kind: 'answered', answer };
   }
 
-  serveRelays(handler: (request: RelayRequest) => Promise<RelayAnswer>): void {
+  serveRelays(handler: (request: RelayRequest) => Promise<RelayResponse>): void {
     this.#handler = handler;
   }
 
@@ -358,11 +358,11 @@ export class TestEngine implements Engine {
   }
 
   #labState(): LabState {
-    return { holdApply: this.#held.size > 0, dropPeers: this.#dropPeers, clockOffsetMs: this.#clockOffsetMs };
+    return { holdApply: this.#pausedGroups.size > 0, dropPeers: this.#dropPeers, clockOffsetMs: this.#clockOffsetMs };
   }
 
   #setLab(change: Partial<LabState>): LabState {
-    if (change.holdApply !== undefined) this.holdApply(change.holdApply);
+    if (change.holdApply !== undefined) this.pauseApply(change.holdApply);
     this.#dropPeers = change.dropPeers ?? this.#dropPeers;
     this.#clockOffsetMs = change.clockOffsetMs ?? this.#clockOffsetMs;
     return this.#labState();

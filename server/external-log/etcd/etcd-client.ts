@@ -13,7 +13,7 @@ export interface KeyValue {
   readonly value: Buffer;
 }
 
-export interface RangeQuestion {
+export interface RangeRequest {
   /** First key. */
   readonly key: string;
   /** Key after the last one of the range; without it, `key` alone is read. */
@@ -23,19 +23,19 @@ export interface RangeQuestion {
 }
 
 /** Condition of a transaction: a key exists or not, or it has this value. */
-export type Condition = { readonly key: string; readonly there: boolean } | { readonly key: string; readonly is: string };
+export type Condition = { readonly key: string; readonly exists: boolean } | { readonly key: string; readonly is: string };
 
 export type Change =
   | { readonly put: string; readonly value: Uint8Array | string }
   | { readonly remove: string; readonly end?: string | undefined };
 
-const CALL_MS = 5_000;
+const CALL_TIMEOUT_MS = 5_000;
 /** Time between two probes of the other members while a call is slow. */
 const PROBE_MS = 500;
 /** Time without any data after which a member is left for one that responds. */
 const SILENT_MS = 1_500;
 /** Pause after a refused password. Each attempt costs etcd a bcrypt hash. */
-const AUTHENTICATE_MS = 1_000;
+const AUTH_RETRY_MS = 1_000;
 /** Errors that a new token cures. Their gRPC status differs between versions. Any change of users or roles outdates all JWTs. */
 const STALE_TOKEN = /invalid auth token|revision (?:of auth store|in header) is old|user name is empty/;
 const [EQUAL, GREATER] = [0, 1];
@@ -46,7 +46,7 @@ export class EtcdClient {
   readonly #user: string;
   readonly #password: string | null;
   /** Index of the member that responded last. */
-  #at = 0;
+  #memberIndex = 0;
   #token: Promise<string | null> | null = null;
   /** Raft term of the last response. */
   #term = 0;
@@ -62,9 +62,9 @@ export class EtcdClient {
     this.#password = password;
   }
 
-  async range({ key, end, limit, keysOnly }: RangeQuestion): Promise<readonly KeyValue[]> {
-    const answer = await this.#call('KV/Range', { 1: key, 2: end, 3: limit, 8: keysOnly });
-    return answer.messages(2).map((each) => ({ key: each.text(1), value: each.bytes(5) }));
+  async range({ key, end, limit, keysOnly }: RangeRequest): Promise<readonly KeyValue[]> {
+    const response = await this.#call('KV/Range', { 1: key, 2: end, 3: limit, 8: keysOnly });
+    return response.messages(2).map((each) => ({ key: each.text(1), value: each.bytes(5) }));
   }
 
   async get(key: string): Promise<Buffer | null> {
@@ -73,8 +73,8 @@ export class EtcdClient {
 
   /** Makes all changes if all conditions hold. @returns whether the changes were made */
   async change(conditions: readonly Condition[], changes: readonly Change[]): Promise<boolean> {
-    const answer = await this.#call('KV/Txn', { 1: conditions.map(comparison), 2: changes.map(operation) });
-    return answer.number(2) === 1;
+    const response = await this.#call('KV/Txn', { 1: conditions.map(comparison), 2: changes.map(operation) });
+    return response.number(2) === 1;
   }
 
   /** Some versions show their status, or their members too, only to root. `members` is null then. */
@@ -90,29 +90,29 @@ export class EtcdClient {
 
   /** Calls the member that responded last. A read then tries the others; a transaction may have taken effect, so its caller decides. */
   async #call(method: string, request: Fields): Promise<Message> {
-    const faults = new Set<string>();
+    const errors = new Set<string>();
     for (let left = method === 'KV/Txn' ? 1 : this.#endpoints.length; left > 0; left -= 1) {
       if (this.#isClosed) throw new UnansweredCallError('the node stops');
-      const at = this.#at;
+      const at = this.#memberIndex;
       const call = { at, term: this.#term, sinceMs: performance.now(), isRunning: true };
       const watchdog = setInterval(() => {
         for (const other of this.#endpoints.keys()) if (other !== at) void this.#probe(other, call);
       }, PROBE_MS);
       try {
-        const answer = await this.#authenticated(this.#endpoints[at] as GrpcEndpoint, method, request);
-        this.#term = termOf(answer);
-        return answer;
+        const response = await this.#authenticated(this.#endpoints[at] as GrpcEndpoint, method, request);
+        this.#term = termOf(response);
+        return response;
       } catch (error) {
         if (!isUnavailable(error)) throw error;
-        faults.add(error.message);
+        errors.add(error.message);
         // Calls that fail together move on by one member, not by one each.
-        if (this.#at === at) this.#at = (at + 1) % this.#endpoints.length;
+        if (this.#memberIndex === at) this.#memberIndex = (at + 1) % this.#endpoints.length;
       } finally {
         call.isRunning = false;
         clearInterval(watchdog);
       }
     }
-    throw new UnansweredCallError([...faults].toSorted().join('; '));
+    throw new UnansweredCallError([...errors].toSorted().join('; '));
   }
 
   /** Abandons a slow call if another member has a quorum, and the call's member is silent or an election may have lost the call. */
@@ -120,13 +120,13 @@ export class EtcdClient {
     const [slow, endpoint] = [this.#endpoints[call.at], this.#endpoints[other]] as [GrpcEndpoint, GrpcEndpoint];
     if (this.#probing.has(endpoint)) return;
     this.#probing.add(endpoint);
-    const answer = await this.#authenticated(endpoint, 'KV/Range', { 1: this.#probeKey }).catch(() => null);
+    const response = await this.#authenticated(endpoint, 'KV/Range', { 1: this.#probeKey }).catch(() => null);
     this.#probing.delete(endpoint);
-    if (answer === null || !call.isRunning) return;
-    this.#term = termOf(answer);
-    const isSilent = performance.now() - Math.max(call.sinceMs, slow.heardMs) >= SILENT_MS;
+    if (response === null || !call.isRunning) return;
+    this.#term = termOf(response);
+    const isSilent = performance.now() - Math.max(call.sinceMs, slow.lastDataMs) >= SILENT_MS;
     if (!isSilent && (call.term === 0 || this.#term <= call.term)) return;
-    this.#at = other;
+    this.#memberIndex = other;
     slow.close();
   }
 
@@ -136,7 +136,7 @@ export class EtcdClient {
     const token = await shared;
     if (this.#isClosed) throw new UnansweredCallError('the node stops');
     try {
-      return await endpoint.call(method, request, token, CALL_MS);
+      return await endpoint.call(method, request, token, CALL_TIMEOUT_MS);
     } catch (error) {
       if (!isStaleToken(error)) throw error;
       if (this.#token === shared) this.#token = null;
@@ -149,14 +149,14 @@ export class EtcdClient {
   async #authenticate(endpoint: GrpcEndpoint): Promise<string | null> {
     if (this.#user === '') return null;
     try {
-      return (await endpoint.call('Auth/Authenticate', { 1: this.#user, 2: this.#password ?? '' }, null, CALL_MS)).text(2);
+      return (await endpoint.call('Auth/Authenticate', { 1: this.#user, 2: this.#password ?? '' }, null, CALL_TIMEOUT_MS)).text(2);
     } catch (error) {
       if (error instanceof RefusedCallError && error.message.includes('authentication is not enabled')) return null;
       const forget = (): void => {
         this.#token = null;
       };
       if (isUnavailable(error)) forget();
-      else setTimeout(forget, AUTHENTICATE_MS).unref();
+      else setTimeout(forget, AUTH_RETRY_MS).unref();
       throw error;
     }
   }
@@ -175,8 +175,8 @@ interface RunningCall {
   readonly isRunning: boolean;
 }
 
-function termOf(answer: Message): number {
-  return answer.messages(1)[0]?.number(4) ?? 0;
+function termOf(response: Message): number {
+  return response.messages(1)[0]?.number(4) ?? 0;
 }
 
 function isUnavailable(error: unknown): error is Error {
@@ -190,7 +190,7 @@ function isStaleToken(error: unknown): boolean {
 function comparison(condition: Condition): Fields {
   const { key } = condition;
   if ('is' in condition) return { 1: EQUAL, 2: VALUE, 3: key, 7: condition.is };
-  return { 1: condition.there ? GREATER : EQUAL, 2: VERSION, 3: key, 4: 0 };
+  return { 1: condition.exists ? GREATER : EQUAL, 2: VERSION, 3: key, 4: 0 };
 }
 
 function operation(change: Change): Fields {

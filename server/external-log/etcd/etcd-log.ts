@@ -12,7 +12,7 @@ import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { WallMs } from '../../clock/clock.ts';
 import { encodeRecord } from '../record.ts';
 import {
-  type Append,
+  type AppendResult,
   type LogHead,
   type LogIdentity,
   type LogRecord,
@@ -49,7 +49,7 @@ function keyOf(index: number): string {
   return index.toString(16).padStart(INDEX_DIGITS, '0');
 }
 
-function nameOf({ term, index }: LogPosition): string {
+function formatPosition({ term, index }: LogPosition): string {
   return `${term}:${index}`;
 }
 
@@ -70,9 +70,9 @@ export class EtcdLog implements ExternalLog {
     this.#wallMs = wallMs;
   }
 
-  async #ask<T>(question: (client: EtcdClient) => Promise<T>): Promise<T> {
+  async #request<T>(send: (client: EtcdClient) => Promise<T>): Promise<T> {
     try {
-      return await question(this.#client);
+      return await send(this.#client);
     } catch (error) {
       if (error instanceof RefusedCallError || error instanceof UnansweredCallError)
         throw new StoreUnreachableError(error.message, { cause: error });
@@ -83,7 +83,7 @@ export class EtcdLog implements ExternalLog {
   // ------------------------------------------------------------------------------------------------------- the log
 
   async identity(): Promise<LogIdentity | null> {
-    const value = await this.#ask((client) => client.get(`${this.#prefix}log`));
+    const value = await this.#request((client) => client.get(`${this.#prefix}log`));
     return value === null ? null : (JSON.parse(value.toString()) as LogIdentity);
   }
 
@@ -91,21 +91,21 @@ export class EtcdLog implements ExternalLog {
     // A read tries every member, so the transaction goes to one that responds.
     if ((await this.identity()) !== null) return 'exists';
     const first = encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)]);
-    const isMade = await this.#ask((client) =>
+    const isCreated = await this.#request((client) =>
       client.change(
-        [{ key: `${this.#prefix}log`, there: false }],
-        [{ put: `${this.#prefix}log`, value: JSON.stringify(identity) }, ...this.#writing(first, first.body.byteLength)],
+        [{ key: `${this.#prefix}log`, exists: false }],
+        [{ put: `${this.#prefix}log`, value: JSON.stringify(identity) }, ...this.#appendChanges(first, first.body.byteLength)],
       ),
     );
-    return isMade ? 'created' : 'exists';
+    return isCreated ? 'created' : 'exists';
   }
 
-  #writing({ body, ...rest }: LogRecord, total: number): readonly Change[] {
+  #appendChanges({ body, ...rest }: LogRecord, total: number): readonly Change[] {
     const head = JSON.stringify({ ...rest, total } satisfies RecordHead);
     return [
       { put: `${this.#prefix}r/${keyOf(rest.last)}`, value: Buffer.concat([Buffer.from(`${head}\n`), body]) },
       { put: `${this.#prefix}end`, value: head },
-      { put: `${this.#prefix}at`, value: nameOf({ term: rest.term, index: rest.last }) },
+      { put: `${this.#prefix}at`, value: formatPosition({ term: rest.term, index: rest.last }) },
     ];
   }
 
@@ -116,25 +116,25 @@ export class EtcdLog implements ExternalLog {
   }
 
   async head(): Promise<LogHead> {
-    const { term, last, writer } = await this.#ask(() => this.#end());
+    const { term, last, writer } = await this.#request(() => this.#end());
     // `epoch` never changes: whichever member responds has everything that was acknowledged.
     return { term, index: last, writer, epoch: 0, refusal: this.#refusal };
   }
 
-  async append(after: LogPosition, record: LogRecord): Promise<Append> {
+  async append(after: LogPosition, record: LogRecord): Promise<AppendResult> {
     const { byteLength } = record.body;
     if (byteLength > this.recordBytesMax) return { kind: 'refused', code: 'too-large', detail: `${byteLength} bytes` };
     try {
       const end = this.#last !== null && endsAt(this.#last, after) ? this.#last : await this.#end();
       if (!endsAt(end, after)) return { kind: 'moved' };
       const total = end.total + byteLength;
-      if (!(await this.#client.change([{ key: `${this.#prefix}at`, is: nameOf(after) }], this.#writing(record, total))))
+      if (!(await this.#client.change([{ key: `${this.#prefix}at`, is: formatPosition(after) }], this.#appendChanges(record, total))))
         return { kind: 'moved' };
       const { first, last, term, writer } = record;
       this.#last = { first, last, term, writer, total };
       return { kind: 'appended' };
     } catch (error) {
-      const outcome = failed(error);
+      const outcome = outcomeOfError(error);
       if (outcome.kind !== 'refused' || outcome.code !== 'full') return outcome;
       // etcd may apply the transaction that exceeds its quota, and still return the error.
       const end = await this.#end().catch(() => null);
@@ -143,7 +143,9 @@ export class EtcdLog implements ExternalLog {
   }
 
   async #records(from: number, limit: number): Promise<readonly { readonly head: RecordHead; readonly body: Buffer }[]> {
-    const found = await this.#ask((client) => client.range({ key: `${this.#prefix}r/${keyOf(from)}`, end: `${this.#prefix}r0`, limit }));
+    const found = await this.#request((client) =>
+      client.range({ key: `${this.#prefix}r/${keyOf(from)}`, end: `${this.#prefix}r0`, limit }),
+    );
     return found.map(({ value }) => {
       const end = value.indexOf(LINE_END);
       return { head: JSON.parse(value.subarray(0, end).toString()) as RecordHead, body: value.subarray(end + 1) };
@@ -155,8 +157,8 @@ export class EtcdLog implements ExternalLog {
     return found.map(({ head: { first, last, term, writer }, body }) => ({ first, last, term, writer, body }));
   }
 
-  async bytesBehind(index: number): Promise<number> {
-    const end = await this.#ask(() => this.#end());
+  async bytesAfter(index: number): Promise<number> {
+    const end = await this.#request(() => this.#end());
     if (index >= end.last) return 0;
     const [next] = await this.#records(index + 1, 1);
     if (next === undefined) return 0;
@@ -165,16 +167,19 @@ export class EtcdLog implements ExternalLog {
   }
 
   async trim(snapshot: string): Promise<void> {
-    const [card, end] = [await this.#ask((client) => client.get(`${this.#prefix}c/${snapshot}`)), await this.#ask(() => this.#end())];
-    if (card === null) return;
-    const { position } = JSON.parse(card.toString()) as SnapshotDescriptor;
+    const [descriptor, end] = [
+      await this.#request((client) => client.get(`${this.#prefix}c/${snapshot}`)),
+      await this.#request(() => this.#end()),
+    ];
+    if (descriptor === null) return;
+    const { position } = JSON.parse(descriptor.toString()) as SnapshotDescriptor;
     const last = Math.min(position.index, end.last - 1);
-    await this.#ask((client) =>
+    await this.#request((client) =>
       client.change(
         // Checks that snapshot and log are still there: etcd may have been restored from a backup since they were read.
         [
-          { key: `${this.#prefix}c/${snapshot}`, there: true },
-          { key: `${this.#prefix}r/${keyOf(end.last)}`, there: true },
+          { key: `${this.#prefix}c/${snapshot}`, exists: true },
+          { key: `${this.#prefix}r/${keyOf(end.last)}`, exists: true },
         ],
         [{ remove: `${this.#prefix}r/`, end: `${this.#prefix}r/${keyOf(last + 1)}` }],
       ),
@@ -190,50 +195,50 @@ export class EtcdLog implements ExternalLog {
   /** Removes the parts of interrupted uploads. If one is still running, `putSnapshot` refuses its descriptor. */
   async #dropStrayParts(): Promise<void> {
     const folder = `${this.#prefix}s/`;
-    const parts = await this.#ask((client) => client.range({ key: folder, end: `${this.#prefix}s0`, keysOnly: true }));
+    const parts = await this.#request((client) => client.range({ key: folder, end: `${this.#prefix}s0`, keysOnly: true }));
     for (const id of new Set(parts.map(({ key }) => key.slice(folder.length, key.lastIndexOf('/')))))
-      await this.#ask((client) =>
-        client.change([{ key: `${this.#prefix}c/${id}`, there: false }], [{ remove: `${folder}${id}/`, end: `${folder}${id}0` }]),
+      await this.#request((client) =>
+        client.change([{ key: `${this.#prefix}c/${id}`, exists: false }], [{ remove: `${folder}${id}/`, end: `${folder}${id}0` }]),
       );
   }
 
   async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {
     if (part === 0) await this.#dropStrayParts();
-    await this.#ask((client) => client.change([], [{ put: this.#partKey(snapshot, part), value: bytes }]));
+    await this.#request((client) => client.change([], [{ put: this.#partKey(snapshot, part), value: bytes }]));
   }
 
   part(snapshot: string, part: number): Promise<Uint8Array | null> {
-    return this.#ask((client) => client.get(this.#partKey(snapshot, part)));
+    return this.#request((client) => client.get(this.#partKey(snapshot, part)));
   }
 
-  async putSnapshot(card: SnapshotDescriptor): Promise<boolean> {
-    const { id, position, parts } = card;
+  async putSnapshot(descriptor: SnapshotDescriptor): Promise<boolean> {
+    const { id, position, parts } = descriptor;
     const [record] = await this.#records(position.index, 1);
     if (record === undefined || record.head.first > position.index || record.head.term !== position.term) return false;
-    const found = await this.#ask((client) =>
+    const found = await this.#request((client) =>
       client.range({ key: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0`, keysOnly: true }),
     );
     if (found.length !== parts) return false;
-    return this.#ask((client) =>
+    return this.#request((client) =>
       client.change(
         [
-          { key: `${this.#prefix}r/${keyOf(record.head.last)}`, there: true },
-          { key: this.#partKey(id, 0), there: true },
+          { key: `${this.#prefix}r/${keyOf(record.head.last)}`, exists: true },
+          { key: this.#partKey(id, 0), exists: true },
         ],
-        [{ put: `${this.#prefix}c/${id}`, value: JSON.stringify({ ...card, madeMs: this.#wallMs() }) }],
+        [{ put: `${this.#prefix}c/${id}`, value: JSON.stringify({ ...descriptor, madeMs: this.#wallMs() }) }],
       ),
     );
   }
 
   async snapshots(): Promise<readonly SnapshotSeen[]> {
-    const found = await this.#cards<SnapshotDescriptor & { readonly madeMs: number }>('c');
+    const found = await this.#descriptors<SnapshotDescriptor & { readonly madeMs: number }>('c');
     return found
-      .map(({ madeMs, ...card }) => ({ ...card, ageMs: this.#since(madeMs) }))
+      .map(({ madeMs, ...descriptor }) => ({ ...descriptor, ageMs: this.#ageMs(madeMs) }))
       .toSorted((a, b) => a.position.index - b.position.index);
   }
 
   async dropSnapshot(id: string): Promise<void> {
-    await this.#ask((client) =>
+    await this.#request((client) =>
       client.change([], [{ remove: `${this.#prefix}c/${id}` }, { remove: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0` }]),
     );
   }
@@ -241,17 +246,17 @@ export class EtcdLog implements ExternalLog {
   // ------------------------------------------------------------------------------------------------------- nodes
 
   /** Age of a descriptor by the clocks of the nodes, because etcd does not expose a clock. */
-  #since(wallMs: WallMs): number {
+  #ageMs(wallMs: WallMs): number {
     return Math.max(0, this.#wallMs() - wallMs);
   }
 
-  async #cards<T>(kind: 'c' | 'n'): Promise<readonly T[]> {
-    const found = await this.#ask((client) => client.range({ key: `${this.#prefix}${kind}/`, end: `${this.#prefix}${kind}0` }));
+  async #descriptors<T>(kind: 'c' | 'n'): Promise<readonly T[]> {
+    const found = await this.#request((client) => client.range({ key: `${this.#prefix}${kind}/`, end: `${this.#prefix}${kind}0` }));
     return found.map(({ value }) => JSON.parse(value.toString()) as T);
   }
 
   async facts(): Promise<LogStore> {
-    const { version, members } = await this.#ask((client) => client.facts());
+    const { version, members } = await this.#request((client) => client.facts());
     const [[first], snapshots] = [await this.#records(0, 1), await this.snapshots()];
     return {
       name: `etcd ${version}`,
@@ -262,14 +267,14 @@ export class EtcdLog implements ExternalLog {
     };
   }
 
-  async announce(card: NodeDescriptor): Promise<void> {
-    const value = JSON.stringify({ ...card, seenMs: this.#wallMs() });
-    await this.#ask(async (client) => {
+  async announce(descriptor: NodeDescriptor): Promise<void> {
+    const value = JSON.stringify({ ...descriptor, seenMs: this.#wallMs() });
+    await this.#request(async (client) => {
       try {
-        await client.change([], [{ put: `${this.#prefix}n/${card.name}`, value }]);
+        await client.change([], [{ put: `${this.#prefix}n/${descriptor.name}`, value }]);
         this.#refusal = undefined;
       } catch (error) {
-        const outcome = failed(error);
+        const outcome = outcomeOfError(error);
         if (outcome.kind === 'refused') this.#refusal = outcome.detail;
         throw error;
       }
@@ -277,12 +282,12 @@ export class EtcdLog implements ExternalLog {
   }
 
   async nodes(): Promise<readonly NodeSeen[]> {
-    const found = await this.#cards<NodeDescriptor & { readonly seenMs: number }>('n');
-    return found.map(({ seenMs, ...card }) => ({ ...card, ageMs: this.#since(seenMs) }));
+    const found = await this.#descriptors<NodeDescriptor & { readonly seenMs: number }>('n');
+    return found.map(({ seenMs, ...descriptor }) => ({ ...descriptor, ageMs: this.#ageMs(seenMs) }));
   }
 
   async forget(name: string): Promise<void> {
-    await this.#ask((client) => client.change([], [{ remove: `${this.#prefix}n/${name}` }]));
+    await this.#request((client) => client.change([], [{ remove: `${this.#prefix}n/${name}` }]));
   }
 
   async close(): Promise<void> {
@@ -295,7 +300,7 @@ function endsAt({ last, term }: RecordHead, { index, term: expected }: LogPositi
 }
 
 /** Converts the error of an append into its outcome. */
-function failed(error: unknown): Append {
+function outcomeOfError(error: unknown): AppendResult {
   const detail = error instanceof Error ? error.message : String(error);
   if (!(error instanceof RefusedCallError)) return { kind: 'unknown', detail };
   if (/request is too large|larger than max/.test(detail)) return { kind: 'refused', code: 'too-large', detail };

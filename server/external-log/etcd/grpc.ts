@@ -41,7 +41,7 @@ export class GrpcEndpoint {
   #session: ClientHttp2Session | null = null;
   readonly #sockets = new WeakMap<ClientHttp2Session, Socket>();
   /** Time at which the member last sent data. */
-  heardMs = 0;
+  lastDataMs = 0;
 
   /** @param url `etcd://host:port`, or `etcds://host:port?ca=FILE&cert=FILE&key=FILE` with TLS */
   constructor(url: string) {
@@ -78,7 +78,7 @@ export class GrpcEndpoint {
       });
       const chunks: Buffer[] = [];
       let [status, detail] = [-1, ''];
-      const hear = (headers: IncomingHttpHeaders): void => {
+      const readStatus = (headers: IncomingHttpHeaders): void => {
         if (headers['grpc-status'] === undefined) return;
         status = Number(headers['grpc-status']);
         detail = String(headers['grpc-message'] ?? '');
@@ -89,10 +89,10 @@ export class GrpcEndpoint {
         this.#drop(session);
         reject(new UnansweredCallError(`no response within ${timeoutMs} ms`));
       }, timeoutMs);
-      stream.on('response', hear);
-      stream.on('trailers', hear);
+      stream.on('response', readStatus);
+      stream.on('trailers', readStatus);
       stream.on('data', (chunk: Buffer) => {
-        this.heardMs = performance.now();
+        this.lastDataMs = performance.now();
         chunks.push(chunk);
       });
       stream.on('error', (error: Error) => reject(error.cause instanceof Error && error.cause.message !== '' ? error.cause : error));

@@ -54,10 +54,11 @@ export function defaultPassword(target: PostgresTarget, database: string, user: 
   const { host, port, passfile = inHome(env, '.pgpass') } = target;
   if (passfile !== undefined && (statSync(passfile).mode & 0o077) !== 0)
     throw new Error(`the password file ${passfile} has group or world access: run chmod 600 on it`);
-  const wanted = [host.startsWith('/') ? [host, 'localhost'] : [host], [port], [database], [user]];
+  const expected = [host.startsWith('/') ? [host, 'localhost'] : [host], [port], [database], [user]];
   for (const line of read(passfile)?.toString().split(/\r?\n/) ?? []) {
     const [, ...fields] = PASSWORD_LINE.exec(line) ?? [];
-    if (wanted.every((values, at) => fields[at] === '*' || values.includes(unescaped(fields[at] ?? '')))) return unescaped(fields[4] ?? '');
+    if (expected.every((values, at) => fields[at] === '*' || values.includes(unescaped(fields[at] ?? ''))))
+      return unescaped(fields[4] ?? '');
   }
   throw new Error(`the server requires a password for ${user}: use --log-password-file, CONFMAN_LOG_PASSWORD, PGPASSWORD or ~/.pgpass`);
 }

@@ -60,9 +60,9 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     await careless.identity();
     await careless.head();
     server.sql('ALTER ROLE confman RESET synchronous_commit');
-    const answer = await careless.append(LOG_BEGINNING, next());
-    expect(answer).toMatchObject({ kind: 'refused', code: 'forbidden' });
-    expect('detail' in answer && answer.detail).toContain('ALTER ROLE');
+    const result = await careless.append(LOG_BEGINNING, next());
+    expect(result).toMatchObject({ kind: 'refused', code: 'forbidden' });
+    expect('detail' in result && result.detail).toContain('ALTER ROLE');
     expect((await log.head()).index).toBe(1);
   });
 

@@ -5,7 +5,7 @@ import type { LogPosition } from '../../../lib/contract/model.ts';
 import { assert } from '../../../lib/kernel/assert.ts';
 import { encodeRecord } from '../record.ts';
 import {
-  type Append,
+  type AppendResult,
   type LogHead,
   type LogIdentity,
   type LogRecord,
@@ -19,7 +19,7 @@ import {
 } from '../types.ts';
 import { type ConnectionOptions, PrimaryConnection } from './primary-connection.ts';
 import * as SQL from './schema.ts';
-import { type Answer, codeOf, messageOf } from './session.ts';
+import { type StatementResult, codeOf, messageOf } from './session.ts';
 
 export interface PostgresLogOptions extends ConnectionOptions {
   /** Name of the cluster. One database may keep the logs of several. */
@@ -37,11 +37,11 @@ export class PostgresLog implements ExternalLog {
   readonly #name: string;
   readonly #connection: PrimaryConnection;
   /** Id of this log in the tables; null until it was found. */
-  #log: string | null = null;
+  #logId: string | null = null;
   /** Why nothing may be written, according to the last `head`. */
   #refusal: string | undefined;
   /** The session and server of the last `head`, and the number of their changes. */
-  #answering = { source: '', epoch: 0 };
+  #headSource = { source: '', epoch: 0 };
 
   constructor(options: PostgresLogOptions) {
     this.#name = options.name;
@@ -50,7 +50,7 @@ export class PostgresLog implements ExternalLog {
 
   // ------------------------------------------------------------------------------------------------------- queries
 
-  async #ask(text: string, values: readonly unknown[]): Promise<Answer['rows']> {
+  async #rows(text: string, values: readonly unknown[]): Promise<StatementResult['rows']> {
     return (await this.#query(text, values)).rows;
   }
 
@@ -64,31 +64,31 @@ export class PostgresLog implements ExternalLog {
     }
   }
 
-  #rowsOf(): string {
-    if (this.#log === null) throw new StoreUnreachableError(`the log of ${this.#name} has not been found yet`);
-    return this.#log;
+  #requireLogId(): string {
+    if (this.#logId === null) throw new StoreUnreachableError(`the log of ${this.#name} has not been found yet`);
+    return this.#logId;
   }
 
   async identity(): Promise<LogIdentity | null> {
     // Missing tables mean that there is no log, which is not an error.
-    const exists = await this.#ask("SELECT to_regclass('confman_log') IS NOT NULL AS there", []);
-    const [row] = exists[0]?.['there'] === true ? await this.#ask(SQL.IDENTITY, [this.#name]) : [];
+    const exists = await this.#rows("SELECT to_regclass('confman_log') IS NOT NULL AS there", []);
+    const [row] = exists[0]?.['there'] === true ? await this.#rows(SQL.IDENTITY, [this.#name]) : [];
     if (row === undefined) return null;
-    this.#log = String(row['log']);
+    this.#logId = String(row['log']);
     return row['identity'] as LogIdentity;
   }
 
   /** Begins the log, and creates the tables if they are missing. */
   async create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'> {
-    const exists = await this.#ask("SELECT to_regclass('confman_record') IS NOT NULL AS there", []);
-    if (exists[0]?.['there'] !== true) await this.#ask(SQL.SCHEMA, []);
+    const exists = await this.#rows("SELECT to_regclass('confman_record') IS NOT NULL AS there", []);
+    if (exists[0]?.['there'] !== true) await this.#rows(SQL.SCHEMA, []);
     const { body } = encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)]);
     const values = [this.#name, randomBytes(8).toString('hex'), JSON.stringify(identity), anchor.index, anchor.term, body];
-    return (await this.#ask(SQL.CREATE, values)).length === 1 ? 'created' : 'exists';
+    return (await this.#rows(SQL.CREATE, values)).length === 1 ? 'created' : 'exists';
   }
 
   async head(): Promise<LogHead> {
-    const { rows, warnings, epoch: session } = await this.#query(SQL.HEAD, [this.#rowsOf()]);
+    const { rows, warnings, epoch: session } = await this.#query(SQL.HEAD, [this.#requireLogId()]);
     // The wait for the standby was cancelled, so this end of the log may not be replicated.
     if (warnings.length > 0) throw new StandbyMissingError(warnings.join('; '));
     const [row] = rows;
@@ -101,13 +101,13 @@ export class PostgresLog implements ExternalLog {
     if (this.#refusal !== undefined) this.#connection.renew();
     // A pooler can change the server under an open session.
     const source = `${session} ${String(row['instance'])}`;
-    if (source !== this.#answering.source) this.#answering = { source, epoch: this.#answering.epoch + 1 };
-    const { epoch } = this.#answering;
+    if (source !== this.#headSource.source) this.#headSource = { source, epoch: this.#headSource.epoch + 1 };
+    const { epoch } = this.#headSource;
     return { index: numberOf(row['last']), term: numberOf(row['term']), writer: String(row['writer']), epoch, refusal: this.#refusal };
   }
 
   async read(from: number, recordsMax: number): Promise<readonly LogRecord[]> {
-    const rows = await this.#ask(SQL.READ, [this.#rowsOf(), from, recordsMax]);
+    const rows = await this.#rows(SQL.READ, [this.#requireLogId(), from, recordsMax]);
     const records = rows.map((row) => ({
       first: numberOf(row['first']),
       last: numberOf(row['last']),
@@ -118,44 +118,44 @@ export class PostgresLog implements ExternalLog {
     return records.filter(({ last }) => last >= from);
   }
 
-  async bytesBehind(index: number): Promise<number> {
-    const [row] = await this.#ask(SQL.BYTES_BEHIND, [this.#rowsOf(), index]);
+  async bytesAfter(index: number): Promise<number> {
+    const [row] = await this.#rows(SQL.BYTES_BEHIND, [this.#requireLogId(), index]);
     return numberOf(row?.['bytes']);
   }
 
   async trim(snapshot: string): Promise<void> {
-    while ((await this.#ask(SQL.TRIM, [this.#rowsOf(), snapshot])).length > 0);
-    await this.#ask(SQL.DROP_PARTS, [this.#rowsOf(), '']);
+    while ((await this.#rows(SQL.TRIM, [this.#requireLogId(), snapshot])).length > 0);
+    await this.#rows(SQL.DROP_PARTS, [this.#requireLogId(), '']);
   }
 
   async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {
-    if (part === 0) await this.#ask(SQL.DROP_PARTS, [this.#rowsOf(), '']);
-    await this.#ask(SQL.PUT_PART, [this.#rowsOf(), snapshot, part, bytes]);
+    if (part === 0) await this.#rows(SQL.DROP_PARTS, [this.#requireLogId(), '']);
+    await this.#rows(SQL.PUT_PART, [this.#requireLogId(), snapshot, part, bytes]);
   }
 
   async part(snapshot: string, part: number): Promise<Uint8Array | null> {
-    const [row] = await this.#ask(SQL.PART, [this.#rowsOf(), snapshot, part]);
+    const [row] = await this.#rows(SQL.PART, [this.#requireLogId(), snapshot, part]);
     return row === undefined ? null : (row['body'] as Uint8Array);
   }
 
-  async putSnapshot(card: SnapshotDescriptor): Promise<boolean> {
-    const { index, term } = card.position;
-    const values = [this.#rowsOf(), card.id, index, JSON.stringify(card), card.parts, term];
-    return (await this.#ask(SQL.PUT_SNAPSHOT, values)).length === 1;
+  async putSnapshot(descriptor: SnapshotDescriptor): Promise<boolean> {
+    const { index, term } = descriptor.position;
+    const values = [this.#requireLogId(), descriptor.id, index, JSON.stringify(descriptor), descriptor.parts, term];
+    return (await this.#rows(SQL.PUT_SNAPSHOT, values)).length === 1;
   }
 
   async snapshots(): Promise<readonly SnapshotSeen[]> {
-    const rows = await this.#ask(SQL.SNAPSHOTS, [this.#rowsOf()]);
+    const rows = await this.#rows(SQL.SNAPSHOTS, [this.#requireLogId()]);
     return rows.map((row) => ({ ...(row['card'] as SnapshotDescriptor), ageMs: Number(row['age']) }));
   }
 
   async dropSnapshot(id: string): Promise<void> {
-    await this.#ask(SQL.DROP_SNAPSHOT, [this.#rowsOf(), id]);
-    await this.#ask(SQL.DROP_PARTS, [this.#rowsOf(), id]);
+    await this.#rows(SQL.DROP_SNAPSHOT, [this.#requireLogId(), id]);
+    await this.#rows(SQL.DROP_PARTS, [this.#requireLogId(), id]);
   }
 
   async facts(): Promise<LogStore> {
-    const [row] = await this.#ask(SQL.FACTS, [this.#rowsOf()]);
+    const [row] = await this.#rows(SQL.FACTS, [this.#requireLogId()]);
     return {
       name: `PostgreSQL ${String(row?.['version'])}`,
       replicated: row?.['replicated'] === true,
@@ -164,35 +164,35 @@ export class PostgresLog implements ExternalLog {
     };
   }
 
-  async announce(card: NodeDescriptor): Promise<void> {
-    await this.#ask(SQL.ANNOUNCE, [this.#rowsOf(), card.name, JSON.stringify(card)]);
+  async announce(descriptor: NodeDescriptor): Promise<void> {
+    await this.#rows(SQL.ANNOUNCE, [this.#requireLogId(), descriptor.name, JSON.stringify(descriptor)]);
   }
 
   async nodes(): Promise<readonly NodeSeen[]> {
-    const rows = await this.#ask(SQL.NODES, [this.#rowsOf()]);
+    const rows = await this.#rows(SQL.NODES, [this.#requireLogId()]);
     return rows.map((row) => ({ ...(row['card'] as NodeDescriptor), ageMs: Number(row['age']) }));
   }
 
   async forget(name: string): Promise<void> {
-    await this.#ask(SQL.FORGET, [this.#rowsOf(), name]);
+    await this.#rows(SQL.FORGET, [this.#requireLogId(), name]);
   }
 
   // ------------------------------------------------------------------------------------------------------- appends
 
-  async append(after: LogPosition, { last, term, writer, body }: LogRecord): Promise<Append> {
+  async append(after: LogPosition, { last, term, writer, body }: LogRecord): Promise<AppendResult> {
     if (this.#refusal !== undefined) return { kind: 'refused', code: 'forbidden', detail: this.#refusal };
     try {
-      const values = [this.#rowsOf(), after.index, after.term, last, term, writer, body];
+      const values = [this.#requireLogId(), after.index, after.term, last, term, writer, body];
       const { rows, warnings } = await this.#connection.query('appends', SQL.APPEND, values);
       // A warning means that the commit did not wait for its standby to the end.
       if (warnings.length > 0) return { kind: 'unknown', detail: warnings.join('; ') };
       return { kind: rows.length === 1 ? 'appended' : 'moved' };
     } catch (error) {
-      return this.#failed(error);
+      return this.#outcomeOfError(error);
     }
   }
 
-  #failed(error: unknown): Append {
+  #outcomeOfError(error: unknown): AppendResult {
     const detail = messageOf(error);
     const code = codeOf(error) ?? '';
     if (LOST_RACE.has(code)) return { kind: 'moved' };
@@ -208,7 +208,7 @@ export class PostgresLog implements ExternalLog {
 }
 
 /** Why a session with this result of `HEAD` cannot append, or must not. */
-function refusalOf({ durability, read_only: isReadOnly, may_insert: mayInsert }: Answer['rows'][number]): string | undefined {
+function refusalOf({ durability, read_only: isReadOnly, may_insert: mayInsert }: StatementResult['rows'][number]): string | undefined {
   if (isReadOnly === true) return 'cannot execute INSERT in a read-only transaction (default_transaction_read_only is on)';
   if (mayInsert !== true) return 'permission denied for table confman_record (the role lacks INSERT)';
   if (durability !== 'off' && durability !== 'local') return undefined;

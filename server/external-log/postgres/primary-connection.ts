@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parsePostgresUrl } from '../../libraries/config/postgres-url.ts';
 import { StandbyMissingError, StoreUnreachableError } from '../types.ts';
 import { type PrimaryReport, ServerProbe } from './server-probe.ts';
-import type { Answer, Session, SessionOptions } from './session.ts';
+import type { StatementResult, Session, SessionOptions } from './session.ts';
 
 export interface ConnectionOptions extends SessionOptions {
   /** URLs of all servers that may be the primary. */
@@ -53,14 +53,14 @@ export class PrimaryConnection {
   }
 
   /** Runs a statement after the earlier ones of its lane. `epoch` changes with the lane's session. */
-  query(name: 'appends' | 'queries', text: string, values: readonly unknown[]): Promise<Answer & { readonly epoch: number }> {
+  query(name: 'appends' | 'queries', text: string, values: readonly unknown[]): Promise<StatementResult & { readonly epoch: number }> {
     const lane = this.#lanes[name];
-    const answer = lane.turn.then(async () => ({ ...(await this.#query(lane, text, values)), epoch: lane.count }));
-    lane.turn = answer.then(
+    const result = lane.turn.then(async () => ({ ...(await this.#query(lane, text, values)), epoch: lane.count }));
+    lane.turn = result.then(
       () => undefined,
       () => undefined,
     );
-    return answer;
+    return result;
   }
 
   /** Has both sessions replaced soon, because settings of a role or a database apply only to new sessions. */
@@ -79,7 +79,7 @@ export class PrimaryConnection {
     for (const probe of this.#probes) probe.close();
   }
 
-  async #query(lane: Lane, text: string, values: readonly unknown[]): Promise<Answer> {
+  async #query(lane: Lane, text: string, values: readonly unknown[]): Promise<StatementResult> {
     if (lane.busySinceMs !== null) throw this.#explain(lane.busySinceMs);
     if (lane.wantsNewSession && performance.now() - (lane.session?.createdMs ?? 0) >= RENEW_MS) lane.session?.end('renewed');
     const session = lane.session?.isOpen === true ? lane.session : await this.#connect(lane);
@@ -173,8 +173,8 @@ export class PrimaryConnection {
     const best = this.#best(sinceMs);
     const wait = best?.wait ?? null;
     if (wait !== null) return wait.isForStandby ? new StandbyMissingError(wait.detail) : new StoreUnreachableError(wait.detail);
-    const faults = this.#probes.map((probe) => probe.since(sinceMs)).filter((result) => typeof result === 'string');
-    return new StoreUnreachableError(best === null && faults.length > 0 ? faults.join('; ') : `no response within ${this.#timeoutMs} ms`);
+    const errors = this.#probes.map((probe) => probe.since(sinceMs)).filter((result) => typeof result === 'string');
+    return new StoreUnreachableError(best === null && errors.length > 0 ? errors.join('; ') : `no response within ${this.#timeoutMs} ms`);
   }
 }
 

@@ -81,7 +81,7 @@ async function confman(url: string, env: Variables): Promise<string> {
 describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', () => {
   let server: PostgresServer;
   let dir: string;
-  let places: Variables;
+  let placeholders: Variables;
   beforeAll(async () => {
     server = await PostgresServer.start();
     dir = mkdtempSync(join(tmpdir(), 'confman-psql-'));
@@ -90,14 +90,21 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     copyFileSync(ca, join(home, '.postgresql', 'root.crt'));
     copyFileSync(server.file('pgpass'), join(home, '.pgpass'));
     writeFileSync(other, new TestAuthority().ca);
-    places = { home, other, ca, port: String(server.port), closed: (await freePorts(1)).join(), socket: encodeURIComponent(dirname(ca)) };
+    placeholders = {
+      home,
+      other,
+      ca,
+      port: String(server.port),
+      closed: (await freePorts(1)).join(),
+      socket: encodeURIComponent(dirname(ca)),
+    };
   });
   afterAll(async () => {
     await server.remove();
     rmSync(dir, { recursive: true });
   });
 
-  const fill = (text: string): string => text.replaceAll(/\{(\w+)\}/g, (_all, name: string) => places[name] ?? '');
+  const fill = (text: string): string => text.replaceAll(/\{(\w+)\}/g, (_all, name: string) => placeholders[name] ?? '');
   /** @returns what differs between psql, Confman and the expected outcome; null if nothing */
   async function difference([url, outcome, variables = {}]: Case): Promise<object | null> {
     const all = { HOME: dir, PGPASSWORD: STORE_PASSWORD, PGCONNECT_TIMEOUT: '60', ...variables };

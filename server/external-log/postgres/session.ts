@@ -13,7 +13,7 @@ export interface SessionOptions {
   readonly env: Environment;
 }
 
-export interface Answer {
+export interface StatementResult {
   readonly rows: readonly Readonly<Record<string, unknown>>[];
   /** A commit whose wait for a standby is cancelled succeeds with a warning. */
   readonly warnings: readonly string[];
@@ -46,19 +46,19 @@ export class Session {
 
   /** Connects and authenticates. There is no timeout: `end` interrupts it. */
   async open(): Promise<void> {
-    const faults = new Set<string>();
+    const errors = new Set<string>();
     for (const usesTls of tlsAttempts(this.#target)) {
       const ssl = usesTls && tlsOptions(this.#target, this.#options.env);
       try {
         return await this.#connect(ssl);
       } catch (error) {
         this.#link?.socket.destroy();
-        faults.add(messageOf(error));
-        if (/self.signed|unable to (?:verify|get)/i.test(messageOf(error))) faults.add('name the CA with sslrootcert=FILE in the URL');
+        errors.add(messageOf(error));
+        if (/self.signed|unable to (?:verify|get)/i.test(messageOf(error))) errors.add('name the CA with sslrootcert=FILE in the URL');
         if (this.#ended !== null) break;
       }
     }
-    throw new Error([...faults].join('; '));
+    throw new Error([...errors].join('; '));
   }
 
   async #connect(ssl: ConnectionOptions | false): Promise<void> {
@@ -114,12 +114,12 @@ export class Session {
   }
 
   /** @throws DatabaseError from the server; any other error ends the session, and the statement may have taken effect */
-  async query(text: string, values: readonly unknown[] = []): Promise<Answer> {
+  async query(text: string, values: readonly unknown[] = []): Promise<StatementResult> {
     const client = this.#link?.client;
     if (client === undefined) throw new Error('the session is not open');
     this.#warnings = [];
     try {
-      const { rows } = await this.#run(() => client.query<Answer['rows'][number]>(text, [...values]));
+      const { rows } = await this.#run(() => client.query<StatementResult['rows'][number]>(text, [...values]));
       return { rows, warnings: this.#warnings };
     } catch (error) {
       if (codeOf(error) === null) this.end(messageOf(error));

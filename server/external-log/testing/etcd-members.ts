@@ -8,7 +8,7 @@ import type { StandbyStore } from './standby-store.ts';
 export class EtcdMembers implements StandbyStore {
   readonly #servers: readonly EtcdServer[];
   /** Member that was killed or paused last. */
-  #struck: EtcdServer | null = null;
+  #victim: EtcdServer | null = null;
 
   private constructor(servers: readonly EtcdServer[]) {
     this.#servers = servers;
@@ -32,7 +32,7 @@ export class EtcdMembers implements StandbyStore {
 
   /** Resolves when another member leads than the one that was killed or paused. */
   async elected(): Promise<void> {
-    await this.#leader(this.#struck);
+    await this.#leader(this.#victim);
   }
 
   async #leader(except: EtcdServer | null = null): Promise<EtcdServer> {
@@ -42,14 +42,14 @@ export class EtcdMembers implements StandbyStore {
     });
   }
 
-  async failOver(rest: () => Promise<unknown>): Promise<void> {
-    this.#struck = await this.#leader();
-    await this.#struck.end('SIGKILL');
-    await rest();
+  async failOver(downtime: () => Promise<unknown>): Promise<void> {
+    this.#victim = await this.#leader();
+    await this.#victim.end('SIGKILL');
+    await downtime();
   }
 
   async restore(): Promise<void> {
-    await this.#struck?.boot();
+    await this.#victim?.boot();
   }
 
   async crash(): Promise<void> {
@@ -61,12 +61,12 @@ export class EtcdMembers implements StandbyStore {
   }
 
   async pause(): Promise<void> {
-    this.#struck = await this.#leader();
-    this.#struck.signal('SIGSTOP');
+    this.#victim = await this.#leader();
+    this.#victim.signal('SIGSTOP');
   }
 
   resume(): void {
-    this.#struck?.signal('SIGCONT');
+    this.#victim?.signal('SIGCONT');
   }
 
   async remove(): Promise<void> {

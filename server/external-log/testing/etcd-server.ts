@@ -107,8 +107,8 @@ export class EtcdServer {
   /** Whether the server says that it leads its cluster. A paused server cannot answer. */
   async leads(): Promise<boolean> {
     if (this.#process === null) return false;
-    const answer = await fetch(`http://127.0.0.1:${this.#self.metricsPort}/metrics`);
-    return /^etcd_server_is_leader 1$/m.test(await answer.text());
+    const response = await fetch(`http://127.0.0.1:${this.#self.metricsPort}/metrics`);
+    return /^etcd_server_is_leader 1$/m.test(await response.text());
   }
 
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {

@@ -26,9 +26,9 @@ async function writeAll(log: ExternalLog, writer: string, count: number): Promis
   let appended = 0;
   for (let number = 0; number < count; number += 1) {
     const head = await log.head();
-    const answer = await log.append(head, recordAfter(head, head.term + 1, writer, `${writer}-${number}`));
-    if (answer.kind === 'appended') appended += 1;
-    else expect(answer.kind).toBe('moved');
+    const result = await log.append(head, recordAfter(head, head.term + 1, writer, `${writer}-${number}`));
+    if (result.kind === 'appended') appended += 1;
+    else expect(result.kind).toBe('moved');
   }
   return appended;
 }
@@ -80,11 +80,11 @@ export function logSuite(name: string, begin: () => Promise<SuiteStore>): void {
       const other = store.connect();
       await other.identity();
       const head = await log.head();
-      const answers = await Promise.all([
+      const results = await Promise.all([
         log.append(head, recordAfter(head, 20, 'n1', 'one')),
         other.append(head, recordAfter(head, 21, 'n2', 'two')),
       ]);
-      expect(answers.map(({ kind }) => kind).toSorted()).toEqual(['appended', 'moved']);
+      expect(results.map(({ kind }) => kind).toSorted()).toEqual(['appended', 'moved']);
       await other.close();
     });
 
@@ -123,15 +123,15 @@ export function logSuite(name: string, begin: () => Promise<SuiteStore>): void {
     });
 
     test('keeps snapshots that are whole and of its own history, until they are dropped', async () => {
-      const card = { id: 's1', position: { term: 7, index: 3 }, maker: 'n1@1', parts: 2, bytes: 5 };
+      const descriptor = { id: 's1', position: { term: 7, index: 3 }, maker: 'n1@1', parts: 2, bytes: 5 };
       await log.putPart('s1', 0, Buffer.from('abc'));
-      expect(await log.putSnapshot(card)).toBe(false);
+      expect(await log.putSnapshot(descriptor)).toBe(false);
       expect(await log.snapshots()).toEqual([]);
       await log.putPart('s1', 1, Buffer.from('de'));
-      expect(await log.putSnapshot({ ...card, position: { term: 6, index: 3 } })).toBe(false);
-      expect(await log.putSnapshot({ ...card, position: { term: 7, index: 1_000_000 } })).toBe(false);
-      expect(await log.putSnapshot(card)).toBe(true);
-      expect((await log.snapshots()).map(({ ageMs: _ageMs, ...seen }) => seen)).toEqual([card]);
+      expect(await log.putSnapshot({ ...descriptor, position: { term: 6, index: 3 } })).toBe(false);
+      expect(await log.putSnapshot({ ...descriptor, position: { term: 7, index: 1_000_000 } })).toBe(false);
+      expect(await log.putSnapshot(descriptor)).toBe(true);
+      expect((await log.snapshots()).map(({ ageMs: _ageMs, ...seen }) => seen)).toEqual([descriptor]);
       expect([String(await log.part('s1', 1)), await log.part('s1', 2)]).toEqual(['de', null]);
       await log.dropSnapshot('s1');
       expect([await log.snapshots(), await log.part('s1', 0)]).toEqual([[], null]);
@@ -145,9 +145,9 @@ export function logSuite(name: string, begin: () => Promise<SuiteStore>): void {
         return id;
       };
       const after = { term: 7, index: 3 };
-      const behind = await log.bytesBehind(after.index);
-      expect(behind).toBeGreaterThan(await log.bytesBehind(after.index + 2));
-      expect(await log.bytesBehind(head.index)).toBe(0);
+      const behind = await log.bytesAfter(after.index);
+      expect(behind).toBeGreaterThan(await log.bytesAfter(after.index + 2));
+      expect(await log.bytesAfter(head.index)).toBe(0);
       await log.trim('s1');
       expect((await log.read(1, 1))[0]).toMatchObject({ first: 1, last: 1 });
       // The second record contains the entries 2 and 3.
@@ -165,13 +165,13 @@ export function logSuite(name: string, begin: () => Promise<SuiteStore>): void {
     });
 
     test('lists the nodes that have announced themselves', async () => {
-      const card = { name: 'n1', incarnation: '1', peer: 'n1:1', url: 'http://n1' };
-      await log.announce(card);
-      await log.announce({ ...card, incarnation: '2' });
-      await log.announce({ ...card, name: 'n2' });
+      const descriptor = { name: 'n1', incarnation: '1', peer: 'n1:1', url: 'http://n1' };
+      await log.announce(descriptor);
+      await log.announce({ ...descriptor, incarnation: '2' });
+      await log.announce({ ...descriptor, name: 'n2' });
       await log.forget('n2');
       const [seen, ...rest] = await log.nodes();
-      expect([{ ...seen, ageMs: 0 }, rest]).toEqual([{ ...card, incarnation: '2', ageMs: 0 }, []]);
+      expect([{ ...seen, ageMs: 0 }, rest]).toEqual([{ ...descriptor, incarnation: '2', ageMs: 0 }, []]);
       expect(seen?.ageMs).toBeGreaterThanOrEqual(0);
     });
   });

@@ -4,7 +4,7 @@ import type { LogPosition } from '../../../lib/contract/model.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { encodeRecord } from '../record.ts';
 import {
-  type Append,
+  type AppendResult,
   type LogHead,
   type LogIdentity,
   type LogRecord,
@@ -17,21 +17,21 @@ import {
 } from '../types.ts';
 
 /** Everything that the store keeps besides the records. It is replaced as a whole, never changed. */
-interface Beside {
+interface SnapshotState {
   /** First index that was not trimmed. */
   readonly from: number;
   readonly parts: ReadonlyMap<string, Uint8Array>;
-  readonly snapshots: readonly { readonly card: SnapshotDescriptor; readonly atMs: number }[];
+  readonly snapshots: readonly { readonly descriptor: SnapshotDescriptor; readonly atMs: number }[];
 }
 
 export class MemoryLog implements ExternalLog {
   readonly recordBytesMax = 4 * 1024 * 1024;
   #identity: LogIdentity | null = null;
   #records: readonly LogRecord[] = [];
-  #beside: Beside = { from: 0, parts: new Map(), snapshots: [] };
-  /** State of `#beside` when each record was appended. */
-  #before: readonly Beside[] = [];
-  readonly #cards = new Map<string, { readonly card: NodeDescriptor; readonly atMs: number }>();
+  #snapshotState: SnapshotState = { from: 0, parts: new Map(), snapshots: [] };
+  /** State of `#snapshotState` when each record was appended. */
+  #before: readonly SnapshotState[] = [];
+  readonly #nodes = new Map<string, { readonly descriptor: NodeDescriptor; readonly atMs: number }>();
   readonly #monotonicMs: () => number;
   readonly #epoch: number;
 
@@ -46,12 +46,12 @@ export class MemoryLog implements ExternalLog {
    */
   copy(missing: number): MemoryLog {
     const copy = new MemoryLog(this.#monotonicMs, this.#epoch + 1);
-    const kept = Math.max(1, this.#records.length - missing);
+    const retained = Math.max(1, this.#records.length - missing);
     copy.#identity = this.#identity;
-    copy.#records = this.#records.slice(0, kept);
-    copy.#beside = this.#before[kept] ?? this.#beside;
-    copy.#before = this.#before.slice(0, kept);
-    for (const [name, seen] of this.#cards) copy.#cards.set(name, seen);
+    copy.#records = this.#records.slice(0, retained);
+    copy.#snapshotState = this.#before[retained] ?? this.#snapshotState;
+    copy.#before = this.#before.slice(0, retained);
+    for (const [name, seen] of this.#nodes) copy.#nodes.set(name, seen);
     return copy;
   }
 
@@ -63,7 +63,7 @@ export class MemoryLog implements ExternalLog {
     if (this.#identity !== null) return 'exists';
     this.#identity = identity;
     this.#records = [encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)])];
-    this.#before = [this.#beside];
+    this.#before = [this.#snapshotState];
     return 'created';
   }
 
@@ -78,19 +78,19 @@ export class MemoryLog implements ExternalLog {
     return this.last;
   }
 
-  async append(after: LogPosition, record: LogRecord): Promise<Append> {
+  async append(after: LogPosition, record: LogRecord): Promise<AppendResult> {
     if (record.body.byteLength > this.recordBytesMax)
       return { kind: 'refused', code: 'too-large', detail: `${record.body.byteLength} bytes` };
     const { term, index } = this.last;
     if (after.index !== index || after.term !== term) return { kind: 'moved' };
     this.#records = [...this.#records, { ...record, body: record.body.slice() }];
-    this.#before = [...this.#before, this.#beside];
+    this.#before = [...this.#before, this.#snapshotState];
     return { kind: 'appended' };
   }
 
   async read(from: number, recordsMax: number): Promise<readonly LogRecord[]> {
-    const place = this.#records.findIndex(({ last }) => last >= Math.max(from, this.#beside.from));
-    return place === -1 ? [] : this.#records.slice(place, place + recordsMax);
+    const start = this.#records.findIndex(({ last }) => last >= Math.max(from, this.#snapshotState.from));
+    return start === -1 ? [] : this.#records.slice(start, start + recordsMax);
   }
 
   /** All records of this history, trimmed ones included. Tests check nodes against them. */
@@ -100,67 +100,72 @@ export class MemoryLog implements ExternalLog {
 
   /** Last index that was trimmed; 0 if none was. */
   get trimmedTo(): number {
-    return Math.max(0, this.#beside.from - 1);
+    return Math.max(0, this.#snapshotState.from - 1);
   }
 
-  async bytesBehind(index: number): Promise<number> {
+  async bytesAfter(index: number): Promise<number> {
     return this.#records.filter(({ first }) => first > index).reduce((sum, { body }) => sum + body.byteLength, 0);
   }
 
   async trim(snapshot: string): Promise<void> {
-    const covered = this.#beside.snapshots.find(({ card }) => card.id === snapshot)?.card.position.index ?? 0;
-    this.#beside = { ...this.#beside, from: Math.max(this.#beside.from, Math.min(covered + 1, this.last.index)) };
+    const covered = this.#snapshotState.snapshots.find(({ descriptor }) => descriptor.id === snapshot)?.descriptor.position.index ?? 0;
+    this.#snapshotState = { ...this.#snapshotState, from: Math.max(this.#snapshotState.from, Math.min(covered + 1, this.last.index)) };
   }
 
   async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {
-    this.#beside = { ...this.#beside, parts: new Map([...this.#beside.parts, [`${snapshot} ${part}`, bytes.slice()]]) };
+    this.#snapshotState = {
+      ...this.#snapshotState,
+      parts: new Map([...this.#snapshotState.parts, [`${snapshot} ${part}`, bytes.slice()]]),
+    };
   }
 
   async part(snapshot: string, part: number): Promise<Uint8Array | null> {
-    return this.#beside.parts.get(`${snapshot} ${part}`) ?? null;
+    return this.#snapshotState.parts.get(`${snapshot} ${part}`) ?? null;
   }
 
-  async putSnapshot(card: SnapshotDescriptor): Promise<boolean> {
-    const { parts, snapshots } = this.#beside;
-    for (let part = 0; part < card.parts; part += 1) if (!parts.has(`${card.id} ${part}`)) return false;
-    const [record] = await this.read(card.position.index, 1);
-    if (record === undefined || record.first > card.position.index || record.term !== card.position.term) return false;
-    const sorted = [...snapshots, { card, atMs: this.#monotonicMs() }].toSorted((a, b) => a.card.position.index - b.card.position.index);
-    this.#beside = { ...this.#beside, snapshots: sorted };
+  async putSnapshot(descriptor: SnapshotDescriptor): Promise<boolean> {
+    const { parts, snapshots } = this.#snapshotState;
+    for (let part = 0; part < descriptor.parts; part += 1) if (!parts.has(`${descriptor.id} ${part}`)) return false;
+    const [record] = await this.read(descriptor.position.index, 1);
+    if (record === undefined || record.first > descriptor.position.index || record.term !== descriptor.position.term) return false;
+    const sorted = [...snapshots, { descriptor, atMs: this.#monotonicMs() }].toSorted(
+      (a, b) => a.descriptor.position.index - b.descriptor.position.index,
+    );
+    this.#snapshotState = { ...this.#snapshotState, snapshots: sorted };
     return true;
   }
 
   async snapshots(): Promise<readonly SnapshotSeen[]> {
-    return this.#beside.snapshots.map(({ card, atMs }) => ({ ...card, ageMs: this.#monotonicMs() - atMs }));
+    return this.#snapshotState.snapshots.map(({ descriptor, atMs }) => ({ ...descriptor, ageMs: this.#monotonicMs() - atMs }));
   }
 
   async dropSnapshot(id: string): Promise<void> {
-    const { parts, snapshots } = this.#beside;
-    this.#beside = {
-      ...this.#beside,
+    const { parts, snapshots } = this.#snapshotState;
+    this.#snapshotState = {
+      ...this.#snapshotState,
       parts: new Map([...parts].filter(([name]) => !name.startsWith(`${id} `))),
-      snapshots: snapshots.filter(({ card }) => card.id !== id),
+      snapshots: snapshots.filter(({ descriptor }) => descriptor.id !== id),
     };
   }
 
   async facts(): Promise<LogStore> {
-    const { from, snapshots } = this.#beside;
-    return { name: 'memory', replicated: false, from, snapshotIndex: snapshots.at(-1)?.card.position.index ?? null };
+    const { from, snapshots } = this.#snapshotState;
+    return { name: 'memory', replicated: false, from, snapshotIndex: snapshots.at(-1)?.descriptor.position.index ?? null };
   }
 
-  async announce(card: NodeDescriptor): Promise<void> {
-    this.#cards.set(card.name, { card, atMs: this.#monotonicMs() });
+  async announce(descriptor: NodeDescriptor): Promise<void> {
+    this.#nodes.set(descriptor.name, { descriptor, atMs: this.#monotonicMs() });
   }
 
   async nodes(): Promise<readonly NodeSeen[]> {
-    return [...this.#cards.keys()].toSorted().map((name) => {
-      const { card, atMs } = must(this.#cards.get(name), 'a card has its name');
-      return { ...card, ageMs: this.#monotonicMs() - atMs };
+    return [...this.#nodes.keys()].toSorted().map((name) => {
+      const { descriptor, atMs } = must(this.#nodes.get(name), 'a card has its name');
+      return { ...descriptor, ageMs: this.#monotonicMs() - atMs };
     });
   }
 
   async forget(name: string): Promise<void> {
-    this.#cards.delete(name);
+    this.#nodes.delete(name);
   }
 
   async close(): Promise<void> {

@@ -44,10 +44,10 @@ export class PostgresPair implements StandbyStore {
     return this.#standby;
   }
 
-  /** Kills the primary, and promotes the standby after `rest`. After that there is no standby until `restore`. */
-  async failOver(rest: () => Promise<unknown>): Promise<void> {
+  /** Kills the primary, and promotes the standby after `downtime`. After that there is no standby until `restore`. */
+  async failOver(downtime: () => Promise<unknown>): Promise<void> {
     await this.#primary.end('SIGKILL');
-    await rest();
+    await downtime();
     this.promote();
   }
 

@@ -15,7 +15,7 @@ import { stopProcess } from './stop-process.ts';
 import { waitForOutput } from './wait-for-output.ts';
 
 const MEMORY = '/dev/shm';
-const LOOK_MS = 20;
+const POLL_MS = 20;
 
 const PROGRAMS = programsOf(POSTGRES);
 
@@ -98,7 +98,7 @@ export class PostgresServer {
   /** Cuts a standby off from its primary. */
   async detach(): Promise<void> {
     this.set('primary_conninfo', '');
-    while (this.sql('SELECT count(*) FROM pg_stat_wal_receiver') !== '0') await pause(LOOK_MS);
+    while (this.sql('SELECT count(*) FROM pg_stat_wal_receiver') !== '0') await pause(POLL_MS);
   }
 
   /** Promotes a standby, which then accepts writes. */

@@ -2,8 +2,8 @@
 export interface StandbyStore {
   /** URL of the store for `--log`. */
   readonly url: string;
-  /** Kills the server that accepts writes, as `kill -9` does. Another one accepts them after `rest`. */
-  failOver(rest: () => Promise<unknown>): Promise<void>;
+  /** Kills the server that accepts writes, as `kill -9` does. Another one accepts them after `downtime`. */
+  failOver(downtime: () => Promise<unknown>): Promise<void>;
   /** Starts the killed server again, as a follower of the others. */
   restore(): Promise<void>;
   /** Kills servers so that no other one can accept writes before `boot`. */

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 /** Sends a signal to a process, unless it has ended, and resolves when it has exited. */
 export async function stopProcess(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
-  const gone = once(child, 'exit');
+  const exited = once(child, 'exit');
   child.kill(signal);
-  await gone;
+  await exited;
 }

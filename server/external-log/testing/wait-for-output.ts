@@ -6,13 +6,13 @@ import type { ChildProcess } from 'node:child_process';
  */
 export function waitForOutput(child: ChildProcess, pattern: RegExp): Promise<void> {
   return new Promise((resolve, reject) => {
-    let said = '';
+    let output = '';
     child.stderr?.on('data', (chunk: Buffer) => {
-      if (pattern.test(said)) return;
-      said += chunk.toString();
-      if (pattern.test(said)) resolve();
+      if (pattern.test(output)) return;
+      output += chunk.toString();
+      if (pattern.test(output)) resolve();
     });
     child.on('error', reject);
-    child.on('close', () => reject(new Error(`${child.spawnfile} has ended: ${said}`)));
+    child.on('close', () => reject(new Error(`${child.spawnfile} has ended: ${output}`)));
   });
 }

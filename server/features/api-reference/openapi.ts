@@ -30,7 +30,7 @@ const HEADERS_OF: Readonly<Record<RouteKind, Readonly<Record<string, string>>>> 
   stream: { ...READ_HEADERS, 'X-Confman-Max-Wait': WAIT_HEADERS['X-Confman-Max-Wait'] },
 };
 
-const ANSWER_HEADERS = {
+const RESPONSE_HEADERS = {
   'X-Confman-Version': 'Token of the change, or of the state that was read',
   'X-Confman-Token': 'The same with its history: send this one back',
   'X-Confman-Replica': 'Which replica responded, and how fresh it is (RFC 9651)',
@@ -52,8 +52,8 @@ class Components {
       $defs,
       ...rest
     } = z.toJSONSchema(schema, { io, target: 'draft-2020-12', unrepresentable: 'any' }) as Json & { $defs?: Record<string, Json> };
-    for (const [name, definition] of Object.entries($defs ?? {})) this.schemas[name] ??= moved(definition, io);
-    return moved(rest, io);
+    for (const [name, definition] of Object.entries($defs ?? {})) this.schemas[name] ??= toComponent(definition, io);
+    return toComponent(rest, io);
   }
 }
 
@@ -61,7 +61,7 @@ class Components {
  * Moves a schema into the document. References to its own definitions become references to the document's components, and zod's `id` is
  * removed. Responses stay open to the fields of later versions.
  */
-function moved(schema: Json, io: 'input' | 'output'): Json {
+function toComponent(schema: Json, io: 'input' | 'output'): Json {
   const entries = Object.entries(schema).filter(
     ([name, part]) =>
       !(name === 'id' && typeof part === 'string') && !(name === 'additionalProperties' && part === false && io === 'output'),
@@ -70,14 +70,14 @@ function moved(schema: Json, io: 'input' | 'output'): Json {
     entries.map(([name, part]) => {
       if (name === '$ref' && typeof part === 'string') return [name, part.replace('#/$defs/', '#/components/schemas/')];
       // The keys of `properties` are names of fields, not keywords of JSON Schema.
-      if (name === 'properties') return [name, mapped(part as Readonly<Record<string, Json>>, (field) => moved(field, io))];
-      if (Array.isArray(part)) return [name, part.map((one: unknown) => (isJson(one) ? moved(one, io) : one))];
-      return [name, isJson(part) ? moved(part, io) : part];
+      if (name === 'properties') return [name, mapValues(part as Readonly<Record<string, Json>>, (field) => toComponent(field, io))];
+      if (Array.isArray(part)) return [name, part.map((one: unknown) => (isJson(one) ? toComponent(one, io) : one))];
+      return [name, isJson(part) ? toComponent(part, io) : part];
     }),
   );
 }
 
-function mapped(fields: Readonly<Record<string, Json>>, change: (field: Json) => Json): Json {
+function mapValues(fields: Readonly<Record<string, Json>>, change: (field: Json) => Json): Json {
   return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, change(field)]));
 }
 
@@ -107,25 +107,25 @@ function queryParameters(schema: Json): Json[] {
   }));
 }
 
-function answersFor(route: AnyRoute, components: Components): Json {
-  const answers: Json = {};
+function responsesFor(route: AnyRoute, components: Components): Json {
+  const responses: Json = {};
   const headers =
     route.right === 'open'
       ? {}
       : Object.fromEntries(
-          Object.entries(ANSWER_HEADERS).map(([name, description]) => [name, { description, schema: { type: 'string' } }]),
+          Object.entries(RESPONSE_HEADERS).map(([name, description]) => [name, { description, schema: { type: 'string' } }]),
         );
-  for (const [status, { description, schema, media }] of Object.entries(route.answers)) {
+  for (const [status, { description, schema, media }] of Object.entries(route.responses)) {
     const content: Json = {};
     if (schema !== undefined) content['application/json'] = { schema: components.schema(schema, 'output') };
     for (const type of media ?? []) content[type] = { schema: { type: 'string' } };
-    answers[status] = { description, headers, ...(Object.keys(content).length === 0 ? {} : { content }) };
+    responses[status] = { description, headers, ...(Object.keys(content).length === 0 ? {} : { content }) };
   }
-  answers['default'] = {
+  responses['default'] = {
     description: 'A problem',
     content: { 'application/problem+json': { schema: components.schema(Problem, 'output') } },
   };
-  return answers;
+  return responses;
 }
 
 /** Makes the document of a route table. */
@@ -141,7 +141,7 @@ export function openapiDocument(routes: readonly AnyRoute[], version: string): J
       tags: [route.path.split('/')[3] ?? 'node'],
       'x-confman-right': route.right,
       parameters: parametersFor(route, components),
-      responses: answersFor(route, components),
+      responses: responsesFor(route, components),
       ...(route.right === 'open' ? { security: [] } : {}),
       ...(route.body === undefined
         ? {}

@@ -17,7 +17,7 @@ export const apiReferenceRoutes = [
     kind: 'node',
     summary: 'Get the OpenAPI document',
     description: 'OpenAPI 3.1, generated from the schemas that validate requests.',
-    answers: { 200: { description: 'The document', schema: z.looseObject({ openapi: z.string() }) } },
+    responses: { 200: { description: 'The document', schema: z.looseObject({ openapi: z.string() }) } },
     handle: ({ api }) => ({
       status: 200,
       body: { kind: 'text', text: api.openapi(), contentType: 'application/json; charset=utf-8' },

@@ -1,7 +1,7 @@
 /** Lists audit events, newest first: one page, or all that match as an export. */
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import type { AuditList } from '../../../lib/contract/schemas/audit.ts';
-import type { AnswerOf, Query } from '../../state/types.ts';
+import type { QueryResult, Query } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { type FanOutResult, factsOf } from '../../services/lists/fan-out.ts';
@@ -26,17 +26,17 @@ export interface AuditFilter {
   readonly toMs: number | null;
 }
 
-interface Place {
+interface Position {
   readonly hlc: string;
   readonly index: number;
   readonly ordinal: number;
 }
 
-type AuditRow = AnswerOf<'audit'>['rows'][number];
+type AuditRow = QueryResult<'audit'>['rows'][number];
 
 const EXPORT_PAGE_ROWS = 500;
 
-function isPlace(value: unknown): value is Place {
+function isPosition(value: unknown): value is Position {
   return (
     typeof value === 'object' &&
     value !== null &&
@@ -61,47 +61,53 @@ function authorise(call: Call, { namespace }: AuditFilter): void {
 function auditQuery(
   call: Call,
   filter: AuditFilter,
-  page: { readonly before: Place | null; readonly asOf: number | null; readonly rowsMax: number },
+  page: { readonly before: Position | null; readonly asOf: number | null; readonly rowsMax: number },
 ): Query<'audit'> {
   return { type: 'audit', scope: call.principal.scope, ...filter, ...page };
 }
 
 /** Orders events from newest to oldest: by clock value, then by group, then by their order in its log. */
-function compareEvents(a: Place, groupOfA: string, b: Place, groupOfB: string): number {
+function compareEvents(a: Position, groupOfA: string, b: Position, groupOfB: string): number {
   if (a.hlc !== b.hlc) return a.hlc > b.hlc ? -1 : 1;
   if (groupOfA !== groupOfB) return groupOfA > groupOfB ? -1 : 1;
   return b.index - a.index || b.ordinal - a.ordinal;
 }
 
-const ORDER = { placeOf: ({ hlc, index, ordinal }: AuditRow): Place => ({ hlc, index, ordinal }), compare: compareEvents };
+const ORDER = { positionOf: ({ hlc, index, ordinal }: AuditRow): Position => ({ hlc, index, ordinal }), compare: compareEvents };
 
 interface Page {
   readonly parts: FanOutResult<'audit'>;
-  readonly page: MergedPage<AuditRow, Place>;
+  readonly page: MergedPage<AuditRow, Position>;
 }
 
 /**
  * Asks every group that has more events for a page, as of the states that the cursor names. Events stay in the group in which they
  * happened.
  */
-function askGroups(services: Services, call: Call, filter: AuditFilter, cursor: GroupCursor<Place> | null, rowsMax: number): Promise<Page> {
+function queryGroups(
+  services: Services,
+  call: Call,
+  filter: AuditFilter,
+  cursor: GroupCursor<Position> | null,
+  rowsMax: number,
+): Promise<Page> {
   const queryOf = (group: string, rows: number): Query<'audit'> | null => {
-    const place = cursor?.places.get(group);
-    if (cursor !== null && place === undefined) return null;
-    return auditQuery(call, filter, { before: place?.at ?? null, asOf: place?.asOf ?? null, rowsMax: rows });
+    const position = cursor?.positions.get(group);
+    if (cursor !== null && position === undefined) return null;
+    return auditQuery(call, filter, { before: position?.at ?? null, asOf: position?.asOf ?? null, rowsMax: rows });
   };
   const archivedOf = (group: string, rows: number): Query<'audit'> | null => {
     const query = queryOf(group, rows);
     // A retired group gets no new events. Only a cursor from before the end of the group names one of its states.
     return query === null ? null : { ...query, of: group, asOf: query.asOf === 0 ? null : query.asOf };
   };
-  return fanOutPage<'audit', AuditRow, Place>(services, reachingGroups(call, cursor), {
-    groups: cursor?.places.size ?? services.map.groups.length + services.map.archived.length,
+  return fanOutPage<'audit', AuditRow, Position>(services, reachingGroups(call, cursor), {
+    groups: cursor?.positions.size ?? services.map.groups.length + services.map.archived.length,
     queryOf,
     archivedOf,
     settled: false,
     among: filter.namespace === null ? undefined : groupsOfNamespace(services.map, filter.namespace, filter.subtree),
-    pageOf: ({ group, data: { rows, next } }) => ({ group, rows, start: cursor?.places.get(group)?.at ?? null, next }),
+    pageOf: ({ group, data: { rows, next } }) => ({ group, rows, start: cursor?.positions.get(group)?.at ?? null, next }),
     order: { ...ORDER, rowsMax },
   });
 }
@@ -114,15 +120,15 @@ export async function listAudit(
   const { limit, cursor: cursorText, ...filter } = input;
   authorise(call, filter);
   const { namespace, subtree, key, actor, action, search, fromMs, toMs } = filter;
-  const question = ['audit', namespace, key, actor, action, search, fromMs, toMs, call.principal.scope, ...(subtree ? [] : ['alone'])];
-  const cursor = cursorText === null ? null : decodeGroupCursor(services, question, cursorText, isPlace);
+  const listKey = ['audit', namespace, key, actor, action, search, fromMs, toMs, call.principal.scope, ...(subtree ? [] : ['alone'])];
+  const cursor = cursorText === null ? null : decodeGroupCursor(services, listKey, cursorText, isPosition);
   const {
     parts,
     page: { rows, next },
-  } = await askGroups(services, call, filter, cursor, limit);
-  const kept = parts.flatMap(({ data }) => (data.oldestKeptMs === null ? [] : [data.oldestKeptMs]));
-  const nextCursor = encodeGroupCursor(services, question, cursor, parts, next);
-  const oldestKept = kept.length === 0 ? null : timeOf(Math.min(...kept));
+  } = await queryGroups(services, call, filter, cursor, limit);
+  const oldestTimes = parts.flatMap(({ data }) => (data.oldestKeptMs === null ? [] : [data.oldestKeptMs]));
+  const nextCursor = encodeGroupCursor(services, listKey, cursor, parts, next);
+  const oldestKept = oldestTimes.length === 0 ? null : timeOf(Math.min(...oldestTimes));
   const items = await disambiguateActors(
     services.engine,
     rows.map(({ row }) => toEvent(row)),
@@ -133,12 +139,12 @@ export async function listAudit(
 /** Exports all matching events as of the moment when the first page is read, page by page. */
 export async function exportAudit(services: Services, call: Call, filter: AuditFilter): Promise<ReadResult<AsyncIterable<AuditEvent>>> {
   authorise(call, filter);
-  const first = await askGroups(services, call, filter, null, EXPORT_PAGE_ROWS);
+  const first = await queryGroups(services, call, filter, null, EXPORT_PAGE_ROWS);
   const asOf = new Map(first.parts.map(({ group, applied, archived }) => [group, archived === true ? 0 : applied.index]));
   const later: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
   async function* events(): AsyncGenerator<AuditEvent> {
-    let cursor: GroupCursor<Place> | null = null;
-    for (let { page }: Page = first; ; { page } = await askGroups(services, later, filter, cursor, EXPORT_PAGE_ROWS)) {
+    let cursor: GroupCursor<Position> | null = null;
+    for (let { page }: Page = first; ; { page } = await queryGroups(services, later, filter, cursor, EXPORT_PAGE_ROWS)) {
       const { rows, next } = page;
       yield* await disambiguateActors(
         services.engine,
@@ -146,7 +152,7 @@ export async function exportAudit(services: Services, call: Call, filter: AuditF
       );
       if (next.size === 0) return;
       const places = [...next].map(([group, at]) => [group, { at, asOf: asOf.get(group) ?? 0, owned: 0 }] as const);
-      cursor = { asOf: [], places: new Map(places) };
+      cursor = { asOf: [], positions: new Map(places) };
     }
   }
   return { ...factsOf(first.parts), data: events() };

@@ -1,10 +1,10 @@
 /** Routes of audit events. */
 import * as audit from '../../../lib/contract/schemas/audit.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
-import { namespaceFault } from '../../../lib/contract/names.ts';
+import { namespaceError } from '../../../lib/contract/names.ts';
 import { type AuditFilter, exportAudit, listAudit } from './audit.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { type Answer, readAnswer } from '../../http/response.ts';
+import { type RouteResponse, readResponse } from '../../http/response.ts';
 import { weightOf } from '../../http/negotiation.ts';
 import { type RouteContext, route } from '../../http/route.ts';
 
@@ -15,13 +15,13 @@ function filterOf(query: queries.NamespaceAuditQuery, namespace: string | null):
   return { namespace, subtree, key, actor, action, search, fromMs: from, toMs: to };
 }
 
-async function answerAudit(
+async function handleAudit(
   { api, call, request }: RouteContext<queries.NamespaceAuditQuery, null>,
   query: queries.NamespaceAuditQuery,
   namespace: string | null,
-): Promise<Answer> {
-  const fault = namespace === null ? null : namespaceFault(namespace);
-  if (fault !== null) throw new ServiceError('invalid-name', fault, { errors: [{ parameter: 'namespace', detail: fault }] });
+): Promise<RouteResponse> {
+  const error = namespace === null ? null : namespaceError(namespace);
+  if (error !== null) throw new ServiceError('invalid-name', error, { errors: [{ parameter: 'namespace', detail: error }] });
   const filter = filterOf(query, namespace);
   const accept = request.headers.accept ?? '*/*';
   if (weightOf(accept, NDJSON) > weightOf(accept, 'application/json')) {
@@ -29,10 +29,10 @@ async function answerAudit(
     return { status: 200, body: { kind: 'lines', lines: read.data }, headers: null, read, wrote: null };
   }
   const { limit, cursor } = query;
-  return readAnswer(await listAudit(api.services, call, { ...filter, limit, cursor }));
+  return readResponse(await listAudit(api.services, call, { ...filter, limit, cursor }));
 }
 
-const ANSWERS = {
+const RESPONSES = {
   200: { description: 'A page of events, newest first; the whole filtered set as NDJSON', schema: audit.AuditList, media: [NDJSON] },
 };
 const HEADERS = { Accept: 'application/x-ndjson exports the filtered set' };
@@ -49,8 +49,8 @@ export const auditRoutes = [
       'Who changed what, as far as the caller may see. `namespace` includes those below it unless `subtree=false`. `Accept: application/x-ndjson` exports all matches.',
     query: queries.AuditQuery,
     headers: HEADERS,
-    answers: ANSWERS,
-    handle: async (context) => answerAudit(context, context.query, context.query.namespace),
+    responses: RESPONSES,
+    handle: async (context) => handleAudit(context, context.query, context.query.namespace),
   }),
   route<queries.NamespaceAuditQuery>({
     id: 'listNamespaceAudit',
@@ -62,7 +62,7 @@ export const auditRoutes = [
     description: 'Includes the namespaces below it unless `subtree=false`.',
     query: queries.NamespaceAuditQuery,
     headers: HEADERS,
-    answers: ANSWERS,
-    handle: async (context) => answerAudit(context, context.query, context.params.namespace),
+    responses: RESPONSES,
+    handle: async (context) => handleAudit(context, context.query, context.params.namespace),
   }),
 ];

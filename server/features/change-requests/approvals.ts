@@ -4,10 +4,10 @@ import type { ReviewInForce, ReviewRule } from '../../../lib/contract/policy.ts'
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
-import { type Claims, fits, grantOf, grantsOf } from '../../auth/access-rules.ts';
+import { type Claims, matchesRule, grantOf, grantsOf } from '../../auth/access-rules.ts';
 import { type Grant, type Principal, mayIn } from '../../auth/principal.ts';
 import { removedUserOf } from '../../auth/rule-table.ts';
-import type { AnswerOf, Participant, PersonRow, RequestHead, RequestRow } from '../../state/types.ts';
+import type { QueryResult, Participant, PersonRow, RequestHead, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 import type { Call } from '../../services/call.ts';
@@ -46,9 +46,9 @@ export class Approvals {
   readonly #services: Pick<Services, 'engine' | 'reads' | 'rules' | 'accessRules'>;
   readonly #accessRules: ReadonlyMap<string, AccessRule>;
   readonly #users = new Map<string, Membership>();
-  readonly #removals = new Map<string, AnswerOf<'userRemoval'>>();
+  readonly #removals = new Map<string, QueryResult<'userRemoval'>>();
   /** Names of the rules that were saved for a user who has been removed since. */
-  readonly #void = new Set<string>();
+  readonly #voidRules = new Set<string>();
 
   constructor(services: Pick<Services, 'engine' | 'reads' | 'rules' | 'accessRules'>) {
     this.#services = services;
@@ -56,7 +56,7 @@ export class Approvals {
     this.#accessRules = new Map(
       rows.map((row) => {
         const rule = JSON.parse(row.content ?? '{}') as AccessRule;
-        if (removedUserOf(services.engine, rule, row) !== undefined) this.#void.add(row.name);
+        if (removedUserOf(services.engine, rule, row) !== undefined) this.#voidRules.add(row.name);
         return [row.name, rule];
       }),
     );
@@ -68,7 +68,9 @@ export class Approvals {
 
   #match(issuer: string, claims: Claims): Membership {
     if (issuer === LOCAL_ISSUER && !this.#services.accessRules.localUsers) return { rules: [], grants: [] };
-    const matching = new Map([...this.#accessRules].filter(([name, rule]) => !this.#void.has(name) && fits(rule, issuer, claims)));
+    const matching = new Map(
+      [...this.#accessRules].filter(([name, rule]) => !this.#voidRules.has(name) && matchesRule(rule, issuer, claims)),
+    );
     return { rules: [...matching.keys()], grants: grantsOf([...matching.values()], issuer, claims) };
   }
 
@@ -132,7 +134,7 @@ export class Approvals {
 
   /** Whether a publication has to wait: for approvals, for the part before, or for a request that it depends on. */
   async mustWait(call: Call, row: RequestRow): Promise<boolean> {
-    return row.waitsFor !== undefined || this.standingOf(row).missing.length > 0 || (await awaitedBy(this.#services, call, row)).length > 0;
+    return row.waitsFor !== undefined || this.statusOf(row).missing.length > 0 || (await awaitedBy(this.#services, call, row)).length > 0;
   }
 
   /** Whether the caller is an approver under some policy of the keys. Without any, the editors of the namespace may review. */
@@ -161,7 +163,7 @@ export class Approvals {
   }
 
   /** @param review the rules to apply, if they are not those in force */
-  standingOf(head: RequestRow, { review }: ReviewInForce = this.#services.rules.review(head.namespace, head.keys)): ApprovalStatus {
+  statusOf(head: RequestRow, { review }: ReviewInForce = this.#services.rules.review(head.namespace, head.keys)): ApprovalStatus {
     const [{ namespace }, reviews] = [head, this.reviewsOf(head)];
     const counted = new Set<string>();
     const missing = reviews.filter(({ verdict }) => verdict === 'request-changes').map(({ name }) => `${name} has requested changes`);

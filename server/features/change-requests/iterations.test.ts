@@ -7,7 +7,7 @@ const reviewed = reviewFixture();
 
 test('only iterations that were reviewed can be read again, and never with a restricted value', async () => {
   const n = await reviewed();
-  const at = async (iteration: number | string) => n.bed.api.get(`${n.path}/change-requests/1?iteration=${iteration}`, n.as('bob'));
+  const at = async (iteration: number | string) => n.fixture.api.get(`${n.path}/change-requests/1?iteration=${iteration}`, n.as('bob'));
   const values = async (iteration: number) =>
     ((await at(iteration)).json as ChangeRequest).changes.map(({ key, value }) => `${key}=${value}`);
   await n.propose('ann', [put('a', 'private')], { draft: true });

@@ -6,12 +6,12 @@ import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
-import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
+import type { Query, RequestSortKey, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { Approvals } from './approvals.ts';
-import { placeOf } from './read.ts';
+import { positionOf } from './read.ts';
 import { driverCall, publishBody, stepBody, submit } from './submit.ts';
 import type { StagedPublisher } from './staged-publisher.ts';
 
@@ -37,19 +37,19 @@ export class AutoPublishJob {
   readonly #services: Services;
   readonly #rollouts: StagedPublisher;
   readonly #stopping: AbortSignal;
-  readonly #ports: GroupClient;
+  readonly #groupClient: GroupClient;
   readonly #changes: ChangeDetector;
 
   constructor(services: Services, rollouts: StagedPublisher, stopping: AbortSignal) {
     this.#services = services;
     this.#rollouts = rollouts;
     this.#stopping = stopping;
-    this.#ports = services.groupClient(stopping);
+    this.#groupClient = services.groupClient(stopping);
     this.#changes = new ChangeDetector(services, 'commonIndex');
   }
 
   leads(): boolean {
-    return this.#ports.leads();
+    return this.#groupClient.leads();
   }
 
   /** @returns whether anything has to be retried */
@@ -72,7 +72,7 @@ export class AutoPublishJob {
 
   async #publishIn(group: string): Promise<boolean> {
     let isSettled = true;
-    for (let before: RequestPlace | null = null; ;) {
+    for (let before: RequestSortKey | null = null; ;) {
       const query: Query<'changeRequests'> = {
         type: 'changeRequests',
         namespace: null,
@@ -81,11 +81,11 @@ export class AutoPublishJob {
         before,
         rowsMax: PAGE_ROWS,
       };
-      const page = (await this.#ports.read(group, query, 0))?.data;
+      const page = (await this.#groupClient.read(group, query, 0))?.data;
       if (page === undefined) return false;
       let approvals: Approvals | undefined;
       for (const row of page.rows) {
-        before = placeOf(row);
+        before = positionOf(row);
         approvals ??= new Approvals(this.#services);
         try {
           if (!(await approvals.mustWait(driverCall(this.#stopping, null, row.namespace), row))) await this.#publish(row);

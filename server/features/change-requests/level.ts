@@ -3,6 +3,6 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 
 export function hasPipelineLevel({ engine, map, remote }: Services, namespace: string): boolean {
-  const group = map.place(namespace);
+  const group = map.groupOf(namespace);
   return engine.view(remote.isHere(group) ? group : CLUSTER_GROUP).level >= PIPELINE_LEVEL;
 }

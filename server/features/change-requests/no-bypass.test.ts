@@ -72,7 +72,7 @@ test('every writing route is either tried here, or listed as one that changes no
 /** `pool` was 500 until request 1 made it 5. Request 2 would make it 500 again. */
 async function prepared(): Promise<TestNamespace> {
   const n = await reviewed({});
-  await n.bed.api.put(`${n.path}/config/pool`, { value: '500', type: 'number' });
+  await n.fixture.api.put(`${n.path}/config/pool`, { value: '500', type: 'number' });
   await n.propose('root', [put('pool', '5')]);
   await n.act('root', '1/publish');
   await n.propose('root', operations);
@@ -88,7 +88,7 @@ test.each([
   await n.setPolicy(policy);
   const send = async (method: string, path: string, body: string | null = null): Promise<Response> => {
     const headers = { authorization: `Bearer ${n.as('root').key}`, ...(body === null ? {} : { 'content-type': 'application/json' }) };
-    return fetch(`${n.bed.urls[0]}${path.startsWith('/v1/') ? '' : n.path}${path}`, { method, headers, body });
+    return fetch(`${n.fixture.urls[0]}${path.startsWith('/v1/') ? '' : n.path}${path}`, { method, headers, body });
   };
   const [{ ModifyIndex }] = (await (await send('GET', `/v1/kv/${n.name}/pool`)).json()) as [{ ModifyIndex: number }];
   const fill = (text: string): string => text.replace('NS/', `${n.name}/`).replace(/"?INDEX"?/, String(ModifyIndex));

@@ -2,7 +2,7 @@
 import { PIPELINE_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { NewChangeRequest, ProposedOperation, RequestEdit } from '../../../lib/contract/schemas/change-requests.ts';
 import { type RequestOrigin, TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
-import type { AnswerOf, ProposedChange } from '../../state/types.ts';
+import type { QueryResult, ProposedChange } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
 import type { WriteCall } from '../../services/call.ts';
@@ -21,7 +21,7 @@ import { findRequest } from './read.ts';
 import { type Submitted, stepBody, submit } from './submit.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
-type LiveEntry = AnswerOf<'entryHeads'>[number];
+type LiveEntry = QueryResult<'entryHeads'>[number];
 
 const NO_VALUE = { type: null, value: null, description: null } as const;
 
@@ -111,27 +111,27 @@ function originOf({ origin, operations }: NewChangeRequest): RequestOrigin | und
   return origin ?? (isConditional ? undefined : 'manual');
 }
 
-export async function createRequest(services: Services, call: WriteCall, namespace: string, body: NewChangeRequest): Submitted {
+export async function createRequest(services: Services, call: WriteCall, namespace: string, input: NewChangeRequest): Submitted {
   requireNamespace(call.principal, 'write', namespace);
-  await requireLevelAt(services, call, namespace, body.part === undefined ? REVIEW_LEVEL : PIPELINE_LEVEL);
+  await requireLevelAt(services, call, namespace, input.part === undefined ? REVIEW_LEVEL : PIPELINE_LEVEL);
   if (services.settings.strictNamespaces) {
     const read = await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(call));
     if (read.data === null) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   }
-  const { title, description = '', draft = false, operations } = body;
+  const { title, description = '', draft = false, operations } = input;
   requireVisibleDependencies(call, description);
   const changes = await changesOf(services, call, namespace, operations, []);
   const aliases = new Approvals(services).aliasesOf(call.principal);
-  const origin = hasPipelineLevel(services, namespace) ? originOf(body) : undefined;
-  const part = body.part === undefined ? undefined : { ...body.part, follows: body.part.follows ?? null };
+  const origin = hasPipelineLevel(services, namespace) ? originOf(input) : undefined;
+  const part = input.part === undefined ? undefined : { ...input.part, follows: input.part.follows ?? null };
   const step = { kind: 'create', title, description, draft, reverts: null, aliases, changes, origin, part } as const;
   return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
 }
 
-export async function editRequest(services: Services, call: WriteCall, name: RequestName, body: RequestEdit): Submitted {
+export async function editRequest(services: Services, call: WriteCall, name: RequestName, input: RequestEdit): Submitted {
   requireNamespace(call.principal, 'write', name.namespace);
-  const { iteration, title = null, description = null, operations = [] } = body;
-  const opens = body.draft === false;
+  const { iteration, title = null, description = null, operations = [] } = input;
+  const opens = input.draft === false;
   if (title === null && description === null && !opens && operations.length === 0)
     throw new ServiceError('invalid-body', 'an edit needs operations, a title, a description or "draft": false');
   const { data, approvals } = await findRequest(services, withRestricted(linearizable(call), 'omit'), name, 'changes');

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type TestNamespace, put, reviewFixture } from './testing/review-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 import { startTestApis } from '../testing/test-api.ts';
-import { ask, codeOf } from '../testing/api-fixture.ts';
+import { sendRequest, codeOf } from '../testing/api-fixture.ts';
 import { groupRule, signInUser } from '../identity/testing/test-users.ts';
 
 const reviewed = reviewFixture();
@@ -11,9 +11,9 @@ const PUBLISHED = ['a=1@1', 'b=1@1'];
 
 async function approved(): Promise<TestNamespace> {
   const n = await reviewed();
-  await n.bed.api.put('/api/v1/access-rules/temps', groupRule('temps', 'editor'));
+  await n.fixture.api.put('/api/v1/access-rules/temps', groupRule('temps', 'editor'));
   await n.propose('ann');
-  await n.approve(signInUser(n.bed.apis.cluster, 'tim', ['temps']));
+  await n.approve(signInUser(n.fixture.apis.cluster, 'tim', ['temps']));
   expect((await n.show()).approved).toBe(true);
   return n;
 }
@@ -21,21 +21,21 @@ async function approved(): Promise<TestNamespace> {
 const CHANGES: readonly (readonly [what: string, code: string, change: (n: TestNamespace) => unknown])[] = [
   ['the policy requires more', 'not-approved', async (n) => n.setPolicy({ review: { approvals: 2 } })],
   ['a schema is added', 'schema-mismatch', async (n) => n.setPolicy({ schemas: [{ keys: 'b', schema: false }] })],
-  ["the approver's access rule is deleted", 'not-approved', async (n) => n.bed.api.delete('/api/v1/access-rules/temps')],
-  ['the approver leaves the group', 'not-approved', (n) => signInUser(n.bed.apis.cluster, 'tim', [])],
+  ["the approver's access rule is deleted", 'not-approved', async (n) => n.fixture.api.delete('/api/v1/access-rules/temps')],
+  ['the approver leaves the group', 'not-approved', (n) => signInUser(n.fixture.apis.cluster, 'tim', [])],
   ['somebody requests changes', 'not-approved', async (n) => n.act('bob', '1/reviews', { verdict: 'request-changes' })],
   ['the request is edited', 'iteration-changed', async (n) => n.act('ann', '1/edits', { operations: [put('a', '2')] })],
 ];
 
 test.each(CHANGES)('nothing is published when %s, even through a node that has not applied that', async (_what, code, change) => {
   const n = await approved();
-  const behind = n.bed.apis.cluster.engine('n2');
-  behind.holdApply(true);
+  const behind = n.fixture.apis.cluster.engine('n2');
+  behind.pauseApply(true);
   await change(n);
-  const answer = n.bed.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1 }, { ...n.as('ann'), url: n.bed.urls[1] });
+  const response = n.fixture.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1 }, { ...n.as('ann'), url: n.fixture.urls[1] });
   await expect.poll(() => behind.waiters(), { timeout: 20_000 }).toBeGreaterThan(0);
-  behind.holdApply(false);
-  expectProblem(await answer, code);
+  behind.pauseApply(false);
+  expectProblem(await response, code);
   expect(await n.entries()).toEqual([]);
 });
 
@@ -44,7 +44,7 @@ test.each(CHANGES.filter(([what]) => !what.includes('group')))(
   'nothing is published when %s between validation and commit',
   async (_what, code, change) => {
     const n = await approved();
-    const engine = n.bed.apis.cluster.engine('n1');
+    const engine = n.fixture.apis.cluster.engine('n1');
     const propose = engine.propose.bind(engine);
     engine.propose = async (...parameters) => {
       engine.propose = propose;
@@ -59,7 +59,7 @@ test('a changed entry makes a request out of date until an edit names the new ba
   const n = await approved();
   await n.propose('ann', [put('b', 'other')]);
   await n.act('ada', '2/publish', { emergency: 'first' });
-  const refused = await n.bed.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1 });
+  const refused = await n.fixture.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1 });
   expect(refused.json).toMatchObject({ code: 'out-of-date', errors: [{ key: 'b' }] });
   await n.act('ann', '1/edits', { operations: [put('b', '2')] });
   expect([(await n.show()).outOfDate, await n.entries()]).toEqual([['b'], ['b=other@1']]);
@@ -73,16 +73,16 @@ test('a changed entry makes a request out of date until an edit names the new ba
 
 test.each(['lose', 'lose-answer'] as const)('a publication with the fate %s is done once by a retry', async (fate) => {
   const n = await approved();
-  n.bed.apis.cluster.fates.push(fate);
+  n.fixture.apis.cluster.fates.push(fate);
   expect([await n.act('ann', '1/publish'), await n.entries()]).toEqual(['write-outcome-unknown', fate === 'lose' ? [] : PUBLISHED]);
   expect([await n.act('bob', '1/publish'), await n.entries()]).toEqual(['published', PUBLISHED]);
 });
 
 test('requests move with their namespace, with the steps that are added during the copy', async () => {
   const n = await approved();
-  const { api, driver } = n.bed;
+  const { api, driver } = n.fixture;
   await n.propose('ann', [put('c', '1')]);
-  await n.bed.group('g');
+  await n.fixture.group('g');
   await api.put('/api/v1/cluster/routes', { prefix: n.name, group: 'g' });
   await driver.copy(driver.moves[0]!);
   await n.act('ann', '1/publish');
@@ -115,6 +115,6 @@ test('during a rolling upgrade, what older nodes would not enforce or apply is r
     ['PUT', 'config/k', { value: 'v', description: 'd' }],
     ['POST', 'change-requests', { title: 't', operations: [put('k', 'v')] }],
   ] as const)
-    expect(codeOf(await ask(apis.apps[0]!, method, `/api/v1/namespaces/a/${path}?maxWait=10ms`, body))).toBe('level-too-low');
+    expect(codeOf(await sendRequest(apis.apps[0]!, method, `/api/v1/namespaces/a/${path}?maxWait=10ms`, body))).toBe('level-too-low');
   await apis.close();
 });

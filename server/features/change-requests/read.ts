@@ -2,7 +2,7 @@
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { RequestState, StepKind } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
-import type { AnswerOf, Query, RequestPlace, RequestRow } from '../../state/types.ts';
+import type { QueryResult, Query, RequestSortKey, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -13,7 +13,7 @@ import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { timeOf } from '../../services/rows.ts';
-import { keepResolvedKeys } from '../schemas/required-keys.ts';
+import { checkRequiredKeys } from '../schemas/required-keys.ts';
 import { awaitedBy } from './dependencies.ts';
 import { Approvals, isApprover } from './approvals.ts';
 import { type RequestName, notFound } from './errors.ts';
@@ -26,9 +26,9 @@ const [SCAN_ROWS, SCANS_MAX] = [200, 25];
 /** Most users among whom the eligible approvers of a request are counted. */
 const USERS_MAX = 200;
 /** Steps that keep their iteration readable. Any other iteration may have been a private draft, or a mistake that was corrected at once. */
-const KEEPING: ReadonlySet<StepKind> = new Set(['approve', 'request-changes', 'rollout-start']);
+const RETAINING_STEPS: ReadonlySet<StepKind> = new Set(['approve', 'request-changes', 'rollout-start']);
 
-export type FoundRequest = NonNullable<AnswerOf<'changeRequest'>>;
+export type FoundRequest = NonNullable<QueryResult<'changeRequest'>>;
 
 /** The rules, as fresh as the call requires. @throws ServiceError `forbidden` if the caller sees no requests of the namespace */
 export async function approvalsFor(services: Services, call: Call, namespace: string | null): Promise<Approvals> {
@@ -41,7 +41,7 @@ export async function approvalsFor(services: Services, call: Call, namespace: st
 }
 
 /** Whether a query might go to a node of the previous release. There are no requests while such a node is a member. */
-function mayAskOlderNode({ engine, map, remote }: Services): boolean {
+function mayQueryOlderNode({ engine, map, remote }: Services): boolean {
   return engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL && map.groups.some((group) => !remote.isHere(group));
 }
 
@@ -55,7 +55,7 @@ export async function findRequest(
 ): Promise<ReadResult<FoundRequest> & { readonly approvals: Approvals }> {
   const { namespace, number } = name;
   const approvals = await approvalsFor(services, call, namespace);
-  if (mayAskOlderNode(services)) throw notFound(name);
+  if (mayQueryOlderNode(services)) throw notFound(name);
   const read = await services.reads.scan(
     namespace,
     { type: 'changeRequest', namespace, number, detail, ...(asOf === undefined ? {} : { asOf }) },
@@ -74,7 +74,7 @@ async function violationsOf(
 ): Promise<Pick<ChangeRequest, 'schemaErrors'> & { readonly status?: string }> {
   try {
     if (state !== 'open' && state !== 'draft') return { schemaErrors: [] };
-    if (!waits) await keepResolvedKeys(services, call, namespace, changes);
+    if (!waits) await checkRequiredKeys(services, call, namespace, changes);
     await checkSchemas(services, call, namespace, changes, 'changes');
     return { schemaErrors: [] };
   } catch (error) {
@@ -88,14 +88,14 @@ async function violationsOf(
   }
 }
 
-function requireReadable({ number, iteration, steps, asOf }: FoundRequest, wanted: number): void {
-  if (wanted === iteration) return;
-  if (!steps.some((step) => step.iteration === wanted && KEEPING.has(step.kind)))
+function requireReadable({ number, iteration, steps, asOf }: FoundRequest, requested: number): void {
+  if (requested === iteration) return;
+  if (!steps.some((step) => step.iteration === requested && RETAINING_STEPS.has(step.kind)))
     throw new ServiceError(
       'request-state',
-      `iteration ${wanted} of change request ${number} is not the current one, and was neither reviewed nor rolled out`,
+      `iteration ${requested} of change request ${number} is not the current one, and was neither reviewed nor rolled out`,
     );
-  if (asOf !== wanted) throw new ServiceError('level-too-low', 'earlier iterations can be read once all nodes are upgraded');
+  if (asOf !== requested) throw new ServiceError('level-too-low', 'earlier iterations can be read once all nodes are upgraded');
 }
 
 /** Adds to each requirement how many users can still approve. */
@@ -139,11 +139,11 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
   };
 }
 
-export function placeOf({ createdMs, namespace, number }: RequestRow): RequestPlace {
+export function positionOf({ createdMs, namespace, number }: RequestRow): RequestSortKey {
   return [createdMs, namespace, number];
 }
 
-function isPlace(value: unknown): value is RequestPlace {
+function isPosition(value: unknown): value is RequestSortKey {
   return Array.isArray(value) && value.length === 3 && isRevision(value[0]) && isText(value[1]) && isRevision(value[2]);
 }
 
@@ -159,7 +159,7 @@ interface Scan {
 
 /** @param prefix leaves out the groups without a namespace that starts with it, so they may be down */
 export async function scanRequests(services: Services, call: Call, query: Query<'changeRequests'>, prefix = ''): Promise<Scan> {
-  if (mayAskOlderNode(services)) return { parts: [await services.reads.ofCluster({ type: 'guard' }, call)], rows: [], more: false };
+  if (mayQueryOlderNode(services)) return { parts: [await services.reads.ofCluster({ type: 'guard' }, call)], rows: [], more: false };
   if (query.namespace !== null) {
     const read = await services.reads.scan(query.namespace, query, call);
     return { parts: [read], ...read.data };
@@ -184,8 +184,8 @@ export async function listRequests(services: Services, call: Call, input: ListIn
   const { namespace, prefix = '', state, waitingFor, limit } = input;
   const { principal } = call;
   const approvals = await approvalsFor(services, call, namespace);
-  const question = ['change-requests', namespace, state, waitingFor, principal.scope, ...(prefix === '' ? [] : [prefix])];
-  const cursor = input.cursor === null ? null : decodeCursor(services.engine, question, input.cursor, isPlace);
+  const listKey = ['change-requests', namespace, state, waitingFor, principal.scope, ...(prefix === '' ? [] : [prefix])];
+  const cursor = input.cursor === null ? null : decodeCursor(services.engine, listKey, input.cursor, isPosition);
   const among = waitingFor !== null || state === 'open' || state === 'draft' ? 'active' : 'all';
   const items: RequestSummary[] = [];
   let before = cursor?.position ?? null;
@@ -194,7 +194,7 @@ export async function listRequests(services: Services, call: Call, input: ListIn
     const { parts, rows, more } = await scanRequests(services, reachingCursor(call, cursor), query, prefix);
     const page = (hasNext: boolean): ReadResult<RequestList> => ({
       ...factsOf(parts),
-      data: { items, nextCursor: hasNext ? encodeVectorCursor(services.engine, question, parts, before) : null },
+      data: { items, nextCursor: hasNext ? encodeVectorCursor(services.engine, listKey, parts, before) : null },
     });
     for (const row of rows) {
       const isListed = row.namespace.startsWith(prefix) && (state === null || row.state === state) && approvals.maySee(principal, row);
@@ -203,7 +203,7 @@ export async function listRequests(services: Services, call: Call, input: ListIn
         if (items.length === limit) return page(true);
         items.push(summary);
       }
-      before = placeOf(row);
+      before = positionOf(row);
     }
     if (!more || scans === SCANS_MAX) return page(more);
   }

@@ -43,9 +43,9 @@ test('an edit voids the reviews, and nobody who wrote an iteration can approve',
 
 test('API keys and read-only personal keys do not approve, and a request by an untrusted key needs one more approval', async () => {
   const n = await reviewed();
-  const ci = await n.bed.api.key('editor');
+  const ci = await n.fixture.api.key('editor');
   await n.propose(ci.secret);
-  const readOnly = signInUser(n.bed.apis.cluster, 'bob', ['editors'], 'viewer');
+  const readOnly = signInUser(n.fixture.apis.cluster, 'bob', ['editors'], 'viewer');
   expect([await n.approve('root'), await n.approve(readOnly)]).toEqual(['forbidden', 'forbidden']);
   await n.approve('ann');
   await n.approve('ann');
@@ -59,7 +59,7 @@ test('every policy on the path has to be satisfied, unless it exempts the namesp
   const [prod, dev] = [top.below('prod'), top.below('dev')];
   await top.setPolicy({ ...BY_LEADS, emergency: false, except: [dev.name] });
   await prod.setPolicy({ review: { approvals: 2, approvers: ['editors', 'leads'] }, emergency: true });
-  expect((await top.bed.api.put(`${dev.path}/config/k`, { value: 'v' })).status).toBe(201);
+  expect((await top.fixture.api.put(`${dev.path}/config/k`, { value: 'v' })).status).toBe(201);
   await prod.propose('ann');
   await prod.approve('bob');
   await prod.approve('cat');
@@ -116,16 +116,16 @@ test('viewers see no request, and only its author sees a draft, even a closed on
   expect([await n.act('ann', '1/reopen'), await n.act('ann', '1/edits', { draft: false })]).toEqual(['draft', 'open']);
   expect([await n.listed('bob', '?state=open'), await n.listed('vic'), await n.listed('lea')]).toEqual([[1], [], []]);
   expect(await n.show('vic')).toMatchObject({ code: 'forbidden' });
-  expect((await n.bed.api.get('/api/v1/audit', n.as('vic'))).text).not.toContain('Confidential');
+  expect((await n.fixture.api.get('/api/v1/audit', n.as('vic'))).text).not.toContain('Confidential');
 });
 
 test('steps reach the topic of those who see requests, and neither steps nor descriptions wake a watcher', async () => {
   const n = await reviewed({});
-  await n.bed.api.put(`${n.path}/config/k`, { value: 'v' });
+  await n.fixture.api.put(`${n.path}/config/k`, { value: 'v' });
   const open = async (who: string): Promise<EventReader> =>
-    EventReader.open(`${n.bed.urls[0]}/api/v1/events?topics=requests,changes`, { authorization: `Bearer ${n.as(who).key}` });
+    EventReader.open(`${n.fixture.urls[0]}/api/v1/events?topics=requests,changes`, { authorization: `Bearer ${n.as(who).key}` });
   const [editor, viewer] = [await open('bob'), await open('vic')];
-  await n.bed.api.put(`${n.path}/config/k`, { value: 'v', description: 'Only this' });
+  await n.fixture.api.put(`${n.path}/config/k`, { value: 'v', description: 'Only this' });
   await n.propose('ann');
   expect(await editor.next(({ event }) => event !== 'bookmark')).toMatchObject({
     event: 'request',
@@ -142,12 +142,12 @@ test('steps reach the topic of those who see requests, and neither steps nor des
 
 test('whenApproved outlives the key that set it, and is turned off by an edit or a conflict', async () => {
   const n = await reviewed();
-  const ci = await n.bed.api.key('editor');
+  const ci = await n.fixture.api.key('editor');
   for (const number of [1, 2, 3]) {
     await n.propose('ann');
     expect(await n.act(ci.secret, `${number}/publish`, { whenApproved: true })).toBe('open');
   }
-  await n.bed.api.delete(`/api/v1/keys/${ci.id}`);
+  await n.fixture.api.delete(`/api/v1/keys/${ci.id}`);
   await n.act('ann', '3/edits', { title: 'Other' });
   expect((await n.show('ann', 3)).whenApproved).toBeNull();
   await n.approve('bob');
@@ -159,7 +159,7 @@ test('whenApproved outlives the key that set it, and is turned off by an edit or
 
 test('bad operations are refused when they are proposed', async () => {
   const n = await reviewed({});
-  await n.bed.api.put(`${n.path}/config/n`, { value: '1', type: 'number' });
+  await n.fixture.api.put(`${n.path}/config/n`, { value: '1', type: 'number' });
   expectProblem(await n.propose('ann', [put('n', 'one')]), 'invalid-value');
   for (const base of [{ revision: 0 }, { revision: 2 }, { ifNoneMatch: '*' }, { ifMatch: '1:1' }])
     expectProblem(await n.propose('ann', [put('n', '2', base)]), 'out-of-date');
@@ -171,10 +171,10 @@ test('bad operations are refused when they are proposed', async () => {
 test('a namespace under review is emptied by a confirmed request before it can be deleted', async () => {
   const n = await reviewed({});
   const keys = Array.from({ length: 11 }, (_, at) => `k${at}`);
-  await n.bed.api.post(`${n.path}/batch`, { operations: keys.map((key) => put(key, 'v')) });
+  await n.fixture.api.post(`${n.path}/batch`, { operations: keys.map((key) => put(key, 'v')) });
   await n.setPolicy({ review: { approvals: 1 }, protected: true });
   const confirm = `?confirm=${n.name}`;
-  expectProblem(await n.bed.api.delete(n.path + confirm), 'review-required');
+  expectProblem(await n.fixture.api.delete(n.path + confirm), 'review-required');
   await n.propose(
     'ann',
     keys.map((key) => ({ op: 'delete', key })),
@@ -182,12 +182,12 @@ test('a namespace under review is emptied by a confirmed request before it can b
   expect(await n.act('ann', '1/publish', { whenApproved: true })).toBe('confirmation-needed');
   await n.approve('bob');
   expect([await n.act('ann', '1/publish'), await n.act('ann', `1/publish${confirm}`)]).toEqual(['confirmation-needed', 'published']);
-  expect((await n.bed.api.delete(n.path + confirm)).status).toBe(200);
+  expect((await n.fixture.api.delete(n.path + confirm)).status).toBe(200);
 });
 
 test('a policy counts its approvers, reports what it weakens, and keeps its access rules from being deleted', async () => {
   const n = await reviewed({ review: { approvals: 2 }, emergency: false });
-  const { api } = n.bed;
+  const { api } = n.fixture;
   await api.put('/api/v1/access-rules/named', groupRule('leads', 'viewer'));
   const policy = { review: { approvals: 1, approvers: ['named'] } };
   const { json } = await api.put(`${n.path}/policy?dryRun=true`, policy);
@@ -200,19 +200,19 @@ test('a policy counts its approvers, reports what it weakens, and keeps its acce
 });
 
 test("a workload's request is approved in SSO and local sessions, and a removed user no longer counts", async () => {
-  const bed = await IdentityFixture.start();
-  await bed.rule('editor', ['shop']);
-  const [workload, sso, local] = [bearer(await bed.token({ sub: 'ci' })), await bed.signIn(), await bed.localUser('lou')];
-  await bed.ok('PUT /namespaces/shop/policy', { review: { approvals: 1 } });
-  await bed.ok('POST /namespaces/shop/change-requests', { title: 'Deploy', operations: [put('k', 'v')] }, workload);
+  const fixture = await IdentityFixture.start();
+  await fixture.rule('editor', ['shop']);
+  const [workload, sso, local] = [bearer(await fixture.token({ sub: 'ci' })), await fixture.signIn(), await fixture.localUser('lou')];
+  await fixture.ok('PUT /namespaces/shop/policy', { review: { approvals: 1 } });
+  await fixture.ok('POST /namespaces/shop/change-requests', { title: 'Deploy', operations: [put('k', 'v')] }, workload);
   const request = '/namespaces/shop/change-requests/1';
   const approvals = [workload, sso, local].map(async (who) =>
-    bed.send(who, `POST ${request}/reviews`, { iteration: 1, verdict: 'approve' }),
+    fixture.send(who, `POST ${request}/reviews`, { iteration: 1, verdict: 'approve' }),
   );
   expect((await Promise.all(approvals)).map(({ status }) => status)).toEqual([403, 200, 200]);
-  expect(await bed.ok(`GET ${request}`)).toMatchObject({ approved: true });
-  await bed.ok('DELETE /users/lou');
-  expect(await bed.ok(`GET ${request}`)).toMatchObject({ requirements: [{ required: 2, given: 1 }] });
-  await bed.ok('PUT /namespaces/shop/policy?confirm=true', { review: { approvals: 1, trustedProposers: ['team'] } });
-  expect(await bed.ok(`POST ${request}/publish`, { iteration: 1 }, workload)).toMatchObject({ state: 'published' });
+  expect(await fixture.ok(`GET ${request}`)).toMatchObject({ approved: true });
+  await fixture.ok('DELETE /users/lou');
+  expect(await fixture.ok(`GET ${request}`)).toMatchObject({ requirements: [{ required: 2, given: 1 }] });
+  await fixture.ok('PUT /namespaces/shop/policy?confirm=true', { review: { approvals: 1, trustedProposers: ['team'] } });
+  expect(await fixture.ok(`POST ${request}/publish`, { iteration: 1 }, workload)).toMatchObject({ state: 'published' });
 });

@@ -33,12 +33,12 @@ export async function addStep(
   return submit(services, call, stepBody(name, iteration ?? data.iteration, step), right);
 }
 
-export async function commentOnRequest(services: Services, call: WriteCall, name: RequestName, body: RequestComment): Submitted {
-  return addStep(services, call, name, body, { kind: 'comment', key: body.key ?? null, text: body.text }, 'read');
+export async function commentOnRequest(services: Services, call: WriteCall, name: RequestName, input: RequestComment): Submitted {
+  return addStep(services, call, name, input, { kind: 'comment', key: input.key ?? null, text: input.text }, 'read');
 }
 
-export async function dismissReview(services: Services, call: WriteCall, name: RequestName, body: RequestDismissal): Submitted {
-  return addStep(services, call, name, body, { kind: 'dismiss', reviewer: body.reviewer, text: body.reason }, 'admin');
+export async function dismissReview(services: Services, call: WriteCall, name: RequestName, input: RequestDismissal): Submitted {
+  return addStep(services, call, name, input, { kind: 'dismiss', reviewer: input.reviewer, text: input.reason }, 'admin');
 }
 
 function requireApprover(approvals: Approvals, principal: Principal, row: RequestRow): void {
@@ -78,9 +78,9 @@ export async function publishRequest(
   services: Services,
   call: WriteCall,
   name: RequestName,
-  body: Omit<RequestPublication, 'rollout'>,
+  input: Omit<RequestPublication, 'rollout'>,
 ): Submitted {
-  const { iteration, whenApproved = false, emergency = null } = body;
+  const { iteration, whenApproved = false, emergency = null } = input;
   const right = emergency === null ? 'write' : 'admin';
   requireNamespace(call.principal, right, name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');

@@ -8,7 +8,7 @@ import { getRequest, listRequests } from './read.ts';
 import { acknowledgeEmergency, addStep, commentOnRequest, dismissReview, publishRequest, reviewRequest } from './review.ts';
 import type { Submitted } from './submit.ts';
 import { supersedeRequest } from './supersede.ts';
-import { readAnswer, wroteAnswer } from '../../http/response.ts';
+import { readResponse, writeResponse } from '../../http/response.ts';
 import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
 import { type Route, route, type ApiRoute, routeWith } from '../../http/route.ts';
 import { RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
@@ -28,7 +28,7 @@ export function requestNameOf({ namespace, number }: Readonly<Record<'namespace'
   return { namespace, number: Number(number) };
 }
 
-interface Action<B, A extends ApiRuntime> extends Omit<Route<unknown, B>, 'method' | 'path' | 'kind' | 'answers' | 'handle'> {
+interface Action<B, A extends ApiRuntime> extends Omit<Route<unknown, B>, 'method' | 'path' | 'kind' | 'responses' | 'handle'> {
   readonly status?: number;
   readonly run: (services: A['services'], call: WriteCall, name: RequestName, body: B) => Submitted;
 }
@@ -43,8 +43,8 @@ export function requestAction<B, A extends ApiRuntime = ApiRuntime>(
     path: `${REQUESTS_PATH}/:number/${segment}`,
     kind: 'write',
     bodyBytesMax: () => TEXT_BODY_BYTES_MAX,
-    answers: { [status]: { description: 'Number, iteration and state of the request', schema: schemas.RequestReceipt } },
-    handle: async ({ api, write, params, body }) => wroteAnswer(await run(api.services, write(), requestNameOf(params), body), status),
+    responses: { [status]: { description: 'Number, iteration and state of the request', schema: schemas.RequestReceipt } },
+    handle: async ({ api, write, params, body }) => writeResponse(await run(api.services, write(), requestNameOf(params), body), status),
     ...declaration,
   });
 }
@@ -70,8 +70,8 @@ export const changeRequestRoutes = [
     summary: 'List change requests in all namespaces',
     description: 'Newest first. Editors, administrators and approvers see the requests of their namespaces. Only its author sees a draft.',
     query: queries.AllRequestsQuery,
-    answers: PAGE,
-    handle: async ({ api, call, query }) => readAnswer(await listRequests(api.services, call, { ...query, namespace: null })),
+    responses: PAGE,
+    handle: async ({ api, call, query }) => readResponse(await listRequests(api.services, call, { ...query, namespace: null })),
   }),
   route<queries.RequestsQuery>({
     id: 'listChangeRequests',
@@ -82,9 +82,9 @@ export const changeRequestRoutes = [
     summary: 'List the change requests of a namespace',
     description: 'Newest first. For editors, administrators and approvers of the namespace.',
     query: queries.RequestsQuery,
-    answers: PAGE,
+    responses: PAGE,
     handle: async ({ api, call, params, query }) =>
-      readAnswer(await listRequests(api.services, call, { ...query, namespace: params.namespace })),
+      readResponse(await listRequests(api.services, call, { ...query, namespace: params.namespace })),
   }),
   route<Record<string, never>, schemas.NewChangeRequest>({
     id: 'createChangeRequest',
@@ -96,8 +96,8 @@ export const changeRequestRoutes = [
     description: 'Takes the operations of a batch, and validates their types and schemas. No entry changes until the request is published.',
     body: schemas.NewChangeRequest,
     bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
-    answers: { 201: { description: 'Created', schema: schemas.RequestReceipt } },
-    handle: async ({ api, write, params, body }) => wroteAnswer(await createRequest(api.services, write(), params.namespace, body), 201),
+    responses: { 201: { description: 'Created', schema: schemas.RequestReceipt } },
+    handle: async ({ api, write, params, body }) => writeResponse(await createRequest(api.services, write(), params.namespace, body), 201),
   }),
   route<queries.RequestQuery>({
     id: 'getChangeRequest',
@@ -108,9 +108,9 @@ export const changeRequestRoutes = [
     summary: 'Get a change request',
     description: 'Returns its changes with their base values, its reviews and comments, and what it still needs.',
     query: queries.RequestQuery,
-    answers: { 200: { description: 'The request', schema: schemas.ChangeRequest } },
+    responses: { 200: { description: 'The request', schema: schemas.ChangeRequest } },
     handle: async ({ api, call, params, query }) =>
-      readAnswer(await getRequest(api.services, call, requestNameOf(params), query.iteration ?? undefined)),
+      readResponse(await getRequest(api.services, call, requestNameOf(params), query.iteration ?? undefined)),
   }),
   requestAction('edits', {
     id: 'editChangeRequest',
@@ -158,7 +158,7 @@ export const changeRequestRoutes = [
       'Writes all changes at one version, or none. A retry returns the first version. With `whenApproved`, the state stays `open` until the approvals are there. With `rollout`, it stays `open` until the last stage has passed.',
     query: queries.BatchQuery,
     body: schemas.RequestPublication,
-    answers: {
+    responses: {
       200: {
         description: 'The state of the request; with `dryRun`, who would take part in the rollout',
         schema: schemas.RequestReceipt.or(RolloutPreview),
@@ -167,9 +167,9 @@ export const changeRequestRoutes = [
     },
     handle: async ({ api, write, params, query, body }) => {
       const name = requestNameOf(params);
-      if (query.dryRun) return readAnswer(await api.rollouts.dryRun(write(), name, body));
-      if (body.rollout !== undefined) return wroteAnswer(await api.rollouts.start(write(), name, body), 202);
-      return wroteAnswer(await publishRequest(api.services, write(), name, body), 200);
+      if (query.dryRun) return readResponse(await api.rollouts.dryRun(write(), name, body));
+      if (body.rollout !== undefined) return writeResponse(await api.rollouts.start(write(), name, body), 202);
+      return writeResponse(await publishRequest(api.services, write(), name, body), 200);
     },
   }),
 ];
@@ -208,10 +208,10 @@ export const requestLifecycleRoutes = [
       'For its author. Closes it, unless it has exactly the given changes. The state `published` in the response means that a publication came first. A superseded request of `apply` cannot be reopened.',
     body: schemas.RequestSupersession,
     bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
-    answers: { 200: { description: 'Number, iteration and state of the request', schema: schemas.RequestReceipt } },
+    responses: { 200: { description: 'Number, iteration and state of the request', schema: schemas.RequestReceipt } },
     handle: async ({ api, write, params, body }) => {
       const result = await supersedeRequest(api.services, write(), requestNameOf(params), body);
-      return 'replayed' in result ? wroteAnswer(result, 200) : readAnswer(result);
+      return 'replayed' in result ? writeResponse(result, 200) : readResponse(result);
     },
   }),
   requestAction('revert', {

@@ -24,7 +24,7 @@ test('a request cannot avoid the required rollout plan of any of its keys', asyn
   await n.below('us').setPolicy({ rollout: { required: true, bake: '1h' } });
   await n.propose('ann', [put('eu/a', '1'), put('us/a', '1')]);
   expect(await n.act('ann', '1/publish')).toBe('rollout-required');
-  const { json } = await n.bed.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1, rollout: {} });
+  const { json } = await n.fixture.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1, rollout: {} });
   expect(json['detail']).toContain('prescribe different rollout plans');
 });
 
@@ -32,7 +32,7 @@ test('an exception covers its path in the namespace above too', async () => {
   const n = await reviewed({});
   await n.setPolicy({ review: { approvals: 1 }, except: [`${n.name}/dev`] });
   const write = async (...keys: readonly string[]): Promise<unknown> =>
-    (await n.bed.api.post(`${n.path}/batch`, { operations: keys.map((key) => put(key, '1')) })).json['code'];
+    (await n.fixture.api.post(`${n.path}/batch`, { operations: keys.map((key) => put(key, '1')) })).json['code'];
   expect([await write('dev/a'), await write('dev'), await write('dev/a', 'prod/a')]).toEqual([
     undefined,
     'review-required',
@@ -43,13 +43,13 @@ test('an exception covers its path in the namespace above too', async () => {
 test('a namespace without keys below the policy can be deleted', async () => {
   const n = await reviewed({});
   await n.below('prod').setPolicy({ review: { approvals: 1 }, protected: true });
-  await n.bed.api.put(entry(n.name, 'production%2Fa'), { value: '1' });
-  expect((await n.bed.api.delete(n.path)).json['entriesDeleted']).toBe(1);
+  await n.fixture.api.put(entry(n.name, 'production%2Fa'), { value: '1' });
+  expect((await n.fixture.api.delete(n.path)).json['entriesDeleted']).toBe(1);
 });
 
 test('requests, comparisons and streams withhold a value that is restricted by its path', async () => {
   const n = await reviewed({});
-  const { api, urls } = n.bed;
+  const { api, urls } = n.fixture;
   await api.put(entry(n.name, 'prod%2Fpin'), { value: 'hunter1' });
   await api.put(entry('consul-root', encodeURIComponent(`${n.name}/prod/old/pin`)), { value: 'hunter0' });
   expect((await api.get(entry(n.name, 'prod%2Fpin'), n.as('vic'))).text).toContain('hunter1');
@@ -71,7 +71,7 @@ test('requests, comparisons and streams withhold a value that is restricted by i
 
 test('a Consul write does not create a readable entry for a path that another split restricts', async () => {
   const n = await reviewed({});
-  const { api, urls } = n.bed;
+  const { api, urls } = n.fixture;
   await n.setPolicy({ restricted: ['PIN', '*token*'] });
   const send = async (user: 'ann' | 'vic', path: string, body?: unknown): Promise<string> => {
     const sent = body === undefined ? {} : { method: 'PUT', body: JSON.stringify(body) };
@@ -97,7 +97,9 @@ test('a viewer who approves for some keys sees only the requests with such a key
   await n.act('ann', '3/close');
   const seen = async (): Promise<unknown> => [
     await n.listed('lea'),
-    await Promise.all([1, 2, 3].map(async (number) => (await n.bed.api.get(`${n.path}/change-requests/${number}`, n.as('lea'))).status)),
+    await Promise.all(
+      [1, 2, 3].map(async (number) => (await n.fixture.api.get(`${n.path}/change-requests/${number}`, n.as('lea'))).status),
+    ),
   ];
   expect(await seen()).toEqual([[1], [200, 404, 404]]);
   expect(await n.act('lea', '2/comments', { text: 'Seen' })).toBe('request-not-found');

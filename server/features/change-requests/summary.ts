@@ -66,16 +66,18 @@ function waitsFor(
   approvals: Approvals,
   { keyId }: Principal,
   row: RequestRow,
-  standing: ApprovalStatus,
+  approvalStatus: ApprovalStatus,
   allowed: readonly Action[],
   isNext: boolean,
 ): boolean {
   if (row.state !== 'open') return allowed.includes('acknowledge');
   if (row.rollout?.state === 'running') return false;
   const needsEdit = row.outOfDate.length > 0 || row.reviews.some(({ verdict }) => verdict === 'request-changes');
-  if (needsEdit || standing.missing.length === 0) return approvals.isOwn(keyId, row) && (needsEdit || isNext);
+  if (needsEdit || approvalStatus.missing.length === 0) return approvals.isOwn(keyId, row) && (needsEdit || isNext);
   if (!allowed.includes('review') || approvals.reviewsOf(row).some(({ id }) => id === keyId)) return false;
-  return standing.requirements.some((one) => one.given < one.required && isApprover(approvals.user(keyId), one.approvers, row.namespace));
+  return approvalStatus.requirements.some(
+    (one) => one.given < one.required && isApprover(approvals.user(keyId), one.approvers, row.namespace),
+  );
 }
 
 function emergencyOf({ published }: RequestRow): RequestSummary['emergency'] {
@@ -98,8 +100,8 @@ export function summaryOf(
   awaited: readonly Dependency[],
 ): RequestSummary {
   const { namespace, number, iteration, state, title, changeCount, commentCount, published, reverts } = row;
-  const standing =
-    state === 'open' || state === 'draft' ? approvals.standingOf(row) : { requirements: [], counted: [], missing: [], needs: [] };
+  const approvalStatus =
+    state === 'open' || state === 'draft' ? approvals.statusOf(row) : { requirements: [], counted: [], missing: [], needs: [] };
   const allowed = allowedOf(services, approvals, principal, row);
   return {
     namespace,
@@ -114,10 +116,10 @@ export function summaryOf(
     ...(row.keys !== undefined && (state === 'open' || state === 'draft') ? { keys: [...row.keys] } : {}),
     commentCount,
     reviews: approvals.reviewsOf(row).map((review) => ({ reviewer: toActor(review), verdict: review.verdict })),
-    requirements: standing.requirements,
-    approved: state === 'open' && standing.missing.length === 0,
+    requirements: approvalStatus.requirements,
+    approved: state === 'open' && approvalStatus.missing.length === 0,
     outOfDate: [...row.outOfDate],
-    status: statusOf(row, standing, awaited),
+    status: statusOf(row, approvalStatus, awaited),
     whenApproved: row.whenApproved === null ? null : toActor(row.whenApproved),
     ...rolloutOf(row),
     publishedVersion: published === null ? null : formatVersion(published.at.group, published.at),
@@ -128,7 +130,7 @@ export function summaryOf(
     ...(awaited.length === 0 ? {} : { waitsFor: [...awaited] }),
     ...(row.superseded === undefined ? {} : { superseded: row.superseded }),
     mine: approvals.isAuthor(principal, row),
-    waitingForMe: waitsFor(approvals, principal, row, standing, allowed, row.waitsFor === undefined && awaited.length === 0),
+    waitingForMe: waitsFor(approvals, principal, row, approvalStatus, allowed, row.waitsFor === undefined && awaited.length === 0),
     allowed,
   };
 }

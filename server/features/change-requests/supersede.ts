@@ -13,10 +13,10 @@ import { type FoundRequest, findRequest } from './read.ts';
 import { type Submitted, stepBody, submit } from './submit.ts';
 
 function proposesExactly({ changes, outOfDate }: FoundRequest, operations: RequestSupersession['unless'] = []): boolean {
-  const wanted = new Map(operations.map((operation) => [operation.key, operation]));
-  if (outOfDate.length > 0 || wanted.size !== changes.length) return false;
+  const expected = new Map(operations.map((operation) => [operation.key, operation]));
+  if (outOfDate.length > 0 || expected.size !== changes.length) return false;
   return changes.every(({ op, key, type, value, description }) => {
-    const operation = wanted.get(key);
+    const operation = expected.get(key);
     if (operation?.op !== op) return false;
     if (operation.op === 'delete') return true;
     const isSameValue = operation.op === 'describe' || (operation.value === value && (operation.type ?? type) === type);

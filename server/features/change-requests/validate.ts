@@ -1,6 +1,6 @@
 /** The write checks that concern review. `../write-checks.ts` puts them in order. */
 import { namespacePath } from '../../../lib/contract/api-paths.ts';
-import type { CommandBody, ProposedChange, PublishBody, StepBody, AnswerOf } from '../../state/types.ts';
+import type { CommandBody, ProposedChange, PublishBody, StepBody, QueryResult } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -73,7 +73,7 @@ export async function checkStoredChanges(
   }
 }
 
-type RequestRead = ReadResult<NonNullable<AnswerOf<'changeRequest'>>>;
+type RequestRead = ReadResult<NonNullable<QueryResult<'changeRequest'>>>;
 
 /** Reads the request that a command is to publish. @throws ServiceError unless it is published, or open and up to date at that iteration */
 export async function readPublishable(services: Services, call: Call, body: StepBody | PublishBody): Promise<RequestRead> {
@@ -123,7 +123,7 @@ export function requireApprovals(
   keys: readonly string[],
 ): readonly string[] {
   const { namespace } = body;
-  const { counted, missing } = new Approvals(services).standingOf({ ...read.data, keys });
+  const { counted, missing } = new Approvals(services).statusOf({ ...read.data, keys });
   if (body.type === 'step-change' || body.emergency === null) {
     const waits = body.type === 'step-change' && body.step.kind === 'auto-publish';
     if (!waits && missing.length > 0) throw new ServiceError('not-approved', missing.join('; '), {}, { read });

@@ -16,15 +16,15 @@ export const backupRoutes = [
     kind: 'stream',
     summary: 'Download a backup',
     description: 'Streams the whole state as one file. Linearizable unless the request names another mode.',
-    answers: { 200: { description: 'The file. It is complete only if its last line is there', media: [BACKUP_TYPE] } },
+    responses: { 200: { description: 'The file. It is complete only if its last line is there', media: [BACKUP_TYPE] } },
     handle: async ({ api, call }) => {
-      const { signal } = linkedSignal(call.gone(), api.stopping);
+      const { signal } = linkedSignal(call.disconnectSignal(), api.stopping);
       const { data: backup, ...read } = await startBackup(api.services, call, signal);
       const atRisk = await keysAtRisk(api.services, backup);
       const name = `${backup.clusterName.replaceAll(' ', '-')}-${read.applied.term}-${read.applied.index}.confman-backup`;
       return {
         status: 200,
-        body: { kind: 'bytes', chunks: until(signal, backup.chunks()), sizeBytes: backup.sizeBytes, contentType: BACKUP_TYPE },
+        body: { kind: 'bytes', chunks: untilAborted(signal, backup.chunks()), sizeBytes: backup.sizeBytes, contentType: BACKUP_TYPE },
         headers: {
           'content-disposition': `attachment; filename="${name}"`,
           'cache-control': 'private, no-store, no-transform',
@@ -38,7 +38,7 @@ export const backupRoutes = [
 ];
 
 /** Chunks until the node stops. The client then gets fewer bytes than `Content-Length` says, and reports an error. */
-async function* until(signal: AbortSignal, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* untilAborted(signal: AbortSignal, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
     signal.throwIfAborted();
     yield chunk;

@@ -21,7 +21,7 @@ const BUSY_RETRY_MS = 5_000;
  */
 export async function startBackup(services: Services, call: Call, signal: AbortSignal): Promise<ReadResult<Backup>> {
   if (call.principal.backupOnly !== true) requireCluster(call.principal);
-  const { engine, places, replicas, waits } = services;
+  const { engine, placements, replicas, waits } = services;
   const { mode, onTimeout } = call.consistency;
   const consistency = {
     ...call.consistency,
@@ -30,16 +30,16 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
     onTimeout: onTimeout === 'forward' ? 'fail' : onTimeout,
   } as const;
   // Applied indexes never fall, so the copies hold at least what the following reads have seen.
-  const asked: Call = { ...call, consistency };
-  await places.ready(tokenOfRead(asked), asked, waits.monotonicMs() + maxWaitOf(asked));
-  const seen = async (group: string): Promise<ReadResult<unknown>> =>
+  const backupCall: Call = { ...call, consistency };
+  await placements.ready(tokenOfRead(backupCall), backupCall, waits.monotonicMs() + maxWaitOf(backupCall));
+  const readGroup = async (group: string): Promise<ReadResult<unknown>> =>
     replicas
-      .read(places.ofGroup(group, tokenOfRead(asked)), { type: 'keyById', id: call.principal.keyId }, asked)
+      .read(placements.ofGroup(group, tokenOfRead(backupCall)), { type: 'keyById', id: call.principal.keyId }, backupCall)
       .catch((error: unknown) => {
-        throw error instanceof ServiceError && error.code === 'read-index-timeout' ? withWayOut(error, engine.nodeId) : error;
+        throw error instanceof ServiceError && error.code === 'read-index-timeout' ? withEventualHint(error, engine.nodeId) : error;
       });
-  const first = await seen(CLUSTER_GROUP);
-  for (const group of engine.groups()) if (group !== CLUSTER_GROUP) await seen(group);
+  const first = await readGroup(CLUSTER_GROUP);
+  for (const group of engine.groups()) if (group !== CLUSTER_GROUP) await readGroup(group);
   const outcome = await engine.backup(signal);
   switch (outcome.kind) {
     case 'ready':
@@ -85,7 +85,7 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
       throw new ClientGone();
   }
   const { backup } = outcome;
-  await requireRulesOfCopies(services, asked).catch(async (error: unknown) => {
+  await requireRulesOfCopies(services, backupCall).catch(async (error: unknown) => {
     await backup.close();
     throw error;
   });
@@ -117,7 +117,7 @@ export async function keysAtRisk({ engine }: Services, backup: Backup): Promise<
 }
 
 /** Adds to the problem of a missing quorum which backup can be made all the same, and what that one may lack. */
-function withWayOut({ code, message, extras }: ServiceError, node: string): ServiceError {
+function withEventualHint({ code, message, extras }: ServiceError, node: string): ServiceError {
   return new ServiceError(
     code,
     `${message}; a backup with X-Confman-Consistency: eventual needs none: it holds what ${node} has, and may lack the newest writes`,

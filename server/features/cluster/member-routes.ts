@@ -1,7 +1,7 @@
 /** Routes about members of the cluster. */
 import * as cluster from '../../../lib/contract/schemas/cluster.ts';
-import { addMember, removeMember, answerJoin, setMemberRole } from './members.ts';
-import { plainAnswer, wroteAnswer } from '../../http/response.ts';
+import { addMember, removeMember, handleJoin, setMemberRole } from './members.ts';
+import { plainResponse, writeResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
 export const memberRoutes = [
@@ -15,13 +15,13 @@ export const memberRoutes = [
     description:
       'The node joins as a learner and becomes a voter when it has caught up, unless it is a `readReplica`. `replaces` with its own id gives it a new disk. Responds after the commit; a retry during catch-up is 200.',
     body: cluster.AddMemberRequest,
-    answers: {
+    responses: {
       201: { description: 'Added: start it with --join', schema: cluster.AddMemberAnswer },
       200: { description: 'It had already been added with the same addresses, and has not caught up yet', schema: cluster.AddMemberAnswer },
     },
     handle: async ({ api, write, body }) => {
       const added = await addMember(api.services, write(), { body });
-      return wroteAnswer(added, added.repeated ? 200 : 201);
+      return writeResponse(added, added.repeated ? 200 : 201);
     },
   }),
   route<Record<string, never>, cluster.MemberRoleRequest>({
@@ -33,9 +33,9 @@ export const memberRoutes = [
     summary: 'Promote or demote a member',
     description: 'A demoted member no longer votes when this responds. A promoted one votes as soon as it has caught up.',
     body: cluster.MemberRoleRequest,
-    answers: { 200: { description: 'The role is recorded', schema: cluster.MemberRole } },
+    responses: { 200: { description: 'The role is recorded', schema: cluster.MemberRole } },
     handle: async ({ api, write, params, body }) =>
-      wroteAnswer(await setMemberRole(api.services, write(), { id: params.id, role: body.role })),
+      writeResponse(await setMemberRole(api.services, write(), { id: params.id, role: body.role })),
   }),
   route({
     id: 'removeMember',
@@ -45,8 +45,8 @@ export const memberRoutes = [
     kind: 'write',
     summary: 'Remove a member permanently',
     description: 'Responds after the commit. The process of the member stops by itself.',
-    answers: { 200: { description: 'Removed', schema: cluster.RemoveMemberAnswer } },
-    handle: async ({ api, write, params }) => wroteAnswer(await removeMember(api.services, write(), { id: params.id })),
+    responses: { 200: { description: 'Removed', schema: cluster.RemoveMemberAnswer } },
+    handle: async ({ api, write, params }) => writeResponse(await removeMember(api.services, write(), { id: params.id })),
   }),
   route<Record<string, never>, cluster.JoinRequest>({
     id: 'join',
@@ -58,9 +58,9 @@ export const memberRoutes = [
     summary: 'Get the peer addresses',
     description: 'For a joining node, in exchange for a proof of the cluster secret.',
     body: cluster.JoinRequest,
-    answers: { 200: { description: 'The peers', schema: cluster.JoinAnswer } },
+    responses: { 200: { description: 'The peers', schema: cluster.JoinAnswer } },
     handle: ({ api, body, request }) =>
-      plainAnswer(answerJoin(api.services, { joinKeys: api.joinKeys, limit: api.joinLimit }, body, request.ip), 200, {
+      plainResponse(handleJoin(api.services, { joinKeys: api.joinKeys, limit: api.joinLimit }, body, request.ip), 200, {
         'cache-control': 'no-store',
       }),
   }),

@@ -11,7 +11,7 @@ import type {
 import { READ_REPLICAS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { requireDocuments } from '../../services/rules/documents.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { answerProof, isProof, questionProof } from '../../auth/join-proof.ts';
+import { responseProof, isSameProof, requestProof } from '../../auth/join-proof.ts';
 import type { SignInLimit } from '../../auth/sign-in-limit.ts';
 import type { MemberChange, MemberChangeOutcome } from '../../engine/types.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
@@ -20,7 +20,7 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { type Services } from '../../services/context.ts';
 import { noLeader, ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
-import { placeOfWrite, writeDeadline } from '../../services/write/write-command.ts';
+import { placementOfWrite, writeDeadline } from '../../services/write/write-command.ts';
 
 type Done = Extract<MemberChangeOutcome, { kind: 'done' }>;
 
@@ -33,7 +33,7 @@ export async function addMember(services: Services, call: WriteCall, { body }: {
   requireCluster(call.principal);
   const { id, peer, url, replaces = null } = body;
   if (body.readReplica === true) await requireDocuments(services, call, READ_REPLICAS_LEVEL);
-  const done = await changed(services, call, {
+  const done = await applyChange(services, call, {
     type: 'add',
     name: id,
     peer,
@@ -61,7 +61,7 @@ export async function setMemberRole(
 ): Promise<WriteResult<MemberRole>> {
   requireCluster(call.principal);
   await requireDocuments(services, call, READ_REPLICAS_LEVEL);
-  const done = await changed(services, call, { type: 'role', name: id, readReplica: role === 'read-replica' });
+  const done = await applyChange(services, call, { type: 'role', name: id, readReplica: role === 'read-replica' });
   return resultOf(done, { id, role, changed: !done.repeated, version: formatVersion(CLUSTER_GROUP, done.position) });
 }
 
@@ -71,7 +71,7 @@ export async function removeMember(
   { id }: { readonly id: string },
 ): Promise<WriteResult<RemoveMemberAnswer>> {
   requireCluster(call.principal);
-  const done = await changed(services, call, { type: 'remove', name: id });
+  const done = await applyChange(services, call, { type: 'remove', name: id });
   return resultOf(done, { id, incarnation: done.member.incarnation, version: formatVersion(CLUSTER_GROUP, done.position) });
 }
 
@@ -79,10 +79,10 @@ function resultOf<T>({ position }: Done, data: T): WriteResult<T> {
   return { data, group: CLUSTER_GROUP, position, replayed: false, clock: null, clockIgnored: false };
 }
 
-async function changed(services: Services, call: WriteCall, change: MemberChange): Promise<Done> {
+async function applyChange(services: Services, call: WriteCall, change: MemberChange): Promise<Done> {
   const { engine, replicas, sources } = services;
   const deadlineMs = writeDeadline(services, call);
-  await replicas.beforeWrite(await placeOfWrite(services, null, call, deadlineMs), call, deadlineMs);
+  await replicas.beforeWrite(await placementOfWrite(services, null, call, deadlineMs), call, deadlineMs);
   await requireStillAuthorized(services, call);
   const { keyId, name } = call.principal;
   const by = { actor: { keyId, name }, requestId: call.requestId };
@@ -106,7 +106,7 @@ async function changed(services: Services, call: WriteCall, change: MemberChange
   }
 }
 
-export interface JoinTools {
+export interface JoinDependencies {
   /** Key derived from the cluster secret, with which joining nodes prove that they know it. */
   readonly joinKeys: readonly Uint8Array[];
   readonly limit: SignInLimit;
@@ -117,14 +117,14 @@ export interface JoinTools {
  *
  * @throws ServiceError `wrong-cluster-secret`, `rate-limited`, or `node-not-ready` if this node is no member itself
  */
-export function answerJoin(services: Services, tools: JoinTools, body: JoinRequest, address: string): JoinAnswer {
+export function handleJoin(services: Services, dependencies: JoinDependencies, body: JoinRequest, address: string): JoinAnswer {
   const { engine, sources } = services;
   const wallMs = sources.wallMs();
-  const waitMs = tools.limit.waitMs(address, wallMs);
+  const waitMs = dependencies.limit.waitMs(address, wallMs);
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
-  const key = tools.joinKeys.find((one) => isProof(body.proof, questionProof(one, body)));
+  const key = dependencies.joinKeys.find((one) => isSameProof(body.proof, requestProof(one, body)));
   if (key === undefined) {
-    tools.limit.failed(address, wallMs);
+    dependencies.limit.failed(address, wallMs);
     throw new ServiceError(
       'wrong-cluster-secret',
       `${body.id} does not know the secret of this cluster: give it the cluster-secret of the other nodes`,
@@ -136,6 +136,6 @@ export function answerJoin(services: Services, tools: JoinTools, body: JoinReque
     throw new ServiceError('node-not-ready', `${engine.nodeId} is not a member of a cluster itself yet: ask another node`, {
       retryAfterMs: 1000,
     });
-  const answer = { cluster, peers: members.map(({ node, peer }) => ({ id: node, peer })) };
-  return { ...answer, proof: answerProof(key, body.nonce, answer) };
+  const response = { cluster, peers: members.map(({ node, peer }) => ({ id: node, peer })) };
+  return { ...response, proof: responseProof(key, body.nonce, response) };
 }

@@ -3,7 +3,7 @@ import type { Readiness } from '../../../lib/contract/schemas/cluster.ts';
 import type { GroupView } from '../../engine/types.ts';
 import type { Services } from '../../services/context.ts';
 import { missingKeyIds } from '../../libraries/encryption/keyring.ts';
-import { stalenessFault } from '../../services/routing/staleness.ts';
+import { stalenessErrorOf } from '../../services/routing/staleness.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 
 export async function readiness({ engine, settings }: Services): Promise<Readiness> {
@@ -14,17 +14,17 @@ export async function readiness({ engine, settings }: Services): Promise<Readine
       ? { name, ok: false, detail: `${lag} committed entries are not applied yet; ready at ${settings.readyLagEntriesMax}` }
       : { name, ok, detail };
   });
-  return summary(engine, [...checks, ...currentChecks(engine, ({ group, stale }) => (stale ? `stale in group ${group}` : null))]);
+  return summary(engine, [...checks, ...stalenessChecks(engine, ({ group, stale }) => (stale ? `stale in group ${group}` : null))]);
 }
 
 /** A read replica that is in contact with its leader can still be far behind. */
-function currentChecks(engine: Services['engine'], faultOf: (view: GroupView) => string | null): Readiness['checks'] {
+function stalenessChecks(engine: Services['engine'], errorOf: (view: GroupView) => string | null): Readiness['checks'] {
   const views = engine
     .groups()
     .map((group) => engine.view(group))
     .filter(({ role }) => role === 'read-replica');
-  const [fault] = views.flatMap((view) => faultOf(view) ?? []);
-  return views.length === 0 ? [] : [{ name: 'staleness', ok: fault === undefined, detail: fault ?? 'within the limit' }];
+  const [error] = views.flatMap((view) => errorOf(view) ?? []);
+  return views.length === 0 ? [] : [{ name: 'staleness', ok: error === undefined, detail: error ?? 'within the limit' }];
 }
 
 /** Checks that reads depend on. Reads need neither a leader, nor an external log, nor free disk space. */
@@ -35,7 +35,7 @@ export async function readability({ engine, settings }: Services): Promise<Readi
   const checks = (await engine.health()).filter(({ name }) => READ_CHECKS.has(name));
   return summary(engine, [
     ...checks.map(({ name, ok, okForReads = ok, detail }) => ({ name, ok: okForReads, detail })),
-    ...currentChecks(engine, (view) => stalenessFault(view, settings.staleMsMax)),
+    ...stalenessChecks(engine, (view) => stalenessErrorOf(view, settings.staleMsMax)),
   ]);
 }
 

@@ -4,7 +4,7 @@ import { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import { JournalQuery } from '../../../lib/contract/schemas/queries.ts';
 import { clusterStatus, replicaJournal, transferLeader } from './cluster.ts';
 import { readability, readiness } from './readiness.ts';
-import { plainAnswer } from '../../http/response.ts';
+import { plainResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
 export const clusterRoutes = [
@@ -16,8 +16,8 @@ export const clusterRoutes = [
     kind: 'node',
     summary: 'Get the cluster status',
     description: 'Health, nodes, groups and replicas as this node sees them.',
-    answers: { 200: { description: 'The cluster', schema: cluster.ClusterStatus } },
-    handle: async ({ api, call }) => plainAnswer(await clusterStatus(api.services, call)),
+    responses: { 200: { description: 'The cluster', schema: cluster.ClusterStatus } },
+    handle: async ({ api, call }) => plainResponse(await clusterStatus(api.services, call)),
   }),
   route<Record<string, never>, cluster.TransferLeaderRequest>({
     id: 'transferLeader',
@@ -29,9 +29,9 @@ export const clusterRoutes = [
     summary: 'Transfer leadership',
     description: 'Makes another voter the leader of a group.',
     body: cluster.TransferLeaderRequest,
-    answers: { 200: { description: 'The node leads', schema: cluster.TransferLeaderAnswer } },
+    responses: { 200: { description: 'The node leads', schema: cluster.TransferLeaderAnswer } },
     handle: async ({ api, call, params, body }) =>
-      plainAnswer(await transferLeader(api.services, call, { group: params.group, node: body.node })),
+      plainResponse(await transferLeader(api.services, call, { group: params.group, node: body.node })),
   }),
   route<JournalQuery>({
     id: 'replicaJournal',
@@ -43,9 +43,9 @@ export const clusterRoutes = [
     description:
       'Elections, leaders, configurations and snapshots since the node started. With `index`: how long ago that entry was received, durable, committed and applied.',
     query: JournalQuery,
-    answers: { 200: { description: 'Events since the node started, the newest 200', schema: ReplicaJournal } },
+    responses: { 200: { description: 'Events since the node started, the newest 200', schema: ReplicaJournal } },
     handle: async ({ api, call, params, query }) =>
-      plainAnswer(await replicaJournal(api.services, call, { group: params.group, index: query.index })),
+      plainResponse(await replicaJournal(api.services, call, { group: params.group, index: query.index })),
   }),
 ];
 
@@ -58,9 +58,11 @@ export const probeRoutes = [
     kind: 'node',
     summary: 'Check liveness',
     description: 'Succeeds whenever the process responds.',
-    answers: { 200: { description: 'It does', schema: cluster.Health } },
+    responses: { 200: { description: 'It does', schema: cluster.Health } },
     handle: ({ api }) =>
-      plainAnswer({ status: 'ok', node: api.services.engine.nodeId, version: api.services.version }, 200, { 'cache-control': 'no-store' }),
+      plainResponse({ status: 'ok', node: api.services.engine.nodeId, version: api.services.version }, 200, {
+        'cache-control': 'no-store',
+      }),
   }),
   route({
     id: 'readiness',
@@ -70,10 +72,10 @@ export const probeRoutes = [
     kind: 'node',
     summary: 'Check readiness',
     description: 'Fails with the reasons if this node is not fully in service.',
-    answers: { 200: { description: 'Ready', schema: cluster.Readiness }, 503: { description: 'Not ready', schema: cluster.Readiness } },
+    responses: { 200: { description: 'Ready', schema: cluster.Readiness }, 503: { description: 'Not ready', schema: cluster.Readiness } },
     handle: async ({ api }) => {
       const ready = await readiness(api.services);
-      return plainAnswer(ready, ready.status === 'ready' ? 200 : 503, { 'cache-control': 'no-store' });
+      return plainResponse(ready, ready.status === 'ready' ? 200 : 503, { 'cache-control': 'no-store' });
     },
   }),
   route({
@@ -84,13 +86,13 @@ export const probeRoutes = [
     kind: 'node',
     summary: 'Check whether this node can serve reads',
     description: 'For load balancers: succeeds during a loss of quorum or an outage of the external log too.',
-    answers: {
+    responses: {
       200: { description: 'It can, also without a quorum or free disk space', schema: cluster.Readiness },
       503: { description: 'It has no usable replica', schema: cluster.Readiness },
     },
     handle: async ({ api }) => {
       const readable = await readability(api.services);
-      return plainAnswer(readable, readable.status === 'ready' ? 200 : 503, { 'cache-control': 'no-store' });
+      return plainResponse(readable, readable.status === 'ready' ? 200 : 503, { 'cache-control': 'no-store' });
     },
   }),
   route({
@@ -101,7 +103,7 @@ export const probeRoutes = [
     kind: 'node',
     summary: 'Get metrics',
     description: 'In the text format of Prometheus.',
-    answers: { 200: { description: 'Metrics', media: ['text/plain'] } },
+    responses: { 200: { description: 'Metrics', media: ['text/plain'] } },
     handle: async ({ api }) => {
       const text = await api.metrics.text(await api.services.engine.metrics());
       return {

@@ -7,12 +7,12 @@ import { type Token, formatVersion, parseToken } from '../../../lib/contract/tok
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import type { ReadFacts } from '../../services/errors.ts';
-import type { Polling } from '../../services/streams/readers.ts';
+import type { PollTracker } from '../../services/streams/readers.ts';
 import type { PathWaits } from '../../services/streams/path-waits.ts';
-import { type PathFound, type PathQuestion, readPaths } from './read-paths.ts';
+import { type PathFound, type PathQuery, readPaths } from './read-paths.ts';
 
 /** Largest random part by which a wait is extended, so that clients which began together are not all answered at once. */
-const SPREAD = 1 / 16;
+const JITTER = 1 / 16;
 
 /** The index that clients see. It is never 0, because a client that sends 0 does not wait. */
 export function shownIndex({ index }: PathFound): number {
@@ -25,38 +25,39 @@ export function shownIndex({ index }: PathFound): number {
  * An index below the caller's means that this node is behind, so a linearizable read follows. If that is below as well, the caller has seen
  * another history, and gets the response as it is.
  *
- * @param reader records each state that has nothing new for the caller
+ * @param poller records each state that has nothing new for the caller
  */
 export async function blockingRead(
   services: Services,
   waits: PathWaits,
   call: Call,
-  question: PathQuestion,
-  { index, waitMs, mode: asked }: { readonly index: number; readonly waitMs: number; readonly mode: ConsistencyMode },
-  reader: Pick<Polling, 'has'>,
+  query: PathQuery,
+  { index, waitMs, mode: requestedMode }: { readonly index: number; readonly waitMs: number; readonly mode: ConsistencyMode },
+  poller: Pick<PollTracker, 'has'>,
 ): Promise<ReadResult<readonly PathFound[]>> {
   const { sources, map } = services;
-  const deadlineMs = sources.monotonicMs() + waitMs + waitMs * SPREAD * Math.random();
-  const subject = question.kind === 'entry' ? { path: question.path, isPrefix: false } : { path: question.prefix, isPrefix: true };
+  const deadlineMs = sources.monotonicMs() + waitMs + waitMs * JITTER * Math.random();
+  const subject = query.kind === 'entry' ? { path: query.path, isPrefix: false } : { path: query.prefix, isPrefix: true };
   const wait = await waits.begin([subject]);
-  const ends = services.waits.signal(call.gone());
+  const ends = services.waits.signal(call.disconnectSignal());
   /** Null if the query has to wait. A function of its own, so that the wait holds nothing that was read. */
-  const news = async (isSure: boolean): Promise<ReadResult<readonly PathFound[]> | null> => {
+  const readIfChanged = async (forceLinearizable: boolean): Promise<ReadResult<readonly PathFound[]> | null> => {
     // With several groups the index is a sum, which does not show which of them is behind. Only `?stale` accepts that.
-    const mode: ConsistencyMode = isSure || (map.groups.length > 1 && asked !== 'eventual') ? 'linearizable' : 'eventual';
-    const read = await readPaths(services, inMode(call, mode), [question]);
+    const mode: ConsistencyMode =
+      forceLinearizable || (map.groups.length > 1 && requestedMode !== 'eventual') ? 'linearizable' : 'eventual';
+    const read = await readPaths(services, inMode(call, mode), [query]);
     const seen = Math.min(...read.data.map(shownIndex));
     if (seen > index || (seen < index && mode === 'linearizable')) return read;
-    if (seen < index) return news(true);
-    reader.has(stateOf(read));
+    if (seen < index) return readIfChanged(true);
+    poller.has(stateOf(read));
     return sources.monotonicMs() >= deadlineMs ? read : null;
   };
   try {
     for (;;) {
-      const read = await news(false);
+      const read = await readIfChanged(false);
       if (read !== null) return read;
       await wait.next(Math.max(0, deadlineMs - sources.monotonicMs()), ends.signal);
-      services.waits.throwIfEnded(call.gone());
+      services.waits.throwIfEnded(call.disconnectSignal());
     }
   } finally {
     ends.release();

@@ -5,7 +5,7 @@
 import { ServiceError } from '../../services/errors.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
 import { DATACENTER, readParameters } from './parameters.ts';
-import type { ConsulAnswer } from './response.ts';
+import type { ConsulResponse } from './response.ts';
 
 /** The constant response of each path. */
 export const CATALOG: Readonly<Record<string, object>> = {
@@ -28,9 +28,9 @@ export class Catalog {
   }
 
   /** A blocking query waits for its whole time, because a watch would otherwise repeat it without a pause. */
-  async read(json: object, query: URLSearchParams, gone: () => AbortSignal): Promise<ConsulAnswer> {
+  async read(json: object, query: URLSearchParams, disconnected: () => AbortSignal): Promise<ConsulResponse> {
     const { index, waitMs, mode } = readParameters(query);
-    if (index === CATALOG_INDEX) await this.#wait(waitMs, gone());
+    if (index === CATALOG_INDEX) await this.#wait(waitMs, disconnected());
     return {
       status: 200,
       body: { json },
@@ -38,13 +38,13 @@ export class Catalog {
     };
   }
 
-  async #wait(ms: number, gone: AbortSignal): Promise<void> {
+  async #wait(ms: number, disconnected: AbortSignal): Promise<void> {
     const { services, settings } = this.#api;
     if (this.#waiting >= settings.blockingQueriesMax)
       throw new ServiceError('too-many-waiters', `${this.#waiting} watches of the catalog are already waiting on this node`);
     this.#waiting += 1;
     try {
-      await services.waits.pause(ms, Infinity, gone);
+      await services.waits.pause(ms, Infinity, disconnected);
     } finally {
       this.#waiting -= 1;
     }

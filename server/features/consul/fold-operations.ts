@@ -7,7 +7,7 @@ export type PathOperation =
   | { readonly verb: 'delete' | 'delete-tree' | 'get' | 'get-or-empty' | 'get-tree' | 'check-not-exists'; readonly path: string }
   | { readonly verb: 'delete-cas' | 'check-index'; readonly path: string; readonly index: number };
 
-export interface PathFault {
+export interface PathViolation {
   readonly operation: number;
   readonly detail: string;
 }
@@ -28,8 +28,8 @@ const UNCOMMITTED = -1;
 export function foldOperations(
   operations: readonly PathOperation[],
   found: readonly PathFound[],
-): { readonly faults: readonly PathFault[]; readonly effects: ReadonlyMap<string, Effect> } {
-  const faults: PathFault[] = [];
+): { readonly violations: readonly PathViolation[]; readonly effects: ReadonlyMap<string, Effect> } {
+  const violations: PathViolation[] = [];
   const effects = new Map<string, Effect>();
   for (const [at, operation] of operations.entries()) {
     const { verb, path } = operation;
@@ -41,13 +41,13 @@ export function foldOperations(
       // A tree is read without its values, so this read replaces it.
       const effect: Effect = { write: null, guarded: false, ...effects.get(path), stored: entries[0] ?? null };
       effects.set(path, effect);
-      const detail = faultOf(operation, indexOf(effect));
-      if (detail !== null) faults.push({ operation: at, detail });
+      const detail = violationOf(operation, indexOf(effect));
+      if (detail !== null) violations.push({ operation: at, detail });
       else if ('value' in operation || verb.startsWith('delete')) effect.write = operation;
       effect.guarded ||= verb === 'cas' || verb.startsWith('check') || (verb === 'delete-cas' && effect.stored !== null);
     }
   }
-  return { faults, effects };
+  return { violations, effects };
 }
 
 /** Whether an operation only creates a folder. Folders exist through their keys, so nothing is stored. */
@@ -64,7 +64,7 @@ function indexOf({ stored, write }: Effect): number {
   return stored?.value === write.value ? stored.changes.last : UNCOMMITTED;
 }
 
-function faultOf(operation: PathOperation, index: number): string | null {
+function violationOf(operation: PathOperation, index: number): string | null {
   const name = JSON.stringify(operation.path);
   switch (operation.verb) {
     case 'get':

@@ -1,7 +1,7 @@
 /** What a read of `/v1/kv` asks for, and its response. Nodes and the agent share this. */
 import { foldedPaths, readablePath } from '../../../lib/contract/paths.ts';
 import { ConsulFault, type ReadParameters, readParameters } from './parameters.ts';
-import type { ConsulAnswer } from './response.ts';
+import type { ConsulResponse } from './response.ts';
 import { type PathEntry, entryJson } from './value.ts';
 
 export interface KvRead {
@@ -27,7 +27,7 @@ export function kvRead(target: string, query: URLSearchParams): KvRead {
   return { path, isPrefix, parameters };
 }
 
-export function kvResponse({ path, parameters }: KvRead, entries: readonly PathEntry[]): Pick<ConsulAnswer, 'status' | 'body'> {
+export function kvResponse({ path, parameters }: KvRead, entries: readonly PathEntry[]): Pick<ConsulResponse, 'status' | 'body'> {
   if (parameters.form === 'keys') {
     const keys = foldedPaths(
       entries.map((entry) => entry.path),

@@ -3,7 +3,7 @@ import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { type EntryName, candidatesOf, namespacesAbove, pathOf } from '../../../lib/contract/paths.ts';
 import { ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import { mayIn } from '../../auth/principal.ts';
-import type { AnswerOf, PathAnswer, PathAsk, PathRow, Query } from '../../state/types.ts';
+import type { QueryResult, PathResult, PathLookup, PathRow, Query } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -17,7 +17,7 @@ import { narrowedCaller } from '../../services/reauthorize.ts';
 export const PATHS_BYTES_MAX = 64 * 1024 * 1024;
 
 /** A query for one path, or for all paths that begin with a prefix. */
-export type PathQuestion =
+export type PathQuery =
   | { readonly kind: 'entry'; readonly path: string }
   | { readonly kind: 'entries'; readonly prefix: string; readonly values: boolean };
 
@@ -48,20 +48,16 @@ async function requirePaths(services: Services, call: Call): Promise<void> {
 }
 
 /** Runs all queries on one state of each group. */
-export async function readPaths(
-  services: Services,
-  call: Call,
-  questions: readonly PathQuestion[],
-): Promise<ReadResult<readonly PathFound[]>> {
+export async function readPaths(services: Services, call: Call, queries: readonly PathQuery[]): Promise<ReadResult<readonly PathFound[]>> {
   requireRight(call.principal, 'read');
   await requirePaths(services, call);
-  const names = questions.map((question) => (question.kind === 'entry' ? readableNames(call, question.path) : []));
-  const asks = questions.map((question, at): PathAsk =>
-    question.kind === 'entry' ? { names: names[at] ?? [] } : { prefix: question.prefix, values: question.values },
+  const names = queries.map((query) => (query.kind === 'entry' ? readableNames(call, query.path) : []));
+  const asks = queries.map((query, at): PathLookup =>
+    query.kind === 'entry' ? { names: names[at] ?? [] } : { prefix: query.prefix, values: query.values },
   );
-  const parts = await ask(services, call, { type: 'paths', asks, scope: call.principal.scope, bytesMax: PATHS_BYTES_MAX });
+  const parts = await queryGroups(services, call, { type: 'paths', asks, scope: call.principal.scope, bytesMax: PATHS_BYTES_MAX });
   const principal = narrowedCaller(services, call);
-  if (principal !== null) return readPaths(services, { ...call, principal }, questions);
+  if (principal !== null) return readPaths(services, { ...call, principal }, queries);
   const facts = factsOf(parts);
   if (parts.some(({ data }) => data.isTooLarge))
     throw new ServiceError(
@@ -71,15 +67,15 @@ export async function readPaths(
       { read: facts },
     );
   const isSum = services.map.epoch > 0;
-  const data = questions.map((question, at) => {
-    const answers = parts.map((part) => ({ owner: part.group, answer: part.data.answers[at] ?? { rows: [], indexes: [] } }));
-    return question.kind === 'entry' ? firstFound(answers, names[at] ?? [], services.map.groups.length > 1) : allFound(answers, isSum);
+  const data = queries.map((query, at) => {
+    const results = parts.map((part) => ({ owner: part.group, result: part.data.answers[at] ?? { rows: [], indexes: [] } }));
+    return query.kind === 'entry' ? firstFound(results, names[at] ?? [], services.map.groups.length > 1) : allFound(results, isSum);
   });
   return { ...facts, data };
 }
 
 /** Queries every group that may have the paths. In a cluster of one group, short queries run on this thread. */
-async function ask(services: Services, call: Call, query: Query<'paths'>): Promise<readonly ReadResult<AnswerOf<'paths'>>[]> {
+async function queryGroups(services: Services, call: Call, query: Query<'paths'>): Promise<readonly ReadResult<QueryResult<'paths'>>[]> {
   const isShort = query.asks.every((each) => 'names' in each);
   if (services.map.groups.length === 1 && isShort) return [await services.reads.ofCluster(query, call)];
   const prefixes = query.asks.flatMap((each) => ('names' in each ? [] : each.prefix));
@@ -100,34 +96,34 @@ function readableNames(call: Call, path: string): readonly EntryName[] {
   return readable;
 }
 
-interface GroupAnswer {
+interface GroupResult {
   readonly owner: string;
-  readonly answer: PathAnswer;
+  readonly result: PathResult;
 }
 
 /**
  * The entry of a path. If several groups have one, the one in the longest namespace counts, and `cas` compares with that entry's own
  * number.
  */
-function firstFound(answers: readonly GroupAnswer[], names: readonly EntryName[], hasGroups: boolean): PathFound {
-  const found = answers.flatMap(({ owner, answer }) => answer.rows.map((row) => entryOf(owner, row)));
-  const [first] = found.toSorted((a, b) => placeIn(names, a) - placeIn(names, b));
-  if (first === undefined) return { entries: [], index: indexOf(answers, hasGroups) };
-  const ofOwner = answers.filter(({ owner }) => owner === first.owner);
+function firstFound(results: readonly GroupResult[], names: readonly EntryName[], hasGroups: boolean): PathFound {
+  const found = results.flatMap(({ owner, result }) => result.rows.map((row) => entryOf(owner, row)));
+  const [first] = found.toSorted((a, b) => rankIn(names, a) - rankIn(names, b));
+  if (first === undefined) return { entries: [], index: indexOf(results, hasGroups) };
+  const ofOwner = results.filter(({ owner }) => owner === first.owner);
   return { entries: [first], index: indexOf(ofOwner, false) };
 }
 
-function placeIn(names: readonly EntryName[], { namespace }: EntryName): number {
+function rankIn(names: readonly EntryName[], { namespace }: EntryName): number {
   return names.findIndex((name) => name.namespace === namespace);
 }
 
-function allFound(answers: readonly GroupAnswer[], isSum: boolean): PathFound {
-  const entries = answers.flatMap(({ owner, answer }) => answer.rows.map((row) => entryOf(owner, row)));
+function allFound(results: readonly GroupResult[], isSum: boolean): PathFound {
+  const entries = results.flatMap(({ owner, result }) => result.rows.map((row) => entryOf(owner, row)));
   const inOrder = entries
     .map((entry) => ({ entry, bytes: Buffer.from(entry.path) }))
     .toSorted((a, b) => Buffer.compare(a.bytes, b.bytes) || b.entry.namespace.length - a.entry.namespace.length)
     .map(({ entry }) => entry);
-  return { entries: inOrder.filter(({ path }, at) => at === 0 || path !== inOrder[at - 1]?.path), index: indexOf(answers, isSum) };
+  return { entries: inOrder.filter(({ path }, at) => at === 0 || path !== inOrder[at - 1]?.path), index: indexOf(results, isSum) };
 }
 
 function entryOf(owner: string, row: PathRow): PathEntry {
@@ -141,7 +137,7 @@ function entryOf(owner: string, row: PathRow): PathEntry {
  * @param isSum whether to add the numbers, even after all groups but one have ended. Otherwise the index would fall, and later repeat
  * numbers that clients have seen
  */
-function indexOf(answers: readonly GroupAnswer[], isSum: boolean): number {
-  const indexes = answers.flatMap(({ answer }) => answer.indexes.map(({ index }) => index));
+function indexOf(results: readonly GroupResult[], isSum: boolean): number {
+  const indexes = results.flatMap(({ result }) => result.indexes.map(({ index }) => index));
   return isSum ? indexes.reduce((sum, index) => sum + index, 0) : Math.max(0, ...indexes);
 }

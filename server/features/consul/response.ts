@@ -2,10 +2,10 @@
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
 import { ClientGone, type ReadFacts } from '../../services/errors.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
-import type { WroteFacts } from '../../http/response.ts';
+import type { WriteFacts } from '../../http/response.ts';
 import type { ApiReply, ApiRequest } from '../../http/exchange.ts';
 import { toServiceError } from '../../http/problem-body.ts';
-import { answerText } from '../../http/respond.ts';
+import { sendText } from '../../http/respond.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
 import { ConsulFault } from './parameters.ts';
 
@@ -20,19 +20,19 @@ export interface IndexFacts {
   readonly effective: 'leader' | 'consistent' | 'stale';
 }
 
-export interface ConsulAnswer {
+export interface ConsulResponse {
   readonly status: number;
   /** Body of the response; null for none. */
   readonly body: { readonly json: unknown } | { readonly text: string } | null;
   readonly facts?: IndexFacts | undefined;
   /** Position of a write in the log. */
-  readonly wrote?: WroteFacts | undefined;
+  readonly wrote?: WriteFacts | undefined;
 }
 
 /** Age of a replica that has not been current since its start. It exceeds every `max_stale`, and fits a duration in Go. */
 const UNKNOWN_AGE_MS = 2 ** 42;
 
-export function sendConsul(api: ApiRuntime, request: ApiRequest, reply: ApiReply, { status, body, facts, wrote }: ConsulAnswer): void {
+export function sendConsul(api: ApiRuntime, request: ApiRequest, reply: ApiReply, { status, body, facts, wrote }: ConsulResponse): void {
   const headers = ['cache-control', 'private, no-store'];
   if (facts !== undefined) {
     const { leader, contactMs, stale } = api.services.engine.view(facts.read?.group ?? CLUSTER_GROUP);
@@ -43,7 +43,7 @@ export function sendConsul(api: ApiRuntime, request: ApiRequest, reply: ApiReply
   }
   const text = body === null ? '' : 'text' in body ? body.text : JSON.stringify(body.json);
   if (body !== null) headers.push('content-type', 'text' in body ? TEXT_TYPE : JSON_TYPE);
-  answerText(api, request, reply, { status, headers, text, read: facts?.read ?? null, wrote: wrote ?? null });
+  sendText(api, request, reply, { status, headers, text, read: facts?.read ?? null, wrote: wrote ?? null });
 }
 
 /** Responds with one sentence of plain text. Temporary errors get a 5xx status, because clients end their watch for good after a 400. */
@@ -53,7 +53,8 @@ export function sendConsulFailure(api: ApiRuntime, request: ApiRequest, reply: A
     reply.raw.destroy();
     return;
   }
-  const { status, text } = failure instanceof ConsulFault ? { status: failure.status, text: failure.message } : told(api, request, failure);
+  const { status, text } =
+    failure instanceof ConsulFault ? { status: failure.status, text: failure.message } : describeFailure(api, request, failure);
   // OpenTofu and Terraform split a state into chunks only if the error contains "too large".
   sendConsul(api, request, reply, {
     status,
@@ -61,7 +62,7 @@ export function sendConsulFailure(api: ApiRuntime, request: ApiRequest, reply: A
   });
 }
 
-function told(api: ApiRuntime, request: ApiRequest, failure: unknown): { readonly status: number; readonly text: string } {
+function describeFailure(api: ApiRuntime, request: ApiRequest, failure: unknown): { readonly status: number; readonly text: string } {
   const error = toServiceError(failure);
   const { status, retryable } = PROBLEMS[error.code];
   if (error.code === 'internal-error') api.logger.error({ requestId: request.id, err: error.cause ?? error }, 'a request failed');

@@ -4,13 +4,13 @@
  */
 import { hash } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
-import { pathFault, readablePath } from '../../../lib/contract/paths.ts';
+import { pathError, readablePath } from '../../../lib/contract/paths.ts';
 import type { WriteCall } from '../../services/call.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { LeaderForward, type ReadFacts, ServiceError } from '../../services/errors.ts';
 import { blockingRead, inMode, shownIndex, stateOf } from './blocking-read.ts';
 import { CATALOG, Catalog } from './catalog.ts';
-import { type PathEntry, type PathFound, type PathQuestion, readPaths } from './read-paths.ts';
+import { type PathEntry, type PathFound, type PathQuery, readPaths } from './read-paths.ts';
 import { kvPath, kvRead, kvResponse } from './kv-read.ts';
 import { transact } from './transact.ts';
 import { type PathWritten, deletePath, deleteTree, putPath } from './write-paths.ts';
@@ -18,9 +18,9 @@ import type { ApiReply, ApiRequest } from '../../http/exchange.ts';
 import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
 import { fallbackOf, outcomeOf } from '../../http/lagging.ts';
 import { relayTo } from '../../http/relay.ts';
-import { goneSignal } from '../../http/request-context.ts';
+import { disconnectSignal } from '../../http/request-context.ts';
 import { readerName } from '../watch/reader-routes.ts';
-import { type ConsulAnswer, type IndexFacts, sendConsul, sendConsulFailure } from './response.ts';
+import { type ConsulResponse, type IndexFacts, sendConsul, sendConsulFailure } from './response.ts';
 import { ConsulFault, type ReadParameters, readParameters, writeParameters } from './parameters.ts';
 import { CONSUL_PREFIX, splitOnce } from './target.ts';
 import { parseTransaction } from './transaction.ts';
@@ -63,8 +63,8 @@ export function addConsulRoutes(app: FastifyInstance, api: ApiRuntime): void {
     const catalog = new Catalog(api);
     for (const [path, json] of Object.entries(CATALOG))
       scope.get(CONSUL_PREFIX + path, { config: { right: 'open', sendFailure } }, (request, reply) => {
-        void catalog.read(json, new URLSearchParams(splitOnce(request.raw.url ?? '', '?')[1]), goneSignal(reply)).then(
-          (answered) => sendConsul(api, request, reply, answered),
+        void catalog.read(json, new URLSearchParams(splitOnce(request.raw.url ?? '', '?')[1]), disconnectSignal(reply)).then(
+          (response) => sendConsul(api, request, reply, response),
           (error: unknown) => sendFailure(request, reply, error),
         );
       });
@@ -76,20 +76,35 @@ async function serve(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Pro
   const [target, search] = splitOnce((request.raw.url ?? '').slice(CONSUL_PREFIX.length), '?');
   const body = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
   const call = callOf(request, reply, body, `${request.method} ${CONSUL_PREFIX}${target}`);
-  const asked = { api, method: request.method, target, query: new URLSearchParams(search), body, call, reader: readerName(request, call) };
+  const consulRequest = {
+    api,
+    method: request.method,
+    target,
+    query: new URLSearchParams(search),
+    body,
+    call,
+    reader: readerName(request, call),
+  };
   try {
-    sendConsul(api, request, reply, await answer(asked));
+    sendConsul(api, request, reply, await dispatch(consulRequest));
   } catch (failure) {
     const error = await outcomeOf(api.services, call, request.caller, failure);
     if (!(error instanceof LeaderForward)) throw error;
-    await relayTo(api, error.node, { request, reply, call, body: body.length > 0 ? body : null, instead: error.instead, waited: true });
+    await relayTo(api, error.node, {
+      request,
+      reply,
+      call,
+      body: body.length > 0 ? body : null,
+      unreachableError: error.instead,
+      waited: true,
+    });
   }
 }
 
-async function answer(asked: ConsulRequest): Promise<ConsulAnswer> {
-  const { api, method, target } = asked;
-  if (target === 'kv' || target.startsWith('kv/')) return keyValue(asked);
-  if (target === 'txn') return transaction(asked);
+async function dispatch(request: ConsulRequest): Promise<ConsulResponse> {
+  const { api, method, target } = request;
+  if (target === 'kv' || target.startsWith('kv/')) return keyValue(request);
+  if (target === 'txn') return transaction(request);
   if (method === 'GET' && target === 'agent/self') return { status: 200, body: { json: selfOf(api) } };
   if (method === 'GET' && target === 'status/peers')
     return {
@@ -106,58 +121,58 @@ function callOf(request: ApiRequest, reply: ApiReply, body: Buffer, resource: st
     principal: caller.principal,
     requestId: request.id,
     consistency: { token: [], mode: null, maxWaitMs: null, onTimeout: 'fail', node: null },
-    gone: goneSignal(reply),
+    disconnectSignal: disconnectSignal(reply),
     relayed: caller.relayed,
     fallback: fallbackOf({ kind: request.method === 'GET' ? 'read' : 'write', right: 'read' }, caller),
     write: { idempotencyKey: null, resource, bodyHash: hash('sha256', body, 'hex'), forward: 'always', clock: null, confirmed: null },
   };
 }
 
-async function keyValue(asked: ConsulRequest): Promise<ConsulAnswer> {
-  switch (asked.method) {
+async function keyValue(request: ConsulRequest): Promise<ConsulResponse> {
+  switch (request.method) {
     case 'GET':
-      return read(asked);
+      return read(request);
     case 'PUT':
-      return put(asked);
+      return put(request);
     case 'DELETE':
-      return remove(asked);
+      return remove(request);
     default:
-      throw new ConsulFault(405, `method ${asked.method} not allowed`);
+      throw new ConsulFault(405, `method ${request.method} not allowed`);
   }
 }
 
-async function read({ api, target, query, call, reader }: ConsulRequest): Promise<ConsulAnswer> {
-  const asked = kvRead(target, query);
-  const { path, parameters } = asked;
-  const question: PathQuestion = asked.isPrefix
+async function read({ api, target, query, call, reader }: ConsulRequest): Promise<ConsulResponse> {
+  const input = kvRead(target, query);
+  const { path, parameters } = input;
+  const pathQuery: PathQuery = input.isPrefix
     ? { kind: 'entries', prefix: path, values: parameters.form === 'entries' }
     : { kind: 'entry', path };
-  const { state, found } = await ask(api, { call, reader }, question, parameters);
+  const { state, found } = await readOrWait(api, { call, reader }, pathQuery, parameters);
   const facts: IndexFacts = {
     index: shownIndex(found),
     read: state,
     effective: query.has('stale') ? 'stale' : query.has('consistent') ? 'consistent' : 'leader',
   };
-  return { ...kvResponse(asked, found.entries.map(numbered)), facts };
+  return { ...kvResponse(input, found.entries.map(numbered)), facts };
 }
 
 /** Reads paths, after a wait if the caller sent an index. */
-async function ask(
+async function readOrWait(
   { services, pathWaits, readers }: ApiRuntime,
   { call, reader }: Pick<ConsulRequest, 'call' | 'reader'>,
-  question: PathQuestion,
+  query: PathQuery,
   { index, waitMs, mode }: ReadParameters,
 ): Promise<{ readonly state: ReadFacts; readonly found: PathFound }> {
   if (index === null) {
-    const { data, ...state } = await readPaths(services, inMode(call, mode), [question]);
+    const { data, ...state } = await readPaths(services, inMode(call, mode), [query]);
     return { state, found: data[0] ?? NOTHING };
   }
-  const subject = question.kind === 'entry' ? { path: question.path, isPrefix: false } : { path: question.prefix, isPrefix: true };
+  const subject = query.kind === 'entry' ? { path: query.path, isPrefix: false } : { path: query.prefix, isPrefix: true };
   const polling = readers.poll(reader, subject, index);
   try {
-    const { data, ...state } = await blockingRead(services, pathWaits, call, question, { index, waitMs, mode }, polling);
+    const { data, ...state } = await blockingRead(services, pathWaits, call, query, { index, waitMs, mode }, polling);
     const found = data[0] ?? NOTHING;
-    polling.told(shownIndex(found), stateOf(state));
+    polling.sent(shownIndex(found), stateOf(state));
     return { state, found };
   } finally {
     polling.end();
@@ -168,35 +183,35 @@ function numbered({ path, value, changes }: PathEntry): Parameters<typeof entryJ
   return { path, value: value ?? '', created: changes.created, changed: changes.last };
 }
 
-async function put({ api, target, query, body, call }: ConsulRequest): Promise<ConsulAnswer> {
+async function put({ api, target, query, body, call }: ConsulRequest): Promise<ConsulResponse> {
   const path = kvPath(target);
   const { cas } = writeParameters(query);
   // A key that ends with "/" and has no value is a folder, as user interfaces and exports create them. Confman has no empty folders.
   if (path.endsWith('/') && path !== '/' && body.length === 0) return { status: 200, body: { json: true } };
-  const fault = pathFault(path);
-  if (fault !== null) throw new ConsulFault(400, fault);
-  return written(await putPath(api.services, call, path, decodeText(body, path), cas));
+  const error = pathError(path);
+  if (error !== null) throw new ConsulFault(400, error);
+  return writeResponse(await putPath(api.services, call, path, decodeText(body, path), cas));
 }
 
-async function remove({ api, target, query, call }: ConsulRequest): Promise<ConsulAnswer> {
+async function remove({ api, target, query, call }: ConsulRequest): Promise<ConsulResponse> {
   const { cas, recurse } = writeParameters(query);
   const path = readablePath(kvPath(target));
   if (path === '') throw new ConsulFault(400, recurse ? 'Missing key name: without one this would empty the cluster' : 'Missing key name');
-  return written(recurse ? await deleteTree(api.services, call, path) : await deletePath(api.services, call, path, cas));
+  return writeResponse(recurse ? await deleteTree(api.services, call, path) : await deletePath(api.services, call, path, cas));
 }
 
-function written({ done, wrote }: PathWritten): ConsulAnswer {
+function writeResponse({ done, wrote }: PathWritten): ConsulResponse {
   return { status: 200, body: { json: done }, wrote: wrote ?? undefined };
 }
 
-async function transaction({ api, method, query, body, call }: ConsulRequest): Promise<ConsulAnswer> {
+async function transaction({ api, method, query, body, call }: ConsulRequest): Promise<ConsulResponse> {
   if (method !== 'PUT') throw new ConsulFault(405, `method ${method} not allowed`);
   const { mode } = readParameters(query);
   const outcome = await transact(api.services, inMode(call, mode), parseTransaction(decodeText(body, 'the transaction')));
   if (outcome.kind === 'refused')
     return {
       status: 409,
-      body: { json: { Results: null, Errors: outcome.faults.map(({ operation, detail }) => ({ OpIndex: operation, What: detail })) } },
+      body: { json: { Results: null, Errors: outcome.violations.map(({ operation, detail }) => ({ OpIndex: operation, What: detail })) } },
     };
   const results = outcome.results.map(({ entry, withValue }) => ({
     KV: 'changes' in entry ? entryJson(numbered(entry), withValue) : entryJson({ path: entry.path, value: '', created: 0, changed: 0 }),

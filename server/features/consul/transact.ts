@@ -9,7 +9,7 @@ import { type OperationInput, writeEntries } from '../entries/write-entries.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { inMode } from './blocking-read.ts';
-import { type Effect, type PathFault, type PathOperation, foldOperations } from './fold-operations.ts';
+import { type Effect, type PathViolation, type PathOperation, foldOperations } from './fold-operations.ts';
 import { type PathEntry, type PathFound, readPaths } from './read-paths.ts';
 import { homeAt, homeOfValue, unchanged } from './write-paths.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
@@ -20,9 +20,9 @@ export interface PathResult {
   readonly withValue: boolean;
 }
 
-export type Transacted =
+export type TransactionOutcome =
   | { readonly kind: 'done'; readonly results: readonly PathResult[]; readonly wrote: WriteResult<unknown> | null }
-  | { readonly kind: 'refused'; readonly faults: readonly PathFault[] };
+  | { readonly kind: 'refused'; readonly violations: readonly PathViolation[] };
 
 const WRITES: readonly PathOperation['verb'][] = ['set', 'cas', 'delete', 'delete-cas', 'delete-tree'];
 /** Most attempts at a transaction that other writers keep overtaking. */
@@ -34,13 +34,13 @@ export function writes({ verb }: PathOperation): boolean {
   return WRITES.includes(verb);
 }
 
-export async function transact(services: Services, call: WriteCall, operations: readonly PathOperation[]): Promise<Transacted> {
-  const reader = operations.some(({ verb }) => verb.startsWith('get')) ? call : withRestricted(call, 'compare');
+export async function transact(services: Services, call: WriteCall, operations: readonly PathOperation[]): Promise<TransactionOutcome> {
+  const readCall = operations.some(({ verb }) => verb.startsWith('get')) ? call : withRestricted(call, 'compare');
   for (let attempt = 1; ; attempt += 1) {
     const mode = operations.some(writes) ? 'linearizable' : (call.consistency.mode ?? 'linearizable');
-    const { data: found } = await readPaths(services, inMode(reader, mode), operations.map(questionOf));
-    const { faults, effects } = foldOperations(operations, found);
-    if (faults.length > 0) return { kind: 'refused', faults };
+    const { data: found } = await readPaths(services, inMode(readCall, mode), operations.map(queryOf));
+    const { violations, effects } = foldOperations(operations, found);
+    if (violations.length > 0) return { kind: 'refused', violations };
     if (!operations.some(writes)) return { kind: 'done', results: operations.flatMap((one, at) => resultsOf(one, found[at])), wrote: null };
     try {
       return await write(services, call, operations, effects);
@@ -52,7 +52,7 @@ export async function transact(services: Services, call: WriteCall, operations: 
   }
 }
 
-function questionOf({ verb, path }: PathOperation) {
+function queryOf({ verb, path }: PathOperation) {
   return verb === 'get-tree' || verb === 'delete-tree'
     ? ({ kind: 'entries', prefix: path, values: verb === 'get-tree' } as const)
     : ({ kind: 'entry', path } as const);
@@ -69,7 +69,7 @@ async function write(
   call: WriteCall,
   operations: readonly PathOperation[],
   effects: ReadonlyMap<string, Effect>,
-): Promise<Transacted> {
+): Promise<TransactionOutcome> {
   const reading = operations.find(({ verb }) => verb.startsWith('get'));
   if (reading !== undefined)
     throw new ServiceError(
@@ -77,7 +77,7 @@ async function write(
       `a transaction that writes cannot read as well: send ${reading.verb} of ${JSON.stringify(reading.path)} by itself`,
     );
   const names: EntryName[] = [];
-  const wanted: OperationInput[] = [];
+  const inputs: OperationInput[] = [];
   requireRight(call.principal, 'write');
   for (const [path, effect] of effects) {
     // Deleting an entry that does not exist needs no operation.
@@ -85,10 +85,10 @@ async function write(
     const findHome = effect.write !== null && 'value' in effect.write ? homeOfValue : homeAt;
     const name = effect.stored ?? (await findHome(services, call, path));
     names.push(name);
-    wanted.push(wantedOf(name.key, effect));
+    inputs.push(inputOf(name.key, effect));
   }
   const [first] = names;
-  if (first === undefined || wanted.every(({ op }) => op === 'check')) return done(services, call, operations, null);
+  if (first === undefined || inputs.every(({ op }) => op === 'check')) return done(services, call, operations, null);
   const { namespace } = first;
   const other = names.find((name) => name.namespace !== namespace);
   if (other !== undefined)
@@ -96,14 +96,14 @@ async function write(
       'invalid-body',
       `all keys of a transaction that writes lie in one namespace: ${namespace} is one, ${other.namespace} another`,
     );
-  if (wanted.length > KEYS_MAX)
-    throw new ServiceError('body-too-large', `the transaction covers ${wanted.length} keys, and at most ${KEYS_MAX} can change at once`);
+  if (inputs.length > KEYS_MAX)
+    throw new ServiceError('body-too-large', `the transaction covers ${inputs.length} keys, and at most ${KEYS_MAX} can change at once`);
   requireNamespace(call.principal, 'write', namespace);
-  const wrote = await writeEntries(services, call, namespace, wanted, { message: '', pointerTo: (at) => `/${at}/KV/Value` });
+  const wrote = await writeEntries(services, call, namespace, inputs, { message: '', pointerTo: (at) => `/${at}/KV/Value` });
   return done(services, call, operations, wrote);
 }
 
-function wantedOf(key: string, { stored, write: last, guarded }: Effect): OperationInput {
+function inputOf(key: string, { stored, write: last, guarded }: Effect): OperationInput {
   const condition = stored === null ? { ifAbsent: true } : unchanged(stored);
   // Writing an equal value changes nothing and wakes no client, so it is only checked.
   if (last === null || (last.verb === 'set' && stored?.value === last.value)) return { op: 'check', key, ...condition };
@@ -117,12 +117,12 @@ async function done(
   call: WriteCall,
   operations: readonly PathOperation[],
   wrote: WriteResult<unknown> | null,
-): Promise<Transacted> {
-  const kept = operations.filter(({ verb }) => verb === 'set' || verb === 'cas' || verb === 'check-index');
-  if (kept.length === 0) return { kind: 'done', results: [], wrote };
-  const { data } = await readPaths(services, withRestricted(inMode(call, 'linearizable'), 'omit'), kept.map(questionOf));
+): Promise<TransactionOutcome> {
+  const reported = operations.filter(({ verb }) => verb === 'set' || verb === 'cas' || verb === 'check-index');
+  if (reported.length === 0) return { kind: 'done', results: [], wrote };
+  const { data } = await readPaths(services, withRestricted(inMode(call, 'linearizable'), 'omit'), reported.map(queryOf));
   // Clients match results to operations by position, so a folder or a deleted key gets one too.
-  const results = kept.map(({ path }, at) => {
+  const results = reported.map(({ path }, at) => {
     const entry = data[at]?.entries[0];
     return { entry: entry === undefined ? { path, value: null } : asWritten(entry, wrote), withValue: false };
   });

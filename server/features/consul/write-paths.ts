@@ -1,6 +1,6 @@
 /** Writes by path. The present entry is read linearizably, and the write is conditional on it if the caller asks for that. */
-import { type EntryName, candidatesOf, homeOf } from '../../../lib/contract/paths.ts';
-import { keyFault } from '../../../lib/contract/names.ts';
+import { type EntryName, candidatesOf, newEntryNameOf } from '../../../lib/contract/paths.ts';
+import { keyError } from '../../../lib/contract/names.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
 import type { Precondition } from '../../state/types.ts';
 import type { Call, WriteCall, WriteResult } from '../../services/call.ts';
@@ -40,8 +40,8 @@ export async function homeAt(services: Services, call: Call, path: string): Prom
     names.map(async (namespace) => services.reads.read(namespace, { type: 'namespace', namespace }, inMode(call, 'linearizable'))),
   );
   const existing = names.filter((_, at) => found[at]?.data !== null);
-  const home = homeOf(path, (namespace) => existing.includes(namespace));
-  if (home === null) throw new ServiceError('invalid-name', keyFault(path) ?? 'this path cannot be a key');
+  const home = newEntryNameOf(path, (namespace) => existing.includes(namespace));
+  if (home === null) throw new ServiceError('invalid-name', keyError(path) ?? 'this path cannot be a key');
   return home;
 }
 

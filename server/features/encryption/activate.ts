@@ -11,15 +11,15 @@ import { beginInDefault, requireEncryptionLevel } from './begin.ts';
 import { isReachable } from './status.ts';
 
 async function requireDistributed({ engine }: Services, keyId: string): Promise<void> {
-  const faults = (await engine.status()).nodes.flatMap((node) => {
+  const errors = (await engine.status()).nodes.flatMap((node) => {
     if (!isReachable(node)) return `${node.id} does not respond`;
     // A key that is only in memory is lost at the next restart, with all that it encrypts.
     if (node.encryption?.reloadFailed === true) return `${node.id} cannot reload its key file`;
     const loaded = node.encryption?.keyIds ?? [];
     return loaded.includes(keyId) ? [] : `${node.id} has ${loaded.length === 0 ? 'no encryption-key-file' : `only ${loaded.join(', ')}`}`;
   });
-  if (faults.length > 0)
-    throw new ServiceError('key-not-distributed', `every member needs the key ${keyId} in its key file first: ${faults.join('; ')}`);
+  if (errors.length > 0)
+    throw new ServiceError('key-not-distributed', `every member needs the key ${keyId} in its key file first: ${errors.join('; ')}`);
 }
 
 export async function activateKey(services: Services, call: WriteCall, keyId: string): Promise<WriteResult<KeyActivated>> {

@@ -12,15 +12,15 @@ const ONCE = { headers: { 'idempotency-key': 'once' } };
 
 test('activation needs a cluster administrator, and the key on every member', async () => {
   const t = await EncryptionFixture.start();
-  expectProblem(await t.activate(OLD_KEY, { key: (await t.bed.api.key('admin', ['shop'])).secret }), 'forbidden');
-  t.bed.apis.cluster.engine('n3').keyring.replace([NEW_KEY]);
+  expectProblem(await t.activate(OLD_KEY, { key: (await t.fixture.api.key('admin', ['shop'])).secret }), 'forbidden');
+  t.fixture.apis.cluster.engine('n3').keyring.replace([NEW_KEY]);
   expect(expectProblem(await t.activate(OLD_KEY), 'key-not-distributed')['detail']).toContain(`n3 has only ${idOfKey(NEW_KEY)}`);
   expect(await t.status()).toMatchObject({ activeKeyId: null, phase: 'idle', keys: [{ missingOn: ['n3'] }, { missingOn: [] }] });
 });
 
 test('rewrites reach every table of every group although proposals fail, and change nothing that clients see', async () => {
   const t = await EncryptionFixture.start();
-  const { apis } = t.bed;
+  const { apis } = t.fixture;
   await t.propose('root', [put('p', 'secret-proposed')]);
   await t.scatter('secret-1', 'secret-2', 'secret-3');
   const requestHash = hash('sha256', '{"value":"secret-1"}');
@@ -40,7 +40,7 @@ test('rewrites reach every table of every group although proposals fail, and cha
   const seen = async () => [
     await t.history(),
     (await t.show('root')).changes,
-    await (await fetch(`${t.bed.urls[0]}/v1/kv/shop/k`, { headers: { 'x-consul-token': apis.adminKey } })).text(),
+    await (await fetch(`${t.fixture.urls[0]}/v1/kv/shop/k`, { headers: { 'x-consul-token': apis.adminKey } })).text(),
     watched('default'),
     watched('default', 'a'),
     watched('b'),
@@ -64,10 +64,10 @@ test('envelopes survive moves, archives, publications and rollbacks, and no log 
   await t.propose('root', [put('p', 'secret-proposed'), put('empty', '')]);
   await t.scatter('secret-1', 'secret-2', 'secret-3');
   expect(await t.act('root', '1/publish')).toBe('published');
-  await t.bed.api.post(`${K}/restore`, { revision: 1 });
+  await t.fixture.api.post(`${K}/restore`, { revision: 1 });
   expect(await t.entries()).toEqual(['empty=@1', 'k=secret-1@4', 'p=secret-proposed@1']);
-  expect((await t.bed.api.get('/api/v1/configs?search=T-PROP')).json['items']).toMatchObject([{ key: 'p' }]);
-  const { log, logs } = t.bed.apis.cluster;
+  expect((await t.fixture.api.get('/api/v1/configs?search=T-PROP')).json['items']).toMatchObject([{ key: 'p' }]);
+  const { log, logs } = t.fixture.apis.cluster;
   expect([log, ...logs.values()].flat().filter(({ data }) => Buffer.from(data).includes('secret-'))).toEqual([]);
 });
 
@@ -77,7 +77,7 @@ test('a value that a rollback copies during the last page of a rewrite is rewrit
   await t.activate(OLD_KEY);
   await t.settle(async (_, body) => {
     if (body.type === 'reencrypt' && body.from.table === 'revisions' && body.from.after === 0)
-      await t.bed.api.post(`${K}/restore`, { revision: 1 });
+      await t.fixture.api.post(`${K}/restore`, { revision: 1 });
   });
   expect([await t.entries(), t.tablesWith('secret-')]).toEqual([['k=secret-1@3'], []]);
 });
@@ -85,7 +85,7 @@ test('a value that a rollback copies during the last page of a rewrite is rewrit
 test('a command of a rewrite has at most 500 rows and 1 MiB, or one row', async () => {
   const t = await EncryptionFixture.start();
   for (let batch = 0; batch < 5; batch += 1)
-    await t.bed.api.post(`${t.path}/batch`, { operations: Array.from({ length: 120 }, (_, at) => put(`k${at}`, 'v')) });
+    await t.fixture.api.post(`${t.path}/batch`, { operations: Array.from({ length: 120 }, (_, at) => put(`k${at}`, 'v')) });
   await t.write('a'.repeat(2 ** 20), 'b'.repeat(2 ** 20));
   await t.activate(OLD_KEY);
   const pages: number[] = [];
@@ -96,11 +96,11 @@ test('a command of a rewrite has at most 500 rows and 1 MiB, or one row', async 
 
 test('a retry is replayed across activation and rotation, and another body is refused', async () => {
   const t = await EncryptionFixture.start();
-  const first = await t.bed.api.put(K, { value: 'one' }, ONCE);
+  const first = await t.fixture.api.put(K, { value: 'one' }, ONCE);
   for (const step of [() => t.activate(OLD_KEY), () => t.settle(), () => t.activate(NEW_KEY), () => t.settle()]) {
     await step();
-    expect((await t.bed.api.put(K, { value: 'one' }, ONCE)).json).toEqual(first.json);
-    expectProblem(await t.bed.api.put(K, { value: 'two' }, ONCE), 'idempotency-key-reused');
+    expect((await t.fixture.api.put(K, { value: 'one' }, ONCE)).json).toEqual(first.json);
+    expectProblem(await t.fixture.api.put(K, { value: 'two' }, ONCE), 'idempotency-key-reused');
   }
   expect(await t.entries()).toEqual(['k=one@1']);
 });
@@ -109,21 +109,21 @@ test('a put that only changes the description makes no revision, directly or by 
   const t = await EncryptionFixture.start();
   await t.write('');
   await t.activate(OLD_KEY);
-  for (const description of ['new value', 'same value']) await t.bed.api.put(K, { value: 'v', description });
+  for (const description of ['new value', 'same value']) await t.fixture.api.put(K, { value: 'v', description });
   await t.propose('root', [put('k', 'v', { description: 'proposed' })]);
   expect(await t.act('root', '1/publish')).toBe('published');
-  expect((await t.bed.api.get(K)).json).toMatchObject({ value: 'v', revision: 2, description: 'proposed' });
+  expect((await t.fixture.api.get(K)).json).toMatchObject({ value: 'v', revision: 2, description: 'proposed' });
 });
 
 test('the old key is in use until every node has scrubbed', async () => {
   const t = await EncryptionFixture.start();
   await t.activate(OLD_KEY);
   await t.activate(NEW_KEY);
-  t.bed.apis.cluster.engine('n3').holdApply(true);
+  t.fixture.apis.cluster.engine('n3').pauseApply(true);
   expect([await t.step(), await t.step(), await t.step()]).toEqual([true, true, true]);
   const nodes = [{ scrub: 'done' }, { scrub: 'done' }, { scrub: 'queued' }];
   expect(await t.status()).toMatchObject({ phase: 'scrubbing', keys: [{ state: 'active' }, { state: 'in-use' }], nodes });
-  t.bed.apis.cluster.engine('n3').holdApply(false);
+  t.fixture.apis.cluster.engine('n3').pauseApply(false);
   await t.settle();
   await t.activate(NEW_KEY);
   expect(await t.status()).toMatchObject({ phase: 'idle', keys: [{ id: idOfKey(NEW_KEY) }, { state: 'unused' }] });
@@ -131,12 +131,12 @@ test('the old key is in use until every node has scrubbed', async () => {
 
 test('a node without the key is not ready, neither reads nor writes values, and recovers with it', async () => {
   const t = await EncryptionFixture.start();
-  const { api } = t.bed;
+  const { api } = t.fixture;
   await t.activate(OLD_KEY);
   await t.write('secret-1');
   t.distribute([NEW_KEY]);
-  for (const answer of [await api.get(K), await api.get(`${t.path}/config`), await api.put(K, { value: 'secret-2' })])
-    expect(expectProblem(answer, 'encryption-key-missing')['detail']).toContain(idOfKey(OLD_KEY));
+  for (const response of [await api.get(K), await api.get(`${t.path}/config`), await api.put(K, { value: 'secret-2' })])
+    expect(expectProblem(response, 'encryption-key-missing')['detail']).toContain(idOfKey(OLD_KEY));
   for (const probe of ['ready', 'readable']) expect((await api.get(`/health/${probe}`)).json['failing']).toEqual(['encryption']);
   expect((await api.get(`${t.path}/config?values=false`)).status).toBe(200);
   t.distribute([OLD_KEY]);
@@ -145,16 +145,16 @@ test('a node without the key is not ready, neither reads nor writes values, and 
 
 test('the envelope of another entry gives an error, and stops a rotation until it is purged', async () => {
   const t = await EncryptionFixture.start();
-  const { cluster } = t.bed.apis;
+  const { cluster } = t.fixture.apis;
   await t.activate(OLD_KEY);
   const envelope = cluster.engine('n1').keyring.encrypt(idOfKey(OLD_KEY), { namespace: 'shop', key: 'other' }, 'secret').toString('base64');
   const body = write('shop', [{ op: 'put', key: 'k', value: '', type: null, validFor: ['text'], envelope }]);
   cluster.append({ level: 5, actor: ANN, requestId: '', idempotency: null, epoch: cluster.commitIndex, body });
-  expectProblem(await t.bed.api.get(K), 'decryption-failed');
+  expectProblem(await t.fixture.api.get(K), 'decryption-failed');
   await t.activate(NEW_KEY);
   await expect(t.step()).rejects.toThrow('cannot be decrypted');
   expect((await t.status()).waitingFor).toEqual([expect.stringContaining('a value of k in shop cannot be decrypted')]);
-  await t.bed.api.put(K, { value: 'new', description: 'replaced' });
+  await t.fixture.api.put(K, { value: 'new', description: 'replaced' });
   expect((await t.purge([1], 'dryRun=true')).json).toMatchObject({ sameValue: null });
   await t.purge([1]);
   await t.settle();
@@ -163,11 +163,11 @@ test('the envelope of another entry gives an error, and stops a rotation until i
 
 test('moves and the removal of groups exclude rewrites and purges, in both directions', async () => {
   const t = await EncryptionFixture.start();
-  const { api, driver } = t.bed;
+  const { api, driver } = t.fixture;
   await t.write('1', '2');
-  for (const group of ['a', 'b']) await t.bed.group(group);
+  for (const group of ['a', 'b']) await t.fixture.group(group);
   await api.put('/api/v1/cluster/routes', { prefix: 'shop', group: 'a' });
-  for (const answer of [await t.activate(OLD_KEY), await t.purge([1])]) expectProblem(answer, 'move-in-progress');
+  for (const response of [await t.activate(OLD_KEY), await t.purge([1])]) expectProblem(response, 'move-in-progress');
   await driver.driveAll();
   await t.activate(OLD_KEY);
   expectProblem(await api.put('/api/v1/cluster/routes', { prefix: 'shop', group: 'b' }), 'rewrite-in-progress');
@@ -179,7 +179,7 @@ test('moves and the removal of groups exclude rewrites and purges, in both direc
 
 test('a leader without the key hands over to a node that has it', async () => {
   const t = await EncryptionFixture.start();
-  const { cluster } = t.bed.apis;
+  const { cluster } = t.fixture.apis;
   await t.activate(OLD_KEY);
   await t.settle();
   t.distribute([NEW_KEY]);
@@ -194,8 +194,8 @@ test('a node without the key refuses a watch with values, and serves one without
   const t = await EncryptionFixture.start();
   await t.activate(OLD_KEY);
   t.distribute([NEW_KEY]);
-  const headers = { authorization: `Bearer ${t.bed.apis.adminKey}` };
-  const watch = async (values: boolean) => fetch(`${t.bed.urls[0]}/api/v1/watch?values=${values}`, { headers });
+  const headers = { authorization: `Bearer ${t.fixture.apis.adminKey}` };
+  const watch = async (values: boolean) => fetch(`${t.fixture.urls[0]}/api/v1/watch?values=${values}`, { headers });
   const [refused, served] = [await watch(true), await watch(false)];
   await served.body?.cancel();
   expect([refused.status, served.status]).toEqual([503, 200]);

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { Engine } from '../../engine/types.ts';
 import { isMoving } from '../../shards/changes.ts';
-import type { AnswerOf, EncryptionState } from '../../state/types.ts';
+import type { QueryResult, EncryptionState } from '../../state/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { drivePurge } from './purge-job.ts';
 import { hasScrubbed, isReachable } from './status.ts';
@@ -23,20 +23,20 @@ const HANDOVER_MS = 2_000;
 
 export class EncryptionJob {
   readonly #engine: Engine;
-  readonly #ports: GroupClient;
+  readonly #groupClient: GroupClient;
   readonly #webhooks: WebhookRewriter;
   /** Groups in which each unfinished purge is done. */
   #purged = new Map<number, Set<string>>();
   #nextHandoverMs = 0;
 
-  constructor(engine: Engine, ports: GroupClient) {
+  constructor(engine: Engine, groupClient: GroupClient) {
     this.#engine = engine;
-    this.#ports = ports;
-    this.#webhooks = new WebhookRewriter(engine, ports);
+    this.#groupClient = groupClient;
+    this.#webhooks = new WebhookRewriter(engine, groupClient);
   }
 
   leads(): boolean {
-    return this.#ports.leads();
+    return this.#groupClient.leads();
   }
 
   /** Makes one round. @returns whether work is left */
@@ -61,26 +61,26 @@ export class EncryptionJob {
 
   /** A leader that lacks a key cannot drive rewrites, rollouts or automatic publications, so a node that has all keys takes over. */
   async #handOver(state: EncryptionState): Promise<void> {
-    if (this.#ports.monotonicMs() < this.#nextHandoverMs) return;
+    if (this.#groupClient.monotonicMs() < this.#nextHandoverMs) return;
     const { cluster, nodes, groups } = await this.#engine.status();
     const replicas = groups.find(({ id }) => id === DEFAULT_GROUP)?.members ?? [];
-    const heir = nodes.find(
+    const successor = nodes.find(
       (node) =>
         isReachable(node) &&
         !fullNodes(cluster.reasons).has(node.id) &&
         replicas.some((replica) => replica.node === node.id && replica.role === 'follower') &&
         missingKeyIds(state, node.encryption?.keyIds ?? []).length === 0,
     );
-    if (heir !== undefined) await this.#engine.transferLeadership(DEFAULT_GROUP, heir.id, { timeoutMs: HANDOVER_MS });
-    this.#nextHandoverMs = this.#ports.monotonicMs() + HANDOVER_MS;
+    if (successor !== undefined) await this.#engine.transferLeadership(DEFAULT_GROUP, successor.id, { timeoutMs: HANDOVER_MS });
+    this.#nextHandoverMs = this.#groupClient.monotonicMs() + HANDOVER_MS;
   }
 
-  async #purge(purges: AnswerOf<'purges'>, groups: readonly string[]): Promise<void> {
+  async #purge(purges: QueryResult<'purges'>, groups: readonly string[]): Promise<void> {
     this.#purged = new Map(purges.map(({ id }) => [id, this.#purged.get(id) ?? new Set()]));
     for (const purge of purges) {
       const done = this.#purged.get(purge.id) ?? new Set();
       await drivePurge(
-        this.#ports,
+        this.#groupClient,
         purge,
         groups.filter((group) => purge.groups.includes(group) && !done.has(group)),
         (group) => done.add(group),
@@ -90,17 +90,17 @@ export class EncryptionJob {
 
   /** @returns whether all values of the group are encrypted with the active key */
   async #rewrite(group: string, { keyId, epoch }: EncryptionState): Promise<boolean> {
-    const ports = this.#ports;
-    const own = await ports.readLatest(group, { type: 'encryption' });
+    const groupClient = this.#groupClient;
+    const own = await groupClient.readLatest(group, { type: 'encryption' });
     if (own === null || keyId === null) return false;
     let { index } = own.applied;
     if (own.data.epoch < epoch) {
-      const told = await ports.propose(group, { type: 'begin-rewrite', keyId, epoch });
-      if (told.kind !== 'applied') return false;
-      ({ index } = told.applied.position);
+      const begun = await groupClient.propose(group, { type: 'begin-rewrite', keyId, epoch });
+      if (begun.kind !== 'applied') return false;
+      ({ index } = begun.applied.position);
     }
-    for (const untilMs = ports.monotonicMs() + ROUND_MS; ports.leads() && ports.monotonicMs() < untilMs;) {
-      const page = (await ports.read(group, { type: 'rewritePage' }, index))?.data;
+    for (const untilMs = groupClient.monotonicMs() + ROUND_MS; groupClient.leads() && groupClient.monotonicMs() < untilMs;) {
+      const page = (await groupClient.read(group, { type: 'rewritePage' }, index))?.data;
       if (page === null) return true;
       // After a newer activation, the groups before this one have to be rewritten again first.
       if (page?.epoch !== epoch) return false;
@@ -108,7 +108,7 @@ export class EncryptionJob {
         id: row.id,
         envelope: this.#engine.keyring.encrypt(keyId, row, row.value).toString('base64'),
       }));
-      const outcome = await ports.propose(group, { type: 'reencrypt', epoch, from: page.from, to: page.to, rows });
+      const outcome = await groupClient.propose(group, { type: 'reencrypt', epoch, from: page.from, to: page.to, rows });
       if (outcome.kind !== 'applied') return false;
       ({ index } = outcome.applied.position);
       if (rows.length > 0) await sleep(PAGE_PAUSE_MS);
@@ -119,8 +119,9 @@ export class EncryptionJob {
   async #finish({ scrubIndex }: EncryptionState, groups: readonly string[]): Promise<void> {
     const { nodes } = await this.#engine.status();
     if (nodes.some(({ encryption }) => (encryption?.scrubbed[DEFAULT_GROUP] ?? 0) < scrubIndex)) return;
-    const states = new Map<string, AnswerOf<'encryption'> | null>();
-    for (const group of groups) states.set(group, (await this.#ports.readLatest(group, { type: 'encryption' }))?.data ?? null);
-    if (nodes.every((node) => hasScrubbed(node, states))) await this.#ports.propose(DEFAULT_GROUP, { type: 'finish-scrub', scrubIndex });
+    const states = new Map<string, QueryResult<'encryption'> | null>();
+    for (const group of groups) states.set(group, (await this.#groupClient.readLatest(group, { type: 'encryption' }))?.data ?? null);
+    if (nodes.every((node) => hasScrubbed(node, states)))
+      await this.#groupClient.propose(DEFAULT_GROUP, { type: 'finish-scrub', scrubIndex });
   }
 }

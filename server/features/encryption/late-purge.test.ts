@@ -15,7 +15,7 @@ async function withOpenRequest(): Promise<EncryptionFixture> {
 }
 
 function append(t: EncryptionFixture, body: CommandBody): void {
-  const { cluster } = t.bed.apis;
+  const { cluster } = t.fixture.apis;
   cluster.append({ level: 5, actor: ANN, requestId: '', idempotency: null, epoch: cluster.commitIndex, body });
 }
 
@@ -26,15 +26,15 @@ function duringAbortedMove(t: EncryptionFixture, bodies: readonly CommandBody[])
 }
 
 async function leavePending(t: EncryptionFixture, revision: number): Promise<void> {
-  t.bed.apis.cluster.fates.push('commit', 'lose');
+  t.fixture.apis.cluster.fates.push('commit', 'lose');
   expect((await t.purge([revision])).json['pending']).toEqual(['default']);
 }
 
 test('the retry of a finished purge erases nothing, even in a newer group', async () => {
   const t = await withOpenRequest();
   await t.purge([1], undefined, ONCE);
-  await t.bed.group('a');
-  await t.bed.routed('shop', 'a');
+  await t.fixture.group('a');
+  await t.fixture.routed('shop', 'a');
   await t.act('root', '1/close');
   const { json, token } = await t.purge([1], undefined, ONCE);
   expect((await t.show('root')).changes).toMatchObject([{ value: 'proposed' }]);
@@ -59,7 +59,7 @@ test('a purge that a newer one has overtaken still erases, in the groups that it
   const t = await withOpenRequest();
   await leavePending(t, 1);
   await t.purge([2]);
-  await t.bed.group('a');
+  await t.fixture.group('a');
   const groups: string[] = [];
   await t.settle((group, body) => body.type === 'purge-values' && groups.push(group));
   expect([groups, t.tablesWith('leaked')]).toEqual([['default'], []]);
@@ -78,7 +78,7 @@ test('an open request with a purged value offers no candidate and cannot be publ
   });
   const target = { namespace: 'shop', key: 'k', revisions: [] };
   duringAbortedMove(t, [{ type: 'purge-values', id: 1, oldestId: 1, isLast: true, target, rows: [] }]);
-  const rollout = t.bed.apis.cluster.engine('n1').read('default', { type: 'rollout', ...request, known: null }).data?.rollout;
+  const rollout = t.fixture.apis.cluster.engine('n1').read('default', { type: 'rollout', ...request, known: null }).data?.rollout;
   expect(rollout).toMatchObject({ head: { state: 'running' }, changes: [] });
   expect(await t.act('root', '1/rollout', { iteration: undefined, id: rollout?.head.id, action: 'rollback' })).toBe('open');
   expect(await t.act('root', '1/publish')).toBe('request-state');

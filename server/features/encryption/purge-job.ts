@@ -2,21 +2,21 @@
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { UnfinishedPurge } from '../../state/purge/types.ts';
-import type { PurgeRow, ReadAnswer } from '../../state/types.ts';
+import type { PurgeRow, StateReadResult } from '../../state/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Number of rows from which a command is proposed before the search goes on. */
 const COMMAND_ROWS = 500;
 
 /** @returns the position from which the group has none of the values; null if it could not be reached */
-async function purgeGroup(ports: GroupClient, group: string, { id, oldestId, target }: UnfinishedPurge): Promise<LogPosition | null> {
+async function purgeGroup(groupClient: GroupClient, group: string, { id, oldestId, target }: UnfinishedPurge): Promise<LogPosition | null> {
   let rows: readonly PurgeRow[] = [];
   for (let after: PurgeRow | null = null; ;) {
-    const page: ReadAnswer<'purgeRows'> | null = await ports.readLatest(group, { type: 'purgeRows', target, after });
+    const page: StateReadResult<'purgeRows'> | null = await groupClient.readLatest(group, { type: 'purgeRows', target, after });
     if (page === null) return null;
     [rows, after] = [[...rows, ...page.data.rows], page.data.next];
     if (after !== null && rows.length < COMMAND_ROWS) continue;
-    const outcome = await ports.propose(group, { type: 'purge-values', id, oldestId, isLast: after === null, target, rows });
+    const outcome = await groupClient.propose(group, { type: 'purge-values', id, oldestId, isLast: after === null, target, rows });
     if (outcome.kind !== 'applied') return null;
     if (after === null) return outcome.applied.position;
     rows = [];
@@ -28,17 +28,17 @@ async function purgeGroup(ports: GroupClient, group: string, { id, oldestId, tar
  * @param purged called for each group that has
  */
 export async function drivePurge(
-  ports: GroupClient,
+  groupClient: GroupClient,
   purge: UnfinishedPurge,
   groups: readonly string[],
   purged: (group: string, position: LogPosition) => void,
 ): Promise<void> {
   const reached = await Promise.all(
     groups.map(async (group) => {
-      const position = await purgeGroup(ports, group, purge);
+      const position = await purgeGroup(groupClient, group, purge);
       if (position !== null) purged(group, position);
       return position !== null;
     }),
   );
-  if (reached.every(Boolean)) await ports.propose(DEFAULT_GROUP, { type: 'finish-purge', id: purge.id });
+  if (reached.every(Boolean)) await groupClient.propose(DEFAULT_GROUP, { type: 'finish-purge', id: purge.id });
 }

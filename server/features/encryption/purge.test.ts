@@ -10,7 +10,7 @@ const K = entry('shop');
 
 test('a purge needs an administrator of the namespace, a confirmation and old revisions, but no review', async () => {
   const t = await EncryptionFixture.start();
-  const { api } = t.bed;
+  const { api } = t.fixture;
   expectProblem(await t.purge([1]), 'entry-not-found');
   await t.write('leaked', 'new');
   await t.setPolicy({ review: { approvals: 1 } });
@@ -31,7 +31,7 @@ test('a purge needs an administrator of the namespace, a confirmation and old re
 
 test('reads, rollbacks, retries, cursors and watches that need a purged value fail', async () => {
   const t = await EncryptionFixture.start();
-  const { api, urls, apis } = t.bed;
+  const { api, urls, apis } = t.fixture;
   const start = await api.put(entry('shop', 'a'), { value: 'first' });
   const once = { headers: { 'idempotency-key': 'once' } };
   const { version } = await api.put(K, { value: 'leaked' }, once);
@@ -53,7 +53,7 @@ test('reads, rollbacks, retries, cursors and watches that need a purged value fa
 
 test('a purge reaches what moves and removed groups left behind, and a later move takes the mark along', async () => {
   const t = await EncryptionFixture.start();
-  const { api, urls } = t.bed;
+  const { api, urls } = t.fixture;
   const proposal = { title: 'Change', operations: [put('k', 'leaked')] };
   await api.post(`${t.path}/change-requests`, proposal);
   await t.act('root', '1/close');
@@ -66,7 +66,7 @@ test('a purge reaches what moves and removed groups left behind, and a later mov
   expect(token).toContain('/b');
   expect(traces.flatMap((text) => t.tablesWith(text))).toEqual([]);
   expect(t.tablesWith(hash('sha256', '{"value":"new"}'))).toEqual(['b.idempotency']);
-  await t.bed.routed('shop', 'default');
+  await t.fixture.routed('shop', 'default');
   expectProblem(await api.get(`${K}?revision=2`, { ...withToken(token), url: urls[2] }), 'revision-purged');
   expect((await t.show('root')).changes).toMatchObject([{ purged: true, value: null }]);
   expect(await t.act('root', '1/reopen')).toBe('request-state');
@@ -75,10 +75,10 @@ test('a purge reaches what moves and removed groups left behind, and a later mov
 test('a group that cannot be reached is pending, blocks moves, and is purged by the driver', async () => {
   const t = await EncryptionFixture.start();
   await t.scatter('leaked', '2', '3');
-  t.bed.apis.cluster.fates.push('commit', 'lose');
+  t.fixture.apis.cluster.fates.push('commit', 'lose');
   expect((await t.purge([1])).json['pending']).toHaveLength(1);
   expect([(await t.status()).phase, t.tablesWith('leaked').length]).toEqual(['purging', 1]);
-  expectProblem(await t.bed.api.put('/api/v1/cluster/routes', { prefix: 'shop', group: 'default' }), 'rewrite-in-progress');
+  expectProblem(await t.fixture.api.put('/api/v1/cluster/routes', { prefix: 'shop', group: 'default' }), 'rewrite-in-progress');
   await t.settle();
   expect([(await t.status()).phase, t.tablesWith('leaked')]).toEqual(['idle', []]);
 });
@@ -96,7 +96,7 @@ test('the dry run names equal revisions only to those who may read them, and ope
     finishedRequests: [],
     drafts: [],
   });
-  expect((await t.purge([1], 'dryRun=true', { key: (await t.bed.api.key('admin', ['shop'])).secret })).json['sameValue']).toBeNull();
+  expect((await t.purge([1], 'dryRun=true', { key: (await t.fixture.api.key('admin', ['shop'])).secret })).json['sameValue']).toBeNull();
   expect((await t.history()).at(-1)).toMatchObject({ value: 'leaked' });
   await t.purge([1]);
   expect(await t.act('root', '1/publish')).toBe('published');
@@ -114,7 +114,7 @@ test('a rotation that has read a value before its purge does not bring it back',
 
 test('the last value of a key can be purged while the deletion of its large namespace is unfinished', async () => {
   const t = await EncryptionFixture.start();
-  const { api } = t.bed;
+  const { api } = t.fixture;
   for (let batch = 0; batch < 5; batch += 1)
     await api.post(`${t.path}/batch`, { operations: Array.from({ length: 120 }, (_, at) => put(`a${batch}-${at}`, 'v')) });
   await t.write('leaked');

@@ -6,7 +6,7 @@ import type { PurgeDryRun, Purged } from '../../../lib/contract/schemas/encrypti
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { EncryptionError } from '../../libraries/encryption/envelope.ts';
-import type { AnswerOf, PurgeTarget, RequestHead } from '../../state/types.ts';
+import type { QueryResult, PurgeTarget, RequestHead } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import { Approvals } from '../change-requests/approvals.ts';
@@ -22,12 +22,12 @@ const HISTORY_ROWS = 200;
 
 type Plan = Pick<Purged, 'revisions' | 'openRequests' | 'finishedRequests'> & { readonly drafts: readonly RequestHead[] };
 
-export interface PurgeOrder extends PurgeTarget {
+export interface PurgeInput extends PurgeTarget {
   readonly discardDrafts: boolean;
 }
 
 /** Marks removed authors, whose names may belong to other users by now. */
-function listed(services: Services, drafts: readonly RequestHead[]): Purged['drafts'] {
+function describeDrafts(services: Services, drafts: readonly RequestHead[]): Purged['drafts'] {
   const approvals = new Approvals(services);
   return drafts.map((draft) => {
     const { id, name } = draft.author;
@@ -56,7 +56,7 @@ async function planPurge(services: Services, call: Call, { namespace, key, revis
 async function sameValueAs(services: Services, call: Call, { namespace, key, revisions }: PurgeTarget): Promise<number[] | null> {
   const hashes = new Map<number, string>();
   for (let beforeRevision: number | null = null, more = true; more;) {
-    const page: ReadResult<AnswerOf<'history'>> = await services.reads.scan(
+    const page: ReadResult<QueryResult<'history'>> = await services.reads.scan(
       namespace,
       { type: 'history', namespace, key, beforeRevision, rowsMax: HISTORY_ROWS },
       withRestricted(linearizable(call), 'compare'),
@@ -69,52 +69,57 @@ async function sameValueAs(services: Services, call: Call, { namespace, key, rev
     ({ more } = page.data);
   }
   const purged = new Set(revisions.map((revision) => hashes.get(revision)));
-  return [...hashes].flatMap(([revision, print]) => (purged.has(print) && !revisions.includes(revision) ? revision : [])).toReversed();
+  return [...hashes].flatMap(([revision, digest]) => (purged.has(digest) && !revisions.includes(revision) ? revision : [])).toReversed();
 }
 
-export async function dryRunPurge(services: Services, call: Call, target: PurgeOrder): Promise<ReadResult<PurgeDryRun>> {
-  const plan = await planPurge(services, call, target);
-  const sameValue = await sameValueAs(services, call, target).catch((error: unknown) => {
+export async function dryRunPurge(services: Services, call: Call, input: PurgeInput): Promise<ReadResult<PurgeDryRun>> {
+  const plan = await planPurge(services, call, input);
+  const sameValue = await sameValueAs(services, call, input).catch((error: unknown) => {
     if (error instanceof EncryptionError) return null;
     throw error;
   });
   const { revisions, drafts } = plan.data;
-  const discarded = target.discardDrafts ? drafts.map(({ number }) => number) : [];
+  const discarded = input.discardDrafts ? drafts.map(({ number }) => number) : [];
   const openRequests = plan.data.openRequests.filter((number) => !discarded.includes(number));
   const finishedRequests = [...plan.data.finishedRequests, ...discarded].toSorted((a, b) => a - b);
-  return { ...plan, data: { dryRun: true, revisions, openRequests, finishedRequests, drafts: listed(services, drafts), sameValue } };
+  return {
+    ...plan,
+    data: { dryRun: true, revisions, openRequests, finishedRequests, drafts: describeDrafts(services, drafts), sameValue },
+  };
 }
 
-async function latestPositions(ports: GroupClient, groups: readonly string[]): Promise<Map<string, LogPosition>> {
-  const reads = await Promise.all(groups.map(async (group) => ({ group, read: await ports.readLatest(group, { type: 'encryption' }) })));
+async function latestPositions(groupClient: GroupClient, groups: readonly string[]): Promise<Map<string, LogPosition>> {
+  const reads = await Promise.all(
+    groups.map(async (group) => ({ group, read: await groupClient.readLatest(group, { type: 'encryption' }) })),
+  );
   return new Map(reads.flatMap(({ group, read }) => (read === null ? [] : [[group, read.applied] as const])));
 }
 
-export async function purge(services: Services, call: WriteCall, order: PurgeOrder, reason: string): Promise<WriteResult<Purged>> {
+export async function purge(services: Services, call: WriteCall, input: PurgeInput, reason: string): Promise<WriteResult<Purged>> {
   const { waits } = services;
-  const { data: before } = await planPurge(services, call, order);
-  const target = { namespace: order.namespace, key: order.key, revisions: before.revisions };
+  const { data: before } = await planPurge(services, call, input);
+  const target = { namespace: input.namespace, key: input.key, revisions: before.revisions };
   if (call.write.confirmed !== target.namespace)
     throw new ServiceError(
       'confirmation-needed',
       `a purge cannot be undone: it needs ?confirm=${encodeURIComponent(target.namespace)}; nothing was purged`,
     );
-  const closing = order.discardDrafts ? before.drafts : [];
+  const closing = input.discardDrafts ? before.drafts : [];
   await closeDrafts(services, call, closing, target.key);
-  const plan = closing.length === 0 ? before : (await planPurge(services, call, order)).data;
+  const plan = closing.length === 0 ? before : (await planPurge(services, call, input)).data;
   const discarded = closing.filter(({ number }) => plan.finishedRequests.includes(number));
   const note = `${discarded.length} ${discarded.length === 1 ? 'draft' : 'drafts'} discarded`;
   const message = discarded.length === 0 ? reason : reason === '' ? note : `${reason} (${note})`;
   const written = await beginInDefault(services, call, { type: 'begin-purge', target, message });
-  const stopping = AbortSignal.timeout(Math.ceil(Math.max(1, waits.restMs(written.deadlineMs))));
-  const ports = services.groupClient(stopping);
-  const unfinished = (await ports.read(written.group, { type: 'purges' }, written.position.index))?.data;
+  const stopping = AbortSignal.timeout(Math.ceil(Math.max(1, waits.remainingMs(written.deadlineMs))));
+  const groupClient = services.groupClient(stopping);
+  const unfinished = (await groupClient.read(written.group, { type: 'purges' }, written.position.index))?.data;
   const recorded = unfinished?.find(({ id }) => id === written.position.index);
   const isFinished = unfinished !== undefined && recorded === undefined;
   services.map.refresh();
   const groups = recorded?.groups ?? services.map.groups;
-  const reached = isFinished ? await latestPositions(ports, groups) : new Map<string, LogPosition>();
-  if (recorded !== undefined) await drivePurge(ports, recorded, groups, (group, at) => reached.set(group, at));
+  const reached = isFinished ? await latestPositions(groupClient, groups) : new Map<string, LogPosition>();
+  if (recorded !== undefined) await drivePurge(groupClient, recorded, groups, (group, at) => reached.set(group, at));
   const pending = isFinished ? [] : groups.filter((group) => !reached.has(group));
   // The plan of a late retry names requests that have ended since, and those keep their values.
   const finishedRequests = isFinished && written.replayed ? [] : plan.finishedRequests;
@@ -125,7 +130,7 @@ export async function purge(services: Services, call: WriteCall, order: PurgeOrd
     ...written,
     position,
     also,
-    data: { ...plan, drafts: listed(services, [...discarded, ...plan.drafts]), finishedRequests, version, pending },
+    data: { ...plan, drafts: describeDrafts(services, [...discarded, ...plan.drafts]), finishedRequests, version, pending },
   };
 }
 

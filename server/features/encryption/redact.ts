@@ -10,7 +10,7 @@ import type { Redaction, RedactionRequest } from '../../../lib/contract/schemas/
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { isMoving } from '../../shards/changes.ts';
 import type { TextCursor, TextRow, TextTable } from '../../state/redaction/types.ts';
-import type { AnswerOf, Query, ReadAnswer } from '../../state/types.ts';
+import type { QueryResult, Query, StateReadResult } from '../../state/types.ts';
 import { markProposed } from '../../services/routing/lag.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult, WriteResult } from '../../services/call.ts';
@@ -25,10 +25,10 @@ const PASSES_MAX = 5;
 /** A redaction goes on when its caller disconnects, so that it also finishes in a large cluster. */
 const REDACTION_MS = 600_000;
 
-type Place = Redaction['places'][number];
-type Rows = AnswerOf<'textRows'>['rows'];
+type Location = Redaction['places'][number];
+type Rows = QueryResult<'textRows'>['rows'];
 
-const KINDS: Readonly<Record<TextTable, Place['kind'] | null>> = {
+const KINDS: Readonly<Record<TextTable, Location['kind'] | null>> = {
   idempotency: null,
   change_requests: 'change-request',
   request_steps: 'change-request',
@@ -42,7 +42,7 @@ const KINDS: Readonly<Record<TextTable, Place['kind'] | null>> = {
 };
 
 class Tally {
-  readonly #places = new Map<string, Place>();
+  readonly #locations = new Map<string, Location>();
   total = 0;
 
   add(rows: Rows): void {
@@ -50,13 +50,13 @@ class Tally {
       const kind = KINDS[table];
       if (kind === null) continue;
       const name = `${kind} ${namespace ?? ''}`;
-      this.#places.set(name, { kind, namespace, count: (this.#places.get(name)?.count ?? 0) + 1 });
+      this.#locations.set(name, { kind, namespace, count: (this.#locations.get(name)?.count ?? 0) + 1 });
       this.total += 1;
     }
   }
 
   result(dryRun: boolean): Redaction {
-    const places = [...this.#places.values()].toSorted((a, b) => b.count - a.count);
+    const places = [...this.#locations.values()].toSorted((a, b) => b.count - a.count);
     return { dryRun, total: this.total, places: places.slice(0, REDACTION_PLACES_MAX) };
   }
 }
@@ -87,11 +87,13 @@ async function begin(services: Services, call: Call): ReturnType<typeof readGrou
 }
 
 /** Yields the pages of a group that have rows. */
-async function* search(ports: GroupClient, group: string, text: string): AsyncGenerator<Rows> {
+async function* search(groupClient: GroupClient, group: string, text: string): AsyncGenerator<Rows> {
   let [from, index]: [TextCursor | null, number] = [null, 0];
   do {
     const query: Query<'textRows'> = { type: 'textRows', text, from };
-    const page: ReadAnswer<'textRows'> | null = await (from === null ? ports.readLatest(group, query) : ports.read(group, query, index));
+    const page: StateReadResult<'textRows'> | null = await (from === null
+      ? groupClient.readLatest(group, query)
+      : groupClient.read(group, query, index));
     if (page === null) throw unavailable(group);
     if (page.data.rows.length > 0) yield page.data.rows;
     [from, index] = [page.data.next, page.applied.index];
@@ -100,9 +102,9 @@ async function* search(ports: GroupClient, group: string, text: string): AsyncGe
 
 export async function dryRunRedaction(services: Services, call: Call, text: string): Promise<ReadResult<Redaction>> {
   const read = await begin(services, call);
-  const ports = services.groupClient(call.gone());
+  const groupClient = services.groupClient(call.disconnectSignal());
   const tally = new Tally();
-  for (const group of read.data.groups) for await (const rows of search(ports, group, text)) tally.add(rows);
+  for (const group of read.data.groups) for await (const rows of search(groupClient, group, text)) tally.add(rows);
   return { ...read, data: tally.result(true) };
 }
 
@@ -117,11 +119,11 @@ export async function redact(
   const { epoch, groups } = (await begin(services, call)).data;
   if (!isConfirmed)
     throw new ServiceError('confirmation-needed', 'a redaction cannot be undone: it needs ?confirm=true; nothing was redacted');
-  const ports = services.groupClient(AbortSignal.timeout(REDACTION_MS));
+  const groupClient = services.groupClient(AbortSignal.timeout(REDACTION_MS));
   const by = { keyId: call.principal.keyId, name: call.principal.name };
   const propose = async (group: string, rows: readonly TextRow[], note: string): Promise<LogPosition> => {
     markProposed(call, null);
-    const outcome = await ports.propose(group, { type: 'redact', by, message: note, length: text.length, rows });
+    const outcome = await groupClient.propose(group, { type: 'redact', by, message: note, length: text.length, rows });
     if (outcome.kind !== 'applied') throw unavailable(group);
     markProposed(call, { idempotencyKey: undefined });
     return outcome.applied.position;
@@ -133,7 +135,7 @@ export async function redact(
       if (pass > PASSES_MAX)
         throw new ServiceError('too-busy', `the text keeps being written to the group ${group}: stop its writer, and retry`);
       isClean = true;
-      for await (const rows of search(ports, group, text)) {
+      for await (const rows of search(groupClient, group, text)) {
         isClean = false;
         tally.add(rows);
         // Every change has an event, by which read caches learn of it.

@@ -9,30 +9,35 @@ import { groupRule } from '../identity/testing/test-users.ts';
 const REDACT = '/api/v1/redactions';
 /** JSON stores the end of the password with escapes. */
 const [STEM, TEXT] = ['hunter2', 'hunter2"\\é'];
-const [SAID, MASKED] = [`now ${TEXT}, was ${TEXT}!`, `now ${'█'.repeat(10)}, was ${'█'.repeat(10)}!`];
+const [MESSAGE, MASKED] = [`now ${TEXT}, was ${TEXT}!`, `now ${'█'.repeat(10)}, was ${'█'.repeat(10)}!`];
 
 test('erases a text from every message, wherever moves have left it, and changes nothing else', async () => {
   const t = await EncryptionFixture.start();
-  const { api, urls } = t.bed;
+  const { api, urls } = t.fixture;
   await t.activate(OLD_KEY);
   await t.settle();
-  const proposal = { title: SAID, description: SAID, operations: [put('proposed', 'v', { description: SAID })] };
-  const bodies = [{ value: 'v', message: SAID }, proposal, { iteration: 1, text: SAID }, { ...groupRule('team', 'viewer'), message: SAID }];
-  await api.put(t.path, { description: SAID });
+  const proposal = { title: MESSAGE, description: MESSAGE, operations: [put('proposed', 'v', { description: MESSAGE })] };
+  const bodies = [
+    { value: 'v', message: MESSAGE },
+    proposal,
+    { iteration: 1, text: MESSAGE },
+    { ...groupRule('team', 'viewer'), message: MESSAGE },
+  ];
+  await api.put(t.path, { description: MESSAGE });
   await api.put(entry('shop'), bodies[0]);
   await api.post(`${t.path}/change-requests`, proposal);
   await api.post(`${t.path}/change-requests/1/comments`, bodies[2]);
   await api.put('/api/v1/access-rules/team', bodies[3]);
-  await t.bed.group('a');
-  await t.bed.routed('shop', 'a');
-  expect(await t.act('root', '1/publish', { emergency: SAID })).toBe('published');
-  await t.bed.group('b');
-  await t.bed.routed('shop', 'b');
+  await t.fixture.group('a');
+  await t.fixture.routed('shop', 'a');
+  expect(await t.act('root', '1/publish', { emergency: MESSAGE })).toBe('published');
+  await t.fixture.group('b');
+  await t.fixture.routed('shop', 'b');
   await api.delete('/api/v1/cluster/groups/a');
-  await t.bed.driver.retire('a');
-  await t.propose('root', [put('draft', 'v')], { title: SAID, draft: true });
-  const live = await api.put(entry('shop'), { value: 'live', message: SAID });
-  for (const url of urls) expect((await api.get(entry('shop'), { ...withToken(live.token), url })).json['message']).toBe(SAID);
+  await t.fixture.driver.retire('a');
+  await t.propose('root', [put('draft', 'v')], { title: MESSAGE, draft: true });
+  const live = await api.put(entry('shop'), { value: 'live', message: MESSAGE });
+  for (const url of urls) expect((await api.get(entry('shop'), { ...withToken(live.token), url })).json['message']).toBe(MESSAGE);
   const hashes = bodies.map((body) => hash('sha256', JSON.stringify(body)));
   const before = t.tablesWith(STEM);
   expect(new Set(before.map((name) => name.split('.')[1])).size, before.join()).toBe(10);
@@ -40,7 +45,7 @@ test('erases a text from every message, wherever moves have left it, and changes
   const plan = (await api.post(`${REDACT}?dryRun=true`, { text: TEXT })).json;
   expect(plan['places']).toContainEqual({ kind: 'policy-or-rule', namespace: null, count: 1 });
   expect(t.tablesWith(STEM)).toEqual(before);
-  const logged = t.bed.apis.cluster.engines.map((engine) => vi.spyOn(engine, 'propose'));
+  const logged = t.fixture.apis.cluster.engines.map((engine) => vi.spyOn(engine, 'propose'));
   const { json, token } = await api.post(`${REDACT}?confirm=true`, { text: TEXT, message: 'Pasted' });
   expect(json).toEqual({ ...plan, dryRun: false });
   expect([STEM, ...hashes, hash('sha256', JSON.stringify({ text: TEXT, message: 'Pasted' }))].flatMap((one) => t.tablesWith(one))).toEqual(
@@ -65,21 +70,21 @@ test('erases a text from every message, wherever moves have left it, and changes
 
 test('erases the hashes of the requests that carried the text, and no others', async () => {
   const t = await EncryptionFixture.start();
-  const requests = [SAID, 'harmless'].flatMap((text) => [
+  const requests = [MESSAGE, 'harmless'].flatMap((text) => [
     ['PUT', entry('shop'), { value: 'v', message: text }] as const,
     ['POST', `${t.path}/change-requests`, { title: text, operations: [put('other', 'v')] }] as const,
     ['PUT', '/api/v1/access-rules/team', { ...groupRule('team', 'viewer'), message: text }] as const,
   ]);
-  for (const [method, path, body] of requests) await t.bed.api.send(method, path, { body });
+  for (const [method, path, body] of requests) await t.fixture.api.send(method, path, { body });
   const stored = (): number[] => requests.map(([, , body]) => t.tablesWith(hash('sha256', JSON.stringify(body))).length);
   expect(stored()).toEqual([1, 1, 1, 1, 1, 1]);
-  await t.bed.api.post(`${REDACT}?confirm=true`, { text: TEXT });
+  await t.fixture.api.post(`${REDACT}?confirm=true`, { text: TEXT });
   expect(stored()).toEqual([0, 0, 0, 1, 1, 1]);
 });
 
 test('covers many pages, and leaves values, names and what programs read in the audit log', async () => {
   const t = await EncryptionFixture.start();
-  const { api } = t.bed;
+  const { api } = t.fixture;
   for (let batch = 0; batch < 5; batch += 1)
     await api.post(`${t.path}/batch`, {
       message: 'by team',
@@ -94,24 +99,24 @@ test('covers many pages, and leaves values, names and what programs read in the 
 
 test('refuses other callers, bad texts and moves, and reports no success while a group may have the text', async () => {
   const t = await EncryptionFixture.start();
-  const { api, apis } = t.bed;
+  const { api, apis } = t.fixture;
   const send = (body: object = { text: TEXT }, query = 'confirm=true', key = apis.adminKey) =>
     api.post(`${REDACT}?${query}`, body, { key });
-  await api.put(entry('shop'), { value: 'v', message: SAID });
+  await api.put(entry('shop'), { value: 'v', message: MESSAGE });
   const { secret } = await api.key('admin', ['shop']);
   for (const query of ['confirm=true', 'dryRun=true']) expectProblem(await send(undefined, query, secret), 'forbidden');
   expectProblem(await send(undefined, ''), 'confirmation-needed');
-  for (const body of [{ text: ' ab  ' }, { text: '████' }, { text: STEM.repeat(200) }, { text: TEXT, message: SAID }]) {
+  for (const body of [{ text: ' ab  ' }, { text: '████' }, { text: STEM.repeat(200) }, { text: TEXT, message: MESSAGE }]) {
     const refused = await send(body);
     expectProblem(refused, 'invalid-body');
     expect(refused.text).not.toContain(STEM);
   }
   apis.cluster.fates.push('lose');
   expectProblem(await send(), 'no-leader');
-  await t.bed.group('g');
+  await t.fixture.group('g');
   await api.put('/api/v1/cluster/routes', { prefix: 'shop', group: 'g' });
   expectProblem(await send(), 'move-in-progress');
-  expect(await t.history()).toMatchObject([{ message: SAID }]);
+  expect(await t.history()).toMatchObject([{ message: MESSAGE }]);
 });
 
 test.each([
@@ -119,7 +124,7 @@ test.each([
   ['hunter2 was', '███████ was'],
 ])('a description that is replaced by %j during the redaction ends as %j', async (description, expected) => {
   const t = await EncryptionFixture.start();
-  const { api, apis } = t.bed;
+  const { api, apis } = t.fixture;
   await api.put(t.path, { description: 'was hunter2' });
   let isReplaced = false;
   for (const engine of apis.cluster.engines) {

@@ -7,7 +7,7 @@ import { activateKey } from './activate.ts';
 import { encryptionStatus } from './status.ts';
 import { dryRunPurge, purge } from './purge.ts';
 import { dryRunRedaction, redact } from './redact.ts';
-import { readAnswer, wroteAnswer } from '../../http/response.ts';
+import { readResponse, writeResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
 export const encryptionRoutes = [
@@ -19,8 +19,8 @@ export const encryptionRoutes = [
     kind: 'read',
     summary: 'Get the encryption status',
     description: 'The keys of each node, and the progress of rewrites, purges and scrubs.',
-    answers: { 200: { description: 'The status', schema: schemas.EncryptionStatus } },
-    handle: async ({ api, call }) => readAnswer(await encryptionStatus(api.services, call)),
+    responses: { 200: { description: 'The status', schema: schemas.EncryptionStatus } },
+    handle: async ({ api, call }) => readResponse(await encryptionStatus(api.services, call)),
   }),
   route<Record<string, never>, schemas.ActivateKeyRequest>({
     id: 'activateEncryptionKey',
@@ -32,8 +32,8 @@ export const encryptionRoutes = [
     description:
       'Turns encryption on for good, or rotates the key. Every member must have the key. Stored values are rewritten in the background.',
     body: schemas.ActivateKeyRequest,
-    answers: { 200: { description: 'New values are encrypted with the key', schema: schemas.KeyActivated } },
-    handle: async ({ api, write, body }) => wroteAnswer(await activateKey(api.services, write(), body.keyId)),
+    responses: { 200: { description: 'New values are encrypted with the key', schema: schemas.KeyActivated } },
+    handle: async ({ api, write, body }) => writeResponse(await activateKey(api.services, write(), body.keyId)),
   }),
   route<BatchQuery, schemas.PurgeRequest>({
     id: 'purgeRevisions',
@@ -46,11 +46,11 @@ export const encryptionRoutes = [
       'Erases the values of old revisions, and all values of the key in closed and published change requests; with `discardDrafts` also in drafts. Needs `confirm` with the name of the namespace, or `dryRun=true`.',
     query: BatchQuery,
     body: schemas.PurgeRequest,
-    answers: { 200: { description: 'Purged; with `dryRun`, what would be', schema: z.union([schemas.Purged, schemas.PurgeDryRun]) } },
+    responses: { 200: { description: 'Purged; with `dryRun`, what would be', schema: z.union([schemas.Purged, schemas.PurgeDryRun]) } },
     handle: async ({ api, call, write, params: { namespace, key }, query, body: { revisions, discardDrafts = false, message = '' } }) =>
       query.dryRun
-        ? readAnswer(await dryRunPurge(api.services, call, { namespace, key, revisions, discardDrafts }))
-        : wroteAnswer(await purge(api.services, write(), { namespace, key, revisions, discardDrafts }, message)),
+        ? readResponse(await dryRunPurge(api.services, call, { namespace, key, revisions, discardDrafts }))
+        : writeResponse(await purge(api.services, write(), { namespace, key, revisions, discardDrafts }, message)),
   }),
   route<RedactionQuery, RedactionRequest>({
     id: 'redactText',
@@ -63,10 +63,10 @@ export const encryptionRoutes = [
       'Masks a text in all messages, change requests, descriptions and audit events of the cluster, but not in values. Needs `confirm=true` or `dryRun=true`. After a failure, repeat it.',
     query: RedactionQuery,
     body: RedactionRequest,
-    answers: { 200: { description: 'What was redacted; with `dryRun`, what would be', schema: Redaction } },
+    responses: { 200: { description: 'What was redacted; with `dryRun`, what would be', schema: Redaction } },
     handle: async ({ api, call, query, body }) =>
       query.dryRun
-        ? readAnswer(await dryRunRedaction(api.services, call, body.text))
-        : wroteAnswer(await redact(api.services, call, body, query.confirm)),
+        ? readResponse(await dryRunRedaction(api.services, call, body.text))
+        : writeResponse(await redact(api.services, call, body, query.confirm)),
   }),
 ];

@@ -11,20 +11,20 @@ const keyAt = (at: number): string => `k${String(at).padStart(4, '0')}`;
 /** The namespaces alternate between two groups. The second and the last entry of each match `needle`. */
 async function filled(): Promise<EncryptionFixture> {
   const shop = await EncryptionFixture.start();
-  const { bed } = shop;
-  await bed.group('other');
-  for (const namespace of ['b', 'd']) await bed.routed(namespace, 'other');
+  const { fixture } = shop;
+  await fixture.group('other');
+  for (const namespace of ['b', 'd']) await fixture.routed(namespace, 'other');
   await shop.activate(OLD_KEY);
   const all = Array.from({ length: ENTRIES }, (_, at) => put(keyAt(at), at === 1 || at === ENTRIES - 1 ? 'a Needle' : 'hay'));
   for (const namespace of NAMESPACES)
     for (let at = 0; at < ENTRIES; at += 125)
-      expect((await bed.api.post(`/api/v1/namespaces/${namespace}/batch`, { operations: all.slice(at, at + 125) })).status).toBe(200);
+      expect((await fixture.api.post(`/api/v1/namespaces/${namespace}/batch`, { operations: all.slice(at, at + 125) })).status).toBe(200);
   return shop;
 }
 
 test('a search in encrypted values reads short slices of one state, in linear time, and reports its progress', async () => {
   const shop = await filled();
-  const { api, apis } = shop.bed;
+  const { api, apis } = shop.fixture;
   const pagesOf = async (query: string, who = 'root', between?: () => Promise<unknown>): Promise<SearchPage[]> => {
     const pages: SearchPage[] = [];
     for (let cursor: string | null = ''; cursor !== null; await between?.()) {

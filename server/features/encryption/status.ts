@@ -5,14 +5,14 @@ import { keysOnlyInMemory } from '../../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../../lib/contract/schemas/encryption.ts';
 import { mayAdminister } from '../../auth/principal.ts';
 import { EncryptionError } from '../../libraries/encryption/envelope.ts';
-import type { AnswerOf, EncryptionState } from '../../state/types.ts';
+import type { QueryResult, EncryptionState } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireRight } from '../../services/guards.ts';
 import { webhookRewrite } from '../webhooks/reencrypt.ts';
 
 /** The encryption state of each group; null if it could not be read. */
-export type GroupStates = ReadonlyMap<string, AnswerOf<'encryption'> | null>;
+export type GroupStates = ReadonlyMap<string, QueryResult<'encryption'> | null>;
 
 /** Reasons of the cluster status that stop a rewrite or a purge. */
 const OBSTACLES = /^(?:encryption-key-missing|no-leader|storage-full|writes-stalled|store-unreachable|store-refuses-writes)$/;
@@ -59,10 +59,10 @@ function scrubDelay(node: NodeRow, { cluster }: ClusterStatus): string | null {
 }
 
 /** Reads the page at which a rewrite stands, as the driver does, to find a value that stops it. */
-async function rewriteDelays(ports: GroupClient, call: Call, states: GroupStates): Promise<readonly string[]> {
+async function rewriteDelays(groupClient: GroupClient, call: Call, states: GroupStates): Promise<readonly string[]> {
   for (const [group, state] of states) {
     try {
-      if (state !== null && state.cursor !== null) await ports.read(group, { type: 'rewritePage' }, 0);
+      if (state !== null && state.cursor !== null) await groupClient.read(group, { type: 'rewritePage' }, 0);
     } catch (error) {
       if (!(error instanceof EncryptionError)) throw error;
       const cause = mayAdminister(call.principal.grants) ? error.message : 'a value cannot be decrypted';
@@ -79,11 +79,11 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
   const read = await reads.ofCluster({ type: 'encryption' }, call);
   const { keyId, epoch, cursor, isScrubDue } = read.data;
   const isPurging = engine.read(read.group, { type: 'purges' }).data.length > 0;
-  const ports = services.groupClient(call.gone());
+  const groupClient = services.groupClient(call.disconnectSignal());
   const query = { type: 'encryption', epoch: cursor === null ? 0 : epoch } as const;
   const states: GroupStates = new Map(
     await Promise.all(
-      (isScrubDue ? map.groups : []).map(async (group) => [group, (await ports.read(group, query, 0))?.data ?? null] as const),
+      (isScrubDue ? map.groups : []).map(async (group) => [group, (await groupClient.read(group, query, 0))?.data ?? null] as const),
     ),
   );
   const status = await engine.status();
@@ -102,7 +102,7 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
     ...(isScrubDue ? status.cluster.reasons.filter(({ code }) => OBSTACLES.test(code)).map(({ text }) => text) : []),
     ...[...states].flatMap(([group, state]) => (state === null ? `Group ${group} cannot be reached.` : [])),
     ...(webhooks === 'level-too-low' ? ['The URLs and signing secrets of webhooks stay unencrypted until every node is upgraded.'] : []),
-    ...(await rewriteDelays(ports, call, states)),
+    ...(await rewriteDelays(groupClient, call, states)),
     ...behind.flatMap((node) => scrubDelay(node, status) ?? []),
   ];
   const phase = isPurging ? 'purging' : isRewriting ? 'rewriting' : isScrubDue || behind.length > 0 ? 'scrubbing' : 'idle';

@@ -8,7 +8,7 @@ import { isOwnKey } from '../../../lib/contract/policy.ts';
 import { missingKeys } from '../../../lib/contract/required.ts';
 import type { ComparedCell, ComparedRow, Comparison } from '../../../lib/contract/schemas/compare.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import type { PrintRow, RevisionRow } from '../../state/types.ts';
+import type { FingerprintRow, RevisionRow } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -41,43 +41,43 @@ export interface CompareInput {
   readonly cursor: string | null;
 }
 
-type Print = PrintRow & { readonly namespace: string; readonly group: string };
-type InheritedPrint = Print & { readonly secret: boolean | undefined };
+type Fingerprint = FingerprintRow & { readonly namespace: string; readonly group: string };
+type InheritedFingerprint = Fingerprint & { readonly secret: boolean | undefined };
 
 type Deletion = RevisionRow & { readonly group: string };
 
 interface Layer {
   readonly namespace: string;
-  readonly rows: () => readonly Print[];
+  readonly rows: () => readonly Fingerprint[];
 }
 
 interface Side {
   readonly read: ReadResult<unknown>;
-  readonly entries: ReadonlyMap<string, Print>;
+  readonly entries: ReadonlyMap<string, Fingerprint>;
   /** What the sources offer, if that counts. */
-  readonly inherited: ReadonlyMap<string, InheritedPrint>;
+  readonly inherited: ReadonlyMap<string, InheritedFingerprint>;
   /** Keys of long values, by the hash of the value. */
   readonly keysOf: ReadonlyMap<string, readonly string[]>;
   /** Required keys that the namespace lacks. */
   readonly lacks: ReadonlySet<string>;
 }
 
-async function readPrints(services: Services, call: Call, namespace: string, input: CompareInput): Promise<ReadResult<Layer>> {
+async function readFingerprints(services: Services, call: Call, namespace: string, input: CompareInput): Promise<ReadResult<Layer>> {
   const { prefix, previews } = input;
-  const prints: Print[] = [];
+  const fingerprints: Fingerprint[] = [];
   let asOf: number | null = null;
   for (;;) {
-    const after = prints.at(-1)?.key ?? null;
+    const after = fingerprints.at(-1)?.key ?? null;
     const query = { type: 'prints', namespace, prefix, previews, after, asOf, rowsMax: PAGE_ROWS, bytesMax: PAGE_BYTES } as const;
-    const read: ReadResult<{ rows: readonly PrintRow[]; more: boolean; asOfGone: boolean; namespaceExists: boolean }> =
+    const read: ReadResult<{ rows: readonly FingerprintRow[]; more: boolean; asOfGone: boolean; namespaceExists: boolean }> =
       await services.reads.scan(namespace, query, call);
     const { rows, more, asOfGone, namespaceExists } = read.data;
     if (after === null && !namespaceExists)
       throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
     if (asOfGone) throw new ServiceError('cursor-expired', `${namespace} changed too much while it was read: try again`, {}, { read });
-    for (const row of rows) prints.push({ ...row, namespace, group: row.group ?? read.group });
-    if (!more) return { ...read, data: { namespace, rows: () => prints } };
-    if (prints.length >= ENTRIES_MAX)
+    for (const row of rows) fingerprints.push({ ...row, namespace, group: row.group ?? read.group });
+    if (!more) return { ...read, data: { namespace, rows: () => fingerprints } };
+    if (fingerprints.length >= ENTRIES_MAX)
       throw new ServiceError('invalid-parameter', `${namespace} has more than ${ENTRIES_MAX} entries: compare a part of them, by prefix`);
     asOf ??= read.applied.index;
   }
@@ -85,7 +85,7 @@ async function readPrints(services: Services, call: Call, namespace: string, inp
 
 /** @returns the sources if they count, and the namespace last */
 async function layersOf(services: Services, call: Call, namespace: string, input: CompareInput): Promise<ReadResult<readonly Layer[]>> {
-  const read = async (by: Call, layer: string): Promise<ReadResult<Layer>> => readPrints(services, by, layer, input);
+  const read = async (by: Call, layer: string): Promise<ReadResult<Layer>> => readFingerprints(services, by, layer, input);
   const resolves = (): boolean => input.inherited === true && services.rules.sources(namespace).length > 0;
   const own = resolves() ? null : await read(call, namespace);
   if (own !== null && !resolves()) return { ...own, data: [own.data] };
@@ -100,7 +100,7 @@ async function sideOf(services: Services, call: Call, namespace: string, input: 
   const read = await layersOf(services, call, namespace, input);
   const layers = read.data.map((layer) => layer.rows());
   const entries = new Map(layers.pop()?.map((row) => [row.key, row]));
-  const inherited = new Map<string, InheritedPrint>();
+  const inherited = new Map<string, InheritedFingerprint>();
   for (const [key, row] of resolveLayers(layers))
     inherited.set(key, { ...row, secret: isMarked(rules.inForce(row.namespace), key) ?? undefined });
   const keysOf = new Map<string, string[]>();
@@ -115,13 +115,13 @@ async function sideOf(services: Services, call: Call, namespace: string, input: 
   return { read, entries, inherited, keysOf, lacks: new Set(lacks.filter((key) => key.startsWith(input.prefix))) };
 }
 
-function stateOf(cells: readonly (PrintRow | undefined)[]): ComparedRow['state'] {
+function stateOf(cells: readonly (FingerprintRow | undefined)[]): ComparedRow['state'] {
   const [first] = cells;
   if (first === undefined || cells.includes(undefined)) return 'missing';
   if (cells.some((cell) => cell?.type !== first.type)) return 'type';
-  const prints = cells.flatMap((cell) => cell?.print ?? []);
-  if (prints.some((print) => print !== prints[0])) return 'different';
-  return cells.length > 1 && prints.length < cells.length ? 'unknown' : 'same';
+  const fingerprints = cells.flatMap((cell) => cell?.print ?? []);
+  if (fingerprints.some((fingerprint) => fingerprint !== fingerprints[0])) return 'different';
+  return cells.length > 1 && fingerprints.length < cells.length ? 'unknown' : 'same';
 }
 
 /** The key under which a namespace seems to have a value that it lacks under `key`. The other namespaces do not have that key. */
@@ -135,8 +135,8 @@ function renamedIn(here: Side, sides: readonly Side[], key: string): string | nu
   return null;
 }
 
-function factsOfPrint(print: Print): Omit<NonNullable<ComparedCell['inherited']>, 'origin'> {
-  const { type, revision, group, position, updatedAtMs, updatedBy, preview, length, description, restricted } = print;
+function cellFieldsOf(fingerprint: Fingerprint): Omit<NonNullable<ComparedCell['inherited']>, 'origin'> {
+  const { type, revision, group, position, updatedAtMs, updatedBy, preview, length, description, restricted } = fingerprint;
   const shown = preview === undefined ? {} : { preview, truncated: preview.length < length };
   const version = formatVersion(group, position);
   return { type, revision, version, changedAt: timeOf(updatedAtMs), changedBy: updatedBy, ...shown, description, restricted };
@@ -144,8 +144,8 @@ function factsOfPrint(print: Print): Omit<NonNullable<ComparedCell['inherited']>
 
 function cellOf(side: Side, sides: readonly Side[], key: string, deletion: Deletion | undefined): ComparedCell {
   const [entry, offered] = [side.entries.get(key), side.inherited.get(key)];
-  const inherited = offered && { origin: offered.namespace, ...factsOfPrint(offered), secret: offered.secret };
-  if (entry !== undefined) return { state: 'present', ...factsOfPrint(entry), renamed: null, inherited };
+  const inherited = offered && { origin: offered.namespace, ...cellFieldsOf(offered), secret: offered.secret };
+  if (entry !== undefined) return { state: 'present', ...cellFieldsOf(entry), renamed: null, inherited };
   const missing = {
     state: 'missing',
     type: null,
@@ -193,15 +193,15 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   const { namespaces, onlyDifferences, offset, limit, cursor } = input;
   const search = input.search.toLowerCase();
   for (const namespace of namespaces) requireNamespace(call.principal, 'read', namespace);
-  const twice = namespaces.find((namespace, at) => namespaces.indexOf(namespace) !== at);
-  if (twice !== undefined) throw new ServiceError('invalid-parameter', `${twice} is named twice: choose different namespaces`);
+  const duplicate = namespaces.find((namespace, at) => namespaces.indexOf(namespace) !== at);
+  if (duplicate !== undefined) throw new ServiceError('invalid-parameter', `${duplicate} is named twice: choose different namespaces`);
   const sides = await Promise.all(namespaces.map((namespace) => sideOf(services, call, namespace, input)));
   const policies = namespaces.map((namespace) => services.rules.inForce(namespace));
 
   const counts: Comparison['counts'] = { missing: 0, type: 0, different: 0, same: 0, own: 0 };
   const chosen: { readonly key: string; readonly state: ComparedRow['state']; readonly own: boolean }[] = [];
   // The cursor is compared, not looked up: its key may have been deleted since.
-  const isBehind = (key: string): boolean => cursor === null || Buffer.compare(Buffer.from(key), Buffer.from(cursor)) > 0;
+  const isAfterCursor = (key: string): boolean => cursor === null || Buffer.compare(Buffer.from(key), Buffer.from(cursor)) > 0;
   let total = 0;
   for (const key of allKeys(sides)) {
     const state = stateOf(sides.map(({ entries, inherited }) => entries.get(key) ?? inherited.get(key)));
@@ -210,7 +210,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
     counts[counted] = (counts[counted] ?? 0) + 1;
     if ((onlyDifferences && state === 'same') || !key.toLowerCase().includes(search)) continue;
     total += 1;
-    if (total > offset && chosen.length <= limit && isBehind(key)) chosen.push({ key, state, own });
+    if (total > offset && chosen.length <= limit && isAfterCursor(key)) chosen.push({ key, state, own });
   }
   const shown = chosen.slice(0, limit);
   const keys = shown.map(({ key }) => key);

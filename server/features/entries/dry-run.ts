@@ -19,7 +19,7 @@ export interface DryRun {
   readonly resolved: OriginChange[] | undefined;
 }
 
-function holds({ ifMatch, ifAbsent }: Precondition, { group, data: entry }: ReadResult<EntryState | null>): boolean {
+function meetsPrecondition({ ifMatch, ifAbsent }: Precondition, { group, data: entry }: ReadResult<EntryState | null>): boolean {
   if (ifAbsent === true) return entry === null;
   if (ifMatch === undefined) return true;
   return (
@@ -29,44 +29,44 @@ function holds({ ifMatch, ifAbsent }: Precondition, { group, data: entry }: Read
 
 function refusalOf(
   namespace: string,
-  wanted: OperationInput,
+  input: OperationInput,
   read: ReadResult<EntryRow | null>,
   operation: number | undefined,
 ): ServiceError | null {
-  if (!holds(wanted, read)) {
+  if (!meetsPrecondition(input, read)) {
     const current = read.data === null ? null : toEntry(read.group, read.data);
-    const detail = current === null ? `${wanted.key} does not exist` : `${wanted.key} is at version ${current.version}`;
+    const detail = current === null ? `${input.key} does not exist` : `${input.key} is at version ${current.version}`;
     return new ServiceError('version-conflict', detail, { current, operation }, { read });
   }
-  if (wanted.op === 'put' || read.data !== null) return null;
-  return new ServiceError('entry-not-found', `there is no entry ${wanted.key} in ${namespace}`, { operation }, { read });
+  if (input.op === 'put' || read.data !== null) return null;
+  return new ServiceError('entry-not-found', `there is no entry ${input.key} in ${namespace}`, { operation }, { read });
 }
 
 export async function dryRunEntries(
   services: Services,
   call: WriteCall,
   namespace: string,
-  wanted: readonly OperationInput[],
+  inputs: readonly OperationInput[],
   pointerTo: (operation: number) => string,
 ): Promise<ReadResult<DryRun>> {
   // These reads also wait until the policies and the entries are as fresh as the call requires.
   await readDocument(services, call, 'policy', namespace);
   const read = await services.reads.read(namespace, { type: 'namespace', namespace }, call);
-  const body = writeBody(services, namespace, await validateOperations(services, call, namespace, wanted, pointerTo, false), '');
+  const body = writeBody(services, namespace, await validateOperations(services, call, namespace, inputs, pointerTo, false), '');
   await services.checkWrite(services, call, { namespace, body, pointerTo, attempt: 1, isDryRun: true });
   if (read.data === null && !body.createNamespace)
     throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   const entries: (EntryState | null)[] = [];
-  for (const [at, operation] of wanted.entries()) {
+  for (const [at, operation] of inputs.entries()) {
     const entryOf = async (as: Call): Promise<ReadResult<EntryRow | null>> =>
       services.reads.read(namespace, { type: 'entry', namespace, key: operation.key }, withRestricted(as, 'omit'));
     let found = await entryOf(call);
     // This replica may be behind. Only a linearizable read can tell whether the write itself would be refused.
     if (refusalOf(namespace, operation, found, at) !== null) found = await entryOf(linearizable(call));
-    const refusal = refusalOf(namespace, operation, found, wanted.length > 1 ? at : undefined);
+    const refusal = refusalOf(namespace, operation, found, inputs.length > 1 ? at : undefined);
     if (refusal !== null) throw refusal;
     entries.push(found.data);
   }
-  const resolved = await previewWrite(services, call, namespace, wanted);
+  const resolved = await previewWrite(services, call, namespace, inputs);
   return { ...read, data: { entries, namespaceCreated: read.data === null, resolved } };
 }

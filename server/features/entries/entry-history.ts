@@ -15,8 +15,8 @@ export async function entryHistory(
   const { namespace, key, limit } = input;
   requireNamespace(call.principal, 'read', namespace);
   const { engine, reads } = services;
-  const question = ['history', namespace, key];
-  const cursor = input.cursor === null ? null : decodeCursor(engine, question, input.cursor, isRevision);
+  const listKey = ['history', namespace, key];
+  const cursor = input.cursor === null ? null : decodeCursor(engine, listKey, input.cursor, isRevision);
   const read = await reads.scan(
     namespace,
     { type: 'history', namespace, key, beforeRevision: cursor?.position ?? null, rowsMax: limit },
@@ -27,6 +27,6 @@ export async function entryHistory(
   if (rows.length === 0 && cursor === null)
     throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}, and there never was`, {}, { read });
   const last = rows.at(-1);
-  const nextCursor = more && last !== undefined ? encodeCursor(services, group, question, read.applied, last.revision) : null;
+  const nextCursor = more && last !== undefined ? encodeCursor(services, group, listKey, read.applied, last.revision) : null;
   return { ...read, data: { items: rows.map((row) => toRevision(group, row)), nextCursor, oldestKept } };
 }

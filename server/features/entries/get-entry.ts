@@ -20,11 +20,11 @@ export function getEntry(services: Services, call: Call, { namespace, key }: Ent
   requireNamespace(call.principal, 'read', namespace);
   const query = { type: 'entry', namespace, key } as const;
   const now = services.reads.now(namespace, query, call);
-  if (now !== null) return found(now, key, namespace);
-  return services.reads.read(namespace, query, call).then((read) => found(read, key, namespace));
+  if (now !== null) return requireFound(now, key, namespace);
+  return services.reads.read(namespace, query, call).then((read) => requireFound(read, key, namespace));
 }
 
-function found(read: ReadResult<EntryRow | null>, key: string, namespace: string): EntryRead {
+function requireFound(read: ReadResult<EntryRow | null>, key: string, namespace: string): EntryRead {
   if (read.data !== null) return read as EntryRead;
   throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, {}, { read });
 }
@@ -46,11 +46,11 @@ export async function getRevision(
     withRestricted(call, 'omit'),
   );
   if (data.rows.length === 0) throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, {}, { read });
-  const kept = data.oldestKept === null ? {} : { oldest: String(data.oldestKept) };
+  const extras = data.oldestKept === null ? {} : { oldest: String(data.oldestKept) };
   throw new ServiceError(
     'revision-not-found',
     `${key} has no revision ${revision}; ${data.oldestKept} to ${data.rows[0]?.revision} are kept`,
-    kept,
+    extras,
     { read },
   );
 }

@@ -1,11 +1,11 @@
 /** Lists the entries of a namespace in the order of their keys. */
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { decodeCursor, encodeCursor, isText, reachingCursor, sameLog } from '../../services/lists/cursor.ts';
+import { decodeCursor, encodeCursor, isText, reachingCursor, requireSameLog } from '../../services/lists/cursor.ts';
 import { PAGE_BYTES_MAX } from '../../services/lists/read-layer.ts';
 import { ServiceError, type ReadFacts } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import type { AnswerOf, EntryRow } from '../../state/types.ts';
+import type { QueryResult, EntryRow } from '../../state/types.ts';
 import { InstantText } from '../../../lib/contract/schemas/queries.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
 
@@ -28,8 +28,8 @@ export async function listEntries(services: Services, call: Call, input: ListEnt
   const { namespace, prefix, values, limit, at = null } = input;
   requireNamespace(call.principal, 'read', namespace);
   const { engine, reads } = services;
-  const question = at === null ? ['entries', namespace, prefix, values] : ['entries', namespace, prefix, values, at];
-  const cursor = input.cursor === null ? null : decodeCursor(engine, question, input.cursor, isText);
+  const listKey = at === null ? ['entries', namespace, prefix, values] : ['entries', namespace, prefix, values, at];
+  const cursor = input.cursor === null ? null : decodeCursor(engine, listKey, input.cursor, isText);
   const past = at === null ? null : await resolvePointInTime(services, call, namespace, at);
   const query = {
     type: 'entries',
@@ -43,13 +43,13 @@ export async function listEntries(services: Services, call: Call, input: ListEnt
   } as const;
   const read = await reads.scan(namespace, query, reachingCursor(past?.call ?? call, cursor));
   const { group } = read;
-  sameLog(services.map, read, namespace, cursor);
+  requireSameLog(services.map, read, namespace, cursor);
   if (past !== null && (read.data.asOfGone || past.group !== group)) throw historyExpired(namespace, String(at), read);
   checkListed(namespace, read, cursor === null, past !== null);
   const { data } = read;
   const asOf = cursor === null ? read.applied : { term: Number(cursor.asOf[0]?.term ?? 0), index: cursor.asOfIndex };
   const last = data.more ? data.rows.at(-1) : undefined;
-  const nextCursor = last === undefined ? null : encodeCursor(services, group, question, asOf, last.key);
+  const nextCursor = last === undefined ? null : encodeCursor(services, group, listKey, asOf, last.key);
   // The rows of a cached list are parsed on first use, and its JSON response needs none of them.
   const page: EntryPage = {
     get rows() {
@@ -61,7 +61,7 @@ export async function listEntries(services: Services, call: Call, input: ListEnt
 }
 
 /** @throws ServiceError if the state of the cursor has expired or the namespace does not exist */
-function checkListed(namespace: string, read: ReadResult<AnswerOf<'entries'>>, isFirst: boolean, isPast: boolean): void {
+function checkListed(namespace: string, read: ReadResult<QueryResult<'entries'>>, isFirst: boolean, isPast: boolean): void {
   const { asOfGone, namespaceExists } = read.data;
   if (asOfGone)
     throw new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it', {}, { read });

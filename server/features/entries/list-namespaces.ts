@@ -20,19 +20,19 @@ export async function listNamespaces(
   requireRight(call.principal, 'read');
   const { engine } = services;
   const { scope } = call.principal;
-  const question = ['namespaces', prefix, scope];
+  const listKey = ['namespaces', prefix, scope];
   // One position serves all groups, whatever has moved: each namespace is in one group and is listed as it is now.
-  const cursor = cursorText === null ? null : decodeCursor(engine, question, cursorText, isText);
+  const cursor = cursorText === null ? null : decodeCursor(engine, listKey, cursorText, isText);
   const { parts, page } = await fanOutPage<'namespaces', NamespaceRow, string>(services, reachingCursor(call, cursor), {
     groups: services.map.groups.length,
     among: prefix === '' ? undefined : new GroupsOfNamespaces(services.map, [], [prefix]),
     queryOf: (_group, rowsMax) => ({ type: 'namespaces', prefix, scope, after: cursor?.position ?? null, rowsMax }),
     pageOf: ({ group, data: { rows, more } }) => ({ group, rows, start: null, next: more ? (rows.at(-1)?.namespace ?? null) : null }),
-    order: { placeOf: ({ namespace }) => namespace, compare: (a, _groupOfA, b) => (a < b ? -1 : Number(a > b)), rowsMax: limit },
+    order: { positionOf: ({ namespace }) => namespace, compare: (a, _groupOfA, b) => (a < b ? -1 : Number(a > b)), rowsMax: limit },
   });
   const items = page.rows.map(({ group, row }) => toNamespace(group, row));
   const last = items.at(-1);
-  const nextCursor = page.next.size > 0 && last !== undefined ? encodeVectorCursor(engine, question, parts, last.namespace) : null;
+  const nextCursor = page.next.size > 0 && last !== undefined ? encodeVectorCursor(engine, listKey, parts, last.namespace) : null;
   return { ...factsOf(parts), data: { items, nextCursor } };
 }
 

@@ -1,11 +1,11 @@
 /** Routes of namespaces. */
-import { tellingSources } from './tell-sources.ts';
+import { withSourcesHeader } from './tell-sources.ts';
 import * as entries from '../../../lib/contract/schemas/entries.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { deleteNamespace } from './delete-namespace.ts';
 import { getNamespace, listNamespaces } from './list-namespaces.ts';
 import { putNamespace } from './put-namespace.ts';
-import { readAnswer, wroteAnswer } from '../../http/response.ts';
+import { readResponse, writeResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
 const NAMESPACE = '/api/v1/namespaces/:namespace';
@@ -20,8 +20,8 @@ export const namespaceRoutes = [
     summary: 'List namespaces',
     description: 'Those that the caller may read, in name order.',
     query: queries.PrefixQuery,
-    answers: { 200: { description: 'A page of namespaces', schema: entries.NamespaceList } },
-    handle: async ({ api, call, query }) => readAnswer(await listNamespaces(api.services, call, query)),
+    responses: { 200: { description: 'A page of namespaces', schema: entries.NamespaceList } },
+    handle: async ({ api, call, query }) => readResponse(await listNamespaces(api.services, call, query)),
   }),
   route({
     id: 'getNamespace',
@@ -31,10 +31,10 @@ export const namespaceRoutes = [
     kind: 'read',
     summary: 'Get a namespace',
     description: 'Returns its description, owner and number of entries.',
-    answers: { 200: { description: 'The namespace', schema: entries.Namespace } },
+    responses: { 200: { description: 'The namespace', schema: entries.Namespace } },
     handle: async (context) => {
-      const { read, headers } = await tellingSources(context, async (call) => getNamespace(context.api.services, call, context.params));
-      return readAnswer(read, headers);
+      const { read, headers } = await withSourcesHeader(context, async (call) => getNamespace(context.api.services, call, context.params));
+      return readResponse(read, headers);
     },
   }),
   route<Record<string, never>, entries.PutNamespaceRequest>({
@@ -46,10 +46,10 @@ export const namespaceRoutes = [
     summary: 'Create or update a namespace',
     description: 'Omitted fields keep their values.',
     body: entries.PutNamespaceRequest,
-    answers: { 200: { description: 'Changed', schema: entries.Namespace }, 201: { description: 'Created', schema: entries.Namespace } },
+    responses: { 200: { description: 'Changed', schema: entries.Namespace }, 201: { description: 'Created', schema: entries.Namespace } },
     handle: async ({ api, write, params, body }) => {
       const result = await putNamespace(api.services, write(), { namespace: params.namespace, body });
-      return wroteAnswer({ ...result, data: result.data.namespace }, result.data.created ? 201 : 200);
+      return writeResponse({ ...result, data: result.data.namespace }, result.data.created ? 201 : 200);
     },
   }),
   route<queries.ConfirmQuery>({
@@ -61,7 +61,7 @@ export const namespaceRoutes = [
     summary: 'Delete a namespace',
     description: 'Deletes its entries too; history and audit are retained. A protected namespace needs `confirm` with its name.',
     query: queries.ConfirmQuery,
-    answers: { 200: { description: 'Deleted', schema: entries.DeleteNamespaceAnswer } },
-    handle: async ({ api, write, params }) => wroteAnswer(await deleteNamespace(api.services, write(), params)),
+    responses: { 200: { description: 'Deleted', schema: entries.DeleteNamespaceAnswer } },
+    handle: async ({ api, write, params }) => writeResponse(await deleteNamespace(api.services, write(), params)),
   }),
 ];

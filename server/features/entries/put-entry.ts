@@ -21,15 +21,15 @@ export async function putEntry(services: Services, call: WriteCall, input: PutEn
   const { namespace, key, body, precondition } = input;
   requireNamespace(call.principal, 'write', namespace);
   const plain = { op: 'put', key, value: body.value, type: body.type ?? null, description: body.description } as const;
-  const wanted = precondition.ifMatch === undefined && precondition.ifAbsent !== true ? plain : { ...plain, ...precondition };
-  const written = await writeEntries(services, call, namespace, [wanted], { message: body.message ?? '', pointerTo: () => POINTER });
+  const operation = precondition.ifMatch === undefined && precondition.ifAbsent !== true ? plain : { ...plain, ...precondition };
+  const written = await writeEntries(services, call, namespace, [operation], { message: body.message ?? '', pointerTo: () => POINTER });
   const { group, position, replayed, clock, clockIgnored } = written;
-  const data = writeAnswer(group, namespace, written.data.changes, written.data.namespaceCreated);
+  const data = entryWriteResponse(group, namespace, written.data.changes, written.data.namespaceCreated);
   return { data, group, position, replayed, clock, clockIgnored };
 }
 
 /** Response to a write that stores one entry. */
-export function writeAnswer(group: string, namespace: string, changes: readonly Change[], namespaceCreated: boolean): WriteAnswer {
+export function entryWriteResponse(group: string, namespace: string, changes: readonly Change[], namespaceCreated: boolean): WriteAnswer {
   const [change] = changes;
   if (change === undefined || change.op === 'delete') throw new TypeError('a put was answered without its change');
   return Object.assign(stateToEntry(group, namespace, change.entry), {
@@ -43,8 +43,8 @@ export function writeAnswer(group: string, namespace: string, changes: readonly 
 export async function dryRunPut(services: Services, call: WriteCall, input: PutEntryInput): Promise<ReadResult<DryRunAnswer>> {
   const { namespace, key, body, precondition } = input;
   requireNamespace(call.principal, 'write', namespace);
-  const wanted = { op: 'put', key, value: body.value, type: body.type ?? null, ...precondition } as const;
-  const read = await dryRunEntries(services, call, namespace, [wanted], () => POINTER);
+  const operation = { op: 'put', key, value: body.value, type: body.type ?? null, ...precondition } as const;
+  const read = await dryRunEntries(services, call, namespace, [operation], () => POINTER);
   const [entry = null] = read.data.entries;
   const { resolved } = read.data;
   const data: DryRunAnswer = {

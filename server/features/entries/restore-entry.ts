@@ -5,7 +5,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { writeAnswer } from './put-entry.ts';
+import { entryWriteResponse } from './put-entry.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
@@ -24,16 +24,16 @@ export async function restoreEntry(services: Services, call: WriteCall, input: R
   const { revision, message = `Restored from revision ${revision}` } = body;
   const command = { type: 'restore', namespace, key, revision, message, ...precondition } as const;
   const deadlineMs = writeDeadline(services, call);
-  if (!services.settings.strictNamespaces) await bringNamespaceBack(services, call, input, command, deadlineMs);
+  if (!services.settings.strictNamespaces) await recreateNamespace(services, call, input, command, deadlineMs);
   const written = await writeCommand(services, call, { namespace, body: command, frees: false }, deadlineMs);
   const { data } = written;
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [key] });
   if (data.kind !== 'written') throw new TypeError(`a restore was answered with ${data.kind}`);
-  return { ...written, data: writeAnswer(written.group, namespace, data.changes, data.namespaceCreated) };
+  return { ...written, data: entryWriteResponse(written.group, namespace, data.changes, data.namespaceCreated) };
 }
 
 /** Creates the namespace again if it was deleted together with the entry, as a put of the value would. */
-async function bringNamespaceBack(
+async function recreateNamespace(
   services: Services,
   call: WriteCall,
   { namespace, key, body: { revision }, precondition }: RestoreInput,

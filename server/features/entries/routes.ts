@@ -10,12 +10,12 @@ import { type EntryRead, getEntry, getRevision } from './get-entry.ts';
 import { listDeleted } from './list-deleted.ts';
 import { listEntries } from './list-entries.ts';
 import { dryRunPut, putEntry } from './put-entry.ts';
-import { tellingSources } from './tell-sources.ts';
+import { withSourcesHeader } from './tell-sources.ts';
 import { restoreEntry } from './restore-entry.ts';
 import { searchEntries } from './search-entries.ts';
 import { dryRunBatch, writeBatch } from './write-batch.ts';
 import { toEntry } from '../../services/rows.ts';
-import { type Answer, cachedJsonBody, jsonBody, readAnswer, wroteAnswer } from '../../http/response.ts';
+import { type RouteResponse, cachedJsonBody, jsonBody, readResponse, writeResponse } from '../../http/response.ts';
 import { BATCH_BODY_BYTES_MAX, entryBodyBytesMax } from '../../http/limits.ts';
 import { VALUE_CONTENT_TYPE, representationOf, wantsJson } from '../../http/negotiation.ts';
 import { entityTag, entryPrecondition, isUnchanged } from '../../http/preconditions.ts';
@@ -31,9 +31,9 @@ const ENTRY_OR_REVISION = z.union([entries.Entry, entries.Revision]);
 const WRITE_OR_DRY_RUN = z.union([entries.WriteAnswer, entries.DryRunAnswer]);
 
 /** The entry in the representation that the caller accepts, or 304 if the caller has it already. */
-function entryAnswer(read: EntryRead, accept: string | undefined, ifNoneMatch: string | undefined): Answer {
+function entryResponse(read: EntryRead, accept: string | undefined, ifNoneMatch: string | undefined): RouteResponse {
   const entry = read.data;
-  if (entry.restricted === true) return readAnswer({ ...read, data: toEntry(read.group, entry) });
+  if (entry.restricted === true) return readResponse({ ...read, data: toEntry(read.group, entry) });
   const representation = wantsJson(accept) ? 'json' : representationOf(accept, entry.type);
   if (representation === null)
     throw new ServiceError(
@@ -61,24 +61,30 @@ function entryAnswer(read: EntryRead, accept: string | undefined, ifNoneMatch: s
   };
 }
 
-function answerEntry({ api, call, params, query, request }: RouteContext<queries.GetEntryQuery, null>): Answer | Promise<Answer> {
+function handleGetEntry({
+  api,
+  call,
+  params,
+  query,
+  request,
+}: RouteContext<queries.GetEntryQuery, null>): RouteResponse | Promise<RouteResponse> {
   const { accept, 'if-none-match': ifNoneMatch } = request.headers;
-  if (query.revision !== null) return answerRevision(api, call, params, query.revision, accept, ifNoneMatch);
+  if (query.revision !== null) return handleGetRevision(api, call, params, query.revision, accept, ifNoneMatch);
   const read = getEntry(api.services, call, params);
-  return read instanceof Promise ? read.then((late) => entryAnswer(late, accept, ifNoneMatch)) : entryAnswer(read, accept, ifNoneMatch);
+  return read instanceof Promise ? read.then((late) => entryResponse(late, accept, ifNoneMatch)) : entryResponse(read, accept, ifNoneMatch);
 }
 
-async function answerRevision(
+async function handleGetRevision(
   api: RouteContext<never, never>['api'],
   call: RouteContext<never, never>['call'],
   params: RouteContext<never, never>['params'],
   revision: number,
   accept: string | undefined,
   ifNoneMatch: string | undefined,
-): Promise<Answer> {
+): Promise<RouteResponse> {
   const read = await getRevision(api.services, call, { namespace: params.namespace, key: params.key, revision });
   const found = read.data;
-  if (found.restricted === true) return readAnswer(read);
+  if (found.restricted === true) return readResponse(read);
   const representation = representationOf(accept, found.type);
   if (representation === null) throw new ServiceError('not-acceptable', 'a revision comes as application/json or text/plain', {}, { read });
   const etag = entityTag(found.version, representation !== 'json');
@@ -106,10 +112,10 @@ export const entryRoutes = [
     description:
       'In key order. `at` reads the namespace at an earlier version or time, as far as history is retained. Own entries only: `X-Confman-Inherits` names any sources.',
     query: queries.ListEntriesQuery,
-    answers: { 200: { description: 'A page of entries', schema: entries.EntryList } },
+    responses: { 200: { description: 'A page of entries', schema: entries.EntryList } },
     handle: async (context) => {
       const { api, params, query } = context;
-      const { read, headers } = await tellingSources(context, async (call) =>
+      const { read, headers } = await withSourcesHeader(context, async (call) =>
         listEntries(api.services, call, { namespace: params.namespace, ...query }),
       );
       const { data } = read;
@@ -129,9 +135,9 @@ export const entryRoutes = [
     summary: 'List deleted keys',
     description: 'Each with the revision that deleted it. Works for a deleted namespace too.',
     query: queries.PrefixQuery,
-    answers: { 200: { description: 'A page of deletions; one that is empty may still have a next', schema: entries.DeletedList } },
+    responses: { 200: { description: 'A page of deletions; one that is empty may still have a next', schema: entries.DeletedList } },
     handle: async ({ api, call, params, query }) =>
-      readAnswer(await listDeleted(api.services, call, { namespace: params.namespace, ...query })),
+      readResponse(await listDeleted(api.services, call, { namespace: params.namespace, ...query })),
   }),
   route<queries.GetEntryQuery>({
     id: 'getEntry',
@@ -143,7 +149,7 @@ export const entryRoutes = [
     description: '`revision` selects an earlier revision, and `Accept: text/plain` the bare value. Supports HEAD and `If-None-Match`.',
     query: queries.GetEntryQuery,
     headers: { 'If-None-Match': '304 when the entry is still at this version', Accept: 'text/plain gives the bare value' },
-    answers: {
+    responses: {
       200: {
         description: 'The entry; with `revision` that Revision',
         schema: ENTRY_OR_REVISION,
@@ -151,7 +157,7 @@ export const entryRoutes = [
       },
       304: { description: 'The caller already has it' },
     },
-    handle: answerEntry,
+    handle: handleGetEntry,
   }),
   route<queries.DryRunQuery, entries.PutEntryRequest>({
     id: 'putEntry',
@@ -166,16 +172,16 @@ export const entryRoutes = [
     body: entries.PutEntryRequest,
     bodyBytesMax: (settings) => entryBodyBytesMax(settings.valueBytesMax),
     headers: WRITE_HEADERS,
-    answers: {
+    responses: {
       200: { description: 'Changed; with `dryRun` a DryRunAnswer', schema: WRITE_OR_DRY_RUN },
       201: { description: 'Created', schema: entries.WriteAnswer },
     },
     handle: async ({ api, call, write, params, query, body, request }) => {
       const { namespace, key } = params;
       const input = { namespace, key, body, precondition: await entryPrecondition(api.services, call, request) };
-      if (query.dryRun) return readAnswer(await dryRunPut(api.services, write(), input));
+      if (query.dryRun) return readResponse(await dryRunPut(api.services, write(), input));
       const result = await putEntry(api.services, write(), input);
-      return wroteAnswer(result, result.data.created ? 201 : 200, { etag: entityTag(result.data.version, false) });
+      return writeResponse(result, result.data.created ? 201 : 200, { etag: entityTag(result.data.version, false) });
     },
   }),
   route({
@@ -187,7 +193,7 @@ export const entryRoutes = [
     summary: 'Delete an entry',
     description: 'Its history is retained, so it can be restored.',
     headers: WRITE_HEADERS,
-    answers: { 200: { description: 'Deleted', schema: entries.DeleteEntryAnswer } },
+    responses: { 200: { description: 'Deleted', schema: entries.DeleteEntryAnswer } },
     handle: async ({ api, call, write, params, request }) => {
       const { namespace, key } = params;
       if (request.headers['if-none-match'] !== undefined)
@@ -195,7 +201,7 @@ export const entryRoutes = [
           errors: [{ parameter: 'If-None-Match', detail: 'not with DELETE' }],
         });
       const precondition = await entryPrecondition(api.services, call, request);
-      return wroteAnswer(await deleteEntry(api.services, write(), { namespace, key, precondition }));
+      return writeResponse(await deleteEntry(api.services, write(), { namespace, key, precondition }));
     },
   }),
   route<queries.PageQuery>({
@@ -207,9 +213,9 @@ export const entryRoutes = [
     summary: 'List the revisions of a key',
     description: 'Newest first, including deletions.',
     query: queries.PageQuery,
-    answers: { 200: { description: 'A page of revisions', schema: entries.History } },
+    responses: { 200: { description: 'A page of revisions', schema: entries.History } },
     handle: async ({ api, call, params, query }) =>
-      readAnswer(await entryHistory(api.services, call, { namespace: params.namespace, key: params.key, ...query })),
+      readResponse(await entryHistory(api.services, call, { namespace: params.namespace, key: params.key, ...query })),
   }),
   route<Record<string, never>, entries.RestoreRequest>({
     id: 'restoreEntry',
@@ -221,12 +227,12 @@ export const entryRoutes = [
     description: 'Writes the value of an earlier revision as a new one. Restores a deleted key too.',
     body: entries.RestoreRequest,
     headers: WRITE_HEADERS,
-    answers: { 200: { description: 'Restored', schema: entries.WriteAnswer } },
+    responses: { 200: { description: 'Restored', schema: entries.WriteAnswer } },
     handle: async ({ api, call, write, params, body, request }) => {
       const { namespace, key } = params;
       const precondition = await entryPrecondition(api.services, call, request);
       const result = await restoreEntry(api.services, write(), { namespace, key, body, precondition });
-      return wroteAnswer(result, 200, { etag: entityTag(result.data.version, false) });
+      return writeResponse(result, 200, { etag: entityTag(result.data.version, false) });
     },
   }),
   route<queries.BatchQuery, entries.BatchRequest>({
@@ -240,7 +246,7 @@ export const entryRoutes = [
     query: queries.BatchQuery,
     body: entries.BatchRequest,
     bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
-    answers: {
+    responses: {
       200: {
         description: 'All changes were made; with `dryRun`, all are valid',
         schema: z.union([entries.BatchAnswer, entries.BatchDryRun]),
@@ -248,8 +254,8 @@ export const entryRoutes = [
     },
     handle: async ({ api, write, params, query, body }) =>
       query.dryRun
-        ? readAnswer(await dryRunBatch(api.services, write(), { namespace: params.namespace, body }))
-        : wroteAnswer(await writeBatch(api.services, write(), { namespace: params.namespace, body })),
+        ? readResponse(await dryRunBatch(api.services, write(), { namespace: params.namespace, body }))
+        : writeResponse(await writeBatch(api.services, write(), { namespace: params.namespace, body })),
   }),
   route<queries.SearchQuery>({
     id: 'searchEntries',
@@ -260,11 +266,11 @@ export const entryRoutes = [
     summary: 'Search entries',
     description: 'Finds text in the keys and values of all readable namespaces.',
     query: queries.SearchQuery,
-    answers: { 200: { description: 'A page of entries; one that is empty may still have a next', schema: entries.SearchPage } },
+    responses: { 200: { description: 'A page of entries; one that is empty may still have a next', schema: entries.SearchPage } },
     handle: async ({ api, call, query }) => {
-      const { in: places, ...input } = query;
-      return readAnswer(
-        await searchEntries(api.services, call, { ...input, inKey: places.includes('key'), inValue: places.includes('value') }),
+      const { in: fields, ...input } = query;
+      return readResponse(
+        await searchEntries(api.services, call, { ...input, inKey: fields.includes('key'), inValue: fields.includes('value') }),
       );
     },
   }),

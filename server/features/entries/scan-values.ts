@@ -3,8 +3,8 @@
  * get the reader thread in between. Only the group that is furthest behind is read, so a page discards at most one slice of each group.
  */
 import { must } from '../../../lib/kernel/assert.ts';
-import type { Place } from '../../state/search-index/candidate-entries.ts';
-import type { AnswerOf, EntryRow } from '../../state/types.ts';
+import type { EntryName } from '../../state/search-index/candidate-entries.ts';
+import type { QueryResult, EntryRow } from '../../state/types.ts';
 import type { MergedPage, MergeOrder } from '../../services/lists/merge-pages.ts';
 
 /** A count and not a time, so that the end of a page reveals nothing through timing. */
@@ -13,11 +13,11 @@ const SLICES_PER_PAGE = 64;
 export interface Slice {
   readonly group: string;
   /** Position after which it begins. */
-  readonly start: Place | null;
-  readonly data: AnswerOf<'search'>;
+  readonly start: EntryName | null;
+  readonly data: QueryResult<'search'>;
 }
 
-export interface ScannedPage extends MergedPage<EntryRow, Place> {
+export interface ScannedPage extends MergedPage<EntryRow, EntryName> {
   /** Entries between the start of the page and `next`. */
   readonly scanned: number;
 }
@@ -30,26 +30,27 @@ interface Head extends Slice {
 /** @param first a slice of each group */
 export async function scanValues(
   first: readonly Slice[],
-  { placeOf, compare, rowsMax, bytesMax = Infinity, bytesOf }: MergeOrder<EntryRow, Place>,
-  readSlice: (group: string, after: Place, rowsMax: number) => Promise<AnswerOf<'search'>>,
+  { positionOf, compare, rowsMax, bytesMax = Infinity, bytesOf }: MergeOrder<EntryRow, EntryName>,
+  readSlice: (group: string, after: EntryName, rowsMax: number) => Promise<QueryResult<'search'>>,
 ): Promise<ScannedPage> {
   const heads = new Map(first.map((slice): [string, Head] => [slice.group, { ...slice, taken: 0 }]));
   const rows: { group: string; row: EntryRow }[] = [];
   let [scanned, bytes, slices] = [0, 0, 0];
   while (rows.length < rowsMax) {
-    let least: { head: Head; place: Place } | null = null;
+    let least: { head: Head; position: EntryName } | null = null;
     for (const head of heads.values()) {
-      const place = head.data.rows[head.taken] ?? head.data.next;
-      if (place !== null && (least === null || compare(place, head.group, least.place, least.head.group) < 0)) least = { head, place };
+      const position = head.data.rows[head.taken] ?? head.data.next;
+      if (position !== null && (least === null || compare(position, head.group, least.position, least.head.group) < 0))
+        least = { head, position };
     }
     if (least === null) break;
-    const { head, place } = least;
+    const { head, position } = least;
     const { group } = head;
     const row = head.data.rows[head.taken];
     if (row === undefined) {
       if (slices++ === SLICES_PER_PAGE) break;
       scanned += scannedIn(head);
-      heads.set(group, { group, start: place, data: await readSlice(group, place, rowsMax - rows.length), taken: 0 });
+      heads.set(group, { group, start: position, data: await readSlice(group, position, rowsMax - rows.length), taken: 0 });
     } else {
       bytes += bytesOf?.(row) ?? 0;
       if (bytes > bytesMax && rows.length > 0) break;
@@ -57,11 +58,11 @@ export async function scanValues(
       head.taken += 1;
     }
   }
-  const next = new Map<string, Place | null>();
+  const next = new Map<string, EntryName | null>();
   for (const head of heads.values()) {
     const { group, start, data, taken } = head;
     scanned += scannedIn(head);
-    if (taken < data.rows.length) next.set(group, taken === 0 ? start : placeOf(must(data.rows[taken - 1], 'a row was taken')));
+    if (taken < data.rows.length) next.set(group, taken === 0 ? start : positionOf(must(data.rows[taken - 1], 'a row was taken')));
     else if (data.next !== null) next.set(group, data.next);
   }
   return { rows, next, scanned };

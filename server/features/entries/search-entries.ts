@@ -1,12 +1,12 @@
 /** Searches keys and values in all namespaces that the caller may read. */
 import type { SearchPage } from '../../../lib/contract/schemas/entries.ts';
-import type { AnswerOf, EntryRow, Query } from '../../state/types.ts';
+import type { QueryResult, EntryRow, Query } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ClientGone, ServiceError } from '../../services/errors.ts';
 import { type FanOutResult, factsOf, fanOut } from '../../services/lists/fan-out.ts';
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
-import { decodeGroupCursor, encodeGroupCursor, reachingGroups, sameOwners } from '../../services/lists/group-cursor.ts';
+import { decodeGroupCursor, encodeGroupCursor, reachingGroups, requireSameOwners } from '../../services/lists/group-cursor.ts';
 import { requireRight } from '../../services/guards.ts';
 import { PAGE_BYTES_MAX } from '../../services/lists/read-layer.ts';
 import { toEntry } from '../../services/rows.ts';
@@ -29,12 +29,12 @@ export interface SearchInput {
   readonly cursor: string | null;
 }
 
-interface Place {
+interface Position {
   readonly namespace: string;
   readonly key: string;
 }
 
-function isPlace(value: unknown): value is Place {
+function isPosition(value: unknown): value is Position {
   return (
     typeof value === 'object' &&
     value !== null &&
@@ -46,7 +46,7 @@ function isPlace(value: unknown): value is Place {
 }
 
 /** Compares names by their UTF-8 bytes, the order in which SQLite keeps them. */
-function comparePlaces(a: Place, _groupOfA: string, b: Place): number {
+function comparePositions(a: Position, _groupOfA: string, b: Position): number {
   if (a.namespace !== b.namespace) return a.namespace < b.namespace ? -1 : 1;
   return Buffer.compare(Buffer.from(a.key), Buffer.from(b.key));
 }
@@ -55,51 +55,51 @@ export async function searchEntries(services: Services, call: Call, input: Searc
   requireRight(call.principal, 'read');
   const { prefix, search, inKey, inValue, values, limit } = input;
   const { scope } = call.principal;
-  const question = ['configs', prefix, search, inKey, inValue, values, scope];
-  const cursor = input.cursor === null ? null : decodeGroupCursor(services, question, input.cursor.replace(PROGRESS, ''), isPlace);
+  const listKey = ['configs', prefix, search, inKey, inValue, values, scope];
+  const cursor = input.cursor === null ? null : decodeGroupCursor(services, listKey, input.cursor.replace(PROGRESS, ''), isPosition);
   // Without a search text this lists all entries, as exports do, and they must not take a missing value for an empty one.
-  const reader = values && search === '' ? call : withRestricted(call, 'omit');
-  const groups = cursor?.places.size ?? services.map.groups.length;
+  const readCall = values && search === '' ? call : withRestricted(call, 'omit');
+  const groups = cursor?.positions.size ?? services.map.groups.length;
   const query = { type: 'search', prefix, scope, search, inKey, inValue, bytesMax: PAGE_BYTES_MAX } as const;
-  const startOf = (group: string): Place | null => cursor?.places.get(group)?.at ?? null;
-  const order: MergeOrder<EntryRow, Place> = {
-    placeOf: ({ namespace, key }) => ({ namespace, key }),
-    compare: comparePlaces,
+  const startOf = (group: string): Position | null => cursor?.positions.get(group)?.at ?? null;
+  const order: MergeOrder<EntryRow, Position> = {
+    positionOf: ({ namespace, key }) => ({ namespace, key }),
+    compare: comparePositions,
     rowsMax: limit,
     bytesMax: PAGE_BYTES_MAX,
     bytesOf: ({ key, value = '' }) => key.length + value.length,
   };
-  const { parts, page } = await fanOutPage<'search', EntryRow, Place>(services, reachingGroups(reader, cursor), {
+  const { parts, page } = await fanOutPage<'search', EntryRow, Position>(services, reachingGroups(readCall, cursor), {
     groups,
     queryOf: (group, rowsMax) => {
-      const place = cursor?.places.get(group);
-      if (cursor !== null && place === undefined) return null;
-      return { ...query, groups, after: startOf(group), asOf: place?.asOf ?? null, rowsMax };
+      const position = cursor?.positions.get(group);
+      if (cursor !== null && position === undefined) return null;
+      return { ...query, groups, after: startOf(group), asOf: position?.asOf ?? null, rowsMax };
     },
     pageOf: ({ group, data: { rows, next } }) => ({ group, rows, start: startOf(group), next }),
     order,
   });
-  sameOwners(cursor, parts);
+  requireSameOwners(cursor, parts);
   const read = factsOf(parts);
   const expired = (): ServiceError =>
     new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it', {}, { read });
   if (parts.some(({ data }) => data.asOfGone)) throw expired();
-  const listOf = ({ rows, next }: MergedPage<EntryRow, Place>): SearchPage => ({
+  const listOf = ({ rows, next }: MergedPage<EntryRow, Position>): SearchPage => ({
     items: rows.map(({ group, row }) => toEntry(group, values ? row : { ...row, value: undefined })),
-    nextCursor: encodeGroupCursor(services, question, cursor, parts, next),
+    nextCursor: encodeGroupCursor(services, listKey, cursor, parts, next),
   });
   const first = listOf(page);
   if (parts.every(({ data }) => data.scanned === undefined)) return { ...read, data: first };
 
   // Further slices are read like further pages: as of the first states, which have already met the caller's consistency.
-  const pinned = first.nextCursor === null ? null : decodeGroupCursor(services, question, first.nextCursor, isPlace);
-  const later = reachingGroups({ ...reader, consistency: { ...reader.consistency, mode: 'eventual' } }, pinned);
+  const pinned = first.nextCursor === null ? null : decodeGroupCursor(services, listKey, first.nextCursor, isPosition);
+  const later = reachingGroups({ ...readCall, consistency: { ...readCall.consistency, mode: 'eventual' } }, pinned);
   const slices = parts.map(({ group, data }) => ({ group, data, start: startOf(group) }));
   const scan = await scanValues(slices, order, async (group, after, rowsMax) => {
-    const asOf = pinned?.places.get(group)?.asOf ?? null;
+    const asOf = pinned?.positions.get(group)?.asOf ?? null;
     const [slice] = await readGroup<'search'>(services, later, group, { ...query, after, asOf, rowsMax });
     if (slice === undefined || slice.data.asOfGone) throw expired();
-    sameOwners(pinned, [slice]);
+    requireSameOwners(pinned, [slice]);
     return slice.data;
   });
   const { items, nextCursor } = listOf(scan);
@@ -116,7 +116,7 @@ async function readGroup<N extends 'search' | 'namespaces'>(
   group: string,
   query: Query<N>,
 ): Promise<FanOutResult<N>> {
-  if (call.gone().aborted) throw new ClientGone();
+  if (call.disconnectSignal().aborted) throw new ClientGone();
   return fanOut(services, call, (each) => (each === group ? query : null), { settled: false });
 }
 
@@ -125,7 +125,7 @@ async function countEntries(services: Services, call: Call): Promise<number> {
   const query = { type: 'namespaces', prefix: '', scope: call.principal.scope, rowsMax: NAMESPACES_PER_READ } as const;
   let total = 0;
   for (const group of services.map.groups) {
-    let page: AnswerOf<'namespaces'> | undefined;
+    let page: QueryResult<'namespaces'> | undefined;
     do {
       const after = page?.rows.at(-1)?.namespace ?? null;
       page = (await readGroup<'namespaces'>(services, call, group, { ...query, after }))[0]?.data;

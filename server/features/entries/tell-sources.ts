@@ -7,13 +7,13 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { afterRelink, withLinks } from '../../services/rules/links.ts';
 
 /** For a request with the header, the sources in the response are as fresh as the read, and its token covers them. */
-export async function tellingSources<T>(
+export async function withSourcesHeader<T>(
   { api: { services }, call, params: { namespace }, request }: Pick<RouteContext<never, null>, 'api' | 'call' | 'params' | 'request'>,
   run: (call: Call) => Promise<ReadResult<T>>,
 ): Promise<{ readonly read: ReadResult<T>; readonly headers: Readonly<Record<string, string>> | null }> {
   const { map, reads, rules } = services;
   const known = header(request.raw, INHERITS_HEADER);
-  if (known !== undefined && map.place(namespace) !== CLUSTER_GROUP)
+  if (known !== undefined && map.groupOf(namespace) !== CLUSTER_GROUP)
     rules.hasReached((await reads.ofCluster({ type: 'guard' }, call)).data);
   const isPlain = (): boolean => known === undefined || (known === formatSources([]) && rules.relinkedEpoch(namespace) === 0);
   const plain = isPlain() ? await run(call) : null;

@@ -5,7 +5,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import type { ValueFault } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/fault.ts';
 
 /** A put as the caller sent it. Its value has not been validated yet. */
 export interface PutInput extends Precondition {
@@ -30,28 +30,28 @@ export async function validatePut(
   services: Services,
   call: WriteCall,
   namespace: string,
-  wanted: PutInput,
+  input: PutInput,
   pointer: ValuePointer,
   mayGuess: boolean,
 ): Promise<PutOperation> {
-  checkSize(services, wanted, pointer);
-  const { key, type, value } = wanted;
+  checkSize(services, input, pointer);
+  const { key, type, value } = input;
   const put = (validFor: readonly EntryType[]): PutOperation => {
-    const { ifMatch, ifAbsent, description } = wanted;
+    const { ifMatch, ifAbsent, description } = input;
     if (ifMatch === undefined && ifAbsent === undefined && description === undefined) return { op: 'put', key, value, type, validFor };
-    return { op: 'put', ...wanted, validFor };
+    return { op: 'put', ...input, validFor };
   };
   if (type !== null) {
     await checkValue(services, type, value, key, pointer);
     return put([type]);
   }
   const known = mayGuess && services.types.isText(namespace) ? 'text' : knownType(services, namespace, key);
-  const fault = await services.values.judge(known, value);
-  if (fault === null) return put(known === 'text' ? ['text'] : ['text', known]);
+  const error = await services.values.validate(known, value);
+  if (error === null) return put(known === 'text' ? ['text'] : ['text', known]);
   // This replica may be behind, so the value is refused only for the type that a linearizable read returns.
   const { data } = await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizable(call));
   const current = data ?? 'text';
-  if (current === known) throw invalidValue(known, fault, key, pointer);
+  if (current === known) throw invalidValue(known, error, key, pointer);
   await checkValue(services, current, value, key, pointer);
   return put(current === 'text' ? ['text'] : ['text', current]);
 }
@@ -64,7 +64,7 @@ export async function revalidatePut(services: Services, put: PutOperation, type:
 
 function knownType({ reads, types }: Services, namespace: string, key: string): EntryType {
   const type = reads.peek(namespace, { type: 'entryType', namespace, key })?.data ?? 'text';
-  types.met(namespace, type);
+  types.record(namespace, type);
   return type;
 }
 
@@ -79,16 +79,16 @@ function checkSize(services: Services, { key, value }: PutInput, pointer: ValueP
 }
 
 export async function checkValue(services: Services, type: EntryType, value: string, key: string, pointer: ValuePointer): Promise<void> {
-  const fault = await services.values.judge(type, value);
-  if (fault !== null) throw invalidValue(type, fault, key, pointer);
+  const error = await services.values.validate(type, value);
+  if (error !== null) throw invalidValue(type, error, key, pointer);
 }
 
-function invalidValue(type: EntryType, fault: ValueFault, key: string, pointer: ValuePointer): ServiceError {
+function invalidValue(type: EntryType, error: ValueViolation, key: string, pointer: ValuePointer): ServiceError {
   return new ServiceError(
     'invalid-value',
-    `the value of ${key} is not valid ${type}: line ${fault.line}, column ${fault.column}: ${fault.detail}`,
+    `the value of ${key} is not valid ${type}: line ${error.line}, column ${error.column}: ${error.detail}`,
     {
-      errors: [{ pointer, detail: fault.detail, line: fault.line, column: fault.column, offset: fault.offset }],
+      errors: [{ pointer, detail: error.detail, line: error.line, column: error.column, offset: error.offset }],
     },
   );
 }

@@ -19,26 +19,26 @@ interface BatchInput {
 
 const pointerTo = (at: number): string => `/operations/${at}/value`;
 
-async function wantedOf(services: Services, call: WriteCall, { namespace, body }: BatchInput): Promise<readonly OperationInput[]> {
+async function operationInputsOf(services: Services, call: WriteCall, { namespace, body }: BatchInput): Promise<readonly OperationInput[]> {
   requireNamespace(call.principal, 'write', namespace);
   checkKeys(body.operations);
   checkBytes(body.operations);
-  const wanted: OperationInput[] = [];
-  for (const [at, operation] of body.operations.entries()) wanted.push(await toWanted(services, call, operation, at));
-  return wanted;
+  const inputs: OperationInput[] = [];
+  for (const [at, operation] of body.operations.entries()) inputs.push(await toOperationInput(services, call, operation, at));
+  return inputs;
 }
 
 /** Validates a batch, and writes nothing. */
 export async function dryRunBatch(services: Services, call: WriteCall, input: BatchInput): Promise<ReadResult<BatchDryRun>> {
   const { namespace } = input;
-  const read = await dryRunEntries(services, call, namespace, await wantedOf(services, call, input), pointerTo);
+  const read = await dryRunEntries(services, call, namespace, await operationInputsOf(services, call, input), pointerTo);
   return { ...read, data: { dryRun: true, namespace, namespaceCreated: read.data.namespaceCreated, resolved: read.data.resolved } };
 }
 
 export async function writeBatch(services: Services, call: WriteCall, input: BatchInput): Promise<WriteResult<BatchAnswer>> {
   const { namespace, body } = input;
-  const wanted = await wantedOf(services, call, input);
-  const written = await writeEntries(services, call, namespace, wanted, { message: body.message ?? '', pointerTo });
+  const inputs = await operationInputsOf(services, call, input);
+  const written = await writeEntries(services, call, namespace, inputs, { message: body.message ?? '', pointerTo });
   const { changes, namespaceCreated } = written.data;
   const version = formatVersion(written.group, written.position);
   return { ...written, data: { version, namespace, namespaceCreated, changes: changes.map(toBatchChange) } };
@@ -66,7 +66,7 @@ export function checkBytes(operations: readonly { readonly key: string; readonly
     );
 }
 
-async function toWanted(services: Services, call: WriteCall, operation: BatchOperation, at: number): Promise<OperationInput> {
+async function toOperationInput(services: Services, call: WriteCall, operation: BatchOperation, at: number): Promise<OperationInput> {
   const { op, key, ifMatch } = operation;
   const condition: Precondition =
     ifMatch === undefined ? {} : { ifMatch: await versionPosition(services, call, ifMatch, { pointer: `/operations/${at}/ifMatch` }) };

@@ -39,12 +39,12 @@ export async function writeEntries(
   services: Services,
   call: WriteCall,
   namespace: string,
-  wanted: readonly OperationInput[],
+  inputs: readonly OperationInput[],
   options: { readonly message: string; readonly pointerTo: (operation: number) => string },
 ): Promise<WriteResult<EntriesWritten>> {
   const deadlineMs = writeDeadline(services, call);
   const { message, pointerTo } = options;
-  const operations = await validateOperations(services, call, namespace, wanted, pointerTo, true);
+  const operations = await validateOperations(services, call, namespace, inputs, pointerTo, true);
   const frees = operations.every(({ op }) => op === 'delete' || op === 'check');
   const subject = { namespace, keys: operations.map((operation) => operation.key) };
   for (let attempt = 1; ; attempt += 1) {
@@ -57,7 +57,7 @@ export async function writeEntries(
     }
     if (data.kind !== 'refused') throw new TypeError(`a write was answered with ${data.kind}`);
     if (data.code !== 'type-changed' || attempt === ATTEMPTS_MAX) throw await refusalOf(services, call, written, data, subject);
-    services.types.met(namespace, data.type);
+    services.types.record(namespace, data.type);
     const put = operations[data.operation] as PutOperation;
     operations[data.operation] = await revalidatePut(services, put, data.type, pointerTo(data.operation));
   }
@@ -68,14 +68,14 @@ export async function validateOperations(
   services: Services,
   call: WriteCall,
   namespace: string,
-  wanted: readonly OperationInput[],
+  inputs: readonly OperationInput[],
   pointerTo: (operation: number) => string,
   mayGuess: boolean,
 ): Promise<Operation[]> {
-  if (wanted.some((one) => 'description' in one && one.description !== undefined))
+  if (inputs.some((one) => 'description' in one && one.description !== undefined))
     await requireLevelAt(services, call, namespace, REVIEW_LEVEL);
   const operations: Operation[] = [];
-  for (const [at, operation] of wanted.entries())
+  for (const [at, operation] of inputs.entries())
     operations.push(operation.op === 'put' ? await validatePut(services, call, namespace, operation, pointerTo(at), mayGuess) : operation);
   return operations;
 }

@@ -10,7 +10,7 @@ import {
   putAccessRule,
   tryAccess,
 } from './access-rules.ts';
-import { readAnswer, wroteAnswer } from '../../http/response.ts';
+import { readResponse, writeResponse } from '../../http/response.ts';
 import { expectedRevision } from '../../http/preconditions.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { type IdentityRuntime, identityRoute } from './runtime.ts';
@@ -33,10 +33,10 @@ export const accessRuleRoutes = [
     kind: 'read',
     summary: 'List access rules',
     description: 'Access rules grant roles to users and workloads by their claims (RBAC).',
-    answers: { 200: { description: 'All rules, in order of name', schema: people.AccessRuleList } },
+    responses: { 200: { description: 'All rules, in order of name', schema: people.AccessRuleList } },
     handle: async ({ api, call }) => {
       const read = await listAccessRules(api.services, call);
-      return readAnswer({ ...read, data: { ...read.data, issuers: await issuersOf(api) } });
+      return readResponse({ ...read, data: { ...read.data, issuers: await issuersOf(api) } });
     },
   }),
   identityRoute<PageQuery>({
@@ -48,9 +48,9 @@ export const accessRuleRoutes = [
     summary: 'List the revisions of an access rule',
     description: 'Newest first, including deletions. A revision number as the cursor lists the revisions before it.',
     query: PageQuery,
-    answers: { 200: { description: 'A page of revisions', schema: people.AccessRuleHistory } },
+    responses: { 200: { description: 'A page of revisions', schema: people.AccessRuleHistory } },
     handle: async ({ api, call, params, query }) =>
-      readAnswer(await accessRuleHistory(api.services, call, { name: params.name, ...query })),
+      readResponse(await accessRuleHistory(api.services, call, { name: params.name, ...query })),
   }),
   identityRoute({
     id: 'getAccessRule',
@@ -60,10 +60,10 @@ export const accessRuleRoutes = [
     kind: 'read',
     summary: 'Get an access rule',
     description: 'The ETag is its revision.',
-    answers: { 200: { description: 'The rule', schema: people.AccessRuleDocument } },
+    responses: { 200: { description: 'The rule', schema: people.AccessRuleDocument } },
     handle: async ({ api, call, params }) => {
       const read = await getAccessRule(api.services, call, params.name);
-      return readAnswer(read, { etag: `"${read.data.revision}"` });
+      return readResponse(read, { etag: `"${read.data.revision}"` });
     },
   }),
   identityRoute<LockOutQuery & DryRunQuery, people.PutAccessRuleRequest>({
@@ -78,16 +78,16 @@ export const accessRuleRoutes = [
     query: LockOutQuery.extend(DryRunQuery.shape),
     body: people.PutAccessRuleRequest,
     headers: HEADERS,
-    answers: {
+    responses: {
       200: { description: 'Changed', schema: people.AccessRuleChange },
       201: { description: 'Created', schema: people.AccessRuleChange },
     },
     handle: async ({ api, call, write, params, query, body, request }) => {
       checkIssuer(body.issuer, await issuersOf(api));
       const input = { name: params.name, body, expected: expectedRevision(request), confirmed: query.confirm };
-      if (query.dryRun) return readAnswer(await previewAccessRule(api.services, call, input));
+      if (query.dryRun) return readResponse(await previewAccessRule(api.services, call, input));
       const written = await putAccessRule(api.services, write(), input);
-      return wroteAnswer(written, written.data.revision === 1 ? 201 : 200);
+      return writeResponse(written, written.data.revision === 1 ? 201 : 200);
     },
   }),
   identityRoute<LockOutQuery>({
@@ -100,9 +100,9 @@ export const accessRuleRoutes = [
     description: 'Whoever had access only through this rule loses it.',
     query: LockOutQuery,
     headers: HEADERS,
-    answers: { 200: { description: 'Deleted', schema: people.AccessRuleChange } },
+    responses: { 200: { description: 'Deleted', schema: people.AccessRuleChange } },
     handle: async ({ api, write, params, query, request }) =>
-      wroteAnswer(
+      writeResponse(
         await putAccessRule(api.services, write(), {
           name: params.name,
           body: null,
@@ -120,7 +120,7 @@ export const accessRuleRoutes = [
     summary: 'Test the access rules',
     description: 'Returns the rules that match an identity, and what they grant. Changes nothing.',
     body: people.TryAccessRequest,
-    answers: { 200: { description: 'The rules that match, and what they allow', schema: people.TryAccessAnswer } },
-    handle: async ({ api, call, body }) => readAnswer(await tryAccess(api.services, call, body)),
+    responses: { 200: { description: 'The rules that match, and what they allow', schema: people.TryAccessAnswer } },
+    handle: async ({ api, call, body }) => readResponse(await tryAccess(api.services, call, body)),
   }),
 ];

@@ -12,7 +12,7 @@ import {
 } from '../../../lib/contract/schemas/people.ts';
 import { widenings } from '../../../lib/contract/rule-changes.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { type Claims, fits, grantOf, grantsOf, isSimilarIssuer, missOf } from '../../auth/access-rules.ts';
+import { type Claims, matchesRule, grantOf, grantsOf, isSimilarIssuer, mismatchReason } from '../../auth/access-rules.ts';
 import { type Grant, type Principal, mayAdminister } from '../../auth/principal.ts';
 import { removedUserOf } from '../../auth/rule-table.ts';
 import type { DocumentRow } from '../../state/types.ts';
@@ -92,7 +92,7 @@ export async function putAccessRule(services: Services, call: WriteCall, input: 
   let widens: string[] = [];
   const written = await changeDocument(services, call, { kind: 'access-rule', name }, () => {
     // A rule is validated together with all others, so the change is refused and validated again if any of them changes meanwhile.
-    widens = judge(services, call.principal, input);
+    widens = validateChange(services, call.principal, input);
     return { content: body === null ? null : JSON.stringify({ ...rule, ...flags }), message, weakens: false };
   });
   const { revision, pending } = written.data;
@@ -105,12 +105,12 @@ export async function previewAccessRule(services: Services, call: Call, input: A
   await checkRule(services, call, body);
   const read = await readDocument(services, linearizable(call), 'access-rule', name);
   const [revision, version] = [(read.data.document?.revision ?? 0) + 1, formatVersion(CLUSTER_GROUP, read.applied)];
-  const widens = judge(services, call.principal, input);
+  const widens = validateChange(services, call.principal, input);
   return { ...read, rendered: undefined, data: { name, revision, version, pending: [], widens, dryRun: true } };
 }
 
 /** @returns the ways in which the change widens an existing rule */
-function judge(services: Services, principal: Principal, { name, body, expected, confirmed }: AccessRuleInput): string[] {
+function validateChange(services: Services, principal: Principal, { name, body, expected, confirmed }: AccessRuleInput): string[] {
   const rows = services.engine.read(CLUSTER_GROUP, DOCUMENTS).data.rows.map((row) => toDocument(services, row));
   const current = rows.find((row) => row.name === name);
   const revision = current?.revision ?? 0;
@@ -144,19 +144,19 @@ export async function tryAccess(services: Services, call: Call, body: TryAccessR
   const read = await services.reads.ofCluster(DOCUMENTS, call);
   const { issuer, claims } = 'person' in body ? claimsOf(services, body.person) : body;
   const documents = read.data.rows.map((row) => toDocument(services, row));
-  const fitting = documents.filter(({ rule, removedUser }) => removedUser === undefined && fits(rule, issuer, claims));
+  const matching = documents.filter(({ rule, removedUser }) => removedUser === undefined && matchesRule(rule, issuer, claims));
   const grants = grantsOf(
-    fitting.map(({ rule }) => rule),
+    matching.map(({ rule }) => rule),
     issuer,
     claims,
   );
   const misses = documents.flatMap(({ name, rule, removedUser }) => {
     const reason =
-      missOf(rule, issuer, claims) ??
+      mismatchReason(rule, issuer, claims) ??
       (removedUser !== undefined && rule.issuer === issuer ? `it was saved for the removed user ${removedUser}` : null);
     return reason === null ? [] : [{ rule: name, reason }];
   });
-  return { ...read, data: { issuer, claims, misses, rules: fitting.map(({ name }) => name), grants: grants.map(copyOf) } };
+  return { ...read, data: { issuer, claims, misses, rules: matching.map(({ name }) => name), grants: grants.map(copyOf) } };
 }
 
 function claimsOf({ engine }: Services, id: string): { readonly issuer: string; readonly claims: Claims } {

@@ -179,14 +179,14 @@ export async function inviteUser(
     (await grantsOfUserAt(services, call, { username, groups: JSON.stringify(body.groups ?? []) }, position.index)).map(copyOf);
   if (role === undefined) return { ...invited, data: { ...invited.data, grants: await grantsAt(invited) } };
   try {
-    const ruled = await putOwnRule(services, call, name, {
+    const savedRule = await putOwnRule(services, call, name, {
       issuer: LOCAL_ISSUER,
       when: [{ claim: 'sub', is: username }],
       role,
       namespaces,
       reveal,
     });
-    return { ...ruled, data: { ...invited.data, grants: await grantsAt(ruled), version: ruled.data.version } };
+    return { ...savedRule, data: { ...invited.data, grants: await grantsAt(savedRule), version: savedRule.data.version } };
   } catch (cause) {
     if (!(cause instanceof ServiceError)) throw cause;
     const detail = `${username} was created, but saving the access rule failed (${cause.message}): send the same invitation again to finish it, or add the rule yourself`;

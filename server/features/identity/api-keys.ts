@@ -19,7 +19,7 @@ import type { ApiKeyRow } from '../../state/types.ts';
 import { requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
 
 const GROUP = CLUSTER_GROUP;
-const NOTHING = { namespace: '', keys: [] };
+const NO_SUBJECT = { namespace: '', keys: [] };
 
 /** A key as the API shows it: without its hash, and for a personal access token with its owner and effective permissions. */
 export function describeKey({ engine, accessRules }: Services, { secretHash: _secretHash, person, ...key }: ApiKeyRow): ApiKey {
@@ -42,8 +42,8 @@ export async function listKeys(
 ): Promise<ReadResult<ApiKeyList>> {
   requireCluster(call.principal);
   const { engine, reads } = services;
-  const question = ['keys'];
-  const cursor = input.cursor === null ? null : decodeCursor(engine, question, input.cursor, isText);
+  const listKey = ['keys'];
+  const cursor = input.cursor === null ? null : decodeCursor(engine, listKey, input.cursor, isText);
   const read = await reads.ofCluster(
     { type: 'keys', rowsMax: input.limit, after: cursor?.position ?? null },
     reachingCursor(call, cursor),
@@ -51,7 +51,7 @@ export async function listKeys(
   );
   const { rows, more } = read.data;
   const last = rows.at(-1);
-  const nextCursor = more && last !== undefined ? encodeCursor(services, GROUP, question, read.applied, last.id) : null;
+  const nextCursor = more && last !== undefined ? encodeCursor(services, GROUP, listKey, read.applied, last.id) : null;
   return { ...read, data: { items: rows.map((row) => describeKey(services, row)), nextCursor } };
 }
 
@@ -104,7 +104,7 @@ export async function makeKey(
   } as const;
   const written = await writeCommand(services, call, { namespace: null, body: command, frees: false });
   const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NOTHING);
+  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NO_SUBJECT);
   if (data.kind !== 'key') throw new TypeError(`a new key was answered with ${data.kind}`);
   const key = describeKey(services, { ...data.key, secretHash: command.secretHash, person: person ?? null });
   // The stored result has no secret, so the key of an earlier request cannot be shown again.
@@ -125,7 +125,7 @@ export async function revokeAndPropagate(services: Services, call: WriteCall, id
   const deadlineMs = writeDeadline(services, call);
   const written = await writeCommand(services, call, { namespace: null, body: { type: 'revoke-key', id }, frees: true }, deadlineMs);
   const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NOTHING);
+  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NO_SUBJECT);
   // The revocation begins a new epoch of the rules: the log index of its command.
   if (services.engine.view(GROUP).level >= PEOPLE_LEVEL) await propagateEpoch(services, call, written.position.index, deadlineMs);
   return { ...written, data: { version: formatVersion(GROUP, written.position), id } };

@@ -9,7 +9,7 @@ import { createKey, listKeys, revokeKey } from './api-keys.ts';
 import { type SignedIn, clusterIdOf, signIn, whoAmI } from './session.ts';
 import { recoverKey } from './recover-key.ts';
 import { signOutPerson } from './sign-out.ts';
-import { plainAnswer, readAnswer, wroteAnswer } from '../../http/response.ts';
+import { plainResponse, readResponse, writeResponse } from '../../http/response.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
 import type { RouteContext } from '../../http/route.ts';
@@ -33,7 +33,7 @@ export function isSecure({ api, request }: RouteContext<never, never>): boolean 
   return (request.headers.origin ?? api.settings.advertiseUrl).startsWith('https:');
 }
 
-async function attempt(api: IdentityRuntime, secret: string, request: LateRequest): Promise<SignedIn> {
+async function attemptSignIn(api: IdentityRuntime, secret: string, request: LateRequest): Promise<SignedIn> {
   try {
     const signed = await signIn(api.services, api.sessions, secret, request);
     api.metrics.signIn('accepted');
@@ -69,8 +69,8 @@ export const keyRoutes = [
     summary: 'List API keys',
     description: 'Secrets are never returned.',
     query: queries.PageQuery,
-    answers: { 200: { description: 'A page of keys', schema: access.ApiKeyList } },
-    handle: async ({ api, call, query }) => readAnswer(await listKeys(api.services, call, query)),
+    responses: { 200: { description: 'A page of keys', schema: access.ApiKeyList } },
+    handle: async ({ api, call, query }) => readResponse(await listKeys(api.services, call, query)),
   }),
   identityRoute<Record<string, never>, access.CreateKeyRequest>({
     id: 'createKey',
@@ -81,8 +81,8 @@ export const keyRoutes = [
     summary: 'Create an API key',
     description: 'The response is the only place where the secret appears.',
     body: access.CreateKeyRequest,
-    answers: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
-    handle: async ({ api, write, body }) => wroteAnswer(await createKey(api.services, write(), { body }), 201),
+    responses: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
+    handle: async ({ api, write, body }) => writeResponse(await createKey(api.services, write(), { body }), 201),
   }),
   identityRoute<Record<string, never>, access.RecoverKeyRequest>({
     id: 'recoverKey',
@@ -94,10 +94,10 @@ export const keyRoutes = [
     summary: 'Recover administrator access',
     description: 'Creates an admin key in exchange for a proof of the cluster secret.',
     body: access.RecoverKeyRequest,
-    answers: { 201: { description: 'Created', schema: access.RecoverKeyAnswer } },
+    responses: { 201: { description: 'Created', schema: access.RecoverKeyAnswer } },
     handle: async ({ api, write, body, request }) => {
-      const tools = { joinKeys: api.joinKeys, limit: api.joinLimit };
-      return wroteAnswer(await recoverKey(api.services, tools, write(), { body, address: request.ip }), 201);
+      const dependencies = { joinKeys: api.joinKeys, limit: api.joinLimit };
+      return writeResponse(await recoverKey(api.services, dependencies, write(), { body, address: request.ip }), 201);
     },
   }),
   identityRoute({
@@ -108,8 +108,8 @@ export const keyRoutes = [
     kind: 'write',
     summary: 'Revoke an API key',
     description: 'Its streams and sessions end. The last admin key cannot be revoked.',
-    answers: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
-    handle: async ({ api, write, params }) => wroteAnswer(await revokeKey(api.services, write(), { id: params.id })),
+    responses: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
+    handle: async ({ api, write, params }) => writeResponse(await revokeKey(api.services, write(), { id: params.id })),
   }),
   identityRoute({
     id: 'whoAmI',
@@ -119,8 +119,8 @@ export const keyRoutes = [
     kind: 'node',
     summary: 'Get the current identity',
     description: 'Returns the caller, their permissions and the responding node.',
-    answers: { 200: { description: 'The caller', schema: access.Session } },
-    handle: ({ api, call }) => plainAnswer(whoAmI(api.services, call.principal)),
+    responses: { 200: { description: 'The caller', schema: access.Session } },
+    handle: ({ api, call }) => plainResponse(whoAmI(api.services, call.principal)),
   }),
   identityRoute<Record<string, never>, access.SignInRequest>({
     id: 'signIn',
@@ -131,13 +131,16 @@ export const keyRoutes = [
     summary: 'Sign in with an API key',
     description: 'Sets an encrypted session cookie.',
     body: access.SignInRequest,
-    answers: { 200: { description: 'Signed in', schema: access.Session } },
+    responses: { 200: { description: 'Signed in', schema: access.Session } },
     handle: async (context) => {
       const { api, body, call, request } = context;
       checkOrigin(context as never);
-      const signed = await attempt(api, body.key, { ...call, address: request.ip });
+      const signed = await attemptSignIn(api, body.key, { ...call, address: request.ip });
       const cookie = setCookie(signed.cookieName, signed.cookieValue, signed.maxAgeSeconds, isSecure(context as never));
-      return { ...plainAnswer(signed.session, 200, { 'set-cookie': cookie, 'cache-control': 'private, no-store' }), seen: signed.applied };
+      return {
+        ...plainResponse(signed.session, 200, { 'set-cookie': cookie, 'cache-control': 'private, no-store' }),
+        seen: signed.applied,
+      };
     },
   }),
   identityRoute({
@@ -148,7 +151,7 @@ export const keyRoutes = [
     kind: 'node',
     summary: 'Create a single-use sign-in link',
     description: 'The link begins a console session with the admin API key of this request. It works once, on this node, for 15 minutes.',
-    answers: { 201: { description: 'Created', schema: SignInLink } },
+    responses: { 201: { description: 'Created', schema: SignInLink } },
     handle: ({ api, call: { principal } }) => {
       requireCluster(principal);
       // A session must not renew itself.
@@ -157,7 +160,7 @@ export const keyRoutes = [
       const { wallMs, randomBytes } = api.services.sources;
       const { token, expiresAtMs } = api.sessions.links.issue(principal, wallMs(), randomBytes);
       const link = { url: `${api.settings.advertiseUrl}/sign-in#link=${token}`, expiresAt: timeOf(expiresAtMs) };
-      return plainAnswer(link, 201, { 'cache-control': 'private, no-store' });
+      return plainResponse(link, 201, { 'cache-control': 'private, no-store' });
     },
   }),
   identityRoute({
@@ -168,7 +171,7 @@ export const keyRoutes = [
     kind: 'node',
     summary: 'Sign out',
     description: 'Removes the session cookie.',
-    answers: { 200: { description: 'Signed out', schema: access.SignOutAnswer } },
+    responses: { 200: { description: 'Signed out', schema: access.SignOutAnswer } },
     handle: async (context) => {
       const { api, request, write } = context;
       checkOrigin(context as never);
@@ -176,13 +179,17 @@ export const keyRoutes = [
       const clusterId = clusterIdOf(api.services);
       const hint = idTokenCookie(clusterId ?? '');
       const idToken = cookieValue(request.headers.cookie, hint.name);
-      const provider = await signOutPerson(api.services, api.people, write(), { found: whoSignsOut(api, request), signInPage, idToken });
+      const provider = await signOutPerson(api.services, api.people, write(), {
+        principal: whoSignsOut(api, request),
+        signInPage,
+        idToken,
+      });
       const secure = isSecure(context as never);
       const cookies = [
         ...(clusterId === null ? [] : [setCookie(sessionCookieName(clusterId), '', 0, secure)]),
         ...(idToken === null ? [] : [setCookie(hint.name, '', 0, secure, hint.path)]),
       ];
-      return { ...plainAnswer({ signedOut: true, ...provider }, 200, { 'cache-control': 'private, no-store' }), cookies };
+      return { ...plainResponse({ signedOut: true, ...provider }, 200, { 'cache-control': 'private, no-store' }), cookies };
     },
   }),
 ];

@@ -10,7 +10,7 @@ const BRIEFLY = { 'x-confman-max-wait': '20ms' };
 async function lagging(): Promise<IdentityFixture> {
   const fixture = await IdentityFixture.start();
   await fixture.ok(`PUT ${ENTRY}`, { value: 'old' });
-  fixture.apis.cluster.engine('n2').holdApply(true);
+  fixture.apis.cluster.engine('n2').pauseApply(true);
   return fixture;
 }
 
@@ -40,7 +40,7 @@ test('a permission that the node has not applied counts for a write', async () =
   const fixture = await IdentityFixture.start();
   await fixture.rule('editor', ['other']);
   const token = bearer(await fixture.token());
-  fixture.apis.cluster.engine('n2').holdApply(true);
+  fixture.apis.cluster.engine('n2').pauseApply(true);
   await fixture.rule('editor', ['other', 'shop']);
   expect((await fixture.send(token, `PUT ${ENTRY}`, { value: 'new' }, 1)).status).toBe(201);
 });
@@ -51,11 +51,11 @@ test('a list that has waited for a new permission shows what it grants', async (
   await fixture.rule('viewer', ['other']);
   const token = bearer(await fixture.token());
   const n2 = fixture.apis.cluster.engine('n2');
-  n2.holdApply(true);
+  n2.pauseApply(true);
   await fixture.rule('viewer', ['other', 'shop']);
   const list = fixture.send(token, `GET /namespaces?minVersion=1:${fixture.apis.cluster.commitIndex}`, undefined, 1);
   await expect.poll(() => n2.waiters()).toBe(1);
-  n2.holdApply(false);
+  n2.pauseApply(false);
   expect((await list).json['items']).toMatchObject([{ namespace: 'shop' }]);
 });
 
@@ -90,7 +90,7 @@ test('a new key waits for the node if the leader cannot authenticate it', async 
   const { secret } = await fixture.ok('POST /keys', { name: 'app', role: 'viewer' });
   const parallel = Array.from({ length: 10 }, async () => (await fixture.send(bearer(secret), 'GET /session', undefined, 1)).status);
   await expect.poll(() => relay.mock.calls.map(([, { headers }]) => headers[NODE_METHOD_HEADER])).toEqual([AUTHENTICATE_METHOD]);
-  n2.holdApply(false);
+  n2.pauseApply(false);
   expect(new Set(await Promise.all(parallel))).toEqual(new Set([200]));
 });
 
@@ -137,6 +137,6 @@ test.for([{}, { 'idempotency-key': 'once' }])(
 test('a current node removes a user itself if it can write but not relay, as with an external log', async () => {
   const fixture = await IdentityFixture.start();
   const { id } = await fixture.ok('POST /users', ANN);
-  fixture.apis.cluster.cut.add('n1');
+  fixture.apis.cluster.partitioned.add('n1');
   expect((await fixture.send(fixture.admin, `DELETE /people/${String(id)}`, undefined, 1)).json).toMatchObject({ id, remainingRules: [] });
 });

@@ -6,7 +6,7 @@ import { subjectId } from '../../auth/subject-id.ts';
 import type { SignInProvider } from '../../auth/lazy-provider.ts';
 import type { Grant } from '../../auth/principal.ts';
 import { ProviderError } from '../../auth/provider-error.ts';
-import type { SignInSecrets, Vouched } from '../../auth/provider.ts';
+import type { SignInSecrets, VerifiedIdentity } from '../../auth/provider.ts';
 import type { RuleTable } from '../../auth/rule-table.ts';
 import { type SessionSealer, sessionCookieName } from '../../auth/session-cookie.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
@@ -30,7 +30,7 @@ const NAME_CHARS_MAX = 200;
 const REDIRECT_CHARS_MAX = 3_000;
 export const FLOW_PREFIX = 'confman_sign_in_';
 
-export interface PeopleTools {
+export interface PeopleDependencies {
   readonly provider: SignInProvider | null;
   readonly rules: RuleTable;
   readonly issuers: TrustedIssuers;
@@ -62,7 +62,7 @@ export function idTokenCookie(clusterId: string, value = '', maxAgeSeconds = 0):
   return { name: `confman_id_token_${clusterId}`, value, maxAgeSeconds, path: '/api/v1/session' };
 }
 
-function providerOf({ provider }: PeopleTools): SignInProvider {
+function providerOf({ provider }: PeopleDependencies): SignInProvider {
   if (provider === null) throw new ServiceError('not-found', 'SSO is not set up on this node (oidc-issuer)');
   return provider;
 }
@@ -70,7 +70,7 @@ function providerOf({ provider }: PeopleTools): SignInProvider {
 /** @param flows cookies of this browser's unfinished sign-ins, by name */
 export async function beginSignIn(
   { sources }: Services,
-  tools: PeopleTools,
+  dependencies: PeopleDependencies,
   input: {
     readonly redirectUrl: string;
     readonly returnTo: string;
@@ -78,40 +78,40 @@ export async function beginSignIn(
     readonly flows: ReadonlyMap<string, string>;
   },
 ): Promise<Step> {
-  const draw = (): string => Buffer.from(sources.randomBytes(32)).toString('base64url');
-  const secrets = { state: draw(), nonce: draw(), verifier: draw() };
-  const location = await spoken(async () => providerOf(tools).begin(input.redirectUrl, secrets, input.switchAccount));
+  const randomToken = (): string => Buffer.from(sources.randomBytes(32)).toString('base64url');
+  const secrets = { state: randomToken(), nonce: randomToken(), verifier: randomToken() };
+  const location = await callProvider(async () => providerOf(dependencies).begin(input.redirectUrl, secrets, input.switchAccount));
   const flow: Flow = { ...secrets, returnTo: input.returnTo, endsAtMs: sources.wallMs() + FLOW_MS };
   const name = `${FLOW_PREFIX}${secrets.state}`;
-  const value = tools.sealer.sealText(name, JSON.stringify(flow));
+  const value = dependencies.sealer.sealText(name, JSON.stringify(flow));
   const old = [...input.flows]
-    .map(([one, sealed]) => ({ name: one, endsAtMs: openFlow(tools, one, sealed)?.endsAtMs ?? 0 }))
+    .map(([one, sealed]) => ({ name: one, endsAtMs: openFlow(dependencies, one, sealed)?.endsAtMs ?? 0 }))
     .toSorted((a, b) => b.endsAtMs - a.endsAtMs)
     .slice(FLOWS_MAX - 1);
-  return { location, cookies: [{ name, value, maxAgeSeconds: FLOW_MS / 1000 }, ...old.map(taken)] };
+  return { location, cookies: [{ name, value, maxAgeSeconds: FLOW_MS / 1000 }, ...old.map(clearedCookie)] };
 }
 
-function openFlow({ sealer }: PeopleTools, name: string, sealed: string | undefined): Flow | null {
+function openFlow({ sealer }: PeopleDependencies, name: string, sealed: string | undefined): Flow | null {
   const text = sealed === undefined ? null : sealer.openText(name, sealed);
   return text === null ? null : (JSON.parse(text) as Flow);
 }
 
 /** The page that the user opened before the sign-in with this `state`. */
-export function returnPathOf(tools: PeopleTools, flows: ReadonlyMap<string, string>, state: string): string {
+export function returnPathOf(dependencies: PeopleDependencies, flows: ReadonlyMap<string, string>, state: string): string {
   const name = `${FLOW_PREFIX}${state}`;
-  return openFlow(tools, name, flows.get(name))?.returnTo ?? '/';
+  return openFlow(dependencies, name, flows.get(name))?.returnTo ?? '/';
 }
 
-function taken({ name }: { readonly name: string }): CookieChange {
+function clearedCookie({ name }: { readonly name: string }): CookieChange {
   return { name, value: '', maxAgeSeconds: 0 };
 }
 
 /** The provider knows this person, but no access rule lets them in. The error carries the claims that a rule could use. */
 export class NoAccess extends ServiceError {
-  readonly vouched: Omit<Vouched, 'idToken'>;
+  readonly vouched: Omit<VerifiedIdentity, 'idToken'>;
   /** Whether the provider left out the person's groups because there are too many. */
   readonly groupsLeftOut: boolean;
-  constructor({ idToken: _idToken, ...vouched }: Vouched) {
+  constructor({ idToken: _idToken, ...vouched }: VerifiedIdentity) {
     const { claims } = vouched;
     const leftOut = claims['groups'] === undefined && ('_claim_names' in claims || 'hasgroups' in claims);
     const why = leftOut
@@ -125,17 +125,17 @@ export class NoAccess extends ServiceError {
 
 export async function finishSignIn(
   services: Services,
-  tools: PeopleTools,
+  dependencies: PeopleDependencies,
   call: WriteCall,
   input: { readonly callback: URL; readonly flows: ReadonlyMap<string, string> },
 ): Promise<Step> {
   const state = input.callback.searchParams.get('state') ?? '';
   const flowName = `${FLOW_PREFIX}${state}`;
-  const flow = openFlow(tools, flowName, input.flows.get(flowName));
+  const flow = openFlow(dependencies, flowName, input.flows.get(flowName));
   const clusterId = clusterIdOf(services);
   if (flow === null || flow.endsAtMs < services.sources.wallMs() || clusterId === null)
     throw new ServiceError('unauthenticated', 'this sign-in has expired, or was started in another browser: start again');
-  const vouched = await spoken(async () => providerOf(tools).finish(input.callback, flow));
+  const vouched = await callProvider(async () => providerOf(dependencies).finish(input.callback, flow));
   const { issuer, subject, claims } = vouched;
   const id = subjectId('person', issuer, subject);
   const name = (textOf(claims['name']) ?? textOf(claims['preferred_username']) ?? textOf(claims['email']) ?? subject).slice(
@@ -144,7 +144,7 @@ export async function finishSignIn(
   );
   const user = { id, issuer, subject, name, email: textOf(claims['email']), claims: JSON.stringify(claims) };
   const refusal = (grants: readonly Grant[]): ServiceError | null => (grants.length === 0 ? new NoAccess(vouched) : oversized(claims));
-  if (refusal(tools.rules.grants(issuer, claims)) !== null) {
+  if (refusal(dependencies.rules.grants(issuer, claims)) !== null) {
     // This node may be behind, and know neither the newest rule nor the user.
     const { data: known, applied } = await services.reads.ofCluster({ type: 'person', id }, linearizable(call));
     const grants = await services.lateCredentials.grantsAt(issuer, claims, applied.index, call);
@@ -154,10 +154,10 @@ export async function finishSignIn(
     if (error !== null && known !== null && known.claims !== NO_CLAIMS) await storeUser(services, call, { ...user, claims: NO_CLAIMS });
     if (error !== null) throw error;
   }
-  const session = sessionCookie(services, tools, await storeUser(services, call, user));
+  const session = sessionCookie(services, dependencies, await storeUser(services, call, user));
   const fits = vouched.idToken.length + flow.returnTo.length <= REDIRECT_CHARS_MAX;
   const hint = fits ? idTokenCookie(clusterId, vouched.idToken, session.maxAgeSeconds) : idTokenCookie(clusterId);
-  return { location: flow.returnTo, cookies: [session, hint, taken({ name: flowName })] };
+  return { location: flow.returnTo, cookies: [session, hint, clearedCookie({ name: flowName })] };
 }
 
 async function storeUser(
@@ -181,7 +181,7 @@ async function storeUser(
 /** The cookie for the session that a user's latest sign-in begins. */
 export function sessionCookie(
   services: Services,
-  { sealer, sessionMs }: PeopleTools,
+  { sealer, sessionMs }: PeopleDependencies,
   { id, signedInIndex }: Omit<PersonRow, 'claims'>,
 ): CookieChange {
   const name = sessionCookieName(clusterIdOf(services) ?? '');
@@ -189,7 +189,7 @@ export function sessionCookie(
   return { name, value, maxAgeSeconds: Math.floor(sessionMs / 1000) };
 }
 
-function oversized(claims: Vouched['claims']): ServiceError | null {
+function oversized(claims: VerifiedIdentity['claims']): ServiceError | null {
   if (Buffer.byteLength(JSON.stringify(claims)) <= CLAIMS_BYTES_MAX) return null;
   const [largest] = Object.entries(claims).toSorted(([, a], [, b]) => JSON.stringify(b).length - JSON.stringify(a).length);
   return new ServiceError(
@@ -202,9 +202,9 @@ function textOf(claim: unknown): string | null {
   return typeof claim === 'string' && claim !== '' ? claim : null;
 }
 
-async function spoken<T>(ask: () => Promise<T>): Promise<T> {
+async function callProvider<T>(request: () => Promise<T>): Promise<T> {
   try {
-    return await ask();
+    return await request();
   } catch (cause) {
     if (!(cause instanceof ProviderError)) throw cause;
     throw new ServiceError(cause.kind === 'unavailable' ? 'provider-unavailable' : 'sign-in-refused', cause.message, {}, { cause });

@@ -1,6 +1,6 @@
 /** Signs a local user in with a password, or with an invitation that sets one, and changes passwords. */
 import { IDENTITY_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { passwordFault } from '../../../lib/contract/password-strength.ts';
+import { passwordError } from '../../../lib/contract/password-strength.ts';
 import type { Session } from '../../../lib/contract/schemas/access.ts';
 import type { ChangePasswordRequest, InvitationCheck, PasswordSignInRequest } from '../../../lib/contract/schemas/users.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
@@ -19,7 +19,7 @@ import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireDocuments, propagateEpoch } from '../../services/rules/documents.ts';
-import { type CookieChange, type PeopleTools, sessionCookie } from './oidc-sign-in.ts';
+import { type CookieChange, type PeopleDependencies, sessionCookie } from './oidc-sign-in.ts';
 import { grantsOfUserAt, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
 
 const SALT_BYTES = 16;
@@ -42,8 +42,8 @@ function invalid(pointer: string, detail: string): ServiceError {
 }
 
 function checkNew(password: string, { username, name }: LocalUserRow, pointer: string): void {
-  const fault = passwordFault(password, [username, name]);
-  if (fault !== null) throw invalid(pointer, fault);
+  const error = passwordError(password, [username, name]);
+  if (error !== null) throw invalid(pointer, error);
 }
 
 function tooMany(waitMs: number): ServiceError {
@@ -60,18 +60,18 @@ export class PasswordSignIn {
   readonly #byAccount = new SignInLimit();
   readonly #delays = new PasswordBackoff();
   /** Unknown names are delayed alike, so as not to give away which exist, but apart, so that they cannot evict those. */
-  readonly #strangers = new PasswordBackoff();
+  readonly #unknownUserDelays = new PasswordBackoff();
 
   constructor(services: Services) {
     this.#services = services;
   }
 
-  async signIn(tools: PeopleTools, call: WriteCall, body: PasswordSignInRequest, address: string): Promise<SignedIn> {
+  async signIn(dependencies: PeopleDependencies, call: WriteCall, body: PasswordSignInRequest, address: string): Promise<SignedIn> {
     requireLocalUsers(this.#services);
     const user = await this.#authenticate(call, body, address);
     if (user === null) throw rejection(body);
     if (body.invitation !== undefined) checkNew(body.password, user, '/password');
-    return this.#begin(tools, call, body, user, body.invitation === undefined ? null : body.password);
+    return this.#begin(dependencies, call, body, user, body.invitation === undefined ? null : body.password);
   }
 
   /** Whether an invitation can still be accepted. An invalid one counts as a failed sign-in. */
@@ -81,7 +81,12 @@ export class PasswordSignIn {
   }
 
   /** Replaces the caller's password, ends all their sessions, and begins a new one. */
-  async change(tools: PeopleTools, call: WriteCall, { password, newPassword }: ChangePasswordRequest, address: string): Promise<SignedIn> {
+  async change(
+    dependencies: PeopleDependencies,
+    call: WriteCall,
+    { password, newPassword }: ChangePasswordRequest,
+    address: string,
+  ): Promise<SignedIn> {
     const services = this.#services;
     const { data: own } = await services.reads.ofCluster({ type: 'localUser', person: call.principal.keyId }, linearizable(call));
     narrowedCaller(services, call);
@@ -93,11 +98,11 @@ export class PasswordSignIn {
     const user = await this.#authenticate(call, body, address);
     // A 401 would tell clients that the session has ended.
     if (user === null) throw invalid('/password', 'the current password is wrong');
-    return this.#begin(tools, call, body, user, newPassword);
+    return this.#begin(dependencies, call, body, user, newPassword);
   }
 
   async #begin(
-    tools: PeopleTools,
+    dependencies: PeopleDependencies,
     call: WriteCall,
     body: PasswordSignInRequest,
     user: LocalUserRow,
@@ -123,9 +128,9 @@ export class PasswordSignIn {
     const grants = await grantsOfUserAt(services, call, user, written.position.index);
     if (grants.length === 0)
       throw new ServiceError('no-access', 'your password was accepted, but no access rule matches your account: ask an administrator');
-    const expiresAtMs = services.sources.wallMs() + tools.sessionMs;
+    const expiresAtMs = services.sources.wallMs() + dependencies.sessionMs;
     const session = whoAmI(services, { ...principal, grants, ...summaryOf(grants), via: 'cookie', expiresAtMs });
-    return { session: { ...session, issuer: LOCAL_ISSUER }, cookie: sessionCookie(services, tools, data.person) };
+    return { session: { ...session, issuer: LOCAL_ISSUER }, cookie: sessionCookie(services, dependencies, data.person) };
   }
 
   /** Each attempt counts as failed until it turns out otherwise, so that parallel guesses cannot pass the limits. */
@@ -154,7 +159,7 @@ export class PasswordSignIn {
     const stored =
       user !== null && stateOf(user, sources.wallMs()) === (invitation === undefined ? 'active' : 'invited') ? user.secretHash : null;
     if (invitation !== undefined) return sameHash(stored ?? '', hashSecret(invitation)) ? user : null;
-    const delays = user === null ? this.#strangers : this.#delays;
+    const delays = user === null ? this.#unknownUserDelays : this.#delays;
     const waitMs = delays.attempt(person, user?.secretIndex ?? 0, sources.monotonicMs());
     if (waitMs > 0) throw tooMany(waitMs);
     if (!(await this.#passwords.verify(password, stored))) return null;

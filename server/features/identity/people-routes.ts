@@ -7,7 +7,7 @@ import { setCookie } from '../../auth/session-cookie.ts';
 import { createOwnKey, listOwnKeys, revokeOwnKey } from './personal-tokens.ts';
 import { endSessions, listPeople } from './people.ts';
 import { FLOW_PREFIX, NoAccess, type Step, beginSignIn, finishSignIn, returnPathOf } from './oidc-sign-in.ts';
-import { type Answer, readAnswer, wroteAnswer } from '../../http/response.ts';
+import { type RouteResponse, readResponse, writeResponse } from '../../http/response.ts';
 import { toServiceError } from '../../http/problem-body.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
 import type { RouteContext } from '../../http/route.ts';
@@ -43,7 +43,7 @@ function flowsOf(cookies: string | undefined): ReadonlyMap<string, string> {
   return new Map(own.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]));
 }
 
-function goTo({ location, cookies }: Step, secure: boolean): Answer {
+function redirectTo({ location, cookies }: Step, secure: boolean): RouteResponse {
   return {
     status: 303,
     body: { kind: 'none' },
@@ -55,7 +55,7 @@ function goTo({ location, cookies }: Step, secure: boolean): Answer {
 }
 
 /** Returns to the sign-in page, which explains the problem and offers a form for API keys. */
-function goBack({ api, request }: RouteContext<never, never, IdentityRuntime>, cause: unknown, returnTo: string): Answer {
+function redirectToSignIn({ api, request }: RouteContext<never, never, IdentityRuntime>, cause: unknown, returnTo: string): RouteResponse {
   const error = toServiceError(cause);
   api.metrics.signIn('refused');
   api.signIns.refused(`by account, ${error.code}`);
@@ -64,7 +64,7 @@ function goBack({ api, request }: RouteContext<never, never, IdentityRuntime>, c
   const problem = cause instanceof NoAccess && cause.groupsLeftOut ? 'groups-left-out' : error.code;
   const next = encodeURIComponent(returnTo);
   const page = `${SIGN_IN_PAGE}?problem=${problem}${returnTo === '/' || next.length > 2 * RETURN_CHARS_MAX ? '' : `&next=${next}`}`;
-  if (!(cause instanceof NoAccess)) return goTo({ location: page, cookies: [] }, false);
+  if (!(cause instanceof NoAccess)) return redirectTo({ location: page, cookies: [] }, false);
   // Claims go into the fragment, which browsers send to no server. They may be too long for a header, so the body redirects.
   const target = `${page}#${encodeURIComponent(JSON.stringify(cause.vouched))}`.replaceAll('&', '&amp;');
   const text = `<!doctype html><html lang="en"><title>Sign in</title><meta http-equiv="refresh" content="0;url=${target}"><a href="${target}">Continue</a>`;
@@ -72,7 +72,9 @@ function goBack({ api, request }: RouteContext<never, never, IdentityRuntime>, c
   return { status: 200, body, headers: { 'cache-control': 'private, no-store' }, read: null, wrote: null };
 }
 
-const GOES_ON = { 303: { description: 'To the provider, to the page that was asked for, or to the sign-in page with the reason' } };
+const REDIRECT_RESPONSES = {
+  303: { description: 'To the provider, to the page that was asked for, or to the sign-in page with the reason' },
+};
 
 export const peopleRoutes = [
   identityRoute<StartQuery>({
@@ -84,7 +86,7 @@ export const peopleRoutes = [
     summary: 'Start an SSO sign-in',
     description: 'Redirects the browser to the identity provider.',
     query: StartQuery,
-    answers: GOES_ON,
+    responses: REDIRECT_RESPONSES,
     handle: async (context) => {
       const { api, query, request } = context;
       const origin = publicUrlOf(api.settings, request);
@@ -95,9 +97,9 @@ export const peopleRoutes = [
         flows: flowsOf(request.headers.cookie),
       };
       try {
-        return goTo(await beginSignIn(api.services, api.people, input), origin.startsWith('https:'));
+        return redirectTo(await beginSignIn(api.services, api.people, input), origin.startsWith('https:'));
       } catch (error) {
-        return goBack(context as never, error, input.returnTo);
+        return redirectToSignIn(context as never, error, input.returnTo);
       }
     },
   }),
@@ -111,8 +113,8 @@ export const peopleRoutes = [
     summary: 'Finish an SSO sign-in',
     description: 'The redirect URI to register at the identity provider.',
     query: CallbackQuery,
-    answers: {
-      ...GOES_ON,
+    responses: {
+      ...REDIRECT_RESPONSES,
       200: { description: 'No access rule matches: a page that redirects to the sign-in page', media: ['text/html'] },
     },
     handle: async (context) => {
@@ -123,9 +125,9 @@ export const peopleRoutes = [
       try {
         const step = await finishSignIn(api.services, api.people, write(), input);
         api.metrics.signIn('accepted');
-        return goTo(step, origin.startsWith('https:'));
+        return redirectTo(step, origin.startsWith('https:'));
       } catch (error) {
-        return goBack(context as never, error, returnPathOf(api.people, input.flows, context.query.state ?? ''));
+        return redirectToSignIn(context as never, error, returnPathOf(api.people, input.flows, context.query.state ?? ''));
       }
     },
   }),
@@ -138,8 +140,8 @@ export const peopleRoutes = [
     summary: 'List users',
     description: 'Users who have signed in, with their permissions.',
     query: PageQuery,
-    answers: { 200: { description: 'A page of people', schema: people.PersonList } },
-    handle: async ({ api, call, query }) => readAnswer(await listPeople(api.services, api.people, call, query)),
+    responses: { 200: { description: 'A page of people', schema: people.PersonList } },
+    handle: async ({ api, call, query }) => readResponse(await listPeople(api.services, api.people, call, query)),
   }),
   identityRoute({
     id: 'endSessions',
@@ -149,8 +151,8 @@ export const peopleRoutes = [
     kind: 'write',
     summary: 'End the sessions of a user',
     description: 'Signs the user out in every browser.',
-    answers: { 200: { description: 'They have ended', schema: people.EndSessionsAnswer } },
-    handle: async ({ api, write, params }) => wroteAnswer(await endSessions(api.services, write(), params.id)),
+    responses: { 200: { description: 'They have ended', schema: people.EndSessionsAnswer } },
+    handle: async ({ api, write, params }) => writeResponse(await endSessions(api.services, write(), params.id)),
   }),
   identityRoute({
     id: 'listOwnKeys',
@@ -160,8 +162,8 @@ export const peopleRoutes = [
     kind: 'read',
     summary: 'List personal access tokens',
     description: 'Those of the caller, without their secrets.',
-    answers: { 200: { description: 'All of them', schema: access.ApiKeyList } },
-    handle: async ({ api, call }) => readAnswer(await listOwnKeys(api.services, call)),
+    responses: { 200: { description: 'All of them', schema: access.ApiKeyList } },
+    handle: async ({ api, call }) => readResponse(await listOwnKeys(api.services, call)),
   }),
   identityRoute<Record<string, never>, access.CreateOwnKeyRequest>({
     id: 'createOwnKey',
@@ -172,8 +174,8 @@ export const peopleRoutes = [
     summary: 'Create a personal access token',
     description: 'It acts as its owner and never has more permissions. The secret is shown once.',
     body: access.CreateOwnKeyRequest,
-    answers: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
-    handle: async ({ api, write, body }) => wroteAnswer(await createOwnKey(api.services, write(), { body }), 201),
+    responses: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
+    handle: async ({ api, write, body }) => writeResponse(await createOwnKey(api.services, write(), { body }), 201),
   }),
   identityRoute({
     id: 'revokeOwnKey',
@@ -183,7 +185,7 @@ export const peopleRoutes = [
     kind: 'write',
     summary: 'Revoke a personal access token',
     description: 'Only tokens of the caller.',
-    answers: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
-    handle: async ({ api, write, params }) => wroteAnswer(await revokeOwnKey(api.services, write(), params)),
+    responses: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
+    handle: async ({ api, write, params }) => writeResponse(await revokeOwnKey(api.services, write(), params)),
   }),
 ];

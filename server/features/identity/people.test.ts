@@ -19,7 +19,7 @@ beforeAll(async () => {
   const ports = await freePorts(2);
   const redirects = ports.map((port) => `http://127.0.0.1:${port}/api/v1/session/callback`);
   provider = new ProviderProcess(redirects);
-  provider.know({ ann: GROUPS });
+  provider.setClaims({ ann: GROUPS });
   await provider.start();
   const oidc = {
     issuer: provider.issuer,
@@ -42,7 +42,7 @@ afterAll(async () => {
 });
 beforeEach(async () => {
   laterMs = 0;
-  provider.know({ ann: GROUPS });
+  provider.setClaims({ ann: GROUPS });
   await putRule('shop-team');
 });
 
@@ -56,7 +56,7 @@ const putRule = async (group: string, more = {}): Promise<void> => {
   const rule = { issuer: provider.issuer, when: [{ claim: 'groups', is: group }], role: 'editor', namespaces: ['shop'], ...more };
   expect((await asAdmin('PUT', '/access-rules/team', rule)).ok).toBe(true);
 };
-const location = (answer: Response): string => answer.headers.get('location') ?? '';
+const location = (response: Response): string => response.headers.get('location') ?? '';
 const start = async (browser: TestBrowser, query = ''): Promise<string> =>
   location(await browser.send(`${urls[0]}/api/v1/session/start${query}`));
 const whoAmI = async (browser: TestBrowser, url = urls[0] ?? ''): Promise<Record<string, unknown>> =>
@@ -73,7 +73,7 @@ test('signs in at one node, and continues at another that applies the sign-in la
   const browser = new TestBrowser();
   const back = await browser.passProvider(await start(browser, '?return=/ns/shop%3Fq=1'), 'ann');
   const n2 = apis.cluster.engine('n2');
-  n2.holdApply(true);
+  n2.pauseApply(true);
   const done = await browser.send(back);
   expect([done.status, location(done)]).toEqual([303, '/ns/shop?q=1']);
   expect(await whoAmI(browser)).toMatchObject({
@@ -85,7 +85,7 @@ test('signs in at one node, and continues at another that applies the sign-in la
   });
   for (const [name, value] of browser.cookies(urls[0] ?? '')) browser.cookies(urls[1] ?? '').set(name, value);
   const late = whoAmI(browser, urls[1]);
-  n2.holdApply(false);
+  n2.pauseApply(false);
   expect(await late).toMatchObject({ actor: { name: 'Ann' } });
   const headers = { origin: urls[1] ?? '', 'content-type': 'application/json' };
   const put = await browser.send(`${urls[1]}/api/v1/namespaces/shop/config/k`, { method: 'PUT', headers, body: '{"value":"v"}' });
@@ -110,9 +110,9 @@ test.each([
   '/a/..//evil.example',
   '/\\evil.example',
   'javascript:alert(1)',
-])('never returns to %s', async (place) => {
+])('never returns to %s', async (target) => {
   const browser = new TestBrowser();
-  const back = await browser.passProvider(await start(browser, `?return=${encodeURIComponent(place)}`), 'ann');
+  const back = await browser.passProvider(await start(browser, `?return=${encodeURIComponent(target)}`), 'ann');
   expect(location(await browser.send(back))).toBe('/');
 });
 
@@ -122,7 +122,7 @@ test('a changed rule holds at the next request, a changed group from the next si
   expect(await whoAmI(browser)).toMatchObject({ role: 'viewer' });
   await putRule('others');
   expect(await whoAmI(browser)).toMatchObject({ code: 'no-access' });
-  provider.know({ ann: { ...GROUPS, groups: 'others' } });
+  provider.setClaims({ ann: { ...GROUPS, groups: 'others' } });
   expect(await whoAmI(browser)).toMatchObject({ code: 'no-access' });
   await signedIn();
   // The new rights apply in all browsers of the person.
@@ -134,13 +134,13 @@ test('no write passes by a withdrawn rule, even on a node that has not applied t
   for (const [name, value] of browser.cookies(urls[0] ?? '')) browser.cookies(urls[1] ?? '').set(name, value);
   await whoAmI(browser, urls[1]);
   const n2 = apis.cluster.engine('n2');
-  n2.holdApply(true);
+  n2.pauseApply(true);
   expect((await asAdmin('DELETE', '/access-rules/team')).ok).toBe(true);
   const headers = { origin: urls[1] ?? '', 'content-type': 'application/json' };
   const path = '/api/v1/namespaces/shop/config/late';
   const write = browser.send(`${urls[1]}${path}`, { method: 'PUT', headers, body: '{"value":"v"}' });
   expect(await (await write).json()).toMatchObject({ code: 'no-access' });
-  n2.holdApply(false);
+  n2.pauseApply(false);
   expect((await asAdmin('GET', '/namespaces/shop/config/late')).status).toBe(404);
 });
 
@@ -170,17 +170,17 @@ test('refuses what was altered, replayed, or begun elsewhere', async () => {
   altered.searchParams.set('state', 'another');
   expect(location(await browser.send(altered.href))).toMatch(/problem=unauthenticated/);
   expect(location(await new TestBrowser().send(back))).toMatch(/problem=unauthenticated/);
-  const kept = new Map(browser.cookies(urls[0] ?? ''));
+  const savedCookies = new Map(browser.cookies(urls[0] ?? ''));
   expect(location(await browser.send(back))).toBe('/');
   expect(location(await browser.send(back))).toMatch(/problem=unauthenticated/);
   const again = new TestBrowser();
-  for (const [name, value] of kept) again.cookies(urls[0] ?? '').set(name, value);
+  for (const [name, value] of savedCookies) again.cookies(urls[0] ?? '').set(name, value);
   expect(location(await again.send(back))).toMatch(/problem=sign-in-refused/);
   expect(logged.join('\n')).not.toContain(new URL(back).searchParams.get('code') ?? 'a code');
 });
 
 test('shows a person without access the claims that a rule could use, and stores nothing about them', async () => {
-  provider.know({ bob: { name: 'Bob', hasgroups: true, preferred_username: `"><b>${'long'.repeat(2000)}` } });
+  provider.setClaims({ bob: { name: 'Bob', hasgroups: true, preferred_username: `"><b>${'long'.repeat(2000)}` } });
   const browser = new TestBrowser();
   const response = await browser.send(await browser.passProvider(await start(browser, '?return=/audit'), 'bob'));
   expect(JSON.stringify([...response.headers]).length).toBeLessThan(1000);
@@ -198,10 +198,10 @@ test('shows a person without access the claims that a rule could use, and stores
 
 test('names the claim that is too large', async () => {
   const groups = ['shop-team', ...Array.from({ length: 1000 }, (_, at) => `a-group-with-a-name-of-some-length-${at}`)];
-  provider.know({ cid: { name: 'Cid', groups } });
+  provider.setClaims({ cid: { name: 'Cid', groups } });
   const browser = new TestBrowser();
-  const answer = await browser.send(await browser.passProvider(await start(browser), 'cid'));
-  expect(location(answer)).toBe('/sign-in?problem=claims-too-large');
+  const response = await browser.send(await browser.passProvider(await start(browser), 'cid'));
+  expect(location(response)).toBe('/sign-in?problem=claims-too-large');
   expect(logged.at(-1)).toContain('most of it in groups');
 });
 
@@ -248,7 +248,7 @@ test('tells people of one name apart in the audit', async () => {
     return items.map(({ actor, actorEmail, actorKind }) => [actor, actorEmail, actorKind]);
   };
   expect((await actors()) as unknown[]).toContainEqual(['Ann', undefined, 'person']);
-  provider.know({ ann: GROUPS, 'another-ann': { ...GROUPS, email: 'ann@shop.example.com' } });
+  provider.setClaims({ ann: GROUPS, 'another-ann': { ...GROUPS, email: 'ann@shop.example.com' } });
   await signedIn('another-ann');
   expect(await actors()).toEqual([
     ['Ann', 'ann@shop.example.com', 'person'],
@@ -258,7 +258,7 @@ test('tells people of one name apart in the audit', async () => {
 
 test('calls somebody without a name what the provider calls them', async () => {
   const groups = ['shop-team'];
-  provider.know({ dan: { preferred_username: 'dan.k', groups }, eve: { groups } });
+  provider.setClaims({ dan: { preferred_username: 'dan.k', groups }, eve: { groups } });
   const names = await Promise.all(['dan', 'eve'].map(async (login) => (await whoAmI(await signedIn(login)))['actor']));
   expect(names).toEqual([expect.objectContaining({ name: 'dan.k' }), expect.objectContaining({ name: 'eve' })]);
 });
@@ -268,7 +268,7 @@ test('reports a sign-in that cannot be stored', async () => {
   const back = await browser.passProvider(await start(browser), 'ann');
   const { leader } = apis.cluster;
   apis.cluster.leader = null;
-  const answer = await browser.send(back);
+  const response = await browser.send(back);
   apis.cluster.leader = leader;
-  expect(location(answer)).toBe('/sign-in?problem=no-leader');
+  expect(location(response)).toBe('/sign-in?problem=no-leader');
 });

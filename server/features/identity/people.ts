@@ -11,19 +11,19 @@ import { requireCluster } from '../../services/guards.ts';
 import { decodeCursor, encodeCursor, isText, reachingCursor } from '../../services/lists/cursor.ts';
 import { timeOf } from '../../services/rows.ts';
 import { copyOf } from './access-rules.ts';
-import type { PeopleTools } from './oidc-sign-in.ts';
+import type { PeopleDependencies } from './oidc-sign-in.ts';
 import { propagateEpoch } from '../../services/rules/documents.ts';
 
-const QUESTION = ['people'];
+const LIST_KEY = ['people'];
 
 export async function listPeople(
   { engine, map, reads }: Services,
-  { rules }: Pick<PeopleTools, 'rules'>,
+  { rules }: Pick<PeopleDependencies, 'rules'>,
   call: Call,
   input: { readonly limit: number; readonly cursor: string | null },
 ): Promise<ReadResult<PersonList>> {
   requireCluster(call.principal);
-  const cursor = input.cursor === null ? null : decodeCursor(engine, QUESTION, input.cursor, isText);
+  const cursor = input.cursor === null ? null : decodeCursor(engine, LIST_KEY, input.cursor, isText);
   const query = { type: 'people', rowsMax: input.limit, after: cursor?.position ?? null } as const;
   const read = await reads.ofCluster(query, reachingCursor(call, cursor), 'scan');
   const { rows, more } = read.data;
@@ -32,7 +32,7 @@ export async function listPeople(
     const grants = rules.grants(issuer, JSON.parse(claims) as Claims).map(copyOf);
     return { id, name, email, issuer, subject, signedInAt: timeOf(signedInMs), grants };
   });
-  const nextCursor = more && last !== undefined ? encodeCursor({ engine, map }, CLUSTER_GROUP, QUESTION, read.applied, last.id) : null;
+  const nextCursor = more && last !== undefined ? encodeCursor({ engine, map }, CLUSTER_GROUP, LIST_KEY, read.applied, last.id) : null;
   return { ...read, data: { items, nextCursor } };
 }
 

@@ -1,12 +1,12 @@
 /** Creates an administrator's key for anybody who knows the cluster secret: the way back in when all other keys are lost. */
 import type { RecoverKeyAnswer, RecoverKeyRequest } from '../../../lib/contract/schemas/access.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { isProof, recoveryProof } from '../../auth/join-proof.ts';
+import { isSameProof, recoveryProof } from '../../auth/join-proof.ts';
 import { mintKeyId } from '../../auth/secret.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand } from '../../services/write/write-command.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
-import type { JoinTools } from '../cluster/members.ts';
+import type { JoinDependencies } from '../cluster/members.ts';
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -16,16 +16,16 @@ const ACTOR = 'holder of the cluster secret';
 
 export async function recoverKey(
   services: Services,
-  tools: JoinTools,
+  dependencies: JoinDependencies,
   call: WriteCall,
   { body, address }: { readonly body: RecoverKeyRequest; readonly address: string },
 ): Promise<WriteResult<RecoverKeyAnswer>> {
   const { sources } = services;
-  const waitMs = tools.limit.waitMs(address, sources.wallMs());
+  const waitMs = dependencies.limit.waitMs(address, sources.wallMs());
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
   const { name, secretHash, proof } = body;
-  if (!tools.joinKeys.some((key) => isProof(proof, recoveryProof(key, body)))) {
-    tools.limit.failed(address, sources.wallMs());
+  if (!dependencies.joinKeys.some((key) => isSameProof(proof, recoveryProof(key, body)))) {
+    dependencies.limit.failed(address, sources.wallMs());
     throw new ServiceError('wrong-cluster-secret', 'this was not made with the secret of this cluster');
   }
   const id = mintKeyId(sources.randomBytes);

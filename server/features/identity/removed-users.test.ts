@@ -2,7 +2,7 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import { Passwords } from '../../auth/passwords.ts';
 import { IdentityFixture, type Credential, PASSWORD, bearer } from './testing/identity-fixture.ts';
-import { ShardJob } from '../shards/testing/manual-mover.ts';
+import { ManualMover } from '../shards/testing/manual-mover.ts';
 
 const REQUESTS = '/namespaces/shop/change-requests';
 const rule = (username: string, role = 'editor'): object => ({ issuer: 'local', when: [{ claim: 'sub', is: username }], role });
@@ -10,149 +10,149 @@ const rule = (username: string, role = 'editor'): object => ({ issuer: 'local', 
 // Nobody signs in with a password here, so the slow hash is not needed.
 beforeEach(() => void vi.spyOn(Passwords.prototype, 'hash').mockResolvedValue('unused'));
 
-async function propose(bed: IdentityFixture, who: Credential, draft = false): Promise<string> {
+async function propose(fixture: IdentityFixture, who: Credential, draft = false): Promise<string> {
   const operations = [{ op: 'put', key: 'k', value: 'v' }];
-  return `${REQUESTS}/${String((await bed.ok(`POST ${REQUESTS}`, { title: 'Change', draft, operations }, who))['number'])}`;
+  return `${REQUESTS}/${String((await fixture.ok(`POST ${REQUESTS}`, { title: 'Change', draft, operations }, who))['number'])}`;
 }
 
-async function act(bed: IdentityFixture, who: Credential, request: string, verdict?: string): Promise<unknown> {
-  const { json } = await bed.send(who, `POST ${request}/${verdict === undefined ? 'publish' : 'reviews'}`, { iteration: 1, verdict });
+async function act(fixture: IdentityFixture, who: Credential, request: string, verdict?: string): Promise<unknown> {
+  const { json } = await fixture.send(who, `POST ${request}/${verdict === undefined ? 'publish' : 'reviews'}`, { iteration: 1, verdict });
   return json['code'] ?? json['state'];
 }
 
 /** Requires review in `shop`, where `ana` has a draft and an open request, and has approved a request by `bo`. */
-async function withRequests(bed: IdentityFixture, ana: Credential) {
-  const bo = await bed.localUser('bo');
-  await bed.ok('PUT /namespaces/shop/policy?confirm=true', { review: { approvals: 1 } });
-  const [draft, own, approved] = [await propose(bed, ana, true), await propose(bed, ana), await propose(bed, bo)];
-  await act(bed, ana, approved, 'approve');
-  expect(await bed.ok(`GET ${approved}`)).toMatchObject({ approved: true });
+async function withRequests(fixture: IdentityFixture, ana: Credential) {
+  const bo = await fixture.localUser('bo');
+  await fixture.ok('PUT /namespaces/shop/policy?confirm=true', { review: { approvals: 1 } });
+  const [draft, own, approved] = [await propose(fixture, ana, true), await propose(fixture, ana), await propose(fixture, bo)];
+  await act(fixture, ana, approved, 'approve');
+  expect(await fixture.ok(`GET ${approved}`)).toMatchObject({ approved: true });
   return { bo, draft, own, approved };
 }
 
 async function expectNothingInherited(
-  bed: IdentityFixture,
+  fixture: IdentityFixture,
   ana: Credential,
   left: Awaited<ReturnType<typeof withRequests>>,
 ): Promise<void> {
   const { bo, draft, own, approved } = left;
-  expect((await bed.send(ana, `GET ${draft}`)).status).toBe(404);
-  expect((await bed.ok('GET /change-requests?state=draft', undefined, ana))['items']).toEqual([]);
-  expect(await bed.ok(`GET ${approved}`, undefined, ana)).toMatchObject({ approved: false, reviews: [], waitingForMe: true });
-  expect(await act(bed, bo, approved)).toBe('not-approved');
-  expect(await act(bed, ana, own, 'approve')).toBe('forbidden');
-  expect((await bed.send(ana, `GET ${await propose(bed, ana, true)}`)).status).toBe(200);
-  await act(bed, ana, approved, 'approve');
-  expect(await act(bed, bo, approved)).toBe('published');
+  expect((await fixture.send(ana, `GET ${draft}`)).status).toBe(404);
+  expect((await fixture.ok('GET /change-requests?state=draft', undefined, ana))['items']).toEqual([]);
+  expect(await fixture.ok(`GET ${approved}`, undefined, ana)).toMatchObject({ approved: false, reviews: [], waitingForMe: true });
+  expect(await act(fixture, bo, approved)).toBe('not-approved');
+  expect(await act(fixture, ana, own, 'approve')).toBe('forbidden');
+  expect((await fixture.send(ana, `GET ${await propose(fixture, ana, true)}`)).status).toBe(200);
+  await act(fixture, ana, approved, 'approve');
+  expect(await act(fixture, bo, approved)).toBe('published');
 }
 
 test.each(['before', 'after'])('a new user inherits no draft or approval, in a group that gets them %s the removal', async (when) => {
-  const bed = await IdentityFixture.start();
+  const fixture = await IdentityFixture.start();
   const move = async (): Promise<void> => {
-    await bed.ok('POST /cluster/groups', { id: 'shop' });
-    await bed.ok('PUT /cluster/routes', { prefix: 'shop', group: 'shop' });
-    await new ShardJob(bed.apis.cluster).driveAll();
+    await fixture.ok('POST /cluster/groups', { id: 'shop' });
+    await fixture.ok('PUT /cluster/routes', { prefix: 'shop', group: 'shop' });
+    await new ManualMover(fixture.apis.cluster).driveAll();
   };
   if (when === 'before') await move();
-  const left = await withRequests(bed, await bed.localUser('ana'));
-  await bed.ok('DELETE /users/ana');
+  const left = await withRequests(fixture, await fixture.localUser('ana'));
+  await fixture.ok('DELETE /users/ana');
   if (when === 'after') await move();
-  await expectNothingInherited(bed, await bed.localUser('ana'), left);
+  await expectNothingInherited(fixture, await fixture.localUser('ana'), left);
 });
 
 test('an SSO user who returns after a removal has neither draft nor approval', async () => {
-  const bed = await IdentityFixture.start();
-  await bed.rule('editor');
-  const ann = await bed.signIn();
-  const left = await withRequests(bed, ann);
-  await bed.ok(`DELETE /people/${((await bed.ok('GET /session', undefined, ann))['actor'] as { id: string }).id}`);
-  await expectNothingInherited(bed, await bed.signIn(), left);
+  const fixture = await IdentityFixture.start();
+  await fixture.rule('editor');
+  const ann = await fixture.signIn();
+  const left = await withRequests(fixture, ann);
+  await fixture.ok(`DELETE /people/${((await fixture.ok('GET /session', undefined, ann))['actor'] as { id: string }).id}`);
+  await expectNothingInherited(fixture, await fixture.signIn(), left);
 });
 
 test('a reset keeps drafts and approvals', async () => {
-  const bed = await IdentityFixture.start();
-  const { bo, draft, approved } = await withRequests(bed, await bed.localUser('ana'));
-  const { session } = await bed.accept((await bed.ok('POST /users/ana/reset', {}))['url'], PASSWORD);
-  expect([(await bed.send(session, `GET ${draft}`)).status, await act(bed, bo, approved)]).toEqual([200, 'published']);
+  const fixture = await IdentityFixture.start();
+  const { bo, draft, approved } = await withRequests(fixture, await fixture.localUser('ana'));
+  const { session } = await fixture.accept((await fixture.ok('POST /users/ana/reset', {}))['url'], PASSWORD);
+  expect([(await fixture.send(session, `GET ${draft}`)).status, await act(fixture, bo, approved)]).toEqual([200, 'published']);
 });
 
 test('a removal before the upgrade counts once the level has risen, and until then the name cannot be used again', async () => {
-  const bed = await IdentityFixture.start({}, 5);
-  const left = await withRequests(bed, await bed.localUser('ana'));
-  await bed.ok('PUT /access-rules/extra', rule('ana', 'admin'));
-  await bed.ok('DELETE /users/ana');
-  const refused = await bed.send({ ...bed.admin, 'x-confman-max-wait': '50ms' }, 'POST /users', { username: 'ana' });
+  const fixture = await IdentityFixture.start({}, 5);
+  const left = await withRequests(fixture, await fixture.localUser('ana'));
+  await fixture.ok('PUT /access-rules/extra', rule('ana', 'admin'));
+  await fixture.ok('DELETE /users/ana');
+  const refused = await fixture.send({ ...fixture.admin, 'x-confman-max-wait': '50ms' }, 'POST /users', { username: 'ana' });
   expect(refused.json['code']).toBe('level-too-low');
-  bed.apis.cluster.raiseLevel();
-  const ana = await bed.localUser('ana');
-  expect(await bed.ok('GET /session', undefined, ana)).toMatchObject({ role: 'editor' });
-  await expectNothingInherited(bed, ana, left);
+  fixture.apis.cluster.raiseLevel();
+  const ana = await fixture.localUser('ana');
+  expect(await fixture.ok('GET /session', undefined, ana)).toMatchObject({ role: 'editor' });
+  await expectNothingInherited(fixture, ana, left);
 });
 
 test('a user whom the previous release invited again loses what they inherited', async () => {
-  const bed = await IdentityFixture.start({}, 5);
-  const left = await withRequests(bed, await bed.localUser('ana'));
-  const { id } = await bed.ok('DELETE /users/ana');
+  const fixture = await IdentityFixture.start({}, 5);
+  const left = await withRequests(fixture, await fixture.localUser('ana'));
+  const { id } = await fixture.ok('DELETE /users/ana');
   const body = { type: 'invite-user', person: String(id), username: 'ana', name: null, groups: null, tokenHash: '', reset: false } as const;
-  bed.apis.cluster.append({ level: 5, actor: { keyId: 'key_1', name: 'admin' }, requestId: '', idempotency: null, body });
-  await bed.ok('PUT /access-rules/again', rule('ana'));
-  const { session } = await bed.accept((await bed.ok('POST /users/ana/reset', {}))['url'], PASSWORD);
-  const later = await propose(bed, session, true);
-  bed.apis.cluster.raiseLevel();
-  expect((await bed.send(session, `GET ${later}`)).status).toBe(200);
-  await bed.ok(`POST ${later}/close`, {}, session);
-  await expectNothingInherited(bed, session, left);
+  fixture.apis.cluster.append({ level: 5, actor: { keyId: 'key_1', name: 'admin' }, requestId: '', idempotency: null, body });
+  await fixture.ok('PUT /access-rules/again', rule('ana'));
+  const { session } = await fixture.accept((await fixture.ok('POST /users/ana/reset', {}))['url'], PASSWORD);
+  const later = await propose(fixture, session, true);
+  fixture.apis.cluster.raiseLevel();
+  expect((await fixture.send(session, `GET ${later}`)).status).toBe(200);
+  await fixture.ok(`POST ${later}/close`, {}, session);
+  await expectNothingInherited(fixture, session, left);
 });
 
 test('a rule that names a removed user grants nothing until it is saved again', async () => {
-  const bed = await IdentityFixture.start();
-  await bed.localUser('ana');
-  await bed.ok('PUT /access-rules/extra', rule('ana', 'admin'));
-  await bed.ok('PUT /access-rules/pointer', { ...rule('', 'admin'), when: [{ claim: '/sub', is: 'ana' }] });
-  expect(await bed.ok('DELETE /users/ana')).toMatchObject({ remainingRules: ['extra', 'pointer'] });
-  const ana = await bed.localUser('ana');
-  expect(await bed.ok('GET /session', undefined, ana)).toMatchObject({ role: 'editor', scope: ['shop'] });
-  expect(await bed.ok('GET /access-rules/extra')).toMatchObject({ removedUser: 'ana' });
-  expect((await bed.ok('GET /users/ana/leftovers'))['items']).toMatchObject([
+  const fixture = await IdentityFixture.start();
+  await fixture.localUser('ana');
+  await fixture.ok('PUT /access-rules/extra', rule('ana', 'admin'));
+  await fixture.ok('PUT /access-rules/pointer', { ...rule('', 'admin'), when: [{ claim: '/sub', is: 'ana' }] });
+  expect(await fixture.ok('DELETE /users/ana')).toMatchObject({ remainingRules: ['extra', 'pointer'] });
+  const ana = await fixture.localUser('ana');
+  expect(await fixture.ok('GET /session', undefined, ana)).toMatchObject({ role: 'editor', scope: ['shop'] });
+  expect(await fixture.ok('GET /access-rules/extra')).toMatchObject({ removedUser: 'ana' });
+  expect((await fixture.ok('GET /users/ana/leftovers'))['items']).toMatchObject([
     { id: 'extra', revocable: true },
     { id: 'pointer', revocable: true },
     { id: 'user-ana', revocable: false },
   ]);
-  const tried = await bed.ok('POST /access-rules/try', { issuer: 'local', claims: { sub: 'ana' } });
+  const tried = await fixture.ok('POST /access-rules/try', { issuer: 'local', claims: { sub: 'ana' } });
   expect(tried).toMatchObject({ rules: ['user-ana'], misses: [{ rule: 'extra' }, { rule: 'pointer' }] });
-  expect(String((await bed.ok('PUT /access-rules/extra', rule('ana', 'admin')))['widens'])).toContain('removed user ana');
-  expect(await bed.ok('GET /session', undefined, ana)).toMatchObject({ role: 'admin' });
+  expect(String((await fixture.ok('PUT /access-rules/extra', rule('ana', 'admin')))['widens'])).toContain('removed user ana');
+  expect(await fixture.ok('GET /session', undefined, ana)).toMatchObject({ role: 'admin' });
 });
 
 test('a place among the approvers does not pass to a new user', async () => {
-  const bed = await IdentityFixture.start();
-  const [, bo] = [await bed.localUser('ana'), await bed.localUser('bo')];
-  await bed.ok('PUT /namespaces/shop/policy?confirm=true', { review: { approvals: 1, approvers: ['user-ana'] } });
-  expect(await bed.ok('DELETE /users/ana')).toMatchObject({ remainingRules: ['user-ana'] });
-  expect((await bed.send(bed.admin, 'POST /users', { username: 'ana', role: 'editor' })).json).toMatchObject({ code: 'in-use' });
-  await bed.ok('PUT /access-rules/second', rule('ana'));
-  const { session } = await bed.accept((await bed.ok('POST /users', { username: 'ana' }))['url'], PASSWORD);
-  expect(await act(bed, session, await propose(bed, bo), 'approve')).toBe('forbidden');
+  const fixture = await IdentityFixture.start();
+  const [, bo] = [await fixture.localUser('ana'), await fixture.localUser('bo')];
+  await fixture.ok('PUT /namespaces/shop/policy?confirm=true', { review: { approvals: 1, approvers: ['user-ana'] } });
+  expect(await fixture.ok('DELETE /users/ana')).toMatchObject({ remainingRules: ['user-ana'] });
+  expect((await fixture.send(fixture.admin, 'POST /users', { username: 'ana', role: 'editor' })).json).toMatchObject({ code: 'in-use' });
+  await fixture.ok('PUT /access-rules/second', rule('ana'));
+  const { session } = await fixture.accept((await fixture.ok('POST /users', { username: 'ana' }))['url'], PASSWORD);
+  expect(await act(fixture, session, await propose(fixture, bo), 'approve')).toBe('forbidden');
 });
 
 test.each([5, 6])('a removal lists what the user issued at level %i, also through a key of theirs', async (level) => {
-  const bed = await IdentityFixture.start({}, level);
-  const { session: ana } = await bed.accept((await bed.ok('POST /users', { username: 'ana', role: 'admin' }))['url'], PASSWORD);
-  const key = bearer((await bed.ok('POST /keys', { name: 'first', role: 'admin' }, ana))['secret']);
-  await bed.ok('POST /keys', { name: 'second', role: 'viewer' }, key);
-  await bed.ok(`DELETE /keys/${String((await bed.ok('POST /keys', { name: 'revoked', role: 'viewer' }, ana))['id'])}`);
-  const namesake = bearer((await bed.ok('POST /keys', { name: 'ana', role: 'admin' }))['secret']);
-  await bed.ok('POST /keys', { name: 'not hers', role: 'viewer' }, namesake);
-  const { url } = await bed.ok('POST /users', { username: 'cy', role: 'admin' }, ana);
-  await bed.ok('POST /users', { username: 'di' });
-  await bed.ok('PUT /webhooks/chat', { url: 'https://chat.example.com/hook' }, ana);
-  await bed.ok('PUT /access-rules/extra', rule('ana'));
-  await propose(bed, ana, true);
-  await propose(bed, ana);
-  await propose(bed, bed.admin);
-  bed.apis.cluster.raiseLevel();
+  const fixture = await IdentityFixture.start({}, level);
+  const { session: ana } = await fixture.accept((await fixture.ok('POST /users', { username: 'ana', role: 'admin' }))['url'], PASSWORD);
+  const key = bearer((await fixture.ok('POST /keys', { name: 'first', role: 'admin' }, ana))['secret']);
+  await fixture.ok('POST /keys', { name: 'second', role: 'viewer' }, key);
+  await fixture.ok(`DELETE /keys/${String((await fixture.ok('POST /keys', { name: 'revoked', role: 'viewer' }, ana))['id'])}`);
+  const namesake = bearer((await fixture.ok('POST /keys', { name: 'ana', role: 'admin' }))['secret']);
+  await fixture.ok('POST /keys', { name: 'not hers', role: 'viewer' }, namesake);
+  const { url } = await fixture.ok('POST /users', { username: 'cy', role: 'admin' }, ana);
+  await fixture.ok('POST /users', { username: 'di' });
+  await fixture.ok('PUT /webhooks/chat', { url: 'https://chat.example.com/hook' }, ana);
+  await fixture.ok('PUT /access-rules/extra', rule('ana'));
+  await propose(fixture, ana, true);
+  await propose(fixture, ana);
+  await propose(fixture, fixture.admin);
+  fixture.apis.cluster.raiseLevel();
 
-  const { leftovers } = await bed.ok('DELETE /users/ana');
+  const { leftovers } = await fixture.ok('DELETE /users/ana');
   const items = [
     { kind: 'key', text: expect.stringContaining('first') as unknown, revocable: true },
     { kind: 'key', text: expect.stringContaining('second') as unknown, revocable: true },
@@ -164,15 +164,15 @@ test.each([5, 6])('a removal lists what the user issued at level %i, also throug
     { kind: 'request', id: '1', namespace: 'shop', revocable: false },
   ];
   expect(leftovers).toMatchObject({ complete: true, items });
-  expect(await bed.ok('GET /users/ana/leftovers')).toEqual(leftovers);
-  await bed.ok('DELETE /users/cy/invitation');
-  expect((await bed.accept(url, PASSWORD)).status).toBe(401);
-  expect((await bed.send(bed.admin, 'GET /users/nobody/leftovers')).status).toBe(404);
+  expect(await fixture.ok('GET /users/ana/leftovers')).toEqual(leftovers);
+  await fixture.ok('DELETE /users/cy/invitation');
+  expect((await fixture.accept(url, PASSWORD)).status).toBe(401);
+  expect((await fixture.send(fixture.admin, 'GET /users/nobody/leftovers')).status).toBe(404);
 });
 
 test('a key whose creator is known only by name is listed, but not offered for revocation', async () => {
-  const bed = await IdentityFixture.start({}, 5);
-  const { session } = await bed.accept((await bed.ok('POST /users', { username: 'ana', role: 'admin' }))['url'], PASSWORD);
-  await bed.ok('POST /keys', { name: 'first', role: 'admin' }, session);
-  expect((await bed.ok('DELETE /users/ana'))['leftovers']).toMatchObject({ items: [{ kind: 'key', revocable: false }] });
+  const fixture = await IdentityFixture.start({}, 5);
+  const { session } = await fixture.accept((await fixture.ok('POST /users', { username: 'ana', role: 'admin' }))['url'], PASSWORD);
+  await fixture.ok('POST /keys', { name: 'first', role: 'admin' }, session);
+  expect((await fixture.ok('DELETE /users/ana'))['leftovers']).toMatchObject({ items: [{ kind: 'key', revocable: false }] });
 });

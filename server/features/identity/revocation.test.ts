@@ -8,7 +8,7 @@ import { EventReader } from '../../http/testing/sse.ts';
 const ENTRY = '/namespaces/shop/config/k';
 const SECRET = 'written-afterwards';
 const key = (): object => ({ name: 'k', role: 'editor', expiresAt: new Date(Date.now() + HOUR_MS).toISOString() });
-const annOf = (bed: IdentityFixture): string => `/people/${subjectId('person', bed.issuer.url, 'ann')}`;
+const annPath = (fixture: IdentityFixture): string => `/people/${subjectId('person', fixture.issuer.url, 'ann')}`;
 
 interface Issued {
   readonly credential: Credential;
@@ -17,46 +17,49 @@ interface Issued {
 }
 
 const CREDENTIALS = {
-  'API key': async (bed) => {
-    const { id, secret } = await bed.ok('POST /keys', key());
+  'API key': async (fixture) => {
+    const { id, secret } = await fixture.ok('POST /keys', key());
     return { credential: bearer(secret), path: `/keys/${String(id)}` };
   },
-  'API key session': async (bed) => {
-    const { id, secret } = await bed.ok('POST /keys', key());
-    return { credential: (await bed.send({}, 'POST /session', { key: secret })).session, path: `/keys/${String(id)}` };
+  'API key session': async (fixture) => {
+    const { id, secret } = await fixture.ok('POST /keys', key());
+    return { credential: (await fixture.send({}, 'POST /session', { key: secret })).session, path: `/keys/${String(id)}` };
   },
-  'personal token': async (bed) => {
-    const { id, secret } = await bed.ok('POST /session/keys', key(), await bed.signIn());
+  'personal token': async (fixture) => {
+    const { id, secret } = await fixture.ok('POST /session/keys', key(), await fixture.signIn());
     return { credential: bearer(secret), path: `/keys/${String(id)}` };
   },
-  'user session': async (bed) => ({ credential: await bed.signIn(), path: `${annOf(bed)}/sessions` }),
-  'local session': async (bed) => ({ credential: await bed.localUser('lea'), path: '/users/lea' }),
-  'local token': async (bed) => ({
-    credential: bearer((await bed.ok('POST /session/keys', key(), await bed.localUser('lea')))['secret']),
+  'user session': async (fixture) => ({ credential: await fixture.signIn(), path: `${annPath(fixture)}/sessions` }),
+  'local session': async (fixture) => ({ credential: await fixture.localUser('lea'), path: '/users/lea' }),
+  'local token': async (fixture) => ({
+    credential: bearer((await fixture.ok('POST /session/keys', key(), await fixture.localUser('lea')))['secret']),
     path: '/users/lea',
   }),
-  'workload token': async (bed) => ({ credential: bearer(await bed.token()) }),
-} satisfies Record<string, (bed: IdentityFixture) => Promise<Issued>>;
+  'workload token': async (fixture) => ({ credential: bearer(await fixture.token()) }),
+} satisfies Record<string, (fixture: IdentityFixture) => Promise<Issued>>;
 
 const WITHDRAWALS = {
   nothing: () => undefined,
-  revoked: async (bed, { path }) => bed.ok(`DELETE ${path}`),
-  expired: (bed) => (bed.laterMs += 2 * HOUR_MS),
-  'rule deleted': async (bed) => bed.ok('DELETE /access-rules/team'),
-  'rule narrowed': async (bed) => bed.rule('editor', ['other']),
-  'group lost': async (bed) => bed.signIn([]),
-  'access removed': async (bed) => bed.ok(`DELETE ${annOf(bed)}`),
-  'password reset': async (bed) => bed.ok('POST /users/lea/reset', {}),
-  'issuer removed': (bed) => {
-    bed.trust([]);
-    bed.laterMs += 6_000;
+  revoked: async (fixture, { path }) => fixture.ok(`DELETE ${path}`),
+  expired: (fixture) => (fixture.laterMs += 2 * HOUR_MS),
+  'rule deleted': async (fixture) => fixture.ok('DELETE /access-rules/team'),
+  'rule narrowed': async (fixture) => fixture.rule('editor', ['other']),
+  'group lost': async (fixture) => fixture.signIn([]),
+  'access removed': async (fixture) => fixture.ok(`DELETE ${annPath(fixture)}`),
+  'password reset': async (fixture) => fixture.ok('POST /users/lea/reset', {}),
+  'issuer removed': (fixture) => {
+    fixture.trust([]);
+    fixture.laterMs += 6_000;
   },
-  'signing key withdrawn': async (bed, { credential }) => {
-    await bed.issuer.rotate();
-    bed.laterMs += 11 * 60_000;
-    await until('the node has refreshed the keys', async () => (await bed.send(credential, 'GET /session', undefined, 1)).status === 401);
+  'signing key withdrawn': async (fixture, { credential }) => {
+    await fixture.issuer.rotate();
+    fixture.laterMs += 11 * 60_000;
+    await until(
+      'the node has refreshed the keys',
+      async () => (await fixture.send(credential, 'GET /session', undefined, 1)).status === 401,
+    );
   },
-} satisfies Record<string, (bed: IdentityFixture, issued: Issued) => unknown>;
+} satisfies Record<string, (fixture: IdentityFixture, issued: Issued) => unknown>;
 
 type Kind = keyof typeof CREDENTIALS;
 type Withdrawal = keyof typeof WITHDRAWALS;
@@ -73,15 +76,16 @@ const TABLE: readonly (readonly [Kind, readonly Withdrawal[]])[] = [
 ];
 
 /** Opens all channels on a lagging follower, withdraws access, writes a secret, and returns the channels that still worked. */
-async function working(kind: Kind, withdrawal: Withdrawal): Promise<readonly string[]> {
-  const bed = await IdentityFixture.start();
-  await bed.rule('editor', ['shop']);
-  await bed.ok(`PUT ${ENTRY}`, { value: 'before' });
-  const issued: Issued = await CREDENTIALS[kind](bed);
+async function workingChannels(kind: Kind, withdrawal: Withdrawal): Promise<readonly string[]> {
+  const fixture = await IdentityFixture.start();
+  await fixture.rule('editor', ['shop']);
+  await fixture.ok(`PUT ${ENTRY}`, { value: 'before' });
+  const issued: Issued = await CREDENTIALS[kind](fixture);
   const { credential: headers } = issued;
-  const get = async (path: string, more = {}): Promise<Response> => fetch(`${bed.urls[1]}${path}`, { headers: { ...headers, ...more } });
+  const get = async (path: string, more = {}): Promise<Response> =>
+    fetch(`${fixture.urls[1]}${path}`, { headers: { ...headers, ...more } });
   const reads = async (path: string, more = {}): Promise<boolean> => (await (await get(path, more)).text()).includes(SECRET);
-  const open = async (path: string): Promise<EventReader> => EventReader.open(`${bed.urls[1]}/api/v1${path}`, headers);
+  const open = async (path: string): Promise<EventReader> => EventReader.open(`${fixture.urls[1]}/api/v1${path}`, headers);
   const delivers = async (stream: EventReader): Promise<boolean> =>
     (await stream.next(({ data }) => JSON.stringify(data).includes(SECRET))) !== null;
 
@@ -89,27 +93,27 @@ async function working(kind: Kind, withdrawal: Withdrawal): Promise<readonly str
   const index = (await get('/v1/kv/shop/k')).headers.get('x-consul-index');
   const blocking = reads(`/v1/kv/shop/k?raw&index=${index}&wait=60s`);
   const counts = async (gauge: string): Promise<boolean> =>
-    new RegExp(`^${gauge}\\S* 1$`, 'm').test(await (await get('/metrics', bed.admin)).text());
+    new RegExp(`^${gauge}\\S* 1$`, 'm').test(await (await get('/metrics', fixture.admin)).text());
   // The Consul protocol accepts no cookies.
   if (!kind.endsWith('session')) await until('the query blocks', async () => counts('confman_blocking_queries'));
-  const follower = bed.apis.cluster.engine('n2');
-  follower.holdApply(true);
-  const { version } = await bed.ok('PUT /namespaces/elsewhere/config/k', { value: 'v' });
+  const follower = fixture.apis.cluster.engine('n2');
+  follower.pauseApply(true);
+  const { version } = await fixture.ok('PUT /namespaces/elsewhere/config/k', { value: 'v' });
   const waiting = reads(`/api/v1${ENTRY}`, { 'x-confman-min-version': version, 'x-confman-max-wait': '30s' });
   await until('the read waits', async () => counts('confman_read_waiters'));
 
-  await WITHDRAWALS[withdrawal](bed, issued);
-  await bed.ok(`PUT ${ENTRY}`, { value: SECRET, message: SECRET });
+  await WITHDRAWALS[withdrawal](fixture, issued);
+  await fixture.ok(`PUT ${ENTRY}`, { value: SECRET, message: SECRET });
   // A stream that still covers other namespaces ends at its next event.
-  await bed.ok('PUT /namespaces/other/config/k', { value: 'v' });
+  await fixture.ok('PUT /namespaces/other/config/k', { value: 'v' });
   const relayed = await reads(`/api/v1${ENTRY}`, { 'x-confman-node': 'n1' });
-  const lagging = await bed.send(
+  const lagging = await fixture.send(
     { ...headers, 'x-confman-max-wait': withdrawal === 'nothing' ? '30s' : '50ms' },
     `PUT ${ENTRY}2`,
     { value: 'v' },
     1,
   );
-  follower.holdApply(false);
+  follower.pauseApply(false);
   const worked = {
     'relayed read': relayed,
     'write at a lagging node': lagging.status === 201,
@@ -118,13 +122,13 @@ async function working(kind: Kind, withdrawal: Withdrawal): Promise<readonly str
     watch: await delivers(watch),
     'event stream': await delivers(events),
     read: await reads(`/api/v1${ENTRY}`),
-    write: (await bed.send(headers, `PUT ${ENTRY}`, { value: 'v' }, 1)).status === 200,
+    write: (await fixture.send(headers, `PUT ${ENTRY}`, { value: 'v' }, 1)).status === 200,
   };
   return Object.entries(worked).flatMap(([channel, works]) => (works ? [channel] : []));
 }
 
 test.each(TABLE)('%s works on all channels while nothing is withdrawn', async (kind) => {
-  expect(await working(kind, 'nothing')).toEqual([
+  expect(await workingChannels(kind, 'nothing')).toEqual([
     'relayed read',
     'write at a lagging node',
     'waiting read',
@@ -137,32 +141,32 @@ test.each(TABLE)('%s works on all channels while nothing is withdrawn', async (k
 });
 
 test.each(TABLE.flatMap(([kind, ways]) => ways.map((way) => [kind, way] as const)))('%s, %s: no channel works', async (kind, way) => {
-  expect(await working(kind, way)).toEqual([]);
+  expect(await workingChannels(kind, way)).toEqual([]);
 });
 
-/** Like `working`, for the values that `shop` inherits from `shared`. */
-async function inheriting(kind: Kind, withdrawal: Withdrawal | 'unlinked'): Promise<readonly string[]> {
-  const bed = await IdentityFixture.start();
-  await bed.rule('editor', ['shop']);
-  for (const namespace of ['shop', 'shared']) await bed.ok(`PUT /namespaces/${namespace}/config/${namespace}`, { value: 'before' });
-  await bed.ok('PUT /namespaces/shared/policy', { sharedWith: ['shop'] });
-  await bed.ok('PUT /namespaces/shop/policy', { inherits: ['shared'] });
-  const issued: Issued = await CREDENTIALS[kind](bed);
-  const url = `${bed.urls[1]}/api/v1`;
+/** Like `workingChannels`, for the values that `shop` inherits from `shared`. */
+async function inheritingChannels(kind: Kind, withdrawal: Withdrawal | 'unlinked'): Promise<readonly string[]> {
+  const fixture = await IdentityFixture.start();
+  await fixture.rule('editor', ['shop']);
+  for (const namespace of ['shop', 'shared']) await fixture.ok(`PUT /namespaces/${namespace}/config/${namespace}`, { value: 'before' });
+  await fixture.ok('PUT /namespaces/shared/policy', { sharedWith: ['shop'] });
+  await fixture.ok('PUT /namespaces/shop/policy', { inherits: ['shared'] });
+  const issued: Issued = await CREDENTIALS[kind](fixture);
+  const url = `${fixture.urls[1]}/api/v1`;
   const get = async (path: string, more = {}): Promise<Response> => fetch(url + path, { headers: { ...issued.credential, ...more } });
   const reads = async (path: string, more = {}): Promise<boolean> => (await (await get(path, more)).text()).includes(SECRET);
   const watch = await EventReader.open(`${url}/watch?namespace=shared&subtree=false&values=true&via=shop`, issued.credential);
   const etag = (await get('/namespaces/shop/resolved')).headers.get('etag');
   const polled = reads('/namespaces/shop/resolved', { 'if-none-match': etag, prefer: 'wait=60' });
   await until('the poll waits', async () =>
-    /^confman_blocking_queries\S* 1$/m.test(await (await fetch(`${bed.urls[1]}/metrics`, { headers: bed.admin })).text()),
+    /^confman_blocking_queries\S* 1$/m.test(await (await fetch(`${fixture.urls[1]}/metrics`, { headers: fixture.admin })).text()),
   );
-  const follower = bed.apis.cluster.engine('n2');
-  follower.holdApply(true);
-  await (withdrawal === 'unlinked' ? bed.ok('DELETE /namespaces/shop/policy') : WITHDRAWALS[withdrawal](bed, issued));
-  const { version } = await bed.ok('PUT /namespaces/shared/config/shared', { value: SECRET });
+  const follower = fixture.apis.cluster.engine('n2');
+  follower.pauseApply(true);
+  await (withdrawal === 'unlinked' ? fixture.ok('DELETE /namespaces/shop/policy') : WITHDRAWALS[withdrawal](fixture, issued));
+  const { version } = await fixture.ok('PUT /namespaces/shared/config/shared', { value: SECRET });
   const waiting = reads('/namespaces/shop/inherited?from=shared', { 'x-confman-min-version': version, 'x-confman-max-wait': '30s' });
-  follower.holdApply(false);
+  follower.pauseApply(false);
   const worked = {
     'waiting read': await waiting,
     'long poll': await polled,
@@ -173,9 +177,9 @@ async function inheriting(kind: Kind, withdrawal: Withdrawal | 'unlinked'): Prom
 }
 
 test('inherited values arrive on all channels while nothing is withdrawn', async () => {
-  expect(await inheriting('user session', 'nothing')).toEqual(['waiting read', 'long poll', 'watch', 'read']);
+  expect(await inheritingChannels('user session', 'nothing')).toEqual(['waiting read', 'long poll', 'watch', 'read']);
 });
 
 test.each(['unlinked', ...OF_USERS] as const)('inherited values, %s: no channel works', async (way) => {
-  expect(await inheriting('user session', way)).toEqual([]);
+  expect(await inheritingChannels('user session', way)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** Sessions of the console: signing in with an API key, and telling callers who they are. */
 import type { Session } from '../../../lib/contract/schemas/access.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
-import type { Authenticator, Settled } from '../../auth/authenticate.ts';
+import type { Authenticator, AuthResult } from '../../auth/authenticate.ts';
 import type { Principal } from '../../auth/principal.ts';
 import { type SessionSealer, sessionCookieName } from '../../auth/session-cookie.ts';
 import type { SignInLimit } from '../../auth/sign-in-limit.ts';
@@ -52,7 +52,7 @@ export function whoAmI(services: Services, principal: Principal): Session {
 }
 
 /** Id of the API key that the caller presented. For a person's own key it differs from `keyId`, which names the person. */
-function keyOf({ keyId, by }: Principal): string {
+function presentedKeyId({ keyId, by }: Principal): string {
   return by !== undefined && 'key' in by ? by.key : keyId;
 }
 
@@ -80,28 +80,28 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
   requireFreshEnough(services.engine.view(CLUSTER_GROUP), services.staleMsMax);
   const linked = tools.links.redeem(secret, wallMs);
   const holder = linked === null ? null : services.refresh(linked);
-  let found: Settled =
+  let authentication: AuthResult =
     holder === null
       ? tools.authenticator.bySecret(secret)
       : ({ kind: 'known', principal: holder, applied: services.replicas.position(CLUSTER_GROUP) } as const);
   const claim =
-    found.kind === 'known' ? null : tools.authenticator.claimOf({ authorization: undefined, apiKey: secret, cookie: undefined });
-  if (claim?.kind === 'key') found = (await services.lateCredentials.retry(claim, request)) ?? found;
-  if (found.kind === 'unseeded') throw new ServiceError('node-not-ready', found.detail, { retryAfterMs: 1000 });
-  if (found.kind !== 'known') {
+    authentication.kind === 'known' ? null : tools.authenticator.claimOf({ authorization: undefined, apiKey: secret, cookie: undefined });
+  if (claim?.kind === 'key') authentication = (await services.lateCredentials.retry(claim, request)) ?? authentication;
+  if (authentication.kind === 'unseeded') throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
+  if (authentication.kind !== 'known') {
     tools.limit.failed(address, wallMs);
-    throw new ServiceError('unauthenticated', found.detail);
+    throw new ServiceError('unauthenticated', authentication.detail);
   }
-  if (found.principal.backupOnly === true) throw new ServiceError('forbidden', 'a backup-only key cannot sign in');
+  if (authentication.principal.backupOnly === true) throw new ServiceError('forbidden', 'a backup-only key cannot sign in');
   tools.limit.succeeded(address);
-  const { principal, applied } = found;
+  const { principal, applied } = authentication;
   const expiresAtMs = Math.min(wallMs + tools.sessionMs, principal.expiresAtMs ?? Infinity);
   const cookieName = sessionCookieName(clusterId);
   return {
     session: whoAmI(services, { ...principal, via: 'cookie', expiresAtMs }),
     applied,
     cookieName,
-    cookieValue: tools.sealer.seal(cookieName, { keyId: keyOf(principal), expiresAtMs }),
+    cookieValue: tools.sealer.seal(cookieName, { keyId: presentedKeyId(principal), expiresAtMs }),
     maxAgeSeconds: Math.floor((expiresAtMs - wallMs) / 1000),
   };
 }

@@ -11,32 +11,32 @@ const TIMEOUT_MS = 5_000;
 
 export class SignInAudit {
   readonly #engine: Pick<Engine, 'propose' | 'view'>;
-  readonly #notes: SignInBuffer;
+  readonly #buffer: SignInBuffer;
   readonly #randomBytes: Sources['randomBytes'];
   /**
    * Sign-ins that were proposed and may not be in the log yet. A repeated proposal has the same idempotency scope, so it is applied once.
    */
-  #open: { readonly scope: string; readonly body: SignInsCommand } | null = null;
+  #pending: { readonly scope: string; readonly body: SignInsCommand } | null = null;
 
-  constructor(engine: Pick<Engine, 'propose' | 'view'>, notes: SignInBuffer, randomBytes: Sources['randomBytes']) {
+  constructor(engine: Pick<Engine, 'propose' | 'view'>, buffer: SignInBuffer, randomBytes: Sources['randomBytes']) {
     this.#engine = engine;
-    this.#notes = notes;
+    this.#buffer = buffer;
     this.#randomBytes = randomBytes;
   }
 
   async flush(): Promise<void> {
     if (this.#engine.view(CLUSTER_GROUP).level < PEOPLE_LEVEL) return;
-    if (this.#open === null) {
-      const body = this.#notes.due();
+    if (this.#pending === null) {
+      const body = this.#buffer.due();
       if (body === null) return;
-      this.#open = { scope: Buffer.from(this.#randomBytes(32)).toString('hex'), body };
+      this.#pending = { scope: Buffer.from(this.#randomBytes(32)).toString('hex'), body };
     }
-    const { scope, body } = this.#open;
+    const { scope, body } = this.#pending;
     const outcome = await this.#engine.propose(
       CLUSTER_GROUP,
       { actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: { scope, request: '' }, body },
       { timeoutMs: TIMEOUT_MS, forward: 'always', frees: false, after: null },
     );
-    if (outcome.kind === 'applied') this.#open = null;
+    if (outcome.kind === 'applied') this.#pending = null;
   }
 }

@@ -7,7 +7,7 @@ import type { CookieChange } from './oidc-sign-in.ts';
 import { inviteUser, issueInvitation, listUsers, removeUser, revokeInvitation, updateUser } from './accounts.ts';
 import { findOwnedResources } from './owned-resources.ts';
 import { localUserId } from './local-users.ts';
-import { plainAnswer, readAnswer, wroteAnswer } from '../../http/response.ts';
+import { plainResponse, readResponse, writeResponse } from '../../http/response.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
 import { checkOrigin, isSecure } from './key-routes.ts';
 import { identityRoute } from './runtime.ts';
@@ -28,8 +28,8 @@ export const userRoutes = [
     kind: 'read',
     summary: 'List local users',
     description: 'Includes users who have not accepted their invitation yet. `/people` lists everybody who has signed in.',
-    answers: { 200: { description: 'All local users', schema: users.LocalUserList } },
-    handle: async ({ api, call }) => readAnswer(await listUsers(api.services, call)),
+    responses: { 200: { description: 'All local users', schema: users.LocalUserList } },
+    handle: async ({ api, call }) => readResponse(await listUsers(api.services, call)),
   }),
   identityRoute<Record<string, never>, users.InviteUserRequest>({
     id: 'inviteUser',
@@ -40,9 +40,9 @@ export const userRoutes = [
     summary: 'Invite a local user',
     description: 'Returns a single-use link at which the user sets a password. With `role`, also creates an access rule for the user.',
     body: users.InviteUserRequest,
-    answers: { 201: { description: 'Invited', schema: users.Invitation } },
+    responses: { 201: { description: 'Invited', schema: users.Invitation } },
     handle: async ({ api, write, body, request }) =>
-      wroteAnswer(await inviteUser(api.services, write(), body, publicUrlOf(api.settings, request)), 201),
+      writeResponse(await inviteUser(api.services, write(), body, publicUrlOf(api.settings, request)), 201),
   }),
   identityRoute<Record<string, never>, users.ResetUserRequest>({
     id: 'resetUser',
@@ -53,9 +53,9 @@ export const userRoutes = [
     summary: 'Reset the password of a local user',
     description: '`id` is the username. Ends all sessions, revokes all personal access tokens, and returns a new invitation link.',
     body: users.ResetUserRequest,
-    answers: { 200: { description: 'Reset', schema: users.Invitation } },
+    responses: { 200: { description: 'Reset', schema: users.Invitation } },
     handle: async ({ api, write, body, params, request }) =>
-      wroteAnswer(
+      writeResponse(
         await issueInvitation(api.services, write(), {
           ...body,
           username: params.id,
@@ -73,8 +73,8 @@ export const userRoutes = [
     summary: 'Change the name or groups of a local user',
     description: '`id` is the username. Omitted fields are kept. Applies at once to sessions and tokens, which stay valid.',
     body: users.UpdateUserRequest,
-    answers: { 200: { description: 'Changed', schema: users.ChangedUser } },
-    handle: async ({ api, write, body, params }) => wroteAnswer(await updateUser(api.services, write(), params.id, body)),
+    responses: { 200: { description: 'Changed', schema: users.ChangedUser } },
+    handle: async ({ api, write, body, params }) => writeResponse(await updateUser(api.services, write(), params.id, body)),
   }),
   identityRoute({
     id: 'revokeInvitation',
@@ -84,8 +84,8 @@ export const userRoutes = [
     kind: 'write',
     summary: 'Revoke a pending invitation',
     description: '`id` is the username. The link stops working. The account stays, and a reset issues a new link.',
-    answers: { 200: { description: 'Revoked', schema: users.ChangedUser } },
-    handle: async ({ api, write, params }) => wroteAnswer(await revokeInvitation(api.services, write(), params.id)),
+    responses: { 200: { description: 'Revoked', schema: users.ChangedUser } },
+    handle: async ({ api, write, params }) => writeResponse(await revokeInvitation(api.services, write(), params.id)),
   }),
   identityRoute({
     id: 'listLeftovers',
@@ -96,8 +96,8 @@ export const userRoutes = [
     whenBehind: 'forward',
     summary: 'List what a user leaves behind',
     description: '`id` is a username, or the id of an SSO user. Works before and after the removal, and always reads the latest state.',
-    answers: { 200: { description: 'API keys, invitations, rules, webhooks and change requests', schema: users.Leftovers } },
-    handle: async ({ api, call, params }) => readAnswer(await findOwnedResources(api.services, call, params.id)),
+    responses: { 200: { description: 'API keys, invitations, rules, webhooks and change requests', schema: users.Leftovers } },
+    handle: async ({ api, call, params }) => readResponse(await findOwnedResources(api.services, call, params.id)),
   }),
   identityRoute({
     id: 'removeUser',
@@ -108,8 +108,8 @@ export const userRoutes = [
     summary: 'Remove a local user',
     description:
       '`id` is the username. Ends all sessions, revokes all personal access tokens, voids approvals, and deletes the rule `user-USERNAME`. `leftovers` lists what stays.',
-    answers: REMOVED,
-    handle: async ({ api, write, params }) => wroteAnswer(await removeUser(api.services, write(), localUserId(params.id))),
+    responses: REMOVED,
+    handle: async ({ api, write, params }) => writeResponse(await removeUser(api.services, write(), localUserId(params.id))),
   }),
   identityRoute({
     id: 'removeAccess',
@@ -119,8 +119,8 @@ export const userRoutes = [
     kind: 'write',
     summary: 'Remove the access of a user',
     description: 'Ends all sessions and revokes all personal access tokens. An SSO user can sign in again as long as a rule matches.',
-    answers: REMOVED,
-    handle: async ({ api, write, params }) => wroteAnswer(await removeUser(api.services, write(), params.id)),
+    responses: REMOVED,
+    handle: async ({ api, write, params }) => writeResponse(await removeUser(api.services, write(), params.id)),
   }),
   identityRoute<Record<string, never>, users.PasswordSignInRequest>({
     id: 'signInWithPassword',
@@ -132,14 +132,14 @@ export const userRoutes = [
     summary: 'Sign in with a password, or accept an invitation',
     description: 'Sets the session cookie. Failed attempts are rate-limited per account and per address.',
     body: users.PasswordSignInRequest,
-    answers: { 200: { description: 'Signed in', schema: Session } },
+    responses: { 200: { description: 'Signed in', schema: Session } },
     handle: async (context) => {
       const { api, write, body, request } = context;
       checkOrigin(context as never);
       try {
         const { session, cookie } = await api.passwords.signIn(api.people, write(), body, request.ip);
         api.metrics.signIn('accepted');
-        return plainAnswer(session, 200, cookieHeaders(cookie, isSecure(context as never)));
+        return plainResponse(session, 200, cookieHeaders(cookie, isSecure(context as never)));
       } catch (error) {
         if (error instanceof ServiceError) {
           api.metrics.signIn(error.code === 'rate-limited' ? 'limited' : 'refused');
@@ -159,11 +159,11 @@ export const userRoutes = [
     summary: 'Check an invitation',
     description: 'Does not use it up. Invalid invitations count towards the rate limits of signing in.',
     body: users.InvitationCheck,
-    answers: { 200: { description: 'Whether it can be accepted', schema: users.InvitationValidity } },
+    responses: { 200: { description: 'Whether it can be accepted', schema: users.InvitationValidity } },
     handle: async (context) => {
       const { api, call, body, request } = context;
       checkOrigin(context as never);
-      return plainAnswer({ valid: await api.passwords.isInvited(call, body, request.ip) });
+      return plainResponse({ valid: await api.passwords.isInvited(call, body, request.ip) });
     },
   }),
   identityRoute<Record<string, never>, users.ChangePasswordRequest>({
@@ -176,11 +176,11 @@ export const userRoutes = [
     summary: 'Change your password',
     description: 'For local users. Ends all your sessions and sets a new session cookie. Personal access tokens stay valid.',
     body: users.ChangePasswordRequest,
-    answers: { 200: { description: 'Changed', schema: Session } },
+    responses: { 200: { description: 'Changed', schema: Session } },
     handle: async (context) => {
       const { api, write, body, request } = context;
       const { session, cookie } = await api.passwords.change(api.people, write(), body, request.ip);
-      return plainAnswer(session, 200, cookieHeaders(cookie, isSecure(context as never)));
+      return plainResponse(session, 200, cookieHeaders(cookie, isSecure(context as never)));
     },
   }),
 ];

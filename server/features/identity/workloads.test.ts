@@ -6,7 +6,7 @@ import type { FastifyInstance } from 'fastify';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { TestIssuer } from '../../auth/testing/test-issuer.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
-import { apiFixture, ask, codeOf } from '../testing/api-fixture.ts';
+import { apiFixture, sendRequest, codeOf } from '../testing/api-fixture.ts';
 
 const start = apiFixture();
 const AUDIENCE = 'https://confman.example.com';
@@ -65,9 +65,9 @@ function startTrusting(more = {}): FastifyInstance {
   return app;
 }
 
-async function rule(app: FastifyInstance, name: string, claim: string, is: string, more = {}): Promise<number> {
+async function putRule(app: FastifyInstance, name: string, claim: string, is: string, more = {}): Promise<number> {
   const body = { issuer: issuer.url, when: [{ claim, is }], role: 'editor', namespaces: ['shop'], ...more };
-  return (await ask(app, 'PUT', `/api/v1/access-rules/${name}`, body)).statusCode;
+  return (await sendRequest(app, 'PUT', `/api/v1/access-rules/${name}`, body)).statusCode;
 }
 
 const by = (token: string): Record<string, string> => ({ authorization: `Bearer ${token}` });
@@ -75,47 +75,50 @@ const SHOP = '/api/v1/namespaces/shop/config/k';
 
 test('a pod and a job read and write as the rules allow, and appear in the audit log', async () => {
   const app = startTrusting();
-  expect(await rule(app, 'pods', '/kubernetes.io/namespace', 'shop')).toBe(201);
-  expect(await rule(app, 'jobs', 'repository_id', '74', { role: 'viewer' })).toBe(201);
+  expect(await putRule(app, 'pods', '/kubernetes.io/namespace', 'shop')).toBe(201);
+  expect(await putRule(app, 'jobs', 'repository_id', '74', { role: 'viewer' })).toBe(201);
   const [ofPod, ofJob] = [by(await issuer.token(pod())), by(await issuer.token(job()))];
-  expect((await ask(app, 'PUT', SHOP, { value: 'v' }, ofPod)).statusCode).toBe(201);
-  expect((await ask(app, 'PUT', '/api/v1/namespaces/other/config/k', { value: 'v' }, ofPod)).statusCode).toBe(403);
-  expect((await ask(app, 'GET', SHOP, undefined, ofJob)).json()).toMatchObject({ value: 'v', updatedBy: 'system:serviceaccount:shop:web' });
-  expect((await ask(app, 'PUT', SHOP, { value: 'w' }, ofJob)).json()).toMatchObject({
+  expect((await sendRequest(app, 'PUT', SHOP, { value: 'v' }, ofPod)).statusCode).toBe(201);
+  expect((await sendRequest(app, 'PUT', '/api/v1/namespaces/other/config/k', { value: 'v' }, ofPod)).statusCode).toBe(403);
+  expect((await sendRequest(app, 'GET', SHOP, undefined, ofJob)).json()).toMatchObject({
+    value: 'v',
+    updatedBy: 'system:serviceaccount:shop:web',
+  });
+  expect((await sendRequest(app, 'PUT', SHOP, { value: 'w' }, ofJob)).json()).toMatchObject({
     code: 'forbidden',
     detail: '"repo:acme/shop:ref:refs/heads/main" has the role viewer: this needs editor or admin',
   });
   // A new token of the same pod belongs to the same caller, so the repeated request is not done twice.
   const key = { 'idempotency-key': 'once' };
-  const first = await ask(app, 'PUT', SHOP, { value: 'x' }, { ...ofPod, ...key });
-  const again = await ask(app, 'PUT', SHOP, { value: 'x' }, { ...by(await issuer.token(pod({ jti: '2' }))), ...key });
+  const first = await sendRequest(app, 'PUT', SHOP, { value: 'x' }, { ...ofPod, ...key });
+  const again = await sendRequest(app, 'PUT', SHOP, { value: 'x' }, { ...by(await issuer.token(pod({ jti: '2' }))), ...key });
   expect([again.headers['idempotent-replayed'], again.json()]).toEqual(['true', first.json()]);
-  const { items } = (await ask(app, 'GET', '/api/v1/audit?namespace=shop&limit=1')).json<{ items: readonly unknown[] }>();
+  const { items } = (await sendRequest(app, 'GET', '/api/v1/audit?namespace=shop&limit=1')).json<{ items: readonly unknown[] }>();
   expect(items).toEqual([expect.objectContaining({ actorId: expect.stringMatching(/^workload_[0-9a-f]{32}$/) as unknown })]);
 });
 
 test('clocks may be a minute apart', async () => {
   const app = startTrusting();
-  await rule(app, 'jobs', 'repository_id', '74');
+  await putRule(app, 'jobs', 'repository_id', '74');
   for (const more of [{ exp: nowSeconds() - 50 }, { nbf: nowSeconds() + 50, iat: nowSeconds() + 50 }])
-    expect((await ask(app, 'GET', '/api/v1/namespaces', undefined, by(await issuer.token(job(more))))).statusCode).toBe(200);
+    expect((await sendRequest(app, 'GET', '/api/v1/namespaces', undefined, by(await issuer.token(job(more))))).statusCode).toBe(200);
 });
 
 test('a changed rule applies to the next request', async () => {
   const app = startTrusting();
   const token = by(await issuer.token(pod()));
-  expect(codeOf(await ask(app, 'GET', SHOP, undefined, token))).toBe('no-access');
-  await rule(app, 'pods', 'sub', 'system:serviceaccount:shop:web');
-  expect((await ask(app, 'PUT', SHOP, { value: 'v' }, token)).statusCode).toBe(201);
-  await rule(app, 'pods', 'sub', 'system:serviceaccount:shop:web', { role: 'viewer' });
-  expect(codeOf(await ask(app, 'PUT', SHOP, { value: 'w' }, token))).toBe('forbidden');
-  expect((await ask(app, 'DELETE', '/api/v1/access-rules/pods')).statusCode).toBe(200);
-  expect(codeOf(await ask(app, 'GET', SHOP, undefined, token))).toBe('no-access');
+  expect(codeOf(await sendRequest(app, 'GET', SHOP, undefined, token))).toBe('no-access');
+  await putRule(app, 'pods', 'sub', 'system:serviceaccount:shop:web');
+  expect((await sendRequest(app, 'PUT', SHOP, { value: 'v' }, token)).statusCode).toBe(201);
+  await putRule(app, 'pods', 'sub', 'system:serviceaccount:shop:web', { role: 'viewer' });
+  expect(codeOf(await sendRequest(app, 'PUT', SHOP, { value: 'w' }, token))).toBe('forbidden');
+  expect((await sendRequest(app, 'DELETE', '/api/v1/access-rules/pods')).statusCode).toBe(200);
+  expect(codeOf(await sendRequest(app, 'GET', SHOP, undefined, token))).toBe('no-access');
 });
 
 test('an invalid token is refused, and the log has the reason but no part of the token', async () => {
   const app = startTrusting({ require: { repository_owner_id: '65' } });
-  await rule(app, 'jobs', 'repository_id', '74');
+  await putRule(app, 'jobs', 'repository_id', '74');
   const other = await TestIssuer.start();
   const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
   const good = await issuer.token(job());
@@ -137,21 +140,22 @@ test('an invalid token is refused, and the log has the reason but no part of the
   await other.stop();
   for (const [what, token, reason] of bad) {
     logged.length = 0;
-    const answer = await ask(app, 'GET', SHOP, undefined, by(token));
-    expect([what, answer.statusCode, codeOf(answer)]).toEqual([what, 401, 'unauthenticated']);
+    const response = await sendRequest(app, 'GET', SHOP, undefined, by(token));
+    expect([what, response.statusCode, codeOf(response)]).toEqual([what, 401, 'unauthenticated']);
     expect(logged.join('\n')).toContain(reason.replaceAll('"', '\\"'));
     for (const part of token.split('.').filter((text) => text.length > 10)) expect(logged.join('\n')).not.toContain(part);
   }
   logged.length = 0;
-  await ask(app, 'GET', SHOP, undefined, by(await issuer.token(job(), { kid: 'exchanged-long-ago' })));
+  await sendRequest(app, 'GET', SHOP, undefined, by(await issuer.token(job(), { kid: 'exchanged-long-ago' })));
   expect(JSON.parse(logged[0] ?? '')).toMatchObject({ msg: 'token-refused', issuer: issuer.url, kid: 'exchanged-long-ago' });
-  expect((await ask(app, 'GET', '/api/v1/namespaces', undefined, by(good))).statusCode).toBe(200);
+  expect((await sendRequest(app, 'GET', '/api/v1/namespaces', undefined, by(good))).statusCode).toBe(200);
 });
 
 test('tokens keep working while the issuer is down for hours, and new keys are found when it is back', async () => {
   const app = startTrusting();
-  await rule(app, 'pods', '/kubernetes.io/namespace', 'shop');
-  const list = async (token: string): Promise<number> => (await ask(app, 'GET', '/api/v1/namespaces', undefined, by(token))).statusCode;
+  await putRule(app, 'pods', '/kubernetes.io/namespace', 'shop');
+  const list = async (token: string): Promise<number> =>
+    (await sendRequest(app, 'GET', '/api/v1/namespaces', undefined, by(token))).statusCode;
   expect(await list(await issuer.token(pod()))).toBe(200);
   issuer.isDown = true;
   for (laterMs = HOUR_MS; laterMs <= 23 * HOUR_MS; laterMs += 11 * HOUR_MS) expect(await list(await issuer.token(pod()))).toBe(200);
@@ -165,9 +169,9 @@ test('tokens keep working while the issuer is down for hours, and new keys are f
   laterMs += 31_000;
   expect(await list(await issuer.token(pod()))).toBe(200);
   // Several tokens with unknown key ids do not each cause a request to the issuer.
-  const asked = issuer.asked.length;
+  const requestsBefore = issuer.requestedPaths.length;
   for (let at = 0; at < 5; at += 1) expect(await list(await issuer.token(pod(), { kid: `made up ${at}` }))).toBe(401);
-  expect(issuer.asked.length).toBe(asked);
+  expect(issuer.requestedPaths.length).toBe(requestsBefore);
 });
 
 test('keys are fetched from the configured location, with the token that their issuer requires', async () => {
@@ -175,30 +179,30 @@ test('keys are fetched from the configured location, with the token that their i
   writeFileSync(keysToken, 'of this pod\n');
   issuer.keysToken = 'of this pod';
   const app = startTrusting({ keys: `${issuer.url}/jwks`, keysToken });
-  await rule(app, 'pods', '/kubernetes.io/namespace', 'shop');
-  expect((await ask(app, 'GET', '/api/v1/namespaces', undefined, by(await issuer.token(pod())))).statusCode).toBe(200);
-  expect(issuer.asked).toEqual(['/jwks']);
+  await putRule(app, 'pods', '/kubernetes.io/namespace', 'shop');
+  expect((await sendRequest(app, 'GET', '/api/v1/namespaces', undefined, by(await issuer.token(pod())))).statusCode).toBe(200);
+  expect(issuer.requestedPaths).toEqual(['/jwks']);
 
   const keys = join(folder, 'keys.json');
   writeFileSync(keys, await (await fetch(`${issuer.url}/jwks`, { headers: by('of this pod') })).text());
   issuer.isDown = true;
   const offline = startTrusting({ keys });
-  await rule(offline, 'pods', '/kubernetes.io/namespace', 'shop');
-  expect((await ask(offline, 'GET', '/api/v1/namespaces', undefined, by(await issuer.token(pod())))).statusCode).toBe(200);
+  await putRule(offline, 'pods', '/kubernetes.io/namespace', 'shop');
+  expect((await sendRequest(offline, 'GET', '/api/v1/namespaces', undefined, by(await issuer.token(pod())))).statusCode).toBe(200);
 });
 
 test('the file of issuers is read again when it changes, and stays in force when it cannot be read', async () => {
   const app = startTrusting();
-  await rule(app, 'pods', '/kubernetes.io/namespace', 'shop');
+  await putRule(app, 'pods', '/kubernetes.io/namespace', 'shop');
   const token = await issuer.token(pod());
   const rewritten = async (text: string): Promise<number> => {
     const file = join(folder, 'issuers.json');
     writeFileSync(file, text);
     laterMs += 6_000;
     utimesSync(file, new Date(), new Date(Date.now() + laterMs));
-    return (await ask(app, 'GET', '/api/v1/namespaces', undefined, by(token))).statusCode;
+    return (await sendRequest(app, 'GET', '/api/v1/namespaces', undefined, by(token))).statusCode;
   };
-  expect((await ask(app, 'GET', '/api/v1/namespaces', undefined, by(token))).statusCode).toBe(200);
+  expect((await sendRequest(app, 'GET', '/api/v1/namespaces', undefined, by(token))).statusCode).toBe(200);
   expect(await rewritten('[{')).toBe(200);
   expect(logged.join('\n')).toContain('trusted-issuers-not-read');
   expect(await rewritten('[]')).toBe(401);
@@ -206,9 +210,9 @@ test('the file of issuers is read again when it changes, and stays in force when
 
 test('an unreachable issuer is a retryable 503, is retried after a second, and its keys survive an edit of the file', async () => {
   const app = startTrusting();
-  await rule(app, 'pods', '/kubernetes.io/namespace', 'shop');
+  await putRule(app, 'pods', '/kubernetes.io/namespace', 'shop');
   const session = async (): Promise<unknown> =>
-    (await ask(app, 'GET', '/api/v1/session', undefined, by(await issuer.token(pod({ jti: String(laterMs) }))))).json();
+    (await sendRequest(app, 'GET', '/api/v1/session', undefined, by(await issuer.token(pod({ jti: String(laterMs) }))))).json();
   issuer.isDown = true;
   expect(await session()).toMatchObject({ status: 503, code: 'provider-unavailable', retryable: true });
   issuer.isDown = false;

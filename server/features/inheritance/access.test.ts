@@ -4,17 +4,17 @@ import { readPreview } from '../../cli/plan/preview.ts';
 import { previewLines } from '../../cli/plan/show-preview.ts';
 import { readPolicies } from '../../cli/read-policies.ts';
 import { EventReader } from '../../http/testing/sse.ts';
-import { ask, routesWith } from './testing/acceptance.ts';
+import { fetchText, routesExposing } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client, keyOf } = linksFixture();
+const { fixture, client, createKey } = linksFixture();
 const PAST = 'past-marker';
 const NOW = 'now-marker';
 let viewer = '';
 
-const caller = () => ({ url: bed().urls[0] ?? '', key: viewer });
+const caller = () => ({ url: fixture().urls[0] ?? '', key: viewer });
 const watch = async (query: string): Promise<EventReader> =>
-  EventReader.open(`${bed().urls[0]}/api/v1/watch?namespace=shared&subtree=false&values=true&via=shop${query}`, {
+  EventReader.open(`${fixture().urls[0]}/api/v1/watch?namespace=shared&subtree=false&values=true&via=shop${query}`, {
     authorization: `Bearer ${viewer}`,
   });
 
@@ -25,20 +25,22 @@ beforeEach(async () => {
   await config.put('shared', 'broker', { value: PAST, message: PAST });
   await config.put('shared', 'broker', { value: NOW });
   await policies.put('shop', { inherits: ['shared'] });
-  viewer = await keyOf({ role: 'editor', scope: ['shop'] });
+  viewer = await createKey({ role: 'editor', scope: ['shop'] });
 });
 
 test('gets current values on three routes, the past on none, and nothing after unlinking', async () => {
-  expect([await routesWith(caller(), NOW), await routesWith(caller(), PAST)]).toEqual([
+  expect([await routesExposing(caller(), NOW), await routesExposing(caller(), PAST)]).toEqual([
     ['compareNamespaces', 'getResolved', 'listInherited'],
     [],
   ]);
-  expect(await ask(caller(), '/api/v1/namespaces/shop/resolved')).toContain('"origin":"shared"');
+  expect(await fetchText(caller(), '/api/v1/namespaces/shop/resolved')).toContain('"origin":"shared"');
   await expect(client(viewer).config.put('shared', 'broker', { value: 'x' })).rejects.toMatchObject({ code: 'forbidden' });
   await client().policies.delete('shop');
-  expect(await routesWith(caller(), NOW)).toEqual([]);
-  expect(await ask(caller(), '/api/v1/namespaces/shop/inherited?from=shared')).toMatch(/^403 .*not-linked/);
-  expect(await ask(caller(), '/api/v1/watch?namespace=shared&subtree=false&via=shop', { accept: 'text/event-stream' })).toMatch(/^403/);
+  expect(await routesExposing(caller(), NOW)).toEqual([]);
+  expect(await fetchText(caller(), '/api/v1/namespaces/shop/inherited?from=shared')).toMatch(/^403 .*not-linked/);
+  expect(await fetchText(caller(), '/api/v1/watch?namespace=shared&subtree=false&via=shop', { accept: 'text/event-stream' })).toMatch(
+    /^403/,
+  );
 });
 
 test('learns which values the source masks, although its policy is hidden', async () => {
@@ -94,12 +96,12 @@ test.each(['shared', 'shop'])('a key that %s restricts needs the reveal permissi
   await expect.poll(() => plain.error?.code).toBe('reveal-required');
   expect([plain, skipping, direct].map((view) => view.entry('pin')?.value)).toEqual([undefined, undefined, 'pin-marker']);
   await config.list('shared', { limit: 1000 }).page();
-  expect(await routesWith(caller(), 'pin-marker')).toEqual([]);
-  expect(await ask(caller(), '/api/v1/namespaces/shop/resolved', { 'x-confman-restricted': 'omit' })).toMatch(
+  expect(await routesExposing(caller(), 'pin-marker')).toEqual([]);
+  expect(await fetchText(caller(), '/api/v1/namespaces/shop/resolved', { 'x-confman-restricted': 'omit' })).toMatch(
     /^200 (?!.*pin-marker).*"restricted":true/,
   );
   const reads = async (scope: string[]) =>
-    client(await keyOf({ role: 'viewer', reveal: true, scope }))
+    client(await createKey({ role: 'viewer', reveal: true, scope }))
       .inheritance.list('shop', { key: 'pin' })
       .then(
         ({ data }) => data.items[0]?.value,

@@ -5,7 +5,7 @@ import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { groupRule } from '../identity/testing/test-users.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client, keyOf } = linksFixture();
+const { fixture, client, createKey } = linksFixture();
 const [CONSUMER, SOURCE] = ['shop/prod', 'shop/dev/extra'];
 const review = { approvals: 1, approvers: ['sre'] };
 const rollout = { required: true, healthUrl: 'http://127.0.0.1/health', maxUnavailable: 2 };
@@ -17,10 +17,10 @@ const share = async (as: ConfmanClient, rules: Policy) => as.policies.put(SOURCE
 const link = async (as: ConfmanClient) => as.policies.put(CONSUMER, { inherits: [SOURCE] });
 
 beforeEach(async () => {
-  for (const name of ['sre', 'devs']) await bed().api.put(`/api/v1/access-rules/${name}`, groupRule(name, 'editor'));
+  for (const name of ['sre', 'devs']) await fixture().api.put(`/api/v1/access-rules/${name}`, groupRule(name, 'editor'));
   for (const namespace of [CONSUMER, SOURCE]) await client().namespaces.put(namespace, {});
   await client().policies.put('', { ...BINDING, except: ['shop/dev'] }, { confirm: true });
-  shopAdmin = client(await keyOf({ role: 'admin', scope: ['shop'] }));
+  shopAdmin = client(await createKey({ role: 'admin', scope: ['shop'] }));
 });
 
 test.each<[string, Policy]>([

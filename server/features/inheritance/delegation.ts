@@ -11,16 +11,16 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { policyName } from '../../services/rules/policy-names.ts';
 import { allowsMore } from '../rollouts/policy.ts';
-import { type LinkEdit, type LinkedFolder, linkedFolders, named, policiesAfter } from './link-rules.ts';
+import { type LinkEdit, type LinkedFolder, linkedFolders, describeConsumers, policiesAfter } from './link-rules.ts';
 
-const WORDS = {
+const PHRASES = {
   approvers: (policy: string) => `with other approvers than ${policy} names`,
   proposers: (policy: string) => `from proposers that ${policy} does not trust`,
   plan: (policy: string) => `by a looser rollout plan than ${policy} prescribes`,
 } as const;
 
 interface Delegation extends LinkedFolder {
-  readonly kind: keyof typeof WORDS;
+  readonly kind: keyof typeof PHRASES;
   /** Path of the consumer's policy that the source does not satisfy. */
   readonly from: string;
 }
@@ -31,14 +31,14 @@ export interface Delegations {
   readonly warnings: readonly string[];
 }
 
-const isAmong = (names: readonly string[], all: readonly string[] = []): boolean => names.every((name) => all.includes(name));
+const isSubset = (names: readonly string[], all: readonly string[] = []): boolean => names.every((name) => all.includes(name));
 
 function reviewGaps(rule: ReviewRule, offered: readonly ReviewRule[]): readonly Delegation['kind'][] {
   const enough = offered.filter(({ approvals }) => approvals >= rule.approvals);
-  const fitting = enough.filter(({ approvers }) => rule.approvers === undefined || (approvers && isAmong(approvers, rule.approvers)));
+  const fitting = enough.filter(({ approvers }) => rule.approvers === undefined || (approvers && isSubset(approvers, rule.approvers)));
   // An untrusted proposer needs one approval more.
   const isGuarded = (fitting.length > 0 ? fitting : enough).some(
-    ({ approvals, trustedProposers = [] }) => approvals > rule.approvals || isAmong(trustedProposers, rule.trustedProposers),
+    ({ approvals, trustedProposers = [] }) => approvals > rule.approvals || isSubset(trustedProposers, rule.trustedProposers),
   );
   return [...(fitting.length > 0 ? [] : ['approvers' as const]), ...(isGuarded ? [] : ['proposers' as const])];
 }
@@ -59,17 +59,17 @@ function delegationsOf(policyOf: PolicyOf, link: LinkedFolder): readonly Delegat
     reviewGaps(value, offered).map((kind) => ({ ...link, kind, from })),
   );
   const { plan, requiredBy } = rolloutInForce(consumer, policyOf, [folder]);
-  const keepsPlan = requiredBy === null || !isLooser(rolloutInForce(source, policyOf, [folder]).plan, plan);
-  return keepsPlan ? found : [...found, { ...link, kind: 'plan', from: requiredBy }];
+  const satisfiesPlan = requiredBy === null || !isLooser(rolloutInForce(source, policyOf, [folder]).plan, plan);
+  return satisfiesPlan ? found : [...found, { ...link, kind: 'plan', from: requiredBy }];
 }
 
-function textsOf(call: Call, all: readonly Delegation[]): readonly string[] {
+function describeDelegations(call: Call, all: readonly Delegation[]): readonly string[] {
   const { grants } = call.principal;
-  const wordsOf = ({ consumer, from, kind }: Delegation): string =>
-    WORDS[kind](mayIn(grants, 'read', consumer) ? policyName(from) : 'a policy there');
+  const phraseOf = ({ consumer, from, kind }: Delegation): string =>
+    PHRASES[kind](mayIn(grants, 'read', consumer) ? policyName(from) : 'a policy there');
   return [...groupBy(all, ({ source }) => source)].flatMap(([source, ofSource]) =>
-    Array.from(groupBy(ofSource, wordsOf), ([words, same]) => {
-      return `changes of ${source} reach ${named(call, [...new Set(same.map(({ consumer }) => consumer))])} ${words}`;
+    Array.from(groupBy(ofSource, phraseOf), ([phrase, same]) => {
+      return `changes of ${source} reach ${describeConsumers(call, [...new Set(same.map(({ consumer }) => consumer))])} ${phrase}`;
     }),
   );
 }
@@ -83,7 +83,7 @@ export function checkDelegations(services: Pick<Services, 'rules'>, call: Call, 
     !isLinked(one) || !delegationsOf(rules.policyOf, one).some(({ kind, from }) => kind === one.kind && from === one.from);
   const all = linkedFolders(services, edit).flatMap((link) => delegationsOf(policiesAfter(services, edit), link));
   const created = all.filter(isNew);
-  const [refused] = textsOf(
+  const [refused] = describeDelegations(
     call,
     created.filter(({ from }) => !(from === '' ? mayAdminister(grants) : mayIn(grants, 'admin', from))),
   );
@@ -94,5 +94,5 @@ export function checkDelegations(services: Pick<Services, 'rules'>, call: Call, 
     );
   const weaker = new Set(created.filter((one) => one.from !== edit.path || !isLinked(one)));
   const others = all.filter((one) => !weaker.has(one));
-  return { weaker: textsOf(call, [...weaker]), warnings: textsOf(call, others) };
+  return { weaker: describeDelegations(call, [...weaker]), warnings: describeDelegations(call, others) };
 }

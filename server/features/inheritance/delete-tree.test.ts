@@ -3,11 +3,11 @@ import { beforeEach, expect, test } from 'vitest';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client } = linksFixture();
+const { fixture, client } = linksFixture();
 
 async function deleteTree(prefix: string): Promise<number> {
-  const headers = { 'x-consul-token': bed().apis.adminKey };
-  return (await fetch(`${bed().urls[0]}/v1/kv/${prefix}?recurse`, { method: 'DELETE', headers })).status;
+  const headers = { 'x-consul-token': fixture().apis.adminKey };
+  return (await fetch(`${fixture().urls[0]}/v1/kv/${prefix}?recurse`, { method: 'DELETE', headers })).status;
 }
 
 const keysOf = async (namespace: string) => (await client().config.list(namespace).all()).map(({ key }) => key);
@@ -40,6 +40,6 @@ test('deletes a source first, so that its consumer never resolves a value that i
   const view = await client().subscribe('t/a', { apply: ({ entries }) => void seen.add(entries.get('need')?.value) });
   expect(await deleteTree('t/')).toBe(200);
   await view.catchUp();
-  const { items } = (await bed().api.get('/api/v1/audit?action=config.deleted&limit=1')).json as { items: { namespace: string }[] };
+  const { items } = (await fixture().api.get('/api/v1/audit?action=config.deleted&limit=1')).json as { items: { namespace: string }[] };
   expect([items[0]?.namespace, seen.has('shared')]).toEqual(['t/a', false]);
 });

@@ -26,7 +26,7 @@ export function policiesAfter({ rules }: Rules, { path, after }: LinkEdit): Poli
 }
 
 /** Names the consumers that the caller may read, and counts the others. */
-export function named({ principal }: Call, consumers: readonly string[]): string {
+export function describeConsumers({ principal }: Call, consumers: readonly string[]): string {
   const names = consumers.filter((one) => mayIn(principal.grants, 'read', one));
   const hidden = consumers.length - names.length;
   return joinTruncated([...(hidden === 0 ? [] : [`${countOf(hidden, 'namespace')} that you cannot read`]), ...names], NAMED_MAX);
@@ -38,10 +38,13 @@ export function requireUnlinked({ rules }: Rules, call: Call, namespace: string)
   if (sources.length > 0)
     throw new ServiceError('link-conflict', `${namespace} inherits from ${sources.join(', ')}: remove inherits from its policy first`);
   if (consumers.length === 0) return;
-  throw new ServiceError('link-conflict', `${namespace} is inherited by ${named(call, consumers)}: remove it from their inherits first`);
+  throw new ServiceError(
+    'link-conflict',
+    `${namespace} is inherited by ${describeConsumers(call, consumers)}: remove it from their inherits first`,
+  );
 }
 
-function linkFault({ rules }: Rules, consumer: string, source: string): string | null {
+function linkViolation({ rules }: Rules, consumer: string, source: string): string | null {
   const others = rules.consumers(source).filter((one) => one !== consumer);
   if (source === consumer) return `${consumer} cannot inherit from itself`;
   if (!covers(rules.policyOf(source)?.sharedWith ?? [], consumer))
@@ -52,7 +55,11 @@ function linkFault({ rules }: Rules, consumer: string, source: string): string |
 }
 
 /** What the policies require for a change of these keys. Higher levels are stricter. */
-function demands(namespace: string, policyOf: PolicyOf, keys: readonly string[]): readonly (readonly [level: number, text: string])[] {
+function requirementsOf(
+  namespace: string,
+  policyOf: PolicyOf,
+  keys: readonly string[],
+): readonly (readonly [level: number, text: string])[] {
   const { review, emergency } = reviewInForce(namespace, policyOf, keys);
   const { plan, requiredBy } = rolloutInForce(namespace, policyOf, keys);
   const approvals = Math.max(0, ...review.map(({ value }) => value.approvals));
@@ -102,28 +109,28 @@ export function unsharedConsumers({ rules }: Rules, { path, after }: LinkEdit): 
  * @param unlinks whether the links of `unsharedConsumers` are removed first
  * @throws ServiceError `link-conflict`
  */
-export function requireSoundLinks(services: Rules, call: Call, edit: LinkEdit, unlinks: boolean): void {
+export function requireValidLinks(services: Rules, call: Call, edit: LinkEdit, unlinks: boolean): void {
   const { path, after } = edit;
   const { inherits = [], sharedWith = [] } = after;
   if (path === '' && inherits.length + sharedWith.length > 0)
     throw new ServiceError('link-conflict', 'inherits and sharedWith apply to one namespace: set them in its policy');
-  const [fault] = inherits.flatMap((source) => linkFault(services, path, source) ?? []);
-  if (fault !== undefined) throw new ServiceError('link-conflict', fault);
+  const [violation] = inherits.flatMap((source) => linkViolation(services, path, source) ?? []);
+  if (violation !== undefined) throw new ServiceError('link-conflict', violation);
   const dropped = unlinks ? [] : unsharedConsumers(services, edit);
   if (dropped.length > 0)
     throw new ServiceError(
       'link-conflict',
-      `${path} has to stay shared with ${named(call, dropped)}: remove it from their inherits first, or take the values away from them with --unlink (?unlink=true)`,
+      `${path} has to stay shared with ${describeConsumers(call, dropped)}: remove it from their inherits first, or take the values away from them with --unlink (?unlink=true)`,
     );
   const policyOf = policiesAfter(services, edit);
   for (const { consumer, source, folder } of linkedFolders(services, edit)) {
-    const offered = demands(source, policyOf, [folder]);
-    const demand = demands(consumer, policyOf, [folder]).find(([level], at) => level > (offered[at]?.[0] ?? 0));
-    if (demand === undefined) continue;
-    const lacking = demand[1] + (folder === '' ? '' : ` for ${folder}`);
+    const offered = requirementsOf(source, policyOf, [folder]);
+    const unmet = requirementsOf(consumer, policyOf, [folder]).find(([level], at) => level > (offered[at]?.[0] ?? 0));
+    if (unmet === undefined) continue;
+    const lacking = unmet[1] + (folder === '' ? '' : ` for ${folder}`);
     throw new ServiceError(
       'link-conflict',
-      `${named(call, [consumer])} requires ${lacking}, and its source ${source} would not: a source has to require at least what its consumers do`,
+      `${describeConsumers(call, [consumer])} requires ${lacking}, and its source ${source} would not: a source has to require at least what its consumers do`,
     );
   }
 }

@@ -5,7 +5,7 @@ import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { outagesAt } from '../watch/testing/outages.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client, keyOf } = linksFixture();
+const { fixture, client, createKey } = linksFixture();
 const SHARED = { sharedWith: ['shop', 'search'] };
 const LINKED = { inherits: ['shared'] };
 const refusal = (code: string, text: string) => ({ code, message: expect.stringContaining(text) as unknown });
@@ -28,7 +28,7 @@ test('has no chains, and keeps a linked source shared and in existence', async (
   await expect(save('shared', { ...SHARED, inherits: ['base'] })).rejects.toMatchObject(refusal('link-conflict', 'do not chain'));
   await expect(save('shared', { sharedWith: ['search'] })).rejects.toMatchObject(refusal('link-conflict', 'stay shared with shop'));
   await expect(policies.delete('shared')).rejects.toMatchObject(refusal('link-conflict', 'stay shared with shop'));
-  const owner = client(await keyOf({ role: 'admin', scope: ['shared'] }));
+  const owner = client(await createKey({ role: 'admin', scope: ['shared'] }));
   await expect(owner.namespaces.delete('shared')).rejects.toMatchObject(refusal('link-conflict', '1 namespace that you cannot read'));
   await expect(namespaces.delete('shop')).rejects.toMatchObject(refusal('link-conflict', 'remove inherits from its policy first'));
   await policies.delete('shop');
@@ -42,7 +42,7 @@ test('validates a source against the schemas of its consumers, which it names on
   await save('shared', { ...SHARED, restricted: ['pin'] });
   expect((await save('shop', { ...LINKED, schemas })).data.warnings).toContainEqual(expect.stringContaining('1 restricted key'));
 
-  const owner = client(await keyOf({ role: 'editor', scope: ['shared'] }));
+  const owner = client(await createKey({ role: 'editor', scope: ['shared'] }));
   await expect(client().config.put('shared', 'port', { value: 'x' })).rejects.toMatchObject(refusal('schema-mismatch', 'policy of shop'));
   const hidden = await owner.config.put('shared', 'broker', { value: 'x' }).catch((error: unknown) => error);
   expect(hidden).toMatchObject(refusal('schema-mismatch', 'a namespace that inherits it'));
@@ -123,7 +123,7 @@ test('linking names the clients that would not see inherited values, and the rea
       { namespace: 'shop', instances: 1, overrides: [], reached: true },
     ]);
   await expect.poll(() => modern.entry('broker')?.value).toBe('amqp://one');
-  const owner = client(await keyOf({ role: 'viewer', scope: ['shared'] }));
+  const owner = client(await createKey({ role: 'viewer', scope: ['shared'] }));
   expect((await owner.inheritance.reach('shared')).data).toEqual({ consumers: [], hidden: { namespaces: 2, instances: 1 }, missing: [] });
 });
 
@@ -131,7 +131,7 @@ test('linking creates a namespace that does not exist, if the caller administers
   const { namespaces } = client();
   await save('base', { sharedWith: ['search'] });
   const linked = { inherits: ['shared', 'base'] };
-  const owner = client(await keyOf({ role: 'admin', scope: ['search'] }));
+  const owner = client(await createKey({ role: 'admin', scope: ['search'] }));
   await expect(owner.policies.put('search', linked)).rejects.toMatchObject(refusal('link-conflict', 'there is no namespace base'));
   expect((await save('search', linked, { dryRun: true })).data.warnings).toContainEqual(
     expect.stringContaining('creates the empty namespace search'),
@@ -144,14 +144,14 @@ test('linking creates a namespace that does not exist, if the caller administers
 test('an override without a type gets the inherited one, also at a node that has yet to learn of the link', async () => {
   const { config, changeRequests } = client();
   for (const key of ['a', 'b', 'c', 'd']) await config.put('shared', key, { value: '1', type: 'number' });
-  const late = bed().apis.cluster.engine('n3');
-  late.holdApply(true);
+  const late = fixture().apis.cluster.engine('n3');
+  late.pauseApply(true);
   await save('shop', LINKED);
   const written = client(undefined, 2).config.put('shop', 'a', { value: '2' });
   let isDone = false;
   void written.finally(() => (isDone = true));
   await expect.poll(() => isDone || late.waiters() > 0).toBe(true);
-  late.holdApply(false);
+  late.pauseApply(false);
   expect((await written).data.type).toBe('number');
 
   await expect(config.put('shop', 'b', { value: '2OO' })).rejects.toMatchObject({ code: 'invalid-value' });
@@ -168,7 +168,7 @@ test('an override without a type gets the inherited one, also at a node that has
 test('an own entry can be changed while the group of the source has no leader', async () => {
   const { config, changeRequests } = client();
   await save('shop', LINKED);
-  outagesAt(bed().apis.cluster.engine('n1')).leaderless.add('g');
+  outagesAt(fixture().apis.cluster.engine('n1')).leaderless.add('g');
   expect((await config.put('shop', 'port', { value: '81' })).data.revision).toBe(2);
   expect((await config.dryRun('shop', 'port', { value: '82' })).data.resolved).toMatchObject([{ after: { preview: '82' } }]);
   await changeRequests.create('shop', { title: 'x', operations: [{ op: 'put', key: 'port', value: '82' }] });

@@ -2,22 +2,22 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test, vi } from 'vitest';
-import type { AnswerOf } from '../../state/types.ts';
-import { ask } from './testing/acceptance.ts';
+import type { QueryResult } from '../../state/types.ts';
+import { fetchText } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client, keyOf } = linksFixture();
+const { fixture, client, createKey } = linksFixture();
 const RESOLVED = '/api/v1/namespaces/shop/resolved';
 const INHERITED = '/api/v1/namespaces/shop/inherited?from=shared';
-const engine = () => bed().apis.cluster.engine('n3');
-const at = (key = bed().apis.adminKey) => ({ url: bed().urls[2] ?? '', key });
+const engine = () => fixture().apis.cluster.engine('n3');
+const at = (key = fixture().apis.adminKey) => ({ url: fixture().urls[2] ?? '', key });
 
 async function untilWaiting(polls: number): Promise<void> {
-  await expect.poll(async () => ask(at(), '/metrics')).toMatch(new RegExp(`^confman_blocking_queries\\S* ${polls}$`, 'm'));
+  await expect.poll(async () => fetchText(at(), '/metrics')).toMatch(new RegExp(`^confman_blocking_queries\\S* ${polls}$`, 'm'));
 }
 
 async function pollHeaders(wait = 60): Promise<Record<string, string>> {
-  return { 'if-none-match': (await bed().api.get(RESOLVED)).headers.get('etag') ?? '', prefer: `wait=${wait}` };
+  return { 'if-none-match': (await fixture().api.get(RESOLVED)).headers.get('etag') ?? '', prefer: `wait=${wait}` };
 }
 
 /** Gives the source two pages, which the read cache does not hold. @returns the number of times that it has been listed since */
@@ -37,7 +37,7 @@ test('long polls list a source once per change, whatever else is written', async
   const [headers, polls] = [await pollHeaders(), [] as Promise<string>[]];
   while (polls.length < 5) {
     await client().config.put('shared/other', 'k', { value: String(polls.length) });
-    await untilWaiting(polls.push(ask(at(), RESOLVED, headers)));
+    await untilWaiting(polls.push(fetchText(at(), RESOLVED, headers)));
   }
   await client().config.put('shared', 'broker', { value: 'two' });
   expect((await Promise.all(polls)).filter((text) => text.includes('"two"'))).toHaveLength(5);
@@ -52,11 +52,11 @@ test('a waiting blocking query holds none of the entries that it has read', asyn
   // A spy would keep the results.
   engine().scan = async (group, query) => {
     const result = await scan(group, query);
-    const [answer] = query.type === 'paths' ? (result.data as AnswerOf<'paths'>).answers : [];
-    for (const { changes } of answer?.rows ?? []) read.push(new WeakRef(changes));
+    const [page] = query.type === 'paths' ? (result.data as QueryResult<'paths'>).answers : [];
+    for (const { changes } of page?.rows ?? []) read.push(new WeakRef(changes));
     return result;
   };
-  const blocked = ask(at(), `${path}&index=${index}`);
+  const blocked = fetchText(at(), `${path}&index=${index}`);
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const survivors = (): readonly unknown[] => {
@@ -74,7 +74,7 @@ test('readers of `inherited` share one list, also across consumers', async () =>
   const bodies = new Set<string>();
   for (const consumer of ['shop', 'search', 'shop']) {
     await client().config.put('shared/other', 'k', { value: consumer });
-    bodies.add(await ask(at(), INHERITED.replace('shop', consumer)));
+    bodies.add(await fetchText(at(), INHERITED.replace('shop', consumer)));
   }
   expect([lists(), bodies.size, [...bodies][0]?.match(/"key":/g)?.length]).toEqual([1, 1, 1101]);
 });
@@ -82,17 +82,17 @@ test('readers of `inherited` share one list, also across consumers', async () =>
 test.each(['here', 'elsewhere'])('a shared list of a group with its replica %s shows every change', async (where) => {
   const { config, policies } = client();
   await policies.put('shop', { inherits: ['shared'] });
-  if (where === 'elsewhere') engine().without.add('g');
+  if (where === 'elsewhere') engine().missingGroups.add('g');
   const changes: readonly (readonly [string, () => Promise<unknown>])[] = [
     ['"two"', async () => config.put('shared', 'broker', { value: 'two' })],
     ['described', async () => config.put('shared', 'broker', { value: 'two', description: 'described' })],
-    ['moved', async () => [await bed().routed('shared', 'default'), await config.put('shared', 'broker', { value: 'moved' })]],
+    ['moved', async () => [await fixture().routed('shared', 'default'), await config.put('shared', 'broker', { value: 'moved' })]],
     ['"items":[]', async () => config.delete('shared', 'broker')],
   ];
   for (const [shown, change] of changes) {
-    expect(await ask(at(), INHERITED)).not.toContain(shown);
+    expect(await fetchText(at(), INHERITED)).not.toContain(shown);
     await change();
-    expect(await ask(at(), INHERITED, { 'x-confman-consistency': 'linearizable' })).toContain(shown);
+    expect(await fetchText(at(), INHERITED, { 'x-confman-consistency': 'linearizable' })).toContain(shown);
   }
 });
 
@@ -100,15 +100,15 @@ test.each([RESOLVED, INHERITED])('each reader of a shared %s passes the restrict
   const { policies } = client();
   await policies.put('search', { inherits: ['shared'] });
   await policies.put('shop', { inherits: ['shared'] });
-  const viewer = await keyOf({ role: 'viewer', scope: ['shop', 'search'] });
-  expect(await ask(at(viewer), path)).toContain('amqp');
+  const viewer = await createKey({ role: 'viewer', scope: ['shop', 'search'] });
+  expect(await fetchText(at(viewer), path)).toContain('amqp');
   await policies.put('shop', { inherits: ['shared'], restricted: ['broker'] });
   const omit = { 'x-confman-restricted': 'omit' };
   const texts = [
-    await ask(at(viewer), path.replace('shop', 'search'), omit),
-    await ask(at(), path),
-    await ask(at(viewer), path, omit),
-    await ask(at(viewer), path),
+    await fetchText(at(viewer), path.replace('shop', 'search'), omit),
+    await fetchText(at(), path),
+    await fetchText(at(viewer), path, omit),
+    await fetchText(at(viewer), path),
   ];
   expect(texts.map((text) => `${text.slice(0, 3)} ${text.includes('amqp')}`)).toEqual(['200 true', '200 true', '200 false', '403 false']);
 });
@@ -121,7 +121,7 @@ test.each([
   const { data: made } = await keys.create({ name: 'poller', role: 'viewer', scope: ['shop'] });
   const poll = async (wait?: number): Promise<Response> =>
     fetch(at().url + RESOLVED, { headers: { authorization: `Bearer ${made.secret}`, ...relayed, ...(await pollHeaders(wait)) } });
-  engine().holdApply(true);
+  engine().pauseApply(true);
   await config.put('other', 'k', { value: '' });
   const [timedOut, changed] = [await poll(1), poll()];
   expect([timedOut.status, timedOut.headers.get('preference-applied')]).toEqual([304, 'wait=1']);

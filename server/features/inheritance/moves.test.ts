@@ -1,13 +1,13 @@
 /** A key that moves between layers while they are read or followed, and one that becomes restricted. */
 import { beforeEach, expect, test, vi } from 'vitest';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
-import { ask, valuesOf } from './testing/acceptance.ts';
+import { fetchText, valuesOf } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client } = linksFixture();
+const { fixture, client } = linksFixture();
 const LATE = 2;
-const late = () => bed().apis.cluster.engine('n3');
-const readLate = async (route: string) => ask({ url: bed().urls[LATE] ?? '', key: bed().apis.adminKey }, `/api/v1/${route}`);
+const late = () => fixture().apis.cluster.engine('n3');
+const readLate = async (route: string) => fetchText({ url: fixture().urls[LATE] ?? '', key: fixture().apis.adminKey }, `/api/v1/${route}`);
 
 async function move(from: string, to: string): Promise<void> {
   await client().config.put(to, 'k', { value: 'moved' });
@@ -59,14 +59,14 @@ test('the list of inherited entries has a key that moves to a later source', asy
 
 test('a read waits for the lagging group that a key has moved up to', async () => {
   await client().policies.put('shop', { inherits: ['base'] });
-  await bed().routed('shop', 'g');
+  await fixture().routed('shop', 'g');
   await readLate('namespaces/shop/resolved');
-  late().holdApply(true, 'g');
+  late().pauseApply(true, 'g');
   await move('base', 'shop');
   let text: string | undefined;
   const read = readLate('namespaces/shop/resolved').then((one) => (text = one));
   await expect.poll(() => text !== undefined || late().waiters() > 0).toBe(true);
-  late().holdApply(false, 'g');
+  late().pauseApply(false, 'g');
   expect(await read).toContain('"moved"');
 });
 
@@ -88,16 +88,16 @@ test('a view starts at a node that cannot list all layers at once', async () => 
 });
 
 test('a read without values waits for links that its lagging node has yet to learn', async () => {
-  await bed().routed('shop', 'g');
+  await fixture().routed('shop', 'g');
   await client().policies.put('shop', { inherits: ['base'] });
   await client().config.put('shop', 'broker', { value: 'amqp://one' });
-  late().holdApply(true);
+  late().pauseApply(true);
   await client().policies.put('shop', { inherits: ['shared'] });
   await client().config.delete('shop', 'broker');
   let text: string | undefined;
   const read = readLate('namespaces/shop/inherited?layers=true&values=false').then((one) => (text = one));
   await expect.poll(() => text !== undefined || late().waiters() > 0).toBe(true);
-  late().holdApply(false);
+  late().pauseApply(false);
   expect(await read).toContain('"broker"');
 });
 
@@ -121,11 +121,11 @@ test('a view keeps a key that has moved down and up again, although it receives 
     },
   });
   const view = await gated.subscribe('shop', { apply: (one) => void seen.push(valuesOf(one)['k']) });
-  late().holdApply(true, 'g');
+  late().pauseApply(true, 'g');
   await move('shop', 'shared');
   await expect.poll(() => isGated).toBe(true);
   await move('shared', 'shop');
-  late().holdApply(false, 'g');
+  late().pauseApply(false, 'g');
   await expect.poll(() => late().waiters()).toBe(0);
   await expect(view.catchUp({ timeoutMs: 500 })).rejects.toBeDefined();
   resume();

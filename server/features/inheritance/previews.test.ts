@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { client, keyOf } = linksFixture();
+const { client, createKey } = linksFixture();
 const LONG = 'x'.repeat(300);
 const SHARED = { broker: 'amqp://one', long: LONG, pin: 'Pin-Marker', url: 'https://example.com/Pin-Marker', vault: 'Vault-Marker' };
 
@@ -31,7 +31,7 @@ test('a change of links has the values before and after, but no secret, restrict
 });
 
 test('a source shows its values only to its readers, or through a link that exists', async () => {
-  const key = await keyOf({ role: 'admin', scope: ['shop'] });
+  const key = await createKey({ role: 'admin', scope: ['shop'] });
   expect(await relinked(['shared'], key)).toEqual(
     Object.keys(SHARED).map((name) => ({ key: name, before: null, after: { origin: 'shared' } })),
   );
@@ -43,7 +43,7 @@ test('a value that a later source restricts stays withheld when both are unlinke
   await fill('base', { other: '1' });
   await client().policies.put('base', { sharedWith: ['shop'], restricted: ['broker'] });
   await client().policies.put('shop', { inherits: ['shared', 'base'] });
-  expect((await relinked([], await keyOf({ role: 'admin', scope: ['shop'] })))?.[0]?.before).toEqual({
+  expect((await relinked([], await createKey({ role: 'admin', scope: ['shop'] })))?.[0]?.before).toEqual({
     origin: 'shared',
     type: 'text',
     restricted: true,
@@ -56,7 +56,7 @@ test('a dry run has the resolved values before and after, also beyond the first 
   await fill('shop', { broker: 'amqp://own' });
   await client().policies.put('shop', { inherits: ['shared'] });
   const puts = ['long', 'pin', 'url', 'vault', 'new'].map((key) => ({ op: 'put' as const, key, value: 'mine' }));
-  const { config } = client(await keyOf({ role: 'editor', scope: ['shop'] }));
+  const { config } = client(await createKey({ role: 'editor', scope: ['shop'] }));
   const { resolved } = (await config.dryRunBatch('shop', { operations: [{ op: 'delete', key: 'broker' }, ...puts] })).data;
   expect(resolved).toMatchObject([
     { key: 'broker', before: { origin: 'shop', preview: 'amqp://own' }, after: { origin: 'shared', preview: 'amqp://one' } },

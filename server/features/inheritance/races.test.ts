@@ -3,12 +3,12 @@ import { expect, test, vi } from 'vitest';
 import { EventReader } from '../../http/testing/sse.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client, keyOf } = linksFixture();
+const { fixture, client, createKey } = linksFixture();
 const LINKED = { inherits: ['shared'] };
-const late = () => bed().apis.cluster.engine('n3');
+const late = () => fixture().apis.cluster.engine('n3');
 
 async function watch(key: string): Promise<EventReader> {
-  const url = `${bed().urls[2]}/api/v1/watch?namespace=shared&subtree=false&values=true&via=shop`;
+  const url = `${fixture().urls[2]}/api/v1/watch?namespace=shared&subtree=false&values=true&via=shop`;
   return EventReader.open(url, { authorization: `Bearer ${key}` });
 }
 
@@ -21,34 +21,34 @@ const firstNews = async (stream: EventReader) => (await stream.next(({ event }) 
 
 test.each(['default', 'g'])('a stream from %s ends if its link was removed and made again', async (group) => {
   const { policies } = client();
-  if (group === 'default') await bed().routed('shared', group);
+  if (group === 'default') await fixture().routed('shared', group);
   await policies.put('shop', LINKED);
-  const stream = await watch(await keyOf({ role: 'viewer', scope: ['shop'] }));
-  late().holdApply(true, 'default');
-  late().holdApply(true, group);
+  const stream = await watch(await createKey({ role: 'viewer', scope: ['shop'] }));
+  late().pauseApply(true, 'default');
+  late().pauseApply(true, group);
   await policies.delete('shop');
   await putAndDelete();
   await policies.put('shop', LINKED);
-  late().holdApply(false, 'default');
-  late().holdApply(false, group);
+  late().pauseApply(false, 'default');
+  late().pauseApply(false, group);
   expect(await firstNews(stream)).toMatchObject(LINKED);
 });
 
 test('a stream that starts on a lagging replica of the source gets nothing from before its link', async () => {
-  const viewer = await keyOf({ role: 'viewer', scope: ['shop'] });
-  late().holdApply(true, 'g');
+  const viewer = await createKey({ role: 'viewer', scope: ['shop'] });
+  late().pauseApply(true, 'g');
   await putAndDelete();
   await client().policies.put('shop', LINKED);
   let isOpen = false;
   const stream = watch(viewer).finally(() => (isOpen = true));
   await expect.poll(() => isOpen || late().waiters() > 0).toBe(true);
-  late().holdApply(false, 'g');
+  late().pauseApply(false, 'g');
   expect(await firstNews(await stream)).toMatchObject(LINKED);
 });
 
 /** Makes a write just before the next change of a policy is proposed. */
 function beforeCommit(write: () => Promise<unknown>): void {
-  const engine = bed().apis.cluster.engine('n1');
+  const engine = fixture().apis.cluster.engine('n1');
   const propose = engine.propose.bind(engine);
   vi.spyOn(engine, 'propose').mockImplementationOnce(async (...args) => {
     await write();
@@ -59,7 +59,7 @@ function beforeCommit(write: () => Promise<unknown>): void {
 const SCHEMAS = [{ keys: 'broker', schema: { pattern: '^amqp' } }];
 
 test('a link is refused for a value that was written while the clients were counted', async () => {
-  const engine = bed().apis.cluster.engine('n1');
+  const engine = fixture().apis.cluster.engine('n1');
   const relay = engine.relay.bind(engine);
   vi.spyOn(engine, 'relay').mockImplementationOnce(async (...args) => {
     await client().config.put('shared', 'broker', { value: 'invalid' });
@@ -71,7 +71,7 @@ test('a link is refused for a value that was written while the clients were coun
 test('a link that is made while its source stops sharing is not removed without `unlink`', async () => {
   const { policies } = client();
   await policies.put('base', { sharedWith: ['shared'] });
-  const engine = bed().apis.cluster.engine('n1');
+  const engine = fixture().apis.cluster.engine('n1');
   const relay = engine.relay.bind(engine);
   vi.spyOn(engine, 'relay').mockImplementationOnce(async (...args) => {
     await policies.put('shop', LINKED);

@@ -7,12 +7,12 @@ import { requireNamespace } from '../../services/guards.ts';
 import { keysIn } from '../../services/lists/read-layer.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 
-/** @param asked the changed keys; undefined for all that the source has */
+/** @param changedKeys the changed keys; undefined for all that the source has */
 export async function reachOf(
   services: RolloutServices,
   call: Call,
   source: string,
-  asked: readonly string[] | undefined,
+  changedKeys: readonly string[] | undefined,
 ): Promise<ReadResult<Reach>> {
   const { instances: census, reads, rules } = services;
   requireNamespace(call.principal, 'read', source);
@@ -21,22 +21,24 @@ export async function reachOf(
   const reach: Reach = { consumers: [], hidden: { namespaces: 0, instances: 0 }, missing: [] };
   const consumers = rules.consumers(source);
   if (consumers.length === 0) return { ...read, rendered: undefined, data: reach };
-  const keys = new Set(asked ?? (await keysIn(services, call, [source])));
+  const keys = new Set(changedKeys ?? (await keysIn(services, call, [source])));
   const { inheriting, missing } = await census.census(call, { namespace: source, id: null });
   const readable = consumers.filter((namespace) => mayIn(call.principal.grants, 'read', namespace));
   for (const namespace of consumers.filter((one) => !readable.includes(one)))
     reach.hidden = { namespaces: reach.hidden.namespaces + 1, instances: reach.hidden.instances + (inheriting.get(namespace) ?? 0) };
   const links = new Map(readable.map((namespace) => [namespace, rules.sources(namespace)]));
   // Only a key that another layer has too can be overridden.
-  const rivals = new Map<string, readonly LayerEntry[]>();
+  const competing = new Map<string, readonly LayerEntry[]>();
   for (const namespace of new Set([...links].flat(2).filter((layer) => layer !== source)))
-    rivals.set(
+    competing.set(
       namespace,
       (await keysIn(services, call, [namespace])).filter((key) => keys.has(key)).map((key) => ({ namespace, key })),
     );
   const puts = Array.from(keys, (key) => ({ op: 'put' as const, entry: { namespace: source, key } }));
-  for (const [namespace, outcome] of resolveChanges({ links, entries: [...rivals.values()].flat() }, puts)) {
-    const contested = new Set([namespace, ...rules.sources(namespace)].flatMap((layer) => rivals.get(layer) ?? []).map(({ key }) => key));
+  for (const [namespace, outcome] of resolveChanges({ links, entries: [...competing.values()].flat() }, puts)) {
+    const contested = new Set(
+      [namespace, ...rules.sources(namespace)].flatMap((layer) => competing.get(layer) ?? []).map(({ key }) => key),
+    );
     const overrides = [...contested].filter((key) => !outcome.at(key).isReplaced);
     const instances = inheriting.get(namespace) ?? 0;
     reach.consumers.push({ namespace, instances, overrides, reached: keys.size === 0 || overrides.length < keys.size });

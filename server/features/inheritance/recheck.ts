@@ -2,25 +2,25 @@
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
-import { type Edit, createEnd, mayCreate, mismatchOf, needsValidation, readEnd } from './relink.ts';
+import { type Edit, createEmptyLayer, mayCreate, mismatchOf, needsValidation, readLinkedLayer } from './relink.ts';
 
-async function recheckEnd(services: Services, call: WriteCall, edit: Edit, namespace: string): Promise<readonly string[]> {
+async function recheckLayer(services: Services, call: WriteCall, edit: Edit, namespace: string): Promise<readonly string[]> {
   const { path, before, after } = edit;
   const added = (after.inherits ?? []).filter((source) => before.inherits?.includes(source) !== true);
   if (namespace === path && added.length === 0) return [];
-  const layer = await readEnd(services, call, edit, namespace);
+  const layer = await readLinkedLayer(services, call, edit, namespace);
   if (layer.exists || (namespace !== path && !added.includes(namespace)))
     return namespace === path ? [] : [(await mismatchOf(services, edit, layer)) ?? []].flat();
   if (!mayCreate(services, call, namespace)) return [`${namespace} was deleted while it was being linked: create it again, or unlink it`];
-  await createEnd(services, call, namespace);
+  await createEmptyLayer(services, call, namespace);
   return [`${namespace} was deleted while it was being linked, and is now empty`];
 }
 
 /** Validates the consumer and sources of saved links again, and creates one that has been deleted. @returns warnings */
 export async function recheckLinks(services: Services, call: WriteCall, edit: Edit): Promise<readonly string[]> {
-  const ends = needsValidation(edit) ? [edit.path, ...(edit.after.inherits ?? [])] : [];
-  const warnings = ends.map(async (namespace) =>
-    recheckEnd(services, call, edit, namespace).catch((error: unknown) => {
+  const namespaces = needsValidation(edit) ? [edit.path, ...(edit.after.inherits ?? [])] : [];
+  const warnings = namespaces.map(async (namespace) =>
+    recheckLayer(services, call, edit, namespace).catch((error: unknown) => {
       // A saved change must not look as if it had failed.
       if (asServiceError(error) === null) throw error;
       return [`${namespace} could not be validated again after the change: run confman check ${edit.path}`];

@@ -27,7 +27,7 @@ const VALIDATED_MAX = 128;
 
 export type Edit = LinkEdit & { readonly before: PolicyContent };
 
-export interface Relinked {
+export interface RelinkResult {
   readonly links?: LinkChange;
   readonly warnings: readonly string[];
   /** Namespaces of new links that do not exist yet, and have to be created. */
@@ -83,11 +83,13 @@ async function clientWarnings({ instances }: RolloutServices, call: Call, namesp
 
 /** Whether an edit changes links, or the schemas that inherited values have to match. */
 export function needsValidation({ before, after }: Edit): boolean {
-  const [was = [], is = []] = [before.inherits, after.inherits];
-  return was.join() !== is.join() || (is.length > 0 && JSON.stringify(before.schemas) !== JSON.stringify(after.schemas));
+  const [oldSources = [], newSources = []] = [before.inherits, after.inherits];
+  return (
+    oldSources.join() !== newSources.join() || (newSources.length > 0 && JSON.stringify(before.schemas) !== JSON.stringify(after.schemas))
+  );
 }
 
-export async function readEnd(services: Services, caller: Call, { path, after }: LinkEdit, namespace: string): Promise<Layer> {
+export async function readLinkedLayer(services: Services, caller: Call, { path, after }: LinkEdit, namespace: string): Promise<Layer> {
   const call = withRestricted({ ...linearizable(caller), via: [path, ...(after.inherits ?? [])] }, 'omit');
   return (await readLayer(services, call, namespace, { prefix: '', values: true })).data;
 }
@@ -96,27 +98,28 @@ export function mayCreate({ settings }: Services, { principal }: Call, namespace
   return !settings.strictNamespaces && mayIn(principal.grants, 'admin', namespace);
 }
 
-export async function createEnd(services: Services, call: WriteCall, namespace: string): Promise<void> {
+export async function createEmptyLayer(services: Services, call: WriteCall, namespace: string): Promise<void> {
   await putNamespace(services, { ...call, write: { ...call.write, idempotencyKey: null } }, { namespace, body: {} });
 }
 
 /** @throws ServiceError `link-conflict`, `schema-mismatch`, `required-key` */
-export async function relink(services: RolloutServices, caller: Call, edit: Edit): Promise<Relinked> {
+export async function relink(services: RolloutServices, caller: Call, edit: Edit): Promise<RelinkResult> {
   const { path, before, after } = edit;
-  const [was = [], is = []] = [before.inherits, after.inherits];
+  const [oldSources = [], newSources = []] = [before.inherits, after.inherits];
   if (!needsValidation(edit)) return { warnings: [] };
-  const added = is.filter((source) => !was.includes(source));
+  const added = newSources.filter((source) => !oldSources.includes(source));
   // This may take seconds, in which the values could change.
   const clients = added.length === 0 ? [] : await clientWarnings(services, caller, path);
   const layers = new Map<string, Layer>();
-  for (const namespace of new Set([path, ...was, ...is])) layers.set(namespace, await readEnd(services, caller, edit, namespace));
+  for (const namespace of new Set([path, ...oldSources, ...newSources]))
+    layers.set(namespace, await readLinkedLayer(services, caller, edit, namespace));
   const absent = added.length === 0 ? [] : [path, ...added].filter((namespace) => layers.get(namespace)?.exists !== true);
   const refused = absent.find((namespace) => !mayCreate(services, caller, namespace));
   if (refused !== undefined) throw new ServiceError('link-conflict', `there is no namespace ${refused}: create it first`);
   const warnings = absent.map(
     (namespace) => `linking creates the empty namespace ${namespace}${namespace === path ? '; namespaces below it inherit nothing' : ''}`,
   );
-  for (const layer of is.flatMap((source) => layers.get(source) ?? [])) {
+  for (const layer of newSources.flatMap((source) => layers.get(source) ?? [])) {
     const isNew = added.includes(layer.namespace);
     const mismatch = await mismatchOf(services, edit, layer);
     if (mismatch !== null && isNew) throw new ServiceError('schema-mismatch', mismatch);
@@ -127,9 +130,9 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
         `${layer.namespace} has ${countOf(restricted, 'restricted key')}: subscribers need the reveal permission, or have to skip them`,
       );
   }
-  if (was.join() === is.join()) return { warnings };
+  if (oldSources.join() === newSources.join()) return { warnings };
   const entries = [...layers.values()].flatMap((layer) => layer.rows());
-  const changes = resolveIn(path, { sources: was, entries }, [{ op: 'link', namespace: path, sources: is }])
+  const changes = resolveIn(path, { sources: oldSources, entries }, [{ op: 'link', namespace: path, sources: newSources }])
     .changes()
     .filter(({ effect }) => effect !== 'same');
   const shown = { consumer: path, policyOf: policiesAfter(services, edit), entries, changes: changes.slice(0, LISTED_MAX) };
@@ -157,7 +160,7 @@ function linkChangeOf(services: Services, edit: LinkEdit, changes: readonly Reso
 }
 
 /** @throws ServiceError `confirmation-needed`, `emergency-required` */
-export function requireConsent(call: WriteCall, path: string, { links }: Relinked, reason: string | null): void {
+export function requireConsent(call: WriteCall, path: string, { links }: RelinkResult, reason: string | null): void {
   if (links?.protected === true && call.write.confirmed !== path) {
     const removed = (links.changes ?? []).filter(({ after }) => after === null).map(({ key }) => key);
     throw new ServiceError(

@@ -21,8 +21,8 @@ export async function isCurrentSince(
     group,
     applied,
     guard = 0,
-  } = await afterRelink(services, call, { consumer, layer: source }, async (by) =>
-    reads.read(source, { type: 'namespace', namespace: source }, by),
+  } = await afterRelink(services, call, { consumer, layer: source }, async (caller) =>
+    reads.read(source, { type: 'namespace', namespace: source }, caller),
   );
   if (remote.isHere(group) && engine.view(group).stale && guard < rules.relinkedEpoch(consumer)) return false;
   const feed = new ChangeFeed(services, call, start, groupsOfNamespace(services.map, source, false));

@@ -1,18 +1,18 @@
 /** Resolved reads and views, with the layers in different groups and a node that lags in one of them. */
 import { expect, test } from 'vitest';
-import type { KeptAnswer } from '../../../lib/client/cache.ts';
+import type { CachedResponse } from '../../../lib/client/cache.ts';
 import { includes } from '../../../lib/client/view/freshness.ts';
 import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { compareWithModel, valuesOf } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client, keyOf } = linksFixture();
+const { fixture, client, createKey } = linksFixture();
 const LATE = 2;
-const late = () => bed().apis.cluster.engine('n3');
+const late = () => fixture().apis.cluster.engine('n3');
 
 async function resolved(headers: Readonly<Record<string, string>> = {}): Promise<Resolved['entries']> {
-  const response = await fetch(`${bed().urls[LATE]}/api/v1/namespaces/shop/resolved`, {
-    headers: { authorization: `Bearer ${bed().apis.adminKey}`, ...headers },
+  const response = await fetch(`${fixture().urls[LATE]}/api/v1/namespaces/shop/resolved`, {
+    headers: { authorization: `Bearer ${fixture().apis.adminKey}`, ...headers },
   });
   return ((await response.json()) as Resolved).entries;
 }
@@ -22,11 +22,11 @@ test('resolved names origins and what they override, and its long poll follows s
   for (const key of ['broker', 'port']) await config.put('base', key, { value: 'base' });
   await policies.put('base', { sharedWith: ['shop'] });
   const poll = async (change: () => Promise<unknown>) => {
-    const { headers } = await bed().api.get('/api/v1/namespaces/shop/resolved');
+    const { headers } = await fixture().api.get('/api/v1/namespaces/shop/resolved');
     const polled = resolved({ 'if-none-match': headers.get('etag') ?? '', prefer: 'wait=60' });
     await expect
       .poll(async () =>
-        (await fetch(`${bed().urls[LATE]}/metrics`, { headers: { authorization: `Bearer ${bed().apis.adminKey}` } })).text(),
+        (await fetch(`${fixture().urls[LATE]}/metrics`, { headers: { authorization: `Bearer ${fixture().apis.adminKey}` } })).text(),
       )
       .toMatch(/^confman_blocking_queries\S* 1$/m);
     await change();
@@ -45,13 +45,13 @@ test('a key that moves into a lagging source is never absent', async () => {
   await policies.put('shop', { inherits: ['shared'] });
   const seen: unknown[] = [];
   const view = await client(undefined, LATE).subscribe('shop', { apply: (snapshot) => void seen.push(valuesOf(snapshot)['port']) });
-  late().holdApply(true, 'g');
+  late().pauseApply(true, 'g');
   await config.put('shared', 'port', { value: '80' });
   const { meta } = await config.delete('shop', 'port');
   const [read, reached] = [resolved(), view.atLeast(meta.token ?? '')];
   await expect.poll(() => late().waiters()).toBeGreaterThan(1);
   expect(view.entry('port')?.namespace).toBe('shop');
-  late().holdApply(false, 'g');
+  late().pauseApply(false, 'g');
   await reached;
   expect([view.entry('port')?.namespace, (await read).at(-1)?.origin, new Set(seen)]).toEqual(['shared', 'shared', new Set(['80'])]);
 });
@@ -59,7 +59,7 @@ test('a key that moves into a lagging source is never absent', async () => {
 test('a read that cannot catch up with a source fails, and does not leave out a moved key', async () => {
   const { config, policies } = client();
   await policies.put('shop', { inherits: ['shared'] });
-  late().holdApply(true, 'g');
+  late().pauseApply(true, 'g');
   await config.put('shared', 'port', { value: '80' });
   await config.delete('shop', 'port');
   await expect(client(undefined, LATE).subscribe('shop', { maxWaitMs: 50, retry: false })).rejects.toMatchObject({ status: 503 });
@@ -73,15 +73,15 @@ test.each([
   await config.put('base', 'x', { value: '1' });
   await policies.put('base', { sharedWith: ['shop'] });
   await policies.put('shop', { inherits: ['shared', 'base'] });
-  await bed().routed('shop', 'g');
+  await fixture().routed('shop', 'g');
   const seen: unknown[] = [];
   const view = await client(undefined, LATE).subscribe('shop', { apply: (snapshot) => void seen.push(valuesOf(snapshot)['x']) });
-  late().holdApply(true, 'g');
+  late().pauseApply(true, 'g');
   await config.put(into, 'x', { value: '1' });
   const token = (await policies.put('shop', { inherits })).meta.token ?? '';
   const [read, reached] = [resolved({ 'x-confman-min-version': token }), view.atLeast(token)];
   await expect.poll(() => late().waiters()).toBeGreaterThan(1);
-  late().holdApply(false, 'g');
+  late().pauseApply(false, 'g');
   await reached;
   expect([view.entry('x')?.namespace, (await read).at(-1)?.value, new Set(seen)]).toEqual([into, '1', new Set(['1'])]);
 });
@@ -94,17 +94,17 @@ test("a view's token covers the inherited values that it shows, and `follow` kee
   await expect.poll(() => view.get('broker')).toBe('two');
   expect([view.token, view.snapshot().token].map((one) => includes(one, token))).toEqual([true, true]);
   await policies.put('shared', { sharedWith: ['shop'], restricted: ['broker'] });
-  const followed = client(await keyOf({ role: 'viewer', scope: ['shop'] })).follow('shop');
+  const followed = client(await createKey({ role: 'viewer', scope: ['shop'] })).follow('shop');
   expect((await followed.next()).value).toMatchObject({ type: 'snapshot' });
   await followed.return();
 });
 
 test('a view starts from its last known good values with the inherited ones, and takes up its sources later', async () => {
   await client().policies.put('shop', { inherits: ['shared'] });
-  const kept = new Map<string, KeptAnswer>();
+  const stored = new Map<string, CachedResponse>();
   const cache = {
-    load: async (path: string) => kept.get(path) ?? null,
-    store: async (one: KeptAnswer) => void kept.set(one.path, one),
+    load: async (path: string) => stored.get(path) ?? null,
+    store: async (one: CachedResponse) => void stored.set(one.path, one),
     drop: async () => undefined,
   };
   (await client().subscribe('shop', { cache })).close();
@@ -150,10 +150,10 @@ test.each([1, 2, 3])('with the token of each change, views and reads equal a pla
   ];
   const hold = async (choice: number) => {
     const group = choice === 0 ? 'default' : 'g';
-    late().holdApply(true, group);
-    return () => late().holdApply(false, group);
+    late().pauseApply(true, group);
+    return () => late().pauseApply(false, group);
   };
-  const disturb = async () => bed().routed(...(moves.shift() as [string, string]));
-  const node = { url: bed().urls[LATE] ?? '', key: bed().apis.adminKey, client: client(undefined, LATE) };
-  await compareWithModel(client(), { ...node, hold, disturb, waiters: async () => late().waiters() }, seed);
+  const disturb = async () => fixture().routed(...(moves.shift() as [string, string]));
+  const node = { url: fixture().urls[LATE] ?? '', key: fixture().apis.adminKey, client: client(undefined, LATE) };
+  await compareWithModel(client(), { ...node, pause: hold, disturb, waiters: async () => late().waiters() }, seed);
 });

@@ -5,7 +5,7 @@ import { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { ResolvedQuery } from '../../../lib/contract/schemas/queries.ts';
 import { isUnchanged } from '../../http/preconditions.ts';
 import { longPollMs, waitApplied } from '../../http/prefer.ts';
-import type { Answer } from '../../http/response.ts';
+import type { RouteResponse } from '../../http/response.ts';
 import { type RouteContext, route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -31,7 +31,7 @@ async function readDocument(
       consumer: namespace,
       namespaces: [...sources, namespace],
       prefix: '',
-      read: async (by, layer) => shared.layer(by, layer, { prefix: '', values: true }),
+      read: async (caller, layer) => shared.layer(caller, layer, { prefix: '', values: true }),
     }),
   );
   const layers = read.data.map(({ data }) => data);
@@ -41,23 +41,24 @@ async function readDocument(
   return { ...read, data: shared.document(layers, ['resolved', query], render) };
 }
 
-async function resolve({ api, call, params: { namespace }, query, request }: RouteContext<ResolvedQuery, null>): Promise<Answer> {
+async function resolve({ api, call, params: { namespace }, query, request }: RouteContext<ResolvedQuery, null>): Promise<RouteResponse> {
   const { services, pathWaits } = api;
   requireNamespace(call.principal, 'read', namespace);
-  const known = request.headers['if-none-match'];
+  const ifNoneMatch = request.headers['if-none-match'];
   const waitMs = longPollMs(request.raw);
   const deadlineMs = services.waits.monotonicMs() + waitMs;
-  const ends = services.waits.signal(call.gone());
+  const abort = services.waits.signal(call.disconnectSignal());
   let wait: PathWait | null = null;
   let sources: readonly string[] = [];
   const isOutdated = (): boolean => services.rules.sources(namespace).join() !== sources.join();
   /** Null if the poll has to wait. A function of its own, so that the wait holds nothing that was read. */
-  const responseFor = async (caller: Call): Promise<Answer | null> => {
+  const responseFor = async (caller: Call): Promise<RouteResponse | null> => {
     const read = await readDocument(services, caller, namespace, query);
     const { body, contentType, etag } = read.data;
     const headers = wait === null ? { etag } : { etag, ...waitApplied(waitMs) };
-    if (!isUnchanged(known, etag)) return { status: 200, body: { kind: 'text', text: body, contentType }, headers, read, wrote: null };
-    const waits = wait !== null && services.waits.restMs(deadlineMs) > 0;
+    if (!isUnchanged(ifNoneMatch, etag))
+      return { status: 200, body: { kind: 'text', text: body, contentType }, headers, read, wrote: null };
+    const waits = wait !== null && services.waits.remainingMs(deadlineMs) > 0;
     return waits ? null : { status: 304, body: { kind: 'none' }, headers, read, wrote: null };
   };
   try {
@@ -70,11 +71,11 @@ async function resolve({ api, call, params: { namespace }, query, request }: Rou
       }
       const response = await responseFor(caller);
       if (response !== null) return response;
-      if (!isOutdated()) await wait?.next(services.waits.restMs(deadlineMs), ends.signal);
-      services.waits.throwIfEnded(call.gone());
+      if (!isOutdated()) await wait?.next(services.waits.remainingMs(deadlineMs), abort.signal);
+      services.waits.throwIfEnded(call.disconnectSignal());
     }
   } finally {
-    ends.release();
+    abort.release();
     wait?.end();
   }
 }
@@ -94,7 +95,7 @@ export const resolvedRoute = route<ResolvedQuery>({
     'If-None-Match': '304 when the document is unchanged',
     Prefer: '`wait=SECONDS`, at most 600: how long to wait for a change of the document that `If-None-Match` names',
   },
-  answers: {
+  responses: {
     200: {
       description: 'The entries, or a document as `confman export` writes it',
       schema: Resolved,

@@ -4,7 +4,7 @@ import { type InheritedEntry, InheritedList } from '../../../lib/contract/schema
 import { Reach, ReachRequest } from '../../../lib/contract/schemas/inheritance.ts';
 import { InheritedQuery } from '../../../lib/contract/schemas/queries.ts';
 import { isMarked } from '../../../lib/contract/secrets.ts';
-import { JSON_TYPE, readAnswer } from '../../http/response.ts';
+import { JSON_TYPE, readResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -45,7 +45,7 @@ async function listInherited(
       consumer,
       namespaces: from === null ? [...sources, ...(query.layers ? [consumer] : [])] : [from],
       prefix: filter.prefix,
-      read: async (by, layer) => shared.layer(by, layer, filter),
+      read: async (caller, layer) => shared.layer(caller, layer, filter),
     });
     const rest = { nextCursor: null, sources: query.layers ? [...sources] : undefined };
     const render = (): ResolvedDocument =>
@@ -67,7 +67,7 @@ export const inheritanceRoutes = [
     description:
       'The current entries of the sources, in key order, whether or not the namespace overrides them. `namespace` is their origin.',
     query: InheritedQuery,
-    answers: { 200: { description: 'All entries, in one page', schema: InheritedList } },
+    responses: { 200: { description: 'All entries, in one page', schema: InheritedList } },
     handle: async ({ api, call, params, query }) => {
       const read = await listInherited(api.services, call, params.namespace, query);
       return { status: 200, body: { kind: 'text', text: read.data.body, contentType: JSON_TYPE }, headers: null, read, wrote: null };
@@ -83,7 +83,7 @@ export const inheritanceRoutes = [
     description: 'The namespaces that inherit from this one, their running instances, and which of the keys they override.',
     body: ReachRequest,
     bodyBytesMax: () => 4 * 1024 * 1024,
-    answers: { 200: { description: 'The consumers', schema: Reach } },
-    handle: async ({ api, call, params, body }) => readAnswer(await reachOf(api.services, call, params.namespace, body.keys)),
+    responses: { 200: { description: 'The consumers', schema: Reach } },
+    handle: async ({ api, call, params, body }) => readResponse(await reachOf(api.services, call, params.namespace, body.keys)),
   }),
 ];

@@ -17,15 +17,15 @@ import type { ResolvedDocument } from '../entries/resolved-document.ts';
 
 const MIB = 1024 * 1024;
 /** An item counts for at most `ITEM_BYTES_MAX`, so that the largest ones, whose copies would cost most, are shared too. */
-const [KEPT_BYTES_MAX, ITEM_BYTES_MAX] = [48 * MIB, 12 * MIB];
-const KEPT_MS = 10_000;
+const [CACHE_BYTES_MAX, ITEM_BYTES_MAX] = [48 * MIB, 12 * MIB];
+const CACHE_TTL_MS = 10_000;
 /** Estimated size of a row or an item, besides its texts. */
 const OVERHEAD_BYTES = 300;
 /** A layer is read again if checking it would take more audit events than this, or than it has rows. */
 const TOUCHED_MIN = 1000;
 
 /** The rows of a layer with all their values. */
-interface Copy {
+interface CachedLayer {
   readonly id: number;
   readonly group: string;
   readonly guard: number;
@@ -42,16 +42,18 @@ export interface SharedLayer extends Layer {
   readonly omitted?: string | undefined;
 }
 
-function keeping<T extends object>(bytesOf: (item: T) => number): LRUCache<string, T> {
-  const sizeCalculation = (item: T, name: string): number => Math.min(ITEM_BYTES_MAX, OVERHEAD_BYTES + name.length + bytesOf(item));
-  return new LRUCache({ maxSize: KEPT_BYTES_MAX, sizeCalculation, ttl: KEPT_MS, ttlAutopurge: true });
+function createCache<T extends object>(bytesOf: (item: T) => number): LRUCache<string, T> {
+  const sizeCalculation = (item: T, cacheKey: string): number => Math.min(ITEM_BYTES_MAX, OVERHEAD_BYTES + cacheKey.length + bytesOf(item));
+  return new LRUCache({ maxSize: CACHE_BYTES_MAX, sizeCalculation, ttl: CACHE_TTL_MS, ttlAutopurge: true });
 }
 
 class SharedReads {
   readonly #services: Services;
-  readonly #copies = keeping<Copy>(({ rows }) => rows.reduce((sum, { value = '' }) => sum + OVERHEAD_BYTES + value.length, 0));
+  readonly #copies = createCache<CachedLayer>(({ rows }) => rows.reduce((sum, { value = '' }) => sum + OVERHEAD_BYTES + value.length, 0));
   readonly #loading = new Map<string, Promise<unknown>>();
-  readonly #documents = keeping<{ readonly of: string; readonly document: ResolvedDocument }>(({ document }) => document.body.length);
+  readonly #documents = createCache<{ readonly version: string; readonly document: ResolvedDocument }>(
+    ({ document }) => document.body.length,
+  );
   /** By ETag, the bodies that exist. A slow client holds its body for longer than it is cached here. */
   readonly #bodies = new Map<string, WeakRef<Buffer>>();
   readonly #collected = new FinalizationRegistry<string>((etag) => {
@@ -86,12 +88,12 @@ class SharedReads {
    */
   document(layers: readonly SharedLayer[], variant: unknown, render: () => ResolvedDocument): ResolvedDocument {
     if (layers.some(({ id }) => id === undefined)) return render();
-    const name = JSON.stringify([variant, layers.map(({ namespace, omitted }) => [namespace, omitted])]);
-    const of = [this.#services.rules.epoch(), ...layers.map(({ id }) => id)].join();
-    const kept = this.#documents.get(name);
-    if (kept?.of === of) return kept.document;
+    const cacheKey = JSON.stringify([variant, layers.map(({ namespace, omitted }) => [namespace, omitted])]);
+    const version = [this.#services.rules.epoch(), ...layers.map(({ id }) => id)].join();
+    const cached = this.#documents.get(cacheKey);
+    if (cached?.version === version) return cached.document;
     const document = this.#interned(render());
-    this.#documents.set(name, { of, document });
+    this.#documents.set(cacheKey, { version, document });
     return document;
   }
 
@@ -104,28 +106,35 @@ class SharedReads {
   }
 
   /** A copy that is no older than `head`. One request at a time loads it, and the others wait for that. */
-  async #copy(caller: Call, head: ReadResult<unknown>, namespace: string, filter: LayerFilter): Promise<Copy> {
+  async #copy(caller: Call, head: ReadResult<unknown>, namespace: string, filter: LayerFilter): Promise<CachedLayer> {
     const { group, ownershipIndex, applied } = head;
-    const name = JSON.stringify([historyOf(this.#services.engine, group), group, ownershipIndex, namespace, filter.prefix, filter.values]);
+    const cacheKey = JSON.stringify([
+      historyOf(this.#services.engine, group),
+      group,
+      ownershipIndex,
+      namespace,
+      filter.prefix,
+      filter.values,
+    ]);
     const call = atLeast(caller, head);
     for (;;) {
-      const kept = this.#copies.get(name);
-      if (kept !== undefined && (await this.#reaches(kept, call, namespace, applied))) return kept;
-      const running = this.#loading.get(name);
-      if (running === undefined && this.#copies.get(name) === kept) break;
+      const cached = this.#copies.get(cacheKey);
+      if (cached !== undefined && (await this.#isValidAt(cached, call, namespace, applied))) return cached;
+      const running = this.#loading.get(cacheKey);
+      if (running === undefined && this.#copies.get(cacheKey) === cached) break;
       // Its failure may be that of its caller alone.
       await running?.catch(() => undefined);
     }
-    const loading = this.#load(name, call, head, namespace, filter).finally(() => this.#loading.delete(name));
-    this.#loading.set(name, loading);
+    const loading = this.#load(cacheKey, call, head, namespace, filter).finally(() => this.#loading.delete(cacheKey));
+    this.#loading.set(cacheKey, loading);
     return loading;
   }
 
-  async #load(name: string, call: Call, head: ReadResult<unknown>, namespace: string, filter: LayerFilter): Promise<Copy> {
-    this.#copies.delete(name);
+  async #load(cacheKey: string, call: Call, head: ReadResult<unknown>, namespace: string, filter: LayerFilter): Promise<CachedLayer> {
+    this.#copies.delete(cacheKey);
     const { group, guard = 0, applied, data } = await readLayer(this.#services, withRestricted(call, 'unchecked'), namespace, filter);
     const copy = { id: ++this.#loads, group, guard, exists: data.exists, rows: data.rows(), applied };
-    if (group === head.group) this.#copies.set(name, copy);
+    if (group === head.group) this.#copies.set(cacheKey, copy);
     return copy;
   }
 
@@ -133,7 +142,7 @@ class SharedReads {
    * Whether a copy is still valid at a position. As for the read cache, a command that changes a namespace leaves an audit event that names
    * it.
    */
-  async #reaches(copy: Copy, call: Call, namespace: string, position: LogPosition): Promise<boolean> {
+  async #isValidAt(copy: CachedLayer, call: Call, namespace: string, position: LogPosition): Promise<boolean> {
     const { engine, reads, remote } = this.#services;
     const [{ group, rows }, afterIndex, toIndex] = [copy, copy.applied.index, position.index];
     if (afterIndex >= toIndex) return true;

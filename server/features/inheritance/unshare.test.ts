@@ -4,7 +4,7 @@ import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { pacedParts } from '../../../lib/client/switch.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client, keyOf } = linksFixture();
+const { fixture, client, createKey } = linksFixture();
 const LINKED = { inherits: ['shared'] };
 const NARROWED = { sharedWith: ['search'] };
 const REVIEW = { review: { approvals: 1 } };
@@ -13,14 +13,14 @@ const owner = (node = 0): ConfmanClient => client(ownerKey, node);
 const policyOf = async (path: string) => (await client().policies.get(path)).data.own;
 
 beforeEach(async () => {
-  ownerKey = await keyOf({ role: 'admin', scope: ['shared', 'search'] });
+  ownerKey = await createKey({ role: 'admin', scope: ['shared', 'search'] });
   await client().policies.put('search', LINKED);
 });
 
 test('a consumer cannot bind its source by a schema or a required key', async () => {
   const rules = { required: ['broker'], protected: true, schemas: [{ keys: 'broker', schema: { const: 'amqp://one' } }] };
   await client().policies.put('shop', { ...LINKED, ...rules });
-  const view = await client(await keyOf({ role: 'viewer', scope: ['shop'] })).subscribe('shop');
+  const view = await client(await createKey({ role: 'viewer', scope: ['shop'] })).subscribe('shop');
   await expect(owner().policies.put('shared', NARROWED, { confirm: true })).rejects.toThrow('unlink=true');
 
   const preview = (await owner().policies.put('shared', NARROWED, { unlink: true, dryRun: true })).data;
@@ -28,7 +28,7 @@ test('a consumer cannot bind its source by a schema or a required key', async ()
   expect([preview.weaker.at(-1), JSON.stringify(preview).includes('shop')]).toEqual(['required keys that are lost there: broker', false]);
   expect((await policyOf('shop'))?.revision).toBe(1);
 
-  bed().apis.cluster.engine('n3').holdApply(true);
+  fixture().apis.cluster.engine('n3').pauseApply(true);
   const { data } = await owner(2).policies.put('shared', NARROWED, { unlink: true });
   expect([data.unlinked, data.weaker]).toEqual([preview.unlinked, preview.weaker]);
   expect([(await policyOf('shop'))?.policy, (await policyOf('search'))?.policy]).toEqual([rules, LINKED]);
@@ -65,7 +65,7 @@ test('under review it is an emergency change, which the audit of the consumer sh
   expect((await policyOf('search'))?.policy).toEqual(LINKED);
   const { data } = await owner().policies.delete('shared', { unlink: true, emergency: 'leak' });
   expect(data.unlinked).toMatchObject({ count: 2, consumers: ['search'], emergency: true });
-  const { items } = (await bed().api.get('/api/v1/audit?namespace=shop&limit=1')).json;
+  const { items } = (await fixture().api.get('/api/v1/audit?namespace=shop&limit=1')).json;
   expect(items).toMatchObject([{ action: 'policy.weakened', message: expect.stringContaining('Emergency: leak') as unknown }]);
 });
 

@@ -14,13 +14,13 @@ import { ServiceError } from '../../services/errors.ts';
 import { readLayer } from '../../services/lists/read-layer.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { changeDocument } from '../../services/rules/documents.ts';
-import { type LinkEdit, named, unsharedConsumers } from './link-rules.ts';
+import { type LinkEdit, describeConsumers, unsharedConsumers } from './link-rules.ts';
 import { emergencyFor } from './relink.ts';
 
 const [LISTED_MAX, NAMED_MAX] = [100, 10];
 
 /** The removal of one link. */
-export interface Cut {
+export interface LinkRemoval {
   readonly consumer: string;
   /** Keys of the source that the consumer loses, or gets from another source afterwards. */
   readonly altered: readonly string[];
@@ -31,11 +31,11 @@ export interface Cut {
 }
 
 /** @throws ServiceError `link-conflict` if a removal would need an emergency change, and that is banned */
-export async function planCuts(services: Services, call: Call, edit: LinkEdit): Promise<readonly Cut[]> {
+export async function planLinkRemovals(services: Services, call: Call, edit: LinkEdit): Promise<readonly LinkRemoval[]> {
   const { rules } = services;
   const source = edit.path;
   const layers = new Map<string, readonly LayerEntry[]>();
-  const cuts: Cut[] = [];
+  const removals: LinkRemoval[] = [];
   for (const consumer of unsharedConsumers(services, edit)) {
     const sources = rules.sources(consumer);
     for (const layer of [...sources, consumer].filter((one) => !layers.has(one)))
@@ -49,41 +49,42 @@ export async function planCuts(services: Services, call: Call, edit: LinkEdit): 
     if (emergency === 'banned' || (emergency === 'needed' && !reviewInForce(source, rules.policyOf, altered).emergency))
       throw new ServiceError(
         'link-conflict',
-        `this alters ${joinTruncated(altered, NAMED_MAX)} in ${named(call, [consumer])} without review, and emergency changes are not allowed: first delete these keys in ${source}, by a change request`,
+        `this alters ${joinTruncated(altered, NAMED_MAX)} in ${describeConsumers(call, [consumer])} without review, and emergency changes are not allowed: first delete these keys in ${source}, by a change request`,
       );
     const lost = changes.flatMap(({ key, after }) => (after === null ? key : []));
     const required = lost.filter((key) => requiredBy(consumer, rules.policyOf, key) !== null);
     const isProtected = lost.filter((key) => isProtectedKey(consumer, rules.policyOf, key)).length > DELETIONS_MAX;
-    cuts.push({ consumer, altered, required, isEmergency: emergency === 'needed', isProtected });
+    removals.push({ consumer, altered, required, isEmergency: emergency === 'needed', isProtected });
   }
-  return cuts;
+  return removals;
 }
 
 /** Summarizes the removals as far as the caller may see them, as data and as text. */
-export function describeCuts(
+export function describeLinkRemovals(
   call: Call,
   source: string,
-  cuts: readonly Cut[],
+  removals: readonly LinkRemoval[],
 ): { readonly unlinked?: Unlinked; readonly weaker: readonly string[] } {
-  if (cuts.length === 0) return { weaker: [] };
-  const consumers = cuts.map(({ consumer }) => consumer);
-  const keysOf = (field: 'altered' | 'required'): readonly string[] => [...new Set(cuts.flatMap((cut) => cut[field]))].toSorted();
+  if (removals.length === 0) return { weaker: [] };
+  const consumers = removals.map(({ consumer }) => consumer);
+  const keysOf = (field: 'altered' | 'required'): readonly string[] =>
+    [...new Set(removals.flatMap((removal) => removal[field]))].toSorted();
   const [altered, required] = [keysOf('altered'), keysOf('required')];
-  const losers = named(
+  const affected = describeConsumers(
     call,
-    cuts.flatMap((cut) => (cut.altered.length === 0 ? [] : cut.consumer)),
+    removals.flatMap((removal) => (removal.altered.length === 0 ? [] : removal.consumer)),
   );
   return {
     unlinked: {
       count: consumers.length,
       consumers: consumers.filter((one) => mayIn(call.principal.grants, 'read', one)),
       altered: altered.slice(0, LISTED_MAX),
-      protected: cuts.some(({ isProtected }) => isProtected) || undefined,
-      emergency: cuts.some(({ isEmergency }) => isEmergency),
+      protected: removals.some(({ isProtected }) => isProtected) || undefined,
+      emergency: removals.some(({ isEmergency }) => isEmergency),
     },
     weaker: [
-      `${source} is unlinked from ${named(call, consumers)}`,
-      ...(altered.length === 0 ? [] : [`${source} no longer gives ${joinTruncated(altered, NAMED_MAX)} to ${losers}`]),
+      `${source} is unlinked from ${describeConsumers(call, consumers)}`,
+      ...(altered.length === 0 ? [] : [`${source} no longer gives ${joinTruncated(altered, NAMED_MAX)} to ${affected}`]),
       ...(required.length === 0 ? [] : [`required keys that are lost there: ${joinTruncated(required, NAMED_MAX)}`]),
     ],
   };
@@ -94,30 +95,30 @@ export function describeCuts(
  *
  * @throws ServiceError `confirmation-needed`, `emergency-required`
  */
-export async function cutLinks(
+export async function removeLinks(
   services: Services,
   call: WriteCall,
   source: string,
-  cuts: readonly Cut[],
+  removals: readonly LinkRemoval[],
   reason: string | null,
 ): Promise<void> {
-  const guarded = cuts.flatMap(({ consumer, isProtected }) => (isProtected ? consumer : []));
+  const guarded = removals.flatMap(({ consumer, isProtected }) => (isProtected ? consumer : []));
   if (guarded.length > 0 && call.write.confirmed !== source)
     throw new ServiceError(
       'confirmation-needed',
-      `this takes more than ${DELETIONS_MAX} protected keys from ${named(call, guarded)}: that needs ?confirm=${encodeURIComponent(source)}; nothing was saved`,
+      `this takes more than ${DELETIONS_MAX} protected keys from ${describeConsumers(call, guarded)}: that needs ?confirm=${encodeURIComponent(source)}; nothing was saved`,
     );
-  const reviewed = cuts.flatMap(({ consumer, isEmergency }) => (isEmergency ? consumer : []));
+  const reviewed = removals.flatMap(({ consumer, isEmergency }) => (isEmergency ? consumer : []));
   if (reviewed.length > 0 && reason === null)
     throw new ServiceError(
       'emergency-required',
-      `this alters values in ${named(call, reviewed)}, where changes need a request: give a reason for an emergency change, or first delete the keys in ${source}, by a change request`,
+      `this alters values in ${describeConsumers(call, reviewed)}, where changes need a request: give a reason for an emergency change, or first delete the keys in ${source}, by a change request`,
     );
   // Each change of the rules has to be applied here before the next.
   services.lag.forward(call);
-  const each = { ...call, write: { ...call.write, idempotencyKey: null } };
-  for (const { consumer, isEmergency } of cuts)
-    await changeDocument(services, each, { kind: 'policy', name: consumer }, (current) => {
+  const stepCall = { ...call, write: { ...call.write, idempotencyKey: null } };
+  for (const { consumer, isEmergency } of removals)
+    await changeDocument(services, stepCall, { kind: 'policy', name: consumer }, (current) => {
       const policy = JSON.parse(current?.content ?? '{}') as PolicyContent;
       const inherits = (policy.inherits ?? []).filter((one) => one !== source);
       const content = JSON.stringify({ ...policy, inherits: inherits.length === 0 ? undefined : inherits });

@@ -1,5 +1,5 @@
 /** Routes of fault injection. They exist only on nodes that were started as a laboratory. */
-import { plainAnswer } from '../../http/response.ts';
+import { plainResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 import { labState, setLab } from './lab.ts';
 import { LabRequest, LabState } from '../../../lib/contract/schemas/cluster.ts';
@@ -13,8 +13,8 @@ export const labRoutes = [
     kind: 'node',
     summary: 'Get the injected faults',
     description: 'Exists only with `CONFMAN_LAB=1`.',
-    answers: { 200: { description: 'The faults', schema: LabState } },
-    handle: async ({ api, call }) => plainAnswer(await labState(api.services, call)),
+    responses: { 200: { description: 'The faults', schema: LabState } },
+    handle: async ({ api, call }) => plainResponse(await labState(api.services, call)),
   }),
   route<Record<string, never>, LabRequest>({
     id: 'setLab',
@@ -25,7 +25,7 @@ export const labRoutes = [
     summary: 'Inject faults',
     description: 'Holds apply, drops peers or shifts the clock of this node. Exists only with `CONFMAN_LAB=1`.',
     body: LabRequest,
-    answers: { 200: { description: 'The faults from now on', schema: LabState } },
-    handle: async ({ api, call, body }) => plainAnswer(await setLab(api.services, call, { body })),
+    responses: { 200: { description: 'The faults from now on', schema: LabState } },
+    handle: async ({ api, call, body }) => plainResponse(await setLab(api.services, call, { body })),
   }),
 ];

@@ -1,13 +1,13 @@
 /** Keeps a weaker policy from publishing requests that were to be published only once they are approved. */
 import { reviewInForce } from '../../../lib/contract/policy.ts';
-import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
+import type { Query, RequestSortKey, RequestRow } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
 import { Approvals } from '../change-requests/approvals.ts';
-import { placeOf, scanRequests } from '../change-requests/read.ts';
+import { positionOf, scanRequests } from '../change-requests/read.ts';
 import { driverCall, stepBody, submit } from '../change-requests/submit.ts';
 import { policyName } from '../../services/rules/policy-names.ts';
 
@@ -19,24 +19,24 @@ export async function releasedRequests(
   call: Call,
   { path, before, after }: PolicyEdit,
 ): Promise<readonly RequestRow[]> {
-  const ofReview = ({ review, except }: typeof before): typeof before => ({ review, except });
-  if (weakened(path, ofReview(before), ofReview(after)).length === 0) return [];
+  const reviewFields = ({ review, except }: typeof before): typeof before => ({ review, except });
+  if (weakened(path, reviewFields(before), reviewFields(after)).length === 0) return [];
   const released: RequestRow[] = [];
-  for (let place: RequestPlace | null = null; ;) {
+  for (let cursor: RequestSortKey | null = null; ;) {
     const query: Query<'changeRequests'> = {
       type: 'changeRequests',
       namespace: null,
       scope: null,
       among: 'automatic',
-      before: place,
+      before: cursor,
       rowsMax: PAGE_ROWS,
     };
     const { rows, more } = await scanRequests(services, linearizable(call), query);
     const approvals = new Approvals(services);
     for (const row of rows) {
-      const then = reviewInForce(row.namespace, (from) => (from === path ? after : services.rules.policyOf(from)), row.keys);
-      if (approvals.standingOf(row).missing.length > 0 && approvals.standingOf(row, then).missing.length === 0) released.push(row);
-      place = placeOf(row);
+      const reviewAfter = reviewInForce(row.namespace, (from) => (from === path ? after : services.rules.policyOf(from)), row.keys);
+      if (approvals.statusOf(row).missing.length > 0 && approvals.statusOf(row, reviewAfter).missing.length === 0) released.push(row);
+      cursor = positionOf(row);
     }
     if (!more) return released;
   }
@@ -48,7 +48,7 @@ export async function cancelAutoPublish(services: Services, call: Call, path: st
   const text = `${policyName(path)} was weakened before the request had its approvals`;
   for (const row of rows) {
     const body = stepBody(row, row.iteration, { kind: 'cancel-auto-publish', text });
-    await submit(services, driverCall(call.gone(), actor, row.namespace), body, 'open').catch((error: unknown) => {
+    await submit(services, driverCall(call.disconnectSignal(), actor, row.namespace), body, 'open').catch((error: unknown) => {
       // The request was finished meanwhile.
       if (asServiceError(error)?.code !== 'request-state') throw error;
     });

@@ -4,14 +4,14 @@ import type { PolicyChange } from '../../../lib/contract/schemas/policies.ts';
 import { entry, shardsFixture } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 
-const bed = shardsFixture();
+const fixture = shardsFixture();
 const at = (path: string): string => `/api/v1/namespaces/${encodeURIComponent(path)}`;
 
 test('patterns are counted, and requests held back, in every group', async () => {
-  const { api, apis } = bed();
+  const { api, apis } = fixture();
   apis.cluster.raiseLevel();
-  await bed().group('g');
-  await bed().routed('shop/prod', 'g');
+  await fixture().group('g');
+  await fixture().routed('shop/prod', 'g');
   const operations = Array.from({ length: 100 }, (_, n) => ({ op: 'put', key: `prod/n${n}/pin`, value: '1' }));
   for (const namespace of ['shop', 'shop/dev', 'shop/prod']) await api.post(`${at(namespace)}/batch`, { operations });
   const { matches } = (await api.put(`${at('shop/prod')}/policy`, { restricted: ['**/pin'] })).json as PolicyChange;
@@ -30,7 +30,7 @@ test('patterns are counted, and requests held back, in every group', async () =>
 });
 
 test('what nodes of the previous release do not enforce is refused or named', async () => {
-  const { api, apis } = bed();
+  const { api, apis } = fixture();
   const body = { type: 'raise-level', level: 5 } as const;
   apis.cluster.append({ level: 1, actor: { keyId: '', name: 'test' }, requestId: '', idempotency: null, body });
   await api.put(entry('shop', 'prod%2Fpin'), { value: '1' });
@@ -42,7 +42,7 @@ test('what nodes of the previous release do not enforce is refused or named', as
 });
 
 test('a stored value that is too slow to validate is named alike by a dry run and a save, and fails neither', async () => {
-  const { api, apis } = bed();
+  const { api, apis } = fixture();
   apis.cluster.raiseLevel();
   await api.put(entry('shop', 'pin'), { value: '1' });
   const policy = { restricted: ['pin'], schemas: [{ keys: 'pin', schema: { $ref: '#' } }] };
@@ -56,7 +56,7 @@ test('a stored value that is too slow to validate is named alike by a dry run an
 });
 
 test('the rules in force name no exempt path that the caller may not read', async () => {
-  const { api, apis } = bed();
+  const { api, apis } = fixture();
   apis.cluster.raiseLevel();
   await api.put(`${at('shop')}/policy?confirm=true`, { review: { approvals: 1, except: ['shop/merger'] } });
   const key = String((await api.post('/api/v1/keys', { name: 'app', role: 'viewer', scope: ['shop/prod'] })).json['secret']);

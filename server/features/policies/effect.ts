@@ -100,34 +100,34 @@ export async function effectOf(
 ): Promise<Effect> {
   const { path, before, after } = edit;
   // A saved change must not look as if it had failed.
-  const unlisted = (error: unknown): readonly string[] => {
+  const onListError = (error: unknown): readonly string[] => {
     if (isDryRun || asServiceError(error) === null) throw error;
     return ['the readers who lose access could not be listed'];
   };
   const found = await findMatches(services, call, edit);
   const checksValues =
     isDryRun || (after.schemas !== undefined && !isDeepStrictEqual([before.schemas, before.except], [after.schemas, after.except]));
-  const stopped: string[] = [];
+  const timeoutWarnings: string[] = [];
   // The CLI and the console preview every change, so a slow value must not fail a dry run either.
-  const tooSlow = (error: unknown): SchemaImpact => {
+  const onTooSlow = (error: unknown): SchemaImpact => {
     const problem = asServiceError(error);
     if (problem?.code !== 'schema-too-slow') throw error;
-    stopped.push(problem.message);
+    timeoutWarnings.push(problem.message);
     return { items: [], count: 0, checked: 0, complete: false };
   };
-  const mismatches = checksValues ? await impactOf(services, call, path, after).catch(tooSlow) : undefined;
+  const mismatches = checksValues ? await impactOf(services, call, path, after).catch(onTooSlow) : undefined;
   const patterns = found.patterns.map(({ field, pattern, count, items }) => ({ field, pattern, count, items }));
   return {
     weaker: [...weakened(path, before, after), ...delegations.weaker],
     warnings: [
       ...requestWarnings(call, released),
       ...patternWarnings(services, found),
-      ...(await accessWarnings(services, call, edit, found).catch(unlisted)),
+      ...(await accessWarnings(services, call, edit, found).catch(onListError)),
       ...(await missingWarnings(services, call, edit.path, edit.after)),
       ...linkWarnings(services, edit),
       ...delegations.warnings,
       ...ownWarnings(edit),
-      ...stopped,
+      ...timeoutWarnings,
     ],
     matches: patterns.length === 0 ? undefined : { patterns, complete: found.complete },
     mismatches,

@@ -10,10 +10,10 @@ import { revisionOf } from './policies.ts';
 export async function listPolicies(services: Services, call: Call): Promise<ReadResult<PolicyList>> {
   requireRight(call.principal, 'read');
   const { scope } = call.principal;
-  const concerns = (path: string): boolean => path === '' || scope === null || scope.some((one) => overlap(one, path) !== null);
+  const isVisible = (path: string): boolean => path === '' || scope === null || scope.some((one) => overlap(one, path) !== null);
   const read = await services.reads.ofCluster({ type: 'documents', kind: 'policy' }, call);
   const items = read.data.rows
-    .filter(({ name }) => concerns(name))
+    .filter(({ name }) => isVisible(name))
     .map(revisionOf)
     // Exceptions and labels may name namespaces that the caller may not see.
     .map((one) => ({
@@ -23,9 +23,9 @@ export async function listPolicies(services: Services, call: Call): Promise<Read
           ? null
           : {
               ...one.policy,
-              except: one.policy.except?.filter(concerns),
-              review: one.policy.review && { ...one.policy.review, except: one.policy.review.except?.filter(concerns) },
-              labels: one.policy.labels?.filter(({ namespaces }) => concerns(namespaces)),
+              except: one.policy.except?.filter(isVisible),
+              review: one.policy.review && { ...one.policy.review, except: one.policy.review.except?.filter(isVisible) },
+              labels: one.policy.labels?.filter(({ namespaces }) => isVisible(namespaces)),
             },
     }));
   return { ...read, data: { items } };

@@ -29,7 +29,7 @@ const FIELDS: Readonly<Record<string, (policy: PolicyContent) => readonly string
 
 type Tally = Pick<PatternMatch, 'count' | 'items'>;
 
-interface Found extends PatternMatch {
+interface PatternTally extends PatternMatch {
   /** A wider pattern, and a key that it would match. */
   nearMiss?: { readonly pattern: string; readonly key: string };
   /** Whether a match depends on the entry's path, and not on its key alone. */
@@ -37,7 +37,7 @@ interface Found extends PatternMatch {
 }
 
 export interface Matches {
-  readonly patterns: readonly Found[];
+  readonly patterns: readonly PatternTally[];
   /** Entries that no policy restricts any more. */
   readonly exposed: Tally;
   readonly complete: boolean;
@@ -48,7 +48,7 @@ function add(tally: Tally, name: EntryName): void {
   if (tally.items.length < LISTED_MAX) tally.items.push(name);
 }
 
-function compare({ path, after }: PolicyEdit, found: Found, name: EntryName): void {
+function compare({ path, after }: PolicyEdit, found: PatternTally, name: EntryName): void {
   const { field } = found;
   const { namespace, key } = name;
   if (field.endsWith('except')) {
@@ -73,8 +73,10 @@ export async function findMatches(services: Services, call: Call, edit: PolicyEd
   const { path, before, after } = edit;
   const isSame = JSON.stringify(before) === JSON.stringify(after);
   const patterns = Object.entries(FIELDS)
-    .filter(([, of]) => isSame || !isDeepStrictEqual(of(before), of(after)))
-    .flatMap(([field, of]) => [...new Set(of(after))].map((pattern): Found => ({ field, pattern, count: 0, items: [] })));
+    .filter(([, patternsOf]) => isSame || !isDeepStrictEqual(patternsOf(before), patternsOf(after)))
+    .flatMap(([field, patternsOf]) =>
+      [...new Set(patternsOf(after))].map((pattern): PatternTally => ({ field, pattern, count: 0, items: [] })),
+    );
   const lifted = [{ path, patterns: restrictedOnlyBy(before, after) }];
   const remaining = [...services.rules.restrictions.filter((one) => one.path !== path), { path, patterns: after.restricted ?? [] }];
   const exposed: Tally = { count: 0, items: [] };

@@ -33,10 +33,10 @@ import { type PolicyEdit, newlyShared, weakened } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
 import { type Delegations, checkDelegations } from '../inheritance/delegation.ts';
-import { requireSoundLinks } from '../inheritance/link-rules.ts';
+import { requireValidLinks } from '../inheritance/link-rules.ts';
 import { recheckLinks } from '../inheritance/recheck.ts';
-import { type Relinked, createEnd, relink, requireConsent } from '../inheritance/relink.ts';
-import { type Cut, cutLinks, describeCuts, planCuts } from '../inheritance/unshare.ts';
+import { type RelinkResult, createEmptyLayer, relink, requireConsent } from '../inheritance/relink.ts';
+import { type LinkRemoval, removeLinks, describeLinkRemovals, planLinkRemovals } from '../inheritance/unshare.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 import { SHARING_HEADLINE } from '../../../lib/contract/policy-text.ts';
@@ -173,32 +173,38 @@ export interface PutPolicyInput {
   readonly unlink: boolean;
 }
 
-function judge(services: Services, call: Call, shortage: string | null, input: PutPolicyInput, current: DocumentRow | null): PolicyEdit {
+function validateEdit(
+  services: Services,
+  call: Call,
+  shortage: string | null,
+  input: PutPolicyInput,
+  current: DocumentRow | null,
+): PolicyEdit {
   const { path, body, expected } = input;
   checkRevision(path, current, expected);
   const before = current === null ? {} : (JSON.parse(current.content ?? '{}') as PolicyContent);
   if (body === null) {
     if (current === null) throw new ServiceError('document-not-found', `${path === '' ? 'the cluster' : path} has no policy`);
     requireMayChange(services, call, path, before, {});
-    requireSoundLinks(services, call, { path, after: {} }, input.unlink);
+    requireValidLinks(services, call, { path, after: {} }, input.unlink);
     return { path, before, after: {} };
   }
   const { message: _message, ...content } = body;
   checkExcept(path, '/except', content.except);
   checkExcept(path, '/review/except', content.review?.except);
   if (content.review !== undefined) checkApprovers(services, content.review);
-  const [was, is] = [before, content].map(({ review }) => JSON.stringify({ ...review, except: undefined }));
-  if (shortage !== null && !input.confirmed && was !== is)
+  const [oldReview, newReview] = [before, content].map(({ review }) => JSON.stringify({ ...review, except: undefined }));
+  if (shortage !== null && !input.confirmed && oldReview !== newReview)
     throw new ServiceError('confirmation-needed', `${shortage}: add users, or save it anyway with ?confirm=true`);
   requireMayChange(services, call, path, before, content);
-  requireSoundLinks(services, call, { path, after: content }, input.unlink);
+  requireValidLinks(services, call, { path, after: content }, input.unlink);
   return { path, before, after: content };
 }
 
 /** The first line of the audit message if sharing is all that a change weakens. The user's message cannot pass for that line. */
-function sharingHeadline({ before, after }: PolicyEdit, weakenings: number, given: string): string {
+function sharingHeadline({ before, after }: PolicyEdit, weakenings: number, userMessage: string): string {
   const shared = newlyShared(before, after);
-  if (weakenings > shared.length) return given.startsWith(SHARING_HEADLINE) ? 'Policy weakened' : '';
+  if (weakenings > shared.length) return userMessage.startsWith(SHARING_HEADLINE) ? 'Policy weakened' : '';
   return shared.length === 0 ? '' : `${SHARING_HEADLINE}${joinTruncated(shared, 1)}`;
 }
 
@@ -208,22 +214,22 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   requirePath(call, 'admin', path);
   const { warnings, approvers, shortage } = await validateContent(services, call, input);
   let edit: PolicyEdit = { path, before: {}, after: {} };
-  let relinked: Relinked = { warnings: [] };
+  let relinked: RelinkResult = { warnings: [] };
   let delegations: Delegations = { weaker: [], warnings: [] };
   const stopped: RequestRow[] = [];
-  const cuts: Cut[] = [];
+  const removals: LinkRemoval[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, async (current) => {
-    edit = judge(services, call, shortage, input, current);
+    edit = validateEdit(services, call, shortage, input, current);
     delegations = checkDelegations(services, call, edit);
     relinked = await relink(services, call, edit);
     requireConsent(call, path, relinked, input.emergency);
-    const due = input.unlink ? await planCuts(services, call, edit) : [];
+    const due = input.unlink ? await planLinkRemovals(services, call, edit) : [];
     if (due.length > 0) {
-      await cutLinks(services, call, path, due, input.emergency);
-      cuts.push(...due);
+      await removeLinks(services, call, path, due, input.emergency);
+      removals.push(...due);
       return null;
     }
-    for (const namespace of relinked.absent ?? []) await createEnd(services, call, namespace);
+    for (const namespace of relinked.absent ?? []) await createEmptyLayer(services, call, namespace);
     const released = await releasedRequests(services, call, edit);
     await cancelAutoPublish(services, call, path, released);
     stopped.push(...released);
@@ -231,26 +237,26 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
     const isEmergency = relinked.links?.emergency === true;
     const weakenings = Number(isEmergency) + delegations.weaker.length + weakened(path, edit.before, edit.after).length;
     const weakens = weakenings > 0;
-    const given = body?.message ?? '';
-    const headline = isEmergency ? `Emergency: ${input.emergency}` : sharingHeadline(edit, weakenings, given);
-    const message = [headline, given].filter((part) => part !== '').join('\n');
+    const userMessage = body?.message ?? '';
+    const headline = isEmergency ? `Emergency: ${input.emergency}` : sharingHeadline(edit, weakenings, userMessage);
+    const message = [headline, userMessage].filter((part) => part !== '').join('\n');
     // Like a restriction, a link has to be known to a node before it serves what was written afterwards.
     return { content, message, weakens, restricts: restricts(body) || isLinking(body) || undefined };
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
-  const overtaken = await recheckLinks(services, call, edit);
+  const recheckWarnings = await recheckLinks(services, call, edit);
   // A lagging replica would report incomplete matches as complete, so read linearizably. The exception is a group that has not confirmed
   // the change, since it may have no leader.
   const effect = await effectOf(services, pending.length === 0 ? linearizable(call) : call, edit, delegations, stopped, false);
-  const { unlinked, weaker } = describeCuts(call, path, cuts);
+  const { unlinked, weaker } = describeLinkRemovals(call, path, removals);
   const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, unlinked, ...effect };
   return {
     ...written,
     data: {
       ...data,
       weaker: [...effect.weaker, ...weaker],
-      warnings: [...warnings, ...new Set([...relinked.warnings, ...overtaken]), ...effect.warnings],
+      warnings: [...warnings, ...new Set([...relinked.warnings, ...recheckWarnings]), ...effect.warnings],
     },
   };
 }
@@ -262,10 +268,10 @@ export async function dryRunPolicy(services: RolloutServices, call: WriteCall, i
   const { warnings, approvers } = await validateContent(services, call, input);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
-  const edit = judge(services, call, null, input, document?.content === null ? null : document);
+  const edit = validateEdit(services, call, null, input, document?.content === null ? null : document);
   const delegations = checkDelegations(services, call, edit);
   const { links, warnings: linkWarnings } = await relink(services, call, edit);
-  const { unlinked, weaker } = describeCuts(call, path, await planCuts(services, call, edit));
+  const { unlinked, weaker } = describeLinkRemovals(call, path, await planLinkRemovals(services, call, edit));
   const effect = await effectOf(services, call, edit, delegations, await releasedRequests(services, call, edit), true);
   const data = {
     path,

@@ -17,9 +17,9 @@ export function checkProtection(
 ): void {
   const allowed = isWhole ? 0 : DELETIONS_MAX;
   if (deleted.length <= allowed || call.write.confirmed === namespace) return;
-  const guards = ({ protected: isProtected, required = [] }: PolicyContent): boolean =>
+  const protects = ({ protected: isProtected, required = [] }: PolicyContent): boolean =>
     isProtected === true || (isWhole && required.length > 0);
-  const paths = deleted.flatMap((key) => bindingPolicies(namespace, rules.policyOf, key).find(({ value }) => guards(value))?.from ?? []);
+  const paths = deleted.flatMap((key) => bindingPolicies(namespace, rules.policyOf, key).find(({ value }) => protects(value))?.from ?? []);
   const [path] = paths;
   if (path === undefined || paths.length <= allowed) return;
   const what = isWhole ? 'deleting it' : `deleting ${paths.length} entries at once`;

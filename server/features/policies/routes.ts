@@ -5,7 +5,7 @@ import { listPolicies } from './list-policies.ts';
 import { dryRunPolicy, getPolicy, policyHistory, putPolicy } from './policies.ts';
 import { type RolloutRuntime, rolloutRoute } from '../rollouts/runtime.ts';
 import { checkNamespace } from '../schemas/stored-entries.ts';
-import { type Answer, readAnswer, wroteAnswer } from '../../http/response.ts';
+import { type RouteResponse, readResponse, writeResponse } from '../../http/response.ts';
 import { expectedRevision } from '../../http/preconditions.ts';
 import { type RouteContext, route, type ApiRoute } from '../../http/route.ts';
 
@@ -22,7 +22,7 @@ async function change(
   { api, write, query, request }: Context<never>,
   path: string,
   body: policies.PutPolicyRequest | null,
-): Promise<Answer> {
+): Promise<RouteResponse> {
   const input = {
     path,
     body,
@@ -31,16 +31,16 @@ async function change(
     emergency: query.emergency,
     unlink: query.unlink,
   };
-  if (query.dryRun) return readAnswer(await dryRunPolicy(api.services, write(), input));
+  if (query.dryRun) return readResponse(await dryRunPolicy(api.services, write(), input));
   const result = await putPolicy(api.services, write(), input);
-  return wroteAnswer(result, 200, body === null ? null : { etag: `"${result.data.revision}"` });
+  return writeResponse(result, 200, body === null ? null : { etag: `"${result.data.revision}"` });
 }
 
 /** Routes of one policy: for a namespace, and for the cluster, whose path is empty. */
 function routesOf(
   base: string,
   suffix: string,
-  of: string,
+  subject: string,
   pathOf: (params: { readonly namespace: string }) => string,
 ): readonly ApiRoute<RolloutRuntime>[] {
   return [
@@ -50,12 +50,12 @@ function routesOf(
       path: base,
       right: 'read',
       kind: 'read',
-      summary: `Get the policy of ${of}`,
+      summary: `Get the policy of ${subject}`,
       description: 'Also returns the settings in force there.',
-      answers: { 200: { description: 'The policy', schema: policies.PolicyAnswer } },
+      responses: { 200: { description: 'The policy', schema: policies.PolicyAnswer } },
       handle: async ({ api, call, params }) => {
         const read = await getPolicy(api.services, call, pathOf(params));
-        return readAnswer(read, read.data.own === null ? null : { etag: `"${read.data.own.revision}"` });
+        return readResponse(read, read.data.own === null ? null : { etag: `"${read.data.own.revision}"` });
       },
     }),
     rolloutRoute<queries.PolicyQuery, policies.PutPolicyRequest>({
@@ -64,13 +64,13 @@ function routesOf(
       path: base,
       right: 'admin',
       kind: 'write',
-      summary: `Replace the policy of ${of}`,
+      summary: `Replace the policy of ${subject}`,
       description: '`If-Match` takes the revision. `dryRun=true` reports what gets weaker, and entries that would not match the schemas.',
       query: queries.PolicyQuery,
       body: policies.PutPolicyRequest,
       bodyBytesMax: () => POLICY_BYTES_MAX,
       headers: HEADERS,
-      answers: { 200: { description: 'Changed; with `dryRun` only what that would do', schema: policies.PolicyChange } },
+      responses: { 200: { description: 'Changed; with `dryRun` only what that would do', schema: policies.PolicyChange } },
       handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), context.body),
     }),
     rolloutRoute<queries.PolicyQuery>({
@@ -79,11 +79,11 @@ function routesOf(
       path: base,
       right: 'admin',
       kind: 'write',
-      summary: `Delete the policy of ${of}`,
+      summary: `Delete the policy of ${subject}`,
       description: 'Its history is retained.',
       query: queries.PolicyQuery,
       headers: HEADERS,
-      answers: { 200: { description: 'Deleted; with `dryRun` only what that would do', schema: policies.PolicyChange } },
+      responses: { 200: { description: 'Deleted; with `dryRun` only what that would do', schema: policies.PolicyChange } },
       handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), null),
     }),
     route<queries.PageQuery>({
@@ -92,12 +92,12 @@ function routesOf(
       path: `${base}/history`,
       right: 'read',
       kind: 'read',
-      summary: `List the policy revisions of ${of}`,
+      summary: `List the policy revisions of ${subject}`,
       description: 'Newest first.',
       query: queries.PageQuery,
-      answers: { 200: { description: 'A page of revisions', schema: policies.PolicyHistory } },
+      responses: { 200: { description: 'A page of revisions', schema: policies.PolicyHistory } },
       handle: async ({ api, call, params, query }) =>
-        readAnswer(await policyHistory(api.services, call, { path: pathOf(params), ...query })),
+        readResponse(await policyHistory(api.services, call, { path: pathOf(params), ...query })),
     }),
   ];
 }
@@ -111,8 +111,8 @@ export const policyRoutes = [
     kind: 'read',
     summary: 'List policies',
     description: 'Those that apply to any namespace that the caller may read.',
-    answers: { 200: { description: 'The policies, by path', schema: policies.PolicyList } },
-    handle: async ({ api, call }) => readAnswer(await listPolicies(api.services, call)),
+    responses: { 200: { description: 'The policies, by path', schema: policies.PolicyList } },
+    handle: async ({ api, call }) => readResponse(await listPolicies(api.services, call)),
   }),
   route<queries.PageQuery>({
     id: 'checkSchemas',
@@ -123,11 +123,11 @@ export const policyRoutes = [
     summary: 'List schema mismatches',
     description: 'Validates stored entries against the schemas in force.',
     query: queries.PageQuery,
-    answers: {
+    responses: {
       200: { description: 'The mismatches in one page of entries; an empty page may still have a next', schema: policies.SchemaCheck },
     },
     handle: async ({ api, call, params, query }) =>
-      readAnswer(await checkNamespace(api.services, call, { namespace: params.namespace, ...query })),
+      readResponse(await checkNamespace(api.services, call, { namespace: params.namespace, ...query })),
   }),
   ...routesOf('/api/v1/namespaces/:namespace/policy', 'Policy', 'a path', ({ namespace }) => namespace),
   ...routesOf('/api/v1/policy', 'ClusterPolicy', 'the whole cluster', () => ''),

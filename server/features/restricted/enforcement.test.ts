@@ -11,7 +11,7 @@ const make = reviewFixture({ runsJobs: true });
 
 async function start() {
   const shop = await make(POLICY);
-  const { api } = shop.bed;
+  const { api } = shop.fixture;
   const entry = `${shop.path}/config/password`;
   await api.put(entry, { value: VALUE });
   const keyOf = async (grant: object): Promise<{ readonly key: string }> => ({
@@ -20,8 +20,8 @@ async function start() {
   return { shop, api, entry, keyOf };
 }
 
-async function audited({ bed, path }: TestNamespace, action = 'secret.revealed'): Promise<unknown> {
-  return (await bed.api.get(`${path}/audit?action=${action}`)).json['items'];
+async function audited({ fixture, path }: TestNamespace, action = 'secret.revealed'): Promise<unknown> {
+  return (await fixture.api.get(`${path}/audit?action=${action}`)).json['items'];
 }
 
 test('a key with the permission reads the value, which no cache may store', async () => {
@@ -37,12 +37,12 @@ test('a key with the permission reads the value, which no cache may store', asyn
 test('a personal access token does not inherit the permission of its owner', async () => {
   const { shop, api, entry } = await start();
   await api.put('/api/v1/access-rules/on-call', { ...groupRule('on-call', 'viewer'), reveal: true });
-  expectProblem(await api.get(entry, { key: signInUser(shop.bed.apis.cluster, 'olga', ['on-call']) }), 'reveal-required');
+  expectProblem(await api.get(entry, { key: signInUser(shop.fixture.apis.cluster, 'olga', ['on-call']) }), 'reveal-required');
 });
 
 test('a new restriction covers cached reads, and cannot be undone further down', async () => {
   const shop = await make({});
-  const { api } = shop.bed;
+  const { api } = shop.fixture;
   const below = shop.below('prod');
   await api.put(`${below.path}/config/PASSWORD`, { value: VALUE });
   expect((await api.get(`${below.path}/config`, shop.as('vic'))).text).toContain(VALUE);
@@ -59,7 +59,7 @@ test('a new restriction covers cached reads, and cannot be undone further down',
 
 test('a cached read that passed the previous restrictions is checked against new ones', async () => {
   const shop = await make({ restricted: ['OTHER'] });
-  const { api } = shop.bed;
+  const { api } = shop.fixture;
   const urls = [`${shop.path}/config/PASSWORD`, `${shop.path}/config`];
   await api.put(`${shop.path}/config/PASSWORD`, { value: VALUE });
   for (const url of [...urls, ...urls]) expect((await api.get(url, shop.as('vic'))).text).toContain(VALUE);
@@ -72,7 +72,7 @@ test('writing the same value makes a revision by every route', async () => {
   const [ann, Key] = [shop.as('ann'), `${shop.name}/password`];
   await api.put(entry, { value: VALUE, description: 'a' }, ann);
   const consul = async (path: string, body: string, who: string): Promise<void> => {
-    const { status } = await fetch(`${shop.bed.urls[0]}/v1/${path}`, {
+    const { status } = await fetch(`${shop.fixture.urls[0]}/v1/${path}`, {
       method: 'PUT',
       headers: { 'x-consul-token': shop.as(who).key },
       body,
@@ -116,10 +116,10 @@ test('schemas are enforced, but describe no hidden value', async () => {
 
 test("a user's read is audited before the response, and is no change for watchers", async () => {
   const { shop, api, entry } = await start();
-  const watch = await EventReader.open(`${shop.bed.urls[0]}/api/v1/watch?namespace=${shop.name}`, { 'x-api-key': shop.as('vic').key });
+  const watch = await EventReader.open(`${shop.fixture.urls[0]}/api/v1/watch?namespace=${shop.name}`, { 'x-api-key': shop.as('vic').key });
   await api.put('/api/v1/access-rules/owners', { ...groupRule('owners', 'admin'), namespaces: undefined });
-  const user = { key: signInUser(shop.bed.apis.cluster, 'uma', ['owners']) };
-  shop.bed.apis.cluster.fates.push('lose');
+  const user = { key: signInUser(shop.fixture.apis.cluster, 'uma', ['owners']) };
+  shop.fixture.apis.cluster.fates.push('lose');
   expectProblem(await api.get(entry, user), 'audit-unavailable');
   expect((await api.get(entry, user)).json['value']).toBe(VALUE);
   expect(await audited(shop)).toMatchObject([{ actor: 'uma', key: 'password', newRevision: 1 }]);
@@ -139,7 +139,7 @@ test('many reveals do not hide the change that readers are compared with', async
   const actor = { keyId: 'k', name: 'app' };
   const read = { action: 'secret.revealed', actor, namespace: shop.name, key: 'password', revision: 1, message: '' } as const;
   const body = { type: 'audit-reads', reads: Array.from({ length: 200 }, () => read) } as const;
-  shop.bed.apis.cluster.append({ level: 4, actor, requestId: '', idempotency: null, body });
+  shop.fixture.apis.cluster.append({ level: 4, actor, requestId: '', idempotency: null, body });
   expect((await api.get(`/api/v1/readers?namespace=${shop.name}`)).json['counts']).toMatchObject({ has: 0, behind: 1 });
 });
 
@@ -153,7 +153,7 @@ test('only instances with the permission get a restricted candidate', async () =
   const { shop, api, keyOf } = await start();
   const [permitted, plain] = [await keyOf({ reveal: true }), await keyOf({})];
   const connect = async (instance: string, { key }: { readonly key: string }, headers = {}): Promise<EventReader> =>
-    EventReader.open(`${shop.bed.urls[0]}/api/v1/watch?namespace=${shop.name}&subtree=false&values=true`, {
+    EventReader.open(`${shop.fixture.urls[0]}/api/v1/watch?namespace=${shop.name}&subtree=false&values=true`, {
       'x-confman-instance': instance.repeat(32),
       'x-api-key': key,
       ...headers,

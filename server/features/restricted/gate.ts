@@ -31,8 +31,8 @@ class ValueGate implements ReadGate {
   readonly #rules: Rules;
   readonly #waitForRules: WaitForRules;
   readonly #audit: ReadAudit;
-  readonly #matched = new LRUCache<string, boolean>({ maxSize: MATCHED_CHARS_MAX, sizeCalculation: (_, name) => name.length + 32 });
-  #matchedBy: readonly Restriction[] = [];
+  readonly #matchCache = new LRUCache<string, boolean>({ maxSize: MATCHED_CHARS_MAX, sizeCalculation: (_, name) => name.length + 32 });
+  #cachedRestrictions: readonly Restriction[] = [];
 
   constructor(rules: Rules, waitForRules: WaitForRules, audit: ReadAudit) {
     this.#rules = rules;
@@ -78,42 +78,42 @@ class ValueGate implements ReadGate {
     const findings = result.rendered?.findings;
     if (redactor === undefined || call.restricted === 'unchecked' || restrictions.length === 0) return result;
     if (findings?.unrestrictedBy === restrictions && call.via === undefined) return result;
-    let found = 0;
+    let restrictedCount = 0;
     const restricting = (namespace: string, key: string): readonly string[] =>
       [namespace, ...(call.via ?? [])].filter((one) => this.#matches(one, key));
-    const by: Redaction = {
+    const redaction: Redaction = {
       mayReveal: (namespace) => canReveal(call, namespace),
       isRestricted: (namespace, key) => {
         const matches = call.via === undefined ? this.#matches(namespace, key) : restricting(namespace, key).length > 0;
-        if (matches) found += 1;
+        if (matches) restrictedCount += 1;
         return matches;
       },
       hides: (name) => {
-        if (!by.isRestricted(name.namespace, name.key)) return false;
+        if (!redaction.isRestricted(name.namespace, name.key)) return false;
         if (call.restricted === 'omit') return true;
-        const closed = restricting(name.namespace, name.key).find((one) => !by.mayReveal(one));
-        if (call.restricted === 'compare') return closed !== undefined;
-        if (closed !== undefined) throw this.#audit.refuse(call, 'reading', closed, name.key);
+        const deniedIn = restricting(name.namespace, name.key).find((one) => !redaction.mayReveal(one));
+        if (call.restricted === 'compare') return deniedIn !== undefined;
+        if (deniedIn !== undefined) throw this.#audit.refuse(call, 'reading', deniedIn, name.key);
         revealed.push(name);
         return false;
       },
     };
-    const data = redactor(result.data, by, query);
+    const data = redactor(result.data, redaction, query);
     // The rendered response of a cached result has all values.
-    if (found > 0) return { ...result, data, rendered: undefined, restricted: true };
+    if (restrictedCount > 0) return { ...result, data, rendered: undefined, restricted: true };
     if (findings !== undefined) findings.unrestrictedBy = restrictions;
     return result;
   }
 
   #matches(namespace: string, key: string): boolean {
     const { restrictions } = this.#rules;
-    if (restrictions !== this.#matchedBy) this.#matched.clear();
-    this.#matchedBy = restrictions;
+    if (restrictions !== this.#cachedRestrictions) this.#matchCache.clear();
+    this.#cachedRestrictions = restrictions;
     const name = `${namespace}\0${key}`;
-    let matches = this.#matched.get(name);
+    let matches = this.#matchCache.get(name);
     if (matches === undefined) {
       matches = isRestricted(restrictions, namespace, key);
-      this.#matched.set(name, matches);
+      this.#matchCache.set(name, matches);
     }
     return matches;
   }

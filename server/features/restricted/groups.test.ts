@@ -4,25 +4,25 @@ import { entry, shardsFixture } from '../shards/testing/shards-fixture.ts';
 import { EventReader } from '../../http/testing/sse.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 
-const bed = shardsFixture(() => ({ runsJobs: true }));
+const fixture = shardsFixture(() => ({ runsJobs: true }));
 const SHOP = '/api/v1/namespaces/shop';
 
 async function moveShop(group: string): Promise<void> {
-  const { api, apis } = bed();
-  await bed().group(group);
+  const { api, apis } = fixture();
+  await fixture().group(group);
   await api.put('/api/v1/cluster/routes', { prefix: 'shop', group });
   await expect.poll(() => apis.cluster.engine('n3').read('default', { type: 'registry' }).data?.moves, { timeout: 20_000 }).toEqual([]);
 }
 
 /** Sets a policy and writes a value, while n3 applies nothing of `default`. */
 async function behind(policy: object) {
-  const { api, apis, urls } = bed();
+  const { api, apis, urls } = fixture();
   apis.cluster.raiseLevel();
   await moveShop('g');
   const key = String((await api.post('/api/v1/keys', { name: 'viewer', role: 'viewer' })).json['secret']);
   const watch = await EventReader.open(`${urls[2]}/api/v1/watch?values=true`, { 'x-api-key': key });
   const late = apis.cluster.engine('n3');
-  late.holdApply(true);
+  late.pauseApply(true);
   expect((await api.put(`${SHOP}/policy`, policy)).json['pending']).toEqual([]);
   await api.put(entry('shop'), { value: 'hunter2' });
   const next = async (): Promise<unknown> => (await watch.next(({ event }) => event !== 'bookmark'))?.event;
@@ -41,7 +41,7 @@ test('a node sends no values until it has applied the policy', async () => {
   ];
   const search = api.get('/api/v1/configs?search=hunter', { ...viewer, headers: {} });
   for (const path of paths) expectProblem(await api.get(path, viewer), 'rules-not-reached');
-  late.holdApply(false);
+  late.pauseApply(false);
   expect((await search).json['items']).toEqual([]);
   expectProblem(await api.get(entry('shop'), viewer), 'reveal-required');
   expect(await next()).toBe('compacted');
@@ -49,15 +49,15 @@ test('a node sends no values until it has applied the policy', async () => {
 
 test('a group that is created later guards its reads too', async () => {
   const { late } = await behind({ restricted: ['k'] });
-  late.holdApply(false);
+  late.pauseApply(false);
   await moveShop('h');
   expect(late.read('h', { type: 'entry', namespace: 'shop', key: 'k' }).guard).toBe(late.read('default', { type: 'guard' }).data);
 });
 
 test('nothing can be restricted or granted during an upgrade', async () => {
-  const { api } = bed();
+  const { api } = fixture();
   const brief = { headers: { 'x-confman-max-wait': '20ms' } };
-  bed().apis.cluster.append({
+  fixture().apis.cluster.append({
     level: 1,
     actor: { keyId: '', name: 'test' },
     requestId: '',

@@ -1,5 +1,5 @@
 /** Where the results of queries have values, and how to leave them out. A query with values that is missing here does not compile. */
-import type { AnswerOf, EntryRow, Query, QueryName, RevisionRow } from '../../state/types.ts';
+import type { QueryResult, EntryRow, Query, QueryName, RevisionRow } from '../../state/types.ts';
 import type { ValueQueryName } from '../../services/routing/read-gate.ts';
 
 /** Identifies a value: a revision, or what a change request proposes. */
@@ -15,42 +15,42 @@ export interface Redaction {
   mayReveal(namespace: string): boolean;
 }
 
-type Redactor<N extends QueryName> = (data: AnswerOf<N>, by: Redaction, query: Query<N>) => AnswerOf<N>;
+type Redactor<N extends QueryName> = (data: QueryResult<N>, redaction: Redaction, query: Query<N>) => QueryResult<N>;
 
-function entry<Row extends EntryRow>(row: Row, by: Redaction): Row {
-  return row.value !== undefined && by.hides(row) ? { ...row, value: undefined, restricted: true } : row;
+function entry<Row extends EntryRow>(row: Row, redaction: Redaction): Row {
+  return row.value !== undefined && redaction.hides(row) ? { ...row, value: undefined, restricted: true } : row;
 }
 
-function revision(row: RevisionRow, by: Redaction): RevisionRow {
-  return row.value !== null && by.hides(row) ? { ...row, value: null, restricted: true } : row;
+function revision(row: RevisionRow, redaction: Redaction): RevisionRow {
+  return row.value !== null && redaction.hides(row) ? { ...row, value: null, restricted: true } : row;
 }
 
-function entries<Page extends { readonly rows: readonly EntryRow[] }>(page: Page, by: Redaction): Page {
-  return { ...page, rows: page.rows.map((row) => entry(row, by)) };
+function entries<Page extends { readonly rows: readonly EntryRow[] }>(page: Page, redaction: Redaction): Page {
+  return { ...page, rows: page.rows.map((row) => entry(row, redaction)) };
 }
 
 const REDACTORS: { readonly [N in ValueQueryName]: Redactor<N> } = {
-  entry: (row, by) => row && entry(row, by),
+  entry: (row, redaction) => row && entry(row, redaction),
   entries,
   search: entries,
-  paths: (data, by) => ({ ...data, answers: data.answers.map((answer) => entries(answer, by)) }),
-  revision: (row, by) => row && revision(row, by),
-  history: (page, by) => ({ ...page, rows: page.rows.map((row) => revision(row, by)) }),
+  paths: (data, redaction) => ({ ...data, answers: data.answers.map((result) => entries(result, redaction)) }),
+  revision: (row, redaction) => row && revision(row, redaction),
+  history: (page, redaction) => ({ ...page, rows: page.rows.map((row) => revision(row, redaction)) }),
   // Nobody gets a preview. The hash would confirm a guess, so it needs the permission.
-  prints: (page, by, { namespace }) => ({
+  prints: (page, redaction, { namespace }) => ({
     ...page,
     rows: page.rows.map((row) =>
-      by.isRestricted(namespace, row.key)
-        ? { ...row, preview: undefined, restricted: true, print: by.mayReveal(namespace) ? row.print : null }
+      redaction.isRestricted(namespace, row.key)
+        ? { ...row, preview: undefined, restricted: true, print: redaction.mayReveal(namespace) ? row.print : null }
         : row,
     ),
   }),
-  changes: (page, by) => {
+  changes: (page, redaction) => {
     if (page.kind !== 'ok') return page;
     const commands = page.commands.map((command) => ({
       ...command,
       changes: command.changes.map((change) =>
-        typeof change.value === 'string' && by.hides({ ...change, key: change.key ?? '' })
+        typeof change.value === 'string' && redaction.hides({ ...change, key: change.key ?? '' })
           ? { ...change, value: undefined, restricted: true }
           : change,
       ),
@@ -58,20 +58,20 @@ const REDACTORS: { readonly [N in ValueQueryName]: Redactor<N> } = {
     return { ...page, commands };
   },
   // A view that omits restricted entries has no use for their changes, deletions included.
-  rollout: (data, by, { namespace }) => {
+  rollout: (data, redaction, { namespace }) => {
     if (data === null || data.rollout === null) return data;
     const { number: request, iteration, changes } = data.rollout;
-    return { rollout: { ...data.rollout, changes: changes.filter(({ key }) => !by.hides({ namespace, key, request, iteration })) } };
+    return { rollout: { ...data.rollout, changes: changes.filter(({ key }) => !redaction.hides({ namespace, key, request, iteration })) } };
   },
-  changeRequest: (request, by) => {
+  changeRequest: (request, redaction) => {
     if (request === null) return null;
     const { namespace, number } = request;
     const iteration = request.asOf ?? request.iteration;
     const changes = request.changes.map((change) => {
       const { key } = change;
       const isHidden =
-        (change.value !== null && by.hides({ namespace, key, request: number, iteration })) ||
-        (change.base !== null && by.hides({ namespace, key, revision: change.revision }));
+        (change.value !== null && redaction.hides({ namespace, key, request: number, iteration })) ||
+        (change.base !== null && redaction.hides({ namespace, key, revision: change.revision }));
       return isHidden ? { ...change, value: null, base: null, restricted: true } : change;
     });
     return { ...request, changes };

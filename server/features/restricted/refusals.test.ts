@@ -7,7 +7,7 @@ import { expectProblem } from '../../http/testing/suite-api.ts';
 import { groupRule, signInUser } from '../identity/testing/test-users.ts';
 import { HOOKS, webhookFixture } from '../webhooks/testing/webhook-fixture.ts';
 
-const { bed, ahead, subscribe, write } = webhookFixture();
+const { fixture: bed, ahead, subscribe, write } = webhookFixture();
 
 async function restrict(): Promise<void> {
   bed().apis.cluster.raiseLevel();

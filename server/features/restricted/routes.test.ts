@@ -82,7 +82,7 @@ let since: string;
 
 beforeAll(async () => {
   shop = await make({ restricted: ['**password'] });
-  const { api } = shop.bed;
+  const { api } = shop.fixture;
   key = String((await api.post('/api/v1/keys', { name: 'owner', role: 'admin', scope: ['shop'] })).json['secret']);
   since = (await api.put(`${shop.path}/config/host`, { value: 'db' })).version;
   for (const name of ['password', 'Old-PASSWORD']) await api.put(`${shop.path}/config/${name}`, { value: MARKER });
@@ -96,7 +96,7 @@ test('every route is listed', () => {
 });
 
 test.each(routes.filter(({ id }) => id in PROBES))('$id sends no restricted value', async ({ id, method, path }) => {
-  const { api } = shop.bed;
+  const { api } = shop.fixture;
   for (const [status, query = '', body, headers] of PROBES[id] ?? []) {
     const url = `${path}?${query}`
       .replace(/:namespace|NS/, encodeURIComponent(shop.name))
@@ -118,15 +118,15 @@ test.each(['env', 'properties', 'yaml', 'json', 'json&plain=true'])(
   'resolved as %s omits a value that another caller has just revealed',
   async (format) => {
     const url = `${shop.path}/resolved?format=${format}`;
-    expect((await shop.bed.api.get(url)).text).toContain(MARKER);
-    expect((await shop.bed.api.get(url, { key, headers: { 'if-none-match': '*' } })).status).toBe(403);
-    const { text } = await shop.bed.api.get(url, { key, headers: { 'x-confman-restricted': 'omit' } });
+    expect((await shop.fixture.api.get(url)).text).toContain(MARKER);
+    expect((await shop.fixture.api.get(url, { key, headers: { 'if-none-match': '*' } })).status).toBe(403);
+    const { text } = await shop.fixture.api.get(url, { key, headers: { 'x-confman-restricted': 'omit' } });
     expect([text.includes('host'), text.includes(MARKER)]).toEqual([true, false]);
   },
 );
 
 test.each(Object.entries(STREAMS))('the stream %s sends no restricted value', async (id, [query, last]) => {
-  const stream = await EventReader.open(`${shop.bed.urls[0]}/api/v1/${id}?${query}`, { 'x-api-key': key, 'last-event-id': since });
+  const stream = await EventReader.open(`${shop.fixture.urls[0]}/api/v1/${id}?${query}`, { 'x-api-key': key, 'last-event-id': since });
   const seen: unknown[] = [];
   const end = await stream.next((event) => seen.push(event) > 0 && event.event === last);
   stream.close();
@@ -137,10 +137,10 @@ test.each(Object.entries(STREAMS))('the stream %s sends no restricted value', as
 test('the Consul protocol refuses values, and lists keys', async () => {
   const statuses = async (as: { readonly key: string }): Promise<readonly number[]> => {
     const reads = ['password', 'password?raw', 'password?index=1', '?recurse', '?keys'].map(async (rest) =>
-      fetch(`${shop.bed.urls[0]}/v1/kv/${shop.name}/${rest}`, { headers: { 'x-consul-token': as.key } }),
+      fetch(`${shop.fixture.urls[0]}/v1/kv/${shop.name}/${rest}`, { headers: { 'x-consul-token': as.key } }),
     );
     const transactions = ['get', 'get-tree', 'get-or-empty'].map(async (Verb) =>
-      fetch(`${shop.bed.urls[0]}/v1/txn`, {
+      fetch(`${shop.fixture.urls[0]}/v1/txn`, {
         method: 'PUT',
         headers: { 'x-consul-token': as.key },
         body: JSON.stringify([{ KV: { Verb, Key: `${shop.name}/password` } }]),

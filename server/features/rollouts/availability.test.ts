@@ -7,13 +7,13 @@ const failure = { source: 'http-probe', status: 500 } as const;
 const fleetOf = (size: number, plan: Partial<Plan> = {}): Fleet =>
   new Fleet(0, { maxUnavailable: '25%', bake: '10s', timeout: '1m', ...plan }).add('web', size);
 
-function ill(fleet: Fleet, id: string): Fleet {
+function markFailing(fleet: Fleet, id: string): Fleet {
   fleet.behaviour.set(id, 'failing');
-  return fleet.know(id, 'failing', { failure });
+  return fleet.setCondition(id, 'failing', { failure });
 }
 
 test('the only serving instance is not selected, and the pause names the failing one', () => {
-  const fleet = ill(fleetOf(2), 'web1');
+  const fleet = markFailing(fleetOf(2), 'web1');
   expect(fleet.run(120)).toBe('pause unhealthy');
   expect(fleet.selections.flat()).toEqual(['web1']);
   expect(fleet.text).toContain('web1 is down, independently of this rollout (the HTTP probe returned status 500)');
@@ -21,26 +21,27 @@ test('the only serving instance is not selected, and the pause names the failing
 
 test('a fix reaches instances that are all failing, stage by stage', () => {
   const fleet = fleetOf(4);
-  for (const { instance } of fleet.connected) fleet.know(instance, 'failing', { failure });
-  for (let second = 0; second < 100 && fleet.run(1) === null; second++) for (const id of fleet.instances.keys()) fleet.know(id, null);
+  for (const { instance } of fleet.connected) fleet.setCondition(instance, 'failing', { failure });
+  for (let second = 0; second < 100 && fleet.run(1) === null; second++)
+    for (const id of fleet.instances.keys()) fleet.setCondition(id, null);
   expect([fleet.run(1), fleet.selections]).toEqual(['publish', [['web0'], ['web1'], ['web2'], ['web3']]]);
 });
 
 test('a stage is filled after its candidate has cured the instance that was selected first', () => {
-  const fleet = ill(fleetOf(2, { stages: [100], bake: 'manual' }), 'web0');
+  const fleet = markFailing(fleetOf(2, { stages: [100], bake: 'manual' }), 'web0');
   fleet.run(20);
   fleet.behaviour.clear();
-  fleet.know('web0', null).run(20);
+  fleet.setCondition('web0', null).run(20);
   expect(fleet.selections.flat()).toEqual(['web0', 'web1']);
 });
 
 test('a value that fixes nothing reaches no more failing instances than the first stage asks for', () => {
-  const fleet = ['web0', 'web1', 'web2', 'web3'].reduce(ill, fleetOf(4));
+  const fleet = ['web0', 'web1', 'web2', 'web3'].reduce(markFailing, fleetOf(4));
   expect([fleet.run(120), fleet.selections.flat()]).toEqual(['pause unhealthy', ['web0']]);
 });
 
 test('a larger service goes on in smaller batches', () => {
-  const fleet = ill(fleetOf(8), 'web0');
+  const fleet = markFailing(fleetOf(8), 'web0');
   expect(fleet.run(300)).toBe('publish');
   expect(fleet.selections.filter(({ length }) => length > 0)).toEqual([1, 2, 3, 4, 5, 6, 7, 0].map((at) => [`web${at}`]));
 });
@@ -48,29 +49,29 @@ test('a larger service goes on in smaller batches', () => {
 test('a later stage waits for a starting instance, and is not skipped', () => {
   const fleet = fleetOf(3);
   fleet.run(5);
-  expect([fleet.know('web2', 'unready').run(40), fleet.selections.flat()]).toEqual([null, ['web0']]);
-  expect([fleet.know('web2', null).run(100), fleet.selections.flat()]).toEqual(['publish', ['web0', 'web1', 'web2']]);
+  expect([fleet.setCondition('web2', 'unready').run(40), fleet.selections.flat()]).toEqual([null, ['web0']]);
+  expect([fleet.setCondition('web2', null).run(100), fleet.selections.flat()]).toEqual(['publish', ['web0', 'web1', 'web2']]);
 });
 
 test('waiting for a permit is no failure to accept', () => {
-  const fleet = fleetOf(2).know('web0', 'waiting');
+  const fleet = fleetOf(2).setCondition('web0', 'waiting');
   fleet.behaviour.set('web0', 'applying');
   expect([fleet.run(120), fleet.text]).toEqual(['pause unhealthy', expect.stringContaining('web0 got no restart permit')]);
 });
 
 test('a selected instance that stays held back from a write names the hold at the timeout', () => {
   const hold = 'web is held back: web9 failed with the new values';
-  const fleet = fleetOf(2).know('web0', 'held', { hold, kind: 'write' });
+  const fleet = fleetOf(2).setCondition('web0', 'held', { hold, kind: 'write' });
   fleet.behaviour.set('web0', 'applying');
   expect([fleet.run(120), fleet.text]).toEqual(['pause not-allowed', expect.stringContaining(hold)]);
 });
 
 test('a selected instance that is held back pauses the rollout, unless it has yet to request the candidate', () => {
   const hold = 'web is held back: web9 failed with the new values';
-  const fleet = fleetOf(2).know('web0', 'held', { hold, kind: 'write' });
+  const fleet = fleetOf(2).setCondition('web0', 'held', { hold, kind: 'write' });
   fleet.behaviour.set('web0', 'applying');
   expect(fleet.run(5)).toBeNull();
-  expect([fleet.know('web0', 'held', { hold }).run(1), fleet.text]).toEqual(['pause not-allowed', expect.stringContaining(hold)]);
+  expect([fleet.setCondition('web0', 'held', { hold }).run(1), fleet.text]).toEqual(['pause not-allowed', expect.stringContaining(hold)]);
 });
 
 test('the newest instance replaces a canary, and its shutdown while it starts pauses', () => {
@@ -91,18 +92,18 @@ test('a process with two streams counts once', () => {
 test('an instance that has accepted does not pause a long bake by waiting for the permit of a write', () => {
   const fleet = fleetOf(2, { bake: '5m' });
   fleet.run(120);
-  expect(fleet.know('web0', 'waiting', { kind: 'write' }).run(10)).toBeNull();
+  expect(fleet.setCondition('web0', 'waiting', { kind: 'write' }).run(10)).toBeNull();
 });
 
 test('publication restarts no more newcomers than the limit allows beside a failing instance', () => {
-  const fleet = ill(fleetOf(3, { stages: [100], bake: '30s', maxUnavailable: 2 }), 'web2');
+  const fleet = markFailing(fleetOf(3, { stages: [100], bake: '30s', maxUnavailable: 2 }), 'web2');
   fleet.run(20);
   fleet.add('web', 3, {}, 3);
   expect([fleet.run(200), fleet.instances.size]).toEqual(['publish', 6]);
 });
 
 test('a canary waits for its permit as long as other instances switch', () => {
-  const fleet = fleetOf(2).know('web0', 'waiting').know('web1', 'switching');
+  const fleet = fleetOf(2).setCondition('web0', 'waiting').setCondition('web1', 'switching');
   fleet.behaviour.set('web0', 'applying');
   expect(fleet.run(120)).toBeNull();
 });

@@ -45,7 +45,7 @@ type Verdict = Omit<Extract<RolloutStep, { kind: 'rollout-report' }>, 'kind' | '
  *
  * @param isComplete whether every node has told its reports
  */
-function judgeDeparture({ checked }: InstanceRow, last: Report | undefined, nowMs: MonotonicMs, isComplete: boolean): Verdict {
+function evaluateDeparture({ checked }: InstanceRow, last: Report | undefined, nowMs: MonotonicMs, isComplete: boolean): Verdict {
   const rejected = { status: 'rejected', reason: 'unhealthy', healthy: false } as const;
   if (isFailedCheck(last?.failure)) return { ...rejected, failure: last?.failure };
   if (last?.status !== 'accepted' || !isComplete) return { status: 'left', reason: null };
@@ -58,14 +58,14 @@ export function stagedPublisher(services: RolloutServices): StagedPublisher {
   return {
     // The level may have risen while the request waited for its approvals.
     startBody: async (call, name, iteration, plan) =>
-      startBody(services, call, name, iteration, await enforceable(services, call, name.namespace, plan)),
+      startBody(services, call, name, iteration, await enforceablePlan(services, call, name.namespace, plan)),
     start: async (...args) => startRollout(services, ...args),
     dryRun: async (...args) => dryRunRollout(services, ...args),
   };
 }
 
 /** Returns the plan as the cluster can enforce it. @throws ServiceError `level-too-low` if it asks for more */
-async function enforceable(services: RolloutServices, call: WriteCall, namespace: string, plan: Plan): Promise<Plan> {
+async function enforceablePlan(services: RolloutServices, call: WriteCall, namespace: string, plan: Plan): Promise<Plan> {
   if (!needsServices(plan) && !(await reachesLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL))) return plan;
   await requireLevelAt(services, call, namespace, SERVICES_LEVEL);
   return withServices(plan);
@@ -86,8 +86,8 @@ async function startBody(services: RolloutServices, call: WriteCall, name: Reque
   await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'open' });
   const { connected } = await services.instances.census(call, { namespace, id: null });
   requireInstances(namespace, plan, connected);
-  const fault = plan.healthUrl === undefined ? null : await checkHealth(services, plan.healthUrl, call.gone());
-  if (fault !== null) throw new ServiceError('unhealthy', `the health URL fails before the rollout has started: ${fault}`);
+  const healthError = plan.healthUrl === undefined ? null : await checkHealth(services, plan.healthUrl, call.disconnectSignal());
+  if (healthError !== null) throw new ServiceError('unhealthy', `the health URL fails before the rollout has started: ${healthError}`);
   return body;
 }
 
@@ -99,7 +99,7 @@ async function prepare(
 ): Promise<readonly [StepBody, Plan]> {
   requireNamespace(call.principal, 'write', name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
-  const plan = await enforceable(
+  const plan = await enforceablePlan(
     services,
     call,
     name.namespace,
@@ -194,15 +194,15 @@ async function verdictOnLeaving(
 ): Promise<Verdict> {
   const own = instances.reportOf(namespace, id, instance);
   const nowMs = sources.monotonicMs();
-  if (own !== undefined && nowMs - own.atMs <= OVERDUE_MS) return judgeDeparture(row, own, nowMs, true);
+  if (own !== undefined && nowMs - own.atMs <= OVERDUE_MS) return evaluateDeparture(row, own, nowMs, true);
   const { reports, missing } = await instances.census(call, { namespace, id, instance });
-  return judgeDeparture(row, reports.get(instance), nowMs, missing.length === 0);
+  return evaluateDeparture(row, reports.get(instance), nowMs, missing.length === 0);
 }
 
 export async function reportRollout(services: RolloutServices, call: WriteCall, report: InstanceReport): Promise<void> {
   const { engine, map, remote, selections, instances } = services;
   const { namespace, id, instance, status, reason, failure } = report;
-  const isCutOff = [CLUSTER_GROUP, map.place(namespace)].some((group) => remote.isHere(group) && engine.view(group).stale);
+  const isCutOff = [CLUSTER_GROUP, map.groupOf(namespace)].some((group) => remote.isHere(group) && engine.view(group).stale);
   // A read replica is also stale while it only applies nothing. A rejection must not wait for that.
   if (isCutOff && status !== 'applying' && status !== 'accepted') await services.lag.forwardIfBehind(call);
   let selection = isCutOff ? null : await selections.current(namespace);

@@ -1,7 +1,7 @@
 /** The decisions of a rollout, as a pure state machine: from the replicated state, the reports and the time to at most one command. */
 import { type Failure, failureText } from '../../../lib/contract/instances.ts';
 import { HEALTH_FAILURES_MAX, type RolloutCause, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
-import { type Decision, type Observation, type Timers, type Tracked, firstOf, isFailedCheck, stop } from './observation.ts';
+import { type Decision, type Observation, type Timers, type TrackedInstance, firstOf, isFailedCheck, stop } from './observation.ts';
 import { deserted, progress, shareOf } from './progress.ts';
 import { type Service, excusedOf, hasServices, tally } from './tally.ts';
 
@@ -11,13 +11,13 @@ const GAP_MS = 10_000;
 /** Time that instances get to reconnect after a change of the driver. */
 const RECONNECT_MS = 10_000;
 
-export function decide(before: Timers | null, seen: Observation): readonly [Timers, Decision | null] {
-  const last = before?.id === seen.head.id && seen.nowMs - before.observedMs <= GAP_MS ? before : null;
-  const excused = excusedOf(seen, before?.id === seen.head.id ? before.excused : seen.excused);
-  const services = tally(seen, excused);
-  const timers = observe(last, services, excused, seen);
-  const failed = ofRollout(seen) ?? ofInstances(services, timers, seen);
-  return [timers, failed ?? (seen.head.state === 'running' ? progress(services, timers, seen) : null)];
+export function decide(before: Timers | null, observation: Observation): readonly [Timers, Decision | null] {
+  const last = before?.id === observation.head.id && observation.nowMs - before.observedMs <= GAP_MS ? before : null;
+  const excused = excusedOf(observation, before?.id === observation.head.id ? before.excused : observation.excused);
+  const services = tally(observation, excused);
+  const timers = observe(last, services, excused, observation);
+  const failed = checkRollout(observation) ?? checkInstances(services, timers, observation);
+  return [timers, failed ?? (observation.head.state === 'running' ? progress(services, timers, observation) : null)];
 }
 
 /** A queue moves while permits are used in time, also for a write or another rollout. */
@@ -25,7 +25,10 @@ function isQueueMoving(queued: ReadonlySet<string>, connected: Observation['conn
   return queued.size > 0 && connected.some(({ condition }) => condition?.state === 'switching');
 }
 
-function acceptance(last: Tracked | undefined, report: Tracked['report']): Pick<Tracked, 'hasAccepted' | 'hasRevoked'> {
+function acceptance(
+  last: TrackedInstance | undefined,
+  report: TrackedInstance['report'],
+): Pick<TrackedInstance, 'hasAccepted' | 'hasRevoked'> {
   const hadAccepted = last?.hasAccepted === true;
   const hasAccepted = report?.status === 'accepted' || (hadAccepted && report?.failure !== undefined);
   return { hasAccepted, hasRevoked: !hasAccepted && (hadAccepted || last?.hasRevoked === true) };
@@ -38,27 +41,32 @@ function track(
 ): Pick<Timers, 'active' | 'silent' | 'progress'> {
   const queued = new Set(services.flatMap((service) => service.queued.map(({ instance }) => instance)));
   let hasProgressed = isQueueMoving(queued, connected) || before?.progress.sequence !== head.sequence;
-  const active = new Map<string, Tracked>();
+  const active = new Map<string, TrackedInstance>();
   const silent = new Set<string>();
   for (const { instance } of services.flatMap((service) => service.active)) {
     const last = before?.active.get(instance);
     const { sinceMs = nowMs, report: old } = last ?? {};
     const latest = reports.get(instance);
     const report = old === undefined || (latest !== undefined && latest.atMs >= old.atMs) ? latest : old;
-    const heardMs = Math.max(sinceMs, report?.atMs ?? sinceMs);
+    const lastSeenMs = Math.max(sinceMs, report?.atMs ?? sinceMs);
     const accepts = report?.status === 'accepted';
     // The time to accept begins with the permit.
-    active.set(instance, { instance, sinceMs: accepts || queued.has(instance) ? heardMs : sinceMs, report, ...acceptance(last, report) });
-    hasProgressed ||= !accepts && !queued.has(instance) && nowMs - heardMs < SILENT_MS;
-    if (nowMs - heardMs >= SILENT_MS) silent.add(instance);
+    active.set(instance, {
+      instance,
+      sinceMs: accepts || queued.has(instance) ? lastSeenMs : sinceMs,
+      report,
+      ...acceptance(last, report),
+    });
+    hasProgressed ||= !accepts && !queued.has(instance) && nowMs - lastSeenMs < SILENT_MS;
+    if (nowMs - lastSeenMs >= SILENT_MS) silent.add(instance);
   }
   return { active, silent, progress: hasProgressed || before === null ? { sequence: head.sequence, atMs: nowMs } : before.progress };
 }
 
-function observe(before: Timers | null, services: readonly Service[], excused: Timers['excused'], seen: Observation): Timers {
-  const { head, nowMs } = seen;
+function observe(before: Timers | null, services: readonly Service[], excused: Timers['excused'], observation: Observation): Timers {
+  const { head, nowMs } = observation;
   const { id, stageSequence } = head;
-  const tracked = track(before, services, seen);
+  const tracked = track(before, services, observation);
   const { active, silent } = tracked;
   const all = [...active.values()];
   const stage = before?.stageSequence === stageSequence ? before : null;
@@ -69,14 +77,16 @@ function observe(before: Timers | null, services: readonly Service[], excused: T
   const isSameBake = stage !== null && all.every((one) => !one.hasAccepted || stage.active.get(one.instance)?.hasAccepted === true);
   const dueMs = Math.min(isSameBake ? stage.dueMs : nowMs + planMs(head.plan.bake), head.advanced && bakes ? nowMs : Infinity);
   // A read replica is waited for once per stage. Otherwise a link that keeps failing would stall the rollout in all regions.
-  const missing = [...new Set([...seen.missing, ...(stage?.missing.filter((node) => seen.readReplicas?.includes(node)) ?? [])])];
+  const missing = [
+    ...new Set([...observation.missing, ...(stage?.missing.filter((node) => observation.readReplicas?.includes(node)) ?? [])]),
+  ];
   const hasLostNode = missing.some((node) => before?.missing.includes(node) !== true);
   const countableMs = hasLostNode ? nowMs + SILENT_MS : (before?.countableMs ?? nowMs + (head.selected > 0 ? RECONNECT_MS : 0));
   const quotas = new Map(
     services.map((service) => {
       // This limit lasts for the whole stage, in which excused instances may recover.
       const recovering = service.taken.filter(({ instance }) => excused.has(instance)).length;
-      const [fixed, share] = [stage?.quotas.get(service.name), shareOf(service, service.stage, { active }, seen, recovering)];
+      const [fixed, share] = [stage?.quotas.get(service.name), shareOf(service, service.stage, { active }, observation, recovering)];
       return [service.name, fixed === undefined || nowMs < countableMs ? Math.max(fixed ?? 0, share) : fixed];
     }),
   );
@@ -85,14 +95,18 @@ function observe(before: Timers | null, services: readonly Service[], excused: T
   return { id, stageSequence, observedMs: nowMs, ...tracked, excused, dueMs, bakeEndMs, missing, countableMs, quotas, desertedMs };
 }
 
-function ofRollout({ head, history, healthFailures, wallMs }: Observation): Decision | null {
+function checkRollout({ head, history, healthFailures, wallMs }: Observation): Decision | null {
   if (history !== head.history) return stop(head, 'rollback', 'restored', 'the cluster was restored');
   if (wallMs - head.startedMs >= LIFETIME_MS) return stop(head, 'rollback', 'expired', 'the rollout did not end within 7 days');
   if ((healthFailures ?? 0) < HEALTH_FAILURES_MAX) return null;
   return stop(head, 'rollback', 'unhealthy', `the health URL failed ${HEALTH_FAILURES_MAX} times in a row`);
 }
 
-function ofInstances(services: readonly Service[], { active, silent }: Timers, { head, instances, reports }: Observation): Decision | null {
+function checkInstances(
+  services: readonly Service[],
+  { active, silent }: Timers,
+  { head, instances, reports }: Observation,
+): Decision | null {
   const { plan } = head;
   const failureOf = (id = ''): Failure | undefined => (active.get(id)?.report ?? reports.get(id))?.failure;
   const blame = (cause: RolloutCause, ids: readonly string[], text: string): Decision | null => {
@@ -105,7 +119,7 @@ function ofInstances(services: readonly Service[], { active, silent }: Timers, {
   const isFailing = (id: string): boolean => isFailedCheck(failureOf(id));
   // If an instance itself reported a failure when it left, that is no verdict on the candidate.
   const left = services.flatMap((service) => service.left.flatMap(({ instance, failure }) => (failure === undefined ? instance : [])));
-  const unheard = services.flatMap((service) => {
+  const overSilentLimit = services.flatMap((service) => {
     const ids = service.active.map(({ instance }) => instance).filter((id) => silent.has(id));
     return ids.length * 100 > service.active.length * plan.maxSilent ? ids : [];
   });
@@ -117,7 +131,7 @@ function ofInstances(services: readonly Service[], { active, silent }: Timers, {
   return (
     blame('rejected', left.filter(isFailing), 'shut down after a failed health check') ??
     blame('rejected', [...silent].filter(isFailing), 'stopped reporting after a failed health check') ??
-    blame('silent', unheard, `sent no report for ${SILENT_MS / 1000} s`) ??
+    blame('silent', overSilentLimit, `sent no report for ${SILENT_MS / 1000} s`) ??
     blame('timeout', late, `did not accept within ${plan.timeout}`)
   );
 }

@@ -39,7 +39,7 @@ export class HealthMonitor {
   }
 
   async #check(url: string): Promise<void> {
-    const fault = await checkHealth(this.#services, url, this.#signal);
-    this.#failures = fault === null ? 0 : (this.#failures ?? 0) + 1;
+    const error = await checkHealth(this.#services, url, this.#signal);
+    this.#failures = error === null ? 0 : (this.#failures ?? 0) + 1;
   }
 }

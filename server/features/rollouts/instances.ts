@@ -4,12 +4,12 @@ import { type Failure, SERVICE_NAME, type Trait, UNNAMED_SERVICE } from '../../.
 import { type LiveStatus, SILENT_MS } from '../../../lib/contract/rollouts.ts';
 import { type Principal, encodePrincipal } from '../../auth/principal.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
-import type { Engine, RelayAnswer } from '../../engine/types.ts';
+import type { Engine, RelayResponse } from '../../engine/types.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
-import type { Readers } from '../../services/streams/readers.ts';
+import type { Subscribers } from '../../services/streams/readers.ts';
 import { withConditions } from './conditions.ts';
-import type { Condition, Connected, Observation, Report, Timers } from './observation.ts';
+import type { Condition, ConnectedInstance, Observation, Report, Timers } from './observation.ts';
 
 /** Method of the relayed request for a census. It is no HTTP method, so only nodes can send it. */
 export const CENSUS_METHOD = 'INSTANCES';
@@ -18,7 +18,7 @@ const CENSUS_MS = 2_000;
 const DISCONNECTED_MS = 300_000;
 const DISCONNECTED_MAX = 20_000;
 
-interface Question {
+interface CensusRequest {
   readonly namespace: string;
   /** The rollout whose reports are requested. Without one, the other readers are counted. */
   readonly id: string | null;
@@ -32,18 +32,18 @@ interface Question {
 type OtherReader = readonly [name: string, consul: number];
 
 interface NodeCensus {
-  readonly connected: readonly Connected[];
+  readonly connected: readonly ConnectedInstance[];
   readonly reports: readonly (readonly [instance: string, status: LiveStatus, ageMs: number, failure?: Failure])[];
   /** The length of `others`, which nodes of earlier releases do not send. */
   readonly otherReaders: number;
   readonly others?: readonly OtherReader[];
-  readonly disconnected?: readonly Connected[];
+  readonly disconnected?: readonly ConnectedInstance[];
   /** Processes that have shut down cleanly. */
   readonly stopped?: readonly string[];
   /** Only the coordinator of permits knows these. */
   readonly conditions?: readonly Condition[];
   readonly excused?: readonly string[] | undefined;
-  readonly layering?: ReturnType<Readers['layering']>;
+  readonly layering?: ReturnType<Subscribers['layering']>;
   /** Only the driver knows this. */
   readonly progress: { readonly stageSequence: number; readonly bakeRemainingMs: number | null; readonly silent: readonly string[] } | null;
 }
@@ -58,11 +58,11 @@ export interface Census
   /** Names of the readers that do not resolve inherited values. */
   readonly ownOnly: readonly string[];
   /** Instances whose streams have ended lately, unless they have shut down cleanly, or one of their name is connected. */
-  readonly disconnected: readonly Connected[];
+  readonly disconnected: readonly ConnectedInstance[];
 }
 
 /** The values of the headers `X-Confman-Service`, `X-Confman-Traits` and `X-Confman-Process`. */
-interface Declared {
+interface InstanceHeaders {
   readonly service?: string | undefined;
   readonly traits?: string | undefined;
   readonly process?: string | undefined;
@@ -78,28 +78,28 @@ export function instanceOf(
   { keyId, ownerId = keyId, name: caller }: InstanceCaller,
   id: string | undefined,
   name: string,
-  { service, traits, process }: Declared = {},
-): Connected {
+  { service, traits, process }: InstanceHeaders = {},
+): ConnectedInstance {
   if (id === undefined || !/^[\w-]{8,64}$/.test(id))
     throw new ServiceError('invalid-parameter', 'X-Confman-Instance must be a random id of 8 to 64 letters, digits, "-" and "_"');
   if (service !== undefined && !SERVICE_NAME.test(service))
     throw new ServiceError('invalid-parameter', 'X-Confman-Service must be 1 to 128 letters, digits and characters of "_.:@/+-"');
   const has = (trait: Trait): boolean => (traits ?? '').split(',').some((one) => one.trim() === trait);
-  const bound = (own: string): string => hash('sha256', `${ownerId}\n${own}`, 'base64url').slice(0, 22);
+  const bindToCaller = (own: string): string => hash('sha256', `${ownerId}\n${own}`, 'base64url').slice(0, 22);
   return {
-    instance: bound(id),
+    instance: bindToCaller(id),
     name,
     caller,
     callerId: keyId,
     service: service ?? UNNAMED_SERVICE,
     ...((service ?? traits) === undefined ? {} : { checked: has('health-check') }),
-    ...(process === undefined ? {} : { process: bound(process) }),
+    ...(process === undefined ? {} : { process: bindToCaller(process) }),
     ...(has('canary') ? { canary: true } : {}),
   };
 }
 
 /** An instance of a consumer, as its source sees it. The services of each consumer count separately, so that each gets a canary. */
-export function inheritingInstance(instance: Connected, consumer: string): Connected {
+export function inheritingInstance(instance: ConnectedInstance, consumer: string): ConnectedInstance {
   const service = `${instance.service}@${consumer}`;
   const short = SERVICE_NAME.test(service) ? service : `${instance.service.slice(0, 100)}@${hash('sha256', service).slice(0, 12)}`;
   return { ...instance, service: short, inherits: true };
@@ -108,13 +108,13 @@ export function inheritingInstance(instance: Connected, consumer: string): Conne
 /** Counts the readers that a rollout does not cover. A reader may be known to several nodes, as after a reconnect. */
 function uncovered(
   parts: readonly NodeCensus[],
-  connected: readonly Connected[],
+  connected: readonly ConnectedInstance[],
 ): Pick<Census, 'otherReaders' | 'consulReaders' | 'disconnected' | 'departed'> {
   const ended = parts.flatMap(({ disconnected = [] }) => disconnected);
-  const gone = new Map(ended.map((one) => [`${one.service} ${one.name}`, one]));
+  const disconnectedByName = new Map(ended.map((one) => [`${one.service} ${one.name}`, one]));
   const others = parts.flatMap((part) => part.others ?? []);
-  if (gone.size > 0) for (const { service, name } of connected) gone.delete(`${service} ${name}`);
-  const disconnected = [...gone.values()];
+  if (disconnectedByName.size > 0) for (const { service, name } of connected) disconnectedByName.delete(`${service} ${name}`);
+  const disconnected = [...disconnectedByName.values()];
   const names = new Set(others.flatMap(([name, consul]) => (consul === 0 ? [name] : [])));
   if (names.size > 0) for (const { name } of [...connected, ...disconnected]) names.delete(name);
   const consulReaders = others.reduce((sum, [, consul]) => sum + consul, 0);
@@ -129,7 +129,7 @@ function uncovered(
 }
 
 /** @param rows the oldest first */
-function forget<T extends { readonly atMs: number }>(rows: Set<T>, oldestMs: number): void {
+function prune<T extends { readonly atMs: number }>(rows: Set<T>, oldestMs: number): void {
   for (const one of rows) {
     if (one.atMs > oldestMs && rows.size <= DISCONNECTED_MAX) break;
     rows.delete(one);
@@ -142,44 +142,44 @@ export class Instances {
   /** What the coordinator of permits knows about the instances of a namespace and its consumers; nothing on other nodes. */
   conditionsOf: (namespace: string) => readonly Condition[] = () => [];
   readonly #engine: Engine;
-  readonly #readers: Readers;
+  readonly #readers: Subscribers;
   readonly #monotonicMs: () => MonotonicMs;
-  readonly #streams = new Map<string, Set<Connected>>();
+  readonly #streams = new Map<string, Set<ConnectedInstance>>();
   /** The oldest first. */
-  readonly #disconnected = new Set<{ readonly namespace: string; readonly instance: Connected; readonly atMs: number }>();
+  readonly #disconnected = new Set<{ readonly namespace: string; readonly instance: ConnectedInstance; readonly atMs: number }>();
   readonly #stopped = new Set<{ readonly namespace: string; readonly process: string; readonly atMs: number }>();
   /** By namespace, the one with the oldest last report first. */
   readonly #reports = new Map<string, { readonly id: string; readonly atMs: number; readonly byInstance: Map<string, Report> }>();
   readonly #excused = new Map<string, { readonly id: string; readonly instances: readonly string[] }>();
 
-  constructor(engine: Engine, readers: Readers, monotonicMs: () => MonotonicMs) {
+  constructor(engine: Engine, readers: Subscribers, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
     this.#readers = readers;
     this.#monotonicMs = monotonicMs;
   }
 
   /** @returns a function to call when the stream ends */
-  connect(namespace: string, instance: Connected): () => void {
+  connect(namespace: string, instance: ConnectedInstance): () => void {
     const streams = this.#streams.get(namespace) ?? new Set();
     this.#streams.set(namespace, streams.add(instance));
     return () => {
       if (!streams.delete(instance)) return;
       if (streams.size === 0) this.#streams.delete(namespace);
       this.#disconnected.add({ namespace, instance, atMs: this.#monotonicMs() });
-      this.#forget();
+      this.#prune();
     };
   }
 
   /** Notes a clean shutdown. The streams of the process may be on another node. */
   stopped(namespaces: readonly string[], process: string): void {
     for (const namespace of namespaces) this.#stopped.add({ namespace, process, atMs: this.#monotonicMs() });
-    this.#forget();
+    this.#prune();
   }
 
-  #forget(): void {
+  #prune(): void {
     // A process reports its shutdown before its streams end, so that is remembered for longer.
-    forget(this.#disconnected, this.#monotonicMs() - DISCONNECTED_MS);
-    forget(this.#stopped, this.#monotonicMs() - 2 * DISCONNECTED_MS);
+    prune(this.#disconnected, this.#monotonicMs() - DISCONNECTED_MS);
+    prune(this.#stopped, this.#monotonicMs() - 2 * DISCONNECTED_MS);
   }
 
   /** The last report that this node has taken from an instance. */
@@ -200,20 +200,20 @@ export class Instances {
     }
   }
 
-  async census(call: Call, question: Question): Promise<Census> {
+  async census(call: Call, query: CensusRequest): Promise<Census> {
     const engine = this.#engine;
-    const askedMs = this.#monotonicMs();
+    const requestedMs = this.#monotonicMs();
     const request = {
       method: CENSUS_METHOD,
       url: '/',
       headers: {},
-      body: Buffer.from(JSON.stringify(question)),
+      body: Buffer.from(JSON.stringify(query)),
       principal: encodePrincipal(call.principal),
     };
-    const parts = [this.#local(question)];
+    const parts = [this.#localCensus(query)];
     const missing: string[] = [];
-    const ask = async ({ node }: { readonly node: string }): Promise<void> => {
-      const outcome = await engine.relay(node, request, { timeoutMs: CENSUS_MS, signal: call.gone() });
+    const queryNode = async ({ node }: { readonly node: string }): Promise<void> => {
+      const outcome = await engine.relay(node, request, { timeoutMs: CENSUS_MS, signal: call.disconnectSignal() });
       if (outcome.kind !== 'answered' || outcome.answer.status !== 200) missing.push(node);
       else parts.push(JSON.parse(Buffer.from(outcome.answer.body).toString()) as NodeCensus);
     };
@@ -221,18 +221,18 @@ export class Instances {
       engine
         .members()
         .filter(({ node }) => node !== engine.nodeId)
-        .map(ask),
+        .map(queryNode),
     );
     const oldestFirst = parts.flatMap(({ reports }) => reports).toSorted((a, b) => b[2] - a[2]);
     const streams = [...new Map(parts.flatMap((part) => part.connected).map((one) => [one.instance, one])).values()];
     const conditions = parts.flatMap((part) => part.conditions ?? []);
-    const connected = withConditions(streams, conditions, question.namespace);
+    const connected = withConditions(streams, conditions, query.namespace);
     return {
       connected,
       conditions,
       excused: new Set(parts.flatMap(({ excused = [] }) => excused)),
       // Ages count from the start of the request, so a report never seems newer than it is.
-      reports: new Map(oldestFirst.map(([instance, status, ageMs, failure]) => [instance, { status, atMs: askedMs - ageMs, failure }])),
+      reports: new Map(oldestFirst.map(([instance, status, ageMs, failure]) => [instance, { status, atMs: requestedMs - ageMs, failure }])),
       missing,
       ...uncovered(parts, connected),
       inheriting: parts
@@ -244,19 +244,19 @@ export class Instances {
   }
 
   /** Responds to the census of another node. */
-  respond(body: Uint8Array | null): RelayAnswer {
-    const question = JSON.parse(Buffer.from(body ?? []).toString()) as Question;
+  respond(body: Uint8Array | null): RelayResponse {
+    const query = JSON.parse(Buffer.from(body ?? []).toString()) as CensusRequest;
     // A stale read replica can neither deliver a candidate nor take reports, so it counts as missing.
     const isStale = this.#engine.groups().some((group) => {
       const { role, stale } = this.#engine.view(group);
       return role === 'read-replica' && stale;
     });
     if (isStale) return { status: 503, headers: {}, body: new Uint8Array() };
-    return { status: 200, headers: {}, body: new TextEncoder().encode(JSON.stringify(this.#local(question))) };
+    return { status: 200, headers: {}, body: new TextEncoder().encode(JSON.stringify(this.#localCensus(query))) };
   }
 
   /** Stores the excused instances that a driver sends, and returns them to a driver that sends none. */
-  #exchangeExcused({ namespace, id, excused }: Question): readonly string[] | undefined {
+  #exchangeExcused({ namespace, id, excused }: CensusRequest): readonly string[] | undefined {
     const known = this.#excused.get(namespace);
     if (excused === undefined || id === null) return known?.id === id ? known.instances : undefined;
     if (excused.length === 0) this.#excused.delete(namespace);
@@ -265,23 +265,23 @@ export class Instances {
   }
 
   #departures(namespace: string, sinceMs: number): Pick<NodeCensus, 'disconnected' | 'stopped'> {
-    const isWanted = (one: { readonly namespace: string; readonly atMs: number }): boolean =>
+    const matches = (one: { readonly namespace: string; readonly atMs: number }): boolean =>
       one.namespace === namespace && one.atMs >= sinceMs;
-    this.#forget();
+    this.#prune();
     return {
-      disconnected: [...this.#disconnected].filter(isWanted).map(({ instance }) => instance),
-      stopped: [...this.#stopped].filter(isWanted).map(({ process }) => process),
+      disconnected: [...this.#disconnected].filter(matches).map(({ instance }) => instance),
+      stopped: [...this.#stopped].filter(matches).map(({ process }) => process),
     };
   }
 
-  #local(question: Question): NodeCensus {
-    const { namespace, id, instance } = question;
+  #localCensus(query: CensusRequest): NodeCensus {
+    const { namespace, id, instance } = query;
     const nowMs = this.#monotonicMs();
-    const told = (one: string, { status, atMs, failure }: Report): NodeCensus['reports'][number] =>
+    const encodeReport = (one: string, { status, atMs, failure }: Report): NodeCensus['reports'][number] =>
       failure === undefined ? [one, status, Math.ceil(nowMs - atMs)] : [one, status, Math.ceil(nowMs - atMs), failure];
     if (id !== null && instance !== undefined) {
       const report = this.reportOf(namespace, id, instance);
-      return { connected: [], reports: report === undefined ? [] : [told(instance, report)], otherReaders: 0, progress: null };
+      return { connected: [], reports: report === undefined ? [] : [encodeReport(instance, report)], otherReaders: 0, progress: null };
     }
     const connected = [...(this.#streams.get(namespace) ?? [])];
     const conditions = this.conditionsOf(namespace);
@@ -303,8 +303,8 @@ export class Instances {
       };
     }
     const [known, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
-    const reports = [...(known?.id === id ? known.byInstance : [])].map(([one, report]) => told(one, report));
-    const excused = this.#exchangeExcused(question);
+    const reports = [...(known?.id === id ? known.byInstance : [])].map(([one, report]) => encodeReport(one, report));
+    const excused = this.#exchangeExcused(query);
     const common = { connected, conditions, reports, otherReaders: 0, ...this.#departures(namespace, nowMs - SILENT_MS) };
     if (timers?.id !== id) return { ...common, excused, progress: null };
     const endMs = timers.bakeEndMs ?? Infinity;

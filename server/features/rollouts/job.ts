@@ -27,7 +27,7 @@ const BLOCKING: ReadonlySet<ProblemCode> = new Set([
   'namespace-not-found',
 ]);
 
-interface Driven {
+interface DrivenRollout {
   dueMs: number;
   health: HealthMonitor | null;
 }
@@ -36,20 +36,20 @@ export class RolloutJob {
   readonly #services: RolloutServices;
   readonly #stopping: AbortSignal;
   readonly #onFailure: (error: unknown) => void;
-  readonly #ports: GroupClient;
+  readonly #groupClient: GroupClient;
   readonly #changes: ChangeDetector;
-  readonly #driven = new Map<string, Driven>();
+  readonly #driven = new Map<string, DrivenRollout>();
 
   constructor(services: RolloutServices, stopping: AbortSignal, onFailure: (error: unknown) => void) {
     this.#services = services;
     this.#stopping = stopping;
     this.#onFailure = onFailure;
-    this.#ports = services.groupClient(stopping);
+    this.#groupClient = services.groupClient(stopping);
     this.#changes = new ChangeDetector(services, 'commonIndex');
   }
 
   leads(): boolean {
-    return this.#ports.leads();
+    return this.#groupClient.leads();
   }
 
   /** @returns whether any rollout is active */
@@ -69,14 +69,14 @@ export class RolloutJob {
   async #search(group: string): Promise<void> {
     const version = this.#changes.versionOf(group);
     if (!this.#changes.hasChanged(group, version)) return;
-    const read = await this.#ports.read(group, { type: 'activeRollouts' }, 0);
+    const read = await this.#groupClient.read(group, { type: 'activeRollouts' }, 0);
     if (read === null) return;
     this.#changes.markHandled(group, version);
     for (const { namespace } of read.data)
       if (!this.#driven.has(namespace)) this.#driven.set(namespace, { dueMs: -Infinity, health: null });
   }
 
-  async #drive(namespace: string, driven: Driven): Promise<void> {
+  async #drive(namespace: string, driven: DrivenRollout): Promise<void> {
     let dueMs = this.#services.sources.monotonicMs() + OBSERVE_MS;
     driven.dueMs = Infinity;
     try {
@@ -89,7 +89,7 @@ export class RolloutJob {
   }
 
   /** @returns whether a decision was committed */
-  async #observe(namespace: string, driven: Driven): Promise<boolean> {
+  async #observe(namespace: string, driven: DrivenRollout): Promise<boolean> {
     const { engine, selections, instances, sources } = this.#services;
     const selection = await selections.latest(namespace);
     const rollout = selection?.rollout ?? null;
@@ -102,12 +102,12 @@ export class RolloutJob {
     }
     const { head } = rollout;
     if (driven.health?.id !== head.id) driven.health = new HealthMonitor(this.#services, head, this.#stopping);
-    const askedMs = sources.monotonicMs();
+    const requestedMs = sources.monotonicMs();
     const before = instances.timers.get(namespace);
     const excused = before?.id === head.id ? [...before.excused] : undefined;
     const census = await instances.census(systemCall(this.#stopping), { namespace, id: head.id, excused });
     // If this process was suspended during the census, its reports are too old to base a decision on.
-    if (sources.monotonicMs() - askedMs > REPORT_MS) return false;
+    if (sources.monotonicMs() - requestedMs > REPORT_MS) return false;
     const [timers, decision] = decide(instances.timers.get(namespace) ?? null, {
       ...census,
       ...rollout,

@@ -23,7 +23,7 @@ export interface Condition {
   readonly hold?: string | undefined;
 }
 
-export interface Connected extends Pick<InstanceRow, 'instance' | 'name' | 'caller'> {
+export interface ConnectedInstance extends Pick<InstanceRow, 'instance' | 'name' | 'caller'> {
   readonly callerId: string;
   readonly service: string;
   /** Whether it has a health check; undefined for a client that declares nothing about itself. */
@@ -49,7 +49,7 @@ export interface Report {
 export interface Observation {
   readonly head: RolloutHead;
   readonly instances: ReadonlyMap<string, InstanceRow>;
-  readonly connected: readonly Connected[];
+  readonly connected: readonly ConnectedInstance[];
   /** The conditions of all processes, also of killed ones that still count against `maxUnavailable`. */
   readonly conditions?: readonly Condition[] | undefined;
   /** `Timers.excused` of the previous driver. */
@@ -70,7 +70,7 @@ export interface Observation {
   readonly wallMs: WallMs;
 }
 
-export interface Tracked {
+export interface TrackedInstance {
   readonly instance: string;
   /** When it was first seen selected, or last seen accepted. */
   readonly sinceMs: number;
@@ -87,7 +87,7 @@ export interface Timers {
   readonly stageSequence: number;
   readonly observedMs: number;
   /** The selected instances without a final report. */
-  readonly active: ReadonlyMap<string, Tracked>;
+  readonly active: ReadonlyMap<string, TrackedInstance>;
   readonly silent: ReadonlySet<string>;
   /** Selected instances that have been failing since before their candidate, or shut down before it came. They are not `active`: neither awaited nor blamed. */
   readonly excused: ReadonlySet<string>;
@@ -129,7 +129,7 @@ export function isFailedCheck(failure: Failure | undefined): boolean {
 }
 
 /** A process that follows a namespace both directly and as a source, or for several consumers, counts once. */
-export function processCount(connected: readonly Connected[]): number {
+export function processCount(connected: readonly ConnectedInstance[]): number {
   return new Set(connected.map(({ process, instance }) => process ?? instance)).size;
 }
 

@@ -14,42 +14,42 @@ import type { Selection, Selections } from './selections.ts';
 const RECHECK_MS = 100;
 
 /** The stream of an instance. */
-export interface Offered {
+export interface OfferStream {
   readonly namespace: string;
   /** Wakes the stream if the selection differs from what it has sent. */
-  notice(selection: Selection): void;
+  onSelection(selection: Selection): void;
 }
 
 export class OfferWatch {
   readonly #routing: Routing;
   readonly #dispatcher: Dispatcher;
   readonly #selections: Selections;
-  readonly #ports: GroupClient;
-  readonly #streams = new Map<string, Set<Offered>>();
+  readonly #groupClient: GroupClient;
+  readonly #streams = new Map<string, Set<OfferStream>>();
   /** Namespaces in which a stream may have an offer, with the state that all their streams were last compared with. */
   readonly #rolling = new Map<string, string>();
   /** Per group, the index up to which no rollout has started unnoticed. */
   readonly #searched = new Map<string, number>();
   /** Namespaces whose selection has to be read, with the streams to compare even if it has not changed. */
-  readonly #due = new Map<string, Set<Offered>>();
+  readonly #due = new Map<string, Set<OfferStream>>();
   #unlisten: (() => void) | null = null;
-  #looksLater = false;
+  #isCheckScheduled = false;
   /** Groups that are being read, and whether they have to be read again. Each has its own loop, so one without a leader delays no other. */
-  readonly #looking = new Map<string, boolean>();
+  readonly #checking = new Map<string, boolean>();
 
-  constructor(routing: Routing, dispatcher: Dispatcher, selections: Selections, ports: GroupClient) {
+  constructor(routing: Routing, dispatcher: Dispatcher, selections: Selections, groupClient: GroupClient) {
     this.#routing = routing;
     this.#dispatcher = dispatcher;
     this.#selections = selections;
-    this.#ports = ports;
+    this.#groupClient = groupClient;
   }
 
-  add(stream: Offered): void {
-    this.#streams.set(stream.namespace, (this.#streams.get(stream.namespace) ?? new Set<Offered>()).add(stream));
+  add(stream: OfferStream): void {
+    this.#streams.set(stream.namespace, (this.#streams.get(stream.namespace) ?? new Set<OfferStream>()).add(stream));
     this.#unlisten ??= this.#dispatcher.listen((round) => this.#onRound(round));
   }
 
-  delete(stream: Offered): void {
+  delete(stream: OfferStream): void {
     const streams = this.#streams.get(stream.namespace);
     this.#due.get(stream.namespace)?.delete(stream);
     if (streams?.delete(stream) !== true || streams.size > 0) return;
@@ -60,12 +60,12 @@ export class OfferWatch {
   }
 
   /** Compares a stream with the selection again in a moment. */
-  recheck(stream: Offered): void {
+  recheck(stream: OfferStream): void {
     this.#mark(stream.namespace)?.add(stream);
-    this.#lookLater();
+    this.#scheduleCheck();
   }
 
-  #mark(namespace: string): Set<Offered> | undefined {
+  #mark(namespace: string): Set<OfferStream> | undefined {
     if (this.#streams.has(namespace) && !this.#due.has(namespace)) this.#due.set(namespace, new Set());
     return this.#due.get(namespace);
   }
@@ -75,7 +75,7 @@ export class OfferWatch {
     for (const { changes } of this.#rolling.size === 0 ? [] : commands) {
       for (const { namespace } of changes) if (this.#rolling.has(namespace)) this.#mark(namespace);
     }
-    this.#look();
+    this.#check();
   }
 
   /** The index at which a rollout may have started or changed in a group; null if it has been searched, or cannot be read. */
@@ -89,42 +89,42 @@ export class OfferWatch {
     const { map } = this.#routing;
     return new Set([
       ...map.groups.filter((group) => this.#unsearched(group) !== null),
-      ...[...this.#due.keys()].map((name) => map.place(name)),
+      ...[...this.#due.keys()].map((name) => map.groupOf(name)),
     ]);
   }
 
-  #lookLater(): void {
-    if (this.#looksLater) return;
-    this.#looksLater = true;
+  #scheduleCheck(): void {
+    if (this.#isCheckScheduled) return;
+    this.#isCheckScheduled = true;
     setTimeout(() => {
-      this.#looksLater = false;
-      if (this.#streams.size > 0) this.#look();
+      this.#isCheckScheduled = false;
+      if (this.#streams.size > 0) this.#check();
     }, RECHECK_MS).unref();
   }
 
-  #look(): void {
+  #check(): void {
     for (const group of this.#groupsWithWork()) {
-      if (this.#looking.has(group)) this.#looking.set(group, true);
-      else void this.#lookIn(group);
+      if (this.#checking.has(group)) this.#checking.set(group, true);
+      else void this.#checkGroup(group);
     }
   }
 
-  async #lookIn(group: string): Promise<void> {
+  async #checkGroup(group: string): Promise<void> {
     const { map } = this.#routing;
     try {
       do {
-        this.#looking.set(group, false);
+        this.#checking.set(group, false);
         const index = this.#unsearched(group);
         if (index !== null) await this.#search(group, index).catch(() => undefined);
-        const due = [...this.#due].filter(([namespace]) => map.place(namespace) === group);
+        const due = [...this.#due].filter(([namespace]) => map.groupOf(namespace) === group);
         for (const [namespace] of due) this.#due.delete(namespace);
         await Promise.all(due.map(async ([namespace, streams]) => this.#compare(namespace, streams)));
-      } while (this.#looking.get(group) === true);
-      if (this.#groupsWithWork().size > 0) this.#lookLater();
+      } while (this.#checking.get(group) === true);
+      if (this.#groupsWithWork().size > 0) this.#scheduleCheck();
     } catch {
       // This node has no readable state, which ends its streams.
     } finally {
-      this.#looking.delete(group);
+      this.#checking.delete(group);
     }
   }
 
@@ -133,20 +133,20 @@ export class OfferWatch {
     const query = { type: 'activeRollouts' } as const;
     // A node of the previous release would not know the query.
     if (remote.isHere(group) || engine.view(CLUSTER_GROUP).level >= REVIEW_LEVEL) {
-      const read = remote.isHere(group) ? engine.read(group, query) : await this.#ports.read(group, query, index);
+      const read = remote.isHere(group) ? engine.read(group, query) : await this.#groupClient.read(group, query, index);
       if (read === null) return;
       for (const namespace of [...read.data.map((row) => row.namespace), ...this.#rolling.keys()]) this.#mark(namespace);
     }
     this.#searched.set(group, index);
   }
 
-  async #compare(namespace: string, asking: ReadonlySet<Offered>): Promise<void> {
+  async #compare(namespace: string, toRecheck: ReadonlySet<OfferStream>): Promise<void> {
     const selection = await this.#selections.current(namespace, this.#dispatcher.position?.groups).catch(() => null);
     const streams = this.#streams.get(namespace);
     if (streams === undefined) return;
     if (selection === null) {
       const due = this.#mark(namespace);
-      for (const stream of asking) due?.add(stream);
+      for (const stream of toRecheck) due?.add(stream);
       return;
     }
     const head = selection.rollout?.head;
@@ -155,6 +155,6 @@ export class OfferWatch {
     const hasChanged = state !== this.#rolling.get(namespace);
     if (state === undefined) this.#rolling.delete(namespace);
     else this.#rolling.set(namespace, state);
-    for (const stream of hasChanged ? streams : asking) stream.notice(selection);
+    for (const stream of hasChanged ? streams : toRecheck) stream.onSelection(selection);
   }
 }

@@ -5,16 +5,16 @@ import type { WatchCommand } from '../../state/watch-types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { StreamPosition } from '../../services/streams/stream-position.ts';
 import type { OrderedEvents, Subscription } from '../../services/streams/subscription.ts';
-import type { Offered } from './offer-watch.ts';
+import type { OfferStream } from './offer-watch.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
-import type { Connected } from './observation.ts';
+import type { ConnectedInstance } from './observation.ts';
 import { type Selection, isSelected, type KnownRollout } from './selections.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { Query } from '../../state/types.ts';
 import type { RolloutServices } from './runtime.ts';
 
-export class Offers implements OrderedEvents, Offered {
+export class Offers implements OrderedEvents, OfferStream {
   readonly namespace: string;
   readonly #services: RolloutServices;
   readonly #call: Call;
@@ -24,7 +24,7 @@ export class Offers implements OrderedEvents, Offered {
   #selection: Selection | null = null;
   #sent: RolloutEvent['id'] | undefined;
 
-  constructor(services: RolloutServices, call: Call, stream: Pick<Subscription, 'wake'>, namespace: string, instance: Connected) {
+  constructor(services: RolloutServices, call: Call, stream: Pick<Subscription, 'wake'>, namespace: string, instance: ConnectedInstance) {
     this.namespace = namespace;
     this.#services = services;
     this.#call = call;
@@ -48,7 +48,7 @@ export class Offers implements OrderedEvents, Offered {
     this.#sent = null;
   }
 
-  notice({ rollout }: Selection): void {
+  onSelection({ rollout }: Selection): void {
     if ((this.#isOffered(rollout) ? rollout.head.id : null) !== this.#sent) this.#stream.wake();
   }
 

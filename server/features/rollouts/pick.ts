@@ -3,7 +3,7 @@ import { unavailableLimit } from '../../../lib/contract/instances.ts';
 import { SELECTED_MAX } from '../../../lib/contract/rollouts.ts';
 import type { SelectedInstance } from '../../state/types.ts';
 import { isDown } from './conditions.ts';
-import type { Connected, Observation, Timers } from './observation.ts';
+import type { ConnectedInstance, Observation, Timers } from './observation.ts';
 import { type Service, hasServices, sum, totalOf } from './tally.ts';
 
 /** Most instances in one command, which every log store has to accept. */
@@ -29,11 +29,11 @@ export function limitOf(service: Service, { head }: Pick<Observation, 'head'>): 
  * key or workload takes its turn. The rest of the order is the same for every namespace, except that the newest instance replaces one
  * that has left: a deployment stops the old ones next.
  */
-function inOrder({ spare, taken, left }: Service, elsewhere: ReadonlySet<string> | undefined): readonly Connected[] {
+function inOrder({ spare, taken, left }: Service, elsewhere: ReadonlySet<string> | undefined): readonly ConnectedInstance[] {
   const turns = new Map<string, number>();
-  const turnOf = ({ callerId }: Connected): number => turns.set(callerId, (turns.get(callerId) ?? 0) + 1).get(callerId) ?? 0;
+  const turnOf = ({ callerId }: ConnectedInstance): number => turns.set(callerId, (turns.get(callerId) ?? 0) + 1).get(callerId) ?? 0;
   for (const one of taken) turnOf(one);
-  const ageOf = ({ connectedMs = 0 }: Connected): number => (left.length === 0 ? 0 : -connectedMs);
+  const ageOf = ({ connectedMs = 0 }: ConnectedInstance): number => (left.length === 0 ? 0 : -connectedMs);
   return spare
     .map((one) => ({ one, rank: (one.canary === true ? 0 : 2) + (elsewhere?.has(one.instance) === true ? 0 : 1) }))
     .toSorted((a, b) => a.rank - b.rank || compare(a.one.name, b.one.name) || compare(a.one.instance, b.one.instance))
@@ -48,43 +48,50 @@ function inOrder({ spare, taken, left }: Service, elsewhere: ReadonlySet<string>
  *
  * @param room the limit, less the selected instances that are switching
  */
-function choose({ service, stage, quota }: Target, room: number, spare: readonly Connected[], { head }: Observation): readonly Connected[] {
+function choose(
+  { service, stage, quota }: Target,
+  room: number,
+  spare: readonly ConnectedInstance[],
+  { head }: Observation,
+): readonly ConnectedInstance[] {
   const { active, excused, down } = service;
-  const wanted = Math.min(quota - active.length, room);
+  const needed = Math.min(quota - active.length, room);
   const serving = spare.filter((one) => !isDown(one));
-  if (serving.length > 0 && room > down.length) return serving.slice(0, Math.min(wanted, room - down.length));
+  if (serving.length > 0 && room > down.length) return serving.slice(0, Math.min(needed, room - down.length));
   if (serving.length > 0 && room < limitOf(service, { head })) return [];
   const share = Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (totalOf(service) + excused)) / 100);
   return spare
     .filter(({ condition }) => condition?.state === 'failing')
-    .slice(0, Math.max(0, Math.min(wanted, share - active.length - excused)));
+    .slice(0, Math.max(0, Math.min(needed, share - active.length - excused)));
 }
 
 /** Returns as many of the missing instances as `maxUnavailable` allows. @param stage the stage of the command */
-export function pick(targets: readonly Target[], stage: number, { active, silent }: Timers, seen: Observation): SelectedInstance[] {
-  const { plan, selected } = seen.head;
+export function pick(targets: readonly Target[], stage: number, { active, silent }: Timers, observation: Observation): SelectedInstance[] {
+  const { plan, selected } = observation.head;
   const switchingIn = ({ service }: Target): number =>
     service.active.filter(({ instance }) => !silent.has(instance) && active.get(instance)?.report?.status !== 'accepted').length;
   // A fleet with a service name for each host looks like many services of one instance, so those share one limit.
   const singles = targets.filter(({ service }) => sizeOf(service) === 1);
   let singlesRoom = unavailableLimit(plan.maxUnavailable ?? 1, singles.length) - sum(singles, switchingIn);
   let elsewhere: ReadonlySet<string> | undefined;
-  const picked: { readonly place: number; readonly one: SelectedInstance }[] = [];
+  const picked: { readonly position: number; readonly one: SelectedInstance }[] = [];
   for (const target of targets.toSorted((a, b) => compare(a.service.name, b.service.name))) {
     const { service, quota } = target;
-    const room = limitOf(service, seen) - switchingIn(target);
+    const room = limitOf(service, observation) - switchingIn(target);
     if (quota <= service.active.length || room <= 0 || (sizeOf(service) === 1 && singlesRoom <= 0)) continue;
-    elsewhere ??= seen.elsewhere?.();
-    const chosen = choose(target, room, inOrder(service, elsewhere), seen);
+    elsewhere ??= observation.elsewhere?.();
+    const chosen = choose(target, room, inOrder(service, elsewhere), observation);
     if (sizeOf(service) === 1) singlesRoom -= chosen.length;
-    for (const [place, { instance, name, caller, checked }] of chosen.entries()) {
-      const more = hasServices(plan) ? { service: service.name, checked, stage: target.stage === stage ? undefined : target.stage } : {};
-      picked.push({ place, one: { instance, name, caller, ...more } });
+    for (const [position, { instance, name, caller, checked }] of chosen.entries()) {
+      const serviceFields = hasServices(plan)
+        ? { service: service.name, checked, stage: target.stage === stage ? undefined : target.stage }
+        : {};
+      picked.push({ position, one: { instance, name, caller, ...serviceFields } });
     }
   }
   // Where the command has no room for all, every service gets its part.
   return picked
-    .toSorted((a, b) => a.place - b.place)
+    .toSorted((a, b) => a.position - b.position)
     .slice(0, Math.min(STEP_INSTANCES_MAX, SELECTED_MAX - selected))
     .map(({ one }) => one);
 }

@@ -89,16 +89,16 @@ export function weakenedRollout(
   { rollout: after = {} }: PolicyContent,
 ): readonly string[] {
   const isLost = (field: 'required' | 'requireHealthCheck' | 'paceWrites'): boolean => before[field] === true && after[field] !== true;
-  const isKept = (field: 'required' | 'paceWrites'): boolean => before[field] === true && after[field] === true;
+  const staysSet = (field: 'required' | 'paceWrites'): boolean => before[field] === true && after[field] === true;
   const { minInstances = 1 } = before;
   const findings = {
     [`changes in ${where} no longer need a rollout`]: isLost('required'),
-    [`the required rollout plan of ${where} changes`]: isKept('required') && !isSamePlan(completePlan(before), completePlan(after)),
+    [`the required rollout plan of ${where} changes`]: staysSet('required') && !isSamePlan(completePlan(before), completePlan(after)),
     [`rollouts in ${where} no longer need health checks`]: isLost('requireHealthCheck'),
     [`rollouts in ${where} no longer need ${minInstances} instances`]: (after.minInstances ?? 1) < minInstances,
     [`direct writes in ${where} are no longer paced`]: isLost('paceWrites'),
     [`more instances may restart at once after a direct write in ${where}`]:
-      isKept('paceWrites') && allowsMore(before.maxUnavailable, after.maxUnavailable),
+      staysSet('paceWrites') && allowsMore(before.maxUnavailable, after.maxUnavailable),
   };
   return Object.keys(findings).filter((text) => findings[text]);
 }

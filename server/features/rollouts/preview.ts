@@ -10,12 +10,12 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { approvalsFor } from '../change-requests/read.ts';
 import { isDown, unavailableOf } from './conditions.ts';
 import type { Census } from './instances.ts';
-import { type Connected, firstOf, instancesText, processCount } from './observation.ts';
+import { type ConnectedInstance, firstOf, instancesText, processCount } from './observation.ts';
 import type { RolloutServices } from './runtime.ts';
 import { toPlan } from './status.ts';
 import { byService } from './tally.ts';
 
-const isUnchecked = ({ checked }: Connected): boolean => checked !== true;
+const isUnchecked = ({ checked }: ConnectedInstance): boolean => checked !== true;
 
 /** The plan as it is stored from command level 7 on. */
 export function withServices(plan: Plan): Plan {
@@ -23,7 +23,11 @@ export function withServices(plan: Plan): Plan {
 }
 
 /** @throws ServiceError `no-instances` or `health-check-required` */
-export function requireInstances(namespace: string, { minInstances = 1, requireHealthCheck }: Plan, connected: readonly Connected[]): void {
+export function requireInstances(
+  namespace: string,
+  { minInstances = 1, requireHealthCheck }: Plan,
+  connected: readonly ConnectedInstance[],
+): void {
   const instead = 'publish without a rollout (omit --rollout, or use --emergency REASON where a policy requires one)';
   if (connected.length === 0)
     throw new ServiceError(
@@ -44,14 +48,14 @@ export function requireInstances(namespace: string, { minInstances = 1, requireH
 }
 
 function coverageOf({ connected, disconnected, consulReaders, missing }: Census): RolloutCoverage {
-  const [here, gone] = [byService(connected), byService(disconnected)];
-  const names = [...new Set([...here.keys(), ...gone.keys()])].toSorted();
+  const [online, offline] = [byService(connected), byService(disconnected)];
+  const names = [...new Set([...online.keys(), ...offline.keys()])].toSorted();
   return {
     services: names.slice(0, SERVICES_LISTED_MAX).map((name) => ({
       name,
-      instances: here.get(name)?.length ?? 0,
-      withoutHealthCheck: here.get(name)?.filter(isUnchecked).length ?? 0,
-      disconnected: gone.get(name)?.length ?? 0,
+      instances: online.get(name)?.length ?? 0,
+      withoutHealthCheck: online.get(name)?.filter(isUnchecked).length ?? 0,
+      disconnected: offline.get(name)?.length ?? 0,
     })),
     serviceCount: names.length,
     withoutHealthCheck: processCount(connected.filter(isUnchecked)),
@@ -67,9 +71,9 @@ export async function previewRollout(services: RolloutServices, call: Call, name
   await approvalsFor(services, call, namespace);
   const { plan, requiredBy } = services.rules.rollout(namespace);
   const { level } = services.engine.view(CLUSTER_GROUP);
-  const isSplit = level >= SERVICES_LEVEL;
+  const isPerService = level >= SERVICES_LEVEL;
   const none = {
-    plan: toPlan(isSplit ? withServices(plan) : plan),
+    plan: toPlan(isPerService ? withServices(plan) : plan),
     required: requiredBy !== null,
     instances: 0,
     otherReaders: 0,
@@ -91,7 +95,7 @@ export async function previewRollout(services: RolloutServices, call: Call, name
       ...none,
       instances: processCount(census.connected),
       otherReaders: census.otherReaders,
-      ...(isSplit ? { coverage: coverageOf(census) } : {}),
+      ...(isPerService ? { coverage: coverageOf(census) } : {}),
       latest,
     },
   };

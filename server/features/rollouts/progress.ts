@@ -1,8 +1,17 @@
 /** Takes a running rollout through its stages. Each service has its own stage, so one that appears late still begins with a canary. */
 import { UNNAMED_SERVICE, failureText } from '../../../lib/contract/instances.ts';
 import { SELECTED_MAX, planMs } from '../../../lib/contract/rollouts.ts';
-import { downBeside, downText, isDown } from './conditions.ts';
-import { type Connected, type Decision, type Observation, type Timers, firstOf, instancesText, processCount, stop } from './observation.ts';
+import { downPeersOf, downText, isDown } from './conditions.ts';
+import {
+  type ConnectedInstance,
+  type Decision,
+  type Observation,
+  type Timers,
+  firstOf,
+  instancesText,
+  processCount,
+  stop,
+} from './observation.ts';
 import { type Target, limitOf, pick } from './pick.ts';
 import { type Service, hasServices, ofService, sum, totalOf } from './tally.ts';
 
@@ -18,8 +27,8 @@ export function deserted(services: readonly Service[]): readonly Service[] {
 }
 
 /** The number of a service's instances that a stage requires. @param extra further instances to count */
-export function shareOf(service: Service, stage: number, { active }: Pick<Timers, 'active'>, { head }: Observation, more = 0): number {
-  const total = totalOf(service) + more;
+export function shareOf(service: Service, stage: number, { active }: Pick<Timers, 'active'>, { head }: Observation, extra = 0): number {
+  const total = totalOf(service) + extra;
   // Unaffected instances count until one accepts. Otherwise ever smaller steps would search a service that does not use the keys.
   // Unnamed instances may be of several programs, so the unaffected ones say nothing about the rest.
   const isOneProgram = hasServices(head.plan) && service.name.split('@')[0] !== UNNAMED_SERVICE;
@@ -28,28 +37,28 @@ export function shareOf(service: Service, stage: number, { active }: Pick<Timers
   return Math.min(share, total, service.active.length + SELECTED_MAX - head.selected);
 }
 
-interface Standing extends Target {
+interface ServiceProgress extends Target {
   /** Departures that are not replaced. */
   readonly lost: number;
 }
 
-function standingOf(service: Service, timers: Timers, seen: Observation): Standing {
-  const { head } = seen;
+function progressOf(service: Service, timers: Timers, observation: Observation): ServiceProgress {
+  const { head } = observation;
   const { stage } = service;
-  const isSplit = hasServices(head.plan);
-  const fixed = (isSplit ? timers.quotas.get(service.name) : head.quota) ?? Infinity;
-  const left = isSplit ? service.left.length : head.leftInStage;
-  const canaries = Math.min(shareOf(service, 1, timers, seen), Math.max(1, fixed));
+  const isPerService = hasServices(head.plan);
+  const fixed = (isPerService ? timers.quotas.get(service.name) : head.quota) ?? Infinity;
+  const left = isPerService ? service.left.length : head.leftInStage;
+  const canaries = Math.min(shareOf(service, 1, timers, observation), Math.max(1, fixed));
   const replaced = (checked: boolean, times: number): number =>
     Math.min(service.left.filter((row) => row.healthy === true && row.checked === checked).length, times * Math.max(1, canaries));
   const lost = left - replaced(true, REPLACEMENTS.checked) - replaced(false, REPLACEMENTS.unchecked);
-  const share = Math.min(shareOf(service, stage, timers, seen), fixed - left);
+  const share = Math.min(shareOf(service, stage, timers, observation), fixed - left);
   return { service, stage, lost, quota: Math.max(service.active.length, share, canaries - lost) };
 }
 
 /** A shared value bakes on one instance before every service gets its canaries. Otherwise a bad one would hit all consumers at once. */
-function isProbing(timers: Timers, seen: Observation): boolean {
-  return seen.head.stage === 1 && seen.connected.some(({ inherits }) => inherits === true) && !isBaked(timers, seen);
+function isProbing(timers: Timers, observation: Observation): boolean {
+  return observation.head.stage === 1 && observation.connected.some(({ inherits }) => inherits === true) && !isBaked(timers, observation);
 }
 
 /** Narrows the targets to one instance. Services that have shown not to be affected go on, or searching them would take long. */
@@ -57,8 +66,8 @@ function probe(targets: readonly Target[]): readonly Target[] {
   const open = targets.filter(({ service }) => service.unaffected === 0);
   const active = sum(open, ({ service }) => service.active.length);
   if (active > 1) return targets;
-  const wanting = open.filter(({ quota }) => quota > 0).toSorted((a, b) => (a.service.name < b.service.name ? -1 : 1));
-  const first = wanting.find(({ service }) => service.spare.some(({ canary }) => canary === true)) ?? wanting[0];
+  const withQuota = open.filter(({ quota }) => quota > 0).toSorted((a, b) => (a.service.name < b.service.name ? -1 : 1));
+  const first = withQuota.find(({ service }) => service.spare.some(({ canary }) => canary === true)) ?? withQuota[0];
   return [...targets.filter((one) => !open.includes(one)), ...(active === 0 && first !== undefined ? [{ ...first, quota: 1 }] : [])];
 }
 
@@ -66,9 +75,9 @@ function select(
   targets: readonly Target[],
   stage: number,
   timers: Timers,
-  seen: Observation,
+  observation: Observation,
 ): Extract<Decision, { kind: 'rollout-stage' }> {
-  const { id, sequence, selected } = seen.head;
+  const { id, sequence, selected } = observation.head;
   return {
     kind: 'rollout-stage',
     id,
@@ -79,30 +88,30 @@ function select(
       timers.active.size + SELECTED_MAX - selected,
     ),
     total: sum(targets, ({ service }) => totalOf(service)),
-    instances: pick(isProbing(timers, seen) ? probe(targets) : targets, stage, timers, seen),
+    instances: pick(isProbing(timers, observation) ? probe(targets) : targets, stage, timers, observation),
   };
 }
 
 /** Returns a pause if a user has to intervene before more instances are selected. */
-function obstacle(standings: readonly Standing[], { head }: Observation): Decision | null {
-  const thinned = standings.find(({ service, lost }) => lost > service.active.length)?.service;
-  if (thinned !== undefined) {
-    const who = hasServices(head.plan) ? `: ${firstOf(thinned.left[0]?.name, thinned.left.length)}` : '';
-    const { failure } = thinned.left[0] ?? {};
+function pauseForUser(states: readonly ServiceProgress[], { head }: Observation): Decision | null {
+  const depleted = states.find(({ service, lost }) => lost > service.active.length)?.service;
+  if (depleted !== undefined) {
+    const who = hasServices(head.plan) ? `: ${firstOf(depleted.left[0]?.name, depleted.left.length)}` : '';
+    const { failure } = depleted.left[0] ?? {};
     const why = failure === undefined ? '' : `, before a first passed check (${failureText(failure)})`;
     return stop(
       head,
       'pause',
       'left',
-      `more than half of the selected instances${ofService(thinned)} shut down during this stage${who}${why}`,
+      `more than half of the selected instances${ofService(depleted)} shut down during this stage${who}${why}`,
     );
   }
-  const held = standings.flatMap(({ service }) =>
+  const held = states.flatMap(({ service }) =>
     service.queued.filter(({ condition }) => condition?.state === 'held' && condition.kind === 'candidate'),
   );
   if (held.length > 0) return heldBack(held, head);
   if (head.plan.requireHealthCheck !== true) return null;
-  const unchecked = standings.flatMap(({ service }) => service.spare.filter(({ checked }) => checked !== true));
+  const unchecked = states.flatMap(({ service }) => service.spare.filter(({ checked }) => checked !== true));
   if (unchecked.length === 0) return null;
   return stop(
     head,
@@ -113,13 +122,13 @@ function obstacle(standings: readonly Standing[], { head }: Observation): Decisi
 }
 
 /** The instances that are down in services which have to switch more. Call it when no further instance can be selected. */
-function blockers(targets: readonly Pick<Target, 'service' | 'quota'>[]): readonly Connected[] {
+function blockers(targets: readonly Pick<Target, 'service' | 'quota'>[]): readonly ConnectedInstance[] {
   return targets.flatMap(({ service: { active, spare, queued, excused, down }, quota }) =>
     (quota > active.length && spare.length > 0) || queued.length > 0 || (excused > 0 && active.length === 0) ? down : [],
   );
 }
 
-function heldBack(held: readonly Connected[], head: Observation['head']): Decision | null {
+function heldBack(held: readonly ConnectedInstance[], head: Observation['head']): Decision | null {
   const text = `${firstOf(held[0]?.name, held.length)} would get held values with the candidate: ${held[0]?.condition?.hold}. Write a fix or release the hold, then resume`;
   return stop(head, 'pause', 'not-allowed', text);
 }
@@ -149,67 +158,65 @@ function withoutInstances({ head, instances, connected }: Observation): Decision
 }
 
 /** Begins the earliest stage that adds an instance, or publishes. Services that are further on wait for the others. */
-function afterBake(standings: readonly Standing[], timers: Timers, seen: Observation): Decision | null {
-  const { head } = seen;
+function afterBake(states: readonly ServiceProgress[], timers: Timers, observation: Observation): Decision | null {
+  const { head } = observation;
   const { stages, minInstances = 0 } = head.plan;
-  const counted = seen.connected.filter(
+  const counted = observation.connected.filter(
     ({ instance }) =>
-      seen.instances.get(instance)?.status === 'unaffected' || (timers.active.has(instance) && !timers.silent.has(instance)),
+      observation.instances.get(instance)?.status === 'unaffected' || (timers.active.has(instance) && !timers.silent.has(instance)),
   );
   const tested =
-    timers.active.size -
-    timers.silent.size +
-    sum(standings, ({ service }) => service.unaffected) -
-    (counted.length - processCount(counted));
-  const nextOf = ({ service }: Standing): number => {
+    timers.active.size - timers.silent.size + sum(states, ({ service }) => service.unaffected) - (counted.length - processCount(counted));
+  const nextStageOf = ({ service }: ServiceProgress): number => {
     // Publication would restart the newcomers of the last stage all at once.
     const serving = service.spare.filter((one) => !isDown(one)).length;
     const unavailable = serving === 0 ? service.spare.length : serving + service.down.length;
-    const repeats = service.stage === stages.length && (unavailable > limitOf(service, seen) || tested < minInstances);
+    const repeats = service.stage === stages.length && (unavailable > limitOf(service, observation) || tested < minInstances);
     const adds = (at: number): boolean =>
-      (at >= service.stage || (repeats && at === stages.length - 1)) && shareOf(service, at + 1, timers, seen) > service.active.length;
+      (at >= service.stage || (repeats && at === stages.length - 1)) &&
+      shareOf(service, at + 1, timers, observation) > service.active.length;
     return stages.findIndex((_, at) => adds(at)) + 1 || Infinity;
   };
-  const nexts = standings.map(nextOf);
-  const stage = nexts.reduce((a, b) => Math.min(a, b), Infinity);
+  const nextStages = states.map(nextStageOf);
+  const stage = nextStages.reduce((a, b) => Math.min(a, b), Infinity);
   if (stage === Infinity) {
     return tested < minInstances
       ? stop(head, 'pause', 'no-instances', `the plan requires ${instancesText(minInstances)}, and only ${tested} took part`)
       : { kind: 'publish', silent: [...timers.silent] };
   }
-  const targets = standings.map((one, at) =>
-    nexts[at] === stage ? { ...one, stage, quota: shareOf(one.service, stage, timers, seen) } : one,
+  const targets = states.map((one, at) =>
+    nextStages[at] === stage ? { ...one, stage, quota: shareOf(one.service, stage, timers, observation) } : one,
   );
-  const selection = select(targets, stage, timers, seen);
+  const selection = select(targets, stage, timers, observation);
   const down = selection.instances.length === 0 ? blockers(targets) : [];
-  if (down.length > 0) return blocked(downText(down), timers.bakeEndMs ?? 0, timers, seen);
+  if (down.length > 0) return blocked(downText(down), timers.bakeEndMs ?? 0, timers, observation);
   return { ...selection, ...(stage === head.stage ? { repeats: true } : {}) };
 }
 
-export function progress(services: readonly Service[], timers: Timers, seen: Observation): Decision | null {
-  const { head, nowMs } = seen;
-  const standings = services.map((service) => standingOf(service, timers, seen));
-  const paused = obstacle(standings, seen);
+export function progress(services: readonly Service[], timers: Timers, observation: Observation): Decision | null {
+  const { head, nowMs } = observation;
+  const states = services.map((service) => progressOf(service, timers, observation));
+  const paused = pauseForUser(states, observation);
   if (paused !== null) return paused;
   // The recovery of an excused instance frees its slot before its next report makes it count for the stage's share.
-  const isRecovering = seen.connected.some((one) => timers.excused.has(one.instance) && !isDown(one));
+  const isRecovering = observation.connected.some((one) => timers.excused.has(one.instance) && !isDown(one));
   if (isRecovering && nowMs - timers.progress.atMs < planMs(head.plan.timeout)) return null;
-  const selection = select(standings, head.stage, timers, seen);
+  const selection = select(states, head.stage, timers, observation);
   if (head.quota === null ? selection.quota > 0 : selection.instances.length > 0) return selection;
   if (nowMs < timers.countableMs) return null;
-  const [gone] = deserted(services);
-  if (gone !== undefined) {
+  const [desertedService] = deserted(services);
+  if (desertedService !== undefined) {
     if (nowMs - (timers.desertedMs ?? nowMs) < planMs(head.plan.timeout)) return null;
-    const text = `all instances${ofService(gone)} shut down, and none connected within ${head.plan.timeout}; resume continues without it`;
+    const text = `all instances${ofService(desertedService)} shut down, and none connected within ${head.plan.timeout}; resume continues without it`;
     return stop(head, 'pause', 'no-instances', text);
   }
   // While one instance probes a shared value, the others are not needed yet.
-  const down = blockers(isProbing(timers, seen) && timers.active.size > 0 ? standings.map((one) => ({ ...one, quota: 0 })) : standings);
+  const down = blockers(isProbing(timers, observation) && timers.active.size > 0 ? states.map((one) => ({ ...one, quota: 0 })) : states);
   if (down.length > 0)
-    return blocked(downText(down), timers.bakeEndMs !== null && timers.bakeEndMs <= nowMs ? timers.bakeEndMs : 0, timers, seen);
+    return blocked(downText(down), timers.bakeEndMs !== null && timers.bakeEndMs <= nowMs ? timers.bakeEndMs : 0, timers, observation);
   const queued = services.flatMap((service) => service.queued);
-  const disconnected = downBeside(queued, seen.conditions ?? []);
-  if (disconnected.length > 0) return blocked(downText(disconnected), 0, timers, seen);
+  const disconnected = downPeersOf(queued, observation.conditions ?? []);
+  if (disconnected.length > 0) return blocked(downText(disconnected), 0, timers, observation);
   const held = queued.filter(({ condition }) => condition?.state === 'held');
   if (held.length > 0) return nowMs - timers.progress.atMs < planMs(head.plan.timeout) ? null : heldBack(held, head);
   // Whoever has the permits takes no part in this rollout, or is a client that names no process.
@@ -218,8 +225,8 @@ export function progress(services: readonly Service[], timers: Timers, seen: Obs
       `${firstOf(queued[0]?.name, queued.length)} got no restart permit within ${head.plan.timeout}; "confman rollout status" names who is in the way`,
       0,
       timers,
-      seen,
+      observation,
     );
-  if (timers.active.size === 0) return withoutInstances(seen);
-  return isBaked(timers, seen) ? afterBake(standings, timers, seen) : null;
+  if (timers.active.size === 0) return withoutInstances(observation);
+  return isBaked(timers, observation) ? afterBake(states, timers, observation) : null;
 }

@@ -14,87 +14,92 @@ const prepared = rolloutFixture({ settings: { webhookAllow } });
 
 /** A rollout whose only instance has the candidate. */
 async function offered(plan?: object, policy?: object): Promise<readonly [RolloutFixture, string]> {
-  const r = await prepared(policy);
-  const instance = await r.connect();
-  expect(await r.start(plan)).toBe('open');
-  expect(await r.next(instance)).toMatchObject({ changes: [{ op: 'put', key: 'a', revision: 1, type: 'text', value: '1' }] });
-  return [r, instance];
+  const env = await prepared(policy);
+  const instance = await env.connect();
+  expect(await env.start(plan)).toBe('open');
+  expect(await env.next(instance)).toMatchObject({ changes: [{ op: 'put', key: 'a', revision: 1, type: 'text', value: '1' }] });
+  return [env, instance];
 }
 
 test('publishes one revision after the last stage, and sends the change before it withdraws the candidate', async () => {
-  const r = await prepared();
-  const [first] = [await r.connect(), await r.connect(), await r.connect()];
-  await r.start({ bake: '1s' });
-  await r.until({ status: 'waiting for 1 instance to accept' });
-  expect(await r.n.entries()).toEqual(['a=0@1']);
-  expect((await r.n.bed.api.get('/metrics')).text).toContain('confman_rollouts{state="running"} 1');
-  const { stages, publishedVersion } = await r.until({ state: 'published', counts: { accepted: 3 } }, 'accepted');
-  expect([stages.map(({ selected }) => selected), await r.n.entries()]).toEqual([[1, 0, 1, 1], ['a=1@2']]);
-  expect([await r.next(first), await r.next(first), await r.next(first)]).toMatchObject([
+  const env = await prepared();
+  const [first] = [await env.connect(), await env.connect(), await env.connect()];
+  await env.start({ bake: '1s' });
+  await env.until({ status: 'waiting for 1 instance to accept' });
+  expect(await env.ns.entries()).toEqual(['a=0@1']);
+  expect((await env.ns.fixture.api.get('/metrics')).text).toContain('confman_rollouts{state="running"} 1');
+  const { stages, publishedVersion } = await env.until({ state: 'published', counts: { accepted: 3 } }, 'accepted');
+  expect([stages.map(({ selected }) => selected), await env.ns.entries()]).toEqual([[1, 0, 1, 1], ['a=1@2']]);
+  expect([await env.next(first), await env.next(first), await env.next(first)]).toMatchObject([
     { changes: [{ revision: 1 }] },
     { version: publishedVersion, actor: 'ann' },
     { id: null },
   ]);
-  expect((await r.show(`?limit=2&cursor=${(await r.show('?limit=2')).nextCursor}`)).instances).toHaveLength(1);
+  expect((await env.show(`?limit=2&cursor=${(await env.show('?limit=2')).nextCursor}`)).instances).toHaveLength(1);
 });
 
 test('a rejection rolls back at once, only its own caller can send it, and the next attempt has a new id', async () => {
-  const [r, instance] = await offered();
+  const [env, instance] = await offered();
   expect([
-    await r.report(instance, 'rejected', 'bob'),
-    await r.report('another-one', 'accepted'),
-    await r.report(instance, 'rejected'),
+    await env.report(instance, 'rejected', 'bob'),
+    await env.report('another-one', 'accepted'),
+    await env.report(instance, 'rejected'),
   ]).toEqual([409, 409, 200]);
-  const { id, ...rollout } = await r.show();
+  const { id, ...rollout } = await env.show();
   expect(rollout).toMatchObject({ state: 'rolled-back', cause: 'rejected', instances: [{ name: instance, status: 'rejected' }] });
-  expect([await r.next(instance), await r.n.entries(), await r.control('resume')]).toEqual([{ id: null }, ['a=0@1'], 'rollout-ended']);
-  await r.start();
-  expect([id, null]).not.toContain((await r.next(instance))?.['id']);
-  expect(await r.control('rollback', 'bob', { id })).toBe('rollout-ended');
+  expect([await env.next(instance), await env.ns.entries(), await env.control('resume')]).toEqual([
+    { id: null },
+    ['a=0@1'],
+    'rollout-ended',
+  ]);
+  await env.start();
+  expect([id, null]).not.toContain((await env.next(instance))?.['id']);
+  expect(await env.control('rollback', 'bob', { id })).toBe('rollout-ended');
 });
 
 test.each<readonly [string, string, (n: TestNamespace) => Promise<unknown>]>([
-  ['a put', 'overwritten', async (n) => n.bed.api.put(`${n.path}/config/a`, { value: '2' })],
+  ['a put', 'overwritten', async (n) => n.fixture.api.put(`${n.path}/config/a`, { value: '2' })],
   [
     'a Consul write',
     'overwritten',
-    async (n) => fetch(`${n.bed.urls[0]}/v1/kv/${n.name}/a`, { method: 'PUT', headers: { 'x-consul-token': n.as('bob').key }, body: '2' }),
+    async (n) =>
+      fetch(`${n.fixture.urls[0]}/v1/kv/${n.name}/a`, { method: 'PUT', headers: { 'x-consul-token': n.as('bob').key }, body: '2' }),
   ],
-  ['a deletion', 'overwritten', async (n) => n.bed.api.delete(`${n.path}/config/a`)],
-  ['deleting the namespace', 'overwritten', async (n) => n.bed.api.delete(n.path)],
+  ['a deletion', 'overwritten', async (n) => n.fixture.api.delete(`${n.path}/config/a`)],
+  ['deleting the namespace', 'overwritten', async (n) => n.fixture.api.delete(n.path)],
   ['another publication', 'overwritten', async (n) => [await n.propose('bob'), await n.act('bob', '2/publish')]],
   ['an edit', 'edited', async (n) => n.act('ann', '1/edits', { title: 'Other' })],
   ['closing', 'closed', async (n) => n.act('ann', '1/close')],
   ['a request for changes', 'changes-requested', async (n) => n.act('bob', '1/reviews', { verdict: 'request-changes' })],
 ])('%s rolls back in the same command', async (_, cause, act) => {
-  const [r, instance] = await offered();
-  await act(r.n);
-  expect(await r.show()).toMatchObject({ state: 'rolled-back', cause });
-  if (cause === 'overwritten') expect(await r.next(instance)).toHaveProperty('version');
-  expect(await r.next(instance)).toEqual({ id: null });
+  const [env, instance] = await offered();
+  await act(env.ns);
+  expect(await env.show()).toMatchObject({ state: 'rolled-back', cause });
+  if (cause === 'overwritten') expect(await env.next(instance)).toHaveProperty('version');
+  expect(await env.next(instance)).toEqual({ id: null });
 });
 
 test('an instance stays the same with another key only if it names its first key, also at a lagging node', async () => {
-  const r = await prepared();
-  const { api, apis } = r.n.bed;
+  const env = await prepared();
+  const { api, apis } = env.ns.fixture;
   const createKey = async (scope: string) =>
     (await api.post('/api/v1/keys', { name: 'web', role: 'viewer', scope: [scope] })).json as { id: string; secret: string };
-  const [first, stranger] = [await createKey(r.n.name), await createKey('elsewhere')];
+  const [first, stranger] = [await createKey(env.ns.name), await createKey('elsewhere')];
   await expect
     .poll(() => apis.apps[1]!.inject({ url: '/api/v1/session', headers: { 'x-api-key': stranger.secret } }))
     .toMatchObject({ statusCode: 200 });
-  const instance = await r.connect(undefined, { authorization: `Bearer ${first.secret}` });
-  await r.start();
-  await r.next(instance);
-  const body = { namespace: r.n.name, version: '0:0', rollout: (await r.show()).id, status: 'accepted' };
+  const instance = await env.connect(undefined, { authorization: `Bearer ${first.secret}` });
+  await env.start();
+  await env.next(instance);
+  const body = { namespace: env.ns.name, version: '0:0', rollout: (await env.show()).id, status: 'accepted' };
   const report = async (key: string, firstKey: string, id = instance): Promise<number> => {
     const headers = { 'x-api-key': key, 'x-confman-instance': id, 'x-confman-first-key': firstKey };
     return (await apis.apps[1]!.inject({ method: 'POST', url: '/api/v1/readers', headers, body })).statusCode;
   };
   const lagging = apis.cluster.engine('n2');
   for (const isHeld of [true, false]) {
-    lagging.holdApply(isHeld);
-    const { secret } = await createKey(r.n.name);
+    lagging.pauseApply(isHeld);
+    const { secret } = await createKey(env.ns.name);
     if (isHeld) await api.delete(`/api/v1/keys/${first.id}`);
     const proof = hashSecret(first.secret);
     expect([
@@ -110,9 +115,9 @@ test('an instance stays the same with another key only if it names its first key
 });
 
 test('validates a start', async () => {
-  const r = await prepared();
-  expect(await r.start()).toBe('no-instances');
-  await r.connect();
+  const env = await prepared();
+  expect(await env.start()).toBe('no-instances');
+  await env.connect();
   for (const plan of [
     { stages: [50] },
     { stages: [0, 100] },
@@ -122,16 +127,19 @@ test('validates a start', async () => {
     { timeout: 'manual' },
     { maxSilent: 26 },
   ])
-    expect(await r.start(plan)).toBe('invalid-body');
-  const dry = await r.n.bed.api.post(`${r.n.path}/change-requests/1/publish?dryRun=true`, { iteration: 1, rollout: { bake: '9s' } });
+    expect(await env.start(plan)).toBe('invalid-body');
+  const dry = await env.ns.fixture.api.post(`${env.ns.path}/change-requests/1/publish?dryRun=true`, {
+    iteration: 1,
+    rollout: { bake: '9s' },
+  });
   expect(dry.json).toMatchObject({ instances: 1, otherReaders: 0, latest: null, plan: { bake: '9s', timeout: '5m' } });
-  await r.n.propose('bob', [put('b', '1')]);
-  expect([await r.start(), await r.n.act('bob', '2/publish', { rollout: {} }), await r.n.act('bob', '1/publish')]).toEqual([
+  await env.ns.propose('bob', [put('b', '1')]);
+  expect([await env.start(), await env.ns.act('bob', '2/publish', { rollout: {} }), await env.ns.act('bob', '1/publish')]).toEqual([
     'open',
     'rollout-in-progress',
     'rollout-in-progress',
   ]);
-  expect([await r.n.act('bob', '2/publish'), await r.control('rollback', 'vic'), (await r.show()).state]).toEqual([
+  expect([await env.ns.act('bob', '2/publish'), await env.control('rollback', 'vic'), (await env.show()).state]).toEqual([
     'published',
     'forbidden',
     'running',
@@ -139,30 +147,30 @@ test('validates a start', async () => {
 });
 
 test('replaces unaffected instances, and publishes without any only on advance', async () => {
-  const r = await prepared();
-  await Promise.all([r.connect(), r.connect()]);
-  await r.start();
-  await r.until({ state: 'paused', cause: 'unaffected', counts: { unaffected: 2 } }, 'unaffected');
-  await r.control('advance');
-  await r.until({ state: 'published' });
-  expect(await r.n.entries()).toEqual(['a=1@2']);
+  const env = await prepared();
+  await Promise.all([env.connect(), env.connect()]);
+  await env.start();
+  await env.until({ state: 'paused', cause: 'unaffected', counts: { unaffected: 2 } }, 'unaffected');
+  await env.control('advance');
+  await env.until({ state: 'published' });
+  expect(await env.ns.entries()).toEqual(['a=1@2']);
 });
 
 test('pauses when instances leave, and repeats the stage on resume', async () => {
-  const [r] = await offered();
-  await r.until({ state: 'paused', cause: 'left' }, 'left');
-  await r.connect();
-  expect([await r.control('advance'), await r.control('resume')]).toEqual(['request-state', 'open']);
-  await r.until({ stage: 1, counts: { accepted: 1, left: 1 } }, 'accepted');
+  const [env] = await offered();
+  await env.until({ state: 'paused', cause: 'left' }, 'left');
+  await env.connect();
+  expect([await env.control('advance'), await env.control('resume')]).toEqual(['request-state', 'open']);
+  await env.until({ stage: 1, counts: { accepted: 1, left: 1 } }, 'accepted');
 });
 
 test('an advance right after a resume is not lost', async () => {
-  const [r] = await offered();
-  const { id } = await r.show();
-  const { cluster } = r.n.bed.apis;
+  const [env] = await offered();
+  const { id } = await env.show();
+  const { cluster } = env.ns.fixture.apis;
   // Appended together, so that the driver cannot come between them.
   for (const action of ['pause', 'resume', 'advance'] as const) {
-    const body = stepBody({ namespace: r.n.name, number: 1 }, 1, {
+    const body = stepBody({ namespace: env.ns.name, number: 1 }, 1, {
       kind: 'rollout-control',
       id,
       sequence: null,
@@ -173,51 +181,51 @@ test('an advance right after a resume is not lost', async () => {
     });
     cluster.append({ level: 4, epoch: cluster.commitIndex, actor: { keyId: '', name: 'ann' }, requestId: '', idempotency: null, body });
   }
-  await r.until({ state: 'published' }, 'accepted');
-  expect(await r.n.entries()).toEqual(['a=1@2']);
+  await env.until({ state: 'published' }, 'accepted');
+  expect(await env.ns.entries()).toEqual(['a=1@2']);
 });
 
 test('an advance is validated again if the bake becomes required on its way', async () => {
-  const [r] = await offered({ bake: '1h' });
-  const engine = r.n.bed.apis.cluster.engine('n1');
+  const [env] = await offered({ bake: '1h' });
+  const engine = env.ns.fixture.apis.cluster.engine('n1');
   const propose = engine.propose.bind(engine);
   vi.spyOn(engine, 'propose').mockImplementationOnce(async (...args) => {
-    await r.n.setPolicy({ rollout: { required: true, bake: '1h' } });
+    await env.ns.setPolicy({ rollout: { required: true, bake: '1h' } });
     return propose(...args);
   });
-  expect(await r.control('advance')).toBe('rollout-required');
+  expect(await env.control('advance')).toBe('rollout-required');
 });
 
 test('starts once approved, and pauses when the approval is withdrawn', async () => {
-  const r = await prepared({ review: { approvals: 1 } });
-  const instance = await r.connect();
-  expect([await r.start(), await r.start({ bake: '1s' }, { whenApproved: true }), await r.n.approve('bob')]).toEqual([
+  const env = await prepared({ review: { approvals: 1 } });
+  const instance = await env.connect();
+  expect([await env.start(), await env.start({ bake: '1s' }, { whenApproved: true }), await env.ns.approve('bob')]).toEqual([
     'not-approved',
     'open',
     'open',
   ]);
-  await r.next(instance);
-  await r.n.act('bob', '1/reviews', { verdict: 'withdraw' });
-  await r.until({ state: 'paused', cause: 'not-allowed' }, 'accepted');
-  await r.n.approve('cat');
-  await r.control('resume');
-  await r.until({ state: 'published' }, 'accepted');
+  await env.next(instance);
+  await env.ns.act('bob', '1/reviews', { verdict: 'withdraw' });
+  await env.until({ state: 'paused', cause: 'not-allowed' }, 'accepted');
+  await env.ns.approve('cat');
+  await env.control('resume');
+  await env.until({ state: 'published' }, 'accepted');
 });
 
 test('a required plan is binding, also below, and only an emergency shortens its bake', async () => {
-  const [r] = await offered({}, { rollout: { required: true, bake: '1h' } });
-  const below = r.n.below('x');
+  const [env] = await offered({}, { rollout: { required: true, bake: '1h' } });
+  const below = env.ns.below('x');
   await below.setPolicy({ rollout: { required: true, bake: '1s' } });
   await below.propose('ann');
   expect(await below.act('ann', '1/publish', { rollout: { bake: '1s' } })).toBe('rollout-required');
   const emergency = { emergency: 'outage' };
-  expect([await r.control('advance'), await r.control('advance', 'bob', emergency), await r.control('advance', 'ada', emergency)]).toEqual([
-    'rollout-required',
-    'forbidden',
-    'open',
-  ]);
-  await r.until({ state: 'published' }, 'accepted');
-  expect((await r.n.setPolicy({ rollout: { required: true }, except: [below.name] })).json['weaker']).toHaveLength(2);
+  expect([
+    await env.control('advance'),
+    await env.control('advance', 'bob', emergency),
+    await env.control('advance', 'ada', emergency),
+  ]).toEqual(['rollout-required', 'forbidden', 'open']);
+  await env.until({ state: 'published' }, 'accepted');
+  expect((await env.ns.setPolicy({ rollout: { required: true }, except: [below.name] })).json['weaker']).toHaveLength(2);
 });
 
 test('requests the health URL only at an allowed host, and rolls back when it fails three times', async ({ onTestFinished }) => {
@@ -226,75 +234,75 @@ test('requests the health URL only at an allowed host, and rolls back when it fa
   onTestFinished(() => void server.close());
   await once(server, 'listening');
   const plan = { bake: '1s', healthUrl: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` };
-  const r = await prepared();
-  await r.connect();
-  expect([await r.start(plan), statuses.length]).toEqual(['unhealthy', 5]);
+  const env = await prepared();
+  await env.connect();
+  expect([await env.start(plan), statuses.length]).toEqual(['unhealthy', 5]);
   webhookAllow.push('127.0.0.1');
-  expect([await r.start(plan), await r.start(plan)]).toEqual(['unhealthy', 'open']);
-  await r.until({ state: 'rolled-back', cause: 'unhealthy' }, 'accepted');
+  expect([await env.start(plan), await env.start(plan)]).toEqual(['unhealthy', 'open']);
+  await env.until({ state: 'rolled-back', cause: 'unhealthy' }, 'accepted');
   expect(statuses).toEqual([]);
 });
 
 test('a lagging node does not offer a withdrawn candidate to a stream that resumes', async () => {
-  const [r, instance] = await offered();
-  const { bed, name } = r.n;
+  const [env, instance] = await offered();
+  const { fixture, name } = env.ns;
   const path = `/api/v1/watch?namespace=${name}&subtree=false&values=true`;
-  const lagging = bed.apis.cluster.engine('n2');
-  lagging.holdApply(true);
-  await r.control('rollback');
-  const current = await EventReader.open(bed.urls[0] + path, r.headers(instance));
-  r.streams.set('current', current);
+  const lagging = fixture.apis.cluster.engine('n2');
+  lagging.pauseApply(true);
+  await env.control('rollback');
+  const current = await EventReader.open(fixture.urls[0] + path, env.headers(instance));
+  env.streams.set('current', current);
   const withdrawal = await current.next(({ event }) => event === 'rollout');
-  const resuming = EventReader.open(bed.urls[1] + path, { ...r.headers(instance), 'last-event-id': withdrawal?.id ?? '' });
+  const resuming = EventReader.open(fixture.urls[1] + path, { ...env.headers(instance), 'last-event-id': withdrawal?.id ?? '' });
   await expect.poll(() => lagging.waiters(), { timeout: 20_000 }).toBeGreaterThan(0);
-  lagging.holdApply(false);
-  r.streams.set('resumed', await resuming);
-  expect([withdrawal?.data, await r.next('resumed')]).toEqual([{ id: null }, { id: null }]);
+  lagging.pauseApply(false);
+  env.streams.set('resumed', await resuming);
+  expect([withdrawal?.data, await env.next('resumed')]).toEqual([{ id: null }, { id: null }]);
 });
 
 test('without a rollout, writes cause no query about rollouts', async () => {
-  const r = await prepared();
-  const instance = await r.connect();
-  const read = vi.spyOn(r.n.bed.apis.cluster.engine('n2'), 'read');
-  await r.n.bed.api.put(`${r.n.path}/config/b`, { value: '1' });
-  await r.next(instance);
+  const env = await prepared();
+  const instance = await env.connect();
+  const read = vi.spyOn(env.ns.fixture.apis.cluster.engine('n2'), 'read');
+  await env.ns.fixture.api.put(`${env.ns.path}/config/b`, { value: '1' });
+  await env.next(instance);
   const queries = read.mock.calls.map(([, { type }]) => type);
   expect([queries.includes('changes'), queries.includes('rollout')]).toEqual([true, false]);
 });
 
 test('a node without its leader refuses reports', async () => {
-  const [r, instance] = await offered();
-  const engine = r.n.bed.apis.cluster.engine('n2');
+  const [env, instance] = await offered();
+  const engine = env.ns.fixture.apis.cluster.engine('n2');
   engine.contactMs = null;
-  const status = await r.report(instance, 'accepted');
+  const status = await env.report(instance, 'accepted');
   engine.contactMs = 0;
   expect(status).toBe(503);
 });
 
 test.each(['with', 'without'])('continues after a move to a group %s a replica at the instance', async (group) => {
-  const [r, instance] = await offered();
-  const { bed, name } = r.n;
-  if (group === 'without') bed.apis.cluster.engine('n2').without.add(group);
-  await bed.group(group);
-  await bed.api.put('/api/v1/cluster/routes', { prefix: name, group });
+  const [env, instance] = await offered();
+  const { fixture, name } = env.ns;
+  if (group === 'without') fixture.apis.cluster.engine('n2').missingGroups.add(group);
+  await fixture.group(group);
+  await fixture.api.put('/api/v1/cluster/routes', { prefix: name, group });
   await expect
-    .poll(async () => (await bed.api.put(`${r.n.path}/config/b`, { value: '' })).json['version'], { timeout: 20_000 })
+    .poll(async () => (await fixture.api.put(`${env.ns.path}/config/b`, { value: '' })).json['version'], { timeout: 20_000 })
     .toContain(group);
-  await r.control('advance');
-  const { publishedVersion } = await r.until({ state: 'published' }, 'accepted');
-  const event = await r.streams.get(instance)?.next(({ data }) => 'id' in data || data['version'] === publishedVersion);
-  expect([event?.event, await r.next(instance)]).toEqual(['change', { id: null }]);
+  await env.control('advance');
+  const { publishedVersion } = await env.until({ state: 'published' }, 'accepted');
+  const event = await env.streams.get(instance)?.next(({ data }) => 'id' in data || data['version'] === publishedVersion);
+  expect([event?.event, await env.next(instance)]).toEqual(['change', { id: null }]);
 });
 
 test('a stage is reported as baking although one of its services does not use the keys', async () => {
-  const bed = await prepared();
+  const env = await prepared();
   const connect = async (service: string, traits: string): Promise<string> =>
-    bed.connect(undefined, { 'x-confman-service': service, 'x-confman-traits': traits });
+    env.connect(undefined, { 'x-confman-service': service, 'x-confman-traits': traits });
   const [canary, mail] = [await connect('web', 'canary'), await connect('mail', 'none')];
   await connect('web', 'none');
-  await bed.start({ stages: [50, 100], bake: 'manual' });
-  await bed.until({ counts: { selected: 2 } });
-  await bed.report(mail, 'unaffected');
-  await bed.report(canary, 'accepted');
-  expect((await bed.until({ counts: { accepted: 1, unaffected: 1 } })).status).toBe('baking until somebody advances the rollout');
+  await env.start({ stages: [50, 100], bake: 'manual' });
+  await env.until({ counts: { selected: 2 } });
+  await env.report(mail, 'unaffected');
+  await env.report(canary, 'accepted');
+  expect((await env.until({ counts: { accepted: 1, unaffected: 1 } })).status).toBe('baking until somebody advances the rollout');
 });

@@ -1,6 +1,6 @@
 /** Routes of rollouts. A rollout is started by the route that publishes a change request. */
 import * as queries from '../../../lib/contract/schemas/queries.ts';
-import { readAnswer } from '../../http/response.ts';
+import { readResponse } from '../../http/response.ts';
 import { Rollout, RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { controlRollout } from './control.ts';
 import { previewRollout } from './preview.ts';
@@ -17,8 +17,8 @@ export const rolloutRoutes = [
     kind: 'read',
     summary: 'Get the rollout plan and instances of a namespace',
     description: 'Returns the plan in force, how many readers would take part, and the latest rollout. For those who see change requests.',
-    answers: { 200: { description: 'What a rollout would do now', schema: RolloutPreview } },
-    handle: async ({ api, call, params }) => readAnswer(await previewRollout(api.services, call, params.namespace)),
+    responses: { 200: { description: 'What a rollout would do now', schema: RolloutPreview } },
+    handle: async ({ api, call, params }) => readResponse(await previewRollout(api.services, call, params.namespace)),
   }),
   rolloutRoute<queries.PageQuery>({
     id: 'getRollout',
@@ -29,8 +29,8 @@ export const rolloutRoutes = [
     summary: 'Get the rollout of a change request',
     description: 'The latest attempt, with a page of its instances. Their order changes as reports arrive.',
     query: queries.PageQuery,
-    answers: { 200: { description: 'The rollout', schema: Rollout } },
-    handle: async ({ api, call, params, query }) => readAnswer(await getRollout(api.services, call, requestNameOf(params), query)),
+    responses: { 200: { description: 'The rollout', schema: Rollout } },
+    handle: async ({ api, call, params, query }) => readResponse(await getRollout(api.services, call, requestNameOf(params), query)),
   }),
   requestAction<RolloutControl, RolloutRuntime>('rollout', {
     id: 'controlRollout',

@@ -1,7 +1,7 @@
 /** This node's copy of the latest rollout of each namespace that has instances. All their streams share one read per change. */
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
-import type { InstanceRow, Query, ReadAnswer, RolloutRow } from '../../state/types.ts';
+import type { InstanceRow, Query, StateReadResult, RolloutRow } from '../../state/types.ts';
 import type { Routing } from '../../services/routing/routing.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
@@ -27,20 +27,24 @@ export function isSelected(rollout: KnownRollout | null, instance: string): roll
 }
 
 function merged(before: KnownRollout | null, row: RolloutRow): KnownRollout {
-  const news = row.instances.map((one) => [one.instance, one] as const);
-  if (before?.head.id !== row.head.id || !isActive(row.head.state)) return { ...row, instances: new Map(news) };
-  return { ...row, changes: before.changes, instances: news.length === 0 ? before.instances : new Map([...before.instances, ...news]) };
+  const updates = row.instances.map((one) => [one.instance, one] as const);
+  if (before?.head.id !== row.head.id || !isActive(row.head.state)) return { ...row, instances: new Map(updates) };
+  return {
+    ...row,
+    changes: before.changes,
+    instances: updates.length === 0 ? before.instances : new Map([...before.instances, ...updates]),
+  };
 }
 
 export class Selections {
-  readonly #access: Routing;
-  readonly #ports: GroupClient;
+  readonly #routing: Routing;
+  readonly #groupClient: GroupClient;
   readonly #cached = new Map<string, Selection>();
   readonly #reading = new Map<string, Promise<Selection | null>>();
 
-  constructor(access: Routing, ports: GroupClient) {
-    this.#access = access;
-    this.#ports = ports;
+  constructor(routing: Routing, groupClient: GroupClient) {
+    this.#routing = routing;
+    this.#groupClient = groupClient;
   }
 
   /**
@@ -49,8 +53,8 @@ export class Selections {
    * @param reached positions that the result must have if the group has no replica here
    */
   async current(namespace: string, reached?: ReadonlyMap<string, { readonly index: number }>): Promise<Selection | null> {
-    const { engine, map, remote } = this.#access;
-    const group = map.place(namespace);
+    const { engine, map, remote } = this.#routing;
+    const group = map.groupOf(namespace);
     const known = this.#known(namespace, group);
     if (remote.isHere(group)) {
       const { appliedIndex, commonIndex } = engine.view(group);
@@ -68,13 +72,13 @@ export class Selections {
 
   /** The selection by a linearizable read; null without a quorum. */
   async latest(namespace: string): Promise<Selection | null> {
-    const { engine, map, remote } = this.#access;
+    const { engine, map, remote } = this.#routing;
     map.refresh();
-    const group = map.place(namespace);
+    const group = map.groupOf(namespace);
     // A node of the previous release would not know the query.
     if (!remote.isHere(group) && engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) return null;
     const known = this.#known(namespace, group);
-    return this.#store(namespace, group, known, await this.#ports.readLatest(group, queryOf(namespace, known)));
+    return this.#store(namespace, group, known, await this.#groupClient.readLatest(group, queryOf(namespace, known)));
   }
 
   #known(namespace: string, group: string): Selection | null {
@@ -82,7 +86,7 @@ export class Selections {
     return known?.group === group ? known : null;
   }
 
-  #store(namespace: string, group: string, known: Selection | null, read: ReadAnswer<'rollout'> | null): Selection | null {
+  #store(namespace: string, group: string, known: Selection | null, read: StateReadResult<'rollout'> | null): Selection | null {
     if (read === null || read.data === null) return null;
     const newest = this.#known(namespace, group);
     if (newest !== null && newest.index >= read.applied.index) return newest;

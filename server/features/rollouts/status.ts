@@ -71,24 +71,24 @@ function describeServices(services: readonly Service[], instances: readonly Roll
     .slice(0, SERVICES_LISTED_MAX);
 }
 
-interface Standing extends Pick<Rollout, 'counts' | 'bakeRemainingMs' | 'instances'> {
+interface StatusDetails extends Pick<Rollout, 'counts' | 'bakeRemainingMs' | 'instances'> {
   readonly rows: readonly InstanceRow[];
   readonly services: readonly Service[];
 }
 
 /** The stage's quota, less the instances that have left and the shares of services which have turned out not to use the keys. */
-function remainingQuota(head: RolloutHead, rows: Standing['rows'], services: Standing['services']): number {
+function remainingQuota(head: RolloutHead, rows: StatusDetails['rows'], services: StatusDetails['services']): number {
   const unaffected = byService(rows.filter(({ status, sequence }) => status === 'unaffected' && sequence > head.stageSequence));
   const shareOf = ({ name, stage }: Service): number =>
     Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (unaffected.get(name)?.length ?? 0)) / 100);
   return (head.quota ?? 0) - head.leftInStage - sum(services, (service) => (totalOf(service) === 0 ? shareOf(service) : 0));
 }
 
-function awaited(head: RolloutHead, { counts, bakeRemainingMs, instances, rows, services }: Standing): string {
+function waitingText(head: RolloutHead, { counts, bakeRemainingMs, instances, rows, services }: StatusDetails): string {
   const { plan } = head;
   const pending = counts.selected + counts.applying - sum(services, ({ excused }) => excused);
-  const [gone] = deserted(services);
-  if (pending === 0 && gone !== undefined) return `waiting for an instance${ofService(gone)} to connect`;
+  const [desertedService] = deserted(services);
+  if (pending === 0 && desertedService !== undefined) return `waiting for an instance${ofService(desertedService)} to connect`;
   // Between two batches of a stage, everybody has accepted. Only a shared value bakes before its first stage is full.
   const spare = services.flatMap((service) => service.spare);
   const isProbing = head.stage === 1 && spare.some(({ inherits }) => inherits === true);
@@ -109,9 +109,9 @@ function awaited(head: RolloutHead, { counts, bakeRemainingMs, instances, rows, 
   return plan.bake === 'manual' ? 'baking until somebody advances the rollout' : `baking for ${plan.bake}`;
 }
 
-function statusOf(head: RolloutHead, standing: Standing): string {
+function statusOf(head: RolloutHead, details: StatusDetails): string {
   const { state, cause } = head;
-  const { counts, rows } = standing;
+  const { counts, rows } = details;
   if (state === 'published') return 'published';
   if (state === 'paused') return `paused: ${cause?.text}`;
   if (state === 'rolled-back') {
@@ -121,8 +121,8 @@ function statusOf(head: RolloutHead, standing: Standing): string {
       : '';
     return `rolled back: ${cause?.text}${recovery}${spared > 0 ? `; ${instancesText(spared)} never saw it` : ''}`;
   }
-  const down = standing.services.flatMap((service) => service.down);
-  return `${awaited(head, standing)}${down.length === 0 ? '' : `; ${downText(down)}`}${counts.left === 0 ? '' : `; ${instancesText(counts.left)} shut down`}`;
+  const down = details.services.flatMap((service) => service.down);
+  return `${waitingText(head, details)}${down.length === 0 ? '' : `; ${downText(down)}`}${counts.left === 0 ? '' : `; ${instancesText(counts.left)} shut down`}`;
 }
 
 export async function getRollout(
@@ -148,13 +148,13 @@ export async function getRollout(
     return { percent, selected: added.length, accepted: added.filter(({ status }) => status === 'accepted').length };
   });
   const bakeRemainingMs = census?.progress?.stageSequence === head.stageSequence ? census.progress.bakeRemainingMs : null;
-  const seen = {
+  const observation = {
     head,
     instances: new Map(row.instances.map((one) => [one.instance, one])),
     connected: census?.connected ?? [],
     reports: census?.reports ?? new Map(),
   };
-  const tallied = tally(seen, excusedOf(seen));
+  const tallied = tally(observation, excusedOf(observation));
   const end = Number(cursor) + limit;
   const data: Rollout = {
     id,

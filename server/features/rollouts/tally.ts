@@ -2,7 +2,7 @@
 import type { Plan } from '../../../lib/contract/rollouts.ts';
 import type { InstanceRow } from '../../state/types.ts';
 import { isDown, isQueued } from './conditions.ts';
-import type { Connected, Observation } from './observation.ts';
+import type { ConnectedInstance, Observation } from './observation.ts';
 
 export interface Service {
   readonly name: string;
@@ -13,15 +13,15 @@ export interface Service {
   /** Selected, and failing since before that, or shut down before the candidate came. */
   excused: number;
   /** Connected, down, and not `active`. They count against `maxUnavailable`. */
-  readonly down: Connected[];
+  readonly down: ConnectedInstance[];
   /** Those of `active` that wait for a permit or are held back, and have yet to accept. */
-  readonly queued: Connected[];
+  readonly queued: ConnectedInstance[];
   /** Those that have shut down since the stage began or was resumed. */
   readonly left: InstanceRow[];
   /** Connected, and not selected. */
-  readonly spare: Connected[];
+  readonly spare: ConnectedInstance[];
   /** Connected, and selected at some time. */
-  readonly taken: Connected[];
+  readonly taken: ConnectedInstance[];
   /** Connected, and known to be unaffected. */
   unaffected: number;
 }
@@ -49,15 +49,15 @@ export function tally(
   { head, instances, connected, reports }: Pick<Observation, 'head' | 'instances' | 'connected' | 'reports'>,
   excused: ReadonlySet<string>,
 ): readonly Service[] {
-  const isSplit = hasServices(head.plan);
+  const isPerService = hasServices(head.plan);
   const services = new Map<string, Service>();
   const serviceOf = (given = ''): Service => {
-    const name = isSplit ? given : '';
+    const name = isPerService ? given : '';
     let service = services.get(name);
     if (service === undefined) {
       service = {
         name,
-        stage: isSplit ? 1 : head.stage,
+        stage: isPerService ? 1 : head.stage,
         active: [],
         excused: 0,
         down: [],

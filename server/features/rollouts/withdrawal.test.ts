@@ -6,68 +6,68 @@ import { type RolloutFixture, rolloutFixture } from './testing/rollout-fixture.t
 
 const prepared = rolloutFixture();
 
-async function nextOf(r: RolloutFixture, instance: string): Promise<Received | null | undefined> {
-  return r.streams.get(instance)?.next(({ event }) => event !== 'bookmark');
+async function nextOf(env: RolloutFixture, instance: string): Promise<Received | null | undefined> {
+  return env.streams.get(instance)?.next(({ event }) => event !== 'bookmark');
 }
 
-async function resume(r: RolloutFixture, instance: string, after: Received | null | undefined): Promise<void> {
-  const url = `${r.n.bed.urls[1]}/api/v1/watch?namespace=${r.n.name}&subtree=false&values=true`;
-  r.streams.set(instance, await EventReader.open(url, { ...r.headers(instance), 'last-event-id': after?.id ?? '' }));
+async function resume(env: RolloutFixture, instance: string, after: Received | null | undefined): Promise<void> {
+  const url = `${env.ns.fixture.urls[1]}/api/v1/watch?namespace=${env.ns.name}&subtree=false&values=true`;
+  env.streams.set(instance, await EventReader.open(url, { ...env.headers(instance), 'last-event-id': after?.id ?? '' }));
 }
 
-async function rollBackBetweenWrites(r: RolloutFixture): Promise<void> {
-  await r.n.bed.api.put(`${r.n.path}/config/before`, { value: '' });
-  expect(await r.control('rollback')).toBe('open');
-  await r.n.bed.api.put(`${r.n.path}/config/after`, { value: '' });
+async function rollBackBetweenWrites(env: RolloutFixture): Promise<void> {
+  await env.ns.fixture.api.put(`${env.ns.path}/config/before`, { value: '' });
+  expect(await env.control('rollback')).toBe('open');
+  await env.ns.fixture.api.put(`${env.ns.path}/config/after`, { value: '' });
 }
 
 const IN_ORDER = [{ changes: [{ key: 'before' }] }, { id: null }, { changes: [{ key: 'after' }] }];
 
 test('a node that applies a rollback together with writes withdraws the candidate between them', async () => {
-  const r = await prepared();
-  const instance = await r.connect();
-  await r.start();
-  await r.next(instance);
-  const engine = r.n.bed.apis.cluster.engine('n2');
-  engine.holdApply(true);
-  await rollBackBetweenWrites(r);
-  engine.holdApply(false);
-  expect([await r.next(instance), await r.next(instance), await r.next(instance)]).toMatchObject(IN_ORDER);
-  await r.start();
-  expect(await r.next(instance)).toHaveProperty('changes');
+  const env = await prepared();
+  const instance = await env.connect();
+  await env.start();
+  await env.next(instance);
+  const engine = env.ns.fixture.apis.cluster.engine('n2');
+  engine.pauseApply(true);
+  await rollBackBetweenWrites(env);
+  engine.pauseApply(false);
+  expect([await env.next(instance), await env.next(instance), await env.next(instance)]).toMatchObject(IN_ORDER);
+  await env.start();
+  expect(await env.next(instance)).toHaveProperty('changes');
 });
 
 test.each(['default', 'here', 'elsewhere'])('a stream of the group %s that resumes gets the withdrawal in order', async (group) => {
-  const r = await prepared();
-  const { bed, name, path } = r.n;
-  if (group === 'elsewhere') bed.apis.cluster.engine('n2').without.add(group);
+  const env = await prepared();
+  const { fixture, name, path } = env.ns;
+  if (group === 'elsewhere') fixture.apis.cluster.engine('n2').missingGroups.add(group);
   if (group !== 'default') {
-    await bed.group(group);
-    await bed.api.put('/api/v1/cluster/routes', { prefix: name, group });
-    const written = async (): Promise<unknown> => (await bed.api.put(`${path}/config/b`, { value: '' })).json['version'];
+    await fixture.group(group);
+    await fixture.api.put('/api/v1/cluster/routes', { prefix: name, group });
+    const written = async (): Promise<unknown> => (await fixture.api.put(`${path}/config/b`, { value: '' })).json['version'];
     await expect.poll(written, { timeout: 20_000 }).toContain(group);
   }
-  const instance = await r.connect();
-  await r.start();
-  const offer = await r.streams.get(instance)?.next(({ data }) => typeof data['id'] === 'string');
-  r.streams.get(instance)?.close();
-  await rollBackBetweenWrites(r);
-  await resume(r, instance, offer);
-  expect([await r.next(instance), await r.next(instance), await r.next(instance)]).toMatchObject(IN_ORDER);
+  const instance = await env.connect();
+  await env.start();
+  const offer = await env.streams.get(instance)?.next(({ data }) => typeof data['id'] === 'string');
+  env.streams.get(instance)?.close();
+  await rollBackBetweenWrites(env);
+  await resume(env, instance, offer);
+  expect([await env.next(instance), await env.next(instance), await env.next(instance)]).toMatchObject(IN_ORDER);
 });
 
 test('a candidate is not offered under a token that includes its rollback', async ({ onTestFinished }) => {
-  const r = await prepared();
-  const instance = await r.connect();
-  await r.start();
-  const offer = await nextOf(r, instance);
+  const env = await prepared();
+  const instance = await env.connect();
+  await env.start();
+  const offer = await nextOf(env, instance);
   const spy = vi.spyOn(Offers.prototype, 'read').mockImplementationOnce(async function (this: Offers, position) {
     const selection = await this.read(position);
-    await r.control('rollback');
+    await env.control('rollback');
     return selection;
   });
   onTestFinished(() => spy.mockRestore());
-  r.streams.get(instance)?.close();
-  await resume(r, instance, offer);
-  expect(await r.next(instance)).toEqual({ id: null });
+  env.streams.get(instance)?.close();
+  await resume(env, instance, offer);
+  expect(await env.next(instance)).toEqual({ id: null });
 });

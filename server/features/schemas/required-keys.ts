@@ -21,7 +21,7 @@ type Operations = readonly { readonly op: string; readonly key: string }[];
  *
  * @throws ServiceError `required-key` if an operation deletes a required key
  */
-export async function keepResolvedKeys(services: Services, call: Call, namespace: string, operations: Operations): Promise<void> {
+export async function checkRequiredKeys(services: Services, call: Call, namespace: string, operations: Operations): Promise<void> {
   const { rules } = services;
   const isRequiredIn = (one: string, { op, key }: Operations[number]): boolean =>
     op === 'delete' && requiredBy(one, rules.policyOf, key) !== null;
@@ -47,23 +47,23 @@ export async function missingWarnings(services: Services, call: Call, path: stri
   if ((after.required ?? []).length === 0) return [];
   const policyOf: PolicyOf = (from) => (from === path ? after : undefined);
   const lacking = new Map<string, string[]>();
-  let open = { namespace: '', keys: [] as string[] };
-  const close = (): void => {
-    for (const { value } of open.namespace === '' ? [] : missingKeys(open.namespace, policyOf, open.keys)) {
+  let current = { namespace: '', keys: [] as string[] };
+  const finishNamespace = (): void => {
+    for (const { value } of current.namespace === '' ? [] : missingKeys(current.namespace, policyOf, current.keys)) {
       const namespaces = lacking.get(value) ?? [];
-      namespaces.push(open.namespace);
+      namespaces.push(current.namespace);
       lacking.set(value, namespaces);
     }
   };
   const scan = { values: false, limit: 1000, deadlineMs: services.sources.monotonicMs() + SCAN_MS_MAX };
   const complete = await scanBelow(services, call, path, scan, async (namespace, rows) => {
-    if (namespace !== open.namespace) {
-      close();
-      open = { namespace, keys: [...(await keysIn(services, call, services.rules.sources(namespace)))] };
+    if (namespace !== current.namespace) {
+      finishNamespace();
+      current = { namespace, keys: [...(await keysIn(services, call, services.rules.sources(namespace)))] };
     }
-    open.keys.push(...rows.map(({ key }) => key));
+    current.keys.push(...rows.map(({ key }) => key));
   });
-  if (complete) close();
+  if (complete) finishNamespace();
   const warnings = Array.from(lacking, ([key, all]) => `the required key ${key} is missing in ${joinTruncated(all, NAMED_MAX)}`);
   return complete ? warnings : [...warnings, 'not all namespaces could be scanned for missing required keys'];
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { apiFixture, ask, codeOf } from '../testing/api-fixture.ts';
+import { apiFixture, sendRequest, codeOf } from '../testing/api-fixture.ts';
 
 const fixture = apiFixture();
 function start() {
@@ -16,15 +16,15 @@ const number = (value: number) => ({ value: String(value), type: 'number' });
 
 async function withSchema(schema: unknown) {
   const { app } = start();
-  expect((await ask(app, 'PUT', POLICY, { schemas: [{ keys: '**', schema }] })).statusCode).toBe(200);
-  return async (type: string, value: string, key = 'k') => ask(app, 'PUT', `${PROD}/config/${key}`, { type, value });
+  expect((await sendRequest(app, 'PUT', POLICY, { schemas: [{ keys: '**', schema }] })).statusCode).toBe(200);
+  return async (type: string, value: string, key = 'k') => sendRequest(app, 'PUT', `${PROD}/config/${key}`, { type, value });
 }
 
 describe('schemas', () => {
   test('guard every way to store a value, and leave old entries readable', async () => {
     const { app } = start();
-    await ask(app, 'PUT', `${PROD}/config/pool`, number(500));
-    await ask(app, 'PUT', POLICY, POOL);
+    await sendRequest(app, 'PUT', `${PROD}/config/pool`, number(500));
+    await sendRequest(app, 'PUT', POLICY, POOL);
     const batch = {
       operations: [
         { op: 'put', key: 'other', value: 'x' },
@@ -40,18 +40,21 @@ describe('schemas', () => {
       ['PUT', '/v1/kv/shop/prod/pool', 101],
       ['PUT', '/v1/txn', [{ KV: { Verb: 'set', Key: 'shop/prod/pool', Value: btoa('101') } }]],
     ] as const)
-      expect((await ask(app, method, url, body)).body, `${method} ${url}`).toContain('must be at most 100');
-    expect((await ask(app, 'GET', `${PROD}/config`)).json()).toMatchObject({ items: [{ key: 'pool', value: '500', revision: 1 }] });
-    expect((await ask(app, 'PUT', `${PROD}/config/pool`, { value: '100' })).json()).toMatchObject({ type: 'number', revision: 2 });
+      expect((await sendRequest(app, method, url, body)).body, `${method} ${url}`).toContain('must be at most 100');
+    expect((await sendRequest(app, 'GET', `${PROD}/config`)).json()).toMatchObject({ items: [{ key: 'pool', value: '500', revision: 1 }] });
+    expect((await sendRequest(app, 'PUT', `${PROD}/config/pool`, { value: '100' })).json()).toMatchObject({ type: 'number', revision: 2 });
   });
 
   test('accumulate along the path, apart from exceptions', async () => {
     const { app } = start();
-    await ask(app, 'PUT', POLICY, { ...POOL, except: ['shop/dev'] });
-    await ask(app, 'PUT', `${PROD}/policy`, { schemas: [{ keys: 'pool', schema: { minimum: 10, maximum: 999 } }] });
-    expect((await ask(app, 'PUT', `${PROD}/config/pool`, number(500))).json()).toMatchObject({ status: 422, errors: [{ policy: 'shop' }] });
-    expect((await ask(app, 'PUT', `${PROD}/config/pool`, number(5))).json()).toMatchObject({ errors: [{ policy: 'shop/prod' }] });
-    expect((await ask(app, 'PUT', `${at('shop/dev')}/config/pool`, number(500))).statusCode).toBe(201);
+    await sendRequest(app, 'PUT', POLICY, { ...POOL, except: ['shop/dev'] });
+    await sendRequest(app, 'PUT', `${PROD}/policy`, { schemas: [{ keys: 'pool', schema: { minimum: 10, maximum: 999 } }] });
+    expect((await sendRequest(app, 'PUT', `${PROD}/config/pool`, number(500))).json()).toMatchObject({
+      status: 422,
+      errors: [{ policy: 'shop' }],
+    });
+    expect((await sendRequest(app, 'PUT', `${PROD}/config/pool`, number(5))).json()).toMatchObject({ errors: [{ policy: 'shop/prod' }] });
+    expect((await sendRequest(app, 'PUT', `${at('shop/dev')}/config/pool`, number(500))).statusCode).toBe(201);
   });
 
   test('cannot be evaded by another type', async () => {
@@ -95,7 +98,7 @@ describe('schemas', () => {
   });
 
   test('are refused while a member might not enforce them', async () => {
-    expect(codeOf(await ask(fixture().app, 'PUT', POLICY, POOL, { 'x-confman-max-wait': '1ms' }))).toBe('level-too-low');
+    expect(codeOf(await sendRequest(fixture().app, 'PUT', POLICY, POOL, { 'x-confman-max-wait': '1ms' }))).toBe('level-too-low');
   });
 
   test('stop at a reference that never ends', async () => {
@@ -117,7 +120,7 @@ describe('schemas', () => {
       [{ title: 'x'.repeat(300_000) }, '256 KiB'],
       [JSON.parse(`${'{"not":'.repeat(64)}{}${'}'.repeat(64)}`) as object, '64 levels'],
     ] as const) {
-      const response = await ask(app, 'PUT', POLICY, { schemas: [{ keys: 'k', schema }] });
+      const response = await sendRequest(app, 'PUT', POLICY, { schemas: [{ keys: 'k', schema }] });
       expect([codeOf(response), response.body]).toEqual(['invalid-schema', expect.stringContaining(text)]);
     }
   });
@@ -125,28 +128,28 @@ describe('schemas', () => {
   test('show typos, stored mismatches and what gets weaker before they are saved', async () => {
     const { app } = start();
     for (const part of [0, 1])
-      await ask(app, 'POST', `${PROD}/batch`, {
+      await sendRequest(app, 'POST', `${PROD}/batch`, {
         operations: Array.from({ length: 110 }, (_, n) => ({ op: 'put', key: `pool-${part}-${n}`, ...number(part * 110 + n) })),
       });
-    await ask(app, 'PUT', `${at('shopping')}/config/pool`, number(500));
-    const preview = (await ask(app, 'PUT', `${POLICY}?dryRun=true`, POOL)).json<object>();
+    await sendRequest(app, 'PUT', `${at('shopping')}/config/pool`, number(500));
+    const preview = (await sendRequest(app, 'PUT', `${POLICY}?dryRun=true`, POOL)).json<object>();
     expect(preview).toMatchObject({ mismatches: { count: 119, checked: 220, complete: true } });
     expect(preview).toHaveProperty('mismatches.items.length', 100);
-    await ask(app, 'PUT', POLICY, POOL);
-    expect((await ask(app, 'GET', `${PROD}/schema-mismatches?limit=110`)).json()).toHaveProperty('items.length', 9);
-    expect((await ask(app, 'PUT', POLICY, { schemas: [{ keys: 'pool*', schema: { maxmum: 5 } }] })).json()).toMatchObject({
+    await sendRequest(app, 'PUT', POLICY, POOL);
+    expect((await sendRequest(app, 'GET', `${PROD}/schema-mismatches?limit=110`)).json()).toHaveProperty('items.length', 9);
+    expect((await sendRequest(app, 'PUT', POLICY, { schemas: [{ keys: 'pool*', schema: { maxmum: 5 } }] })).json()).toMatchObject({
       warnings: ['schema for pool*, /maxmum: unknown keyword: it has no effect'],
       weaker: ['the schema for pool* changes, and may accept more'],
     });
-    expect((await ask(app, 'GET', '/api/v1/audit?action=policy.weakened')).json()).toHaveProperty('items.length', 1);
+    expect((await sendRequest(app, 'GET', '/api/v1/audit?action=policy.weakened')).json()).toHaveProperty('items.length', 1);
   });
 });
 
 test('the dry run of a batch is refused exactly like the batch, and writes nothing', async () => {
   const { app } = start();
   const keys = Array.from({ length: 11 }, (_, n) => `k${n}`);
-  await ask(app, 'POST', `${PROD}/batch`, { operations: keys.map((key) => ({ op: 'put', key, ...number(1) })) });
-  await ask(app, 'PUT', POLICY, { protected: true });
+  await sendRequest(app, 'POST', `${PROD}/batch`, { operations: keys.map((key) => ({ op: 'put', key, ...number(1) })) });
+  await sendRequest(app, 'PUT', POLICY, { protected: true });
   const deletions = keys.map((key) => ({ op: 'delete', key }));
   for (const [code, operations] of [
     ['confirmation-needed', deletions],
@@ -154,16 +157,19 @@ test('the dry run of a batch is refused exactly like the batch, and writes nothi
     ['entry-not-found', [{ op: 'delete', key: 'absent' }]],
     ['version-conflict', [{ op: 'put', key: 'k0', value: '2', ifNoneMatch: '*' }]],
   ] as const)
-    for (const query of ['?dryRun=true', '']) expect(codeOf(await ask(app, 'POST', `${PROD}/batch${query}`, { operations }))).toBe(code);
-  expect((await ask(app, 'POST', `${PROD}/batch?dryRun=true&confirm=shop%2Fprod`, { operations: deletions })).statusCode).toBe(200);
-  expect((await ask(app, 'GET', PROD)).json()).toMatchObject({ entries: 11 });
+    for (const query of ['?dryRun=true', ''])
+      expect(codeOf(await sendRequest(app, 'POST', `${PROD}/batch${query}`, { operations }))).toBe(code);
+  expect((await sendRequest(app, 'POST', `${PROD}/batch?dryRun=true&confirm=shop%2Fprod`, { operations: deletions })).statusCode).toBe(200);
+  expect((await sendRequest(app, 'GET', PROD)).json()).toMatchObject({ entries: 11 });
 });
 
 test('an editor restores a key into a deleted namespace right after a policy change', async () => {
   const { app } = start();
-  const { secret } = (await ask(app, 'POST', '/api/v1/keys', { name: 'ed', role: 'editor' })).json<{ secret: string }>();
-  await ask(app, 'PUT', `${PROD}/config/k`, { value: 'v' });
-  await ask(app, 'DELETE', PROD);
-  expect((await ask(app, 'PUT', POLICY, { label: 'shop' })).statusCode).toBe(200);
-  expect((await ask(app, 'POST', `${PROD}/config/k/restore`, { revision: 1 }, { authorization: `Bearer ${secret}` })).statusCode).toBe(200);
+  const { secret } = (await sendRequest(app, 'POST', '/api/v1/keys', { name: 'ed', role: 'editor' })).json<{ secret: string }>();
+  await sendRequest(app, 'PUT', `${PROD}/config/k`, { value: 'v' });
+  await sendRequest(app, 'DELETE', PROD);
+  expect((await sendRequest(app, 'PUT', POLICY, { label: 'shop' })).statusCode).toBe(200);
+  expect(
+    (await sendRequest(app, 'POST', `${PROD}/config/k/restore`, { revision: 1 }, { authorization: `Bearer ${secret}` })).statusCode,
+  ).toBe(200);
 });

@@ -15,10 +15,10 @@ import {
   type RegistryRecord,
   abortMove as abort,
   changeRoutes,
-  creationFault,
+  validateCreation,
   planChange,
   retireGroup as retire,
-  routingFault,
+  validateRouting,
 } from '../../shards/changes.ts';
 import { balance } from '../../shards/plan.ts';
 import type { Registry } from '../../shards/registry.ts';
@@ -34,7 +34,7 @@ import { partsOf } from './registry.ts';
 import { type Written, writeCommand, writeDeadline } from '../../services/write/write-command.ts';
 
 /** Most attempts at a change of the registry that other changes keep overtaking. */
-const TRIES_MAX = 4;
+const ATTEMPTS_MAX = 4;
 
 /** Outcome of a change, or its plan. */
 export type ChangeOutcome =
@@ -51,9 +51,9 @@ export async function createGroup(services: Services, call: WriteCall, body: Cre
     throw new ServiceError('engine-unsupported', 'a store keeps the log of this cluster: all namespaces live in its one group, default');
   const { id, members } = body;
   const known = services.engine.members().map(({ node }) => node);
-  const stranger = members?.find((node) => !known.includes(node));
-  if (stranger !== undefined)
-    throw new ServiceError('member-not-found', `there is no member ${stranger}; the members are ${known.toSorted().join(', ')}`);
+  const unknownMember = members?.find((node) => !known.includes(node));
+  if (unknownMember !== undefined)
+    throw new ServiceError('member-not-found', `there is no member ${unknownMember}; the members are ${known.toSorted().join(', ')}`);
   const listed = members === undefined ? null : [...new Set(members)];
   return change(services, call, dryRun, {
     from: ({ epoch }) => ({ type: 'create-group', expectedEpoch: epoch, id, members: listed }),
@@ -121,25 +121,25 @@ async function change(services: Services, call: WriteCall, dryRun: boolean, { fr
     const fresh: Call = { ...call, consistency: { ...call.consistency, mode: 'linearizable' } };
     const read = await services.reads.ofCluster({ type: 'registry' }, fresh);
     const registry = read.data;
-    const wanted = from(registry);
-    const body = 'type' in wanted ? wanted : routesCommand(registry, wanted);
+    const desired = from(registry);
+    const body = 'type' in desired ? desired : routesCommand(registry, desired);
     if (dryRun) {
       await requireLevel(services);
-      const refused = await foreseen(services, registry, body);
+      const refused = await predictRefusal(services, registry, body);
       if (refused !== null) throw refusal(registry, { ...refused, epoch: registry.epoch });
       return { kind: 'plan', read: await planOf(services, call, { ...read, data: registry }, body) };
     }
     if (attempt === 1) await raiseLevel(services, call, deadlineMs);
     const written = await writeCommand(services, attemptOf(call, attempt), { namespace: null, body, frees: false }, deadlineMs);
     const { data } = written;
-    if (data.kind === 'registry') return { kind: 'done', result: doneOf(written, data) };
+    if (data.kind === 'registry') return { kind: 'done', result: toResult(written, data) };
     if (data.kind === 'refused' && data.code === 'idempotency-key-reused')
       throw new ServiceError(
         'idempotency-key-reused',
         'this Idempotency-Key was used with another body: use a new key for another request',
       );
     if (data.kind !== 'registry-refused') throw new TypeError(`a change of the registry was answered with ${data.kind}`);
-    if (data.code !== 'epoch-changed' || attempt === TRIES_MAX) throw refusal(registry, data);
+    if (data.code !== 'epoch-changed' || attempt === ATTEMPTS_MAX) throw refusal(registry, data);
   }
 }
 
@@ -153,37 +153,37 @@ function attemptOf(call: WriteCall, attempt: number): WriteCall {
   return { ...call, write: { ...call.write, idempotencyKey: `${idempotencyKey}~${attempt}` } };
 }
 
-function routesCommand(registry: Registry, wanted: Routing): CommandBody {
-  const fault = routingFault(registry, wanted);
-  if (fault !== null) throw new ServiceError('invalid-routing', fault);
-  const moves = planChange(registry, wanted);
-  return { type: 'change-routes', expectedEpoch: registry.epoch, routes: wanted.routes, partitions: wanted.partitions, moves };
+function routesCommand(registry: Registry, desired: Routing): CommandBody {
+  const validationError = validateRouting(registry, desired);
+  if (validationError !== null) throw new ServiceError('invalid-routing', validationError);
+  const moves = planChange(registry, desired);
+  return { type: 'change-routes', expectedEpoch: registry.epoch, routes: desired.routes, partitions: desired.partitions, moves };
 }
 
-function doneOf(written: Written, { epoch, moves }: Extract<Written['data'], { kind: 'registry' }>): WriteResult<ShardChange> {
+function toResult(written: Written, { epoch, moves }: Extract<Written['data'], { kind: 'registry' }>): WriteResult<ShardChange> {
   const version = formatVersion(written.group, written.position);
   const announced = moves.map(({ id, from, to, range }) => ({ id, from, to, range: partsOf(range) }));
   return { ...written, data: { version, epoch, moves: announced } };
 }
 
 /** The reason for which the state machine would refuse the change; null if it would accept it. */
-async function foreseen({ engine }: Services, registry: Registry, body: CommandBody): Promise<RefusedChange | null> {
+async function predictRefusal({ engine }: Services, registry: Registry, body: CommandBody): Promise<RefusedChange | null> {
   // The undo of the previous change plays no part in validating the next one.
   const record: RegistryRecord = { ...registry, undo: null };
-  const judged = (outcome: RegistryChange): RefusedChange | null => (outcome.kind === 'refused' ? outcome : null);
+  const refusalOf = (outcome: RegistryChange): RefusedChange | null => (outcome.kind === 'refused' ? outcome : null);
   switch (body.type) {
     case 'create-group': {
       const { groups } = await engine.status();
       const members = groups.find(({ id }) => id === CLUSTER_GROUP)?.members ?? [];
       const voters = members.filter(({ voter }) => voter).map(({ node }) => node);
-      return creationFault(record, { id: body.id, members: body.members, voters, joint: false });
+      return validateCreation(record, { id: body.id, members: body.members, voters, joint: false });
     }
     case 'retire-group':
-      return judged(retire(record, body.id));
+      return refusalOf(retire(record, body.id));
     case 'change-routes':
-      return judged(changeRoutes(record, body, body.moves));
+      return refusalOf(changeRoutes(record, body, body.moves));
     case 'abort-move':
-      return judged(abort(record, body.move));
+      return refusalOf(abort(record, body.move));
     default:
       return null;
   }
@@ -255,5 +255,5 @@ async function raiseLevel(services: Services, call: WriteCall, deadlineMs: numbe
   );
   if (outcome.kind !== 'applied')
     throw new ServiceError('no-leader', 'no leader has raised the level of the cluster in time', { leader: null, retryAfterMs: 500 });
-  await engine.waitApplied(CLUSTER_GROUP, outcome.applied.position.index, { timeoutMs, signal: call.gone() });
+  await engine.waitApplied(CLUSTER_GROUP, outcome.applied.position.index, { timeoutMs, signal: call.disconnectSignal() });
 }

@@ -13,11 +13,11 @@ let world: GroupWorld;
 let leads: boolean;
 /** Outcomes of the next `guard` commands. */
 let fates: Fate[];
-let told: string[];
+let notified: string[];
 
 beforeEach(() => {
   world = new GroupWorld(['default', 'a'], () => 0, 3);
-  [leads, fates, told] = [true, [], []];
+  [leads, fates, notified] = [true, [], []];
   resultOf(world.propose('default', { type: 'create-group', expectedEpoch: 0, id: 'a', members: null }));
 });
 afterEach(() => {
@@ -26,11 +26,11 @@ afterEach(() => {
 
 const driver = (): ShardJob =>
   new ShardJob({
-    ports: {
+    groupClient: {
       leads: () => leads,
       propose: async (group, body) => {
         if (body.type !== 'guard') return world.propose(group, body);
-        told.push(group);
+        notified.push(group);
         return world.propose(group, body, fates.shift() ?? 'commit');
       },
       read: async (group, query, index) => world.read(group, query, index),
@@ -74,10 +74,10 @@ test('the leader sends the rules epoch to every group until it is confirmed, and
   fates = ['no-leader', 'lose', 'lose-answer'];
   for (let tries = 1; tries <= 3; tries += 1) {
     expect(await one.step()).toBe(true);
-    expect([told.length, guardOf('a')]).toEqual([tries, tries < 3 ? 0 : epoch]);
+    expect([notified.length, guardOf('a')]).toEqual([tries, tries < 3 ? 0 : epoch]);
   }
   while (await one.step()) world.sleep(1_000);
-  expect(told).toHaveLength(4);
+  expect(notified).toHaveLength(4);
   // The last epoch that this driver sent may be old, because another leader has changed the rules since.
   leads = false;
   await one.step();

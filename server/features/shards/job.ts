@@ -9,7 +9,7 @@ import type { GroupClient } from '../../jobs/group-client.ts';
 import { retire } from './retire.ts';
 
 export interface ShardJobOptions {
-  readonly ports: GroupClient;
+  readonly groupClient: GroupClient;
   /** Called after every step of a move, for logs and metrics. */
   readonly onProgress: (progress: MoveProgress) => void;
   /**
@@ -21,17 +21,17 @@ export interface ShardJobOptions {
 }
 
 /** Interval between two clean-ups until nothing is left to clean up. */
-const TIDY_EVERY_MS = 2_000;
+const CLEAN_UP_INTERVAL_MS = 2_000;
 
 export class ShardJob {
   readonly #options: ShardJobOptions;
-  readonly #patience = new Map<string, MoveTimers>();
+  readonly #timers = new Map<string, MoveTimers>();
   /** Epoch of the registry at which each group was last found to have nothing left to clean up. */
-  readonly #tidied = new Map<string, number>();
+  readonly #cleanedAtEpoch = new Map<string, number>();
   /** Epoch of the rules that was last sent to each group. */
-  readonly #told = new Map<string, number>();
-  #nextTidyMs = 0;
-  #led = false;
+  readonly #sentRulesEpoch = new Map<string, number>();
+  #nextCleanUpMs = 0;
+  #wasLeader = false;
 
   constructor(options: ShardJobOptions) {
     this.#options = options;
@@ -39,7 +39,7 @@ export class ShardJob {
 
   /** Whether this node is the one that drives moves. */
   leads(): boolean {
-    return this.#options.ports.leads();
+    return this.#options.groupClient.leads();
   }
 
   /**
@@ -48,78 +48,78 @@ export class ShardJob {
    * @returns whether something is left that should be tried again soon
    */
   async step(): Promise<boolean> {
-    const { ports } = this.#options;
-    if (!ports.leads()) {
-      this.#led = false;
+    const { groupClient } = this.#options;
+    if (!groupClient.leads()) {
+      this.#wasLeader = false;
       return false;
     }
-    if (!this.#led) {
+    if (!this.#wasLeader) {
       // The previous leader may have stopped between any two steps.
-      this.#patience.clear();
-      this.#tidied.clear();
-      this.#told.clear();
-      this.#led = true;
+      this.#timers.clear();
+      this.#cleanedAtEpoch.clear();
+      this.#sentRulesEpoch.clear();
+      this.#wasLeader = true;
     }
-    const registry = (await ports.read(DEFAULT_GROUP, { type: 'registry' }, 0))?.data ?? null;
+    const registry = (await groupClient.read(DEFAULT_GROUP, { type: 'registry' }, 0))?.data ?? null;
     if (registry === null) return true;
     if (registry.epoch === 0) return false;
     const isDriven = await this.#drive(registry);
-    const isTidy = await this.#cleanUpGroup(registry);
-    const isEnded = await this.#retire(registry);
-    const isTold = await this.#tellRules(registry);
-    return !isDriven || !isTidy || !isEnded || !isTold;
+    const isClean = await this.#cleanUpGroups(registry);
+    const isRetired = await this.#retire(registry);
+    const isSent = await this.#sendRulesEpoch(registry);
+    return !isDriven || !isClean || !isRetired || !isSent;
   }
 
   /** @returns whether every group enforces the newest rules */
-  async #tellRules(registry: Registry): Promise<boolean> {
-    const { ports, onFailure } = this.#options;
-    const { data: epoch = 0, restricts } = (await ports.read(DEFAULT_GROUP, { type: 'guard' }, 0)) ?? {};
-    let isTold = true;
+  async #sendRulesEpoch(registry: Registry): Promise<boolean> {
+    const { groupClient, onFailure } = this.#options;
+    const { data: epoch = 0, restricts } = (await groupClient.read(DEFAULT_GROUP, { type: 'guard' }, 0)) ?? {};
+    let isSent = true;
     for (const { id, state } of registry.groups) {
-      if (state === 'retired' || (this.#told.get(id) ?? 0) >= epoch) continue;
-      if (!ports.leads()) return false;
+      if (state === 'retired' || (this.#sentRulesEpoch.get(id) ?? 0) >= epoch) continue;
+      if (!groupClient.leads()) return false;
       try {
-        if (await sendEpoch(ports, id, epoch, restricts)) this.#told.set(id, epoch);
-        else isTold = false;
+        if (await sendEpoch(groupClient, id, epoch, restricts)) this.#sentRulesEpoch.set(id, epoch);
+        else isSent = false;
       } catch (error) {
-        isTold = false;
+        isSent = false;
         onFailure(id, error);
       }
     }
-    return isTold;
+    return isSent;
   }
 
   /** @returns whether no group is retiring any more */
   async #retire(registry: Registry): Promise<boolean> {
-    const { ports, onFailure, onRetired } = this.#options;
-    let isEnded = true;
+    const { groupClient, onFailure, onRetired } = this.#options;
+    let isRetired = true;
     for (const { id, state } of registry.groups) {
       if (state !== 'retiring') continue;
-      if (!ports.leads()) return false;
+      if (!groupClient.leads()) return false;
       try {
-        if (await retire(ports, id)) onRetired(id);
-        else isEnded = false;
+        if (await retire(groupClient, id)) onRetired(id);
+        else isRetired = false;
       } catch (error) {
-        isEnded = false;
+        isRetired = false;
         onFailure(id, error);
       }
     }
-    return isEnded;
+    return isRetired;
   }
 
   /** @returns whether all announced moves are over */
   async #drive(registry: Registry): Promise<boolean> {
-    const { ports, onProgress, onFailure } = this.#options;
+    const { groupClient, onProgress, onFailure } = this.#options;
     let isOver = true;
     for (const move of registry.moves) {
       if (move.phase !== 'announced') continue;
-      if (!ports.leads()) return false;
-      const patience = this.#patience.get(move.id) ?? { reachedMs: ports.monotonicMs(), fencedAtMs: null };
-      this.#patience.set(move.id, patience);
+      if (!groupClient.leads()) return false;
+      const timers = this.#timers.get(move.id) ?? { reachedMs: groupClient.monotonicMs(), fencedAtMs: null };
+      this.#timers.set(move.id, timers);
       try {
-        const end = await new MoveAttempt(ports, move, patience, onProgress).advance();
-        if (end === 'waiting') isOver = false;
-        else this.#patience.delete(move.id);
+        const outcome = await new MoveAttempt(groupClient, move, timers, onProgress).advance();
+        if (outcome === 'waiting') isOver = false;
+        else this.#timers.delete(move.id);
       } catch (error) {
         isOver = false;
         onFailure(move.id, error);
@@ -129,18 +129,18 @@ export class ShardJob {
   }
 
   /** @returns whether nothing is left to clean up in any group */
-  async #cleanUpGroup(registry: Registry): Promise<boolean> {
-    const { ports } = this.#options;
-    const due = registry.groups.filter(({ id, state }) => state !== 'retired' && this.#tidied.get(id) !== registry.epoch);
+  async #cleanUpGroups(registry: Registry): Promise<boolean> {
+    const { groupClient } = this.#options;
+    const due = registry.groups.filter(({ id, state }) => state !== 'retired' && this.#cleanedAtEpoch.get(id) !== registry.epoch);
     if (due.length === 0) return true;
-    if (ports.monotonicMs() < this.#nextTidyMs) return false;
-    this.#nextTidyMs = ports.monotonicMs() + TIDY_EVERY_MS;
-    let isTidy = true;
+    if (groupClient.monotonicMs() < this.#nextCleanUpMs) return false;
+    this.#nextCleanUpMs = groupClient.monotonicMs() + CLEAN_UP_INTERVAL_MS;
+    let isClean = true;
     for (const { id } of due) {
-      if (!ports.leads()) return false;
-      if (await cleanUpGroup(ports, id)) this.#tidied.set(id, registry.epoch);
-      else isTidy = false;
+      if (!groupClient.leads()) return false;
+      if (await cleanUpGroup(groupClient, id)) this.#cleanedAtEpoch.set(id, registry.epoch);
+      else isClean = false;
     }
-    return isTidy;
+    return isClean;
   }
 }

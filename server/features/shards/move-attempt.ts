@@ -9,7 +9,7 @@
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { MoveCursor, MoveRecord } from '../../shards/import.ts';
 import type { RegistryMove } from '../../shards/registry.ts';
-import type { AnswerOf, CommandBody, CommandResult } from '../../state/types.ts';
+import type { QueryResult, CommandBody, CommandResult } from '../../state/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Most bytes of rows in one command, unless a single row is larger. */
@@ -17,13 +17,13 @@ const CHUNK_BYTES = 900 * 1024;
 /** Most rows that one release drops. */
 const RELEASE_ROWS = 500;
 /** Most rows in a pass after which the range can be fenced: so few are left that copying them behind the fence is quick. */
-const LITTLE_ROWS = 200;
+const FENCE_ROWS_MAX = 200;
 /** Most passes before the range is fenced anyway. Under a steady load, few rows might never be left. */
 const PASSES_MAX = 20;
 /** How long a move waits for an unreachable receiving group before it is aborted, if its range is not fenced yet. */
-const PATIENCE_MS = 30_000;
+const UNREACHABLE_TIMEOUT_MS = 30_000;
 /** Longest time that a stuck move may keep a range fenced. */
-const FENCE_PATIENCE_MS = 5_000;
+const FENCE_TIMEOUT_MS = 5_000;
 
 /** Progress of a move, for logs and metrics. */
 export interface MoveProgress {
@@ -48,17 +48,17 @@ class Unreached extends Error {}
 
 /** One attempt at a move. */
 export class MoveAttempt {
-  readonly #ports: GroupClient;
+  readonly #groupClient: GroupClient;
   readonly #move: RegistryMove;
-  readonly #patience: MoveTimers;
-  readonly #report: (progress: MoveProgress) => void;
-  #taken: MoveRecord | null = null;
+  readonly #timers: MoveTimers;
+  readonly #onProgress: (progress: MoveProgress) => void;
+  #targetRecord: MoveRecord | null = null;
 
-  constructor(ports: GroupClient, move: RegistryMove, patience: MoveTimers, report: (progress: MoveProgress) => void) {
-    this.#ports = ports;
+  constructor(groupClient: GroupClient, move: RegistryMove, timers: MoveTimers, onProgress: (progress: MoveProgress) => void) {
+    this.#groupClient = groupClient;
     this.#move = move;
-    this.#patience = patience;
-    this.#report = report;
+    this.#timers = timers;
+    this.#onProgress = onProgress;
   }
 
   /** @returns `done` or `undone` when the move is over; `waiting` if a group could not be reached, and the call has to be repeated later */
@@ -73,48 +73,48 @@ export class MoveAttempt {
 
   async #advance(): Promise<MoveOutcome> {
     const { id, to, abort } = this.#move;
-    this.#taken = (await this.#ports.read(to, { type: 'move', move: id }, 0))?.data ?? null;
-    if (this.#taken?.state === 'owned') return this.#flip(this.#taken);
+    this.#targetRecord = (await this.#groupClient.read(to, { type: 'move', move: id }, 0))?.data ?? null;
+    if (this.#targetRecord?.state === 'owned') return this.#flip(this.#targetRecord);
     if (this.#isVoided()) return this.#undo();
-    if (abort) return this.#callOff();
+    if (abort) return this.#abort();
     try {
       return await this.#copyAndOwn();
     } catch (error) {
-      if (error instanceof Unreached && this.#isOutOfPatience()) return this.#callOff();
+      if (error instanceof Unreached && this.#hasTimedOut()) return this.#abort();
       throw error;
     }
   }
 
   #isVoided(): boolean {
-    return this.#taken?.state === 'voided' || this.#taken?.state === 'dropped';
+    return this.#targetRecord?.state === 'voided' || this.#targetRecord?.state === 'dropped';
   }
 
-  #isOutOfPatience(): boolean {
-    const { reachedMs, fencedAtMs } = this.#patience;
-    const nowMs = this.#ports.monotonicMs();
-    return fencedAtMs === null ? nowMs - reachedMs > PATIENCE_MS : nowMs - fencedAtMs > FENCE_PATIENCE_MS;
+  #hasTimedOut(): boolean {
+    const { reachedMs, fencedAtMs } = this.#timers;
+    const nowMs = this.#groupClient.monotonicMs();
+    return fencedAtMs === null ? nowMs - reachedMs > UNREACHABLE_TIMEOUT_MS : nowMs - fencedAtMs > FENCE_TIMEOUT_MS;
   }
 
   async #copyAndOwn(): Promise<MoveOutcome> {
     for (let pass = 1; ; pass += 1) {
       const page = await this.#copyPage(0);
-      if (page === 'lost') return this.#callOff();
-      if (this.#isOver()) return this.#settle();
-      if (page.done && (page.rows <= LITTLE_ROWS || pass >= PASSES_MAX)) break;
-      if (!this.#ports.leads()) throw new Unreached();
+      if (page === 'lost') return this.#abort();
+      if (this.#isDecided()) return this.#settle();
+      if (page.done && (page.rows <= FENCE_ROWS_MAX || pass >= PASSES_MAX)) break;
+      if (!this.#groupClient.leads()) throw new Unreached();
     }
-    const fence = await this.#range(this.#move.from, { type: 'fence-range', move: this.#move.id, range: this.#move.range });
+    const fence = await this.#proposeRange(this.#move.from, { type: 'fence-range', move: this.#move.id, range: this.#move.range });
     // A lifted fence means that the move was aborted before its range was fenced.
-    if (fence?.state === 'lifted') return this.#callOff();
+    if (fence?.state === 'lifted') return this.#abort();
     if (fence?.state !== 'fenced') throw new Unreached();
-    this.#patience.fencedAtMs ??= this.#ports.monotonicMs();
-    this.#tell('fenced');
+    this.#timers.fencedAtMs ??= this.#groupClient.monotonicMs();
+    this.#reportStep('fenced');
     for (;;) {
       const page = await this.#copyPage(fence.index);
-      if (page === 'lost') return this.#callOff();
-      if (this.#isOver()) return this.#settle();
+      if (page === 'lost') return this.#abort();
+      if (this.#isDecided()) return this.#settle();
       if (!page.done) continue;
-      this.#taken = await this.#range(this.#move.to, {
+      this.#targetRecord = await this.#proposeRange(this.#move.to, {
         type: 'own-range',
         move: this.#move.id,
         cursor: page.cursor,
@@ -123,24 +123,24 @@ export class MoveAttempt {
         restricts: fence.restricts,
       });
       // Another driver may have copied more rows meanwhile, so that the end of the range is still to come.
-      if (this.#isOver()) return this.#settle();
-      if (this.#isOutOfPatience()) return this.#callOff();
+      if (this.#isDecided()) return this.#settle();
+      if (this.#hasTimedOut()) return this.#abort();
     }
   }
 
   /** Whether the receiving group has decided the move. */
-  #isOver(): boolean {
-    return this.#taken?.state === 'owned' || this.#isVoided();
+  #isDecided(): boolean {
+    return this.#targetRecord?.state === 'owned' || this.#isVoided();
   }
 
   #settle(): Promise<MoveOutcome> {
-    return this.#taken?.state === 'owned' ? this.#flip(this.#taken) : this.#undo();
+    return this.#targetRecord?.state === 'owned' ? this.#flip(this.#targetRecord) : this.#undo();
   }
 
   /** Copies the next rows, from a state of `from` that has applied `index`. */
   async #copyPage(index: number): Promise<{ readonly done: boolean; readonly rows: number; readonly cursor: MoveCursor } | 'lost'> {
     const { id: move, to, range } = this.#move;
-    const before = this.#taken?.cursor ?? null;
+    const before = this.#targetRecord?.cursor ?? null;
     const { rows, cursor: after, done, lost } = await this.#readPage(before, index);
     if (lost) return 'lost';
     const isNew = before === null || rows.length > 0 || JSON.stringify(before) !== JSON.stringify(after);
@@ -149,41 +149,41 @@ export class MoveAttempt {
       if (!done) throw new Unreached();
       return { done, rows: 0, cursor: after };
     }
-    const record = await this.#range(to, { type: 'import-rows', move, range, before, after, rows });
-    this.#patience.reachedMs = this.#ports.monotonicMs();
+    const record = await this.#proposeRange(to, { type: 'import-rows', move, range, before, after, rows });
+    this.#timers.reachedMs = this.#groupClient.monotonicMs();
     // The group is still dropping rows of an earlier move.
     if (record === null) throw new Unreached();
-    this.#taken = record;
+    this.#targetRecord = record;
     if (record.state === 'importing' && JSON.stringify(record.cursor) === JSON.stringify(before)) throw new Unreached();
-    this.#tell(index === 0 ? 'copying' : 'fenced');
+    this.#reportStep(index === 0 ? 'copying' : 'fenced');
     // Another driver may have copied a different page first.
-    const isTaken = JSON.stringify(record.cursor) === JSON.stringify(after);
-    return { done: done && isTaken, rows: rows.length, cursor: after };
+    const isImported = JSON.stringify(record.cursor) === JSON.stringify(after);
+    return { done: done && isImported, rows: rows.length, cursor: after };
   }
 
   /** Reads the next rows of the range. Rows of other ranges in between are skipped without a command. */
-  async #readPage(before: MoveCursor | null, index: number): Promise<AnswerOf<'rangeRows'>> {
+  async #readPage(before: MoveCursor | null, index: number): Promise<QueryResult<'rangeRows'>> {
     const { from, range } = this.#move;
     for (let cursor = before; ;) {
-      const answer = await this.#ports.read(from, { type: 'rangeRows', range, cursor, bytesMax: CHUNK_BYTES }, index);
-      if (answer === null || answer.applied.index < index) throw new Unreached();
-      const { rows, done, lost, cursor: after } = answer.data;
-      if (rows.length > 0 || done || lost || JSON.stringify(after) === JSON.stringify(cursor)) return answer.data;
-      if (!this.#ports.leads()) throw new Unreached();
+      const page = await this.#groupClient.read(from, { type: 'rangeRows', range, cursor, bytesMax: CHUNK_BYTES }, index);
+      if (page === null || page.applied.index < index) throw new Unreached();
+      const { rows, done, lost, cursor: after } = page.data;
+      if (rows.length > 0 || done || lost || JSON.stringify(after) === JSON.stringify(cursor)) return page.data;
+      if (!this.#groupClient.leads()) throw new Unreached();
       cursor = after;
     }
   }
 
   async #flip(owned: MoveRecord): Promise<MoveOutcome> {
-    this.#tell('flipping');
+    this.#reportStep('flipping');
     const { id: move, from } = this.#move;
     const { fromFinalIndex } = owned;
     if (fromFinalIndex === null) throw new TypeError(`the group that took ${move} does not know its last index before`);
     const flipped = await this.#propose(DEFAULT_GROUP, { type: 'flip-move', move, fromFinalIndex, toStartIndex: owned.index });
     if (flipped.kind !== 'registry') throw new TypeError(`the move ${move} was done, and cannot be noted: ${JSON.stringify(flipped)}`);
-    this.#tell('releasing');
+    this.#reportStep('releasing');
     await this.release(from);
-    this.#tell('done');
+    this.#reportStep('done');
     return 'done';
   }
 
@@ -191,72 +191,72 @@ export class MoveAttempt {
    * Aborts the move by a command to the receiving group. If that group does not respond, a range that was never fenced can stay where it
    * is.
    */
-  async #callOff(): Promise<MoveOutcome> {
-    this.#tell('undoing');
+  async #abort(): Promise<MoveOutcome> {
+    this.#reportStep('undoing');
     const { id: move, from, to, range } = this.#move;
     try {
-      this.#taken = await this.#range(to, { type: 'void-range', move, range });
+      this.#targetRecord = await this.#proposeRange(to, { type: 'void-range', move, range });
     } catch (error) {
       if (!(error instanceof Unreached)) throw error;
-      const lifted = await this.#range(from, { type: 'lift-fence', move, range, unfenced: true });
+      const lifted = await this.#proposeRange(from, { type: 'lift-fence', move, range, unfenced: true });
       // The range is fenced, so only the receiving group's log can tell who owns it.
       if (lifted?.state !== 'lifted') throw error;
       await this.#propose(DEFAULT_GROUP, { type: 'void-move', move });
-      this.#tell('undone');
+      this.#reportStep('undone');
       return 'undone';
     }
     return this.#settle();
   }
 
   async #undo(): Promise<MoveOutcome> {
-    this.#tell('undoing');
+    this.#reportStep('undoing');
     const { id: move, from, to, range } = this.#move;
-    const lifted = await this.#range(from, { type: 'lift-fence', move, range, unfenced: false });
+    const lifted = await this.#proposeRange(from, { type: 'lift-fence', move, range, unfenced: false });
     if (lifted?.state !== 'lifted') throw new TypeError(`the move ${move} was not made, and its range cannot be given back`);
     await this.#propose(DEFAULT_GROUP, { type: 'void-move', move });
     await this.release(to);
-    this.#tell('undone');
+    this.#reportStep('undone');
     return 'undone';
   }
 
   /** Has a group drop the rows of the move that it no longer keeps, because the range was given away or the move was voided. */
   async release(group: string): Promise<void> {
-    await releaseAll(this.#ports, group, this.#move.id);
+    await releaseAll(this.#groupClient, group, this.#move.id);
   }
 
   async #propose(group: string, body: CommandBody): Promise<CommandResult> {
-    return proposed(this.#ports, group, body);
+    return proposeOrThrow(this.#groupClient, group, body);
   }
 
-  async #range(group: string, body: CommandBody): Promise<MoveRecord | null> {
+  async #proposeRange(group: string, body: CommandBody): Promise<MoveRecord | null> {
     const result = await this.#propose(group, body);
     if (result.kind !== 'range') throw new TypeError(`a step of a move was answered with ${result.kind}`);
     return result.record;
   }
 
-  #tell(step: MoveProgress['step']): void {
-    const { fencedAtMs } = this.#patience;
-    this.#report({
+  #reportStep(step: MoveProgress['step']): void {
+    const { fencedAtMs } = this.#timers;
+    this.#onProgress({
       move: this.#move.id,
       step,
-      rows: this.#taken?.rows ?? 0,
-      bytes: this.#taken?.bytes ?? 0,
-      fencedMs: fencedAtMs === null ? null : Math.round(this.#ports.monotonicMs() - fencedAtMs),
+      rows: this.#targetRecord?.rows ?? 0,
+      bytes: this.#targetRecord?.bytes ?? 0,
+      fencedMs: fencedAtMs === null ? null : Math.round(this.#groupClient.monotonicMs() - fencedAtMs),
     });
   }
 }
 
 /** Proposes a command and returns its result. If the outcome is unknown, the same command can be proposed again. */
-async function proposed(ports: GroupClient, group: string, body: CommandBody): Promise<CommandResult> {
-  const outcome = await ports.propose(group, body);
+async function proposeOrThrow(groupClient: GroupClient, group: string, body: CommandBody): Promise<CommandResult> {
+  const outcome = await groupClient.propose(group, body);
   if (outcome.kind !== 'applied' || outcome.applied.result === null) throw new Unreached();
   return outcome.applied.result;
 }
 
 /** Drops all rows of a move in one group. */
-async function releaseAll(ports: GroupClient, group: string, move: string): Promise<void> {
+async function releaseAll(groupClient: GroupClient, group: string, move: string): Promise<void> {
   for (;;) {
-    const result = await proposed(ports, group, { type: 'release-range', move, rowsMax: RELEASE_ROWS });
+    const result = await proposeOrThrow(groupClient, group, { type: 'release-range', move, rowsMax: RELEASE_ROWS });
     if (result.kind !== 'range' || !result.more) return;
   }
 }
@@ -266,21 +266,21 @@ async function releaseAll(ports: GroupClient, group: string, move: string): Prom
  *
  * @returns whether nothing is left to clean up
  */
-export async function cleanUpGroup(ports: GroupClient, group: string): Promise<boolean> {
+export async function cleanUpGroup(groupClient: GroupClient, group: string): Promise<boolean> {
   try {
-    const records = (await ports.readLatest(group, { type: 'moves' }))?.data ?? null;
+    const records = (await groupClient.readLatest(group, { type: 'moves' }))?.data ?? null;
     if (records === null) return false;
     const open = records.filter(({ state }) => state === 'fenced' || state === 'voided' || state === 'importing');
     if (open.length === 0) return true;
     // The registry is read after the records, so it knows every move that they mention.
-    const registry = (await ports.readLatest(DEFAULT_GROUP, { type: 'registry' }))?.data ?? null;
+    const registry = (await groupClient.readLatest(DEFAULT_GROUP, { type: 'registry' }))?.data ?? null;
     if (registry === null) return false;
     for (const { move, state } of open) {
       if (registry.moves.some(({ id, phase }) => id === move && phase === 'announced')) continue;
       const isDone = registry.ledger.some((row) => row.move === move);
-      if (state === 'importing') await proposed(ports, group, { type: 'void-range', move, range: [] });
-      if (state === 'fenced' && !isDone) await proposed(ports, group, { type: 'lift-fence', move, range: [], unfenced: false });
-      else await releaseAll(ports, group, move);
+      if (state === 'importing') await proposeOrThrow(groupClient, group, { type: 'void-range', move, range: [] });
+      if (state === 'fenced' && !isDone) await proposeOrThrow(groupClient, group, { type: 'lift-fence', move, range: [], unfenced: false });
+      else await releaseAll(groupClient, group, move);
     }
     return true;
   } catch (error) {

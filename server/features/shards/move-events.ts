@@ -12,10 +12,10 @@ export const PROGRESS_MS = 250;
 export class MovesFollower {
   readonly #services: Services;
   readonly #call: Call;
-  #told: string | null = null;
+  #lastSent: string | null = null;
   #epoch = -1;
-  #askedMs = -Infinity;
-  #isOpen = false;
+  #polledMs = -Infinity;
+  #hasMoves = false;
 
   constructor(services: Services, call: Call) {
     this.#services = services;
@@ -24,7 +24,7 @@ export class MovesFollower {
 
   /** Whether a move is running, so that its progress has to be polled. */
   get polls(): boolean {
-    return this.#isOpen;
+    return this.#hasMoves;
   }
 
   /** All unfinished moves, if anything about them has changed since the last event. */
@@ -34,14 +34,14 @@ export class MovesFollower {
     if (scope !== null) return [];
     const { epoch, moves } = map.registry;
     const nowMs = sources.monotonicMs();
-    if (epoch === this.#epoch && (!this.#isOpen || nowMs - this.#askedMs < PROGRESS_MS)) return [];
-    this.#askedMs = nowMs;
+    if (epoch === this.#epoch && (!this.#hasMoves || nowMs - this.#polledMs < PROGRESS_MS)) return [];
+    this.#polledMs = nowMs;
     const data: MovesEvent = { epoch, moves: await Promise.all(moves.map(async (move) => withProgress(this.#services, this.#call, move))) };
     this.#epoch = epoch;
-    this.#isOpen = moves.length > 0;
+    this.#hasMoves = moves.length > 0;
     const text = JSON.stringify(data);
-    if (text === this.#told) return [];
-    this.#told = text;
+    if (text === this.#lastSent) return [];
+    this.#lastSent = text;
     return [{ event: 'moves', data }];
   }
 }

@@ -15,7 +15,7 @@ import { Clients, GROUPS, resultOf } from './testing/clients.ts';
 class Crash extends Error {}
 
 /** A small random generator with a seed, so that a failed test can be repeated. */
-function chanceOf(seed: number): (below: number) => number {
+function seededRandom(seed: number): (below: number) => number {
   let state = (seed * 2_654_435_761) >>> 0;
   return (below) => {
     state = (state + 0x6d_2b_79_f5) >>> 0;
@@ -26,26 +26,31 @@ function chanceOf(seed: number): (below: number) => number {
 }
 
 /** A group client on which each call may fail, or be the last one before the driver dies. */
-function portsOf(world: GroupWorld, chance: (below: number) => number, trouble: { on: boolean }, between: () => void): GroupClient {
+function faultyGroupClient(
+  world: GroupWorld,
+  random: (below: number) => number,
+  faults: { on: boolean },
+  between: () => void,
+): GroupClient {
   const attempt = async <T>(work: () => T): Promise<T> => {
     await Promise.resolve();
     between();
-    if (trouble.on && chance(25) === 0) throw new Crash();
+    if (faults.on && random(25) === 0) throw new Crash();
     const done = work();
     // The call has taken effect, but the driver dies before it learns that.
-    if (trouble.on && chance(25) === 0) throw new Crash();
+    if (faults.on && random(25) === 0) throw new Crash();
     return done;
   };
   const fate = (): Fate => {
-    if (!trouble.on) return 'commit';
-    const drawn = chance(12);
+    if (!faults.on) return 'commit';
+    const drawn = random(12);
     return drawn === 0 ? 'lose-answer' : drawn === 1 ? 'lose' : drawn === 2 ? 'no-leader' : 'commit';
   };
   return {
     leads: () => true,
     propose: (group, body) => attempt(() => world.propose(group, body, fate())),
-    read: (group, query, index) => attempt(() => (trouble.on && chance(15) === 0 ? null : world.read(group, query, index))),
-    readLatest: (group, query) => attempt(() => (trouble.on && chance(15) === 0 ? null : world.readLatest(group, query))),
+    read: (group, query, index) => attempt(() => (faults.on && random(15) === 0 ? null : world.read(group, query, index))),
+    readLatest: (group, query) => attempt(() => (faults.on && random(15) === 0 ? null : world.readLatest(group, query))),
     monotonicMs: () => world.nowMs,
   };
 }
@@ -67,22 +72,22 @@ interface Run {
 }
 
 async function run(seed: number): Promise<Run> {
-  const chance = chanceOf(seed);
-  const world = new GroupWorld(GROUPS, chance);
-  const clients = new Clients(world, chance);
+  const random = seededRandom(seed);
+  const world = new GroupWorld(GROUPS, random);
+  const clients = new Clients(world, random);
   for (const [epoch, id] of GROUPS.slice(1).entries())
     resultOf(world.propose('default', { type: 'create-group', expectedEpoch: epoch, id, members: null }));
-  const trouble = { on: true };
+  const faults = { on: true };
   const ends = new Map<string, MoveProgress['step']>();
   const between = (): void => {
-    for (let acts = chance(3); acts > 0; acts -= 1) clients.act();
-    if (chance(10) === 0) world.elect(GROUPS[chance(GROUPS.length)] as string);
-    if (chance(8) === 0) clients.check();
-    world.sleep(chance(400));
+    for (let acts = random(3); acts > 0; acts -= 1) clients.act();
+    if (random(10) === 0) world.elect(GROUPS[random(GROUPS.length)] as string);
+    if (random(8) === 0) clients.check();
+    world.sleep(random(400));
   };
   const makeDriver = (): ShardJob =>
     new ShardJob({
-      ports: portsOf(world, chance, trouble, between),
+      groupClient: faultyGroupClient(world, random, faults, between),
       onProgress: ({ move, step }) => ends.set(move, step),
       onRetired: () => undefined,
       onFailure: (move, error) => {
@@ -94,21 +99,21 @@ async function run(seed: number): Promise<Run> {
   for (let round = 0; round < 25; round += 1) {
     const registry = world.readLatest('default', { type: 'registry' }).data;
     const open = registry.moves.find(({ phase }) => phase === 'announced');
-    if (open === undefined && chance(2) === 0) {
+    if (open === undefined && random(2) === 0) {
       const routes = ['x', 'x/1', 'y'].flatMap((prefix) => {
-        const group = [null, ...GROUPS][chance(GROUPS.length + 1)];
+        const group = [null, ...GROUPS][random(GROUPS.length + 1)];
         return group === null || group === undefined ? [] : [{ prefix, group }];
       });
       const after = { routes, partitions: registry.partitions };
       const moves = planChange(registry, after);
       world.propose('default', { type: 'change-routes', expectedEpoch: registry.epoch, ...after, moves });
-    } else if (open !== undefined && chance(15) === 0) {
+    } else if (open !== undefined && random(15) === 0) {
       world.propose('default', { type: 'abort-move', move: open.id });
     }
     const results = await Promise.all(drivers.map(stepped));
     drivers = drivers.map((driver, at) => (results[at] === 'crashed' ? makeDriver() : driver));
   }
-  trouble.on = false;
+  faults.on = false;
   const last = makeDriver();
   for (let left = 200; (await stepped(last)) !== false; left -= 1) {
     if (left === 0) throw new Error('the driver never comes to an end');
@@ -122,7 +127,7 @@ async function run(seed: number): Promise<Run> {
     expect([group, open]).toEqual([group, []]);
   }
   world.close();
-  const count = (wanted: MoveProgress['step']): number => [...ends.values()].filter((step) => step === wanted).length;
+  const count = (expected: MoveProgress['step']): number => [...ends.values()].filter((step) => step === expected).length;
   return { clients, registry, done: count('done'), undone: count('undone') };
 }
 

@@ -18,14 +18,14 @@ function requireAllNamespaces(principal: Principal): void {
 }
 
 /** The registry, at least as new as every version that the call demands. */
-async function registryNow({ places, reads, waits }: Services, call: Call): Promise<ReadResult<Registry>> {
-  await places.registryReady(tokenOfRead(call), call, waits.monotonicMs() + maxWaitOf(call));
+async function currentRegistry({ placements, reads, waits }: Services, call: Call): Promise<ReadResult<Registry>> {
+  await placements.registryReady(tokenOfRead(call), call, waits.monotonicMs() + maxWaitOf(call));
   return reads.ofCluster({ type: 'registry' }, call);
 }
 
 export async function readRegistry(services: Services, call: Call): Promise<ReadResult<RegistryAnswer>> {
   requireAllNamespaces(call.principal);
-  const read = await registryNow(services, call);
+  const read = await currentRegistry(services, call);
   const { epoch, groups, routes, partitions, ledger, moves } = read.data;
   const data: RegistryAnswer = {
     epoch,
@@ -63,18 +63,18 @@ export function partsOf(range: Registry['moves'][number]['range']): RegistryAnsw
 
 /** A move with what its two groups report of its progress. */
 export async function withProgress(services: Services, call: Call, move: RegistryMove): Promise<ShardMove> {
-  const [giver, taker] = await Promise.all([recordIn(services, call, move.from, move.id), recordIn(services, call, move.to, move.id)]);
+  const [source, target] = await Promise.all([recordIn(services, call, move.from, move.id), recordIn(services, call, move.to, move.id)]);
   const { id, from, to, epoch, phase, abort } = move;
-  const told = { id, from, to, range: partsOf(move.range), epoch, phase, abort };
-  if (giver === undefined || taker === undefined) return { ...told, step: null, rows: null, bytes: null };
-  return { ...told, step: stepOf(phase, giver, taker), rows: taker?.rows ?? 0, bytes: taker?.bytes ?? 0 };
+  const summary = { id, from, to, range: partsOf(move.range), epoch, phase, abort };
+  if (source === undefined || target === undefined) return { ...summary, step: null, rows: null, bytes: null };
+  return { ...summary, step: stepOf(phase, source, target), rows: target?.rows ?? 0, bytes: target?.bytes ?? 0 };
 }
 
-function stepOf(phase: RegistryMove['phase'], giver: MoveRecord | null, taker: MoveRecord | null): NonNullable<ShardMove['step']> {
-  if (phase === 'voided' || taker?.state === 'voided' || taker?.state === 'dropped') return 'voided';
-  if (taker?.state === 'owned') return 'taken';
-  if (giver?.state === 'fenced') return 'fenced';
-  return taker === null ? 'announced' : 'copying';
+function stepOf(phase: RegistryMove['phase'], source: MoveRecord | null, target: MoveRecord | null): NonNullable<ShardMove['step']> {
+  if (phase === 'voided' || target?.state === 'voided' || target?.state === 'dropped') return 'voided';
+  if (target?.state === 'owned') return 'taken';
+  if (source?.state === 'fenced') return 'fenced';
+  return target === null ? 'announced' : 'copying';
 }
 
 /** A group's record of a move; null if it has none, undefined if it cannot be reached. */
@@ -94,7 +94,7 @@ export async function placementOf(
   { namespace }: { readonly namespace: string },
 ): Promise<ReadResult<ShardPlacement>> {
   requireNamespace(call.principal, 'read', namespace);
-  const read = await registryNow(services, call);
+  const read = await currentRegistry(services, call);
   const { map } = services;
   map.refresh();
   const found = map.placement(namespace);

@@ -15,7 +15,7 @@ const EXPIRE: CommandBody = { ...EXPIRE_NOTHING, revisionsPerKey: 100, rowsMax: 
 class Crash extends Error {}
 
 /** Group client of a driver that dies at a step: before it for even numbers, after it for odd ones. */
-function portsOf(world: GroupWorld, dies: { at: number }): GroupClient {
+function crashingGroupClient(world: GroupWorld, dies: { at: number }): GroupClient {
   const step = async <T>(work: () => T): Promise<T> => {
     await Promise.resolve();
     if (dies.at-- === 0) throw new Crash();
@@ -32,9 +32,9 @@ function portsOf(world: GroupWorld, dies: { at: number }): GroupClient {
   };
 }
 
-function driverOf(ports: GroupClient): ShardJob {
+function driverOf(groupClient: GroupClient): ShardJob {
   return new ShardJob({
-    ports,
+    groupClient,
     onProgress: () => undefined,
     onRetired: () => undefined,
     onFailure: (what, error) => {
@@ -44,7 +44,7 @@ function driverOf(ports: GroupClient): ShardJob {
 }
 
 async function settled(world: GroupWorld): Promise<void> {
-  const driver = driverOf(portsOf(world, { at: Infinity }));
+  const driver = driverOf(crashingGroupClient(world, { at: Infinity }));
   for (let left = 50; await driver.step(); left -= 1) {
     if (left === 0) throw new Error('the driver never comes to an end');
     world.sleep(1000);
@@ -65,7 +65,7 @@ function put(world: GroupWorld, group: string, key: string, value: string): void
 }
 
 /** Makes a group with a history: it received a namespace, changed it, and gave it back. */
-async function withPast(): Promise<GroupWorld> {
+async function worldWithHistory(): Promise<GroupWorld> {
   const world = new GroupWorld(['default', 'a'], () => 0);
   resultOf(world.propose('default', { type: 'create-group', expectedEpoch: 0, id: 'a', members: null }));
   put(world, 'default', 'k', 'before');
@@ -90,11 +90,11 @@ describe('the retirement of a group', () => {
   test('hands its audit and its changes over, wherever its driver dies', async () => {
     let died = 0;
     for (let at = 0; ; at += 1) {
-      const world = await withPast();
+      const world = await worldWithHistory();
       const audit = world.readLatest('a', AUDIT).data.rows;
       const changes = world.readLatest('a', CHANGES).data;
       expect(audit.length).toBeGreaterThan(7);
-      const ended = await driverOf(portsOf(world, { at }))
+      const ended = await driverOf(crashingGroupClient(world, { at }))
         .step()
         .then(
           () => true,
@@ -104,10 +104,10 @@ describe('the retirement of a group', () => {
       if (world.readLatest('a', { type: 'archive', group: 'a' }).data !== null) resultOf(world.propose('a', EXPIRE));
       await settled(world);
       expect(world.readLatest('default', { type: 'registry' }).data.groups.at(-1)).toMatchObject({ id: 'a', state: 'retired' });
-      const kept = world.readLatest('default', { type: 'archive', group: 'a' }).data;
-      expect(kept).toMatchObject({ complete: true });
+      const archive = world.readLatest('default', { type: 'archive', group: 'a' }).data;
+      expect(archive).toMatchObject({ complete: true });
       expect(world.readLatest('default', { ...AUDIT, of: 'a' }).data.rows).toEqual(audit);
-      expect(world.readLatest('default', { ...CHANGES, of: 'a' }).data).toEqual({ ...changes, upTo: kept?.final });
+      expect(world.readLatest('default', { ...CHANGES, of: 'a' }).data).toEqual({ ...changes, upTo: archive?.final });
       expect(world.hashes('default').size).toBe(1);
       world.close();
       if (ended) break;
@@ -117,7 +117,7 @@ describe('the retirement of a group', () => {
   }, 120_000);
 
   test('seals its log, after which nothing changes in it', async () => {
-    const world = await withPast();
+    const world = await worldWithHistory();
     const before = world.readLatest('a', AUDIT).data.rows.length;
     const sealed = resultOf(world.propose('a', { type: 'seal-group' }));
     if (sealed.kind !== 'archive' || sealed.record === null) throw new TypeError('the group is not sealed');
@@ -129,7 +129,7 @@ describe('the retirement of a group', () => {
   });
 
   test('accepts pages only in order and from a retiring group, and removes no group without its history', async () => {
-    const world = await withPast();
+    const world = await worldWithHistory();
     const page = { before: 5, after: 9, final: { term: 1, index: 3 }, auditFloorIndex: 0, historyFloorIndex: 0, events: [] };
     const take = (group: string, more: object): unknown =>
       resultOf(world.propose('default', { type: 'import-archive', ...page, group, complete: true, ...more }));
@@ -147,15 +147,15 @@ describe('the retirement of a group', () => {
   });
 
   test('leaves an archive that retention drops when it is old: values first, then events', async () => {
-    const world = await withPast();
+    const world = await worldWithHistory();
     await settled(world);
     const events = world.readLatest('default', { ...AUDIT, of: 'a' }).data.rows.length;
     const old = { ...EXPIRE, revisionsBeforeMs: world.nowMs } as const;
     expect(resultOf(world.propose('default', { ...old, rowsMax: 1 }))).toMatchObject({ more: true });
     resultOf(world.propose('default', old));
     expect(world.readLatest('default', { ...AUDIT, of: 'a' }).data.rows).toHaveLength(events);
-    const gone = world.readLatest('default', { ...CHANGES, of: 'a' }).data;
-    expect(gone).toMatchObject({ kind: 'compacted' });
+    const expired = world.readLatest('default', { ...CHANGES, of: 'a' }).data;
+    expect(expired).toMatchObject({ kind: 'compacted' });
     const end = world.readLatest('default', { type: 'archive', group: 'a' }).data?.final.index ?? 0;
     expect(world.readLatest('default', { ...CHANGES, of: 'a', afterIndex: end }).data).toMatchObject({ kind: 'ok', commands: [] });
     resultOf(world.propose('default', { ...old, auditBeforeMs: world.nowMs }));

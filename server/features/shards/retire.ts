@@ -12,21 +12,21 @@ import type { GroupClient } from '../../jobs/group-client.ts';
 const PAGE_BYTES = 900 * 1024;
 
 /** @returns whether the group has ended; if not, the call has to be repeated later */
-export async function retire(ports: GroupClient, group: string): Promise<boolean> {
-  const sealed = await archiveAfter(ports, group, { type: 'seal-group' });
+export async function retire(groupClient: GroupClient, group: string): Promise<boolean> {
+  const sealed = await proposeArchiveStep(groupClient, group, { type: 'seal-group' });
   if (sealed === null) return false;
   const { final } = sealed;
-  const known = await ports.read(DEFAULT_GROUP, { type: 'archive', group }, 0);
+  const known = await groupClient.read(DEFAULT_GROUP, { type: 'archive', group }, 0);
   if (known === null) return false;
-  let taken = known.data;
-  while (taken?.complete !== true) {
-    if (!ports.leads()) return false;
-    const before: number | null = taken?.cursor ?? null;
-    const page = await ports.read(group, { type: 'archiveRows', after: before, bytesMax: PAGE_BYTES }, final.index);
+  let archive = known.data;
+  while (archive?.complete !== true) {
+    if (!groupClient.leads()) return false;
+    const before: number | null = archive?.cursor ?? null;
+    const page = await groupClient.read(group, { type: 'archiveRows', after: before, bytesMax: PAGE_BYTES }, final.index);
     if (page === null || page.applied.index < final.index) return false;
     const { events, cursor: after, done: complete, auditFloorIndex, historyFloorIndex } = page.data;
     const floors = { auditFloorIndex, historyFloorIndex };
-    const next = await archiveAfter(ports, DEFAULT_GROUP, {
+    const next = await proposeArchiveStep(groupClient, DEFAULT_GROUP, {
       type: 'import-archive',
       group,
       before,
@@ -38,22 +38,22 @@ export async function retire(ports: GroupClient, group: string): Promise<boolean
     });
     if (next === null || (!next.complete && next.cursor === before)) return false;
     // Another driver may have copied pages too, so the copy continues where the archive's own record ends.
-    taken = next;
+    archive = next;
   }
-  const registry = await ports.readLatest(DEFAULT_GROUP, { type: 'registry' });
+  const registry = await groupClient.readLatest(DEFAULT_GROUP, { type: 'registry' });
   if (registry === null) return false;
   const expectedEpoch = registry.data.epoch;
-  const removed = await appliedOf(ports, DEFAULT_GROUP, { type: 'remove-group', expectedEpoch, id: group });
+  const removed = await proposeForResult(groupClient, DEFAULT_GROUP, { type: 'remove-group', expectedEpoch, id: group });
   return removed?.kind === 'registry';
 }
 
 /** Proposes a command and returns the resulting archive record. Null if the group could not be reached or is not ready for it. */
-async function archiveAfter(ports: GroupClient, group: string, body: CommandBody): Promise<ArchiveRecord | null> {
-  const result = await appliedOf(ports, group, body);
+async function proposeArchiveStep(groupClient: GroupClient, group: string, body: CommandBody): Promise<ArchiveRecord | null> {
+  const result = await proposeForResult(groupClient, group, body);
   return result?.kind === 'archive' ? result.record : null;
 }
 
-async function appliedOf(ports: GroupClient, group: string, body: CommandBody): Promise<CommandResult | null> {
-  const outcome = await ports.propose(group, body);
+async function proposeForResult(groupClient: GroupClient, group: string, body: CommandBody): Promise<CommandResult | null> {
+  const outcome = await groupClient.propose(group, body);
   return outcome.kind === 'applied' ? outcome.applied.result : null;
 }

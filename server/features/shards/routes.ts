@@ -5,22 +5,22 @@ import * as shards from '../../../lib/contract/schemas/shards.ts';
 import type { ChangeOutcome } from './change-registry.ts';
 import * as change from './change-registry.ts';
 import { placementOf, readRegistry } from './registry.ts';
-import { type Answer, readAnswer, wroteAnswer } from '../../http/response.ts';
+import { type RouteResponse, readResponse, writeResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
 /** 202 if moves have yet to follow, otherwise 200, also for plans. */
-function answerOf(outcome: ChangeOutcome, done = 200): Answer {
-  if (outcome.kind === 'plan') return readAnswer(outcome.read);
-  return wroteAnswer(outcome.result, outcome.result.data.moves.length > 0 ? 202 : done);
+function responseOf(outcome: ChangeOutcome, doneStatus = 200): RouteResponse {
+  if (outcome.kind === 'plan') return readResponse(outcome.read);
+  return writeResponse(outcome.result, outcome.result.data.moves.length > 0 ? 202 : doneStatus);
 }
 
-const ANSWERS = {
+const RESPONSES = {
   200: { description: 'Done; with `dryRun` a ShardPlan', schema: z.union([shards.ShardChange, shards.ShardPlan]) },
   202: { description: 'Announced: the data follows', schema: shards.ShardChange },
 };
 
 /** Declarations that all changes share. */
-const CHANGING = { right: 'admin', kind: 'write', query: DryRunQuery, answers: ANSWERS } as const;
+const CHANGE_ROUTE = { right: 'admin', kind: 'write', query: DryRunQuery, responses: RESPONSES } as const;
 
 export const shardRoutes = [
   route({
@@ -31,8 +31,8 @@ export const shardRoutes = [
     kind: 'read',
     summary: 'Get the shard map',
     description: 'Groups, routes, partitions, and running and finished moves.',
-    answers: { 200: { description: 'The registry', schema: shards.Registry } },
-    handle: async ({ api, call }) => readAnswer(await readRegistry(api.services, call)),
+    responses: { 200: { description: 'The registry', schema: shards.Registry } },
+    handle: async ({ api, call }) => readResponse(await readRegistry(api.services, call)),
   }),
   route<shards.PlacementQuery>({
     id: 'placement',
@@ -43,74 +43,76 @@ export const shardRoutes = [
     summary: 'Locate a namespace',
     description: 'Returns its group, and the route or partition that decides it.',
     query: shards.PlacementQuery,
-    answers: { 200: { description: 'Where it lives', schema: shards.ShardPlacement } },
-    handle: async ({ api, call, query }) => readAnswer(await placementOf(api.services, call, query)),
+    responses: { 200: { description: 'Where it lives', schema: shards.ShardPlacement } },
+    handle: async ({ api, call, query }) => readResponse(await placementOf(api.services, call, query)),
   }),
   route<DryRunQuery, shards.CreateGroupRequest>({
-    ...CHANGING,
+    ...CHANGE_ROUTE,
     id: 'createGroup',
     method: 'POST',
     path: '/api/v1/cluster/groups',
     summary: 'Create a Raft group',
     description: '`dryRun=true` returns the plan.',
     body: shards.CreateGroupRequest,
-    answers: { ...ANSWERS, 201: { description: 'Created', schema: shards.ShardChange } },
-    handle: async ({ api, write, query, body }) => answerOf(await change.createGroup(api.services, write(), body, query.dryRun), 201),
+    responses: { ...RESPONSES, 201: { description: 'Created', schema: shards.ShardChange } },
+    handle: async ({ api, write, query, body }) => responseOf(await change.createGroup(api.services, write(), body, query.dryRun), 201),
   }),
   route<DryRunQuery>({
-    ...CHANGING,
+    ...CHANGE_ROUTE,
     id: 'deleteGroup',
     method: 'DELETE',
     path: '/api/v1/cluster/groups/:group',
     summary: 'Remove a Raft group',
     description: 'Nothing may be routed to it. `dryRun=true` returns the plan.',
-    handle: async ({ api, write, params, query }) => answerOf(await change.retireGroup(api.services, write(), params.group, query.dryRun)),
+    handle: async ({ api, write, params, query }) =>
+      responseOf(await change.retireGroup(api.services, write(), params.group, query.dryRun)),
   }),
   route<DryRunQuery, shards.PutRouteRequest>({
-    ...CHANGING,
+    ...CHANGE_ROUTE,
     id: 'putRoute',
     method: 'PUT',
     path: '/api/v1/cluster/routes',
     summary: 'Route a prefix to a group',
     description: 'The namespaces that it covers move there. `dryRun=true` returns the plan.',
     body: shards.PutRouteRequest,
-    handle: async ({ api, write, query, body }) => answerOf(await change.putRoute(api.services, write(), body, query.dryRun)),
+    handle: async ({ api, write, query, body }) => responseOf(await change.putRoute(api.services, write(), body, query.dryRun)),
   }),
   route<DryRunQuery>({
-    ...CHANGING,
+    ...CHANGE_ROUTE,
     id: 'deleteRoute',
     method: 'DELETE',
     path: '/api/v1/cluster/routes/:prefix',
     summary: 'Delete a route',
     description: 'Its namespaces move to where they belong without it. `dryRun=true` returns the plan.',
-    handle: async ({ api, write, params, query }) => answerOf(await change.deleteRoute(api.services, write(), params.prefix, query.dryRun)),
+    handle: async ({ api, write, params, query }) =>
+      responseOf(await change.deleteRoute(api.services, write(), params.prefix, query.dryRun)),
   }),
   route<DryRunQuery, shards.MovePartitionsRequest>({
-    ...CHANGING,
+    ...CHANGE_ROUTE,
     id: 'movePartitions',
     method: 'POST',
     path: '/api/v1/cluster/partitions/move',
     summary: 'Move partitions to a group',
     description: '`dryRun=true` returns the plan.',
     body: shards.MovePartitionsRequest,
-    handle: async ({ api, write, query, body }) => answerOf(await change.movePartitions(api.services, write(), body, query.dryRun)),
+    handle: async ({ api, write, query, body }) => responseOf(await change.movePartitions(api.services, write(), body, query.dryRun)),
   }),
   route<DryRunQuery>({
-    ...CHANGING,
+    ...CHANGE_ROUTE,
     id: 'rebalance',
     method: 'POST',
     path: '/api/v1/cluster/rebalance',
     summary: 'Rebalance partitions',
     description: 'Spreads them evenly over the groups. `dryRun=true` returns the plan.',
-    handle: async ({ api, write, query }) => answerOf(await change.rebalance(api.services, write(), query.dryRun)),
+    handle: async ({ api, write, query }) => responseOf(await change.rebalance(api.services, write(), query.dryRun)),
   }),
   route<DryRunQuery>({
-    ...CHANGING,
+    ...CHANGE_ROUTE,
     id: 'abortMove',
     method: 'DELETE',
     path: '/api/v1/cluster/moves/:id',
     summary: 'Cancel a move',
     description: 'Has no effect once the move is decided.',
-    handle: async ({ api, write, params, query }) => answerOf(await change.abortMove(api.services, write(), params.id, query.dryRun)),
+    handle: async ({ api, write, params, query }) => responseOf(await change.abortMove(api.services, write(), params.id, query.dryRun)),
   }),
 ];

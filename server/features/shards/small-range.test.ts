@@ -31,7 +31,7 @@ test('a small range is taken out of a large group by few commands, however much 
   const after = { routes: [{ prefix: 'small', group: 'a' }], partitions: registry.partitions };
   world.propose('default', { type: 'change-routes', expectedEpoch: registry.epoch, ...after, moves: planChange(registry, after) });
   const driver = new ShardJob({
-    ports: {
+    groupClient: {
       leads: () => true,
       propose: async (group, body) => world.propose(group, body),
       read: async (group, query, index) => world.read(group, query, index),

@@ -22,7 +22,7 @@ export function apiFixture(): Start {
 }
 
 /** Sends a request with the first administrator's key. */
-export async function ask(
+export async function sendRequest(
   app: FastifyInstance,
   method: 'GET' | 'PUT' | 'POST' | 'DELETE',
   url: string,
@@ -39,6 +39,6 @@ export async function ask(
   });
 }
 
-export function codeOf(answer: LightMyRequestResponse): unknown {
-  return answer.json<Record<string, unknown>>()['code'];
+export function codeOf(response: LightMyRequestResponse): unknown {
+  return response.json<Record<string, unknown>>()['code'];
 }

@@ -9,7 +9,7 @@ import { BreakableConnection } from '../../../lib/client/testing/breakable-conne
 import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 import type { NodeClient, NodeClientOptions, Notice, Snapshot } from '../../../lib/client/node/index.ts';
 
-const bed = shardsFixture();
+const fixture = shardsFixture();
 const opened: NodeClient[] = [];
 let folder = '';
 let line: BreakableConnection;
@@ -17,9 +17,9 @@ let writer: NodeClient['client'];
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'confman-view-'));
-  line = new BreakableConnection(() => bed().urls[2]!);
+  line = new BreakableConnection(() => fixture().urls[2]!);
   await line.start();
-  writer = open({ endpoints: [bed().urls[0]!] }).client;
+  writer = open({ endpoints: [fixture().urls[0]!] }).client;
   await put('v', '1');
 });
 afterEach(async () => {
@@ -32,7 +32,7 @@ afterEach(async () => {
 function open(options: Partial<NodeClientOptions> = {}): NodeClient {
   const retry = { attemptsMax: 2, pauseMsMax: 20 };
   opened.push(
-    createNodeClient({ endpoints: [line.url], key: bed().apis.adminKey, retry, timeouts: { beforeCacheMs: 20_000 }, ...options }),
+    createNodeClient({ endpoints: [line.url], key: fixture().apis.adminKey, retry, timeouts: { beforeCacheMs: 20_000 }, ...options }),
   );
   return opened.at(-1)!;
 }
@@ -50,7 +50,7 @@ async function put(key: string, value: string, namespace = 'a'): Promise<string>
   return (await writer.config.put(namespace, key, { value, type: 'json' })).meta.token!;
 }
 const POLL = { interval: 10 };
-const hold = (held: boolean): void => bed().apis.cluster.engine('n3').holdApply(held);
+const hold = (held: boolean): void => fixture().apis.cluster.engine('n3').pauseApply(held);
 
 describe('a view', () => {
   test('returns typed values, and entries equal to those of a read', async () => {
@@ -122,8 +122,8 @@ describe('a view', () => {
     line.open = false;
     await vi.waitFor(() => expect(view.error?.code).toBe('unreachable'), POLL);
     await put('v', '2');
-    await bed().group('g');
-    await bed().routed('a', 'g');
+    await fixture().group('g');
+    await fixture().routed('a', 'g');
     const token = await put('w', '3');
     line.open = true;
     await view.atLeast(token);
@@ -138,11 +138,11 @@ describe('a view', () => {
   });
 
   test('is stale on a partitioned node, and fails over if it can', async () => {
-    bed().apis.cluster.engine('n3').contactMs = 60_000;
+    fixture().apis.cluster.engine('n3').contactMs = 60_000;
     hold(true);
     await put('v', '2');
     const alone = await open().client.subscribe('a');
-    const view = await open({ endpoints: [line.url, bed().urls[0]!] }).client.subscribe('a');
+    const view = await open({ endpoints: [line.url, fixture().urls[0]!] }).client.subscribe('a');
     await vi.waitFor(() => expect([view.get('v'), view.stale]).toEqual([2, false]), POLL);
     expect([alone.get('v'), alone.stale, alone.ageMs >= 60_000]).toEqual([1, true, true]);
   });

@@ -11,8 +11,8 @@ import { SYSTEM_SOURCES } from '../../services/settings.ts';
 import type { Filter } from '../../services/streams/audiences.ts';
 import { Random } from '../../../testing/sim/random.ts';
 import type { WatchChange } from '../../state/watch-types.ts';
-import { ShardJob } from '../shards/testing/manual-mover.ts';
-import { ask } from '../testing/api-fixture.ts';
+import { ManualMover } from '../shards/testing/manual-mover.ts';
+import { sendRequest } from '../testing/api-fixture.ts';
 import { type TestApis, startTestApis } from '../testing/test-api.ts';
 import { type Outages, outagesAt } from './testing/outages.ts';
 import { StreamClient } from './testing/stream-client.ts';
@@ -57,7 +57,7 @@ class World {
   readonly apis: TestApis;
   readonly subscribers: Subscriber[] = [];
   readonly #random: Random;
-  readonly #mover: ShardJob;
+  readonly #mover: ManualMover;
   readonly #groups = ['default'];
   readonly #routes = new Map<string, string>();
   readonly #outages: Outages;
@@ -71,12 +71,12 @@ class World {
     const sources = { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + this.#laterMs };
     this.apis = startTestApis({ nodes: ['n1', 'n2', 'n3'], sources });
     this.apis.cluster.raiseLevel();
-    this.#mover = new ShardJob(this.apis.cluster);
+    this.#mover = new ManualMover(this.apis.cluster);
     this.#outages = outagesAt(this.apis.cluster.engine('n3'));
   }
 
   async #ok(method: 'GET' | 'PUT' | 'POST' | 'DELETE', path: string, body?: unknown) {
-    const response = await ask(this.apis.apps[0]!, method, path, body);
+    const response = await sendRequest(this.apis.apps[0]!, method, path, body);
     expect(response.statusCode, response.body).toBeLessThan(300);
     return response;
   }
@@ -91,7 +91,7 @@ class World {
       // Streams that resume between two polls of a group are ahead of their dispatcher.
       [2, () => this.subscribers.map(({ clients }) => clients.at(-1)?.destroy())],
       [10, () => one?.clients.at(-1)?.slow(random.chance(0.6))],
-      [12, () => this.apis.cluster.engine(random.pick(['n2', 'n3'])).holdApply(random.chance(0.5), random.pick(this.#groups))],
+      [12, () => this.apis.cluster.engine(random.pick(['n2', 'n3'])).pauseApply(random.chance(0.5), random.pick(this.#groups))],
       [3, () => this.apis.cluster.newTerm()],
       [6, () => this.#outages.unreachable[random.chance(0.5) ? 'add' : 'delete'](random.pick(this.#groups))],
       [4, () => (this.#laterMs += random.pick([250, 5_000]))],
@@ -121,8 +121,8 @@ class World {
       .map((key) => ({ op: 'put', key, value: value() }));
     const [app, kind] = [this.apis.apps[0]!, random.int(12)];
     const response = await (kind > 1
-      ? ask(app, 'POST', `${namespacePath(namespace)}/batch`, { operations })
-      : ask(app, 'DELETE', kind === 0 ? namespacePath(namespace) : entryPath(namespace, random.pick(KEYS))));
+      ? sendRequest(app, 'POST', `${namespacePath(namespace)}/batch`, { operations })
+      : sendRequest(app, 'DELETE', kind === 0 ? namespacePath(namespace) : entryPath(namespace, random.pick(KEYS))));
     if (response.statusCode === 404) return;
     expect(response.statusCode, response.body).toBeLessThan(300);
     const { group, index } = parseToken(String(response.headers['x-confman-version']))[0]!;
@@ -175,7 +175,7 @@ class World {
 
   async #createGroup(): Promise<void> {
     const id = `g${(this.#created += 1)}`;
-    if (this.#random.chance(0.8)) this.apis.cluster.engine('n3').without.add(id);
+    if (this.#random.chance(0.8)) this.apis.cluster.engine('n3').missingGroups.add(id);
     await this.#ok('POST', '/api/v1/cluster/groups', { id });
     this.#groups.push(id);
   }
@@ -207,7 +207,7 @@ class World {
     if (one.isRevoked) return;
     await this.#ok('DELETE', `/api/v1/keys/${one.key.id}`);
     // A node enforces a revocation once it has applied it.
-    for (const engine of this.apis.cluster.engines) engine.holdApply(false);
+    for (const engine of this.apis.cluster.engines) engine.pauseApply(false);
     one.isRevoked = true;
   }
 
@@ -218,7 +218,7 @@ class World {
 
   heal(): void {
     this.#outages.unreachable.clear();
-    for (const engine of this.apis.cluster.engines) for (const group of this.#groups) engine.holdApply(false, group);
+    for (const engine of this.apis.cluster.engines) for (const group of this.#groups) engine.pauseApply(false, group);
     for (const { clients } of this.subscribers) clients.at(-1)?.slow(false);
   }
 }
@@ -228,7 +228,7 @@ function isDone(one: Subscriber): boolean {
   return changesOf(one).length >= one.due.length;
 }
 
-function judge(one: Subscriber, isRestricted: boolean): void {
+function verify(one: Subscriber, isRestricted: boolean): void {
   const [seen, gap] = [changesOf(one), gapOf(one)];
   if (gap !== undefined) expect(gap.data['restricted'] === true ? isRestricted && one.restricted === 'refuse' : one.mayExpire).toBe(true);
   // Groups have no order among each other, except for a namespace that moves. A stream that has ended has a prefix of each order.
@@ -265,7 +265,7 @@ test.each(SEEDS)('streams get what the plain query returns: seed %i', async (see
     try {
       await expect.poll(pending, { timeout: 20_000, interval: 20 }).toEqual([]);
     } finally {
-      for (const one of world.subscribers) judge(one, world.isRestricted);
+      for (const one of world.subscribers) verify(one, world.isRestricted);
     }
     expect(world.subscribers.flatMap(changesOf).length).toBeGreaterThan(50);
   } finally {

@@ -4,7 +4,7 @@ import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import type { Topic } from '../../../lib/contract/schemas/queries.ts';
 import type { Principal } from '../../auth/principal.ts';
-import type { AnswerOf, Query, ReadAnswer, Scope } from '../../state/types.ts';
+import type { QueryResult, Query, StateReadResult, Scope } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import { requestEvents } from '../change-requests/events.ts';
 import type { Services } from '../../services/context.ts';
@@ -21,7 +21,7 @@ import { disambiguateActors } from '../audit/disambiguate-actors.ts';
 import { MovesFollower, PROGRESS_MS } from '../shards/move-events.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
 import { READERS_MS, ReadersFollower } from './reader-events.ts';
-import type { Readers } from '../../services/streams/readers.ts';
+import type { Subscribers } from '../../services/streams/readers.ts';
 import type { StatusFeed } from '../../services/streams/status-feed.ts';
 import { Alarm, type EventSink, type EventStream, type StreamEvent, framesOf } from '../../services/streams/stream-event.ts';
 import { type WatchInput, sinceToken, streamStart } from './watch.ts';
@@ -37,7 +37,7 @@ export interface EventsInput {
 }
 
 export interface EventsContext {
-  readonly readers: Readers;
+  readonly readers: Subscribers;
   readonly statuses: StatusFeed;
 }
 
@@ -103,19 +103,19 @@ class ConsoleStream {
     const { position } = changes.feed;
     if (missing.size > 0) await this.#send([gapAt(position)]);
     else if (hasToken) await this.#send([bookmarkEvent(position)]);
-    await Promise.all([this.#otherTopics(start, missing), topics.has('changes') ? changes.run() : null]);
+    await Promise.all([this.#sendOtherTopics(start, missing), topics.has('changes') ? changes.run() : null]);
   }
 
   /** The position from which a new stream gets more groups than this one; null while none of them is back. */
   #restartAt(missing: ReadonlySet<string>): StreamPosition | null {
     const { dispatcher, map } = this.#services;
     const { position, unreadable } = dispatcher;
-    const isBack = (group: string): boolean => !unreadable.has(group) && (position?.groups.has(group) === true || map.hasEnded(group));
+    const isBack = (group: string): boolean => !unreadable.has(group) && (position?.groups.has(group) === true || map.isRetired(group));
     return [...missing].some(isBack) ? position : null;
   }
 
   /** Sends everything but the changes. The dispatcher wakes this loop only for what the caller may see. */
-  async #otherTopics(start: ReadonlyMap<string, StartPosition>, missing: ReadonlySet<string>): Promise<void> {
+  async #sendOtherTopics(start: ReadonlyMap<string, StartPosition>, missing: ReadonlySet<string>): Promise<void> {
     const [services, call, { topics }] = [this.#services, this.#call, this.#input];
     const { dispatcher, map } = services;
     const audit = topics.has('audit') || topics.has('requests') ? new AuditFollower(services, call, start, missing) : null;
@@ -189,28 +189,28 @@ function mayHaveAudit({ engine, remote }: Services, round: Round, scope: Scope):
   return audited.get(round)?.some((namespace) => covers(scope, namespace)) ?? true;
 }
 
-type AuditPlace = NonNullable<AnswerOf<'audit'>['next']>;
+type AuditCursor = NonNullable<QueryResult<'audit'>['next']>;
 
 /** Follows the audit events of all groups. */
 class AuditFollower {
   readonly #services: Services;
   readonly #call: Call;
   /** Index up to which each group's events have been sent. */
-  readonly #told: Map<string, number>;
+  readonly #sentIndexes: Map<string, number>;
   readonly #missing: ReadonlySet<string>;
 
   constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, missing: ReadonlySet<string>) {
     this.#missing = missing;
     this.#services = services;
     this.#call = anyState(call);
-    this.#told = new Map([...start].map(([group, { index }]) => [group, index]));
+    this.#sentIndexes = new Map([...start].map(([group, { index }]) => [group, index]));
   }
 
   /** New events in the order in which they happened, as far as the groups are known. */
   async next(principal: Principal, topics: ReadonlySet<Topic>): Promise<readonly StreamEvent[]> {
     const { map } = this.#services;
     const fresh: AuditEvent[] = [];
-    const ended = map.archived.filter(({ id }) => this.#told.has(id)).map(({ id }) => id);
+    const ended = map.archived.filter(({ id }) => this.#sentIndexes.has(id)).map(({ id }) => id);
     for (const group of [...ended, ...map.groups]) if (!this.#missing.has(group)) fresh.push(...(await this.#ofGroup(group, principal)));
     if (map.epoch > 0) fresh.sort((a, b) => (a.hlc === b.hlc ? 0 : a.hlc < b.hlc ? -1 : 1));
     const named = topics.has('audit') ? await disambiguateActors(this.#services.engine, fresh) : [];
@@ -223,23 +223,23 @@ class AuditFollower {
     const { engine, reads, remote, map } = this.#services;
     // `default` has the events that a retired group had not sent yet.
     const ended = map.archived.some(({ id }) => id === group);
-    const asked = ended ? DEFAULT_GROUP : group;
-    const told = this.#told.get(group) ?? 0;
-    if (!ended && remote.isHere(group) && engine.view(group).appliedIndex <= told) return [];
+    const sourceGroup = ended ? DEFAULT_GROUP : group;
+    const sentIndex = this.#sentIndexes.get(group) ?? 0;
+    if (!ended && remote.isHere(group) && engine.view(group).appliedIndex <= sentIndex) return [];
     const fresh: AuditEvent[] = [];
-    let before: AuditPlace | null = null;
-    let newest = told;
+    let before: AuditCursor | null = null;
+    let newest = sentIndex;
     for (let page = 0; page < AUDIT_PAGES_MAX; page += 1) {
       const query: Query<'audit'> = { ...AUDIT, scope: principal.scope, before, ...(ended ? { of: group } : {}) };
-      const answer: ReadAnswer<'audit'> = await reads.ofGroup(asked, query, this.#call);
-      if (page === 0) newest = answer.applied.index;
-      const rows = answer.data.rows.filter((row) => row.index > told);
+      const result: StateReadResult<'audit'> = await reads.ofGroup(sourceGroup, query, this.#call);
+      if (page === 0) newest = result.applied.index;
+      const rows = result.data.rows.filter((row) => row.index > sentIndex);
       for (const { index: _index, ordinal: _ordinal, ...event } of rows) fresh.push(event);
-      before = answer.data.next;
-      if (before === null || before.index <= told || rows.length < answer.data.rows.length) break;
+      before = result.data.next;
+      if (before === null || before.index <= sentIndex || rows.length < result.data.rows.length) break;
     }
-    if (ended) this.#told.delete(group);
-    else this.#told.set(group, Math.max(told, newest));
+    if (ended) this.#sentIndexes.delete(group);
+    else this.#sentIndexes.set(group, Math.max(sentIndex, newest));
     return fresh.toReversed();
   }
 }

@@ -1,5 +1,5 @@
 /** Lists the readers of a namespace on all nodes, and compares each with the present value of an entry. */
-import { keyFault, namespaceFault } from '../../../lib/contract/names.ts';
+import { keyError, namespaceError } from '../../../lib/contract/names.ts';
 import { type Token, formatToken, parseToken } from '../../../lib/contract/token.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { ReaderList, ReaderRow } from '../../../lib/contract/schemas/readers.ts';
@@ -12,11 +12,11 @@ import { getEntry } from '../entries/get-entry.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { toEntry } from '../../services/rows.ts';
-import { type KnownReader, type Readers, mergeReaders } from '../../services/streams/readers.ts';
+import { type KnownSubscriber, type Subscribers, mergeSubscribers } from '../../services/streams/readers.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
 /** Longest time that another node may take to respond. Nodes that take longer are named in the result. */
-const ASK_MS = 1_000;
+const RELAY_TIMEOUT_MS = 1_000;
 const ROWS_MAX = 1_000;
 /** Time that a reader has to confirm a revision. */
 const STALLED_MS = 30_000;
@@ -31,25 +31,25 @@ export interface ReadersInput {
   readonly restarts?: ((namespace: string) => Promise<Pick<Restarts, 'instances'>>) | undefined;
 }
 
-export async function listReaders(services: Services, readers: Readers, call: Call, input: ReadersInput): Promise<ReaderList> {
+export async function listReaders(services: Services, readers: Subscribers, call: Call, input: ReadersInput): Promise<ReaderList> {
   const { namespace, key } = input;
   if (namespace === null) requireRight(call.principal, 'read');
   else checkNames(call, namespace, key);
-  // A caller's request that is relayed always has a maximum wait, and `ask` sends none. That also holds for nodes of earlier releases.
-  const isPart = call.relayed && call.consistency.maxWaitMs === null;
-  const others = isPart ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
-  const [restarts, entry, ...answers] = await Promise.all([
-    namespace === null || isPart ? null : input.restarts?.(namespace),
-    namespace === null || key === null || isPart ? null : getEntry(services, withRestricted(call, 'omit'), { namespace, key }),
-    ...others.map(async ({ node }) => ({ node, list: await ask(services, call, node, { namespace, key }) })),
+  // A caller's request that is relayed always has a maximum wait, and `fetchFromNode` sends none. That also holds for nodes of earlier releases.
+  const isPeerRequest = call.relayed && call.consistency.maxWaitMs === null;
+  const others = isPeerRequest ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
+  const [restarts, entry, ...responses] = await Promise.all([
+    namespace === null || isPeerRequest ? null : input.restarts?.(namespace),
+    namespace === null || key === null || isPeerRequest ? null : getEntry(services, withRestricted(call, 'omit'), { namespace, key }),
+    ...others.map(async ({ node }) => ({ node, list: await fetchFromNode(services, call, node, { namespace, key }) })),
   ]);
-  const here = namespace === null ? [] : readers.of(namespace, key);
-  const there = answers.flatMap(({ list }) => (list === null ? [] : list.readers.map(toKnown)));
+  const local = namespace === null ? [] : readers.of(namespace, key);
+  const remote = responses.flatMap(({ list }) => (list === null ? [] : list.readers.map(toKnown)));
   const current = entry === null ? null : toEntry(entry.group, entry.data);
   const version = current?.version ?? null;
-  const all = mergeReaders([...here, ...there]);
+  const all = mergeSubscribers([...local, ...remote]);
   const affected = all.filter(({ unaffected }) => !unaffected);
-  const latest = current ?? (namespace === null || isPart ? null : await latestChange(services, call, namespace));
+  const latest = current ?? (namespace === null || isPeerRequest ? null : await latestChange(services, call, namespace));
   // Of several conditions under one name, the first counts.
   const conditions = new Map(restarts?.instances.toReversed().map(({ name, condition, failure }) => [name, { condition, failure }]));
   const compared = latest === null ? all.map(toRelayedRow) : await compare(services, call, latest, affected);
@@ -65,34 +65,34 @@ export async function listReaders(services: Services, readers: Readers, call: Ca
     stalled: rows.filter(({ stalled }) => stalled).length,
     counts: { has: count('has'), told: count('told'), behind: count('behind') },
     // The node that collects the parts truncates the whole list to its limit.
-    readers: rows.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, isPart ? rows.length : ROWS_MAX),
-    missing: answers.filter(({ list }) => list === null).map(({ node }) => node),
-    revision: [readers.revision, ...answers.map(({ list }) => list?.revision ?? '')].join(),
+    readers: rows.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, isPeerRequest ? rows.length : ROWS_MAX),
+    missing: responses.filter(({ list }) => list === null).map(({ node }) => node),
+    revision: [readers.revision, ...responses.map(({ list }) => list?.revision ?? '')].join(),
   };
 }
 
 function checkNames(call: Call, namespace: string, key: string | null): void {
-  const faults = [
-    { parameter: 'namespace', detail: namespaceFault(namespace) },
-    { parameter: 'key', detail: key === null ? null : keyFault(key) },
+  const errors = [
+    { parameter: 'namespace', detail: namespaceError(namespace) },
+    { parameter: 'key', detail: key === null ? null : keyError(key) },
   ].flatMap(({ parameter, detail }) => (detail === null ? [] : [{ parameter, detail }]));
-  if (faults[0] !== undefined) throw new ServiceError('invalid-name', faults[0].detail, { errors: faults });
+  if (errors[0] !== undefined) throw new ServiceError('invalid-name', errors[0].detail, { errors });
   requireNamespace(call.principal, 'read', namespace);
 }
 
-async function ask(services: Services, call: Call, node: string, { namespace, key }: ReadersInput): Promise<ReaderList | null> {
+async function fetchFromNode(services: Services, call: Call, node: string, { namespace, key }: ReadersInput): Promise<ReaderList | null> {
   const query = new URLSearchParams({ ...(namespace === null ? {} : { namespace }), ...(key === null ? {} : { key }) });
   const url = `/api/v1/readers?${query.toString()}`;
   const headers = { accept: 'application/json', 'x-request-id': call.requestId };
   const request = { method: 'GET', url, headers, body: null, principal: encodePrincipal(call.principal) };
-  const outcome = await services.engine.relay(node, request, { timeoutMs: ASK_MS, signal: call.gone() });
+  const outcome = await services.engine.relay(node, request, { timeoutMs: RELAY_TIMEOUT_MS, signal: call.disconnectSignal() });
   // Nodes of an earlier version do not have this route.
   if (outcome.kind !== 'answered' || outcome.answer.status !== 200) return null;
   return JSON.parse(Buffer.from(outcome.answer.body).toString('utf8')) as ReaderList;
 }
 
 /** Nodes of earlier releases send only the name and the two versions. */
-function toKnown(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<ReaderRow>): KnownReader {
+function toKnown(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<ReaderRow>): KnownSubscriber {
   const { name, told, has, reports = [], reportedAt = null, connected = true, unaffected = false } = row;
   return {
     name,
@@ -106,7 +106,7 @@ function toKnown(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<ReaderR
   };
 }
 
-function toRow({ name, told, has, reportedAtMs, connected, lockedOut }: KnownReader): ReaderRow {
+function toRow({ name, told, has, reportedAtMs, connected, lockedOut }: KnownSubscriber): ReaderRow {
   return {
     name,
     state: null,
@@ -121,7 +121,7 @@ function toRow({ name, told, has, reportedAtMs, connected, lockedOut }: KnownRea
   };
 }
 
-function toRelayedRow(reader: KnownReader): ReaderRow {
+function toRelayedRow(reader: KnownSubscriber): ReaderRow {
   const reports = reader.reports.map(({ state, atMs }) => ({ version: formatToken(state), at: new Date(atMs).toISOString() }));
   return { ...toRow(reader), reports, unaffected: reader.unaffected };
 }
@@ -145,7 +145,7 @@ async function latestChange(services: Services, call: Call, namespace: string): 
 }
 
 /** Finds the state of each reader, and the revision of the entry that it runs. */
-async function compare(services: Services, call: Call, entry: Latest, readers: readonly KnownReader[]): Promise<readonly ReaderRow[]> {
+async function compare(services: Services, call: Call, entry: Latest, readers: readonly KnownSubscriber[]): Promise<readonly ReaderRow[]> {
   const { namespace, key } = entry;
   // After a move, a position in the new group includes all that the namespace had in the old one.
   const reaches = (token: Token, group: string, index: number): boolean =>

@@ -3,7 +3,7 @@ import type { ReadersEvent } from '../../../lib/contract/schemas/readers.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { listReaders } from './list-readers.ts';
-import type { Readers } from '../../services/streams/readers.ts';
+import type { Subscribers } from '../../services/streams/readers.ts';
 import type { Alarm, StreamEvent } from '../../services/streams/stream-event.ts';
 
 /** Shortest interval between two polls of all nodes, and between two events. */
@@ -11,14 +11,14 @@ export const READERS_MS = 1_000;
 
 export class ReadersFollower {
   readonly #services: Services;
-  readonly #readers: Readers;
+  readonly #readers: Subscribers;
   readonly #call: Call;
   readonly #alarm: Alarm;
-  #askedMs = -Infinity;
+  #polledMs = -Infinity;
   #revision = '';
-  #told = '';
+  #sentRevision = '';
 
-  constructor(services: Services, readers: Readers, call: Call, alarm: Alarm) {
+  constructor(services: Services, readers: Subscribers, call: Call, alarm: Alarm) {
     this.#services = services;
     this.#readers = readers;
     this.#call = call;
@@ -28,17 +28,17 @@ export class ReadersFollower {
   /** Returns at once: a node that is unreachable must not delay the stream's other events. */
   next(): readonly StreamEvent[] {
     const nowMs = this.#services.sources.monotonicMs();
-    if (nowMs - this.#askedMs >= READERS_MS) {
-      this.#askedMs = nowMs;
-      void this.#ask();
+    if (nowMs - this.#polledMs >= READERS_MS) {
+      this.#polledMs = nowMs;
+      void this.#poll();
     }
-    if (this.#revision === this.#told) return [];
-    this.#told = this.#revision;
+    if (this.#revision === this.#sentRevision) return [];
+    this.#sentRevision = this.#revision;
     const data: ReadersEvent = { revision: this.#revision };
     return [{ event: 'readers', data }];
   }
 
-  async #ask(): Promise<void> {
+  async #poll(): Promise<void> {
     try {
       const { revision } = await listReaders(this.#services, this.#readers, this.#call, { namespace: null, key: null });
       if (revision === this.#revision) return;

@@ -5,7 +5,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { requireSubscriber } from '../../services/rules/links.ts';
 import { listReaders } from './list-readers.ts';
-import { plainAnswer } from '../../http/response.ts';
+import { plainResponse } from '../../http/response.ts';
 import { header } from '../../http/request-context.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
 import type { Call } from '../../services/call.ts';
@@ -54,13 +54,13 @@ export const readerRoutes = [
     summary: 'List watchers and whether they are up to date',
     description: 'Refers to `key`, or to the latest change in the namespace.',
     query: schemas.ReadersQuery,
-    answers: { 200: { description: 'The readers on all nodes that answer', schema: schemas.ReaderList } },
+    responses: { 200: { description: 'The readers on all nodes that answer', schema: schemas.ReaderList } },
     handle: async ({ api, call, query }) => {
       if (query.key !== undefined && query.namespace === undefined) {
         const detail = 'a key is asked for with its namespace';
         throw new ServiceError('invalid-parameter', detail, { errors: [{ parameter: 'namespace', detail }] });
       }
-      return plainAnswer(
+      return plainResponse(
         await listReaders(api.services, api.readers, call, {
           namespace: query.namespace ?? null,
           key: query.key ?? null,
@@ -85,7 +85,7 @@ export const readerRoutes = [
       'X-Confman-Instance': 'With `rollout`: the id that the watch has sent',
       ...FIRST_KEY_DOC,
     },
-    answers: { 200: { description: 'Noted in memory; a final report on a rollout is committed', schema: schemas.ReportReaderAnswer } },
+    responses: { 200: { description: 'Noted in memory; a final report on a rollout is committed', schema: schemas.ReportReaderAnswer } },
     handle: async ({ api, call, write, body, request }) => {
       requireSubscriber(api.services, call, body.namespace);
       const name = readerName(request, call);
@@ -93,7 +93,7 @@ export const readerRoutes = [
       if (id !== undefined && status !== undefined) {
         const { instance } = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), name);
         await reportRollout(api.services, write(), { namespace, id, instance, status, reason, failure });
-        return plainAnswer({ name });
+        return plainResponse({ name });
       }
       try {
         api.readers.report(name, body.namespace, body.version, body);
@@ -102,7 +102,7 @@ export const readerRoutes = [
         throw new ServiceError('invalid-version-token', `version: ${error.message}`, {}, { cause: error });
       }
       api.services.restarts.fallbacks.report(namespace, name, body.fallback);
-      return plainAnswer({ name });
+      return plainResponse({ name });
     },
   }),
   rolloutRoute<Record<string, never>, PermitRequest>({
@@ -123,12 +123,12 @@ export const readerRoutes = [
       'X-Confman-Was-Held': '`true` if the instance has been held back since its last switch',
       'X-Confman-Client': 'Its name; by default that of its API key',
     },
-    answers: { 200: { description: 'The state of the permit', schema: Permit } },
+    responses: { 200: { description: 'The state of the permit', schema: Permit } },
     handle: async ({ api, call, body, request }) => {
       const declared = { service: header(request.raw, SERVICE_HEADER) };
       const instance = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), readerName(request, call), declared);
       const holds = { contained: header(request.raw, CONTAINS_HEADER), wasHeld: header(request.raw, WAS_HELD_HEADER) === 'true' };
-      return plainAnswer(await requestPermit(api.services, call, instance, body, holds));
+      return plainResponse(await requestPermit(api.services, call, instance, body, holds));
     },
   }),
 ];

@@ -69,7 +69,7 @@ test('every node lists who has the current entry, who was only sent it, and who 
 test('a request that another node has relayed or forwarded gets the readers of all nodes', async () => {
   const { data } = await client(0).config.put('shop', 'k', { value: '1' });
   for (const node of [0, 1, 2]) await client(node, `at-${node}`).readers.report('shop', data.version);
-  apis.cluster.engine('n3').holdApply(true);
+  apis.cluster.engine('n3').pauseApply(true);
   const { meta } = await client(0).config.put('shop', 'other', { value: '1' });
   for (const options of [{ node: 'n2' }, { minVersion: meta.token ?? '', onTimeout: 'forward', maxWaitMs: 0 }] as const) {
     const list = (await client(2).readers.list('shop', { key: 'k', ...options })).data;
@@ -118,7 +118,7 @@ test('lists a reader that a restriction has locked out, until it is connected ag
 
 test('a lagging node does not count readers for a revision older than the requested one', async () => {
   await client(0).config.put('shop', 'k', { value: '1' });
-  apis.cluster.engine('n3').holdApply(true);
+  apis.cluster.engine('n3').pauseApply(true);
   const minVersion = (await client(0).config.put('shop', 'k', { value: '2' })).data.version;
   await expect(client(2).readers.list('shop', { key: 'k', minVersion, maxWaitMs: 20 })).rejects.toMatchObject({
     code: 'version-not-reached',

@@ -1,12 +1,12 @@
 /** Routes of event streams. */
-import { namespaceFault } from '../../../lib/contract/names.ts';
+import { namespaceError } from '../../../lib/contract/names.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { startEvents } from './events.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { ReadResult } from '../../services/call.ts';
 import type { EventStream } from '../../services/streams/stream-event.ts';
 import { type WatchInput, startWatch } from './watch.ts';
-import type { Answer } from '../../http/response.ts';
+import type { RouteResponse } from '../../http/response.ts';
 import { accepts } from '../../http/negotiation.ts';
 import { header } from '../../http/request-context.ts';
 import { type RouteContext, route } from '../../http/route.ts';
@@ -29,7 +29,7 @@ function sinceOf({ request }: RouteContext<never, null>, since: string | null): 
 async function streaming(
   { api, request, reply }: RouteContext<never, null>,
   start: () => Promise<ReadResult<EventStream>>,
-): Promise<Answer> {
+): Promise<RouteResponse> {
   if (!accepts(request.headers.accept, EVENT_STREAM))
     throw new ServiceError('not-acceptable', `this is an event stream: accept ${EVENT_STREAM}`);
   const release = api.takeStream();
@@ -65,11 +65,12 @@ export const streamRoutes = [
       'X-Confman-Process': 'The id with which its process asks for permits',
       'X-Confman-Inherits': 'The sources that the client follows, or `()`. If they are others, the stream ends with `compacted`',
     },
-    answers: { 200: { description: 'Events `change`, `bookmark`, `compacted`, `rollout`', media: [EVENT_STREAM] } },
+    responses: { 200: { description: 'Events `change`, `bookmark`, `compacted`, `rollout`', media: [EVENT_STREAM] } },
     handle: async (context) => {
       const { api, call, query } = context;
-      const fault = query.namespace === null ? null : namespaceFault(query.namespace);
-      if (fault !== null) throw new ServiceError('invalid-name', fault, { errors: [{ parameter: 'namespace', detail: fault }] });
+      const validationError = query.namespace === null ? null : namespaceError(query.namespace);
+      if (validationError !== null)
+        throw new ServiceError('invalid-name', validationError, { errors: [{ parameter: 'namespace', detail: validationError }] });
       const id = header(context.request.raw, INSTANCE_HEADER);
       if (id !== undefined && (query.namespace === null || query.subtree || query.prefix !== '' || !query.values))
         throw new ServiceError(
@@ -104,7 +105,7 @@ export const streamRoutes = [
       'Server-sent events by topic. `moves` lists unfinished moves, except to callers limited to namespaces. The stream ends when a group becomes unreachable. With `cluster` it then starts without that group and without a `bookmark`, and ends with `compacted` when the group is back.',
     query: queries.EventsQuery,
     headers: { 'Last-Event-ID': 'Continue after this event' },
-    answers: {
+    responses: {
       200: { description: 'Events `cluster`, `change`, `audit`, `moves`, `request`, `bookmark`, `compacted`', media: [EVENT_STREAM] },
     },
     handle: async (context) => {

@@ -12,13 +12,13 @@ import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
 import { type NeededGroups, groupsOfNamespace } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
-import type { Readers } from '../../services/streams/readers.ts';
+import type { Subscribers } from '../../services/streams/readers.ts';
 import type { EventSink, EventStream } from '../../services/streams/stream-event.ts';
 import { StreamOutdated, Subscription } from '../../services/streams/subscription.ts';
 import { throughLink } from '../../services/rules/links.ts';
 import { isCurrentSince } from '../inheritance/replay.ts';
 import { inheritingInstance } from '../rollouts/instances.ts';
-import type { Connected } from '../rollouts/observation.ts';
+import type { ConnectedInstance } from '../rollouts/observation.ts';
 import { Offers } from '../rollouts/offers.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 
@@ -31,7 +31,7 @@ export interface WatchInput {
   /** Name under which the watcher is listed among the readers. */
   readonly reader: string;
   /** Set if the watcher takes part in rollouts. */
-  readonly instance?: Connected | undefined;
+  readonly instance?: ConnectedInstance | undefined;
   /** The consumer through whose link the namespace is watched. */
   readonly via?: string | null | undefined;
   /** The header with the sources that the watcher follows, if it resolves inherited values. */
@@ -71,7 +71,7 @@ export async function streamStart(services: Services, call: Call, since: Token, 
   return { ...factsOf(parts), positions: startPositions(services, since, parts) };
 }
 
-function requireKeys({ engine }: Services): void {
+function requireEncryptionKeys({ engine }: Services): void {
   const [missing] = missingKeyIds(engine.read(DEFAULT_GROUP, { type: 'encryption' }).data, engine.keyring.ids());
   if (missing !== undefined) throw keyMissing(missing);
 }
@@ -91,7 +91,7 @@ function ownLinks({ rules }: Services, { namespace, via, inherits }: WatchInput)
 /** Starts a watch. All errors of the request are thrown before the first event. */
 export async function startWatch(
   services: RolloutServices,
-  readers: Readers,
+  readers: Subscribers,
   call: Call,
   input: WatchInput,
 ): Promise<ReadResult<EventStream>> {
@@ -100,19 +100,19 @@ export async function startWatch(
   else requireNamespace(call.principal, 'read', via ?? namespace);
   const groups = groupsOfNamespace(services.map, namespace, input.subtree);
   const { positions, ...facts } = await streamStart(services, call, sinceToken(input.since), groups);
-  if (input.values) requireKeys(services);
+  if (input.values) requireEncryptionKeys(services);
   if (namespace === null || via === null) {
     const own = { ...input, links: ownLinks(services, input) };
     return { ...facts, data: (sink) => watch(services, readers, call, own, positions, sink) };
   }
   services.rules.hasReached(services.engine.read(DEFAULT_GROUP, { type: 'guard' }).data);
   const linked = throughLink(services, call, via, namespace);
-  const relinked = services.rules.relinkedEpoch(via);
+  const relinkedEpoch = services.rules.relinkedEpoch(via);
   const mayReplay =
     mayIn(call.principal.grants, 'read', namespace) ||
     (await isCurrentSince(services, call, { consumer: via, source: namespace }, positions));
   // The same sources are not enough: the link may have been removed in between.
-  const isOutdated = (): boolean => !mayReplay || services.rules.relinkedEpoch(via) !== relinked;
+  const isOutdated = (): boolean => !mayReplay || services.rules.relinkedEpoch(via) !== relinkedEpoch;
   const layer = { ...input, instance: input.instance && inheritingInstance(input.instance, via), links: { consumer: via, isOutdated } };
   return { ...facts, data: (sink) => watch(services, readers, linked, layer, positions, sink) };
 }
@@ -120,7 +120,7 @@ export async function startWatch(
 /** Sends the changes after a position, until the client leaves, loses access, or the history no longer reaches back. */
 async function watch(
   services: RolloutServices,
-  readers: Readers,
+  readers: Subscribers,
   call: Call,
   input: WatchInput & { readonly links: FollowedLinks | undefined },
   start: ReadonlyMap<string, StartPosition>,
@@ -131,7 +131,7 @@ async function watch(
   const filter = { namespacePrefix: namespace, subtree: input.subtree, keyPrefix: input.prefix, values: input.values };
   const reader = readers.follow(input.reader, input, consumer);
   const groups = groupsOfNamespace(services.map, namespace, input.subtree);
-  const subscription = new Subscription(services, call, start, sink, { filter, groups, kind: 'watch', reader, isOutdated });
+  const subscription = new Subscription(services, call, start, sink, { filter, groups, kind: 'watch', tracker: reader, isOutdated });
   const offers = instance === undefined || namespace === null ? null : new Offers(services, call, subscription, namespace, instance);
   try {
     await subscription.untilToken();

@@ -6,7 +6,7 @@ import { entry } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 import { HOOK, webhookFixture } from './testing/webhook-fixture.ts';
 
-const { bed, ahead, subscribe, write, recorded } = webhookFixture();
+const { fixture: bed, ahead, subscribe, write, recorded } = webhookFixture();
 
 async function batch(prefix: string, length: number): Promise<unknown> {
   const operations = Array.from({ length }, (_, at) => ({ op: 'put', key: `${prefix}${at}`, value: 'the-value' }));

@@ -12,16 +12,16 @@ async function start() {
   const t = await EncryptionFixture.start({ settings: { webhookAllow: ['127.0.0.1'] } });
   const receiver = await WebhookReceiver.start();
   onTestFinished(() => receiver.stop());
-  const engine = t.bed.apis.cluster.engine('n1');
-  const create = async (path = HOOK): Promise<string> => String((await t.bed.api.put(path, { url: receiver.url })).json['secret']);
+  const engine = t.fixture.apis.cluster.engine('n1');
+  const create = async (path = HOOK): Promise<string> => String((await t.fixture.api.put(path, { url: receiver.url })).json['secret']);
   /** Stores a revision of `hook` as it is. */
   const store = (content: string | null, expectedEpoch = engine.read('default', { type: 'guard' }).data): void => {
     const body: CommandBody = { type: 'put-document', kind: 'webhook', name: 'hook', expectedEpoch, content, message: '', weakens: false };
-    t.bed.apis.cluster.append({ level: 5, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
+    t.fixture.apis.cluster.append({ level: 5, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
   };
   const content = (): string | null => engine.read('default', { type: 'documents', kind: 'webhook' }).data.rows[0]?.content ?? null;
   const plaintext = (): readonly string[] => ['hidden-path', 'whsec_'].flatMap((text) => t.tablesWith(text));
-  return { t, api: t.bed.api, receiver, engine, create, store, content, plaintext };
+  return { t, api: t.fixture.api, receiver, engine, create, store, content, plaintext };
 }
 
 test('old, deleted and new revisions follow an activation and a rotation, and work without the old key', async () => {

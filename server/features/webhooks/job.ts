@@ -7,19 +7,19 @@ import { readableOf } from './storage.ts';
 
 export class WebhookJob {
   readonly #options: SenderOptions;
-  readonly #ports: GroupClient;
+  readonly #groupClient: GroupClient;
   /** Senders by the id of their webhook. */
   readonly #senders = new Map<string, Sender>();
-  #read: { readonly commonIndex: number; readonly all: readonly Revision[] } | null = null;
+  #cached: { readonly commonIndex: number; readonly all: readonly Revision[] } | null = null;
 
   constructor(options: SenderOptions, stopping: AbortSignal) {
     this.#options = options;
-    this.#ports = options.services.groupClient(stopping);
+    this.#groupClient = options.services.groupClient(stopping);
     stopping.addEventListener('abort', () => this.#keepOnly([]), { once: true });
   }
 
   leads(): boolean {
-    return this.#ports.leads();
+    return this.#groupClient.leads();
   }
 
   /** @returns whether there are webhooks, for which the groups have to be checked again soon */
@@ -37,14 +37,14 @@ export class WebhookJob {
   #webhooks(): readonly Revision[] {
     const { engine, map } = this.#options.services;
     const { commonIndex } = engine.view(CLUSTER_GROUP);
-    if (this.#read?.commonIndex === commonIndex) return this.#read.all;
+    if (this.#cached?.commonIndex === commonIndex) return this.#cached.all;
     map.refresh();
     const all = engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.flatMap((row) => {
       const hook = readableOf(engine, row);
       if (hook === null) this.#options.warn({ webhook: row.name, error: 'its stored data was altered' }, 'webhook-failed');
       return hook === null ? [] : [{ name: row.name, revision: row.revision, hook }];
     });
-    this.#read = { commonIndex, all };
+    this.#cached = { commonIndex, all };
     return all;
   }
 

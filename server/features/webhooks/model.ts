@@ -8,7 +8,7 @@ import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 
 export const DAY_MS = 86_400_000;
 const BACKOFF_MS = { first: 5_000, max: 3_600_000 } as const;
-const DELIVERIES_KEPT = 20;
+const DELIVERIES_MAX = 20;
 
 export const WEBHOOK_DOCUMENTS = { type: 'documents', kind: 'webhook' } as const;
 
@@ -67,7 +67,7 @@ export function failureAt({ failure }: Progress, revision: number): Progress['fa
 }
 
 export function withDelivery(progress: Progress, delivery: WebhookDelivery): Progress {
-  return { ...progress, deliveries: [delivery, ...progress.deliveries].slice(0, DELIVERIES_KEPT) };
+  return { ...progress, deliveries: [delivery, ...progress.deliveries].slice(0, DELIVERIES_MAX) };
 }
 
 /** The wait that `Retry-After` asks for, as seconds or a date, up to a day; 0 if it is invalid. */

@@ -14,12 +14,12 @@ async function rebuild(services: Services, call: Call, hook: StoredWebhook, span
   const { group, after, last } = span;
   const isRetired = services.map.registry.groups.some(({ id, state }) => id === group && state === 'retired');
   const query = { type: 'eventsAfter', after, of: isRetired ? group : null } as const;
-  const page = await services.groupClient(call.gone()).readLatest(isRetired ? CLUSTER_GROUP : group, query);
+  const page = await services.groupClient(call.disconnectSignal()).readLatest(isRetired ? CLUSTER_GROUP : group, query);
   if (page === null) throw new ServiceError('no-leader', `the group ${group} is unavailable`, { retryAfterMs: 1000 });
   const events = page.data.rows.filter(({ cursor }) => (cursor.index - last.index || cursor.ordinal - last.ordinal) <= 0);
   const [first, ...rest] = pendingOf(hook, group, events, origin);
   if (first === undefined) return undefined;
-  return hook.format === 'slack' ? slackBatch(services, first, rest, call.gone()) : jsonBatch(rest.at(-1) ?? first);
+  return hook.format === 'slack' ? slackBatch(services, first, rest, call.disconnectSignal()) : jsonBatch(rest.at(-1) ?? first);
 }
 
 /** @param origin base URL of the console */

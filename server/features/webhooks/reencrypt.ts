@@ -14,29 +14,29 @@ export function webhookRewrite(engine: Engine, keyId: string | null): 'done' | '
 
 export class WebhookRewriter {
   readonly #engine: Engine;
-  readonly #ports: GroupClient;
+  readonly #groupClient: GroupClient;
   /** Epoch of the rules at which nothing was left. Each change of a webhook or of the key begins a new one. */
   #doneAt: number | null = null;
 
-  constructor(engine: Engine, ports: GroupClient) {
+  constructor(engine: Engine, groupClient: GroupClient) {
     this.#engine = engine;
-    this.#ports = ports;
+    this.#groupClient = groupClient;
   }
 
   /** Rewrites one page. @returns whether there was one */
   async step({ keyId, epoch }: EncryptionState): Promise<boolean> {
     const engine = this.#engine;
     if (keyId === null || engine.view(DEFAULT_GROUP).level < WEBHOOKS_LEVEL) return false;
-    const guard = engine.read(DEFAULT_GROUP, { type: 'guard' }).data;
-    if (guard === this.#doneAt) return false;
+    const rulesEpoch = engine.read(DEFAULT_GROUP, { type: 'guard' }).data;
+    if (rulesEpoch === this.#doneAt) return false;
     if (engine.read(DEFAULT_GROUP, { type: 'encryption' }).data.epoch !== epoch) return true;
     const rows = engine.read(DEFAULT_GROUP, { type: 'webhooksToEncrypt', keyId }).data.map(({ name, revision, content }) => ({
       name,
       revision,
       content: encryptWebhook(engine.keyring, keyId, name, decryptWebhook(engine.keyring, name, content)),
     }));
-    if (rows.length === 0) this.#doneAt = guard;
-    else await this.#ports.propose(DEFAULT_GROUP, { type: 'encrypt-webhooks', epoch, rows });
+    if (rows.length === 0) this.#doneAt = rulesEpoch;
+    else await this.#groupClient.propose(DEFAULT_GROUP, { type: 'encrypt-webhooks', epoch, rows });
     return rows.length > 0;
   }
 }

@@ -2,7 +2,7 @@
 import * as schemas from '../../../lib/contract/schemas/webhooks.ts';
 import { deleteWebhook, getWebhook, listWebhooks, putWebhook, rotateWebhookSecret, testWebhook } from './webhooks.ts';
 import { getPayload } from './payload.ts';
-import { plainAnswer, readAnswer, wroteAnswer } from '../../http/response.ts';
+import { plainResponse, readResponse, writeResponse } from '../../http/response.ts';
 import { expectedRevision } from '../../http/preconditions.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
 import { route } from '../../http/route.ts';
@@ -19,8 +19,8 @@ export const webhookRoutes = [
     kind: 'read',
     summary: 'List webhooks',
     description: 'With their states and recent deliveries. Of a URL, only the host is returned.',
-    answers: { 200: { description: 'All webhooks, in order of name', schema: schemas.WebhookList } },
-    handle: async ({ api, call }) => readAnswer(await listWebhooks(api.services, call)),
+    responses: { 200: { description: 'All webhooks, in order of name', schema: schemas.WebhookList } },
+    handle: async ({ api, call }) => readResponse(await listWebhooks(api.services, call)),
   }),
   route({
     id: 'getWebhook',
@@ -30,8 +30,8 @@ export const webhookRoutes = [
     kind: 'read',
     summary: 'Get a webhook',
     description: 'Its state and recent deliveries may be five seconds old.',
-    answers: { 200: { description: 'The webhook', schema: schemas.Webhook } },
-    handle: async ({ api, call, params }) => readAnswer(await getWebhook(api.services, call, params.name)),
+    responses: { 200: { description: 'The webhook', schema: schemas.Webhook } },
+    handle: async ({ api, call, params }) => readResponse(await getWebhook(api.services, call, params.name)),
   }),
   route({
     id: 'getWebhookPayload',
@@ -41,9 +41,9 @@ export const webhookRoutes = [
     kind: 'node',
     summary: 'Get the payload of a recent delivery',
     description: "It is rebuilt from the audit log, with the webhook's current format.",
-    answers: { 200: { description: 'The payload', schema: schemas.WebhookPayload } },
+    responses: { 200: { description: 'The payload', schema: schemas.WebhookPayload } },
     handle: async ({ api, call, params, request }) =>
-      plainAnswer(await getPayload(api.services, call, params.name, params.id, publicUrlOf(api.settings, request))),
+      plainResponse(await getPayload(api.services, call, params.name, params.id, publicUrlOf(api.settings, request))),
   }),
   route<Record<string, never>, schemas.PutWebhookRequest>({
     id: 'putWebhook',
@@ -56,13 +56,13 @@ export const webhookRoutes = [
       'Omitted fields keep their values. By default a new webhook gets all topics except `secrets` from now on, as JSON. Its signing secret is returned once.',
     body: schemas.PutWebhookRequest,
     headers: HEADERS,
-    answers: {
+    responses: {
       200: { description: 'Changed', schema: schemas.WebhookChange },
       201: { description: 'Created', schema: schemas.WebhookChange },
     },
     handle: async ({ api, write, params, body, request }) => {
       const written = await putWebhook(api.services, write(), { name: params.name, expected: expectedRevision(request) }, body);
-      return wroteAnswer(written, written.data.secret === null ? 200 : 201);
+      return writeResponse(written, written.data.secret === null ? 200 : 201);
     },
   }),
   route({
@@ -74,9 +74,9 @@ export const webhookRoutes = [
     summary: 'Delete a webhook',
     description: 'Events that it has not delivered yet are dropped.',
     headers: HEADERS,
-    answers: { 200: { description: 'Deleted', schema: schemas.WebhookChange } },
+    responses: { 200: { description: 'Deleted', schema: schemas.WebhookChange } },
     handle: async ({ api, write, params, request }) =>
-      wroteAnswer(await deleteWebhook(api.services, write(), { name: params.name, expected: expectedRevision(request) })),
+      writeResponse(await deleteWebhook(api.services, write(), { name: params.name, expected: expectedRevision(request) })),
   }),
   route({
     id: 'rotateWebhookSecret',
@@ -86,8 +86,8 @@ export const webhookRoutes = [
     kind: 'write',
     summary: 'Rotate the signing secret of a webhook',
     description: 'Returns the new secret once. For a day, deliveries are signed with the previous one too.',
-    answers: { 200: { description: 'Rotated', schema: schemas.WebhookChange } },
-    handle: async ({ api, write, params }) => wroteAnswer(await rotateWebhookSecret(api.services, write(), params.name)),
+    responses: { 200: { description: 'Rotated', schema: schemas.WebhookChange } },
+    handle: async ({ api, write, params }) => writeResponse(await rotateWebhookSecret(api.services, write(), params.name)),
   }),
   route({
     id: 'testWebhook',
@@ -98,8 +98,8 @@ export const webhookRoutes = [
     whenBehind: 'forward',
     summary: 'Send a test event to a webhook',
     description: 'The responding node sends `webhook.test` once, even if the webhook is paused.',
-    answers: { 200: { description: 'The result, also of a failed delivery', schema: schemas.WebhookDelivery } },
+    responses: { 200: { description: 'The result, also of a failed delivery', schema: schemas.WebhookDelivery } },
     handle: async ({ api, call, params, request }) =>
-      plainAnswer(await testWebhook(api.services, call, params.name, publicUrlOf(api.settings, request))),
+      plainResponse(await testWebhook(api.services, call, params.name, publicUrlOf(api.settings, request))),
   }),
 ];

@@ -33,7 +33,7 @@ export interface Revision {
 export class Sender {
   readonly #options: SenderOptions;
   readonly #stop = new AbortController();
-  readonly #ports: GroupClient;
+  readonly #groupClient: GroupClient;
   readonly #changes: ChangeDetector;
   #current: Revision;
   #progress: Progress;
@@ -45,7 +45,7 @@ export class Sender {
     const { engine, groupClient } = options.services;
     this.#options = options;
     this.#current = current;
-    this.#ports = groupClient(this.#stop.signal);
+    this.#groupClient = groupClient(this.#stop.signal);
     this.#changes = new ChangeDetector(options.services, 'appliedIndex');
     this.#progress = progressOf(current.hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name: current.name }).data);
   }
@@ -63,12 +63,12 @@ export class Sender {
   }
 
   async #record(): Promise<void> {
-    const now = this.#ports.monotonicMs();
+    const now = this.#groupClient.monotonicMs();
     if (this.#unrecorded === null || now - this.#recordedMs < RECORD_MS[this.#unrecorded]) return;
     this.#unrecorded = null;
     this.#recordedMs = now;
     const { name, revision } = this.#current;
-    const { kind } = await this.#ports.propose(CLUSTER_GROUP, {
+    const { kind } = await this.#groupClient.propose(CLUSTER_GROUP, {
       type: 'record-webhook',
       name,
       revision,
@@ -81,7 +81,7 @@ export class Sender {
     const { engine, sources } = this.#options.services;
     const { hook, revision } = this.#current;
     const retryAtMs = failureAt(this.#progress, revision)?.retryAtMs ?? 0;
-    return this.#ports.leads() && stateOf(hook, historyOf(engine, CLUSTER_GROUP)) === 'active' && sources.wallMs() >= retryAtMs;
+    return this.#groupClient.leads() && stateOf(hook, historyOf(engine, CLUSTER_GROUP)) === 'active' && sources.wallMs() >= retryAtMs;
   }
 
   async #run(): Promise<void> {
@@ -91,7 +91,7 @@ export class Sender {
       for (let more = true; more;) {
         more = false;
         for (const { id, state } of this.#options.services.map.registry.groups)
-          if (this.#maySend() && (await this.#page(id, state === 'retired'))) more = true;
+          if (this.#maySend() && (await this.#deliverPage(id, state === 'retired'))) more = true;
       }
     } finally {
       this.#isRunning = false;
@@ -99,20 +99,20 @@ export class Sender {
   }
 
   /** Delivers one page of a group's events. @returns whether the next page can follow at once */
-  async #page(group: string, isRetired: boolean): Promise<boolean> {
+  async #deliverPage(group: string, isRetired: boolean): Promise<boolean> {
     const version = isRetired ? 'retired' : this.#changes.versionOf(group);
     if (!this.#changes.hasChanged(group, version)) return false;
     const query = { type: 'eventsAfter', after: this.#cursor(group) ?? 'start', of: isRetired ? group : null } as const;
-    const page = (await this.#ports.read(isRetired ? CLUSTER_GROUP : group, query, 0))?.data;
+    const page = (await this.#groupClient.read(isRetired ? CLUSTER_GROUP : group, query, 0))?.data;
     if (page === undefined) return false;
-    if (page.expired) this.#noteExpiry(group);
+    if (page.expired) this.#recordExpiry(group);
     const whole = page.more ? wholeCommands(page.rows) : page.rows;
-    const held = whole.findIndex((event) => this.#waitsForMove(event));
-    const events = held === -1 ? whole : whole.slice(0, held);
+    const blockedAt = whole.findIndex((event) => this.#waitsForMove(event));
+    const events = blockedAt === -1 ? whole : whole.slice(0, blockedAt);
     const { hook, revision } = this.#current;
     const pending = pendingOf(hook, group, events, this.#options.origin);
     const [first, ...rest] = pending;
-    if (hook.format === 'slack' && first !== undefined) return this.#post(group, first, rest);
+    if (hook.format === 'slack' && first !== undefined) return this.#postToSlack(group, first, rest);
     for (const one of pending) {
       if (this.#current.revision !== revision) return true;
       if (!(await this.#deliver(group, jsonBatch(one)))) return false;
@@ -122,18 +122,18 @@ export class Sender {
       this.#advance(group, last.cursor);
       this.#unrecorded ??= 'skipped';
     }
-    if (held !== -1 || page.more) return held === -1;
+    if (blockedAt !== -1 || page.more) return blockedAt === -1;
     this.#advance(group, page.next);
     this.#changes.markHandled(group, version);
     return false;
   }
 
   /** Sends one message to Slack, and waits until it accepts another. @returns whether it was delivered */
-  async #post(group: string, first: Pending, rest: readonly Pending[]): Promise<boolean> {
+  async #postToSlack(group: string, first: Pending, rest: readonly Pending[]): Promise<boolean> {
     const { revision } = this.#current;
-    const parcel = await slackBatch(this.#options.services, first, rest, this.#stop.signal);
+    const batch = await slackBatch(this.#options.services, first, rest, this.#stop.signal);
     if (this.#current.revision !== revision) return true;
-    if (!(await this.#deliver(group, parcel))) return false;
+    if (!(await this.#deliver(group, batch))) return false;
     return sleep(SLACK_PAUSE_MS, true, { signal: this.#stop.signal }).catch(() => false);
   }
 
@@ -155,7 +155,7 @@ export class Sender {
     return (this.#cursor(done.from)?.index ?? 0) < done.fromFinalIndex;
   }
 
-  #noteExpiry(group: string): void {
+  #recordExpiry(group: string): void {
     const { services, warn } = this.#options;
     const id = `expired_${group}_${this.#cursor(group)?.index ?? 0}`;
     if (this.#progress.deliveries.some((delivery) => delivery.id === id)) return;
@@ -172,23 +172,23 @@ export class Sender {
     this.#unrecorded = 'delivered';
   }
 
-  async #deliver(group: string, parcel: Batch): Promise<boolean> {
+  async #deliver(group: string, batch: Batch): Promise<boolean> {
     if (!this.#maySend()) return false;
     const { services, warn } = this.#options;
     const { name, hook, revision } = this.#current;
     const { signal } = this.#stop;
-    const attempt = await deliver(services, hook, parcel, signal);
+    const attempt = await deliver(services, hook, batch, signal);
     const { status, error } = attempt.delivery;
     if (signal.aborted) return false;
     const wallMs = services.sources.wallMs();
-    const { namespace, key } = parcel.first.data;
-    const span = { group, after: this.#cursor(group) ?? 'start', last: parcel.cursor } as const;
+    const { namespace, key } = batch.first.data;
+    const span = { group, after: this.#cursor(group) ?? 'start', last: batch.cursor } as const;
     const delivery = { ...attempt.delivery, namespace: namespace ?? undefined, key: key ?? undefined, span };
     this.#progress = afterAttempt(this.#progress, { ...attempt, delivery }, revision, wallMs);
     this.#unrecorded = 'delivered';
     const { failure } = this.#progress;
     if (failure === null) {
-      this.#advance(group, parcel.cursor);
+      this.#advance(group, batch.cursor);
       return true;
     }
     warn({ webhook: name, status, error }, 'webhook-failed');

@@ -8,12 +8,12 @@ import { expectProblem } from '../../http/testing/suite-api.ts';
 import { HOOK } from './testing/webhook-fixture.ts';
 
 test('at level 5 webhooks stay readable and the status says so; level 6 encrypts them and audits earlier refusals', async () => {
-  const bed = await ShardsFixture.start({ settings: { webhookAllow: ['127.0.0.1'] } });
-  onTestFinished(async () => bed.apis.close());
-  const { api, apis, urls } = bed;
+  const fixture = await ShardsFixture.start({ settings: { webhookAllow: ['127.0.0.1'] } });
+  onTestFinished(async () => fixture.apis.close());
+  const { api, apis, urls } = fixture;
   const body = { type: 'raise-level', level: 5 } as const;
   apis.cluster.append({ level: 1, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
-  const t = new EncryptionFixture(bed, new Map(), 'shop');
+  const t = new EncryptionFixture(fixture, new Map(), 'shop');
   t.distribute([OLD_KEY]);
   expect((await t.activate(OLD_KEY)).json['keyId']).toBe(idOfKey(OLD_KEY));
   expect((await api.put(HOOK, { url: 'http://127.0.0.1/hidden-path', paused: true })).status).toBe(201);

@@ -5,7 +5,7 @@ import { entry, withToken } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 import { HOOK, HOOKS, webhookFixture } from './testing/webhook-fixture.ts';
 
-const { bed, ahead, subscribe, write, recorded } = webhookFixture();
+const { fixture: bed, ahead, subscribe, write, recorded } = webhookFixture();
 
 test('delivers the subscribed events from its creation on, with a usable token and without values', async () => {
   const { api } = bed();

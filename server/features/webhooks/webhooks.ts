@@ -13,7 +13,7 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/ca
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
-import { urlFault } from '../../services/outbound/rules.ts';
+import { urlErrorOf } from '../../services/outbound/rules.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { timeOf } from '../../services/rows.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
@@ -37,8 +37,8 @@ function existing<T>(name: string, found: T | null | undefined): T {
   return found;
 }
 
-const drawId = ({ sources }: Services): string => Buffer.from(sources.randomBytes(16)).toString('hex');
-const drawSecret = ({ sources }: Services): string => SECRET_PREFIX + Buffer.from(sources.randomBytes(32)).toString('base64');
+const randomId = ({ sources }: Services): string => Buffer.from(sources.randomBytes(16)).toString('hex');
+const randomSecret = ({ sources }: Services): string => SECRET_PREFIX + Buffer.from(sources.randomBytes(32)).toString('base64');
 const invalidUrl = (detail: string): ServiceError => new ServiceError('invalid-body', detail, { errors: [{ pointer: '/url', detail }] });
 
 function viewOf({ engine }: Services, row: DocumentRow): Webhook {
@@ -122,12 +122,12 @@ async function change(
 }
 
 /** The present end of every group's events, where a new webhook begins. */
-async function ends({ groupClient, map }: Services, call: Call): Promise<Cursors> {
-  const ports = groupClient(call.gone());
+async function endCursors({ groupClient, map }: Services, call: Call): Promise<Cursors> {
+  const client = groupClient(call.disconnectSignal());
   map.refresh();
   const all = map.registry.groups.map(async ({ id, state }) => {
     const of = state === 'retired' ? id : null;
-    const read = await ports.readLatest(of === null ? id : CLUSTER_GROUP, { type: 'eventsAfter', after: 'end', of });
+    const read = await client.readLatest(of === null ? id : CLUSTER_GROUP, { type: 'eventsAfter', after: 'end', of });
     if (read === null)
       throw new ServiceError('no-leader', `the group ${id} is unavailable; the webhook was not created`, { retryAfterMs: 1000 });
     return [id, read.data.next] as const;
@@ -150,19 +150,19 @@ function sendsMore(before: StoredWebhook, after: StoredWebhook, history: string)
 export async function putWebhook(services: Services, call: WriteCall, target: WebhookTarget, body: PutWebhookRequest): Changed {
   requireCluster(call.principal);
   const { engine, settings } = services;
-  const fault = body.url === undefined ? null : urlFault(body.url, settings.webhookAllow);
-  if (fault !== null) throw invalidUrl(fault);
+  const validationError = body.url === undefined ? null : urlErrorOf(body.url, settings.webhookAllow);
+  if (validationError !== null) throw invalidUrl(validationError);
   // An older leader would ignore these settings.
-  const isNew = body.batch === true || body.events?.some((event) => (topicOf(event) ?? event) === 'secrets') === true;
-  await requireDocuments(services, call, isNew ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
+  const usesNewSettings = body.batch === true || body.events?.some((event) => (topicOf(event) ?? event) === 'secrets') === true;
+  await requireDocuments(services, call, usesNewSettings ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
   const known = storedOf(services.engine, (await readDocument(services, linearizable(call), 'webhook', target.name)).data.document);
-  const start = known === null ? await ends(services, call) : null;
+  const start = known === null ? await endCursors(services, call) : null;
   const history = historyOf(engine, CLUSTER_GROUP);
   const create = (): StoredWebhook => {
     if (body.url === undefined) throw invalidUrl(`there is no webhook ${target.name}, and a new one needs a URL`);
     if (engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.length >= WEBHOOKS_MAX)
       throw new ServiceError('invalid-body', `a cluster has at most ${WEBHOOKS_MAX} webhooks`);
-    const identity = { id: drawId(services), secret: drawSecret(services), previous: null, start: existing(target.name, start) };
+    const identity = { id: randomId(services), secret: randomSecret(services), previous: null, start: existing(target.name, start) };
     return { ...identity, url: body.url, namespaces: [], events: [...DEFAULT_TOPICS], format: 'json', state: 'active', history };
   };
   const state = body.paused === undefined ? null : body.paused ? 'paused' : 'active';
@@ -182,7 +182,7 @@ export function deleteWebhook(services: Services, call: WriteCall, target: Webho
 export function rotateWebhookSecret(services: Services, call: WriteCall, name: string): Changed {
   return change(services, call, { name, expected: null }, 'secret rotated', (current) => {
     const hook = existing(name, current);
-    return { ...hook, secret: drawSecret(services), previous: { secret: hook.secret, untilMs: services.sources.wallMs() + DAY_MS } };
+    return { ...hook, secret: randomSecret(services), previous: { secret: hook.secret, untilMs: services.sources.wallMs() + DAY_MS } };
   });
 }
 
@@ -200,7 +200,7 @@ export async function testWebhook(services: Services, call: Call, name: string, 
   await requireStillAuthorized(services, call);
   const hook = existing(name, storedOf(services.engine, (await readDocument(services, call, 'webhook', name)).data.document));
   const data = { namespace: null, key: null, actor: call.principal.name, message: name, url: `${origin}/webhooks` };
-  const message = { id: `msg_${drawId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.wallMs()), data };
+  const message = { id: `msg_${randomId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.wallMs()), data };
   const body = hook.format === 'slack' ? { text: slackLine(message, null) } : message;
-  return (await deliver(services, hook, { ...message, body }, call.gone())).delivery;
+  return (await deliver(services, hook, { ...message, body }, call.disconnectSignal())).delivery;
 }

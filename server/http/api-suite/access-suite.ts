@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
 import type { AnyRoute } from '../route.ts';
 import { routeTable } from '../../features/route-table.ts';
-import { type SuiteAnswer, type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
 
 const samplePath = ({ path }: AnyRoute): string =>
   path.replace(':namespace', 'a').replace(':key', 'k').replace(':group', 'default').replace(':id', 'x').replace(':name', 'x');
@@ -78,8 +78,8 @@ export function accessSuite(api: SuiteApi, target: SuiteTarget): void {
       expectProblem(await api.delete(namespacePath(other), { key }), 'forbidden');
       // An administrator of single namespaces could extend its own rights this way.
       expectProblem(await api.post('/api/v1/keys', { name: 'wider', role: 'admin' }, { key }), 'forbidden');
-      const names = (answer: SuiteAnswer): readonly unknown[] =>
-        (answer.json['items'] as readonly Record<string, unknown>[]).map((row) => row['namespace']);
+      const names = (response: SuiteResponse): readonly unknown[] =>
+        (response.json['items'] as readonly Record<string, unknown>[]).map((row) => row['namespace']);
       expect(names(await api.get('/api/v1/namespaces', { key, headers }))).toEqual([`${root}/in`]);
       expect(names(await api.get('/api/v1/configs', { key, headers }))).toEqual([`${root}/in`]);
       expect(new Set(names(await api.get('/api/v1/audit', { key, headers })))).toEqual(new Set([`${root}/in`]));
@@ -151,8 +151,8 @@ export function accessSuite(api: SuiteApi, target: SuiteTarget): void {
       [{ name: 'a', role: 'viewer', expiresAt: '2001-01-01T00:00:00Z' }, '/expiresAt'],
       [{ name: 'a', role: 'viewer', secret: 'confman_mine' }, '/secret'],
     ])('refuse %o', async (body, pointer) => {
-      const answer = await api.post('/api/v1/keys', body);
-      expect((expectProblem(answer, 'invalid-body')['errors'] as readonly { pointer: string }[])[0]?.pointer).toBe(pointer);
+      const response = await api.post('/api/v1/keys', body);
+      expect((expectProblem(response, 'invalid-body')['errors'] as readonly { pointer: string }[])[0]?.pointer).toBe(pointer);
     });
   });
 }

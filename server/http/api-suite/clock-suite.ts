@@ -1,7 +1,7 @@
 /** The hybrid clock as clients see it: a write that sends back an earlier response's clock value is ordered after it. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteAnswer, type SuiteApi, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, expectProblem, fresh } from '../testing/suite-api.ts';
 
 const CLOCK = /^\d{13}-[0-9a-f]{4}-[A-Za-z0-9][\w.-]*$/;
 
@@ -10,8 +10,8 @@ function ahead(ms: number): string {
   return `${String(Date.now() + ms).padStart(13, '0')}-0007-elsewhere`;
 }
 
-function clockOf(answer: SuiteAnswer): string {
-  const clock = answer.headers.get('x-confman-clock') ?? '';
+function clockOf(response: SuiteResponse): string {
+  const clock = response.headers.get('x-confman-clock') ?? '';
   expect(clock).toMatch(CLOCK);
   return clock;
 }

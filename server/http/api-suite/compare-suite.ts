@@ -1,6 +1,6 @@
 /** Comparisons of namespaces, and lists of entries at earlier versions and times. */
 import { describe, expect, test } from 'vitest';
-import { type SuiteAnswer, type SuiteApi, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, fresh } from '../testing/suite-api.ts';
 
 interface Cell {
   readonly state: string;
@@ -16,10 +16,10 @@ interface Row {
 }
 
 const LONG = 'postgres://db.example.com/shop';
-const rowsOf = ({ json }: SuiteAnswer): readonly Row[] => json['items'] as readonly Row[];
+const rowsOf = ({ json }: SuiteResponse): readonly Row[] => json['items'] as readonly Row[];
 
 export function compareSuite(api: SuiteApi): void {
-  const write = async (namespace: string, entries: Readonly<Record<string, string>>): Promise<SuiteAnswer> =>
+  const write = async (namespace: string, entries: Readonly<Record<string, string>>): Promise<SuiteResponse> =>
     api.post(`/api/v1/namespaces/${namespace}/batch`, {
       operations: Object.entries(entries).map(([key, value]) => ({ op: 'put', key, value })),
     });
@@ -34,9 +34,9 @@ export function compareSuite(api: SuiteApi): void {
       await api.put(`/api/v1/namespaces/${staging}/policy`, { own: ['own', 'é', 'number'] });
       const read = { headers: { 'x-confman-consistency': 'linearizable' } };
       const path = `/api/v1/compare?namespace=${staging}&namespace=${prod}`;
-      const answer = await api.get(`${path}&only=differences`, read);
-      expect(answer.json['counts']).toEqual({ missing: 4, type: 1, different: 1, same: 1, own: 1 });
-      expect(rowsOf(answer).map(({ key, state, own }) => [key, state, own])).toEqual([
+      const response = await api.get(`${path}&only=differences`, read);
+      expect(response.json['counts']).toEqual({ missing: 4, type: 1, different: 1, same: 1, own: 1 });
+      expect(rowsOf(response).map(({ key, state, own }) => [key, state, own])).toEqual([
         ['database/url', 'missing', false],
         ['db/url', 'missing', false],
         ['gone', 'missing', false],
@@ -45,10 +45,10 @@ export function compareSuite(api: SuiteApi): void {
         ['own', 'different', true],
         ['é', 'missing', true],
       ]);
-      const [database, db, gone] = rowsOf(answer);
-      expect([database?.cells[0]?.renamed, db?.cells[1]?.renamed, gone?.cells[1]?.renamed]).toEqual(['db/url', 'database/url', null]);
-      expect(gone?.cells[1]).toMatchObject({ state: 'missing', revision: 2, version: deleted.version, changedBy: 'admin' });
-      expect(answer.text).not.toContain(LONG);
+      const [database, db, deletedRow] = rowsOf(response);
+      expect([database?.cells[0]?.renamed, db?.cells[1]?.renamed, deletedRow?.cells[1]?.renamed]).toEqual(['db/url', 'database/url', null]);
+      expect(deletedRow?.cells[1]).toMatchObject({ state: 'missing', revision: 2, version: deleted.version, changedBy: 'admin' });
+      expect(response.text).not.toContain(LONG);
 
       const keys: string[] = [];
       for (let cursor = ''; ;) {
@@ -98,7 +98,7 @@ export function compareSuite(api: SuiteApi): void {
       await write(namespace, { b: '2', d: '1' });
       await api.delete(`${path}/a`);
       const at = encodeURIComponent(first.version);
-      const values = ({ json }: SuiteAnswer): unknown =>
+      const values = ({ json }: SuiteResponse): unknown =>
         (json['items'] as readonly { key: string; value: string }[]).map(({ key, value }) => `${key}=${value}`);
       expect(values(await api.get(`${path}?at=${at}`))).toEqual(['a=1', 'b=1', 'c=1']);
       const page = await api.get(`${path}?at=${at}&limit=2`);

@@ -2,19 +2,19 @@
 import { request as httpRequest } from 'node:http';
 import { afterEach, describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteAnswer, type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
 
 const HISTORY = /^[0-9a-f]{8}\.[0-9a-f]{8}\/[1-9][0-9]*:[1-9][0-9]*$/;
 
-const termOf = (answer: SuiteAnswer): bigint => BigInt(answer.version.split(':')[0] ?? '');
-const indexOf = (answer: SuiteAnswer): bigint => BigInt(answer.version.split(':')[1] ?? '');
-const historyOf = (answer: SuiteAnswer): string => answer.token.split('/')[0] ?? '';
+const termOf = (response: SuiteResponse): bigint => BigInt(response.version.split(':')[0] ?? '');
+const indexOf = (response: SuiteResponse): bigint => BigInt(response.version.split(':')[1] ?? '');
+const historyOf = (response: SuiteResponse): string => response.token.split('/')[0] ?? '';
 
 export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
   describe('tokens', () => {
     test('come with every authenticated response, whatever its status', async () => {
       const path = entryPath(fresh('tokens'), 'k');
-      const answers = [
+      const responses = [
         await api.put(path, { value: 'v' }),
         await api.put(path, { value: 'v' }, { headers: { 'if-none-match': '*' } }),
         await api.put(path, { value: 7 }),
@@ -32,16 +32,16 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
         await api.delete(path),
         await api.delete(path),
       ];
-      for (const answer of answers) {
-        expect([answer.status, answer.token]).toEqual([answer.status, expect.stringMatching(HISTORY)]);
-        expect(answer.token).toBe(`${historyOf(answer)}/${answer.version}`);
-        expect(answer.headers.get('x-confman-replica')).toMatch(
+      for (const response of responses) {
+        expect([response.status, response.token]).toEqual([response.status, expect.stringMatching(HISTORY)]);
+        expect(response.token).toBe(`${historyOf(response)}/${response.version}`);
+        expect(response.headers.get('x-confman-replica')).toMatch(
           /^[A-Za-z*][\w.-]*;role=((leader|follower|candidate|learner);group=default(;lag=\d+|;stale=\?1)|agent;group=default)/,
         );
-        expect(answer.headers.get('cache-control')).toMatch(/^private, no-(cache|store)$/);
-        if (answer.headers.get('x-confman-replica')?.startsWith('agent;') === true)
-          expect(answer.headers.get('cache-control')).toContain('no-store');
-        else expect(answer.headers.get('vary')).toContain('X-Confman-Min-Version');
+        expect(response.headers.get('cache-control')).toMatch(/^private, no-(cache|store)$/);
+        if (response.headers.get('x-confman-replica')?.startsWith('agent;') === true)
+          expect(response.headers.get('cache-control')).toContain('no-store');
+        else expect(response.headers.get('vary')).toContain('X-Confman-Min-Version');
       }
     });
 
@@ -91,15 +91,15 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
       '5:42;5:43',
       'x=y=5:42',
     ])('refuse %j and say where', async (min) => {
-      for (const answer of [
+      for (const response of [
         await api.get(`/api/v1/namespaces?minVersion=${encodeURIComponent(min)}`),
         ...(min === '' || min !== min.trim() ? [] : [await api.get('/api/v1/namespaces', { headers: { 'x-confman-min-version': min } })]),
       ]) {
         if (min === '') {
-          expectProblem(answer, 'invalid-parameter');
+          expectProblem(response, 'invalid-parameter');
         } else {
-          expectProblem(answer, 'invalid-version-token');
-          expect(firstError(answer)).toMatchObject({ element: expect.any(Number) as unknown, offset: expect.any(Number) as unknown });
+          expectProblem(response, 'invalid-version-token');
+          expect(firstError(response)).toMatchObject({ element: expect.any(Number) as unknown, offset: expect.any(Number) as unknown });
         }
       }
     });
@@ -110,7 +110,7 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
       const [cluster, lineage] = historyOf(put).split('.');
       const otherId = cluster === 'deadbeef' ? 'deadbee0' : 'deadbeef';
       const otherLineage = lineage === 'deadbeef' ? 'deadbee0' : 'deadbeef';
-      const refused = async (min: string): Promise<SuiteAnswer> =>
+      const refused = async (min: string): Promise<SuiteResponse> =>
         api.get(path, {
           headers: { 'x-confman-min-version': min, 'x-confman-max-wait': '30s', 'x-confman-consistency': 'read-your-writes' },
         });
@@ -240,10 +240,10 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
     });
   });
 
-  if (target.follower !== undefined) heldFollowerSuite(api, target, target.follower);
+  if (target.follower !== undefined) pausedFollowerSuite(api, target, target.follower);
 }
 
-function heldFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () => { readonly node: string; readonly url: string }): void {
+function pausedFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () => { readonly node: string; readonly url: string }): void {
   const hold = async (held: boolean): Promise<void> => {
     expect((await api.post('/api/v1/lab', { holdApply: held }, { url: follower().url })).json['holdApply']).toBe(held);
   };
@@ -258,8 +258,10 @@ function heldFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () => {
       await hold(true);
       const made = await api.post('/api/v1/keys', { name: fresh('late'), role: 'viewer' });
       const key = String(made.json['secret']);
-      const ask = async (headers: Record<string, string>) => api.get('/api/v1/session', { url, key, headers });
-      expect((await ask({ 'x-confman-min-version': made.token, 'x-confman-max-wait': '0s' })).json).toMatchObject({ role: 'viewer' });
+      const getSession = async (headers: Record<string, string>) => api.get('/api/v1/session', { url, key, headers });
+      expect((await getSession({ 'x-confman-min-version': made.token, 'x-confman-max-wait': '0s' })).json).toMatchObject({
+        role: 'viewer',
+      });
       // A request with an unknown key waits only for versions that are committed.
       const future = { 'x-confman-min-version': '1:99999999', 'x-confman-max-wait': '30s' };
       expect((await api.get('/api/v1/session', { url, key: `${key}x`, headers: future })).status).toBe(401);
@@ -313,8 +315,8 @@ function heldFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () => {
       const old = await api.put(path, { value: 'old' });
       await api.get(path, { url, headers: { 'x-confman-min-version': old.token } });
       await hold(true);
-      const gone = await api.delete(path);
-      const headers = { 'x-confman-min-version': gone.token, 'x-confman-max-wait': '30s' };
+      const deleted = await api.delete(path);
+      const headers = { 'x-confman-min-version': deleted.token, 'x-confman-max-wait': '30s' };
       const waiting = [
         api.get(path, { url, headers: { ...headers, 'if-none-match': `"${old.version}"` } }),
         api.send('HEAD', path, { url, headers }),
@@ -322,10 +324,15 @@ function heldFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () => {
         api.get(path, { url, headers: { 'x-confman-consistency': 'linearizable', 'x-confman-max-wait': '30s' } }),
       ];
       await hold(false);
-      const [conditional, head, list, linear] = (await Promise.all(waiting)) as [SuiteAnswer, SuiteAnswer, SuiteAnswer, SuiteAnswer];
+      const [conditional, head, list, linear] = (await Promise.all(waiting)) as [
+        SuiteResponse,
+        SuiteResponse,
+        SuiteResponse,
+        SuiteResponse,
+      ];
       expect([conditional.status, head.status, list.status, linear.status]).toEqual([404, 404, 200, 404]);
       expect(list.json['items']).toEqual([]);
-      for (const answer of [conditional, head, list, linear]) expect(indexOf(answer)).toBeGreaterThanOrEqual(indexOf(gone));
+      for (const response of [conditional, head, list, linear]) expect(indexOf(response)).toBeGreaterThanOrEqual(indexOf(deleted));
     });
 
     test('lets go of reads whose clients have left', async () => {

@@ -46,9 +46,9 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       const read = await api.get(path, { headers: { 'x-confman-min-version': changed.token } });
       expect(read.json).toMatchObject({ value: 'two', revision: 2, version: changed.version, createdAt: created.json['createdAt'] });
 
-      const gone = await api.delete(path);
-      expect(gone.json).toMatchObject({ version: gone.version, key: 'k', revision: 3, previousRevision: 2 });
-      expectProblem(await api.get(path, { headers: { 'x-confman-min-version': gone.token } }), 'entry-not-found');
+      const deleted = await api.delete(path);
+      expect(deleted.json).toMatchObject({ version: deleted.version, key: 'k', revision: 3, previousRevision: 2 });
+      expectProblem(await api.get(path, { headers: { 'x-confman-min-version': deleted.token } }), 'entry-not-found');
       expectProblem(await api.delete(path), 'entry-not-found');
 
       const again = await api.put(path, { value: 'three' });
@@ -116,9 +116,9 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       [entryPath('a', 'ä'.normalize('NFD')), 'key'],
       [entryPath('a', '😀'.repeat(257)), 'key'],
     ])('refuses the name in %s with the rule', async (path, parameter) => {
-      const answer = await api.get(path);
-      expectProblem(answer, 'invalid-name');
-      expect(firstError(answer)['parameter']).toBe(parameter);
+      const response = await api.get(path);
+      expectProblem(response, 'invalid-name');
+      expect(firstError(response)['parameter']).toBe(parameter);
     });
 
     test('responds to HEAD as to GET, without the body', async () => {
@@ -181,8 +181,8 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       const path = entryPath(fresh('types'), 'k');
       const put = await api.put(path, { value: '{"a":1}', type: 'json' });
       expect(put.json['type']).toBe('json');
-      const kept = await api.put(path, { value: '[]' });
-      expect(kept.json['type']).toBe('json');
+      const sameType = await api.put(path, { value: '[]' });
+      expect(sameType.json['type']).toBe('json');
       const broken = await api.put(path, { value: '{\n  "a": ,\n}' });
       expectProblem(broken, 'invalid-value');
       expect(firstError(broken)).toMatchObject({ pointer: '/value', line: 2, column: 8 });
@@ -261,10 +261,13 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
 
     test('let exactly one of many concurrent writes succeed', async () => {
       const path = entryPath(fresh('race'), 'k');
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         Array.from({ length: 8 }, (_, at) => api.put(path, { value: String(at) }, { headers: { 'if-none-match': '*' } })),
       );
-      expect(answers.map((answer) => answer.status).toSorted((a, b) => a - b)).toEqual([201, ...Array.from({ length: 7 }, () => 412)]);
+      expect(responses.map((response) => response.status).toSorted((a, b) => a - b)).toEqual([
+        201,
+        ...Array.from({ length: 7 }, () => 412),
+      ]);
     });
 
     test.each([
@@ -276,8 +279,8 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       ['if-none-match', '"5:42"'],
       ['if-none-match', ''],
     ])('refuse %s: %s', async (name, value) => {
-      const answer = await api.put(entryPath(fresh('cas'), 'k'), { value: 'v' }, { headers: { [name]: value } });
-      expect([answer.status, String(answer.json['code'])]).toEqual([400, expect.stringMatching(/^invalid-(parameter|version-token)$/)]);
+      const response = await api.put(entryPath(fresh('cas'), 'k'), { value: 'v' }, { headers: { [name]: value } });
+      expect([response.status, String(response.json['code'])]).toEqual([400, expect.stringMatching(/^invalid-(parameter|version-token)$/)]);
     });
 
     test('do not confuse the neighbours of 2^53', async () => {

@@ -203,12 +203,12 @@ export function generatedClientSuite(api: SuiteApi, target: SuiteTarget): void {
       const called: string[] = [];
       const program = (await import(pathToFileURL(join(directory, 'out/program.js')).href)) as Program;
       await program.callAll(target.baseUrl(), target.adminKey(), fresh('generated'), async (url, init) => {
-        const answer = await fetch(url, init);
+        const response = await fetch(url, init);
         const { pathname } = new URL(url as string);
         called.push(`${init?.method} ${pathname}`);
-        if (answer.headers.get('content-type')?.includes('json') === true)
-          expect(openapiViolations(init?.method ?? '', pathname, answer.status, await answer.clone().json())).toEqual([]);
-        return answer;
+        if (response.headers.get('content-type')?.includes('json') === true)
+          expect(openapiViolations(init?.method ?? '', pathname, response.status, await response.clone().json())).toEqual([]);
+        return response;
       });
 
       const patterns = Object.entries(document['paths'] as Readonly<Record<string, object>>).flatMap(([path, methods]) =>

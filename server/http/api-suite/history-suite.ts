@@ -1,13 +1,13 @@
 /** History, restores, batches, namespaces, search and audit. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteAnswer, type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
 
 const BATCH_BYTES_MAX = 4 * 1024 * 1024;
 
 type Row = Readonly<Record<string, unknown>>;
 
-const items = (answer: SuiteAnswer): readonly Row[] => answer.json['items'] as readonly Row[];
+const items = (response: SuiteResponse): readonly Row[] => response.json['items'] as readonly Row[];
 const LATEST = { headers: { 'x-confman-consistency': 'linearizable' } };
 
 /** All pages of a list. */
@@ -15,10 +15,10 @@ async function pages(api: SuiteApi, path: string): Promise<readonly (readonly Ro
   const found: (readonly Row[])[] = [];
   let cursor: string | null = null;
   do {
-    const answer = await api.get(cursor === null ? path : `${path}&cursor=${cursor}`, LATEST);
-    expect(answer.status).toBe(200);
-    found.push(items(answer));
-    cursor = answer.json['nextCursor'] as string | null;
+    const response = await api.get(cursor === null ? path : `${path}&cursor=${cursor}`, LATEST);
+    expect(response.status).toBe(200);
+    found.push(items(response));
+    cursor = response.json['nextCursor'] as string | null;
   } while (cursor !== null);
   return found;
 }
@@ -96,13 +96,13 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
       for (const key of ['a', 'b/1', 'b/2']) await api.put(entryPath(namespace, key), { value: key });
       expect(items(await api.get(path, LATEST))).toEqual([]);
       await api.delete(entryPath(namespace, 'a'));
-      const gone = await api.delete(entryPath(namespace, 'b/1'));
+      const deleted = await api.delete(entryPath(namespace, 'b/1'));
       expect(items(await api.get(path, LATEST))[1]).toMatchObject({
         key: 'b/1',
         revision: 2,
         deleted: true,
         value: null,
-        version: gone.version,
+        version: deleted.version,
       });
       expect((await pages(api, `${path}?limit=1`)).flat().map((row) => row['key'])).toEqual(['a', 'b/1']);
       expect(items(await api.get(`${path}?prefix=b/`, LATEST)).map((row) => row['key'])).toEqual(['b/1']);
@@ -215,8 +215,8 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
       await api.put(entryPath(`${root}/b`, 'k'), { value: '1' });
       const found = await pages(api, `/api/v1/namespaces?prefix=${encodeURIComponent(`${root}/`)}&limit=1`);
       expect(found.map((page) => page.map((row) => [row['namespace'], row['entries']]))).toEqual([[[`${root}/a`, 0]], [[`${root}/b`, 1]]]);
-      const gone = await api.delete(namespacePath(`${root}/b`));
-      expect(gone.json).toMatchObject({ version: gone.version, entriesDeleted: 1 });
+      const deleted = await api.delete(namespacePath(`${root}/b`));
+      expect(deleted.json).toMatchObject({ version: deleted.version, entriesDeleted: 1 });
       expectProblem(await api.get(namespacePath(`${root}/b`), LATEST), 'namespace-not-found');
       expectProblem(await api.get(`${namespacePath(`${root}/b`)}/config`, LATEST), 'namespace-not-found');
       expectProblem(await api.delete(namespacePath(`${root}/b`)), 'namespace-not-found');
@@ -271,8 +271,8 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
       await api.put(entryPath(`${root}/a`, word), { value: 'x' });
       await api.put(entryPath(`${root}/b`, 'k'), { value: `with ${word} inside` });
       const found = async (query: string, key?: string): Promise<readonly unknown[]> => {
-        const answer = await api.get(`/api/v1/configs?search=${word}${query}`, { ...LATEST, key });
-        return items(answer).map((entry) => entry['namespace']);
+        const response = await api.get(`/api/v1/configs?search=${word}${query}`, { ...LATEST, key });
+        return items(response).map((entry) => entry['namespace']);
       };
       expect(await found('')).toEqual([`${root}/a`, `${root}/b`]);
       expect(await found('&in=key')).toEqual([`${root}/a`]);

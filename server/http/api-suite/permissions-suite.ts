@@ -33,16 +33,16 @@ export function openRoutesSuite(api: SuiteApi): void {
         'startSignIn',
       ]);
       const closed: string[] = [];
-      const answered: string[] = [];
+      const served: string[] = [];
       for (const path of new Set(ROUTES.map(pathOf))) {
         const open = ROUTES.filter((route) => pathOf(route) === path && route.right === 'open').map(({ method }): string => method);
         for (const method of METHODS) {
           if (open.includes(method) || (open.includes('GET') && method === 'HEAD') || !path.startsWith('/api/')) continue;
           const { status, text } = await api.send(method, path, { key: null });
-          (status === 401 && !text.includes('items') ? closed : answered).push(`${method} ${path} ${status}`);
+          (status === 401 && !text.includes('items') ? closed : served).push(`${method} ${path} ${status}`);
         }
       }
-      expect(answered).toEqual([]);
+      expect(served).toEqual([]);
       expect(closed.length).toBeGreaterThan(ROUTES.length);
       expect((await api.get('/metrics', { key: null })).status).toBe(401);
     });
@@ -63,9 +63,9 @@ export function openRoutesSuite(api: SuiteApi): void {
         '/api/v1/session/../keys',
         '/api/v1/namespaces/..%2F..%2Fkeys/config',
       ]) {
-        const answer = await api.get(path, { key: null });
-        expect([path, answer.text.includes('"items"')]).toEqual([path, false]);
-        expect([path, answer.status === 200 && answer.headers.get('content-type')?.includes('json')]).toEqual([path, false]);
+        const response = await api.get(path, { key: null });
+        expect([path, response.text.includes('"items"')]).toEqual([path, false]);
+        expect([path, response.status === 200 && response.headers.get('content-type')?.includes('json')]).toEqual([path, false]);
       }
     });
   });

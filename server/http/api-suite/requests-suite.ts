@@ -53,23 +53,23 @@ export function requestsSuite(api: SuiteApi, target: SuiteTarget): void {
       [`${'['.repeat(30_000)}${']'.repeat(30_000)}`, 'invalid-body'],
       ['\ufeff{"value":"a"}', 'malformed-json'],
     ])('refuse %s', async (body, code) => {
-      const answer = await api.put(path(), body);
-      expectProblem(answer, code);
-      expect(answer.status).toBe(400);
+      const response = await api.put(path(), body);
+      expectProblem(response, code);
+      expect(response.status).toBe(400);
     });
 
     test('say which fields are not known, by JSON Pointer', async () => {
-      const answer = await api.put(path(), { value: 'a', extra: 1, 'a/b~c': 2 });
-      const errors = expectProblem(answer, 'invalid-body')['errors'] as readonly Record<string, unknown>[];
+      const response = await api.put(path(), { value: 'a', extra: 1, 'a/b~c': 2 });
+      const errors = expectProblem(response, 'invalid-body')['errors'] as readonly Record<string, unknown>[];
       expect(errors.map((error) => String(error['pointer'])).toSorted((a, b) => a.localeCompare(b))).toEqual(['/a~1b~0c', '/extra']);
       const batch = await api.post(`${namespacePath(fresh('hostile'))}/batch`, { operations: [{ op: 'put', key: '../x', value: '' }] });
       expect(firstError(batch)).toMatchObject({ pointer: '/operations/0/key' });
     });
 
     test('say where JSON breaks', async () => {
-      const answer = await api.put(path(), '{\n  "value": "a"\n  "type": "text"\n}');
-      expectProblem(answer, 'malformed-json');
-      expect(firstError(answer)).toMatchObject({ line: 3, column: 3 });
+      const response = await api.put(path(), '{\n  "value": "a"\n  "type": "text"\n}');
+      expectProblem(response, 'malformed-json');
+      expect(firstError(response)).toMatchObject({ line: 3, column: 3 });
     });
 
     test('are JSON and nothing else', async () => {
@@ -103,7 +103,7 @@ export function requestsSuite(api: SuiteApi, target: SuiteTarget): void {
     test('beyond any limit are cut off, and the node lives', async () => {
       const huge = `{"value":"${'x'.repeat(16 * MiB)}"}`;
       const outcome = await api.put(path(), huge).then(
-        (answer) => answer.status,
+        (response) => response.status,
         // The connection may close before the whole body is sent.
         () => 413,
       );
@@ -150,9 +150,9 @@ export function requestsSuite(api: SuiteApi, target: SuiteTarget): void {
 
     test('with broken percent signs are 400', async () => {
       for (const broken of ['/api/v1/namespaces/%zz', '/api/v1/namespaces/%ff/config', '/api/v1/namespaces/a/config/%c3%28']) {
-        const answer = await raw(target.baseUrl(), 'GET', broken, ['Authorization', `Bearer ${target.adminKey()}`, 'Host', 'x']);
-        expect([broken, answer.status]).toEqual([broken, 400]);
-        expect((JSON.parse(answer.body) as Record<string, unknown>)['code']).toMatch(/^(bad-request|invalid-name)$/);
+        const response = await raw(target.baseUrl(), 'GET', broken, ['Authorization', `Bearer ${target.adminKey()}`, 'Host', 'x']);
+        expect([broken, response.status]).toEqual([broken, 400]);
+        expect((JSON.parse(response.body) as Record<string, unknown>)['code']).toMatch(/^(bad-request|invalid-name)$/);
       }
     });
 
@@ -210,7 +210,7 @@ export function requestsSuite(api: SuiteApi, target: SuiteTarget): void {
       const long = await api.get('/api/v1/session', { headers: { 'x-confman-min-version': `${'5:42,'.repeat(900)}5:42` } });
       expectProblem(long, 'invalid-version-token');
       const outcome = await api.get('/api/v1/session', { headers: { 'x-large': 'x'.repeat(60_000) } }).then(
-        (answer) => answer.status,
+        (response) => response.status,
         () => 431,
       );
       expect(outcome).toBe(431);

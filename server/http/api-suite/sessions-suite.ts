@@ -1,11 +1,11 @@
 /** Sessions of browsers: cookies, and from which pages they count. */
 import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteAnswer, type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
 
 export function sessionsSuite(api: SuiteApi, target: SuiteTarget): void {
   describe('sessions', () => {
-    const signIn = async (key: string, headers: Readonly<Record<string, string>> = {}): Promise<SuiteAnswer> =>
+    const signIn = async (key: string, headers: Readonly<Record<string, string>> = {}): Promise<SuiteResponse> =>
       api.post('/api/v1/session', { key }, { key: null, headers });
     const origin = (): string => new URL(target.baseUrl()).origin;
 
@@ -35,7 +35,7 @@ export function sessionsSuite(api: SuiteApi, target: SuiteTarget): void {
     test('open nothing once tampered with, or once their key is revoked', async () => {
       const { id, secret } = await api.key('viewer');
       const cookie = (await signIn(secret)).headers.get('set-cookie')?.split(';')[0] ?? '';
-      const get = async (value: string): Promise<SuiteAnswer> => api.get('/api/v1/session', { key: null, headers: { cookie: value } });
+      const get = async (value: string): Promise<SuiteResponse> => api.get('/api/v1/session', { key: null, headers: { cookie: value } });
       expect((await get(cookie)).status).toBe(200);
       const [name, value = ''] = cookie.split('=');
       for (const broken of ['', 'x', value.slice(0, -2), `${value.slice(0, 20)}${value[20] === 'A' ? 'B' : 'A'}${value.slice(21)}`])

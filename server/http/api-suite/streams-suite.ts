@@ -50,7 +50,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
         ],
       });
       await api.put(entryPath(fresh('watch'), 'elsewhere'), { value: 'x' });
-      const gone = await api.delete(namespacePath(namespace));
+      const deleted = await api.delete(namespacePath(namespace));
 
       const first = await stream.next(isChange);
       expect(first).toMatchObject({ id: put.token, data: { version: put.version, message: 'why', actor: expect.any(String) as unknown } });
@@ -66,7 +66,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
       ]);
       const third = await stream.next(isChange);
       expect([third?.id, changesOf(third)]).toEqual([
-        gone.token,
+        deleted.token,
         [expect.objectContaining({ op: 'delete-namespace', namespace, count: 1 })],
       ]);
     });

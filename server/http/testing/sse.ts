@@ -29,16 +29,16 @@ export class EventReader {
   }
 
   /** The next event that matches; earlier ones are dropped. Null if the stream ends first. */
-  async next(fits: (event: Received) => boolean): Promise<Received | null> {
+  async next(matches: (event: Received) => boolean): Promise<Received | null> {
     for (;;) {
       for (let event = this.#received.shift(); event !== undefined; event = this.#received.shift()) {
-        if (fits(event)) return event;
+        if (matches(event)) return event;
       }
-      if (this.ended || !(await this.#more())) return null;
+      if (this.ended || !(await this.#readMore())) return null;
     }
   }
 
-  async #more(): Promise<boolean> {
+  async #readMore(): Promise<boolean> {
     const { done, value } = await this.#reader.read().catch(() => ({ done: true, value: undefined }));
     this.ended = done;
     this.#text += value ?? '';

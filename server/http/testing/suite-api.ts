@@ -25,7 +25,7 @@ export interface SuiteTarget {
   readonly behindNext?: boolean | undefined;
 }
 
-export interface SuiteAnswer {
+export interface SuiteResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
@@ -52,9 +52,9 @@ const ROUTES: readonly { readonly route: AnyRoute; readonly pattern: RegExp }[] 
 
 function schemaOf(method: string, path: string, status: number): z.ZodType | null {
   if (status >= 400 && !path.startsWith('/health')) return Problem;
-  const wanted = method === 'HEAD' ? 'GET' : method;
-  const found = ROUTES.find(({ route, pattern }) => route.method === wanted && pattern.test(path.split('?')[0] ?? ''));
-  return found?.route.answers[status]?.schema ?? null;
+  const routeMethod = method === 'HEAD' ? 'GET' : method;
+  const found = ROUTES.find(({ route, pattern }) => route.method === routeMethod && pattern.test(path.split('?')[0] ?? ''));
+  return found?.route.responses[status]?.schema ?? null;
 }
 
 /** Expects that a response has all declared fields with their types, and no others. */
@@ -82,15 +82,15 @@ export class SuiteApi {
     this.#target = target;
   }
 
-  async send(method: string, path: string, { headers = {}, body, key, url, signal }: SuiteRequest = {}): Promise<SuiteAnswer> {
-    const shown = key === undefined ? this.#target.adminKey() : key;
+  async send(method: string, path: string, { headers = {}, body, key, url, signal }: SuiteRequest = {}): Promise<SuiteResponse> {
+    const secret = key === undefined ? this.#target.adminKey() : key;
     const isRead = (method === 'GET' || method === 'HEAD') && url === undefined && key === undefined;
     const agent = isRead ? await this.#target.agentUrl?.(path, headers) : null;
     const response = await fetch(`${agent ?? url ?? this.#target.baseUrl()}${path}`, {
       method,
       redirect: 'manual',
       headers: {
-        ...(shown === null ? {} : { authorization: `Bearer ${shown}` }),
+        ...(secret === null ? {} : { authorization: `Bearer ${secret}` }),
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         ...headers,
       },
@@ -114,19 +114,19 @@ export class SuiteApi {
     };
   }
 
-  async get(path: string, request: SuiteRequest = {}): Promise<SuiteAnswer> {
+  async get(path: string, request: SuiteRequest = {}): Promise<SuiteResponse> {
     return this.send('GET', path, request);
   }
 
-  async put(path: string, body: unknown, request: SuiteRequest = {}): Promise<SuiteAnswer> {
+  async put(path: string, body: unknown, request: SuiteRequest = {}): Promise<SuiteResponse> {
     return this.send('PUT', path, { ...request, body });
   }
 
-  async post(path: string, body: unknown, request: SuiteRequest = {}): Promise<SuiteAnswer> {
+  async post(path: string, body: unknown, request: SuiteRequest = {}): Promise<SuiteResponse> {
     return this.send('POST', path, { ...request, body });
   }
 
-  async delete(path: string, request: SuiteRequest = {}): Promise<SuiteAnswer> {
+  async delete(path: string, request: SuiteRequest = {}): Promise<SuiteResponse> {
     return this.send('DELETE', path, request);
   }
 
@@ -142,17 +142,20 @@ export class SuiteApi {
 }
 
 /** Expects a problem with this code, and returns its body. */
-export function expectProblem(answer: SuiteAnswer, code: string): Record<string, unknown> {
-  expect({ code: answer.json?.['code'], status: answer.json?.['status'] ?? answer.status }).toEqual({ code, status: answer.status });
-  expect(answer.headers.get('content-type')).toContain('application/problem+json');
-  expect(answer.json['type']).toMatch(new RegExp(`${code}$`));
-  expect(answer.json['instance']).toBe(answer.headers.get('x-request-id'));
-  return answer.json;
+export function expectProblem(response: SuiteResponse, code: string): Record<string, unknown> {
+  expect({ code: response.json?.['code'], status: response.json?.['status'] ?? response.status }).toEqual({
+    code,
+    status: response.status,
+  });
+  expect(response.headers.get('content-type')).toContain('application/problem+json');
+  expect(response.json['type']).toMatch(new RegExp(`${code}$`));
+  expect(response.json['instance']).toBe(response.headers.get('x-request-id'));
+  return response.json;
 }
 
 /** The first error in a problem's list. */
-export function firstError(answer: SuiteAnswer): Record<string, unknown> {
-  const errors = answer.json['errors'] as readonly Record<string, unknown>[] | undefined;
+export function firstError(response: SuiteResponse): Record<string, unknown> {
+  const errors = response.json['errors'] as readonly Record<string, unknown>[] | undefined;
   expect(errors?.length).toBeGreaterThan(0);
   return errors?.[0] ?? {};
 }

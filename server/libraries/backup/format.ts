@@ -98,8 +98,8 @@ export class BackupReader {
   #head = Buffer.alloc(0);
   #header: BackupHeader | null = null;
   /** Position of the group whose state comes next; equal to the number of groups once all states have been read. */
-  #at = 0;
-  #left = 0;
+  #groupIndex = 0;
+  #bytesLeft = 0;
   #hash: Hash = createHash('sha256');
   #tail = Buffer.alloc(0);
 
@@ -117,7 +117,7 @@ export class BackupReader {
     let rest = Buffer.from(piece.buffer, piece.byteOffset, piece.byteLength);
     if (this.#header === null) rest = this.#takeHead(rest);
     if (this.#header === null) return;
-    while (rest.length > 0 && this.#at < this.#header.groups.length) rest = this.#takeState(this.#header.groups, rest);
+    while (rest.length > 0 && this.#groupIndex < this.#header.groups.length) rest = this.#takeState(this.#header.groups, rest);
     if (rest.length === 0) return;
     this.#tail = Buffer.concat([this.#tail, rest.subarray(0, TAIL_BYTES + 1)]);
     if (this.#tail.length > TAIL_BYTES) throw new BackupError('damaged', 'the backup is damaged: something follows its end');
@@ -131,8 +131,8 @@ export class BackupReader {
   end(): BackupHeader {
     const header = this.#header;
     if (header === null) throw this.#head.length < MAGIC.length ? notABackup() : truncated('in its header');
-    const waiting = header.groups[this.#at];
-    if (waiting !== undefined) throw truncated(`${this.#left} bytes before the end of group ${waiting.group}`);
+    const waiting = header.groups[this.#groupIndex];
+    if (waiting !== undefined) throw truncated(`${this.#bytesLeft} bytes before the end of group ${waiting.group}`);
     if (this.#tail.length < TAIL_BYTES) throw truncated('before its last line');
     if (!this.#tail.equals(encodeTail(this.#head)))
       throw new BackupError('damaged', 'the backup is damaged: its last line does not match its header');
@@ -151,22 +151,22 @@ export class BackupReader {
     }
     this.#head = all.subarray(0, second + 1);
     this.#header = parseHeader(all.subarray(first + 1, second));
-    this.#left = this.#header.groups[0]?.bytes ?? 0;
+    this.#bytesLeft = this.#header.groups[0]?.bytes ?? 0;
     this.#sink.header?.(this.#header);
     return all.subarray(second + 1);
   }
 
   #takeState(groups: readonly BackupGroup[], piece: Buffer): Buffer {
-    const group = groups[this.#at] as BackupGroup;
-    const bytes = piece.subarray(0, this.#left);
+    const group = groups[this.#groupIndex] as BackupGroup;
+    const bytes = piece.subarray(0, this.#bytesLeft);
     this.#hash.update(bytes);
     this.#sink.state?.(group, bytes);
-    this.#left -= bytes.length;
-    if (this.#left === 0) {
+    this.#bytesLeft -= bytes.length;
+    if (this.#bytesLeft === 0) {
       if (this.#hash.digest('hex') !== group.sha256)
         throw new BackupError('damaged', `the backup is damaged: the state of group ${group.group} does not match its checksum`);
-      this.#at += 1;
-      this.#left = groups[this.#at]?.bytes ?? 0;
+      this.#groupIndex += 1;
+      this.#bytesLeft = groups[this.#groupIndex]?.bytes ?? 0;
       this.#hash = createHash('sha256');
     }
     return piece.subarray(bytes.length);
@@ -176,8 +176,8 @@ export class BackupReader {
 /** Checks as much of the first line as has been read. */
 function checkMagic(head: Buffer): void {
   const magic = Buffer.from(MAGIC);
-  const there = Math.min(head.length, magic.length);
-  if (!head.subarray(0, there).equals(magic.subarray(0, there))) throw notABackup();
+  const length = Math.min(head.length, magic.length);
+  if (!head.subarray(0, length).equals(magic.subarray(0, length))) throw notABackup();
   const end = head.indexOf(0x0a);
   const format = head.subarray(MAGIC.length, end === -1 ? undefined : end).toString('latin1');
   if (end === -1 ? !/^\d{0,9}$/.test(format) : !/^[1-9]\d{0,8}$/.test(format)) throw notABackup();

@@ -9,36 +9,36 @@ type Files = readonly (readonly ['cert' | 'key' | 'ca', string, string])[];
 
 /** @throws SettingsError that names each file which cannot be read, and each pair which does not match */
 export function checkCertificates({ tls, peerTls, oidc }: Pick<NodeSettings, 'tls' | 'peerTls' | 'oidc'>): void {
-  const faults = [
+  const errors = [
     ...(tls === null
       ? []
-      : faultsOf([
+      : errorsOf([
           ['cert', 'tls-cert', tls.certFile],
           ['key', 'tls-key', tls.keyFile],
         ])),
     ...(peerTls === null
       ? []
-      : faultsOf([
+      : errorsOf([
           ['cert', 'peer-tls-cert', peerTls.certFile],
           ['key', 'peer-tls-key', peerTls.keyFile],
           ['ca', 'peer-tls-ca', peerTls.caFile],
         ])),
-    ...(oidc === null || oidc.caFile === null ? [] : faultsOf([['ca', 'oidc-ca', oidc.caFile]])),
+    ...(oidc === null || oidc.caFile === null ? [] : errorsOf([['ca', 'oidc-ca', oidc.caFile]])),
   ];
-  if (faults.length > 0) throw new SettingsError(faults);
+  if (errors.length > 0) throw new SettingsError(errors);
 }
 
-function faultsOf(files: Files): readonly string[] {
+function errorsOf(files: Files): readonly string[] {
   const contents: Partial<Record<'cert' | 'key' | 'ca', Buffer>> = {};
-  const faults: string[] = [];
+  const errors: string[] = [];
   for (const [option, setting, file] of files) {
     try {
       contents[option] = readFileSync(file);
     } catch (error) {
-      faults.push(`${setting}: ${messageOf(error)}`);
+      errors.push(`${setting}: ${messageOf(error)}`);
     }
   }
-  if (faults.length > 0) return faults;
+  if (errors.length > 0) return errors;
   try {
     createSecureContext(contents);
     return [];

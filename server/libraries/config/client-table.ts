@@ -1,6 +1,6 @@
 /** Settings of the commands that connect to a cluster. */
 import { CONSISTENCY_MODES } from '../../../lib/contract/model.ts';
-import { nodeIdFault } from '../../../lib/contract/names.ts';
+import { nodeIdError } from '../../../lib/contract/names.ts';
 import { parseToken, TokenError } from '../../../lib/contract/token.ts';
 import { list, nonEmpty, oneOf, optional, value } from './setting.ts';
 import { formatDuration, NotationError, parseBaseUrl, parseDurationMs, plainVersion } from './units.ts';
@@ -28,8 +28,8 @@ function parseVersion(text: string): string {
 }
 
 function parseNode(text: string): string {
-  const fault = nodeIdFault(text);
-  if (fault !== null) throw new NotationError(fault);
+  const error = nodeIdError(text);
+  if (error !== null) throw new NotationError(error);
   return text;
 }
 

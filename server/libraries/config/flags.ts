@@ -1,5 +1,5 @@
 /** Parses the command line of a node. It contains nothing but settings, so their table is the whole grammar. */
-import { whoHas } from './setting-names.ts';
+import { ownerOfSetting } from './setting-names.ts';
 import { namesOf, SettingsError } from './sources.ts';
 import type { SettingTable } from './setting.ts';
 import { editDistance } from '../../../lib/kernel/edit-distance.ts';
@@ -12,25 +12,25 @@ import { editDistance } from '../../../lib/kernel/edit-distance.ts';
  */
 export function parseFlags(table: SettingTable, argv: readonly string[]): Readonly<Record<string, string>> {
   const flags: Record<string, string> = {};
-  const faults: string[] = [];
+  const errors: string[] = [];
   for (let at = 0; at < argv.length; at++) {
     const argument = argv[at] ?? '';
     const match = /^--(no-)?([a-z][a-z0-9-]*)(?:=([^]*))?$/.exec(argument);
     const plain = match === null ? null : lookUp(table, `${match[1] ?? ''}${match[2] ?? ''}`);
     const flag = plain ?? (match?.[1] === undefined ? null : lookUp(table, match[2] ?? ''));
     if (match === null || flag === null || (plain === null && flag.shape !== 'switch')) {
-      faults.push(unknownFlag(table, argument));
+      errors.push(unknownFlag(table, argument));
       continue;
     }
     let text = match[3];
     if (flag.shape === 'switch') text ??= plain === null ? 'false' : 'true';
     else if (text === undefined) text = argv[++at];
-    if (text === undefined) faults.push(`--${flag.name} needs a value`);
+    if (text === undefined) errors.push(`--${flag.name} needs a value`);
     else if (flags[flag.name] === undefined) flags[flag.name] = text;
     else if (flag.shape === 'list') flags[flag.name] += `,${text}`;
-    else faults.push(`--${flag.name} is given twice`);
+    else errors.push(`--${flag.name} is given twice`);
   }
-  if (faults.length > 0) throw new SettingsError(faults);
+  if (errors.length > 0) throw new SettingsError(errors);
   return flags;
 }
 
@@ -50,10 +50,10 @@ function unknownFlag(table: SettingTable, argument: string): string {
   const name = /^--([^=]+)/.exec(argument)?.[1];
   // The message does not repeat the argument, because it may be the secret of a misspelt flag before it.
   if (name === undefined) return 'an argument does not belong to any flag: settings are given as --name value';
-  const owner = whoHas(name);
+  const owner = ownerOfSetting(name);
   if (owner !== null) return `unknown flag --${name}: it is a setting of ${owner}`;
-  const near = closest(name, [...namesOf(table), 'config']);
-  return `unknown flag --${name}${near === null ? '' : ` (did you mean --${near}?)`}`;
+  const suggestion = closest(name, [...namesOf(table), 'config']);
+  return `unknown flag --${name}${suggestion === null ? '' : ` (did you mean --${suggestion}?)`}`;
 }
 
 /** Returns the candidate that a misspelt word most likely means, or null if none is similar enough. */

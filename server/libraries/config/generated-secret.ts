@@ -15,31 +15,31 @@ export function newSecret(prefix = ''): string {
  * @throws Error if the file is empty, or if users other than its owner may read it
  */
 export function generatedSecret(file: string, prefix = ''): string {
-  const kept = readGeneratedSecret(file);
-  if (kept !== null) return kept;
+  const existing = readGeneratedSecret(file);
+  if (existing !== null) return existing;
   makeDirectory(dirname(file), 0o700);
-  const draft = `${file}.${process.pid}.tmp`;
-  const fd = openSync(draft, 'wx', 0o600);
+  const tempFile = `${file}.${process.pid}.tmp`;
+  const fd = openSync(tempFile, 'wx', 0o600);
   try {
     writeFileSync(fd, `${newSecret(prefix)}\n`);
     fsyncSync(fd);
   } catch (error) {
-    rmSync(draft, { force: true });
+    rmSync(tempFile, { force: true });
     throw error;
   } finally {
     closeSync(fd);
   }
   try {
     // Unlike a rename, a link never replaces a file that another process has just created.
-    linkSync(draft, file);
+    linkSync(tempFile, file);
   } catch (error) {
     if (!isCode(error, 'EEXIST')) throw error;
   } finally {
-    rmSync(draft, { force: true });
+    rmSync(tempFile, { force: true });
   }
-  const made = readGeneratedSecret(file);
-  if (made === null) throw new Error(`${file} vanished while it was being made`);
-  return made;
+  const created = readGeneratedSecret(file);
+  if (created === null) throw new Error(`${file} vanished while it was being made`);
+  return created;
 }
 
 /**

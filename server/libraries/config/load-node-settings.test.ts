@@ -14,10 +14,10 @@ writeFileSync(keyFile, Buffer.alloc(32).toString('base64'));
 afterAll(() => rmSync(dirname(keyFile), { recursive: true }));
 
 function load(argv: readonly string[], env: Record<string, string> = {}, files: Record<string, string> = {}): NodeSettings {
-  return loadNodeSettings({ argv, env, cwd: '/work', readText: reader(files) });
+  return loadNodeSettings({ argv, env, cwd: '/work', readText: fakeReadText(files) });
 }
 
-function reader(files: Record<string, string>): (path: string) => string {
+function fakeReadText(files: Record<string, string>): (path: string) => string {
   return (path) => {
     const text = files[path];
     if (text === undefined) throw new Error(`no file ${path}`);
@@ -25,7 +25,7 @@ function reader(files: Record<string, string>): (path: string) => string {
   };
 }
 
-function faults(argv: readonly string[], env: Record<string, string> = {}, files: Record<string, string> = {}): readonly string[] {
+function errorsOf(argv: readonly string[], env: Record<string, string> = {}, files: Record<string, string> = {}): readonly string[] {
   try {
     load(argv, env, files);
   } catch (error) {
@@ -74,7 +74,11 @@ describe('precedence', () => {
 
   test('takes a flag over a variable over a field over the default', () => {
     const env = { CONFMAN_LOG_LEVEL: 'warn', CONFMAN_TICK: '20ms' };
-    const { resolved } = loadNodeSettingsWithOrigins({ argv: ['--config', 'c.yaml', '--log-level=error'], env, readText: reader(files) });
+    const { resolved } = loadNodeSettingsWithOrigins({
+      argv: ['--config', 'c.yaml', '--log-level=error'],
+      env,
+      readText: fakeReadText(files),
+    });
     expect(resolved.values['log-level']).toBe('error');
     expect(resolved.values.tick).toBe(20);
     expect(resolved.values.lab).toBe(true);
@@ -90,9 +94,9 @@ describe('precedence', () => {
       const argv = setting.shape === 'switch' ? [`--${name}=${text}`] : [`--${name}`, text];
       const extra = needs[name] ?? [];
       const given = { 'issuers.json': '[]', '/work/issuers.json': '[]', 'f.json': JSON.stringify({ [name]: text }) };
-      expect(faults([...argv, ...extra], {}, given), name).toEqual([]);
-      expect(faults(extra, { [variableName(name)]: text }, given), name).toEqual([]);
-      expect(faults(['--config', 'f.json', ...extra], {}, given), name).toEqual([]);
+      expect(errorsOf([...argv, ...extra], {}, given), name).toEqual([]);
+      expect(errorsOf(extra, { [variableName(name)]: text }, given), name).toEqual([]);
+      expect(errorsOf(['--config', 'f.json', ...extra], {}, given), name).toEqual([]);
     }
   });
 
@@ -129,25 +133,25 @@ describe('secrets', () => {
 
   test('refuses a secret that is set in two ways at once', () => {
     const env = { CONFMAN_CLUSTER_SECRET_FILE: '/run/s', CONFMAN_CLUSTER_SECRET: secret };
-    expect(faults([], env, { '/run/s': secret }).join()).toContain(
+    expect(errorsOf([], env, { '/run/s': secret }).join()).toContain(
       'both variable CONFMAN_CLUSTER_SECRET and variable CONFMAN_CLUSTER_SECRET_FILE',
     );
   });
 
   test('never repeats a secret in an error message', () => {
-    const [fault] = faults(['--admin-key', 'hunter2']);
-    expect(fault).toContain('admin-key');
-    expect(fault).not.toContain('hunter2');
+    const [error] = errorsOf(['--admin-key', 'hunter2']);
+    expect(error).toContain('admin-key');
+    expect(error).not.toContain('hunter2');
     for (const log of ['postgres://confman:hunter2@db1/confman', 'postgres://confman:hunter2#@db1/confman', 'confman:hunter2@db1'])
-      expect(faults(['--log', log]).join()).toMatch(/^log "(?!.*hunter2).*confman:/);
+      expect(errorsOf(['--log', log]).join()).toMatch(/^log "(?!.*hunter2).*confman:/);
   });
 });
 
 describe('the loopback rule', () => {
   test('requires TLS or --insecure on ports that other machines can reach', () => {
     const beyond = ['--listen', '10.0.0.5:6100', '--peer-listen', '10.0.0.5:6101'];
-    expect(faults(beyond)).toHaveLength(2);
-    expect(faults([...beyond, '--insecure'])).toEqual([]);
+    expect(errorsOf(beyond)).toHaveLength(2);
+    expect(errorsOf([...beyond, '--insecure'])).toEqual([]);
     const tls = ['--tls-cert', 'c', '--tls-key', 'k', '--peer-tls-cert', 'c', '--peer-tls-key', 'k', '--peer-tls-ca', 'a'];
     expect(load([...beyond, ...tls])).toMatchObject({
       advertiseUrl: 'https://10.0.0.5:6100',
@@ -156,15 +160,15 @@ describe('the loopback rule', () => {
   });
 
   test.each(['127.0.0.1', '127.9.9.9', 'localhost', '[::1]'])('leaves %s alone', (host) => {
-    expect(faults(['--listen', `${host}:6100`])).toEqual([]);
+    expect(errorsOf(['--listen', `${host}:6100`])).toEqual([]);
   });
 
   test.each(['0.0.0.0', '[::]'])('requires an advertised address beside the wildcard %s', (host) => {
     const argv = ['--insecure', '--listen', `${host}:6100`, '--peer-listen', `${host}:6101`];
-    expect(faults(argv)).toHaveLength(2);
-    expect(faults([...argv, '--advertise-url', 'http://c1:6100', '--advertise-peer', 'c1:6101'])).toEqual([]);
+    expect(errorsOf(argv)).toHaveLength(2);
+    expect(errorsOf([...argv, '--advertise-url', 'http://c1:6100', '--advertise-peer', 'c1:6101'])).toEqual([]);
     // The list contains the address by which other nodes reach this one.
-    expect(faults([...argv, '--advertise-url', 'http://c1:6100', '--initial-cluster', 'n1=c1:6101'])).toEqual([]);
+    expect(errorsOf([...argv, '--advertise-url', 'http://c1:6100', '--initial-cluster', 'n1=c1:6101'])).toEqual([]);
   });
 });
 
@@ -196,16 +200,16 @@ describe('validation errors', () => {
     [['--api-door', 'side'], 'expected one of node, next'],
     [['--config', 'absent.yaml'], 'no file absent.yaml'],
   ])('refuses %j', (argv, message) => {
-    expect(faults(argv).join('\n')).toContain(message);
+    expect(errorsOf(argv).join('\n')).toContain(message);
   });
 
   test('reports all errors at once', () => {
-    expect(faults(['--tick', '7', '--id', '-', '--log-level', 'loud'])).toHaveLength(3);
+    expect(errorsOf(['--tick', '7', '--id', '-', '--log-level', 'loud'])).toHaveLength(3);
   });
 
   test('refuses unknown, repeated and malformed fields of a file', () => {
     const json = JSON.stringify({ lisen: 'x', 'log-level': 'info', logLevel: 'warn', data: null });
-    const found = faults(['--config', 'f.json'], {}, { 'f.json': json }).join('\n');
+    const found = errorsOf(['--config', 'f.json'], {}, { 'f.json': json }).join('\n');
     expect(found).toContain('there is no setting "lisen"');
     expect(found).toContain('logLevel is set twice');
     expect(found).toContain('field data must be text');

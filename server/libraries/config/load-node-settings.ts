@@ -54,98 +54,98 @@ export function loadNodeSettingsWithOrigins(sources: NodeSources): LoadedNodeSet
   });
   const { values } = resolved;
   const readText = sources.readText ?? ((path: string) => readFileSync(path, 'utf8'));
-  const faults = [
-    ...clusterFaults(values),
-    ...exposureFaults(values),
-    ...tlsFaults(values),
-    ...timingFaults(values),
-    ...keyFileFaults(values, sources.cwd ?? process.cwd()),
-    ...identityFaults(values, (file) => readText(resolve(sources.cwd ?? process.cwd(), file))),
+  const errors = [
+    ...clusterErrors(values),
+    ...exposureErrors(values),
+    ...tlsErrors(values),
+    ...timingErrors(values),
+    ...keyFileErrors(values, sources.cwd ?? process.cwd()),
+    ...identityErrors(values, (file) => readText(resolve(sources.cwd ?? process.cwd(), file))),
   ];
-  if (faults.length > 0) throw new SettingsError(faults);
+  if (errors.length > 0) throw new SettingsError(errors);
   return { settings: toNodeSettings(values, sources.cwd ?? process.cwd()), resolved };
 }
 
-function clusterFaults(values: NodeValues): readonly string[] {
-  const faults: string[] = [];
+function clusterErrors(values: NodeValues): readonly string[] {
+  const errors: string[] = [];
   const members = values['initial-cluster'];
   const ids = new Set(members.map(({ node }) => node));
-  if (ids.size < members.length) faults.push('initial-cluster: an id occurs twice');
-  if (new Set(members.map(({ peer }) => peer)).size < members.length) faults.push('initial-cluster: a peer address occurs twice');
-  if (members.length > 0 && !ids.has(values.id)) faults.push(`initial-cluster does not list this node, ${values.id}`);
+  if (ids.size < members.length) errors.push('initial-cluster: an id occurs twice');
+  if (new Set(members.map(({ peer }) => peer)).size < members.length) errors.push('initial-cluster: a peer address occurs twice');
+  if (members.length > 0 && !ids.has(values.id)) errors.push(`initial-cluster does not list this node, ${values.id}`);
   if (values.join.length > 0 && members.length > 0)
-    faults.push('join and initial-cluster cannot be used together: a node joins a cluster, or forms one with others');
+    errors.push('join and initial-cluster cannot be used together: a node joins a cluster, or forms one with others');
   if (values['cluster-secret'] === null && values.join.length > 0)
-    faults.push('cluster-secret: a node that joins proves by it that it belongs to the cluster; give it the secret of the other nodes');
+    errors.push('cluster-secret: a node that joins proves by it that it belongs to the cluster; give it the secret of the other nodes');
   if (values['cluster-secret'] === null && members.length > 1) {
-    faults.push(
+    errors.push(
       'cluster-secret: several nodes prove to each other that they belong together by a secret; give all of them the same CONFMAN_CLUSTER_SECRET or --cluster-secret-file',
     );
   }
-  return [...faults, ...logFaults(values)];
+  return [...errors, ...logErrors(values)];
 }
 
 /** Checks the settings of an external log. Such a cluster is neither formed nor joined: every node that uses the log belongs to it. */
-function logFaults(values: NodeValues): readonly string[] {
+function logErrors(values: NodeValues): readonly string[] {
   if (values.log.length === 0)
     return values['log-password'] === null ? [] : ['log-password is for the store: use --log to say where that is'];
-  const faults: string[] = [];
+  const errors: string[] = [];
   if (values.join.length > 0 || values['initial-cluster'].length > 0)
-    faults.push(
+    errors.push(
       'log cannot be used with initial-cluster or join: a node belongs to the cluster of its log, and finds the others through it',
     );
-  if (new Set(values.log.map((url) => url.startsWith('etcd'))).size > 1) faults.push('log: all servers have to be of one kind');
+  if (new Set(values.log.map((url) => url.startsWith('etcd'))).size > 1) errors.push('log: all servers have to be of one kind');
   if (values['cluster-secret'] === null)
-    faults.push(
+    errors.push(
       'cluster-secret: all nodes of a log prove by it that they belong together; give all of them the same CONFMAN_CLUSTER_SECRET or --cluster-secret-file',
     );
-  return faults;
+  return errors;
 }
 
 /** Checks the ports. One that other machines can reach needs TLS, unless the operator has chosen `insecure`. */
-function exposureFaults(values: NodeValues): readonly string[] {
-  const faults: string[] = [];
+function exposureErrors(values: NodeValues): readonly string[] {
+  const errors: string[] = [];
   const { listen, 'peer-listen': peerListen } = values;
   if (listen.port === peerListen.port && (listen.host === peerListen.host || isWildcard(listen.host) || isWildcard(peerListen.host)))
-    faults.push('listen and peer-listen need different ports');
+    errors.push('listen and peer-listen need different ports');
   if (!values.insecure) {
     if (!isLoopback(listen.host) && values['tls-cert'] === null) {
-      faults.push(
+      errors.push(
         `listen ${formatHostPort(listen)} is reachable from other machines: give --tls-cert and --tls-key, or use --insecure to do without TLS`,
       );
     }
     if (!isLoopback(peerListen.host) && values['peer-tls-cert'] === null) {
-      faults.push(
+      errors.push(
         `peer-listen ${formatHostPort(peerListen)} is reachable from other machines: give --peer-tls-cert, --peer-tls-key and --peer-tls-ca, or use --insecure to do without TLS`,
       );
     }
   }
   if (isWildcard(listen.host) && values['advertise-url'] === null)
-    faults.push(
+    errors.push(
       `listen ${formatHostPort(listen)} is not an address that anybody can connect to: use --advertise-url to name the one for clients`,
     );
   const advertised = advertisedPeer(values);
   if (isWildcard(advertised.slice(0, advertised.lastIndexOf(':')).replaceAll(/[[\]]/g, ''))) {
-    faults.push(
+    errors.push(
       `peer-listen ${formatHostPort(peerListen)} is not an address that anybody can connect to: use --advertise-peer to name the one for other nodes`,
     );
   }
-  return faults;
+  return errors;
 }
 
-function tlsFaults(values: NodeValues): readonly string[] {
-  const faults: string[] = [];
-  if ((values['tls-cert'] === null) !== (values['tls-key'] === null)) faults.push('tls-cert and tls-key belong together');
+function tlsErrors(values: NodeValues): readonly string[] {
+  const errors: string[] = [];
+  if ((values['tls-cert'] === null) !== (values['tls-key'] === null)) errors.push('tls-cert and tls-key belong together');
   const peer = [values['peer-tls-cert'], values['peer-tls-key'], values['peer-tls-ca']].filter((file) => file !== null);
-  if (peer.length !== 0 && peer.length !== 3) faults.push('peer-tls-cert, peer-tls-key and peer-tls-ca belong together');
+  if (peer.length !== 0 && peer.length !== 3) errors.push('peer-tls-cert, peer-tls-key and peer-tls-ca belong together');
   const url = values['advertise-url'];
   if (url !== null && url.startsWith('http:') && values['tls-cert'] !== null)
-    faults.push('advertise-url must be https:// when tls-cert is given');
-  return faults;
+    errors.push('advertise-url must be https:// when tls-cert is given');
+  return errors;
 }
 
 /** Checks the election timeout. It has to cover several missed heartbeats, and is counted in ticks. */
-function timingFaults(values: NodeValues): readonly string[] {
+function timingErrors(values: NodeValues): readonly string[] {
   const ticks = values['election-timeout'] / values.tick;
   if (Number.isInteger(ticks) && ticks >= 5) return [];
   return ['election-timeout must be a whole multiple of tick, at least 5 times as long'];
@@ -157,19 +157,19 @@ function advertisedPeer(values: NodeValues): string {
   return values['initial-cluster'].find(({ node }) => node === values.id)?.peer ?? formatHostPort(values['peer-listen']);
 }
 
-function identityFaults(values: NodeValues, readText: ReadText): readonly string[] {
+function identityErrors(values: NodeValues, readText: ReadText): readonly string[] {
   const { 'oidc-issuer': issuer, 'oidc-client-id': clientId, 'trusted-issuers': file } = values;
-  const faults = (issuer === null) === (clientId === null) ? [] : ['oidc-issuer and oidc-client-id belong together'];
-  if (file === null) return faults;
+  const errors = (issuer === null) === (clientId === null) ? [] : ['oidc-issuer and oidc-client-id belong together'];
+  if (file === null) return errors;
   try {
     parseTrustedIssuers(readText(file), clientId);
-    return faults;
+    return errors;
   } catch (error) {
-    return [...faults, `trusted-issuers: ${file}: ${error instanceof Error ? error.message : String(error)}`];
+    return [...errors, `trusted-issuers: ${file}: ${error instanceof Error ? error.message : String(error)}`];
   }
 }
 
-function keyFileFaults({ 'encryption-key-file': file, data }: NodeValues, cwd: string): readonly string[] {
+function keyFileErrors({ 'encryption-key-file': file, data }: NodeValues, cwd: string): readonly string[] {
   try {
     if (file !== null) readKeyFile(resolve(cwd, file), resolve(cwd, data));
     return [];

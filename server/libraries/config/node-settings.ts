@@ -1,6 +1,6 @@
 /** Settings of a node in the form that the rest of the server uses: parsed, checked, and with units in their names. */
 import type { ConsistencyMode } from '../../../lib/contract/model.ts';
-import type { HistoryKeep, InitialMember } from './node-table.ts';
+import type { HistoryRetention, InitialMember } from './node-table.ts';
 import type { HostPort } from './units.ts';
 import type { OidcSettings } from '../../auth/oidc-settings.ts';
 
@@ -82,7 +82,7 @@ export interface NodeSettings {
   /** Election timeout T, a whole multiple of `tickMs`. An election starts after a silence that is drawn from [T, 2T). */
   readonly electionTimeoutMs: number;
   readonly writeDeadlineMs: number;
-  readonly historyKeep: HistoryKeep;
+  readonly historyKeep: HistoryRetention;
   readonly auditKeepMs: number;
   readonly logLevel: 'fatal' | 'error' | 'warn' | 'info' | 'debug' | 'trace' | 'silent';
   readonly lab: boolean;

@@ -1,9 +1,21 @@
 /** All settings of a node. To add one, add it here. */
 import { CONSISTENCY_MODES } from '../../../lib/contract/model.ts';
-import { nodeIdFault } from '../../../lib/contract/names.ts';
+import { nodeIdError } from '../../../lib/contract/names.ts';
 import { isTrustworthyUrl } from '../../auth/trustworthy-url.ts';
 import { parseLogUrls } from './log-urls.ts';
-import { type Parse, type Setting, choice, list, nonEmpty, oneOf, optional, optionalSwitch, switched, value, whole } from './setting.ts';
+import {
+  type Parse,
+  type Setting,
+  choice,
+  list,
+  nonEmpty,
+  oneOf,
+  optional,
+  optionalSwitch,
+  booleanSwitch,
+  value,
+  wholeNumber,
+} from './setting.ts';
 import {
   type HostPort,
   NotationError,
@@ -31,14 +43,14 @@ export interface InitialMember {
  * Revisions of a key that are kept: the newest one always, and others if they are among the newest `revisionsMax` and younger than
  * `ageMsMax`.
  */
-export interface HistoryKeep {
+export interface HistoryRetention {
   readonly revisionsMax: number;
   readonly ageMsMax: number;
 }
 
 function parseNodeId(text: string): string {
-  const fault = nodeIdFault(text);
-  if (fault !== null) throw new NotationError(fault);
+  const error = nodeIdError(text);
+  if (error !== null) throw new NotationError(error);
   return text;
 }
 
@@ -48,7 +60,7 @@ function parseInitialMember(text: string): InitialMember {
   return { node: parseNodeId(text.slice(0, at)), peer: formatHostPort(parseHostPort(text.slice(at + 1))) };
 }
 
-function parseHistoryKeep(text: string): HistoryKeep {
+function parseHistoryKeep(text: string): HistoryRetention {
   const match = /^(\d{1,9})\/(.+)$/.exec(text);
   const revisionsMax = Number(match?.[1]);
   if (match === null || revisionsMax < 1) throw new NotationError('expected revisions/age, such as 100/90d');
@@ -172,7 +184,7 @@ export const nodeTable = {
     format: formatHostPort,
     doc: 'Address by which other nodes reach the peer port; by default that of this node in initial-cluster, else peer-listen.',
   }),
-  insecure: switched({ fallback: false, doc: 'Allow ports beyond loopback without TLS.' }),
+  insecure: booleanSwitch({ fallback: false, doc: 'Allow ports beyond loopback without TLS.' }),
   'tls-cert': file('Certificate chain of the public port (PEM); reloaded when it changes.'),
   'tls-key': file('Private key of the public port (PEM).'),
   'hsts-max-age': duration(
@@ -265,7 +277,10 @@ export const nodeTable = {
     fallback: 'eventual',
     doc: 'Consistency mode of reads that specify neither a mode nor a version token.',
   }),
-  'strict-namespaces': switched({ fallback: false, doc: 'Refuse a write into a namespace that does not exist, instead of creating it.' }),
+  'strict-namespaces': booleanSwitch({
+    fallback: false,
+    doc: 'Refuse a write into a namespace that does not exist, instead of creating it.',
+  }),
   'max-value-bytes': size(MiB, 1, 8 * MiB, 'Largest value of an entry.'),
   'read-cache-size': size(
     192 * MiB,
@@ -275,19 +290,19 @@ export const nodeTable = {
   ),
   'max-waiters': value({
     placeholder: 'N',
-    parse: whole(0, 1_000_000),
+    parse: wholeNumber(0, 1_000_000),
     fallback: 10_000,
     doc: 'Reads that may wait for a version at the same time.',
   }),
   'max-blocking-queries': value({
     placeholder: 'N',
-    parse: whole(0, 1_000_000),
+    parse: wholeNumber(0, 1_000_000),
     fallback: 10_000,
     doc: 'Blocking queries of the Consul protocol, and long polls of `resolved`, that may wait for a change at the same time.',
   }),
   'max-voters': value({
     placeholder: 'N',
-    parse: whole(1, 15),
+    parse: wholeNumber(1, 15),
     fallback: 5,
     doc: 'A node that was added does not become a voter when there are already this many: it stays a learner until one of them is removed.',
   }),
@@ -299,7 +314,7 @@ export const nodeTable = {
   ),
   'ready-max-lag': value({
     placeholder: 'ENTRIES',
-    parse: whole(0, 1_000_000_000),
+    parse: wholeNumber(0, 1_000_000_000),
     fallback: 1000,
     doc: 'How many committed entries a node may be behind and still report that it is ready.',
   }),
@@ -318,7 +333,7 @@ export const nodeTable = {
   ),
   'log-tail-entries': value({
     placeholder: 'ENTRIES',
-    parse: whole(0, 1_000_000_000),
+    parse: wholeNumber(0, 1_000_000_000),
     fallback: 50_000,
     doc: 'Log entries kept from before the last checkpoint: a node that has missed no more than these needs no snapshot. Of large entries fewer are kept: 64 MiB, or 1 KiB for each entry if that is more.',
   }),
@@ -350,14 +365,14 @@ export const nodeTable = {
     fallback: 'info',
     doc: 'Least severe level that is logged.',
   }),
-  lab: switched({ fallback: false, doc: 'Offer fault injection to administrators, for demonstrations and tests.' }),
+  lab: booleanSwitch({ fallback: false, doc: 'Offer fault injection to administrators, for demonstrations and tests.' }),
   'api-door': choice({
     words: ['node', 'next'],
     fallback: 'node',
     doc: 'Which listener serves /api on the public port: the HTTP server of the node itself, or the console’s route handler.',
   }),
-  web: switched({ fallback: true, doc: 'Serve the console; --no-web runs the API alone.' }),
-  'stop-with-stdin': switched({
+  web: booleanSwitch({ fallback: true, doc: 'Serve the console; --no-web runs the API alone.' }),
+  'stop-with-stdin': booleanSwitch({
     fallback: false,
     doc: 'Stop when standard input ends, so that the process at its other end can never leave this node behind.',
   }),

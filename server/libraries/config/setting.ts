@@ -52,7 +52,7 @@ export function optional<T>(row: Omit<Row<T>, 'fallback'>): Setting<T | null> {
   return { ...row, shape: 'value', secret: row.secret ?? false, fallback: null, format: (given) => (given === null ? '' : format(given)) };
 }
 
-export function switched(row: { readonly fallback: boolean; readonly doc: string }): Setting<boolean> {
+export function booleanSwitch(row: { readonly fallback: boolean; readonly doc: string }): Setting<boolean> {
   return { ...row, shape: 'switch', placeholder: '', secret: false, parse: parseSwitch, format: String };
 }
 
@@ -106,7 +106,7 @@ export function oneOf<const W extends string>(words: readonly W[]): Parse<W> {
 }
 
 /** Returns a parser that accepts a whole number from `min` to `max`, both included. */
-export function whole(min: number, max: number): Parse<number> {
+export function wholeNumber(min: number, max: number): Parse<number> {
   return (text) => {
     const number = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN;
     if (!(number >= min && number <= max)) throw new NotationError(`expected a whole number from ${min} to ${max}`);

@@ -61,7 +61,7 @@ export function describeOrigin(origin: Origin): string {
   }
 }
 
-interface Found {
+interface RawSetting {
   readonly text: string;
   readonly origin: Origin;
   readonly file?: string;
@@ -79,20 +79,20 @@ export function namesOf(table: SettingTable): readonly string[] {
  */
 export function resolveSettings<T extends SettingTable>(table: T, sources: Sources): Resolved<T> {
   const readText = sources.readText ?? readTextFile;
-  const faults: string[] = [];
+  const errors: string[] = [];
   const known = new Set([...namesOf(table), ...(sources.otherNames ?? []), 'config']);
-  const layers = [flagLayer(sources.flags), variableLayer(sources.env), fileLayer(sources, readText, known, faults)];
+  const layers = [flagLayer(sources.flags), variableLayer(sources.env), fileLayer(sources, readText, known, errors)];
 
   const values: Record<string, unknown> = {};
   const origins: Record<string, Origin> = {};
   const files: Record<string, string> = {};
   for (const [name, setting] of Object.entries(table)) {
-    const found = findSetting(name, setting, layers, readText, faults);
+    const found = findSetting(name, setting, layers, readText, errors);
     origins[name] = found?.origin ?? { kind: 'default' };
     if (found?.file !== undefined) files[name] = found.file;
-    values[name] = found === null ? setting.fallback : parseSetting(name, setting, found, faults);
+    values[name] = found === null ? setting.fallback : parseSetting(name, setting, found, errors);
   }
-  if (faults.length > 0) throw new SettingsError(faults);
+  if (errors.length > 0) throw new SettingsError(errors);
   const variables = new Set([...known].map(variableName));
   const unknownVariables = Object.keys(sources.env).filter((name) => name.startsWith('CONFMAN_') && !variables.has(name));
   // `values` and `origins` have exactly the names of `table`, from which the types are derived.
@@ -104,7 +104,7 @@ export function resolveSettings<T extends SettingTable>(table: T, sources: Sourc
   };
 }
 
-type Layer = (name: string) => Found | null;
+type Layer = (name: string) => RawSetting | null;
 
 function flagLayer(flags: Sources['flags']): Layer {
   return (name) => {
@@ -125,29 +125,29 @@ function variableLayer(env: Sources['env']): Layer {
   };
 }
 
-function fileLayer(sources: Sources, readText: ReadText, known: ReadonlySet<string>, faults: string[]): Layer {
+function fileLayer(sources: Sources, readText: ReadText, known: ReadonlySet<string>, errors: string[]): Layer {
   const path = sources.flags['config'] ?? (sources.env['CONFMAN_CONFIG'] || undefined);
   if (path === undefined) return () => null;
-  const fields = readFields(path, (file) => sources.parseYaml(readText(file)), faults);
-  const byName = new Map<string, Found>();
+  const fields = readFields(path, (file) => sources.parseYaml(readText(file)), errors);
+  const byName = new Map<string, RawSetting>();
   for (const [field, content] of Object.entries(fields)) {
     const name = field.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     const text = fieldText(content);
-    if (!known.has(name) || name === 'config') faults.push(`${path}: there is no setting ${JSON.stringify(field)}`);
-    else if (text === null) faults.push(`${path}: field ${field} must be text, a number, true or false, a list or a map of these`);
-    else if (byName.has(name)) faults.push(`${path}: ${field} is set twice`);
+    if (!known.has(name) || name === 'config') errors.push(`${path}: there is no setting ${JSON.stringify(field)}`);
+    else if (text === null) errors.push(`${path}: field ${field} must be text, a number, true or false, a list or a map of these`);
+    else if (byName.has(name)) errors.push(`${path}: ${field} is set twice`);
     else byName.set(name, { text, origin: { kind: 'file', path, field } });
   }
   return (name) => byName.get(name) ?? null;
 }
 
-function readFields(path: string, read: (path: string) => unknown, faults: string[]): Readonly<Record<string, unknown>> {
+function readFields(path: string, read: (path: string) => unknown, errors: string[]): Readonly<Record<string, unknown>> {
   try {
     const content = read(path) ?? {};
     if (typeof content === 'object' && content !== null && !Array.isArray(content)) return { ...content };
-    faults.push(`${path}: expected a map of settings at the top`);
+    errors.push(`${path}: expected a map of settings at the top`);
   } catch (error) {
-    faults.push(`${path}: ${error instanceof Error ? error.message : String(error)}`);
+    errors.push(`${path}: ${error instanceof Error ? error.message : String(error)}`);
   }
   return {};
 }
@@ -159,11 +159,11 @@ function fieldText(content: unknown): string | null {
   if (typeof content !== 'object' || content === null) return null;
   const parts = Array.isArray(content)
     ? content.map(fieldText)
-    : Object.entries(content).map(([key, inner]) => mapped(key, fieldText(inner)));
+    : Object.entries(content).map(([key, inner]) => keyValueText(key, fieldText(inner)));
   return parts.includes(null) ? null : parts.join(',');
 }
 
-function mapped(key: string, text: string | null): string | null {
+function keyValueText(key: string, text: string | null): string | null {
   return text === null ? null : `${key}=${text}`;
 }
 
@@ -172,20 +172,20 @@ function findSetting(
   { secret, keepsMark = false }: Setting<unknown>,
   layers: readonly Layer[],
   readText: ReadText,
-  faults: string[],
-): Found | null {
+  errors: string[],
+): RawSetting | null {
   for (const layer of layers) {
     const direct = layer(name);
     const byFile = secret ? layer(`${name}-file`) : null;
     if (direct !== null && byFile !== null)
-      faults.push(`${name}: both ${describeOrigin(direct.origin)} and ${describeOrigin(byFile.origin)} are set`);
+      errors.push(`${name}: both ${describeOrigin(direct.origin)} and ${describeOrigin(byFile.origin)} are set`);
     if (direct !== null) return direct;
     if (byFile === null) continue;
     try {
       const text = readText(byFile.text);
       return { text: secretIn(keepsMark ? text : text.replace(/^\ufeff/, '')), origin: byFile.origin, file: byFile.text };
     } catch (error) {
-      faults.push(`${describeOrigin(byFile.origin)}: ${error instanceof Error ? error.message : String(error)}`);
+      errors.push(`${describeOrigin(byFile.origin)}: ${error instanceof Error ? error.message : String(error)}`);
       return null;
     }
   }
@@ -197,13 +197,13 @@ export function secretIn(text: string): string {
   return text.replace(/\r?\n$/, '');
 }
 
-function parseSetting(name: string, setting: Setting<unknown>, found: Found, faults: string[]): unknown {
+function parseSetting(name: string, setting: Setting<unknown>, found: RawSetting, errors: string[]): unknown {
   try {
     return setting.parse(found.text);
   } catch (error) {
     if (!(error instanceof NotationError)) throw error;
     const shown = setting.secret ? '' : ` ${JSON.stringify(hidePasswords(found.text))}`;
-    faults.push(`${name}${shown}: ${error.message} (${describeOrigin(found.origin)})`);
+    errors.push(`${name}${shown}: ${error.message} (${describeOrigin(found.origin)})`);
     return setting.fallback;
   }
 }

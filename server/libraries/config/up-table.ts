@@ -1,20 +1,24 @@
 /** Settings of `confman up`. */
 import { adminKeySetting, clusterSecretSetting, nodeTable } from './node-table.ts';
-import { nonEmpty, optional, switched, value, whole } from './setting.ts';
+import { nonEmpty, optional, booleanSwitch, value, wholeNumber } from './setting.ts';
 
 export const upTable = {
-  nodes: optional({ placeholder: 'N', parse: whole(1, 9), doc: 'How many nodes; an existing cluster keeps its number (3 at first).' }),
+  nodes: optional({
+    placeholder: 'N',
+    parse: wholeNumber(1, 9),
+    doc: 'How many nodes; an existing cluster keeps its number (3 at first).',
+  }),
   data: value({ placeholder: 'DIR', parse: nonEmpty, fallback: '.confman', doc: 'Where the cluster keeps its data.' }),
   port: optional({
     placeholder: 'N',
-    parse: whole(1, 64_000),
+    parse: wholeNumber(1, 64_000),
     doc: 'Port of the first node; the others follow in steps of 100 (6100 at first).',
   }),
-  demo: switched({ fallback: false, doc: 'Fill an empty cluster with a sample shop.' }),
-  json: switched({ fallback: false, doc: 'Print one line of JSON when every node is ready.' }),
-  lab: switched({ fallback: false, doc: 'Offer fault injection to administrators.' }),
-  web: switched({ fallback: true, doc: 'Serve the console.' }),
-  verbose: switched({ fallback: false, doc: 'Print what the nodes log.' }),
+  demo: booleanSwitch({ fallback: false, doc: 'Fill an empty cluster with a sample shop.' }),
+  json: booleanSwitch({ fallback: false, doc: 'Print one line of JSON when every node is ready.' }),
+  lab: booleanSwitch({ fallback: false, doc: 'Offer fault injection to administrators.' }),
+  web: booleanSwitch({ fallback: true, doc: 'Serve the console.' }),
+  verbose: booleanSwitch({ fallback: false, doc: 'Print what the nodes log.' }),
   'encryption-key-file': optional({
     placeholder: 'FILE',
     parse: nonEmpty,

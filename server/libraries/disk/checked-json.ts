@@ -25,7 +25,7 @@ export function writeCheckedJson(path: string, content: unknown): void {
  * @throws DataDirError of kind `damaged`, or `newer-format` if a newer version wrote it
  */
 export function readCheckedJson<T>(path: string, parse: (content: unknown) => T): T | null {
-  const text = readIfThere(path);
+  const text = readIfExists(path);
   if (text === null) return null;
   const damaged = (why: string, cause?: unknown): DataDirError =>
     new DataDirError('damaged', `${path} is damaged: ${why}; restore the data directory, or let the node join again as a new member`, {
@@ -55,7 +55,7 @@ export function readCheckedJson<T>(path: string, parse: (content: unknown) => T)
   }
 }
 
-function readIfThere(path: string): string | null {
+function readIfExists(path: string): string | null {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {

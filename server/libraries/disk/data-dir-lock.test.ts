@@ -71,9 +71,9 @@ describe('the lock on a data directory', () => {
       expect(outcome).toBe('held');
       expect(() => lockDataDir(dir)).toThrow(expect.objectContaining({ kind: 'locked' }));
     } finally {
-      const gone = once(child, 'exit');
+      const exited = once(child, 'exit');
       child.kill('SIGKILL');
-      await gone;
+      await exited;
     }
     const lock = lockDataDir(dir);
     expect(lock.dir).toBe(dir);

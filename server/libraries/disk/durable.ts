@@ -22,9 +22,9 @@ export function makeDirDurable(dir: string): void {
   const path = resolve(dir);
   const first = makeDirectory(path, 0o700);
   if (first === undefined) return;
-  for (let made = path; ; made = dirname(made)) {
-    fsyncDir(dirname(made));
-    if (made === resolve(first) || made === dirname(made)) return;
+  for (let created = path; ; created = dirname(created)) {
+    fsyncDir(dirname(created));
+    if (created === resolve(first) || created === dirname(created)) return;
   }
 }
 
@@ -44,8 +44,8 @@ export function renameDurable(from: string, to: string): void {
  * @param mode permissions of the file; 0600 by default
  */
 export function writeFileDurable(path: string, bytes: Uint8Array | string, mode = 0o600): void {
-  const side = join(dirname(path), `.${basename(path)}.${randomBytes(6).toString('hex')}.tmp`);
-  const fd = openSync(side, 'wx', mode);
+  const tempFile = join(dirname(path), `.${basename(path)}.${randomBytes(6).toString('hex')}.tmp`);
+  const fd = openSync(tempFile, 'wx', mode);
   try {
     try {
       writeFileSync(fd, bytes);
@@ -53,9 +53,9 @@ export function writeFileDurable(path: string, bytes: Uint8Array | string, mode 
     } finally {
       closeSync(fd);
     }
-    renameSync(side, path);
+    renameSync(tempFile, path);
   } catch (error) {
-    unlinkIfThere(side);
+    unlinkIfExists(tempFile);
     throw error;
   }
   fsyncDir(dirname(path));
@@ -67,7 +67,7 @@ export function freeBytes(dir: string): number {
   return stats.bavail * stats.bsize;
 }
 
-function unlinkIfThere(path: string): void {
+function unlinkIfExists(path: string): void {
   try {
     unlinkSync(path);
   } catch (error) {

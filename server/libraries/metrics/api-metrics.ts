@@ -43,7 +43,7 @@ export class ApiMetrics {
   readonly #streams: Gauge<'route'>;
   readonly #signIns: Counter<'result'>;
   /** Resolves once process metrics are collected. They wake the process a hundred times a second, so they start with the first scrape. */
-  #ofProcess: Promise<void> | null = null;
+  #processMetrics: Promise<void> | null = null;
 
   constructor(sources: MetricSources) {
     const registers = [this.#registry];
@@ -71,8 +71,8 @@ export class ApiMetrics {
 
   /** Renders the metrics of the API and the process, together with those of the engine. */
   async text(engine: readonly MetricSample[]): Promise<string> {
-    this.#ofProcess ??= this.#measureProcess();
-    await this.#ofProcess;
+    this.#processMetrics ??= this.#measureProcess();
+    await this.#processMetrics;
     return renderMetrics([...this.#families(), ...familiesOf(engine)], this.#registry);
   }
 
@@ -131,6 +131,6 @@ export class ApiMetrics {
   async #measureProcess(): Promise<void> {
     collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: LOOP_MS });
     // A delay is the time between two samples of the event loop, however late they are.
-    for (let look = 0; look < 2; look += 1) await setTimeout(LOOP_MS + 1);
+    for (let sample = 0; sample < 2; sample += 1) await setTimeout(LOOP_MS + 1);
   }
 }

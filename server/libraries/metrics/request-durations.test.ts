@@ -13,7 +13,7 @@ test('durations are printed as the histogram of the library prints them', async 
   for (const [at, ms] of [0, 0.1, 0.2, 1, 7, 30_000, 60_000].entries()) {
     const [method, status] = at % 2 === 0 ? ['GET', 200] : ['PUT', 409];
     now.mockReturnValue(ms);
-    durations.of(method, '/a/:b', status).answered(0);
+    durations.of(method, '/a/:b', status).record(0);
     histogram.observe({ method, route: '/a/:b', status: String(status) }, ms / 1000);
   }
   expect(await renderMetrics([durations.family(description)], new Registry())).toBe(await theirs.metrics());

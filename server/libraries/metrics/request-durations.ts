@@ -19,7 +19,7 @@ export class Durations {
   }
 
   /** Records a request that is answered now. @param startedMs monotonic time at which it arrived */
-  answered(startedMs: number): void {
+  record(startedMs: number): void {
     const seconds = (performance.now() - startedMs) / 1000;
     let at = 0;
     while (at < BOUNDS.length && seconds > (BOUNDS[at] ?? 0)) at += 1;

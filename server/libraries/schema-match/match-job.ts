@@ -1,7 +1,7 @@
 /** Validates values against schemas within time limits. Runs on a value thread. */
 import { createContext, Script } from 'node:vm';
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { faultAt, type ValueFault } from '../../../lib/values/fault.ts';
+import { violationAt, type ValueViolation } from '../../../lib/values/fault.ts';
 import { type CompiledSchema, compileSchema } from '../../../lib/values/schema/compile.ts';
 import { type Instance, instancesOf } from '../../../lib/values/schema/instances.ts';
 import { type Mismatch, MISMATCHES_MAX, mismatchesOf } from '../../../lib/values/schema/mismatches.ts';
@@ -18,19 +18,19 @@ export interface MatchJob {
   readonly values: readonly { readonly type: EntryType; readonly value: string; readonly schemas: readonly number[] }[];
 }
 
-export interface PlacedMismatch extends Mismatch, ValueFault {
+export interface LocatedMismatch extends Mismatch, ValueViolation {
   readonly schema: number;
 }
 
 /** Mismatches of each value. The list ends before a value that exceeded a limit. */
-export type MatchResult = readonly (readonly PlacedMismatch[])[];
+export type MatchResult = readonly (readonly LocatedMismatch[])[];
 
 const cache = new Map<string, CompiledSchema>();
 let cachedChars = 0;
 
 function compiled(text: string): CompiledSchema {
-  const known = cache.get(text);
-  if (known !== undefined) return known;
+  const cached = cache.get(text);
+  if (cached !== undefined) return cached;
   cachedChars += text.length;
   for (const oldest of cache.keys()) {
     if (cachedChars <= CACHED_CHARS_MAX) break;
@@ -73,14 +73,14 @@ function mismatchesIn(schema: CompiledSchema, text: string, { data, inexact, shi
   if (lost !== undefined) return [{ path: [], detail: INEXACT, offset: lost.offset }];
   const found = mismatchesOf(schema, data);
   if (found.length > 0 || inexact.length === 0) return found;
-  const [doubt] = ([1, -1] as const).flatMap((direction) => mismatchesOf(schema, shifted(direction)));
-  return doubt === undefined ? [] : [{ path: doubt.path, detail: INEXACT }];
+  const [borderline] = ([1, -1] as const).flatMap((direction) => mismatchesOf(schema, shifted(direction)));
+  return borderline === undefined ? [] : [{ path: borderline.path, detail: INEXACT }];
 }
 
 export function matchValues(job: MatchJob): MatchResult {
   const schemas = job.schemas.map(compiled);
-  const results: (readonly PlacedMismatch[])[] = [];
-  let restMs = BATCH_MS_MAX;
+  const results: (readonly LocatedMismatch[])[] = [];
+  let remainingMs = BATCH_MS_MAX;
   for (const { type, value, schemas: indexes } of job.values) {
     const check = (instance: Instance): readonly (Found & { schema: number; instance: Instance })[] =>
       indexes.flatMap((schema) =>
@@ -89,20 +89,20 @@ export function matchValues(job: MatchJob): MatchResult {
     try {
       const instances = instancesOf(type, value);
       const startMs = performance.now();
-      const found = within(Math.min(VALUE_MS_MAX, restMs), () => instances.flatMap(check).slice(0, MISMATCHES_MAX));
-      restMs -= performance.now() - startMs;
+      const found = within(Math.min(VALUE_MS_MAX, remainingMs), () => instances.flatMap(check).slice(0, MISMATCHES_MAX));
+      remainingMs -= performance.now() - startMs;
       if (found === null) break;
       results.push(
         found.map(({ path, detail, offset, schema, instance }) => ({
           path,
           schema,
-          ...faultAt(value, offset ?? instance.offsetOf(path), detail),
+          ...violationAt(value, offset ?? instance.offsetOf(path), detail),
         })),
       );
     } catch {
       // The error is dropped, because it may quote the value.
       const detail = 'must be representable as JSON: valid Unicode, and no circular or excessive YAML aliases';
-      results.push([{ path: [], schema: indexes[0] ?? 0, ...faultAt(value, 0, detail) }]);
+      results.push([{ path: [], schema: indexes[0] ?? 0, ...violationAt(value, 0, detail) }]);
     }
   }
   return results;

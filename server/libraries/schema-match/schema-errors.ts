@@ -3,7 +3,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import type { InForce, SchemaRule } from '../../../lib/contract/policy.ts';
 import type { SchemaError } from '../../../lib/contract/schemas/policies.ts';
 import { must } from '../../../lib/kernel/assert.ts';
-import type { PlacedMismatch } from './match-job.ts';
+import type { LocatedMismatch } from './match-job.ts';
 
 const texts = new WeakMap<SchemaRule, string>();
 
@@ -22,12 +22,12 @@ function pointerOf(path: readonly string[], secretIn: SchemaRule | null): string
 /** @param rules the schemas of the job that has found the mismatches, in its order */
 export function toSchemaErrors(
   { key, type, isSecret }: { readonly key: string; readonly type: EntryType; readonly isSecret: boolean },
-  found: readonly PlacedMismatch[],
+  found: readonly LocatedMismatch[],
   rules: readonly InForce<SchemaRule>[],
 ): SchemaError[] {
-  return found.map(({ path, schema, detail, ...place }) => {
+  return found.map(({ path, schema, detail, ...location }) => {
     const rule = must(rules[schema], 'a mismatch names a schema of its job');
     const hint = type === 'text' && detail.startsWith('must be of type') ? ', but the entry has the type text: change its type' : '';
-    return { ...place, key, detail: detail + hint, valuePointer: pointerOf(path, isSecret ? rule.value : null), policy: rule.from };
+    return { ...location, key, detail: detail + hint, valuePointer: pointerOf(path, isSecret ? rule.value : null), policy: rule.from };
   });
 }

@@ -74,12 +74,12 @@ function stepsOf(write: GroupWrite): MicroStep[] {
       g.hardState = { ...hardState, commit: Math.max(commit, g.base) };
     });
   }
-  for (const [place, e] of (entries ?? []).entries()) {
+  for (const [position, e] of (entries ?? []).entries()) {
     steps.push((model) => {
       const g = groupOf(model, name);
       g.entries = [...g.entries.slice(0, e.index - g.base - 1), e];
     });
-    if (place > 0 || hardState === undefined) continue;
+    if (position > 0 || hardState === undefined) continue;
     steps.push((model) => {
       const g = groupOf(model, name);
       g.hardState = { ...hardState, commit: Math.max(hardState.commit, g.base) };

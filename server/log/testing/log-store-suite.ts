@@ -55,7 +55,7 @@ async function write(harness: LogStoreHarness, store: LogStore, ...writes: Group
 }
 
 /** Runs `check` on the store now, after a clean close, and after a kill. */
-async function everywhere(harness: LogStoreHarness, store: LogStore, check: (store: LogStore) => void): Promise<void> {
+async function checkAcrossRestarts(harness: LogStoreHarness, store: LogStore, check: (store: LogStore) => void): Promise<void> {
   check(store);
   store.close();
   const reopened = harness.open(OPTIONS);
@@ -70,7 +70,7 @@ async function everywhere(harness: LogStoreHarness, store: LogStore, check: (sto
 function contentsTests(withHarness: WithHarness): void {
   test('is empty when nothing was written', () =>
     withHarness(async (harness) => {
-      await everywhere(harness, harness.open(OPTIONS), (store) => {
+      await checkAcrossRestarts(harness, harness.open(OPTIONS), (store) => {
         expect(store.groups()).toEqual([]);
         const log = store.group('g');
         expect(log.base()).toMatchObject({ index: 0, term: 0 });
@@ -91,7 +91,7 @@ function contentsTests(withHarness: WithHarness): void {
         { group: 'one', hardState: { term: 1, vote: 'n1@a', commit: 2 }, entries: one },
         { group: 'two', hardState: { term: 7, vote: null, commit: 0 }, entries: two },
       );
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         expect(reopened.groups()).toEqual(['one', 'two']);
         expect(reopened.group('one').hardState()).toEqual({ term: 1, vote: 'n1@a', commit: 2 });
         expect(reopened.group('two').hardState()).toEqual({ term: 7, vote: null, commit: 0 });
@@ -110,7 +110,7 @@ function contentsTests(withHarness: WithHarness): void {
         { group: 'g', entries: entries(4, 6, 1) },
         { group: 'g', hardState: { term: 2, vote: 'v', commit: 3 }, entries: entries(5, 5, 2) },
       );
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         expect(stateOf(reopened.group('g')).entries).toEqual(plain([...entries(1, 4, 1), ...entries(5, 5, 2)]));
         expect(reopened.group('g').hardState()).toEqual({ term: 2, vote: 'v', commit: 3 });
       });
@@ -121,7 +121,7 @@ function contentsTests(withHarness: WithHarness): void {
       const store = harness.open(OPTIONS);
       await write(harness, store, { group: 'g', entries: entries(1, 10, 1) });
       await write(harness, store, { group: 'g', entries: entries(4, 5, 2) });
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         const log = reopened.group('g');
         expect(log.lastIndex()).toBe(5);
         expect([log.term(3), log.term(4), log.term(5), log.term(6)]).toEqual([1, 2, 2, 'unavailable']);
@@ -142,7 +142,7 @@ function baseTests(withHarness: WithHarness): void {
         hardState: { term: 5, vote: null, commit: 101 },
         entries: entries(101, 102, 5),
       });
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         const log = reopened.group('g');
         expect(log.base()).toEqual({ index: 100, term: 4, confState: conf });
         expect([log.firstIndex(), log.lastIndex()]).toEqual([101, 102]);
@@ -159,7 +159,7 @@ function baseTests(withHarness: WithHarness): void {
       store.compact('g', 6, confState('a'));
       // The next batch writes the new base to the disk.
       await write(harness, store, { group: 'h', entries: entries(1, 1, 1) });
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         const log = reopened.group('g');
         expect(log.base()).toEqual({ index: 6, term: 2, confState: confState('a') });
         expect([log.firstIndex(), log.lastIndex(), log.term(6), log.term(5)]).toEqual([7, 10, 2, 'compacted']);
@@ -172,7 +172,7 @@ function baseTests(withHarness: WithHarness): void {
     withHarness(async (harness) => {
       const store = harness.open(OPTIONS);
       await write(harness, store, { group: 'g', hardState: { term: 3, vote: 'ü@1', commit: 0 } });
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         expect(reopened.groups()).toEqual(['g']);
         expect(reopened.group('g').hardState()).toEqual({ term: 3, vote: 'ü@1', commit: 0 });
       });
@@ -226,7 +226,7 @@ function readingTests(withHarness: WithHarness): void {
       const store = harness.open(OPTIONS);
       const large = [entry(1, 1, 10), entry(2, 1, 50_000), entry(3, 1, 10), entry(4, 1, 9_000), entry(5, 1, 9_000)];
       await write(harness, store, { group: 'g', entries: large });
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         expect(stateOf(reopened.group('g')).entries).toEqual(plain(large));
       });
     }));
@@ -243,7 +243,7 @@ function spaceTests(withHarness: WithHarness): void {
         sizes.push(store.sizeBytes());
       }
       expect(Math.max(...sizes)).toBeLessThan(8 * OPTIONS.segmentBytes);
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         expect(stateOf(reopened.group('g')).entries.slice(-10)).toEqual(plain([...range(391, 400)].map((i) => entry(i, 1, 200))));
       });
     }));
@@ -257,7 +257,7 @@ function spaceTests(withHarness: WithHarness): void {
         largest = Math.max(largest, store.sizeBytes());
       }
       expect(largest).toBeLessThan(10 * OPTIONS.segmentBytes);
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         expect(stateOf(reopened.group('g')).entries).toEqual(plain([1, 2, 3].map((i) => entry(i, 150, 200))));
       });
     }));
@@ -271,7 +271,7 @@ function spaceTests(withHarness: WithHarness): void {
         await write(harness, store, { group: 'g', entries: [entry(i, 1, 200)] });
         store.compact('g', i, confState('a'));
       }
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         expect(reopened.group('silent').hardState()).toEqual({ term: 9, vote: 'me', commit: 0 });
         expect(reopened.group('base').base()).toEqual({ index: 7, term: 3, confState: confState('x', 'y') });
       });
@@ -288,7 +288,7 @@ function spaceTests(withHarness: WithHarness): void {
         largest = Math.max(largest, store.sizeBytes());
       }
       expect(largest).toBeLessThan(10 * OPTIONS.segmentBytes);
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         expect(stateOf(reopened.group('quiet')).entries).toEqual(plain(entries(1, 3, 1)));
         expect(reopened.group('quiet').hardState()).toEqual({ term: 1, vote: null, commit: 2 });
       });
@@ -352,7 +352,7 @@ function orderTests(withHarness: WithHarness): void {
       ).toThrow(InvariantError);
       await harness.settle();
       await first;
-      await everywhere(harness, store, (reopened) => {
+      await checkAcrossRestarts(harness, store, (reopened) => {
         expect(stateOf(reopened.group('g')).entries).toEqual(plain(entries(4, 6, 1)));
       });
     }));

@@ -83,8 +83,13 @@ function identityIn(path: string): LogIdentity {
 /** Uploads the state, and appends an entry whose term is higher than any that the old cluster can have used. */
 async function fill(store: ExternalLog, path: string, fork: LogPosition, term: number, draw: string): Promise<void> {
   must(await store.identity(), 'the log was created');
-  const card = await putSnapshot(store, compression, { position: fork, chunks: createReadStream(path), maker: 'offline', draw });
-  must(card, 'the log begins with this state');
-  const answer = await store.append(fork, encodeRecord(fork, raisedTerm(term), '', [new Uint8Array(0)]));
-  if (answer.kind !== 'appended') throw new Error(`the log could not be created: ${answer.kind}`);
+  const snapshot = await putSnapshot(store, compression, {
+    position: fork,
+    chunks: createReadStream(path),
+    maker: 'offline',
+    suffix: draw,
+  });
+  must(snapshot, 'the log begins with this state');
+  const result = await store.append(fork, encodeRecord(fork, raisedTerm(term), '', [new Uint8Array(0)]));
+  if (result.kind !== 'appended') throw new Error(`the log could not be created: ${result.kind}`);
 }

@@ -13,15 +13,15 @@ import { confOfMembers, type MemberInfo } from '../../state/member-info.ts';
 /**
  * Range of the random part of a term. Two restores of the same backup get the same term only with a chance of one in a thousand million.
  */
-const TERM_CHANCE = 2 ** 30;
+const TERM_RANDOM_RANGE = 2 ** 30;
 
 /** Returns a term that is higher than all terms of the old lineage, and different from that of any other restore. */
 export function raisedTerm(term: number): number {
-  return term + TERM_RAISE + randomInt(TERM_CHANCE);
+  return term + TERM_RAISE + randomInt(TERM_RANDOM_RANGE);
 }
 
 /** Returns a random id of 8 lower-case hexadecimal digits that is not in `known`. */
-export function drawLineage(known: readonly string[]): string {
+export function newLineageId(known: readonly string[]): string {
   for (;;) {
     const id = randomBytes(4).toString('hex');
     if (!known.includes(id)) return id;
@@ -29,7 +29,7 @@ export function drawLineage(known: readonly string[]): string {
 }
 
 /** Returns a new member, whose incarnation has never existed before. */
-export function drawMember(name: string, peer: string, url: string): MemberInfo {
+export function newMember(name: string, peer: string, url: string): MemberInfo {
   const incarnation = randomBytes(4).toString('hex');
   return { id: `${name}@${incarnation}`, name, incarnation, peer, url };
 }
@@ -49,16 +49,16 @@ export async function writeLog(dir: string, groups: readonly GroupStart[], membe
 
 export function writeNewIdentity(
   dir: string,
-  of: { readonly clusterId: string; readonly clusterName: string; readonly lineageId: string },
+  cluster: { readonly clusterId: string; readonly clusterName: string; readonly lineageId: string },
   member: MemberInfo,
   groups: readonly string[],
 ): void {
   const identity: NodeIdentity = {
     nodeId: member.name,
     stage: 'formed',
-    clusterId: of.clusterId,
-    clusterName: of.clusterName,
-    lineageId: of.lineageId,
+    clusterId: cluster.clusterId,
+    clusterName: cluster.clusterName,
+    lineageId: cluster.lineageId,
     incarnation: member.incarnation,
     began: true,
     begun: groups.filter((group) => group !== DEFAULT_GROUP),

@@ -8,17 +8,17 @@ import { lockOffline } from './offline-lock.ts';
 const OWNER = process.geteuid?.() === 0 ? 12345 : process.geteuid!();
 
 test('what a command leaves in a data directory belongs to the owner of the directory, whoever runs it', () => {
-  const place = mkdtempSync(join(tmpdir(), 'confman-owner-'));
+  const root = mkdtempSync(join(tmpdir(), 'confman-owner-'));
   try {
-    const data = join(place, 'data');
+    const data = join(root, 'data');
     mkdirSync(data);
     chownSync(data, OWNER, process.getegid!());
     const lock = lockOffline(data);
     mkdirSync(join(data, 'before-recover-1/log'), { recursive: true });
     writeFileSync(join(data, 'before-recover-1/log/segment'), '');
     writeFileSync(join(data, 'identity.json'), '');
-    writeFileSync(join(place, 'of-the-system'), '');
-    linkSync(join(place, 'of-the-system'), join(data, 'linked'));
+    writeFileSync(join(root, 'of-the-system'), '');
+    linkSync(join(root, 'of-the-system'), join(data, 'linked'));
     lock.release();
     const names = readdirSync(data, { recursive: true, encoding: 'utf8' }).filter((name) => name !== 'linked');
     expect(names.toSorted()).toEqual([
@@ -30,8 +30,8 @@ test('what a command leaves in a data directory belongs to the owner of the dire
       'lock.pid',
     ]);
     for (const name of names) expect([name, statSync(join(data, name)).uid]).toEqual([name, OWNER]);
-    expect(statSync(join(place, 'of-the-system')).uid).toBe(process.geteuid!());
+    expect(statSync(join(root, 'of-the-system')).uid).toBe(process.geteuid!());
   } finally {
-    rmSync(place, { recursive: true });
+    rmSync(root, { recursive: true });
   }
 });

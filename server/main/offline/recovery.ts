@@ -24,10 +24,10 @@ import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { ApplyInput } from '../../state/types.ts';
 import { Identity } from '../data-directory.ts';
 import { describeLoss } from './describe-loss.ts';
-import { drawLineage, drawMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
+import { newLineageId, newMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
 import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
-import { beginStaging, canGoOn, dropStaging, goOn, isUnfinished, putInPlace } from './staging.ts';
+import { beginStaging, isFullyStaged, dropStaging, finishStaging, isUnfinished, commitStaging } from './staging.ts';
 
 /** The data of one group on the surviving disk. */
 export interface GroupFindings {
@@ -65,7 +65,7 @@ export class RecoveryRefusedError extends Error {
   override readonly name = 'RecoveryRefusedError';
 }
 
-function notOfMember(dir: string): RecoveryRefusedError {
+function notMemberError(dir: string): RecoveryRefusedError {
   return new RecoveryRefusedError(`${dir} is not the data directory of a member: there is nothing to recover from`);
 }
 
@@ -94,11 +94,11 @@ export class Recovery {
    */
   static open(dir: string): Recovery | 'went-on' {
     // The lock would create the directory.
-    if (readIdentity(dir, () => true) === null && !isUnfinished(dir)) throw notOfMember(dir);
+    if (readIdentity(dir, () => true) === null && !isUnfinished(dir)) throw notMemberError(dir);
     const lock = lockOffline(dir);
     try {
-      if (canGoOn(dir)) {
-        goOn(dir);
+      if (isFullyStaged(dir)) {
+        finishStaging(dir);
         lock.release();
         return 'went-on';
       }
@@ -114,15 +114,15 @@ export class Recovery {
     this.#dir = dir;
     this.#lock = lock;
     const identity = readIdentity(dir, (content) => Identity.parse(content));
-    const isKeptByStore = identity?.sharedLog !== undefined;
-    if (identity === null || identity.stage !== 'formed' || !(identity.began || isKeptByStore)) throw notOfMember(dir);
+    const hasExternalLog = identity?.sharedLog !== undefined;
+    if (identity === null || identity.stage !== 'formed' || !(identity.began || hasExternalLog)) throw notMemberError(dir);
     this.#identity = identity;
-    const opened = isKeptByStore ? { log: null, problem: 'a store has kept it' } : openLog(join(dir, 'log'));
+    const opened = hasExternalLog ? { log: null, problem: 'a store has kept it' } : openLog(join(dir, 'log'));
     this.#log = opened.log;
     this.#groups = groupsIn(stateDirOf(dir))
       .map((group) => openGroup(group, stateDirOf(dir), opened))
       // A replica that still waits for its first snapshot has nothing.
-      .filter(({ findings }) => findings.applied.index > 0 || isKeptByStore);
+      .filter(({ findings }) => findings.applied.index > 0 || hasExternalLog);
     if (!this.#groups.some(({ findings }) => findings.group === DEFAULT_GROUP))
       throw new RecoveryRefusedError(
         `${dir} holds no state of the group ${DEFAULT_GROUP}: restore a backup instead (confman restore-backup)`,
@@ -151,9 +151,9 @@ export class Recovery {
     const staging = beginStaging(this.#dir);
     try {
       const known = this.#groups.flatMap(({ copy }) => copy.identity.lineages.map(({ id }) => id));
-      const lineageId = drawLineage(known);
+      const lineageId = newLineageId(known);
       const before = [...this.#groups.flatMap(({ copy }) => copy.members), ...members].find(({ name }) => name === nodeId);
-      const member = drawMember(nodeId, before?.peer ?? '', before?.url ?? '');
+      const member = newMember(nodeId, before?.peer ?? '', before?.url ?? '');
       const message = `recovered at ${new Date().toISOString()} from the disk of ${nodeId} alone`;
       const pathOf = (group: string): string => statePath(stateDirOf(staging), group, 1);
       const onDisk = this.#groups.map((opened) => {
@@ -194,11 +194,11 @@ export class Recovery {
       );
       this.#log?.close();
       const keptIn = `before-recover-${lineageId}`;
-      putInPlace(this.#dir, keptIn);
+      commitStaging(this.#dir, keptIn);
       const groups = starts.map(({ group, fork }) => ({ group, fork }));
       return { lineageId, groups, keptIn: join(this.#dir, keptIn), warnings: [...lost.groups.map(describeLoss), ...warnings] };
     } catch (error) {
-      if (!canGoOn(this.#dir)) dropStaging(this.#dir);
+      if (!isFullyStaged(this.#dir)) dropStaging(this.#dir);
       throw error;
     }
   }

@@ -14,7 +14,7 @@ import { statePath, writeStatePointer } from '../../node/snapshots/state-pointer
 import { verifyAndHash } from '../../state/snapshot.ts';
 import { connectWriter } from '../../state/database.ts';
 import { SqliteStateReader } from '../../state/sqlite-state-reader.ts';
-import { drawMember, stateDirOf, writeNewIdentity } from './new-lineage.ts';
+import { newMember, stateDirOf, writeNewIdentity } from './new-lineage.ts';
 import { Recovery } from './recovery.ts';
 import { type Restored, restoreBackup } from './restore-backup.ts';
 
@@ -26,8 +26,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-function copyOf({ bed }: EncryptionFixture, group: string): BackupSnapshot {
-  const [path, bytes] = [join(dir, group), bed.apis.cluster.engine('n1').serialize(group)];
+function copyOf({ fixture }: EncryptionFixture, group: string): BackupSnapshot {
+  const [path, bytes] = [join(dir, group), fixture.apis.cluster.engine('n1').serialize(group)];
   writeFileSync(path, bytes);
   return { ...verifyAndHash(path), path, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
@@ -40,18 +40,18 @@ function writeBackup(header: BackupHeader): BackupHeader {
 }
 
 /** Writes the file `backup`. @param before runs before each group is copied */
-async function backUp(bed: EncryptionFixture, before?: (group: string) => Promise<void>): Promise<BackupHeader> {
-  const engine = bed.bed.apis.cluster.engine('n1');
+async function backUp(fixture: EncryptionFixture, before?: (group: string) => Promise<void>): Promise<BackupHeader> {
+  const engine = fixture.fixture.apis.cluster.engine('n1');
   const begun = await new Backups({
     node: 'n1',
     clusterName: 'confman',
     version: '0',
     groups: () => [...new Set(['default', ...engine.groups()])].map((group) => ({ group, sizeBytes: 0 })),
-    moment: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),
+    consistency: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),
     barrier: async () => undefined,
     copy: async (group) => {
       await before?.(group);
-      return copyOf(bed, group);
+      return copyOf(fixture, group);
     },
     freeBytes: () => 0,
     reserveBytes: 0,
@@ -70,25 +70,25 @@ async function restore(...keys: readonly Buffer[]): Promise<Restored> {
 }
 
 test('a backup names the keys that are in use, through activation and rotation', async () => {
-  const bed = await EncryptionFixture.start();
-  await bed.scatter('one', 'two', 'three');
-  expect(await backUp(bed)).not.toHaveProperty('keyIds');
+  const fixture = await EncryptionFixture.start();
+  await fixture.scatter('one', 'two', 'three');
+  expect(await backUp(fixture)).not.toHaveProperty('keyIds');
   await restore();
-  await bed.activate(OLD_KEY);
-  expect((await backUp(bed)).keyIds).toEqual([OLD]);
-  await bed.settle();
-  await bed.activate(NEW_KEY);
-  expect((await backUp(bed)).keyIds).toEqual([OLD, NEW].sort());
-  await bed.settle();
-  expect((await backUp(bed)).keyIds).toEqual([NEW]);
+  await fixture.activate(OLD_KEY);
+  expect((await backUp(fixture)).keyIds).toEqual([OLD]);
+  await fixture.settle();
+  await fixture.activate(NEW_KEY);
+  expect((await backUp(fixture)).keyIds).toEqual([OLD, NEW].sort());
+  await fixture.settle();
+  expect((await backUp(fixture)).keyIds).toEqual([NEW]);
 });
 
 test('a key is found if only an idempotency record uses it', async () => {
-  const bed = await EncryptionFixture.start();
-  await bed.write('plain');
-  await bed.activate(OLD_KEY);
-  await bed.bed.api.put(entry('shop'), { value: 'secret' }, { headers: { 'idempotency-key': 'once' } });
-  await backUp(bed);
+  const fixture = await EncryptionFixture.start();
+  await fixture.write('plain');
+  await fixture.activate(OLD_KEY);
+  await fixture.fixture.api.put(entry('shop'), { value: 'secret' }, { headers: { 'idempotency-key': 'once' } });
+  await backUp(fixture);
   const { sqlite } = connectWriter(join(dir, 'default'));
   sqlite.exec('DELETE FROM revisions');
   sqlite.close();
@@ -96,11 +96,11 @@ test('a key is found if only an idempotency record uses it', async () => {
 });
 
 test('a restore does not begin without all keys, and names the missing ones', async () => {
-  const bed = await EncryptionFixture.start();
-  await bed.activate(OLD_KEY);
-  await bed.write('one');
-  await bed.activate(NEW_KEY);
-  await backUp(bed);
+  const fixture = await EncryptionFixture.start();
+  await fixture.activate(OLD_KEY);
+  await fixture.write('one');
+  await fixture.activate(NEW_KEY);
+  await backUp(fixture);
   await expect(restore()).rejects.toThrow(`(${[OLD, NEW].sort().join(', ')}): set encryption-key-file`);
   await expect(restore(NEW_KEY)).rejects.toThrow(`(${OLD}): add them to the encryption-key-file ${join(dir, 'keys')}`);
   expect(existsSync(join(dir, 'data'))).toBe(false);
@@ -112,20 +112,20 @@ test.each([
   ['has only received a write', false],
   ['has been rewritten', true],
 ])('a backup names a key that is activated while it is made, if another group %s', async (_, isRewritten) => {
-  const bed = await EncryptionFixture.start();
-  await bed.scatter('one', 'two', 'three');
+  const fixture = await EncryptionFixture.start();
+  await fixture.scatter('one', 'two', 'three');
   for (const key of [OLD_KEY, NEW_KEY]) {
-    const { keyIds } = await backUp(bed, async (group) => {
+    const { keyIds } = await backUp(fixture, async (group) => {
       if (group !== 'b') return;
-      await bed.activate(key);
-      await (isRewritten ? bed.settle() : bed.write(idOfKey(key)));
+      await fixture.activate(key);
+      await (isRewritten ? fixture.settle() : fixture.write(idOfKey(key)));
     });
     expect(keyIds).toContain(idOfKey(key));
   }
 });
 
-async function setPolicy({ bed }: EncryptionFixture, path: string, policy: object): Promise<void> {
-  const response = await bed.api.put(`/api/v1/namespaces/${encodeURIComponent(path)}/policy`, policy);
+async function setPolicy({ fixture }: EncryptionFixture, path: string, policy: object): Promise<void> {
+  const response = await fixture.api.put(`/api/v1/namespaces/${encodeURIComponent(path)}/policy`, policy);
   expect(response.status, response.text).toBeLessThan(300);
 }
 
@@ -137,53 +137,53 @@ function restoredPolicies(): Record<string, unknown> {
 }
 
 test('a restriction that is lifted during a backup is put back only where the backup has a key that needs it', async () => {
-  const bed = await EncryptionFixture.start();
-  await bed.scatter('one', 'two', 'three');
-  await bed.bed.api.put(entry('shop', 'public'), { value: 'v' });
-  await setPolicy(bed, 'shop', { restricted: ['k', 'public', 'unused'] });
-  await setPolicy(bed, 'shop', { restricted: ['k', 'unused'] });
-  await backUp(bed, async (group) => {
+  const fixture = await EncryptionFixture.start();
+  await fixture.scatter('one', 'two', 'three');
+  await fixture.fixture.api.put(entry('shop', 'public'), { value: 'v' });
+  await setPolicy(fixture, 'shop', { restricted: ['k', 'public', 'unused'] });
+  await setPolicy(fixture, 'shop', { restricted: ['k', 'unused'] });
+  await backUp(fixture, async (group) => {
     if (group !== 'default') return;
-    await bed.bed.api.delete(entry('shop'));
-    await setPolicy(bed, 'shop', { label: 'open' });
+    await fixture.fixture.api.delete(entry('shop'));
+    await setPolicy(fixture, 'shop', { label: 'open' });
   });
   expect((await restore()).warnings).toEqual([expect.stringMatching(/in force again.*: shop \(k\)/)]);
   expect(restoredPolicies()).toEqual({ shop: { label: 'open', restricted: ['k'] } });
 });
 
 test('the recovery of a survivor whose group is behind default puts the restriction back too', async () => {
-  const bed = await EncryptionFixture.start();
-  await bed.scatter('one', 'two', 'three');
-  await setPolicy(bed, 'shop', { restricted: ['k'] });
-  const header = await backUp(bed, async (group) => (group === 'default' ? setPolicy(bed, 'shop', {}) : undefined));
+  const fixture = await EncryptionFixture.start();
+  await fixture.scatter('one', 'two', 'three');
+  await setPolicy(fixture, 'shop', { restricted: ['k'] });
+  const header = await backUp(fixture, async (group) => (group === 'default' ? setPolicy(fixture, 'shop', {}) : undefined));
   const [data, groups] = [join(dir, 'data'), header.groups.map(({ group }) => group)];
   mkdirSync(stateDirOf(data), { recursive: true });
   for (const group of groups) {
     copyFileSync(join(dir, group), statePath(stateDirOf(data), group, 1));
     writeStatePointer(stateDirOf(data), group, { format: 1, generation: 1, installedAt: null });
   }
-  writeNewIdentity(data, header, drawMember('n1', 'n1.invalid:1', 'http://n1.invalid'), groups);
+  writeNewIdentity(data, header, newMember('n1', 'n1.invalid:1', 'http://n1.invalid'), groups);
   const recovery = Recovery.open(data) as Recovery;
   const { warnings } = await recovery.run().finally(() => recovery.close());
   expect([warnings, restoredPolicies()]).toEqual([[expect.stringContaining('shop (k)')], { shop: { restricted: ['k'] } }]);
 });
 
 test('a restriction that another one has replaced during a backup stays lifted', async () => {
-  const bed = await EncryptionFixture.start();
-  await bed.scatter('one', 'two', 'three');
-  await setPolicy(bed, 'shop', { restricted: ['k'] });
-  await backUp(bed, async (group) => (group === 'default' ? setPolicy(bed, 'shop', { restricted: ['**'] }) : undefined));
+  const fixture = await EncryptionFixture.start();
+  await fixture.scatter('one', 'two', 'three');
+  await setPolicy(fixture, 'shop', { restricted: ['k'] });
+  await backUp(fixture, async (group) => (group === 'default' ? setPolicy(fixture, 'shop', { restricted: ['**'] }) : undefined));
   expect((await restore()).warnings).toEqual([]);
   expect(restoredPolicies()).toEqual({ shop: { restricted: ['**'] } });
 });
 
 test('the restore of a backup whose default is older than another group names the namespaces at risk', async () => {
-  const bed = await EncryptionFixture.start();
-  await bed.scatter('one', 'two', 'three');
-  const header = await backUp(bed);
-  await setPolicy(bed, 'shop/prod', { restricted: ['k'] });
-  await bed.bed.api.put(entry('shop/prod'), { value: 'secret' });
-  const { applied, sizeBytes: bytes, sha256, stateHash } = copyOf(bed, 'b');
+  const fixture = await EncryptionFixture.start();
+  await fixture.scatter('one', 'two', 'three');
+  const header = await backUp(fixture);
+  await setPolicy(fixture, 'shop/prod', { restricted: ['k'] });
+  await fixture.fixture.api.put(entry('shop/prod'), { value: 'secret' });
+  const { applied, sizeBytes: bytes, sha256, stateHash } = copyOf(fixture, 'b');
   writeBackup({
     ...header,
     groups: header.groups.map((one) => (one.group === 'b' ? { ...one, ...applied, bytes, sha256, stateHash } : one)),
@@ -192,20 +192,20 @@ test('the restore of a backup whose default is older than another group names th
 });
 
 test('a restore names a finished purge that the snapshot of a group has missed', async () => {
-  const bed = await EncryptionFixture.start();
-  await bed.scatter('one', 'two', 'three');
-  await bed.purge([1]);
-  await backUp(bed, async (group) => void (group === 'default' && (await bed.purge([2]))));
+  const fixture = await EncryptionFixture.start();
+  await fixture.scatter('one', 'two', 'three');
+  await fixture.purge([1]);
+  await backUp(fixture, async (group) => void (group === 'default' && (await fixture.purge([2]))));
   expect((await restore()).warnings).toEqual([expect.stringMatching(/Purge them again: shop k revision 2$/)]);
 });
 
 test('a restore lists the keys that give access, those of administrators first', async () => {
-  const bed = await EncryptionFixture.start();
-  const { api } = bed.bed;
+  const fixture = await EncryptionFixture.start();
+  const { api } = fixture.fixture;
   await api.post('/api/v1/keys', { name: 'deploy', role: 'editor' });
   await api.post('/api/v1/keys', { name: 'nightly', role: 'viewer', backupOnly: true });
   await api.delete(`/api/v1/keys/${String((await api.post('/api/v1/keys', { name: 'gone', role: 'admin' })).json['id'])}`);
-  await backUp(bed);
+  await backUp(fixture);
   const { keys, ...rest } = (await restore()).access;
   expect([keys[0], keys.slice(1).toSorted(), rest]).toEqual([
     expect.stringContaining('(admin)'),

@@ -14,11 +14,11 @@ import { type Fork, forkState, recordForks } from '../../state/fork.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { StateIdentity } from '../../state/types.ts';
-import { drawLineage, drawMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
+import { newLineageId, newMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
 import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
 import { type RestoredAccess, restoredAccess } from './restored-access.ts';
-import { beginStaging, dropStaging, putInPlace } from './staging.ts';
+import { beginStaging, dropStaging, commitStaging } from './staging.ts';
 
 const READ_BYTES = 1024 * 1024;
 /** Names that may exist in a directory that counts as empty. */
@@ -55,11 +55,11 @@ export class RestoreRefusedError extends Error {
 export async function restoreBackup({ file, settings, progress = () => undefined }: RestoreOptions): Promise<Restored> {
   const { data } = settings;
   const read = { done: 0 };
-  const header = await readBackup(file, {}, (bytes, known) => progress((read.done += bytes), 2 * known));
+  const header = await readBackup(file, {}, (bytes, total) => progress((read.done += bytes), 2 * total));
   requireKeys(header, settings);
   const inside = existsSync(data) ? readdirSync(data).filter((name) => !IGNORED.has(name)) : [];
   if (inside.length > 0) throw new RestoreRefusedError(`${data} is not empty: a restore needs a directory of its own`);
-  const made = !existsSync(data);
+  const isNewDir = !existsSync(data);
   const lock = lockOffline(data);
   let done = false;
   try {
@@ -67,9 +67,9 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     if (free < backupBytes(header))
       throw new RestoreRefusedError(`${data} has ${free} bytes free; the backup needs ${backupBytes(header)}`);
     const staging = beginStaging(data);
-    const states = await extract(file, stateDirOf(staging), (bytes, known) => progress((read.done += bytes), 2 * known));
-    const lineageId = drawLineage(states.flatMap(({ identity }) => identity.lineages.map(({ id }) => id)));
-    const member = drawMember(settings.id, settings.advertisePeer, settings.advertiseUrl);
+    const states = await extract(file, stateDirOf(staging), (bytes, total) => progress((read.done += bytes), 2 * total));
+    const lineageId = newLineageId(states.flatMap(({ identity }) => identity.lineages.map(({ id }) => id)));
+    const member = newMember(settings.id, settings.advertisePeer, settings.advertiseUrl);
     const message = `restored at ${new Date().toISOString()} from the backup that ${header.node} made at ${header.createdAt}`;
     const pathOf = (group: string): string => statePath(stateDirOf(staging), group, 1);
     const { restrictions, warnings } = reconcile(header.groups.map(({ group }) => ({ group, path: pathOf(group) })));
@@ -90,7 +90,7 @@ export async function restoreBackup({ file, settings, progress = () => undefined
       member,
       starts.map(({ group }) => group),
     );
-    putInPlace(data, null);
+    commitStaging(data, null);
     done = true;
     return { header, lineageId, member, access, warnings };
   } catch (error) {
@@ -100,7 +100,7 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     lock.release();
     // After a failure, the directory is left as it was.
     if (!done) for (const name of ['lock.db', 'lock.pid']) rmSync(join(data, name), { force: true });
-    if (!done && made) rmSync(data, { recursive: true, force: true });
+    if (!done && isNewDir) rmSync(data, { recursive: true, force: true });
   }
 }
 
@@ -122,11 +122,11 @@ async function readBackup(
   const file = await open(path, 'r');
   try {
     const { size } = await file.stat();
-    const piece = Buffer.alloc(READ_BYTES);
+    const chunk = Buffer.alloc(READ_BYTES);
     for (;;) {
-      const { bytesRead } = await file.read(piece, 0, piece.length, null);
+      const { bytesRead } = await file.read(chunk, 0, chunk.length, null);
       if (bytesRead === 0) return reader.end();
-      reader.write(piece.subarray(0, bytesRead));
+      reader.write(chunk.subarray(0, bytesRead));
       read(bytesRead, size);
     }
   } finally {
@@ -140,19 +140,19 @@ interface Extracted {
 
 /** Writes every state and opens it once. This converts it to the format of this program, and checks that it is what the header says. */
 async function extract(path: string, dir: string, read: (bytes: number, total: number) => void): Promise<readonly Extracted[]> {
-  const pieces: { readonly group: string; readonly bytes: Buffer }[] = [];
+  const chunks: { readonly group: string; readonly bytes: Buffer }[] = [];
   const files = new Map<string, FileHandle>();
   // The file has just been checked. If it has changed since, its checksums reveal that here.
-  const reader = new BackupReader({ state: ({ group }, bytes) => void pieces.push({ group, bytes: Buffer.from(bytes) }) });
+  const reader = new BackupReader({ state: ({ group }, bytes) => void chunks.push({ group, bytes: Buffer.from(bytes) }) });
   const source = await open(path, 'r');
   try {
     const { size } = await source.stat();
-    const piece = Buffer.alloc(READ_BYTES);
+    const chunk = Buffer.alloc(READ_BYTES);
     for (;;) {
-      const { bytesRead } = await source.read(piece, 0, piece.length, null);
+      const { bytesRead } = await source.read(chunk, 0, chunk.length, null);
       if (bytesRead === 0) break;
-      reader.write(piece.subarray(0, bytesRead));
-      for (const { group, bytes } of pieces.splice(0)) {
+      reader.write(chunk.subarray(0, bytesRead));
+      for (const { group, bytes } of chunks.splice(0)) {
         const target = files.get(group) ?? (await open(statePath(dir, group, 1), 'wx', 0o600));
         files.set(group, target);
         await target.write(bytes);
@@ -161,21 +161,21 @@ async function extract(path: string, dir: string, read: (bytes: number, total: n
     }
     const header = reader.end();
     for (const file of files.values()) await file.sync();
-    return header.groups.map((group) => checked(header, group, statePath(dir, group.group, 1)));
+    return header.groups.map((group) => verifyState(header, group, statePath(dir, group.group, 1)));
   } finally {
     for (const file of files.values()) await file.close();
     await source.close();
   }
 }
 
-function checked({ clusterId, lineageId }: BackupHeader, { group, term, index }: BackupGroup, path: string): Extracted {
+function verifyState({ clusterId, lineageId }: BackupHeader, { group, term, index }: BackupGroup, path: string): Extracted {
   const machine = SqliteStateMachine.open(path, { quickCheck: true });
   try {
     const { identity } = machine;
     const applied = machine.applied();
-    const said = `${group} of ${clusterId}.${lineageId} at ${term}:${index}`;
+    const declared = `${group} of ${clusterId}.${lineageId} at ${term}:${index}`;
     const found = `${identity.group} of ${identity.clusterId}.${identity.lineages.at(-1)?.id ?? ''} at ${applied.term}:${applied.index}`;
-    if (said !== found) throw new BackupError('damaged', `the backup contradicts itself: it says ${said}, and holds ${found}`);
+    if (declared !== found) throw new BackupError('damaged', `the backup contradicts itself: it says ${declared}, and holds ${found}`);
     return { identity };
   } finally {
     machine.close();

@@ -1,10 +1,10 @@
-/** Crashes at every step of `putInPlace`. Each must leave a directory from which the work can continue, with the same result. */
+/** Crashes at every step of `commitStaging`. Each must leave a directory from which the work can continue, with the same result. */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { beginStaging, canGoOn, dropStaging, goOn, isUnfinished, putInPlace } from './staging.ts';
+import { beginStaging, isFullyStaged, dropStaging, finishStaging, isUnfinished, commitStaging } from './staging.ts';
 
 /** Steps that are still possible before the crash; null if there is no crash. */
 let left: number | null = null;
@@ -109,14 +109,14 @@ describe.each([
     let crashes = 0;
     for (let steps = 0; ; steps += 1) {
       const dir = prepared(old);
-      const ended = crashesAfter(steps, () => putInPlace(dir, keepAs));
+      const ended = crashesAfter(steps, () => commitStaging(dir, keepAs));
       if (ended) {
         expect([isUnfinished(dir), read(dir)]).toEqual([false, PARTS.map(() => 'new')]);
         break;
       }
       crashes += 1;
-      // A second crash happens at every step of `goOn`.
-      for (let more = 0; canGoOn(dir) && !crashesAfter(more, () => goOn(dir)); more += 1);
+      // A second crash happens at every step of `finishStaging`.
+      for (let more = 0; isFullyStaged(dir) && !crashesAfter(more, () => finishStaging(dir)); more += 1);
       if (isUnfinished(dir)) {
         // The crash came during the preparation, so the old files are still in place.
         expect([steps, read(dir)]).toEqual([steps, before]);

@@ -11,7 +11,7 @@ const ENDED = 'staging-ended';
  * File that exists only if everything in `staging/` is complete and durable. It contains the name of the folder for the old files, or
  * nothing.
  */
-const WHOLE = 'whole';
+const COMPLETE_MARKER = 'whole';
 /**
  * Parts of a data directory, in the order in which they are put in place. The identity is last, because it makes the directory that of a
  * node.
@@ -44,33 +44,33 @@ export function dropStaging(dir: string): void {
  *
  * @param keepAs folder within `dir` for the old contents; null if there are none
  */
-export function putInPlace(dir: string, keepAs: string | null): void {
+export function commitStaging(dir: string, keepAs: string | null): void {
   const staging = join(dir, STAGING);
   for (const part of ['state', 'log']) fsyncDir(join(staging, part));
   fsyncDir(staging);
-  writeFileDurable(join(staging, WHOLE), keepAs ?? '');
-  goOn(dir);
+  writeFileDurable(join(staging, COMPLETE_MARKER), keepAs ?? '');
+  finishStaging(dir);
 }
 
 /** Whether everything is prepared and only renames are missing. */
-export function canGoOn(dir: string): boolean {
-  return existsSync(join(dir, STAGING, WHOLE));
+export function isFullyStaged(dir: string): boolean {
+  return existsSync(join(dir, STAGING, COMPLETE_MARKER));
 }
 
 /** Makes the missing renames. Can be repeated after a crash at any of them. */
-export function goOn(dir: string): void {
+export function finishStaging(dir: string): void {
   const staging = join(dir, STAGING);
-  const keepAs = readFileSync(join(staging, WHOLE), 'utf8');
-  const kept = join(dir, keepAs);
+  const keepAs = readFileSync(join(staging, COMPLETE_MARKER), 'utf8');
+  const archiveDir = join(dir, keepAs);
   if (keepAs !== '') {
-    makeDirectory(kept, 0o700);
+    makeDirectory(archiveDir, 0o700);
     fsyncDir(dir);
     for (const part of PARTS) {
       // A part that is no longer in `staging/` is already in place, and must not be moved away as an old one.
-      const waits = existsSync(join(staging, part));
-      if (waits && existsSync(join(dir, part))) renameSync(join(dir, part), join(kept, part));
+      const isStaged = existsSync(join(staging, part));
+      if (isStaged && existsSync(join(dir, part))) renameSync(join(dir, part), join(archiveDir, part));
     }
-    fsyncDir(kept);
+    fsyncDir(archiveDir);
     fsyncDir(dir);
   }
   for (const part of PARTS) if (existsSync(join(staging, part))) renameSync(join(staging, part), join(dir, part));

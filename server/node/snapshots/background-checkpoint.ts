@@ -13,7 +13,7 @@ export function backgroundCheckpointOn(threads: BackgroundThreads, pathOf: (grou
       const path = pathOf(group);
       const thread = threads.take();
       thread.on('message', (message: BackgroundCheckpointMessage) => {
-        threads.rest(thread);
+        threads.release(thread);
         if (message.type === 'copied') resolve();
         else reject(new Error(message.message));
       });

@@ -25,53 +25,53 @@ export function startBackgroundThread(script: URL): BackgroundThread {
 }
 
 /** Time after which an idle thread ends. It is longer than the time between two checkpoints. */
-const REST_MS = 70_000;
+const IDLE_MS = 70_000;
 
 /** Longest wait for a thread to end. Threads end between two SQLite statements; the end of the process stops a slower one. */
 const END_MS_MAX = 5_000;
 
 export class BackgroundThreads {
   readonly #start: () => BackgroundThread;
-  readonly #restMs: number;
-  readonly #resting = new Map<BackgroundThread, NodeJS.Timeout>();
+  readonly #idleMs: number;
+  readonly #idle = new Map<BackgroundThread, NodeJS.Timeout>();
   readonly #working = new Set<BackgroundThread>();
   #ended = false;
 
-  constructor(start: () => BackgroundThread, restMs = REST_MS) {
+  constructor(start: () => BackgroundThread, idleMs = IDLE_MS) {
     this.#start = start;
-    this.#restMs = restMs;
+    this.#idleMs = idleMs;
   }
 
-  /** Takes an idle thread, or starts one. Give it back with `rest`. */
+  /** Takes an idle thread, or starts one. Give it back with `release`. */
   take(): BackgroundThread {
     if (this.#ended) throw new Error('the node stops');
-    const thread = this.#rested() ?? this.#start();
+    const thread = this.#takeIdle() ?? this.#start();
     this.#working.add(thread);
     thread.on('exit', () => void this.#working.delete(thread));
     return thread;
   }
 
-  #rested(): BackgroundThread | null {
-    const [resting] = this.#resting;
-    if (resting === undefined) return null;
-    const [thread, timer] = resting;
+  #takeIdle(): BackgroundThread | null {
+    const [idle] = this.#idle;
+    if (idle === undefined) return null;
+    const [thread, timer] = idle;
     clearTimeout(timer);
-    this.#resting.delete(thread);
-    forget(thread);
+    this.#idle.delete(thread);
+    removeListeners(thread);
     thread.ref();
     return thread;
   }
 
   /** Takes back a thread that has finished its job. */
-  rest(thread: BackgroundThread): void {
+  release(thread: BackgroundThread): void {
     // `end` is terminating the thread, and has its own listeners.
     if (this.#ended) return;
-    forget(thread);
+    removeListeners(thread);
     this.#working.delete(thread);
-    const timer = setTimeout(() => void thread.terminate(), this.#restMs);
-    this.#resting.set(thread, timer);
+    const timer = setTimeout(() => void thread.terminate(), this.#idleMs);
+    this.#idle.set(thread, timer);
     // Forget an idle thread when it times out or fails.
-    for (const event of ['error', 'exit']) thread.on(event, () => void this.#resting.delete(thread));
+    for (const event of ['error', 'exit']) thread.on(event, () => void this.#idle.delete(thread));
     // Neither the timer nor the thread keeps a stopping process alive.
     timer.unref();
     thread.unref();
@@ -80,17 +80,17 @@ export class BackgroundThreads {
   /** Ends all threads. Resolves when they have ended, or after `END_MS_MAX`. */
   async end(): Promise<void> {
     this.#ended = true;
-    const ended = Promise.all([...this.#working, ...this.#resting.keys()].map((thread) => thread.terminate()));
+    const ended = Promise.all([...this.#working, ...this.#idle.keys()].map((thread) => thread.terminate()));
     let timer: NodeJS.Timeout | undefined;
-    const late = new Promise((resolve) => {
+    const timeout = new Promise((resolve) => {
       timer = setTimeout(resolve, END_MS_MAX);
     });
-    await Promise.race([ended, late]);
+    await Promise.race([ended, timeout]);
     clearTimeout(timer);
   }
 }
 
 /** Removes this file's listeners by their events. Removing all would remove the worker's own as well. */
-function forget(thread: BackgroundThread): void {
+function removeListeners(thread: BackgroundThread): void {
   for (const event of ['message', 'error', 'exit']) thread.removeAllListeners(event);
 }

@@ -41,7 +41,7 @@ function backups(options: Partial<BackupsOptions> = {}): { readonly made: Backup
       { group: 'default', sizeBytes: 100 },
       { group: 'payments', sizeBytes: 50 },
     ],
-    moment: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),
+    consistency: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),
     barrier: async () => undefined,
     copy: (group) => Promise.resolve(copyOf(group)),
     freeBytes: () => 1_000,
@@ -58,8 +58,8 @@ describe('the consistency of a backup of several groups', () => {
   const quiet: BackupConsistency = { epoch: 3, missing: [], moving: false, purges: '' };
 
   test('is not made while namespaces are moving, nor without a group', async () => {
-    expect(await backups({ moment: () => ({ ...quiet, moving: true }) }).made.begin('a')).toEqual({ kind: 'moving' });
-    const incomplete = backups({ moment: () => ({ ...quiet, missing: ['orders'] }) });
+    expect(await backups({ consistency: () => ({ ...quiet, moving: true }) }).made.begin('a')).toEqual({ kind: 'moving' });
+    const incomplete = backups({ consistency: () => ({ ...quiet, missing: ['orders'] }) });
     expect(await incomplete.made.begin('a')).toEqual({ kind: 'incomplete', missing: ['orders'] });
   });
 
@@ -72,7 +72,7 @@ describe('the consistency of a backup of several groups', () => {
   test('is abandoned when the registry changes between its copies, and leaves nothing', async () => {
     let epoch = 3;
     const { made } = backups({
-      moment: () => ({ ...quiet, epoch }),
+      consistency: () => ({ ...quiet, epoch }),
       copy: (group) => {
         epoch += 1;
         return Promise.resolve(copyOf(group));
@@ -124,7 +124,7 @@ describe('the consistency of a backup of several groups', () => {
   ])('starts again after a purge, and finishes if %d of its copies are overtaken by one', async (purges, expected) => {
     let copies = 0;
     const { made } = backups({
-      moment: () => ({ ...quiet, purges: String(Math.min(copies, purges)) }),
+      consistency: () => ({ ...quiet, purges: String(Math.min(copies, purges)) }),
       copy: async (group) => {
         copies += 1;
         return copyOf(group);

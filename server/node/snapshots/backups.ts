@@ -25,7 +25,7 @@ export interface BackupsOptions {
   readonly version: string;
   /** Groups with a replica in service on this node, and the sizes of their states. */
   readonly groups: () => readonly { readonly group: string; readonly sizeBytes: number }[];
-  readonly moment: () => BackupConsistency;
+  readonly consistency: () => BackupConsistency;
   readonly barrier: BackupBarrier;
   readonly copy: (group: string, signal: AbortSignal) => Promise<BackupSnapshot>;
   readonly freeBytes: () => number;
@@ -36,7 +36,7 @@ export interface BackupsOptions {
   readonly damaged: (group: string, detail: string) => void;
 }
 
-export type BackupBegun =
+export type BackupStartResult =
   /** All copies are made. `paths` has the order of the groups in the header. */
   | { readonly kind: 'ready'; readonly header: BackupHeader; readonly paths: readonly string[] }
   /** Reasons without details. `moving`: a range is moving from one group to another, and its rows might be in no copy. */
@@ -45,7 +45,7 @@ export type BackupBegun =
   | { readonly kind: 'failed'; readonly detail: string }
   | { readonly kind: 'no-space'; readonly neededBytes: number; readonly freeBytes: number };
 
-interface UnderWay {
+interface RunningBackup {
   readonly ticket: string;
   readonly stop: AbortController;
   /** The backup is dated by its start: a purge that finishes later may be missing from it. */
@@ -58,20 +58,20 @@ interface UnderWay {
  * After a restore, `default` decides on rules, routes and encryption keys, so its copy has to know those of all others. The copies themselves
  * are compared, because this node's replica of `default` may lag throughout the backup.
  */
-function mismatch(copies: readonly BackupSnapshot[]): BackupBegun | null {
-  const known = copies.find(({ identity }) => identity.group === DEFAULT_GROUP);
-  if (known === undefined) return null;
+function mismatch(copies: readonly BackupSnapshot[]): BackupStartResult | null {
+  const defaultCopy = copies.find(({ identity }) => identity.group === DEFAULT_GROUP);
+  if (defaultCopy === undefined) return null;
   for (const { identity, keys, epochs } of copies) {
     if (identity.group === DEFAULT_GROUP) continue;
-    const lacks = (what: string): BackupBegun => ({
+    const lacks = (what: string): BackupStartResult => ({
       kind: 'failed',
       detail: `group ${identity.group}: the snapshot of ${DEFAULT_GROUP} does not record ${what}; try again, or ask another node`,
     });
-    const unknown = keys.stored.find((id) => !known.keys.recorded.includes(id));
+    const unknown = keys.stored.find((id) => !defaultCopy.keys.recorded.includes(id));
     if (unknown !== undefined) return lacks(`its encryption key ${unknown}`);
-    if (keys.epoch > known.keys.epoch) return lacks('its latest encryption key');
-    if (epochs.rules > known.applied.index) return lacks('its latest policies and access rules');
-    if (epochs.registry > known.epochs.registry) return { kind: 'moving' };
+    if (keys.epoch > defaultCopy.keys.epoch) return lacks('its latest encryption key');
+    if (epochs.rules > defaultCopy.applied.index) return lacks('its latest policies and access rules');
+    if (epochs.registry > defaultCopy.epochs.registry) return { kind: 'moving' };
   }
   return null;
 }
@@ -83,7 +83,7 @@ function discard(copies: BackupSnapshot[]): void {
 export class Backups {
   readonly #options: BackupsOptions;
   /** The running backup, from `begin` to `end`; null if there is none. */
-  #current: UnderWay | null = null;
+  #current: RunningBackup | null = null;
   #lastSuccessMs = 0;
 
   constructor(options: BackupsOptions) {
@@ -101,25 +101,25 @@ export class Backups {
   }
 
   /** @param ticket id of this backup for `end`, which has to be called in every case */
-  async begin(ticket: string): Promise<BackupBegun> {
+  async begin(ticket: string): Promise<BackupStartResult> {
     if (this.#current !== null) return { kind: 'busy' };
     const groups = this.#options.groups();
     if (!groups.some(({ group }) => group === DEFAULT_GROUP)) return { kind: 'not-ready' };
     const neededBytes = groups.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.#options.reserveBytes);
     const freeBytes = this.#options.freeBytes();
     if (freeBytes < neededBytes) return { kind: 'no-space', neededBytes, freeBytes };
-    const before = this.#options.moment();
+    const before = this.#options.consistency();
     if (before.missing.length > 0) return { kind: 'incomplete', missing: before.missing };
     if (before.moving) return { kind: 'moving' };
     const startedAt = new Date(this.#options.wallMs()).toISOString();
-    const current: UnderWay = { ticket, stop: new AbortController(), startedAt, copying: true };
+    const current: RunningBackup = { ticket, stop: new AbortController(), startedAt, copying: true };
     this.#current = current;
     const names = groups.map(({ group }) => group);
     const copies: BackupSnapshot[] = [];
-    let refusal: BackupBegun | null = null;
+    let refusal: BackupStartResult | null = null;
     for (let attempt = 1, { purges } = before; ; attempt += 1) {
       refusal = await this.#copyAll(names, current.stop.signal, neededBytes, copies);
-      const after = this.#options.moment();
+      const after = this.#options.consistency();
       // The copies were made at different moments. They belong together only if the registry has not changed.
       refusal ??= after.epoch === before.epoch ? mismatch(copies) : { kind: 'moving' };
       if (refusal !== null || names.length === 1 || after.purges === purges || attempt === ATTEMPTS_MAX) break;
@@ -155,7 +155,7 @@ export class Backups {
     signal: AbortSignal,
     neededBytes: number,
     copies: BackupSnapshot[],
-  ): Promise<BackupBegun | null> {
+  ): Promise<BackupStartResult | null> {
     const { barrier } = this.#options;
     const others = groups.filter((group) => group !== DEFAULT_GROUP);
     if (others.length > 0) {
@@ -169,7 +169,7 @@ export class Backups {
     return this.#copyOf(DEFAULT_GROUP, signal, neededBytes, copies);
   }
 
-  async #copyOf(group: string, signal: AbortSignal, neededBytes: number, copies: BackupSnapshot[]): Promise<BackupBegun | null> {
+  async #copyOf(group: string, signal: AbortSignal, neededBytes: number, copies: BackupSnapshot[]): Promise<BackupStartResult | null> {
     try {
       copies.push(await this.#options.copy(group, signal));
       return signal.aborted ? { kind: 'aborted' } : null;

@@ -30,7 +30,7 @@ test.each(['the read ends', 'space is freed'])(
         const before = h.machine.applied().index;
         for (let tick = 0; tick < ticks; tick += 1) {
           if (holds.size === 0) h.run(write('a', [put('k', String(nowMs).padEnd(20_000))]));
-          point.run({ group: 'default', serving: true, machine: h.machine, applying: { hold } }, (nowMs += 500));
+          point.run({ group: 'default', serving: true, machine: h.machine, applying: { setPaused: hold } }, (nowMs += 500));
         }
         return h.machine.applied().index - before;
       };

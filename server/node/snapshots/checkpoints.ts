@@ -11,7 +11,7 @@
 import type { MonotonicMs } from '../../clock/clock.ts';
 import { StateWriteError } from '../../state/errors.ts';
 import type { StateMachine } from '../../state/types.ts';
-import type { Applying } from '../node-groups.ts';
+import type { ApplyControl } from '../node-groups.ts';
 import type { BackgroundCheckpoint } from './background-checkpoint.ts';
 import type { Logger } from '../runtime.ts';
 import { syncWal } from './sync-wal.ts';
@@ -42,20 +42,20 @@ export interface CheckpointSubject {
   readonly group: string;
   readonly serving: boolean;
   readonly machine: Pick<StateMachine, 'path' | 'applied' | 'walBytes' | 'checkpoint'>;
-  readonly applying: Pick<Applying, 'hold'>;
+  readonly applying: Pick<ApplyControl, 'setPaused'>;
 }
 
 /**
  * Longest time that committed entries wait for the copying thread. After that they are applied beside it, which is safe, but the copy may
  * never catch up.
  */
-const HOLD_MS_MAX = 1000;
+const PAUSE_MS_MAX = 1000;
 
 /**
  * Number of times in a row that a checkpoint is put off because more than `walBytes` were written while another thread copied. After that
  * this thread copies them itself, however long it takes, so that the write-ahead log cannot grow without end.
  */
-const PUT_OFF_MAX = 20;
+const POSTPONE_MAX = 20;
 
 /** Number of bytes by which the write-ahead log grows between two syncs. Syncing them takes a millisecond or two. */
 const SYNC_BYTES = 512 * 1024;
@@ -88,33 +88,40 @@ export interface CheckpointerOptions {
 }
 
 /** A running copy of a group's pages by another thread. */
-interface Ahead {
+interface BackgroundCopy {
   /** Time at which committed entries began to wait for the copy; null if they do not. */
-  heldSinceMs: number | null;
-  held: boolean;
+  pausedSinceMs: number | null;
+  isPaused: boolean;
 }
 
-interface Last {
+interface CheckpointProgress {
   readonly atMs: number;
   readonly index: number;
   /** Applied index at which the write-ahead log was last found to be small. It only grows when entries are applied. */
-  seen: number;
+  checkedIndex: number;
   /** Time at which a long read last kept a checkpoint from completing; null if no checkpoint is outstanding. */
-  owedSinceMs: number | null;
+  overdueSinceMs: number | null;
   /** Number of times in a row that the checkpoint was put off. */
-  putOff: number;
+  postponed: number;
   /** Size of the write-ahead log at its last sync. */
   syncedBytes: number;
   isSyncing: boolean;
 }
 
-const NOTHING_YET: Omit<Last, 'atMs'> = { index: -1, seen: -1, owedSinceMs: null, putOff: 0, syncedBytes: 0, isSyncing: false };
+const INITIAL_PROGRESS: Omit<CheckpointProgress, 'atMs'> = {
+  index: -1,
+  checkedIndex: -1,
+  overdueSinceMs: null,
+  postponed: 0,
+  syncedBytes: 0,
+  isSyncing: false,
+};
 
 export class Checkpointer {
   readonly #options: CheckpointerOptions;
   readonly #limits: CheckpointLimits;
-  readonly #ahead = new Map<string, Ahead>();
-  readonly #last = new Map<string, Last>();
+  readonly #copies = new Map<string, BackgroundCopy>();
+  readonly #last = new Map<string, CheckpointProgress>();
   /** Groups whose committed entries wait for disk space. */
   readonly #waiting = new Set<string>();
   #completed = 0;
@@ -138,18 +145,18 @@ export class Checkpointer {
   run(replica: CheckpointSubject, nowMs: MonotonicMs): void {
     if (!replica.serving) return;
     this.#limitWal(replica);
-    const ahead = this.#ahead.get(replica.group);
-    if (ahead !== undefined) return this.#watch(replica, ahead, nowMs);
-    const last = this.#last.get(replica.group) ?? { ...NOTHING_YET, atMs: nowMs };
+    const running = this.#copies.get(replica.group);
+    if (running !== undefined) return this.#limitPause(replica, running, nowMs);
+    const last = this.#last.get(replica.group) ?? { ...INITIAL_PROGRESS, atMs: nowMs };
     if (!this.#last.has(replica.group)) this.#last.set(replica.group, last);
     const applied = replica.machine.applied().index;
-    if (last.owedSinceMs !== null && nowMs - last.owedSinceMs < RETRY_MS) return;
+    if (last.overdueSinceMs !== null && nowMs - last.overdueSinceMs < RETRY_MS) return;
     const isUrgent = nowMs - last.atMs >= SHORT_INTERVAL_MS && this.#options.isDiskShort?.() === true;
-    const isDue = isUrgent || last.owedSinceMs !== null || (nowMs - last.atMs >= this.#limits.intervalMs && applied > last.index);
-    if (!isDue && applied === last.seen) return;
+    const isDue = isUrgent || last.overdueSinceMs !== null || (nowMs - last.atMs >= this.#limits.intervalMs && applied > last.index);
+    if (!isDue && applied === last.checkedIndex) return;
     const bytes = replica.machine.walBytes();
     if (!isDue && bytes < this.#limits.walBytes) {
-      last.seen = applied;
+      last.checkedIndex = applied;
       if (!last.isSyncing && bytes - last.syncedBytes >= SYNC_BYTES) void this.#syncWal(replica, last, bytes);
       return;
     }
@@ -165,11 +172,11 @@ export class Checkpointer {
   #limitWal({ group, machine, applying }: CheckpointSubject): void {
     if (this.#options.isDiskShort?.() === true && machine.walBytes() >= SHORT_WAL_FACTOR * this.#limits.walBytes) {
       this.#waiting.add(group);
-      applying.hold('disk', true);
-    } else if (this.#waiting.delete(group)) this.#options.resume(group, () => applying.hold('disk', false));
+      applying.setPaused('disk', true);
+    } else if (this.#waiting.delete(group)) this.#options.resume(group, () => applying.setPaused('disk', false));
   }
 
-  async #syncWal({ group, machine: { path } }: CheckpointSubject, last: Last, bytes: number): Promise<void> {
+  async #syncWal({ group, machine: { path } }: CheckpointSubject, last: CheckpointProgress, bytes: number): Promise<void> {
     if (path === null) return;
     last.isSyncing = true;
     last.syncedBytes = bytes;
@@ -185,24 +192,24 @@ export class Checkpointer {
     }
   }
 
-  #watch({ applying }: CheckpointSubject, ahead: Ahead, nowMs: MonotonicMs): void {
-    if (!ahead.held) return;
-    ahead.heldSinceMs ??= nowMs;
-    if (nowMs - ahead.heldSinceMs >= HOLD_MS_MAX) applying.hold('checkpoint', false);
+  #limitPause({ applying }: CheckpointSubject, running: BackgroundCopy, nowMs: MonotonicMs): void {
+    if (!running.isPaused) return;
+    running.pausedSinceMs ??= nowMs;
+    if (nowMs - running.pausedSinceMs >= PAUSE_MS_MAX) applying.setPaused('checkpoint', false);
   }
 
   async #backgroundCheckpoint(replica: CheckpointSubject, copy: BackgroundCheckpoint, nowMs: MonotonicMs): Promise<void> {
     const { group, machine, applying } = replica;
-    const ahead: Ahead = { held: false, heldSinceMs: null };
+    const running: BackgroundCopy = { isPaused: false, pausedSinceMs: null };
     let isCopied = false;
-    this.#ahead.set(group, ahead);
+    this.#copies.set(group, running);
     try {
       await copy(group);
       // The replica has left service, or has installed a snapshot, whose state gets its own checkpoints.
       if (!replica.serving || replica.machine !== machine) return;
       if (machine.walBytes() > this.#limits.restBytes) {
-        ahead.held = true;
-        applying.hold('checkpoint', true);
+        running.isPaused = true;
+        applying.setPaused('checkpoint', true);
         await copy(group);
       }
       isCopied = true;
@@ -211,11 +218,11 @@ export class Checkpointer {
       const reason = error instanceof Error ? error.message : String(error);
       if (replica.serving) this.#options.logger('warn', 'checkpoint-not-copied-ahead', { group, reason });
     } finally {
-      this.#ahead.delete(group);
+      this.#copies.delete(group);
       this.#options.resume(group, () => {
-        applying.hold('checkpoint', false);
+        applying.setPaused('checkpoint', false);
         if (!replica.serving || replica.machine !== machine) return;
-        if (!isCopied || !this.#putOff(replica, nowMs)) this.#complete(replica, nowMs);
+        if (!isCopied || !this.#postpone(replica, nowMs)) this.#complete(replica, nowMs);
       });
     }
   }
@@ -225,11 +232,11 @@ export class Checkpointer {
    *
    * @returns false if the checkpoint has to be made now
    */
-  #putOff({ group, machine }: CheckpointSubject, nowMs: MonotonicMs): boolean {
+  #postpone({ group, machine }: CheckpointSubject, nowMs: MonotonicMs): boolean {
     const last = this.#last.get(group);
-    if (last === undefined || last.putOff >= PUT_OFF_MAX || machine.walBytes() < this.#limits.walBytes) return false;
-    last.putOff += 1;
-    last.owedSinceMs = nowMs;
+    if (last === undefined || last.postponed >= POSTPONE_MAX || machine.walBytes() < this.#limits.walBytes) return false;
+    last.postponed += 1;
+    last.overdueSinceMs = nowMs;
     return true;
   }
 
@@ -237,11 +244,11 @@ export class Checkpointer {
     const durable = replica.machine.checkpoint(this.#options.isDiskShort?.());
     if (durable === null) {
       const last = this.#last.get(replica.group);
-      if (last !== undefined) last.owedSinceMs = nowMs;
+      if (last !== undefined) last.overdueSinceMs = nowMs;
       return;
     }
     this.#completed += 1;
-    this.#last.set(replica.group, { ...NOTHING_YET, atMs: nowMs, index: durable });
+    this.#last.set(replica.group, { ...INITIAL_PROGRESS, atMs: nowMs, index: durable });
     this.#options.completed(replica.group, durable, nowMs);
   }
 }

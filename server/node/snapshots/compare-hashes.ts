@@ -28,12 +28,12 @@ export type CompareVerdict =
  * @returns null if no two reports can be compared
  */
 export function compareHashes(reports: readonly HashReport[], index: number, voters: readonly string[]): CompareVerdict | null {
-  const here = reports.filter((report) => report.index === index);
-  const schemes = [...new Set(here.map(({ scheme }) => scheme))];
+  const atIndex = reports.filter((report) => report.index === index);
+  const schemes = [...new Set(atIndex.map(({ scheme }) => scheme))];
   const verdicts = schemes.flatMap(
     (scheme) =>
-      judgeScheme(
-        here.filter((report) => report.scheme === scheme),
+      compareInScheme(
+        atIndex.filter((report) => report.scheme === scheme),
         index,
         voters,
       ) ?? [],
@@ -41,7 +41,7 @@ export function compareHashes(reports: readonly HashReport[], index: number, vot
   return verdicts.find(({ kind }) => kind === 'differ') ?? verdicts[0] ?? null;
 }
 
-function judgeScheme(reports: readonly HashReport[], index: number, voters: readonly string[]): CompareVerdict | null {
+function compareInScheme(reports: readonly HashReport[], index: number, voters: readonly string[]): CompareVerdict | null {
   if (reports.length < 2) return null;
   const byHash = new Map<string, string[]>();
   for (const { hash, node } of reports) byHash.set(hash, [...(byHash.get(hash) ?? []), node]);
@@ -49,7 +49,7 @@ function judgeScheme(reports: readonly HashReport[], index: number, voters: read
   const sides = [...byHash]
     .map(([hash, nodes]) => ({ hash, nodes: nodes.toSorted() }))
     .toSorted((a, b) => b.nodes.length - a.nodes.length || (a.hash < b.hash ? -1 : 1));
-  const right = sides.find(({ nodes }) => 2 * nodes.filter((node) => voters.includes(node)).length > voters.length);
-  const odd = right === undefined ? [] : sides.filter((side) => side !== right).flatMap(({ nodes }) => nodes);
+  const majority = sides.find(({ nodes }) => 2 * nodes.filter((node) => voters.includes(node)).length > voters.length);
+  const odd = majority === undefined ? [] : sides.filter((side) => side !== majority).flatMap(({ nodes }) => nodes);
   return { kind: 'differ', index, sides, odd: odd.toSorted() };
 }

@@ -28,11 +28,11 @@ export interface ComparisonsOptions {
   readonly logger: Logger;
 }
 
-type Question =
+type CompareRequest =
   | { readonly phase: 'arm' | 'hash' | 'ask'; readonly group: string }
   | { readonly phase: 'verdict'; readonly group: string; readonly verdict: CompareVerdict };
 
-interface Answer {
+interface CompareResponse {
   readonly armed?: boolean | undefined;
   readonly state?: 'none' | 'pending' | 'done' | undefined;
   readonly report?: HashReport | undefined;
@@ -49,19 +49,19 @@ interface Run {
   ended: boolean;
 }
 
-const ASK_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 /** Longest time that a prepared thread waits for the empty entry. */
 const ARM_MS_MAX = 30_000;
 /**
  * Longest time that applying is paused until the thread has begun its transaction. After that, this replica takes no part in the
  * comparison.
  */
-const HOLD_MS_MAX = 500;
+const PAUSE_MS_MAX = 500;
 /** Longest time that a hash may take, because its read transaction keeps checkpoints from completing. */
 const HASH_MS_MAX = 120_000;
 const POLL_MS = 200;
 /** Interval at which due comparisons are looked for. */
-const LOOK_MS = 1_000;
+const CHECK_MS = 1_000;
 /** Delay of the first comparison after an election, or after the return of a node. */
 const SOON_MS = 5_000;
 /** Factor between the time that a hash takes and the shortest pause after it, so that hashing takes at most 1/20 of the time. */
@@ -73,11 +73,11 @@ export class Comparisons {
   readonly #verdicts = new Map<string, CompareVerdict>();
   /** Time of this node's next comparison of each group as its leader; null while it does not lead. */
   readonly #next = new Map<string, number | null>();
-  readonly #asked = new Set<string>();
+  readonly #requested = new Set<string>();
   /** Groups that are being compared. There is at most one, because a comparison takes a thread on every member. */
   readonly #running = new Set<string>();
   #completed = 0;
-  #nextLookMs = 0;
+  #nextCheckMs = 0;
 
   constructor(options: ComparisonsOptions) {
     this.#options = options;
@@ -95,17 +95,17 @@ export class Comparisons {
   /** Called at every tick of the node. */
   tick(): void {
     const { everyMs, host, runtime } = this.#options;
-    if (everyMs === 0 || runtime.monotonicMs() < this.#nextLookMs) return;
-    this.#nextLookMs = runtime.monotonicMs() + LOOK_MS;
+    if (everyMs === 0 || runtime.monotonicMs() < this.#nextCheckMs) return;
+    this.#nextCheckMs = runtime.monotonicMs() + CHECK_MS;
     for (const group of host.groups()) {
       const view = host.view(group);
       if (view.condition !== 'ok') continue;
       if (view.role !== 'leader') {
         this.#next.set(group, null);
-        if (view.leader !== null && view.appliedIndex >= view.commitIndex) this.#askOnce(group, view.leader);
+        if (view.leader !== null && view.appliedIndex >= view.commitIndex) this.#requestOnce(group, view.leader);
         continue;
       }
-      this.#asked.add(group);
+      this.#requested.add(group);
       const next = this.#next.get(group) ?? null;
       if (next === null) this.#next.set(group, runtime.monotonicMs() + Math.min(SOON_MS, everyMs));
       else if (runtime.monotonicMs() >= next && this.#running.size === 0) void this.#lead(group);
@@ -113,10 +113,10 @@ export class Comparisons {
   }
 
   /** Asks the leader to compare the group soon. Done once per process. */
-  #askOnce(group: string, leader: string): void {
-    if (this.#asked.has(group)) return;
-    this.#asked.add(group);
-    void this.#ask(leader, { phase: 'ask', group });
+  #requestOnce(group: string, leader: string): void {
+    if (this.#requested.has(group)) return;
+    this.#requested.add(group);
+    void this.#request(leader, { phase: 'ask', group });
   }
 
   /** Brings the next comparison of a group forward, if this node leads it. @returns false if comparisons are turned off */
@@ -151,7 +151,7 @@ export class Comparisons {
     const armed: string[] = [];
     await Promise.all(
       members.map(async (name) => {
-        if ((await this.#ask(name, { phase: 'arm', group }))?.armed === true) armed.push(name);
+        if ((await this.#request(name, { phase: 'arm', group }))?.armed === true) armed.push(name);
       }),
     );
     const index = armed.length < 2 ? null : host.proposeMarker(group);
@@ -159,9 +159,9 @@ export class Comparisons {
       this.#end(group);
       return 0;
     }
-    const answers = await this.#reports(group, armed, runtime.monotonicMs() + HASH_MS_MAX);
-    const reports = answers.flatMap(({ report }) => report ?? []);
-    const tookMs = Math.max(0, ...answers.map((answer) => answer.tookMs ?? 0));
+    const responses = await this.#reports(group, armed, runtime.monotonicMs() + HASH_MS_MAX);
+    const reports = responses.flatMap(({ report }) => report ?? []);
+    const tookMs = Math.max(0, ...responses.map((response) => response.tookMs ?? 0));
     const verdict = compareHashes(reports, index, voters);
     if (verdict === null) {
       logger('info', 'states-not-compared', { group, index, armed: armed.length, reports: reports.length });
@@ -170,32 +170,32 @@ export class Comparisons {
     this.#completed += 1;
     // This node gets the verdict last, because it stops leading if its own state is wrong.
     const others = members.filter((name) => name !== this.#options.self);
-    await Promise.all(others.map(async (name) => this.#ask(name, { phase: 'verdict', group, verdict })));
-    this.#take(group, verdict);
+    await Promise.all(others.map(async (name) => this.#request(name, { phase: 'verdict', group, verdict })));
+    this.#applyVerdict(group, verdict);
     return tookMs;
   }
 
-  async #reports(group: string, armed: readonly string[], deadlineMs: number): Promise<readonly Answer[]> {
+  async #reports(group: string, armed: readonly string[], deadlineMs: number): Promise<readonly CompareResponse[]> {
     const { runtime } = this.#options;
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       armed.map(async (name) => {
         while (runtime.monotonicMs() < deadlineMs) {
-          const answer = await this.#ask(name, { phase: 'hash', group });
-          if (answer?.report !== undefined) return answer;
-          if (answer === null || answer.state === 'none') return null;
+          const response = await this.#request(name, { phase: 'hash', group });
+          if (response?.report !== undefined) return response;
+          if (response === null || response.state === 'none') return null;
           await new Promise<void>((resolve) => runtime.after(POLL_MS, resolve));
         }
         return null;
       }),
     );
-    return answers.filter((answer) => answer !== null);
+    return responses.filter((response) => response !== null);
   }
 
-  async #ask(name: string, question: Question): Promise<Answer | null> {
+  async #request(name: string, request: CompareRequest): Promise<CompareResponse | null> {
     try {
-      if (name === this.#options.self) return await this.answer(question);
-      const bytes = await this.#options.transport.request(name, METHOD_COMPARE, packEnvelope(question), { timeoutMs: ASK_MS });
-      return unpackEnvelope(bytes).header as Answer;
+      if (name === this.#options.self) return await this.handle(request);
+      const bytes = await this.#options.transport.request(name, METHOD_COMPARE, packEnvelope(request), { timeoutMs: REQUEST_TIMEOUT_MS });
+      return unpackEnvelope(bytes).header as CompareResponse;
     } catch {
       // An unreachable or older node is left out of this comparison.
       return null;
@@ -205,15 +205,15 @@ export class Comparisons {
   // ------------------------------------------------------------------------------------------------------- every member
 
   /** Handles a request from a member, which may be this node. */
-  async answer(question: Question): Promise<Answer> {
-    const { group, phase } = question;
+  async handle(request: CompareRequest): Promise<CompareResponse> {
+    const { group, phase } = request;
     switch (phase) {
       case 'arm':
         return { armed: await this.#arm(group) };
       case 'hash':
         return this.#hashOf(group);
       case 'verdict':
-        this.#take(group, question.verdict);
+        this.#applyVerdict(group, request.verdict);
         return {};
       case 'ask':
         this.soon(group);
@@ -242,14 +242,14 @@ export class Comparisons {
   #begin(group: string, run: Run): void {
     const { host, runtime } = this.#options;
     const applying = host.applying(group);
-    const goOn = (): void => {
-      applying?.goOn();
+    const resume = (): void => {
+      applying?.resume();
       host.wake();
     };
-    const cancelHold = runtime.after(HOLD_MS_MAX, goOn);
+    const cancelTimeout = runtime.after(PAUSE_MS_MAX, resume);
     void this.#hash(group, run, () => {
-      cancelHold();
-      goOn();
+      cancelTimeout();
+      resume();
     });
   }
 
@@ -272,7 +272,7 @@ export class Comparisons {
     run.ended = true;
   }
 
-  #hashOf(group: string): Answer {
+  #hashOf(group: string): CompareResponse {
     const run = this.#runs.get(group);
     if (run === undefined || (run.ended && run.hash === null)) return { state: 'none' };
     if (run.hash === null || run.position === null) return { state: 'pending' };
@@ -293,7 +293,7 @@ export class Comparisons {
     this.#options.host.applying(group)?.atMarker(null);
   }
 
-  #take(group: string, verdict: CompareVerdict): void {
+  #applyVerdict(group: string, verdict: CompareVerdict): void {
     const { self, host, hashes, logger } = this.#options;
     this.#verdicts.set(group, verdict);
     if (verdict.kind === 'equal') {

@@ -115,10 +115,10 @@ export class FileStateStorage implements StateStorage {
 
   async copy(group: string): Promise<OutgoingSnapshot> {
     this.#requireSpace(group, this.#live.get(group)?.machine.usedBytes() ?? 0, 'sender');
-    const side = join(this.#dir, `side-out-${group}-${randomBytes(6).toString('hex')}.db`);
-    const { applied, confState } = await this.#inTurn(() => this.#copies.copy(this.livePath(group), side));
-    const { size } = await stat(side);
-    return { position: applied, confState, sizeBytes: size, chunks: () => fileChunks(side), dispose: () => removeDatabase(side) };
+    const tempPath = join(this.#dir, `side-out-${group}-${randomBytes(6).toString('hex')}.db`);
+    const { applied, confState } = await this.#enqueue(() => this.#copies.copy(this.livePath(group), tempPath));
+    const { size } = await stat(tempPath);
+    return { position: applied, confState, sizeBytes: size, chunks: () => fileChunks(tempPath), dispose: () => removeDatabase(tempPath) };
   }
 
   /**
@@ -127,16 +127,16 @@ export class FileStateStorage implements StateStorage {
    * @throws StateCorruptionError, SnapshotSpaceError, or any error if `signal` aborts; no file is left then
    */
   async backup(group: string, signal: AbortSignal): Promise<BackupSnapshot> {
-    const side = join(this.#dir, `side-backup-${group}-${randomBytes(6).toString('hex')}.db`);
+    const tempPath = join(this.#dir, `side-backup-${group}-${randomBytes(6).toString('hex')}.db`);
     try {
-      const facts = await this.#inTurn(async () => {
+      const facts = await this.#enqueue(async () => {
         const pointer = readStatePointer(this.#dir, group);
         if (pointer === null) throw new Error(`group ${group} has no state to copy`);
-        return this.#copies.backup(this.#path(group, pointer.generation), side, signal);
+        return this.#copies.backup(this.#path(group, pointer.generation), tempPath, signal);
       });
-      return { ...facts, path: side };
+      return { ...facts, path: tempPath };
     } catch (error) {
-      removeDatabase(side);
+      removeDatabase(tempPath);
       throw error;
     }
   }
@@ -158,7 +158,7 @@ export class FileStateStorage implements StateStorage {
     if (pointer !== null) writeStatePointer(this.#dir, group, { ...pointer, diverged: reason });
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
     const turn = this.#copying.then(work, work);
     this.#copying = turn.catch(() => undefined);
     return turn;
@@ -214,18 +214,18 @@ export class FileStateStorage implements StateStorage {
    * a failure or a crash, the pointer names one complete file, and the other is removed.
    */
   switchToFreshCopy(group: string, { switched, fatal }: StateSwitch): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       const { machine } = must(this.#live.get(group), `group ${group} is open`);
-      const side = join(this.#dir, `side-scrub-${group}-${randomBytes(6).toString('hex')}.db`);
+      const tempPath = join(this.#dir, `side-scrub-${group}-${randomBytes(6).toString('hex')}.db`);
       const generation = this.#nextGeneration(group);
       const path = this.#path(group, generation);
       const catchUp = new CatchUp(machine);
       let copy: SqliteStateMachine | null = null;
       try {
-        await this.#copies.copy(this.livePath(group), side);
-        await this.#copies.verify(side);
+        await this.#copies.copy(this.livePath(group), tempPath);
+        await this.#copies.verify(tempPath);
         if (!machine.isUsable) throw new Error('the state was closed or replaced meanwhile');
-        renameSync(side, path);
+        renameSync(tempPath, path);
         fsyncDir(this.#dir);
         const fresh = SqliteStateMachine.open(path);
         copy = fresh;
@@ -241,7 +241,7 @@ export class FileStateStorage implements StateStorage {
         });
       } catch (error) {
         copy?.close();
-        removeDatabase(side);
+        removeDatabase(tempPath);
         if (readStatePointer(this.#dir, group)?.generation !== generation) removeDatabase(path);
         throw error;
       } finally {
@@ -279,7 +279,7 @@ export class FileStateStorage implements StateStorage {
   }
 
   setAside(group: string, note: AsideNote): void {
-    const pointer = pointerIfWhole(this.#dir, group);
+    const pointer = pointerIfValid(this.#dir, group);
     const aside = join(this.#dir, `aside-${group}.db`);
     removeDatabase(aside);
     // The note is written first, so that a crash cannot hide a loss.
@@ -324,7 +324,7 @@ function asideNotePath(dir: string, group: string): string {
 }
 
 /** Reads the pointer; null if it is damaged, which may be the reason for setting the state aside. */
-function pointerIfWhole(dir: string, group: string): StatePointer | null {
+function pointerIfValid(dir: string, group: string): StatePointer | null {
   try {
     return readStatePointer(dir, group);
   } catch (error) {

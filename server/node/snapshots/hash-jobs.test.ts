@@ -31,14 +31,14 @@ class Thread extends EventEmitter {
   unref(): void {}
 }
 
-function world(restMs?: number): { readonly threads: Thread[]; readonly pool: BackgroundThreads; readonly hashes: HashThreads } {
+function world(idleMs?: number): { readonly threads: Thread[]; readonly pool: BackgroundThreads; readonly hashes: HashThreads } {
   const threads: Thread[] = [];
   const start = (): BackgroundThread => {
     const thread = new Thread();
     threads.push(thread);
     return thread as unknown as BackgroundThread;
   };
-  const pool = new BackgroundThreads(start, restMs);
+  const pool = new BackgroundThreads(start, idleMs);
   return { threads, pool, hashes: new HashThreads(pool) };
 }
 

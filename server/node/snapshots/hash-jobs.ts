@@ -41,10 +41,10 @@ export class HashThreads {
     const thread = this.#threads.take();
     const begun = defer<LogPosition>();
     const result = defer<{ readonly hash: string; readonly scheme: string }>();
-    const order = (message: BackgroundJob): void => thread.postMessage(message);
+    const post = (message: BackgroundJob): void => thread.postMessage(message);
     const job: HashJob = {
       begin: () => {
-        order({ type: 'begin' });
+        post({ type: 'begin' });
         return begun.promise;
       },
       result: result.promise,
@@ -59,14 +59,14 @@ export class HashThreads {
       thread.on('message', (message: HashMessage) => {
         if (message.type === 'ready') return resolve(job);
         if (message.type === 'begun') return begun.resolve(message.position);
-        this.#threads.rest(thread);
+        this.#threads.release(thread);
         if (message.type === 'hashed') result.resolve(message);
         // A replaced file that was opened during its removal can look damaged.
         else fail(message.damaged && existsSync(path) ? new StateCorruptionError(message.message) : new Error(message.message));
       });
       thread.on('error', fail);
       thread.on('exit', () => fail(new Error('the hash was given up')));
-      order({ type: 'open', path });
+      post({ type: 'open', path });
     });
   }
 }

@@ -18,12 +18,12 @@ export interface ShrinkerOptions extends StateSwitch {
 }
 
 /** Fewest free bytes in a state, and smallest part of it, for which a copy pays. */
-const WORTH = { bytes: 16 * 1024 * 1024, part: 0.25 };
+const MIN_GAIN = { bytes: 16 * 1024 * 1024, part: 0.25 };
 const RETRY_MS = 60_000;
 
 export class Shrinker {
   readonly #options: ShrinkerOptions;
-  #isResting = false;
+  #isBackingOff = false;
 
   constructor(options: ShrinkerOptions) {
     this.#options = options;
@@ -33,7 +33,7 @@ export class Shrinker {
   async run(): Promise<void> {
     const { node, storage, runtime, logger, signal } = this.#options;
     const groups = node()?.groups;
-    const group = this.#isResting ? undefined : groups?.groups().find((one) => this.#isDue(one));
+    const group = this.#isBackingOff ? undefined : groups?.groups().find((one) => this.#isDue(one));
     if (group === undefined) return;
     try {
       await storage.switchToFreshCopy(group, this.#options);
@@ -42,8 +42,8 @@ export class Shrinker {
       if (signal.aborted) return;
       if (error instanceof StateCorruptionError) groups?.quarantine(group, error.message);
       logger('warn', 'state-not-shrunk', { group, reason: error instanceof Error ? error.message : String(error) });
-      this.#isResting = true;
-      runtime.after(RETRY_MS, () => (this.#isResting = false));
+      this.#isBackingOff = true;
+      runtime.after(RETRY_MS, () => (this.#isBackingOff = false));
     }
   }
 
@@ -57,6 +57,6 @@ export class Shrinker {
     // The copy may take half of the reserve. The log needs the rest meanwhile.
     if (leftBytes >= reserveBytes || leftBytes < reserveBytes / 2) return false;
     const sizeBytes = machine.sizeBytes();
-    return sizeBytes - usedBytes >= Math.max(WORTH.bytes, sizeBytes * WORTH.part);
+    return sizeBytes - usedBytes >= Math.max(MIN_GAIN.bytes, sizeBytes * MIN_GAIN.part);
   }
 }

@@ -3,13 +3,13 @@ import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { backupBytes, encodeHead, encodeTail } from '../../libraries/backup/format.ts';
 import type { Backup, BackupOutcome } from '../../engine/types.ts';
-import type { BackupBegun } from '../snapshots/backups.ts';
+import type { BackupStartResult } from '../snapshots/backups.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 
 /** Requests to the consensus thread: make the copies, and release them. */
 export interface BackupRequests {
-  readonly begin: (ticket: string) => Promise<BackupBegun>;
+  readonly begin: (ticket: string) => Promise<BackupStartResult>;
   readonly end: (ticket: string, complete: boolean) => void;
 }
 
@@ -20,10 +20,10 @@ export async function startBackup({ begin, end }: BackupRequests, signal: AbortS
   const cancel = (): void => end(ticket, false);
   signal.addEventListener('abort', cancel, { once: true });
   try {
-    const begun = await begin(ticket);
-    if (begun.kind === 'ready') return { kind: 'ready', backup: await openBackup(begun, (complete) => end(ticket, complete)) };
+    const result = await begin(ticket);
+    if (result.kind === 'ready') return { kind: 'ready', backup: await openBackup(result, (complete) => end(ticket, complete)) };
     cancel();
-    return begun;
+    return result;
   } catch (error) {
     cancel();
     throw error;
@@ -38,7 +38,7 @@ export async function startBackup({ begin, end }: BackupRequests, signal: AbortS
  * @param ended called once, when the backup was read or given up
  */
 async function openBackup(
-  { header, paths }: Pick<Extract<BackupBegun, { kind: 'ready' }>, 'header' | 'paths'>,
+  { header, paths }: Pick<Extract<BackupStartResult, { kind: 'ready' }>, 'header' | 'paths'>,
   ended: (complete: boolean) => void,
 ): Promise<Backup> {
   const files: FileHandle[] = [];

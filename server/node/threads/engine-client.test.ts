@@ -61,14 +61,14 @@ test.each([
   ['read', 'damaged'],
   ['scan', 'stale'],
   ['scan', 'damaged'],
-] as const)('a %s uses the successor of a file that looks %s because it is removed while being opened', async (method, looks) => {
+] as const)('a %s uses the successor of a file that looks %s because it is removed while being opened', async (method, symptom) => {
   const sharedStatus = new SharedStatus();
   // A scan opens the file on this thread first.
   let opensBefore = method === 'scan' ? 1 : 0;
   const client = await serving(sharedStatus, () => {
     if (opensBefore-- !== 0) return;
     sharedStatus.write(0, { ...sharedStatus.read(0), generation: 2 });
-    if (looks === 'damaged') throw new StateCorruptionError('the file lacks its write-ahead log');
+    if (symptom === 'damaged') throw new StateCorruptionError('the file lacks its write-ahead log');
   });
   expect(await client[method]('default', { type: 'guard' })).toBe('state/state-default-2.db');
 });

@@ -13,7 +13,7 @@ import {
   type ProposeOptions,
   type ProposeOutcome,
   type ReadIndexOutcome,
-  type RelayAnswer,
+  type RelayResponse,
   type RelayOutcome,
   type RelayRequest,
   type ReplicaCondition,
@@ -24,16 +24,16 @@ import {
 } from '../../engine/types.ts';
 import { encodeCommand } from '../../state/codec.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
-import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from '../../state/types.ts';
+import type { Query, QueryName, StateReadResult, StateIdentity, StateReader } from '../../state/types.ts';
 import { startBackup } from './backup-stream.ts';
 import { SharedStatus, processNowMs } from './shared-status.ts';
-import type { ClientMessage, EngineClientInit, HostMessage, NodePlace, Operation, Operations } from './protocol.ts';
+import type { ClientMessage, EngineClientInit, HostMessage, NodeAddress, Operation, Operations } from './protocol.ts';
 import { type OpenGroup, OpenGroups } from './open-groups.ts';
 import { PortBatch } from './port-batch.ts';
 import type { ScanClient } from './scan.ts';
 import { CommandLevelError } from '../../state/commands/body.ts';
 
-interface Asked {
+interface PendingRequest {
   resolve(value: never): void;
   reject(error: Error): void;
 }
@@ -59,11 +59,11 @@ export class EngineClient implements Engine {
   readonly #scans: ScanClient;
   readonly #groups: OpenGroups;
   readonly #groupListeners = new Set<() => void>();
-  readonly #asked = new NumberMap<Asked>();
-  #nodes: readonly NodePlace[] = [];
+  readonly #pending = new NumberMap<PendingRequest>();
+  #nodes: readonly NodeAddress[] = [];
   #nextId = 1;
   #stopped = false;
-  #relayHandler: ((request: RelayRequest) => Promise<RelayAnswer>) | null = null;
+  #relayHandler: ((request: RelayRequest) => Promise<RelayResponse>) | null = null;
 
   constructor(options: EngineClientOptions) {
     this.#init = options.init;
@@ -76,7 +76,9 @@ export class EngineClient implements Engine {
     this.#groups = new OpenGroups({ sharedStatus: this.#sharedStatus, client, waitersMax, openReader: options.openReader });
     this.keyring = options.keyring;
     this.#scans = options.scans;
-    this.lab = options.init.lab ? { state: () => this.#ask('labState', {}), set: (change) => this.#ask('labSet', { change }) } : null;
+    this.lab = options.init.lab
+      ? { state: () => this.#request('labState', {}), set: (change) => this.#request('labSet', { change }) }
+      : null;
     options.port.on('message', (messages: readonly HostMessage[]) => {
       for (const message of messages) this.#receive(message);
     });
@@ -88,7 +90,7 @@ export class EngineClient implements Engine {
   #receive(message: HostMessage): void {
     switch (message.type) {
       case 'answer':
-        return this.#answered(message);
+        return this.#onResponse(message);
       case 'wake':
         return this.#groups.wake(message.slot);
       case 'opened':
@@ -106,31 +108,31 @@ export class EngineClient implements Engine {
     }
   }
 
-  #answered(message: Extract<HostMessage, { type: 'answer' }>): void {
-    const asked = this.#asked.take(message.id);
-    if (message.error !== null) asked?.reject(new Error(message.error));
-    else asked?.resolve(message.value as never);
+  #onResponse(message: Extract<HostMessage, { type: 'answer' }>): void {
+    const pending = this.#pending.take(message.id);
+    if (message.error !== null) pending?.reject(new Error(message.error));
+    else pending?.resolve(message.value as never);
   }
 
-  #ask<O extends Operation>(op: O, question: Operations[O]['q']): Promise<Operations[O]['a']> {
+  #request<O extends Operation>(op: O, args: Operations[O]['request']): Promise<Operations[O]['response']> {
     if (this.#stopped) return Promise.reject(new ReplicaUnavailableError('stopping'));
     const id = this.#nextId;
     this.#nextId += 1;
     return new Promise((resolve, reject) => {
-      this.#asked.set(id, { resolve, reject });
-      this.#out.send({ type: 'ask', id, op, ...question } as unknown as ClientMessage);
+      this.#pending.set(id, { resolve, reject });
+      this.#out.send({ type: 'ask', id, op, ...args } as unknown as ClientMessage);
     });
   }
 
   async #serveRelay(id: number, request: RelayRequest): Promise<void> {
-    let answer: RelayAnswer | null = null;
+    let response: RelayResponse | null = null;
     try {
-      answer = (await this.#relayHandler?.(request)) ?? null;
+      response = (await this.#relayHandler?.(request)) ?? null;
     } catch {
       // The handler turns its own errors into responses. If it throws, that is a bug there, and the requesting node learns that there is no
       // response.
     }
-    this.#out.send({ type: 'relay-answer', id, answer });
+    this.#out.send({ type: 'relay-answer', id, answer: response });
   }
 
   #groupsChanged(): void {
@@ -187,7 +189,7 @@ export class EngineClient implements Engine {
   }
 
   members(): ReturnType<Engine['members']> {
-    return this.#nodes.filter(({ member }) => member).map(({ member: _member, ...place }) => place);
+    return this.#nodes.filter(({ member }) => member).map(({ member: _member, ...address }) => address);
   }
 
   waiters(): number {
@@ -212,7 +214,7 @@ export class EngineClient implements Engine {
       if (error instanceof CommandLevelError) return { kind: 'refused', code: 'not-ready' };
       throw error;
     }
-    const asked = this.#ask('propose', {
+    const pending = this.#request('propose', {
       group,
       command: bytes,
       forward: options.forward,
@@ -220,12 +222,12 @@ export class EngineClient implements Engine {
       after: options.after,
       timeoutMs: options.timeoutMs,
     });
-    return within(asked, options, { kind: 'unknown', reason: 'deadline' }, { kind: 'unknown', reason: 'stopping' });
+    return withDeadline(pending, options, { kind: 'unknown', reason: 'deadline' }, { kind: 'unknown', reason: 'stopping' });
   }
 
   readIndex(group: string, options: WaitOptions): Promise<ReadIndexOutcome> {
-    return within(
-      this.#ask('readIndex', { group, timeoutMs: options.timeoutMs }),
+    return withDeadline(
+      this.#request('readIndex', { group, timeoutMs: options.timeoutMs }),
       options,
       { kind: 'timeout' },
       { kind: 'stopping' },
@@ -234,42 +236,44 @@ export class EngineClient implements Engine {
   }
 
   relay(node: string, request: RelayRequest, options: WaitOptions): Promise<RelayOutcome> {
-    return within(this.#ask('relay', { node, request, timeoutMs: options.timeoutMs }), options, { kind: 'timeout' }, { kind: 'timeout' });
+    const pending = this.#request('relay', { node, request, timeoutMs: options.timeoutMs });
+    return withDeadline(pending, options, { kind: 'timeout' }, { kind: 'timeout' });
   }
 
   transferLeadership(group: string, node: string, options: WaitOptions): ReturnType<Engine['transferLeadership']> {
-    return within(this.#ask('transfer', { group, node, timeoutMs: options.timeoutMs }), options, { kind: 'timeout' }, { kind: 'timeout' });
+    const pending = this.#request('transfer', { group, node, timeoutMs: options.timeoutMs });
+    return withDeadline(pending, options, { kind: 'timeout' }, { kind: 'timeout' });
   }
 
   changeMembers(...[change, by, options]: Parameters<Engine['changeMembers']>): ReturnType<Engine['changeMembers']> {
-    const asked = this.#ask('changeMembers', { change, by, timeoutMs: options.timeoutMs });
-    return within(asked, options, { kind: 'unknown' }, { kind: 'unknown' });
+    const pending = this.#request('changeMembers', { change, by, timeoutMs: options.timeoutMs });
+    return withDeadline(pending, options, { kind: 'unknown' }, { kind: 'unknown' });
   }
 
-  serveRelays(handler: (request: RelayRequest) => Promise<RelayAnswer>): void {
+  serveRelays(handler: (request: RelayRequest) => Promise<RelayResponse>): void {
     this.#relayHandler = handler;
     this.#out.send({ type: 'serve-relays' });
   }
 
   status(): ReturnType<Engine['status']> {
-    return this.#ask('status', {});
+    return this.#request('status', {});
   }
 
   journal(group: string, index: number | null): ReturnType<Engine['journal']> {
-    return this.#ask('journal', { group, index });
+    return this.#request('journal', { group, index });
   }
 
   health(): ReturnType<Engine['health']> {
-    return this.#ask('health', {});
+    return this.#request('health', {});
   }
 
   backup(signal: AbortSignal): Promise<BackupOutcome> {
     const end = (ticket: string, complete: boolean): void => this.#out.send({ type: 'backup-ended', ticket, complete });
-    return startBackup({ begin: (ticket) => this.#ask('backup', { ticket }), end }, signal);
+    return startBackup({ begin: (ticket) => this.#request('backup', { ticket }), end }, signal);
   }
 
   metrics(): Promise<readonly MetricSample[]> {
-    return this.#ask('metrics', {});
+    return this.#request('metrics', {});
   }
 
   // ------------------------------------------------------------------------------------------------------- waiting
@@ -289,7 +293,7 @@ export class EngineClient implements Engine {
     const open = this.#groups.get(group);
     if (open === undefined) throw new ReplicaUnavailableError('joining');
     const condition = conditionOf(open, this.#sharedStatus.condition(open.opened.slot));
-    const reader = condition === 'ok' ? this.#openOrNothing(group, open) : null;
+    const reader = condition === 'ok' ? this.#tryOpen(group, open) : null;
     if (reader === null) throw new ReplicaUnavailableError(condition === 'ok' ? 'joining' : condition);
     return reader;
   }
@@ -297,7 +301,7 @@ export class EngineClient implements Engine {
   /**
    * Opens the reader of a group. Null if the state file was replaced and removed meanwhile; the message about the new one is on its way.
    */
-  #openOrNothing(group: string, open: OpenGroup): StateReader | null {
+  #tryOpen(group: string, open: OpenGroup): StateReader | null {
     try {
       return this.#groups.reader(open);
     } catch (error) {
@@ -306,23 +310,23 @@ export class EngineClient implements Engine {
     }
   }
 
-  read<N extends QueryName>(group: string, query: Query<N>): ReadAnswer<N> {
+  read<N extends QueryName>(group: string, query: Query<N>): StateReadResult<N> {
     const reader = this.#readable(group);
-    return this.#orDamage(group, () => reader.read(query));
+    return this.#reportingDamage(group, () => reader.read(query));
   }
 
   termAt(group: string, index: number): number | 'below-floor' | 'not-applied' {
     const reader = this.#readable(group);
-    return this.#orDamage(group, () => reader.termAt(index));
+    return this.#reportingDamage(group, () => reader.termAt(index));
   }
 
-  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
+  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<StateReadResult<N>> {
     this.#readable(group);
     const opened = this.#groups.get(group)?.opened;
     if (opened === undefined || opened.path === null) throw new ReplicaUnavailableError('joining');
     try {
-      const answer = await this.#scans.scan(opened.path, opened.generation, query);
-      if (!this.#groups.isReplaced(opened)) return answer;
+      const result = await this.#scans.scan(opened.path, opened.generation, query);
+      if (!this.#groups.isReplaced(opened)) return result;
     } catch (error) {
       // A replica that leaves service may lose its file before the reader thread has opened it.
       this.#readable(group);
@@ -331,7 +335,7 @@ export class EngineClient implements Engine {
     return this.scan(group, query);
   }
 
-  #orDamage<T>(group: string, run: () => T): T {
+  #reportingDamage<T>(group: string, run: () => T): T {
     try {
       return run();
     } catch (error) {
@@ -351,8 +355,8 @@ export class EngineClient implements Engine {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#groups.close();
-    for (const [, asked] of this.#asked.entries()) asked.reject(new ReplicaUnavailableError('stopping'));
-    this.#asked.clear();
+    for (const [, pending] of this.#pending.entries()) pending.reject(new ReplicaUnavailableError('stopping'));
+    this.#pending.clear();
     this.#scans.close();
     this.#port.close();
   }
@@ -362,7 +366,7 @@ export class EngineClient implements Engine {
 const GRACE_MS = 250;
 
 /** Ends the wait for the consensus thread at the caller's deadline, or when the caller gives up. */
-function within<T>(asked: Promise<T>, options: WaitOptions, late: T, stopping: T, aborted: T = late): Promise<T> {
+function withDeadline<T>(pending: Promise<T>, options: WaitOptions, timedOut: T, stopping: T, aborted: T = timedOut): Promise<T> {
   return new Promise((resolve, reject) => {
     const finish = (value: T): void => {
       clearTimeout(timer);
@@ -370,9 +374,9 @@ function within<T>(asked: Promise<T>, options: WaitOptions, late: T, stopping: T
       resolve(value);
     };
     const onAbort = (): void => finish(aborted);
-    const timer = setTimeout(() => finish(late), options.timeoutMs + GRACE_MS);
+    const timer = setTimeout(() => finish(timedOut), options.timeoutMs + GRACE_MS);
     options.signal?.addEventListener('abort', onAbort, { once: true });
-    asked.then(finish, (error: unknown) => {
+    pending.then(finish, (error: unknown) => {
       if (error instanceof ReplicaUnavailableError) return finish(stopping);
       clearTimeout(timer);
       return reject(error instanceof Error ? error : new Error(String(error)));

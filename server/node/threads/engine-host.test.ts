@@ -22,10 +22,10 @@ function host(): EngineHost {
 test('fails requests to an exited thread at once, uses another thread from then on, and reuses its slot', async () => {
   const engines = host();
   const [main, web] = [new MessageChannel(), new MessageChannel()];
-  const asked: string[] = [];
+  const received: string[] = [];
   for (const [name, { port1, port2 }] of Object.entries({ main, web })) {
     port2.on('message', (messages: readonly { readonly type: string }[]) => {
-      for (const { type } of messages) if (type === 'relay') asked.push(name);
+      for (const { type } of messages) if (type === 'relay') received.push(name);
     });
     expect(engines.connect(port1).client).toBe(name === 'main' ? 0 : 1);
     port2.postMessage([{ type: 'serve-relays' }]);
@@ -40,15 +40,15 @@ test('fails requests to an exited thread at once, uses another thread from then 
       0,
     );
     await new Promise((resolve) => setImmediate(resolve));
-    expect(asked).toContain('web');
+    expect(received).toContain('web');
     waiting = relay;
   });
   web.port2.close();
   // The thread may have written before it ended.
   expect(await waiting).toEqual({ kind: 'timeout' });
-  asked.length = 0;
+  received.length = 0;
   const last = engines.serveRelay(request);
-  await vi.waitFor(() => expect(asked).toEqual(['main']));
+  await vi.waitFor(() => expect(received).toEqual(['main']));
   expect(engines.connect(new MessageChannel().port1).client).toBe(1);
   main.port2.close();
   await expect(last).rejects.toThrow('has not responded');

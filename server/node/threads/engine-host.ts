@@ -2,14 +2,14 @@
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
-import type { MetricSample, ReadIndexOutcome, RelayAnswer, RelayOutcome, RelayRequest } from '../../engine/types.ts';
+import type { MetricSample, ReadIndexOutcome, RelayResponse, RelayOutcome, RelayRequest } from '../../engine/types.ts';
 import type { Backups } from '../snapshots/backups.ts';
 import { statusSamples } from '../metrics.ts';
 import type { Logger, Runtime } from '../runtime.ts';
 import { SharedStatus, GROUPS_MAX } from './shared-status.ts';
 import type { NodeServices } from '../node-services.ts';
 import { PortBatch } from './port-batch.ts';
-import type { ClientMessage, EngineClientInit, GroupOpened, HostMessage, NodePlace, Operations } from './protocol.ts';
+import type { ClientMessage, EngineClientInit, GroupOpened, HostMessage, NodeAddress, Operations } from './protocol.ts';
 import type { OpenedState } from '../snapshots/state-storage.ts';
 
 /** Services of the engine that the host needs. The engine may still be forming a cluster. */
@@ -45,10 +45,10 @@ export class EngineHost {
   readonly #slots = new Map<string, number>();
   readonly #opened = new Map<string, GroupOpened>();
   /** Known nodes. The list only grows, because the shared status refers to positions in it. */
-  #nodes: readonly NodePlace[] = [];
+  #nodes: readonly NodeAddress[] = [];
   readonly #relays = new Map<
     number,
-    { readonly client: Client; readonly settle: (answer: RelayAnswer | null) => void; readonly lose: () => void }
+    { readonly client: Client; readonly settle: (response: RelayResponse | null) => void; readonly lose: () => void }
   >();
   #nextRelay = 1;
 
@@ -88,11 +88,11 @@ export class EngineHost {
   #disconnected(index: number, client: Client): void {
     if (this.#clients[index] !== client) return;
     this.#clients[index] = null;
-    for (const slot of this.#slots.values()) this.#sharedStatus.want(slot, index, null);
+    for (const slot of this.#slots.values()) this.#sharedStatus.wakeAt(slot, index, null);
     for (const relay of this.#relays.values()) if (relay.client === client) relay.lose();
   }
 
-  #toAll(message: HostMessage): void {
+  #broadcast(message: HostMessage): void {
     for (const client of this.#clients) client?.out.send(message);
   }
 
@@ -112,12 +112,12 @@ export class EngineHost {
       identity: state?.machine.identity ?? null,
     };
     this.#opened.set(group, opened);
-    this.#toAll({ type: 'opened', opened });
+    this.#broadcast({ type: 'opened', opened });
   }
 
   /** Publishes that a group was removed. Its slot stays empty, so that no thread takes another group's numbers for its. */
   closed(group: string): void {
-    if (this.#opened.delete(group)) this.#toAll({ type: 'closed', group });
+    if (this.#opened.delete(group)) this.#broadcast({ type: 'closed', group });
   }
 
   #slot(group: string): number {
@@ -128,11 +128,13 @@ export class EngineHost {
   }
 
   membersChanged(members: readonly Pick<MemberInfo, 'name' | 'url' | 'peer' | 'readReplica'>[]): void {
-    const places = new Map(members.map(({ name, url, peer, readReplica }) => [name, { node: name, url, peer, readReplica, member: true }]));
-    const known = this.#nodes.map((place) => places.get(place.node) ?? { ...place, member: false });
-    const added = [...places.values()].filter(({ node }) => !known.some((place) => place.node === node));
+    const addresses = new Map(
+      members.map(({ name, url, peer, readReplica }) => [name, { node: name, url, peer, readReplica, member: true }]),
+    );
+    const known = this.#nodes.map((address) => addresses.get(address.node) ?? { ...address, member: false });
+    const added = [...addresses.values()].filter(({ node }) => !known.some((address) => address.node === node));
     this.#nodes = [...known, ...added];
-    this.#toAll({ type: 'nodes', nodes: this.#nodes });
+    this.#broadcast({ type: 'nodes', nodes: this.#nodes });
   }
 
   /** Writes the present view of a group to the shared status, and wakes the threads that waited for it. */
@@ -172,7 +174,7 @@ export class EngineHost {
   #receive(client: Client, message: ClientMessage): void {
     switch (message.type) {
       case 'ask':
-        return this.#ask(client, message);
+        return this.#handleRequest(client, message);
       case 'serve-relays':
         client.servesRelays = true;
         return;
@@ -190,32 +192,32 @@ export class EngineHost {
     }
   }
 
-  #ask(client: Client, message: Extract<ClientMessage, { type: 'ask' }>): void {
-    const answer = (value: Operations[keyof Operations]['a']): void =>
+  #handleRequest(client: Client, message: Extract<ClientMessage, { type: 'ask' }>): void {
+    const respond = (value: Operations[keyof Operations]['response']): void =>
       client.out.send({ type: 'answer', id: message.id, value, error: null });
     const failed = (error: unknown): void =>
       client.out.send({ type: 'answer', id: message.id, value: null, error: error instanceof Error ? error.message : String(error) });
     const { services, runtime } = this.#options;
     switch (message.op) {
       case 'propose':
-        if (message.after !== null) services.heardClock(message.after);
+        if (message.after !== null) services.mergeClock(message.after);
         return services.propose(message.group, {
           bytes: message.command,
           deadlineMs: runtime.monotonicMs() + message.timeoutMs,
           forward: message.forward,
           frees: message.frees,
           forwarded: false,
-          settle: answer,
+          settle: respond,
         });
       case 'readIndex':
         return services.readIndex(message.group, {
           deadlineMs: runtime.monotonicMs() + message.timeoutMs,
-          settle: (outcome: ReadIndexOutcome) => answer(outcome),
+          settle: (outcome: ReadIndexOutcome) => respond(outcome),
         });
       case 'status':
-        return void services.status().then(answer, failed);
+        return void services.status().then(respond, failed);
       case 'health':
-        return void services.health().then(answer, failed);
+        return void services.health().then(respond, failed);
       case 'metrics':
         return void services
           .status()
@@ -224,24 +226,24 @@ export class EngineHost {
             ...this.#options.certificateMetrics(),
             ...statusSamples(status, this.#options.backups.lastSuccessMs),
           ])
-          .then(answer, failed);
+          .then(respond, failed);
       case 'relay':
         return void services
           .relay(message.node, message.request, message.timeoutMs)
-          .then((outcome: RelayOutcome) => answer(outcome), failed);
+          .then((outcome: RelayOutcome) => respond(outcome), failed);
       case 'transfer':
-        return void services.transfer(message.group, message.node, message.timeoutMs).then(answer, failed);
+        return void services.transfer(message.group, message.node, message.timeoutMs).then(respond, failed);
       case 'journal':
-        return answer(this.#options.journal(message.group, message.index));
+        return respond(this.#options.journal(message.group, message.index));
       case 'backup':
         client.backups.add(message.ticket);
-        return void this.#options.backups.begin(message.ticket).then(answer, failed);
+        return void this.#options.backups.begin(message.ticket).then(respond, failed);
       case 'changeMembers':
-        return void services.changeMembers(message.change, message.by, message.timeoutMs).then(answer, failed);
+        return void services.changeMembers(message.change, message.by, message.timeoutMs).then(respond, failed);
       case 'labState':
-        return answer(services.labState());
+        return respond(services.labState());
       case 'labSet':
-        return answer(services.labSet(message.change));
+        return respond(services.labSet(message.change));
     }
   }
 
@@ -251,7 +253,7 @@ export class EngineHost {
    * @returns null if no thread does
    * @throws if the thread has got the request, and may have served it, but sends no response
    */
-  serveRelay(request: RelayRequest): Promise<RelayAnswer | null> {
+  serveRelay(request: RelayRequest): Promise<RelayResponse | null> {
     // The newest listener answers relayed requests. An older one replaces it while that thread is away.
     const client = this.#clients.findLast((one) => one?.servesRelays === true) ?? null;
     if (client === null) return Promise.resolve(null);
@@ -264,9 +266,9 @@ export class EngineHost {
         reject(new Error('the thread that got a relayed request has not responded'));
       };
       const cancel = this.#options.runtime.after(RELAY_MS_MAX, lose);
-      const settle = (answer: RelayAnswer | null): void => {
+      const settle = (response: RelayResponse | null): void => {
         cancel();
-        resolve(answer);
+        resolve(response);
       };
       this.#relays.set(id, { client, settle, lose });
       client.out.send({ type: 'relay', id, request });

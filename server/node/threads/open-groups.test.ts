@@ -30,26 +30,26 @@ function groups() {
 
 test('a listener that is added before its group is notified of what is applied there later', () => {
   const { open, apply } = groups();
-  const heard = vi.fn<(index: number) => void>();
-  const end = open.onApplied('default', heard);
+  const listener = vi.fn<(index: number) => void>();
+  const end = open.onApplied('default', listener);
   open.opened(OPENED);
-  heard.mockClear();
+  listener.mockClear();
   apply(5);
-  expect(heard.mock.calls).toEqual([[5]]);
+  expect(listener.mock.calls).toEqual([[5]]);
   end();
   apply(6);
-  expect(heard).toHaveBeenCalledTimes(1);
+  expect(listener).toHaveBeenCalledTimes(1);
 });
 
 test('a listener goes on when the state of its group is replaced', () => {
   const { open, apply } = groups();
   open.opened(OPENED);
-  const heard = vi.fn<(index: number) => void>();
-  open.onApplied('default', heard);
+  const listener = vi.fn<(index: number) => void>();
+  open.onApplied('default', listener);
   open.opened({ ...OPENED, generation: 1 });
-  heard.mockClear();
+  listener.mockClear();
   apply(7);
-  expect(heard.mock.calls).toEqual([[7]]);
+  expect(listener.mock.calls).toEqual([[7]]);
 });
 
 test('the consensus thread learns that a request waits, or would have had to', async () => {

@@ -129,7 +129,7 @@ export class OpenGroups {
     if (options.signal?.aborted === true) return Promise.resolve({ kind: 'aborted' });
     if (open === undefined) return Promise.resolve({ kind: 'timeout' });
     if (options.timeoutMs <= 0) {
-      this.#want(group, index);
+      this.#requestWake(group, index);
       return Promise.resolve({ kind: 'timeout' });
     }
     if (this.#waiting >= this.#options.waitersMax) return Promise.resolve({ kind: 'too-many' });
@@ -153,13 +153,13 @@ export class OpenGroups {
     options.signal?.addEventListener('abort', onAbort, { once: true });
     this.#waiting += 1;
     waiters.add(waiter);
-    this.#want(group);
+    this.#requestWake(group);
   }
 
   onApplied(group: string, listener: AppliedListener): () => void {
     const listeners = this.#listeners.get(group) ?? new Set();
     this.#listeners.set(group, listeners.add(listener));
-    this.#want(group);
+    this.#requestWake(group);
     return () => {
       listeners.delete(listener);
       if (listeners.size === 0 && this.#listeners.get(group) === listeners) this.#listeners.delete(group);
@@ -172,14 +172,14 @@ export class OpenGroups {
    *
    * @param missed index that a request would have needed that does not wait
    */
-  #want(group: string, missed: number | null = null): void {
+  #requestWake(group: string, missed: number | null = null): void {
     const open = this.#groups.get(group);
     if (open === undefined) return;
     const { sharedStatus, client } = this.#options;
     const { slot } = open.opened;
     const seen = sharedStatus.applied(slot);
     const next = this.#listeners.has(group) ? seen + 1 : (open.waiters.next() ?? missed);
-    sharedStatus.want(slot, client, next);
+    sharedStatus.wakeAt(slot, client, next);
     if (next !== null && sharedStatus.applied(slot) >= next) setImmediate(() => this.wake(slot));
   }
 
@@ -191,6 +191,6 @@ export class OpenGroups {
     const applied = this.#options.sharedStatus.applied(slot);
     for (const waiter of open.waiters.takeUpTo(applied)) waiter.settle({ kind: 'applied' });
     for (const listener of this.#listeners.get(group) ?? []) listener(applied);
-    this.#want(group);
+    this.#requestWake(group);
   }
 }

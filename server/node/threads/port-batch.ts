@@ -12,9 +12,9 @@ export class PortBatch<T> {
   readonly #firstAtOnce: boolean;
   #queued: T[] = [];
   /** Number of messages in recent posts: that of the last one, or half of the value before if that is more. */
-  #lately = 0;
+  #recentBatchSize = 0;
   /** Whether a message has left at once in this turn. */
-  #isFirstGone = false;
+  #isFirstSent = false;
 
   /**
    * @param firstAtOnce whether the first message of a turn is posted at once where posts have held one each. Nobody else waits then, and
@@ -29,11 +29,11 @@ export class PortBatch<T> {
     const queued = this.#queued;
     queued.push(message);
     if (queued.length > 1) return;
-    if (this.#firstAtOnce && this.#lately <= 1 && !this.#isFirstGone) {
-      this.#isFirstGone = true;
+    if (this.#firstAtOnce && this.#recentBatchSize <= 1 && !this.#isFirstSent) {
+      this.#isFirstSent = true;
       this.flush();
       setImmediate(() => {
-        this.#isFirstGone = false;
+        this.#isFirstSent = false;
       });
       return;
     }
@@ -41,7 +41,7 @@ export class PortBatch<T> {
       // If the queue was flushed meanwhile, newer messages wait for a turn of their own.
       if (this.#queued === queued) this.flush();
     };
-    setImmediate(this.#lately > 1 ? () => setImmediate(flush) : flush);
+    setImmediate(this.#recentBatchSize > 1 ? () => setImmediate(flush) : flush);
   }
 
   /** Posts all queued messages at once. */
@@ -49,7 +49,7 @@ export class PortBatch<T> {
     if (this.#queued.length === 0) return;
     const queued = this.#queued;
     this.#queued = [];
-    this.#lately = Math.max(queued.length, this.#lately / 2);
+    this.#recentBatchSize = Math.max(queued.length, this.#recentBatchSize / 2);
     this.#port.postMessage(queued);
   }
 }

@@ -11,20 +11,20 @@ import type {
   MetricSample,
   ProposeOutcome,
   ReadIndexOutcome,
-  RelayAnswer,
+  RelayResponse,
   RelayOutcome,
   RelayRequest,
 } from '../../engine/types.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import type { StateIdentity } from '../../state/types.ts';
-import type { BackupBegun } from '../snapshots/backups.ts';
+import type { BackupStartResult } from '../snapshots/backups.ts';
 import type { ChangeAuthor } from '../node-services.ts';
 
 /** Request and response types by operation. */
 export interface Operations {
   propose: {
-    readonly q: {
+    readonly request: {
       readonly group: string;
       readonly command: Uint8Array;
       readonly forward: 'always' | 'never';
@@ -32,35 +32,38 @@ export interface Operations {
       readonly after: ClockValue | null;
       readonly timeoutMs: number;
     };
-    readonly a: ProposeOutcome;
+    readonly response: ProposeOutcome;
   };
-  readIndex: { readonly q: { readonly group: string; readonly timeoutMs: number }; readonly a: ReadIndexOutcome };
-  status: { readonly q: object; readonly a: ClusterStatus };
-  health: { readonly q: object; readonly a: readonly HealthCheck[] };
-  metrics: { readonly q: object; readonly a: readonly MetricSample[] };
-  relay: { readonly q: { readonly node: string; readonly request: RelayRequest; readonly timeoutMs: number }; readonly a: RelayOutcome };
+  readIndex: { readonly request: { readonly group: string; readonly timeoutMs: number }; readonly response: ReadIndexOutcome };
+  status: { readonly request: object; readonly response: ClusterStatus };
+  health: { readonly request: object; readonly response: readonly HealthCheck[] };
+  metrics: { readonly request: object; readonly response: readonly MetricSample[] };
+  relay: {
+    readonly request: { readonly node: string; readonly request: RelayRequest; readonly timeoutMs: number };
+    readonly response: RelayOutcome;
+  };
   transfer: {
-    readonly q: { readonly group: string; readonly node: string; readonly timeoutMs: number };
-    readonly a: { readonly kind: 'done' | 'not-a-voter' | 'no-leader' | 'timeout' };
+    readonly request: { readonly group: string; readonly node: string; readonly timeoutMs: number };
+    readonly response: { readonly kind: 'done' | 'not-a-voter' | 'no-leader' | 'timeout' };
   };
-  journal: { readonly q: { readonly group: string; readonly index: number | null }; readonly a: ReplicaJournal | null };
+  journal: { readonly request: { readonly group: string; readonly index: number | null }; readonly response: ReplicaJournal | null };
   /** Copies all states for a backup. `backup-ended` with the same ticket has to follow in every case, and releases them. */
-  backup: { readonly q: { readonly ticket: string }; readonly a: BackupBegun };
+  backup: { readonly request: { readonly ticket: string }; readonly response: BackupStartResult };
   changeMembers: {
-    readonly q: { readonly change: MemberChange; readonly by: ChangeAuthor; readonly timeoutMs: number };
-    readonly a: MemberChangeOutcome;
+    readonly request: { readonly change: MemberChange; readonly by: ChangeAuthor; readonly timeoutMs: number };
+    readonly response: MemberChangeOutcome;
   };
-  labState: { readonly q: object; readonly a: LabState };
-  labSet: { readonly q: { readonly change: Partial<LabState> }; readonly a: LabState };
+  labState: { readonly request: object; readonly response: LabState };
+  labSet: { readonly request: { readonly change: Partial<LabState> }; readonly response: LabState };
 }
 
 export type Operation = keyof Operations;
 
 export type ClientMessage =
-  | { readonly [O in Operation]: { readonly type: 'ask'; readonly id: number; readonly op: O } & Operations[O]['q'] }[Operation]
+  | { readonly [O in Operation]: { readonly type: 'ask'; readonly id: number; readonly op: O } & Operations[O]['request'] }[Operation]
   /** Declares that this thread answers relayed requests from now on. */
   | { readonly type: 'serve-relays' }
-  | { readonly type: 'relay-answer'; readonly id: number; readonly answer: RelayAnswer | null }
+  | { readonly type: 'relay-answer'; readonly id: number; readonly answer: RelayResponse | null }
   | { readonly type: 'backup-ended'; readonly ticket: string; readonly complete: boolean }
   /** Reports damage that a read has found. */
   | { readonly type: 'damage'; readonly group: string; readonly detail: string };
@@ -75,7 +78,7 @@ export interface GroupOpened {
 }
 
 /** A node that is or was a member. */
-export interface NodePlace {
+export interface NodeAddress {
   readonly node: string;
   readonly url: string;
   readonly peer: string;
@@ -84,13 +87,18 @@ export interface NodePlace {
 }
 
 export type HostMessage =
-  | { readonly type: 'answer'; readonly id: number; readonly value: Operations[Operation]['a'] | null; readonly error: string | null }
+  | {
+      readonly type: 'answer';
+      readonly id: number;
+      readonly value: Operations[Operation]['response'] | null;
+      readonly error: string | null;
+    }
   | { readonly type: 'wake'; readonly slot: number }
   | { readonly type: 'opened'; readonly opened: GroupOpened }
   /** Reports that a group was removed from this node. */
   | { readonly type: 'closed'; readonly group: string }
   /** Known nodes. A position in this list never changes its name, so the shared status can refer to it. */
-  | { readonly type: 'nodes'; readonly nodes: readonly NodePlace[] }
+  | { readonly type: 'nodes'; readonly nodes: readonly NodeAddress[] }
   | { readonly type: 'relay'; readonly id: number; readonly request: RelayRequest };
 
 /** Data that a client needs to begin. It comes with the port. */

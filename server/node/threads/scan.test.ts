@@ -16,8 +16,8 @@ test('a search over all groups opens each state once, however often it runs', as
   const client = new ScanClient(port1);
   const paths = Array.from({ length: GROUPS_MAX }, (_, at) => `state-g${at}-1.db`);
   for (let round = 0; round < 3; round += 1) {
-    const answers = await Promise.all(paths.map(async (path) => client.scan(path, 1, { type: 'registry' })));
-    expect(answers.map(({ data }) => data)).toEqual(paths);
+    const results = await Promise.all(paths.map(async (path) => client.scan(path, 1, { type: 'registry' })));
+    expect(results.map(({ data }) => data)).toEqual(paths);
   }
   expect(opened).toEqual(paths);
   // The connection to a new generation replaces that to the old one.

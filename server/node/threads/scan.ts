@@ -3,20 +3,20 @@ import type { MessagePort } from 'node:worker_threads';
 import { ReplicaUnavailableError, ScanBusyError } from '../../engine/types.ts';
 import { GROUPS_MAX } from '../../shards/changes.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
-import type { Query, QueryName, ReadAnswer, StateReader } from '../../state/types.ts';
+import type { Query, QueryName, StateReadResult, StateReader } from '../../state/types.ts';
 import { PortBatch } from './port-batch.ts';
 import { EncryptionError } from '../../libraries/encryption/envelope.ts';
 
-interface ScanQuestion {
+interface ScanRequest {
   readonly id: number;
   readonly path: string;
   readonly generation: number;
   readonly query: Query;
 }
 
-interface ScanReply {
+interface ScanResponse {
   readonly id: number;
-  readonly answer: ReadAnswer<QueryName> | null;
+  readonly answer: StateReadResult<QueryName> | null;
   readonly error: { readonly kind: 'corruption' | 'other' | EncryptionError['code']; readonly message: string } | null;
 }
 
@@ -26,45 +26,45 @@ const SCANS_MAX = 256;
 export class ScanClient {
   readonly #port: MessagePort;
   /** Port for requests. Those for all groups share one post. */
-  readonly #out: PortBatch<ScanQuestion>;
-  readonly #asked = new Map<number, { resolve(answer: never): void; reject(error: Error): void }>();
+  readonly #out: PortBatch<ScanRequest>;
+  readonly #pending = new Map<number, { resolve(result: never): void; reject(error: Error): void }>();
   #nextId = 1;
 
   constructor(port: MessagePort) {
     this.#port = port;
     this.#out = new PortBatch(port);
-    port.on('message', (replies: readonly ScanReply[]) => {
-      for (const reply of replies) this.#received(reply);
+    port.on('message', (responses: readonly ScanResponse[]) => {
+      for (const response of responses) this.#received(response);
     });
   }
 
-  #received({ id, answer, error }: ScanReply): void {
-    const asked = this.#asked.get(id);
-    this.#asked.delete(id);
-    if (error === null) asked?.resolve(answer as never);
-    else if (error.kind === 'corruption') asked?.reject(new StateCorruptionError(error.message));
-    else asked?.reject(error.kind === 'other' ? new Error(error.message) : new EncryptionError(error.kind, error.message));
+  #received({ id, answer, error }: ScanResponse): void {
+    const pending = this.#pending.get(id);
+    this.#pending.delete(id);
+    if (error === null) pending?.resolve(answer as never);
+    else if (error.kind === 'corruption') pending?.reject(new StateCorruptionError(error.message));
+    else pending?.reject(error.kind === 'other' ? new Error(error.message) : new EncryptionError(error.kind, error.message));
   }
 
-  scan<N extends QueryName>(path: string, generation: number, query: Query<N>): Promise<ReadAnswer<N>> {
-    if (this.#asked.size >= SCANS_MAX)
+  scan<N extends QueryName>(path: string, generation: number, query: Query<N>): Promise<StateReadResult<N>> {
+    if (this.#pending.size >= SCANS_MAX)
       return Promise.reject(new ScanBusyError(`${SCANS_MAX} lists and searches are already running on this node`));
     const id = this.#nextId;
     this.#nextId += 1;
     return new Promise((resolve, reject) => {
-      this.#asked.set(id, { resolve, reject });
+      this.#pending.set(id, { resolve, reject });
       this.#out.send({ id, path, generation, query: query as Query });
     });
   }
 
   close(): void {
-    for (const asked of this.#asked.values()) asked.reject(new ReplicaUnavailableError('stopping'));
-    this.#asked.clear();
+    for (const pending of this.#pending.values()) pending.reject(new ReplicaUnavailableError('stopping'));
+    this.#pending.clear();
     this.#port.close();
   }
 }
 
-const TOGETHER_MS = 2;
+const BATCH_MS = 2;
 
 /** Most rows that are indexed at a time, and the time that this may take. */
 const INDEX_ROWS = 500;
@@ -93,7 +93,7 @@ export class ScanServer {
   readonly #readers = new Map<string, StateReader>();
   #advancing: NodeJS.Timeout | null = null;
   /** Sum of the newest revisions of all states when they were last checked, and the time of that. */
-  #looked = { newest: 0, atMs: 0 };
+  #lastCheck = { newest: 0, atMs: 0 };
 
   /** @param hasSpace whether the indexes may grow */
   constructor(
@@ -115,7 +115,7 @@ export class ScanServer {
     for (const path of this.#readers.keys()) if (!this.#exists(path)) this.#close(path);
     if (!this.#hasSpace()) {
       for (const reader of this.#readers.values()) reader.pauseIndex?.();
-      return this.#later(INDEX_IDLE_MS);
+      return this.#scheduleIndexing(INDEX_IDLE_MS);
     }
     let newest = 0;
     let isMore = false;
@@ -124,32 +124,32 @@ export class ScanServer {
       newest += progress?.newest ?? 0;
       isMore ||= progress?.isMore === true;
     }
-    const perSecond = ((newest - this.#looked.newest) * 1_000) / (startedMs - this.#looked.atMs);
-    this.#looked = { newest, atMs: startedMs };
-    this.#later(isMore ? pauseAt(perSecond) : INDEX_IDLE_MS);
+    const perSecond = ((newest - this.#lastCheck.newest) * 1_000) / (startedMs - this.#lastCheck.atMs);
+    this.#lastCheck = { newest, atMs: startedMs };
+    this.#scheduleIndexing(isMore ? pauseAt(perSecond) : INDEX_IDLE_MS);
   }
 
-  #later(ms: number): void {
+  #scheduleIndexing(ms: number): void {
     if (this.#advancing === null) this.#advancing = setTimeout(() => this.#advance(), ms).unref();
   }
 
   serve(port: MessagePort): void {
-    port.on('message', (questions: readonly ScanQuestion[]) => {
-      let answers: ScanReply[] = [];
+    port.on('message', (requests: readonly ScanRequest[]) => {
+      let responses: ScanResponse[] = [];
       let sinceMs = performance.now();
-      for (const question of questions) {
-        answers.push(this.#answer(question));
+      for (const request of requests) {
+        responses.push(this.#handle(request));
         // Responses that are ready at once share a post. None waits for a long search after it.
-        if (performance.now() - sinceMs < TOGETHER_MS) continue;
-        port.postMessage(answers);
-        answers = [];
+        if (performance.now() - sinceMs < BATCH_MS) continue;
+        port.postMessage(responses);
+        responses = [];
         sinceMs = performance.now();
       }
-      if (answers.length > 0) port.postMessage(answers);
+      if (responses.length > 0) port.postMessage(responses);
     });
   }
 
-  #answer({ id, path, query }: ScanQuestion): ScanReply {
+  #handle({ id, path, query }: ScanRequest): ScanResponse {
     try {
       return { id, answer: this.#reader(path).read(query), error: null };
     } catch (error) {
@@ -179,7 +179,7 @@ export class ScanServer {
     }
     const reader = this.#openReader(path);
     this.#readers.set(path, reader);
-    if (reader.advanceIndex !== undefined) this.#later(INDEX_PAUSE_MS);
+    if (reader.advanceIndex !== undefined) this.#scheduleIndexing(INDEX_PAUSE_MS);
     return reader;
   }
 

@@ -26,14 +26,14 @@ test('shows in another thread what the consensus thread has written', () => {
 
 test('wakes a client once when what it wants is applied, and nobody else', () => {
   const sharedStatus = new SharedStatus();
-  sharedStatus.want(0, 1, 42);
-  sharedStatus.want(0, 2, 43);
+  sharedStatus.wakeAt(0, 1, 42);
+  sharedStatus.wakeAt(0, 2, 43);
   sharedStatus.write(0, row);
   expect(sharedStatus.takeWakes(0)).toEqual([]);
   sharedStatus.write(0, { ...row, appliedIndex: 42 });
   expect(sharedStatus.takeWakes(0)).toEqual([1]);
   expect(sharedStatus.takeWakes(0)).toEqual([]);
-  sharedStatus.want(0, 2, null);
+  sharedStatus.wakeAt(0, 2, null);
   sharedStatus.write(0, { ...row, appliedIndex: 50 });
   expect(sharedStatus.takeWakes(0)).toEqual([]);
 });
@@ -41,6 +41,6 @@ test('wakes a client once when what it wants is applied, and nobody else', () =>
 test('wakes a client that asks for what is applied already', () => {
   const sharedStatus = new SharedStatus();
   sharedStatus.write(0, row);
-  sharedStatus.want(0, 0, 41);
+  sharedStatus.wakeAt(0, 0, 41);
   expect(sharedStatus.takeWakes(0)).toEqual([0]);
 });

@@ -22,7 +22,7 @@ export const GROUPS_MAX = 1024;
 const LONGS = 16;
 const SHORTS = 8;
 /** First offset in a slot of the indexes that threads wait for, one per thread. */
-const WANT = 5;
+const AWAITED = 5;
 const NONE = -1n;
 
 export interface SharedStatusRow {
@@ -138,13 +138,14 @@ export class SharedStatus {
    * Asks to be woken when `index` is applied. The caller then reads `applied` once more, because the index may have been reached in
    * between.
    */
-  want(slot: number, client: number, index: number | null): void {
-    Atomics.store(this.#longs, slot * LONGS + WANT + client, index === null ? NONE : BigInt(index));
+  wakeAt(slot: number, client: number, index: number | null): void {
+    Atomics.store(this.#longs, slot * LONGS + AWAITED + client, index === null ? NONE : BigInt(index));
   }
 
   /** Whether any thread waits for an index of this group. */
   awaited(slot: number): boolean {
-    for (let client = 0; client < CLIENTS_MAX; client += 1) if (Atomics.load(this.#longs, slot * LONGS + WANT + client) > 0n) return true;
+    for (let client = 0; client < CLIENTS_MAX; client += 1)
+      if (Atomics.load(this.#longs, slot * LONGS + AWAITED + client) > 0n) return true;
     return false;
   }
 
@@ -153,9 +154,9 @@ export class SharedStatus {
     const applied = Atomics.load(this.#longs, slot * LONGS + LONG.applied);
     const wakes: number[] = [];
     for (let client = 0; client < CLIENTS_MAX; client += 1) {
-      const at = slot * LONGS + WANT + client;
-      const wanted = Atomics.load(this.#longs, at);
-      if (wanted > 0n && wanted <= applied && Atomics.compareExchange(this.#longs, at, wanted, NONE) === wanted) wakes.push(client);
+      const at = slot * LONGS + AWAITED + client;
+      const awaited = Atomics.load(this.#longs, at);
+      if (awaited > 0n && awaited <= applied && Atomics.compareExchange(this.#longs, at, awaited, NONE) === awaited) wakes.push(client);
     }
     return wakes;
   }

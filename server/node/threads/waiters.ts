@@ -10,11 +10,11 @@ export interface Waiter {
 export class Waiters {
   readonly #heap: Waiter[] = [];
   /** Requests that have ended early, because of their deadline or their client. They are skipped when they reach the top. */
-  readonly #gone = new Set<Waiter>();
+  readonly #cancelled = new Set<Waiter>();
 
   /** Number of requests that still wait. */
   get size(): number {
-    return this.#heap.length - this.#gone.size;
+    return this.#heap.length - this.#cancelled.size;
   }
 
   add(waiter: Waiter): void {
@@ -30,15 +30,15 @@ export class Waiters {
 
   /** Removes a request that has ended by itself. */
   remove(waiter: Waiter): void {
-    this.#gone.add(waiter);
+    this.#cancelled.add(waiter);
     // The heap is rebuilt if ended requests pile up below one with a high index.
-    if (this.#gone.size > 64 && this.#gone.size * 2 > this.#heap.length) this.#compact();
-    this.#dropGone();
+    if (this.#cancelled.size > 64 && this.#cancelled.size * 2 > this.#heap.length) this.#compact();
+    this.#dropCancelled();
   }
 
   /** Smallest index that any request waits for; null if none waits. */
   next(): number | null {
-    this.#dropGone();
+    this.#dropCancelled();
     return this.#heap[0]?.index ?? null;
   }
 
@@ -53,14 +53,14 @@ export class Waiters {
     return this.takeUpTo(Number.MAX_SAFE_INTEGER);
   }
 
-  #dropGone(): void {
-    while (this.#heap[0] !== undefined && this.#gone.has(this.#heap[0])) this.#gone.delete(this.#pop());
+  #dropCancelled(): void {
+    while (this.#heap[0] !== undefined && this.#cancelled.has(this.#heap[0])) this.#cancelled.delete(this.#pop());
   }
 
   #compact(): void {
-    const left = this.#heap.filter((waiter) => !this.#gone.has(waiter));
+    const left = this.#heap.filter((waiter) => !this.#cancelled.has(waiter));
     this.#heap.length = 0;
-    this.#gone.clear();
+    this.#cancelled.clear();
     for (const waiter of left) this.add(waiter);
   }
 

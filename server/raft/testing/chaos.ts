@@ -83,7 +83,7 @@ export class Chaos {
     cluster.network = [];
     for (const node of cluster.nodes.values()) {
       if (node.crashed) node.restart();
-      node.diskHeld = false;
+      node.diskPaused = false;
     }
     const target = this.invariants.appliedMax + 1;
     for (let round = 0; round < 200; round += 1) {
@@ -134,21 +134,21 @@ export class Chaos {
       case 'heal':
         return this.cluster.heal();
       case 'hold-disk':
-        node.diskHeld = true;
+        node.diskPaused = true;
         return;
       case 'release-disk':
-        node.diskHeld = false;
+        node.diskPaused = false;
         return;
       case 'restart':
         if (node.crashed) node.restart();
         return;
       default:
-        return this.#runAt(this.#placeFor(kind, node), kind, b);
+        return this.#runAt(this.#targetFor(kind, node), kind, b);
     }
   }
 
   /** Node for an event. Leaders are preferred, but events on other nodes must do no harm either. */
-  #placeFor(kind: StepKind, node: TestNode): TestNode {
+  #targetFor(kind: StepKind, node: TestNode): TestNode {
     if (kind !== 'propose' && kind !== 'change' && kind !== 'transfer' && kind !== 'crash') return node;
     const leaders = [...this.cluster.nodes.values()].filter((one) => !one.crashed && one.raw.status().role === 'leader');
     return leaders.at(-1) ?? node;
@@ -199,7 +199,7 @@ export class Chaos {
     for (const node of this.cluster.nodes.values()) {
       if (node.crashed) continue;
       if (node.raw.hasReady()) this.cluster.takeReady(node.id);
-      if (!node.diskHeld && node.writesPending > 0) node.persistOne();
+      if (!node.diskPaused && node.writesPending > 0) node.persistOne();
     }
     for (let i = Math.min(this.cluster.network.length, 20); i > 0; i -= 1) this.#deliver(0);
   }
@@ -208,13 +208,13 @@ export class Chaos {
   #deliver(at: number): void {
     const { network } = this.cluster;
     if (network.length === 0) return;
-    const place = at % network.length;
-    const message = network[place];
+    const position = at % network.length;
+    const message = network[position];
     if (message?.type === 'snap') {
       const newer = this.cluster.node(message.from).storage.snapshot();
-      if (newer !== null && newer.index > message.snapshot.index) network[place] = { ...message, snapshot: newer };
+      if (newer !== null && newer.index > message.snapshot.index) network[position] = { ...message, snapshot: newer };
     }
-    this.cluster.deliver(place);
+    this.cluster.deliver(position);
   }
 
   #change(node: TestNode, b: number): void {

@@ -131,7 +131,7 @@ export class Cluster {
     for (const [id, node] of this.nodes) {
       if (node.crashed) continue;
       if (node.raw.hasReady()) return void this.takeReady(id);
-      if (!node.diskHeld && node.writesPending > 0) return void node.persistOne();
+      if (!node.diskPaused && node.writesPending > 0) return void node.persistOne();
     }
     this.deliver();
   }
@@ -151,7 +151,7 @@ export class Cluster {
         this.takeReady(id);
         worked = true;
       }
-      while (!node.diskHeld && node.writesPending > 0) {
+      while (!node.diskPaused && node.writesPending > 0) {
         node.persistOne();
         worked = true;
       }

@@ -23,8 +23,8 @@ export class TestNode {
   /** Committed entries that were returned while applying was paused. */
   #unapplied: Entry[] = [];
   #state: AppliedState;
-  applyHeld = false;
-  diskHeld = false;
+  applyPaused = false;
+  diskPaused = false;
   crashed = false;
   readStates: ReadState[] = [];
   readsLost: number[] = [];
@@ -64,7 +64,7 @@ export class TestNode {
     this.readStates.push(...ready.readStates);
     this.readsLost.push(...ready.readsLost);
     this.#unapplied.push(...ready.committedEntries);
-    if (!this.applyHeld) this.applyAll();
+    if (!this.applyPaused) this.applyAll();
     return ready;
   }
 

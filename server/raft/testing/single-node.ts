@@ -60,7 +60,7 @@ export class SingleNode {
   }
 
   /** Delivers a message, and returns the messages that follow from it, with a disk that finishes at once. */
-  tell(message: Message): readonly Message[] {
+  deliver(message: Message): readonly Message[] {
     this.node.step(message);
     return this.settle();
   }
@@ -85,7 +85,7 @@ export class SingleNode {
   /** Acknowledges everything up to `index` as the member `from`. */
   ack(from: PeerId, index: number): readonly Message[] {
     const { term } = this.raw.status();
-    return this.tell({ type: 'app-resp', from, to: this.node.id, term, index, rejected: false, hintIndex: 0, hintTerm: 0 });
+    return this.deliver({ type: 'app-resp', from, to: this.node.id, term, index, rejected: false, hintIndex: 0, hintTerm: 0 });
   }
 }
 

@@ -10,7 +10,7 @@ import type { TestNode } from './node.ts';
 export interface Block {
   readonly comments: readonly string[];
   readonly commands: readonly string[];
-  readonly said: readonly string[];
+  readonly output: readonly string[];
 }
 
 const separator = '----';
@@ -25,15 +25,15 @@ export function parseTranscript(source: string): readonly Block[] {
     const rest = lines.filter((line) => !line.startsWith('#'));
     const dashes = rest.indexOf(separator);
     const commands = dashes < 0 ? rest : rest.slice(0, dashes);
-    blocks.push({ comments, commands, said: dashes < 0 ? [] : rest.slice(dashes + 1) });
+    blocks.push({ comments, commands, output: dashes < 0 ? [] : rest.slice(dashes + 1) });
   }
   return blocks;
 }
 
 export function formatTranscript(blocks: readonly Block[]): string {
-  const paragraphs = blocks.map(({ comments, commands, said }) => {
-    const spoken = commands.length > 0 ? [...commands, separator, ...said] : [];
-    return [...comments, ...spoken].join('\n');
+  const paragraphs = blocks.map(({ comments, commands, output }) => {
+    const body = commands.length > 0 ? [...commands, separator, ...output] : [];
+    return [...comments, ...body].join('\n');
   });
   return `${paragraphs.join('\n\n')}\n`;
 }
@@ -70,12 +70,12 @@ export class TranscriptRunner {
     this.#cluster = cluster;
     cluster.onReady = (node, ready) => {
       const lines = describeReady(ready);
-      if (lines.length > 0) this.say(`${node.id} ready ${ready.number}`, ...lines.map((line) => `  ${line}`));
+      if (lines.length > 0) this.print(`${node.id} ready ${ready.number}`, ...lines.map((line) => `  ${line}`));
     };
-    cluster.onDeliver = (message) => this.say(`deliver ${describeMessage(message)}`);
+    cluster.onDeliver = (message) => this.print(`deliver ${describeMessage(message)}`);
   }
 
-  say(...lines: readonly string[]): void {
+  print(...lines: readonly string[]): void {
     this.#lines.push(...lines);
   }
 }
@@ -131,9 +131,9 @@ function settingsOf(context: Context): TestSettings {
   return settings;
 }
 
-function sayResult(context: Context, result: ProposeResult): void {
-  if (result.kind === 'refused') context.runner.say(`refused: ${result.reason}`);
-  else context.runner.say(`accepted at ${result.term}/${result.firstIndex}`);
+function printResult(context: Context, result: ProposeResult): void {
+  if (result.kind === 'refused') context.runner.print(`refused: ${result.reason}`);
+  else context.runner.print(`accepted at ${result.term}/${result.firstIndex}`);
 }
 
 function parseSingle(word: string): ConfChangeSingle {
@@ -152,15 +152,15 @@ function pick(context: Context): (message: Message) => boolean {
 }
 
 /** Adds lines with the state of one node to the output. */
-function sayStatus(context: Context): void {
+function printStatus(context: Context): void {
   const status = context.node().raw.status();
   const leader = status.leader ?? 'unknown';
-  context.runner.say(
+  context.runner.print(
     `${status.id} ${status.role}${status.removed ? ' (removed)' : ''} leader ${leader} term=${status.term} vote=${status.vote ?? '-'} commit=${status.commit} applied=${status.applied} last=${status.lastTerm}/${status.lastIndex} durable=${status.durableIndex}`,
     `  ${describeConf(status.confState)}`,
   );
-  if (status.pendingTransfer !== null) context.runner.say(`  transfer to ${status.pendingTransfer}`);
-  for (const [id, progress] of status.progress ?? []) context.runner.say(`  ${describeProgress(id, progress)}`);
+  if (status.pendingTransfer !== null) context.runner.print(`  transfer to ${status.pendingTransfer}`);
+  for (const [id, progress] of status.progress ?? []) context.runner.print(`  ${describeProgress(id, progress)}`);
 }
 
 /** All commands of transcripts. `README.md` says what they mean. */
@@ -174,12 +174,12 @@ const commandTable: Readonly<Record<string, (context: Context) => void>> = {
   tick: (context) => {
     for (let i = 0; i < context.number(1, 1); i += 1) context.node().raw.tick();
   },
-  propose: (context) => sayResult(context, context.node().raw.propose(context.words.slice(1).map(text))),
+  propose: (context) => printResult(context, context.node().raw.propose(context.words.slice(1).map(text))),
   change: (context) => {
     const words = context.words.slice(1);
     const joint = words.includes('joint');
     const changes = words.filter((word) => word !== 'joint').map(parseSingle);
-    sayResult(context, context.node().raw.proposeConfChange({ transition: joint ? 'joint' : 'auto', changes, context: text('') }));
+    printResult(context, context.node().raw.proposeConfChange({ transition: joint ? 'joint' : 'auto', changes, context: text('') }));
   },
   read: (context) => context.node().raw.readIndex(context.number(1, 0)),
   transfer: (context) => context.node().raw.transferLeader(context.word(1)),
@@ -188,22 +188,22 @@ const commandTable: Readonly<Record<string, (context: Context) => void>> = {
   ready: (context) => void context.cluster.takeReady(context.word(0)),
   persist: (context) => {
     const write = context.node().persistOne();
-    context.runner.say(`${context.word(0)} persisted ready ${write.number}`);
+    context.runner.print(`${context.word(0)} persisted ready ${write.number}`);
   },
-  'hold-disk': (context) => void (context.node().diskHeld = true),
-  'release-disk': (context) => void (context.node().diskHeld = false),
-  'hold-apply': (context) => void (context.node().applyHeld = true),
+  'hold-disk': (context) => void (context.node().diskPaused = true),
+  'release-disk': (context) => void (context.node().diskPaused = false),
+  'hold-apply': (context) => void (context.node().applyPaused = true),
   'release-apply': (context) => {
-    context.node().applyHeld = false;
+    context.node().applyPaused = false;
     context.node().applyAll();
   },
   deliver: (context) => {
-    const wanted = context.cluster.network.filter(pick(context));
-    for (const message of wanted) context.cluster.deliver(context.cluster.network.indexOf(message));
+    const selected = context.cluster.network.filter(pick(context));
+    for (const message of selected) context.cluster.deliver(context.cluster.network.indexOf(message));
   },
   drop: (context) => {
     const dropped = context.cluster.network.filter(pick(context));
-    for (const message of dropped) context.runner.say(`drop ${describeMessage(message)}`);
+    for (const message of dropped) context.runner.print(`drop ${describeMessage(message)}`);
     context.cluster.network = context.cluster.network.filter((message) => !dropped.includes(message));
   },
   /** Delivers the selected messages once more, after all others. */
@@ -214,7 +214,7 @@ const commandTable: Readonly<Record<string, (context: Context) => void>> = {
     const first = network.find(pick(context));
     if (first !== undefined) network.push(...network.splice(network.indexOf(first), 1));
   },
-  network: (context) => context.runner.say(...context.cluster.network.map(describeMessage)),
+  network: (context) => context.runner.print(...context.cluster.network.map(describeMessage)),
   stabilize: (context) => void context.cluster.stabilize(context.words.length > 0 ? context.words : undefined),
   cut: (context) => context.cluster.cut(context.list('one'), context.list('other')),
   isolate: (context) => context.cluster.isolate(context.word(0)),
@@ -234,9 +234,9 @@ const commandTable: Readonly<Record<string, (context: Context) => void>> = {
       node.rejectsConfChange = (entry) => decodeConfChange(entry.data).changes.some((change) => change.id === refused);
     }
   },
-  status: sayStatus,
+  status: printStatus,
   log: (context) => {
     const { storage } = context.node();
-    context.runner.say(`${context.word(0)} log from ${storage.firstIndex()}: ${storage.all().map(describeEntry).join(', ')}`);
+    context.runner.print(`${context.word(0)} log from ${storage.firstIndex()}: ${storage.all().map(describeEntry).join(', ')}`);
   },
 };

@@ -73,13 +73,13 @@ export interface FormationOptions {
 }
 
 const ROUND_MS = 150;
-const ASK_MS = 1000;
+const REQUEST_TIMEOUT_MS = 1000;
 
 export class Formation {
   readonly #options: FormationOptions;
   readonly #listHash: string;
   #identity: NodeIdentity;
-  #said = '';
+  #lastLogged = '';
 
   constructor(options: FormationOptions) {
     this.#options = options;
@@ -144,11 +144,11 @@ export class Formation {
         };
       }
       // A formed node refuses an empty disk whose name it does not know, so its hello comes with the refusal.
-      const met = this.#identity.clusterId === null ? (state?.refused?.hello ?? hello) : hello;
-      if (met?.formed === true && met.clusterId !== this.#identity.clusterId) {
+      const peerHello = this.#identity.clusterId === null ? (state?.refused?.hello ?? hello) : hello;
+      if (peerHello?.formed === true && peerHello.clusterId !== this.#identity.clusterId) {
         return {
           kind: 'foreign',
-          detail: `${name} already belongs to cluster ${met.clusterId ?? '?'}, which does not know ${this.#options.self.name}; this node never forms another one. Add it there with confman members add ${this.#options.self.name}, or check --initial-cluster.`,
+          detail: `${name} already belongs to cluster ${peerHello.clusterId ?? '?'}, which does not know ${this.#options.self.name}; this node never forms another one. Add it there with confman members add ${this.#options.self.name}, or check --initial-cluster.`,
         };
       }
     }
@@ -160,37 +160,37 @@ export class Formation {
   }
 
   async #round(): Promise<void> {
-    const answers = await Promise.all(this.#others().map(async ({ name }) => ({ name, state: await this.#ask(name) })));
-    for (const { state } of answers) if (state?.stage === 'formed' && state.clusterId !== null) this.#finish(state.clusterId);
-    if (this.#identity.stage === 'formed' || !this.#leads()) return;
-    const missing = answers.filter(({ state }) => state === null).map(({ name }) => name);
-    const unequal = answers.filter(({ state }) => state !== null && state.listHash !== this.#listHash).map(({ name }) => name);
-    if (missing.length > 0) return this.#say('forming-waits', { for: missing.join(',') });
-    if (unequal.length > 0) return this.#say('forming-refused', { reason: `--initial-cluster differs at ${unequal.join(',')}` });
+    const responses = await Promise.all(this.#others().map(async ({ name }) => ({ name, state: await this.#requestState(name) })));
+    for (const { state } of responses) if (state?.stage === 'formed' && state.clusterId !== null) this.#finish(state.clusterId);
+    if (this.#identity.stage === 'formed' || !this.#isCoordinator()) return;
+    const missing = responses.filter(({ state }) => state === null).map(({ name }) => name);
+    const unequal = responses.filter(({ state }) => state !== null && state.listHash !== this.#listHash).map(({ name }) => name);
+    if (missing.length > 0) return this.#logIfChanged('forming-waits', { for: missing.join(',') });
+    if (unequal.length > 0) return this.#logIfChanged('forming-refused', { reason: `--initial-cluster differs at ${unequal.join(',')}` });
     if (this.#identity.stage === 'empty') {
-      const drafted = answers.filter(({ state }) => state?.stage !== 'empty').map(({ name }) => name);
+      const drafted = responses.filter(({ state }) => state?.stage !== 'empty').map(({ name }) => name);
       if (drafted.length > 0)
-        return this.#say('forming-refused', {
+        return this.#logIfChanged('forming-refused', {
           reason: `${drafted.join(',')} hold a draft that this node has lost; empty their data directories to form the cluster again`,
         });
-      this.#draw(answers.flatMap(({ state }) => state?.member ?? []));
+      this.#createDraft(responses.flatMap(({ state }) => state?.member ?? []));
     }
-    await this.#spread();
+    await this.#distributeDraft();
   }
 
   /** Logs an event unless it equals the last one. */
-  #say(event: string, fields: Readonly<Record<string, unknown>>): void {
+  #logIfChanged(event: string, fields: Readonly<Record<string, unknown>>): void {
     const text = JSON.stringify([event, fields]);
-    if (text === this.#said) return;
-    this.#said = text;
+    if (text === this.#lastLogged) return;
+    this.#lastLogged = text;
     this.#options.logger('info', event, fields);
   }
 
-  #leads(): boolean {
+  #isCoordinator(): boolean {
     return this.#others().every(({ name }) => this.#options.self.name < name);
   }
 
-  #draw(others: readonly FormState['member'][]): void {
+  #createDraft(others: readonly FormState['member'][]): void {
     const { drawId, self, clusterName } = this.#options;
     const members = [self, ...others].map(({ name, peer, url }): MemberInfo => {
       const incarnation = drawId() + drawId();
@@ -204,13 +204,13 @@ export class Formation {
     });
   }
 
-  async #spread(): Promise<void> {
+  async #distributeDraft(): Promise<void> {
     const { clusterId, clusterName, lineageId, members } = this.#identity;
     const draft: Draft = { clusterId: clusterId ?? '', clusterName, lineageId: lineageId ?? '', members };
     const accepted = await Promise.all(
       this.#others().map(async ({ name }) => {
-        const answer = await this.#request(name, METHOD_FORM_DRAFT, packEnvelope(draft));
-        return answer !== null && (unpackEnvelope(answer).header as { accepted: boolean }).accepted;
+        const response = await this.#request(name, METHOD_FORM_DRAFT, packEnvelope(draft));
+        return response !== null && (unpackEnvelope(response).header as { accepted: boolean }).accepted;
       }),
     );
     if (!accepted.every(Boolean)) return;
@@ -247,14 +247,14 @@ export class Formation {
     this.#identity = identity;
   }
 
-  async #ask(name: string): Promise<FormState | null> {
-    const answer = await this.#request(name, METHOD_FORM_STATE, packEnvelope({}));
-    return answer === null ? null : (unpackEnvelope(answer).header as FormState);
+  async #requestState(name: string): Promise<FormState | null> {
+    const response = await this.#request(name, METHOD_FORM_STATE, packEnvelope({}));
+    return response === null ? null : (unpackEnvelope(response).header as FormState);
   }
 
   async #request(name: string, method: string, body: Uint8Array): Promise<Uint8Array | null> {
     try {
-      return await this.#options.transport.request(name, method, body, { timeoutMs: ASK_MS, signal: this.#options.signal });
+      return await this.#options.transport.request(name, method, body, { timeoutMs: REQUEST_TIMEOUT_MS, signal: this.#options.signal });
     } catch {
       return null;
     }

@@ -17,7 +17,7 @@ import type { MemberInfo } from '../../state/member-info.ts';
 
 export const METHOD_JOIN = 'join';
 
-export interface JoinQuestion {
+export interface JoinRequest {
   readonly name: string;
   readonly peer: string;
   readonly url: string;
@@ -52,11 +52,11 @@ export interface JoiningOptions {
   readonly pause: (ms: number) => Promise<void>;
   readonly signal: AbortSignal;
   /** Called whenever the reason for waiting changes. */
-  readonly says: (detail: string) => void;
+  readonly onWaiting: (detail: string) => void;
 }
 
 const ROUND_MS = 400;
-const ASK_MS = 6000;
+const REQUEST_TIMEOUT_MS = 6000;
 /** Rounds without success after which the addresses of peers are looked up again. */
 const LOOK_UP_ROUNDS = 10;
 
@@ -72,7 +72,7 @@ export function claimOf(store: IdentityStore, drawId: () => string): string {
 export class Joining {
   readonly #options: JoiningOptions;
   #peers: readonly InitialMember[] = [];
-  #said = '';
+  #lastDetail = '';
 
   constructor(options: JoiningOptions) {
     this.#options = options;
@@ -83,8 +83,8 @@ export class Joining {
     const { signal, pause } = this.#options;
     for (let round = 0; !signal.aborted; round += 1) {
       if (round % LOOK_UP_ROUNDS === 0) await this.#lookUp();
-      const welcome = await this.#ask();
-      if (welcome !== null) return this.#enter(welcome);
+      const welcome = await this.#requestJoin();
+      if (welcome !== null) return this.#saveIdentity(welcome);
       await pause(ROUND_MS);
     }
     return null;
@@ -96,27 +96,27 @@ export class Joining {
       this.#peers = (await find(signal)).filter(({ name }) => name !== self.name);
       transport.setPeers(this.#peers.map(({ name, peer }) => ({ name, address: peer })));
     } catch (error) {
-      if (!signal.aborted && this.#peers.length === 0) this.#say(error instanceof Error ? error.message : String(error));
+      if (!signal.aborted && this.#peers.length === 0) this.#reportWaiting(error instanceof Error ? error.message : String(error));
     }
   }
 
   /** Asks the reachable peers one after the other. Each passes the request on to the leader. */
-  async #ask(): Promise<Extract<JoinReply, { kind: 'welcome' }> | null> {
+  async #requestJoin(): Promise<Extract<JoinReply, { kind: 'welcome' }> | null> {
     const { transport, self, store, drawId, signal } = this.#options;
-    const question: JoinQuestion = { ...self, claim: claimOf(store, drawId) };
-    let waits = this.#refusal();
+    const request: JoinRequest = { ...self, claim: claimOf(store, drawId) };
+    let waitReason = this.#refusal();
     for (const { name } of this.#peers) {
       if (transport.state(name)?.bulkConnected !== true) continue;
       try {
-        const answer = await transport.request(name, METHOD_JOIN, packEnvelope(question), { timeoutMs: ASK_MS, signal });
-        const reply = unpackEnvelope(answer).header as JoinReply;
+        const response = await transport.request(name, METHOD_JOIN, packEnvelope(request), { timeoutMs: REQUEST_TIMEOUT_MS, signal });
+        const reply = unpackEnvelope(response).header as JoinReply;
         if (reply.kind === 'welcome') return reply;
-        waits = reply.detail;
+        waitReason = reply.detail;
       } catch (error) {
-        waits ??= `${name} does not answer: ${error instanceof Error ? error.message : String(error)}`;
+        waitReason ??= `${name} does not answer: ${error instanceof Error ? error.message : String(error)}`;
       }
     }
-    if (this.#peers.length > 0) this.#say(waits ?? 'No node of the cluster can be reached at its peer port yet.');
+    if (this.#peers.length > 0) this.#reportWaiting(waitReason ?? 'No node of the cluster can be reached at its peer port yet.');
     return null;
   }
 
@@ -135,7 +135,7 @@ export class Joining {
     return null;
   }
 
-  #enter(welcome: Extract<JoinReply, { kind: 'welcome' }>): NodeIdentity {
+  #saveIdentity(welcome: Extract<JoinReply, { kind: 'welcome' }>): NodeIdentity {
     const { store, self, logger } = this.#options;
     const { clusterId, clusterName, lineageId, incarnation, memberSince, members, groups } = welcome;
     const identity: NodeIdentity = {
@@ -156,9 +156,9 @@ export class Joining {
     return identity;
   }
 
-  #say(detail: string): void {
-    if (detail === this.#said) return;
-    this.#said = detail;
-    this.#options.says(detail);
+  #reportWaiting(detail: string): void {
+    if (detail === this.#lastDetail) return;
+    this.#lastDetail = detail;
+    this.#options.onWaiting(detail);
   }
 }

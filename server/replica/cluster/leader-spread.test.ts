@@ -5,7 +5,7 @@ const nodes = ['n1', 'n2', 'n3'];
 
 function view(self: string, leaders: readonly (string | null)[], more: Partial<LeadersView> = {}): LeadersView {
   const groups = leaders.map((leader, place): [string, string | null] => [`g${place}`, leader]);
-  return { self, leaders: new Map(groups), movable: groups.slice(1).map(([group]) => group), fit: () => true, nodes, ...more };
+  return { self, leaders: new Map(groups), movable: groups.slice(1).map(([group]) => group), canLead: () => true, nodes, ...more };
 }
 
 describe('leaders', () => {
@@ -30,8 +30,8 @@ describe('leaders', () => {
 
   test('go only to those who can take over', () => {
     const leaders = ['n1', 'n1', 'n1', 'n1'];
-    expect(nextTransfer(view('n1', leaders, { fit: (_, node) => node === 'n3' }))).toEqual({ group: 'g1', to: 'n3' });
-    expect(nextTransfer(view('n1', leaders, { fit: (group) => group === 'g3' }))).toEqual({ group: 'g3', to: 'n2' });
-    expect(nextTransfer(view('n1', leaders, { fit: () => false }))).toBeNull();
+    expect(nextTransfer(view('n1', leaders, { canLead: (_, node) => node === 'n3' }))).toEqual({ group: 'g1', to: 'n3' });
+    expect(nextTransfer(view('n1', leaders, { canLead: (group) => group === 'g3' }))).toEqual({ group: 'g3', to: 'n2' });
+    expect(nextTransfer(view('n1', leaders, { canLead: () => false }))).toBeNull();
   });
 });

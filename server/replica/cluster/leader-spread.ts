@@ -28,17 +28,23 @@ export interface LeadersView {
   /** Groups whose leadership this node may transfer, in order of preference. */
   readonly movable: readonly string[];
   /** Whether `node` could lead a group: it is a connected voter with the whole log. */
-  readonly fit: (group: string, node: string) => boolean;
+  readonly canLead: (group: string, node: string) => boolean;
   /** Names of all members. */
   readonly nodes: readonly string[];
 }
 
 /** Time without any change of leaders before a transfer. */
 const PAUSE_MS = 60_000;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 /** The transfer that this node should make; null for none. Only the node with the most leaders acts, so there is one transfer at a time. */
-export function nextTransfer({ self, leaders, movable, fit, nodes }: LeadersView): { readonly group: string; readonly to: string } | null {
+export function nextTransfer({
+  self,
+  leaders,
+  movable,
+  canLead,
+  nodes,
+}: LeadersView): { readonly group: string; readonly to: string } | null {
   const counts = new Map(nodes.map((node) => [node, 0]));
   for (const leader of leaders.values()) {
     if (leader === null) return null;
@@ -46,11 +52,11 @@ export function nextTransfer({ self, leaders, movable, fit, nodes }: LeadersView
   }
   const led = (node: string): number => counts.get(node) ?? 0;
   const order = [...counts.keys()].toSorted((a, b) => led(a) - led(b) || (a < b ? -1 : 1));
-  const most = order.find((node) => led(node) === Math.max(...counts.values()));
-  if (most !== self) return null;
+  const busiest = order.find((node) => led(node) === Math.max(...counts.values()));
+  if (busiest !== self) return null;
   for (const to of order) {
     if (led(self) - led(to) < 2) return null;
-    const group = movable.find((one) => leaders.get(one) === self && fit(one, to));
+    const group = movable.find((one) => leaders.get(one) === self && canLead(one, to));
     if (group !== undefined) return { group, to };
   }
   return null;
@@ -58,7 +64,7 @@ export function nextTransfer({ self, leaders, movable, fit, nodes }: LeadersView
 
 export class LeaderSpread {
   readonly #options: LeaderSpreadOptions;
-  #seen = '';
+  #lastLeaders = '';
   #quietSinceMs: number;
   #nextMs = 0;
 
@@ -72,18 +78,18 @@ export class LeaderSpread {
     const { host, runtime, mainGroup } = this.#options;
     const now = runtime.monotonicMs();
     if (now < this.#nextMs) return;
-    this.#nextMs = now + LOOK_MS;
+    this.#nextMs = now + POLL_MS;
     const groups = host.groups();
     if (groups.length < 2) return;
     const leaders = new Map(groups.map((group) => [group, host.view(group).leader]));
-    const seen = JSON.stringify([...leaders]);
-    if (seen !== this.#seen) [this.#seen, this.#quietSinceMs] = [seen, now];
+    const current = JSON.stringify([...leaders]);
+    if (current !== this.#lastLeaders) [this.#lastLeaders, this.#quietSinceMs] = [current, now];
     if (now - this.#quietSinceMs < PAUSE_MS) return;
     const view: LeadersView = {
       self: this.#options.name,
       leaders,
       movable: groups.filter((group) => group !== mainGroup),
-      fit: (group, node) => this.#fit(group, node),
+      canLead: (group, node) => this.#canLead(group, node),
       nodes: host.members().map(({ name }) => name),
     };
     if (nextTransfer(view) === null) return;
@@ -95,12 +101,12 @@ export class LeaderSpread {
   async #transfer(view: LeadersView): Promise<void> {
     const { host, status, logger } = this.#options;
     // Collecting the status takes a round trip, so eligibility is recorded first, at the moment of the decision.
-    const fit = new Set(
-      view.movable.flatMap((group) => view.nodes.filter((node) => view.fit(group, node)).map((node) => `${group} ${node}`)),
+    const eligible = new Set(
+      view.movable.flatMap((group) => view.nodes.filter((node) => view.canLead(group, node)).map((node) => `${group} ${node}`)),
     );
     const { reasons } = (await status()).cluster;
-    const unfit = new Set([...fullNodes(reasons), ...stalledNodes(reasons)]);
-    const transfer = nextTransfer({ ...view, fit: (group, node) => !unfit.has(node) && fit.has(`${group} ${node}`) });
+    const excluded = new Set([...fullNodes(reasons), ...stalledNodes(reasons)]);
+    const transfer = nextTransfer({ ...view, canLead: (group, node) => !excluded.has(node) && eligible.has(`${group} ${node}`) });
     if (transfer === null || !host.leads(transfer.group)) return;
     const replica = host.replica(transfer.group);
     const to = replica?.raft.confState.voters.find((id) => nameOfPeer(id) === transfer.to);
@@ -109,13 +115,13 @@ export class LeaderSpread {
     replica?.transferLeader(to);
   }
 
-  #fit(group: string, node: string): boolean {
+  #canLead(group: string, node: string): boolean {
     const { host, transport } = this.#options;
     const replica = host.replica(group);
     if (replica === null || !replica.serving || transport.state(node)?.connected !== true) return false;
     const { confState, progress, commit } = replica.status();
     const id = confState.voters.find((one) => nameOfPeer(one) === node);
-    const seen = id === undefined ? undefined : progress?.get(id);
-    return seen?.recentActive === true && seen.state === 'replicate' && seen.match >= commit;
+    const follower = id === undefined ? undefined : progress?.get(id);
+    return follower?.recentActive === true && follower.state === 'replicate' && follower.match >= commit;
   }
 }

@@ -39,10 +39,10 @@ export interface MemberChangesOptions {
   readonly signal: AbortSignal;
 }
 
-const LOOK_MS = 20;
+const POLL_MS = 20;
 
 /** Index that a learner has to acknowledge by a certain time to count as caught up. */
-interface Mark {
+interface CatchUpTarget {
   readonly term: number;
   readonly commit: number;
 }
@@ -57,13 +57,13 @@ export function describeChange(change: MemberChange | GroupChange): string {
 export class MemberChanges {
   readonly #options: MemberChangesOptions;
   /** Running changes of administrators, by group. */
-  readonly #asked = new Map<string, string>();
-  readonly #marks = new Map<string, Mark>();
+  readonly #running = new Map<string, string>();
+  readonly #catchUpTargets = new Map<string, CatchUpTarget>();
   /**
    * Monotonic time at which the core last reported a member as active, by group and id. The core itself forgets this at every election
    * timeout.
    */
-  readonly #seenAlive = new Map<string, number>();
+  readonly #lastActiveMs = new Map<string, number>();
   #ticks = 0;
 
   constructor(options: MemberChangesOptions) {
@@ -78,10 +78,10 @@ export class MemberChanges {
    * @param by author of the audit event; null for none
    */
   async change(group: string, change: GroupChange, by: ChangeAuthor | null, deadlineMs: number): Promise<GroupChangeOutcome> {
-    const other = this.#asked.get(group);
+    const other = this.#running.get(group);
     if (other !== undefined)
       return { kind: 'refused', code: 'member-change-pending', detail: `${other}: one change at a time, ask again when that is done` };
-    this.#asked.set(group, describeChange(change));
+    this.#running.set(group, describeChange(change));
     try {
       const plan = (view: MembershipView): MembershipPlan => {
         // Another group only follows the main one, which has checked the limit.
@@ -89,26 +89,26 @@ export class MemberChanges {
         if (change.type === 'role') return planRole(view, change.name, change.readReplica, votersMax);
         return change.type === 'remove' ? planRemove(view, change.name) : planAdd(view, change.member, change.replaces);
       };
-      return await this.#carryOut(group, plan, by, deadlineMs);
+      return await this.#execute(group, plan, by, deadlineMs);
     } finally {
-      this.#asked.delete(group);
+      this.#running.delete(group);
     }
   }
 
   /** Records in the log that an awaited member has joined, with the claim of its disk. */
-  async claimed(group: string, member: MemberInfo, deadlineMs: number): Promise<GroupChangeOutcome> {
+  async recordClaim(group: string, member: MemberInfo, deadlineMs: number): Promise<GroupChangeOutcome> {
     const plan = (view: MembershipView): MembershipPlan => {
-      const now = view.members.find(({ id }) => id === member.id);
-      if (now === undefined) return { kind: 'refused', code: 'member-not-found', detail: `${member.name} was removed in the meantime` };
-      if (now.claim === member.claim) return { kind: 'done', member: now };
-      if (now.claim !== null)
+      const current = view.members.find(({ id }) => id === member.id);
+      if (current === undefined) return { kind: 'refused', code: 'member-not-found', detail: `${member.name} was removed in the meantime` };
+      if (current.claim === member.claim) return { kind: 'done', member: current };
+      if (current.claim !== null)
         return { kind: 'refused', code: 'member-exists', detail: `${member.name} has come already, with another disk` };
-      return { kind: 'propose', changes: [{ type: 'add-learner', id: member.id }], members: [{ ...now, claim: member.claim }], member };
+      return { kind: 'propose', changes: [{ type: 'add-learner', id: member.id }], members: [{ ...current, claim: member.claim }], member };
     };
-    return this.#carryOut(group, plan, null, deadlineMs);
+    return this.#execute(group, plan, null, deadlineMs);
   }
 
-  async #carryOut(
+  async #execute(
     group: string,
     planFor: (view: MembershipView) => MembershipPlan,
     by: ChangeAuthor | null,
@@ -116,25 +116,25 @@ export class MemberChanges {
   ): Promise<GroupChangeOutcome> {
     const { host, runtime, pause, electionTicks, tickIntervalMs } = this.#options;
     // It takes a while to know which members are alive: the leader may be new, or a member may just have died.
-    const askedMs = runtime.monotonicMs();
-    const sureMs = askedMs + 2.5 * electionTicks * tickIntervalMs;
+    const requestedMs = runtime.monotonicMs();
+    const livenessKnownMs = requestedMs + 2.5 * electionTicks * tickIntervalMs;
     let waitsFor = 'an earlier change of the members is not complete';
-    for (; !this.#options.signal.aborted; await pause(LOOK_MS)) {
+    for (; !this.#options.signal.aborted; await pause(POLL_MS)) {
       const now = runtime.monotonicMs();
       const replica = host.replica(group);
       if (replica === null || !replica.serving || replica.raft.role !== 'leader') return { kind: 'not-leader' };
       const late = now >= deadlineMs;
       if (!isJoint(replica.raft.confState)) {
-        const plan = planFor(this.#view(replica, askedMs));
+        const plan = planFor(this.#view(replica, requestedMs));
         if (plan.kind === 'done') return { ...plan, position: replica.machine.applied(), repeated: true };
-        if (plan.kind === 'refused' && (late || now >= sureMs || !mayPass(plan))) return plan;
+        if (plan.kind === 'refused' && (late || now >= livenessKnownMs || !mayBeTemporary(plan))) return plan;
         if (plan.kind === 'refused') continue;
         if (plan.kind === 'hand-over') {
           replica.transferLeader(plan.to);
           waitsFor = 'leadership could not be handed over';
         } else {
           const result = replica.proposeMembers(plan.changes, { members: plan.members, by });
-          if (result.kind === 'accepted') return this.#applied(replica, result, plan.member, deadlineMs);
+          if (result.kind === 'accepted') return this.#waitForApplied(replica, result, plan.member, deadlineMs);
           if (result.reason === 'not-leader' || result.reason === 'removed') return { kind: 'not-leader' };
           waitsFor = WAITS_FOR[result.reason] ?? waitsFor;
         }
@@ -145,14 +145,14 @@ export class MemberChanges {
     return { kind: 'not-leader' };
   }
 
-  async #applied(
+  async #waitForApplied(
     replica: GroupReplica,
     { term, firstIndex }: Extract<ProposeResult, { kind: 'accepted' }>,
     member: MemberInfo,
     deadlineMs: number,
   ): Promise<GroupChangeOutcome> {
     const { host, runtime, pause } = this.#options;
-    for (; !this.#options.signal.aborted && replica.serving; await pause(LOOK_MS)) {
+    for (; !this.#options.signal.aborted && replica.serving; await pause(POLL_MS)) {
       if (replica.machine.applied().index >= firstIndex) {
         if (host.termAt(replica.group, firstIndex) !== term) return { kind: 'unknown' };
         if (!isJoint(replica.raft.confState)) return { kind: 'done', member, position: { term, index: firstIndex }, repeated: false };
@@ -162,19 +162,19 @@ export class MemberChanges {
     return { kind: 'unknown' };
   }
 
-  /** @param askedMs monotonic time at which the change was asked for */
-  #view(replica: GroupReplica, askedMs: number): MembershipView {
+  /** @param requestedMs monotonic time at which the change was asked for */
+  #view(replica: GroupReplica, requestedMs: number): MembershipView {
     const { host, transport, runtime, electionTicks, tickIntervalMs } = this.#options;
     const { confState, progress } = replica.status();
     const sinceMs = runtime.monotonicMs() - electionTicks * tickIntervalMs;
     const alive = (id: PeerId): boolean =>
-      progress?.get(id)?.recentActive === true || (this.#seenAlive.get(`${replica.group} ${id}`) ?? -Infinity) > sinceMs;
+      progress?.get(id)?.recentActive === true || (this.#lastActiveMs.get(`${replica.group} ${id}`) ?? -Infinity) > sinceMs;
     return {
       self: host.self,
       conf: confState,
       members: replica.machine.members(),
       alive,
-      answers: (id) => alive(id) && (transport.state(nameOfPeer(id))?.lastHeardMs ?? -Infinity) > askedMs,
+      responds: (id) => alive(id) && (transport.state(nameOfPeer(id))?.lastHeardMs ?? -Infinity) > requestedMs,
       match: (id) => progress?.get(id)?.match ?? 0,
     };
   }
@@ -189,7 +189,7 @@ export class MemberChanges {
       const replica = host.replica(group);
       if (replica === null || !replica.serving || replica.raft.role !== 'leader') continue;
       for (const [id, { recentActive }] of replica.raft.progress ?? [])
-        if (recentActive) this.#seenAlive.set(`${group} ${id}`, runtime.monotonicMs());
+        if (recentActive) this.#lastActiveMs.set(`${group} ${id}`, runtime.monotonicMs());
       if (this.#ticks % electionTicks === 0) this.#promote(replica);
     }
   }
@@ -200,14 +200,14 @@ export class MemberChanges {
     const { term, commit, confState } = replica.raft;
     const { progress } = replica.status();
     const view = this.#view(replica, this.#options.runtime.monotonicMs());
-    let busy = this.#asked.has(group);
+    let busy = this.#running.has(group);
     const due = replica.machine.members().filter(({ id, replaces }) => confState.learners.includes(id) || replaces !== undefined);
     for (const { id } of due) {
       const key = `${group} ${id}`;
-      const mark = this.#marks.get(key);
-      this.#marks.set(key, { term, commit });
-      const seen = progress?.get(id);
-      const caughtUp = mark?.term === term && seen?.state === 'replicate' && view.alive(id) && seen.match >= mark.commit;
+      const target = this.#catchUpTargets.get(key);
+      this.#catchUpTargets.set(key, { term, commit });
+      const follower = progress?.get(id);
+      const caughtUp = target?.term === term && follower?.state === 'replicate' && view.alive(id) && follower.match >= target.commit;
       if (!caughtUp || busy) continue;
       busy = this.#makeVoter(replica, view, id);
     }
@@ -228,7 +228,7 @@ export class MemberChanges {
 }
 
 /** Whether a refusal may be temporary, because a member may not have answered yet since the leader last began to count. */
-function mayPass({ code }: Extract<MembershipPlan, { kind: 'refused' }>): boolean {
+function mayBeTemporary({ code }: Extract<MembershipPlan, { kind: 'refused' }>): boolean {
   return code === 'quorum-at-risk' || code === 'member-alive';
 }
 

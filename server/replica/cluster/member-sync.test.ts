@@ -43,7 +43,7 @@ test('a change that throws at the leader is logged and retried', async () => {
   });
   let nowMs = 0;
   const outcomes = [() => Promise.reject(new Error('broken')), () => Promise.resolve({ kind: 'done' })];
-  const said: unknown[] = [];
+  const logged: unknown[] = [];
   const follower = new MemberSync({
     host: {
       view: () => ({ condition: 'ok', contactMs: 0, commitIndex: 1, appliedIndex: 1 }),
@@ -54,14 +54,14 @@ test('a change that throws at the leader is logged and retried', async () => {
     mainGroup: 'default',
     groups: () => [{ id: 'g1', members: null, first: [], level: 1, removed: false }],
     staleMs: 1_000,
-    logger: (level: string, _event: string, fields: { readonly outcome: string }) => void said.push([level, fields.outcome]),
+    logger: (level: string, _event: string, fields: { readonly outcome: string }) => void logged.push([level, fields.outcome]),
   } as unknown as MemberSyncOptions);
   for (; nowMs < 15_000; nowMs += 1_000) {
     follower.tick();
     await Promise.resolve();
     await Promise.resolve();
   }
-  expect(said).toEqual([
+  expect(logged).toEqual([
     ['warn', 'Error: broken'],
     ['info', 'done'],
   ]);

@@ -21,7 +21,7 @@ export interface MemberSyncOptions {
   readonly logger: Logger;
 }
 
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 /**
  * Time for which a difference must last before it is corrected. This node may have applied more of one group than of the other, and must
  * not undo a running change.
@@ -31,17 +31,17 @@ const CHANGE_MS = 5_000;
 
 /** The next change that brings a group's members closer to the main group's; null if they are equal. */
 export function nextChange(main: readonly MemberInfo[], group: readonly MemberInfo[], names: readonly string[] | null): GroupChange | null {
-  const wanted = main.filter(({ name }) => names === null || names.includes(name));
-  for (const { replaces, ...member } of wanted) {
+  const desired = main.filter(({ name }) => names === null || names.includes(name));
+  for (const { replaces, ...member } of desired) {
     if (group.some(({ id }) => id === member.id)) continue;
     // The main group has replaced this member's disk, so the old member is removed first.
     if (group.some(({ name }) => name === member.name)) return { type: 'remove', name: member.name };
     return { type: 'add', member, replaces: group.find(({ id }) => id === replaces)?.name ?? null };
   }
-  const gone = group.find(({ id }) => !main.some((member) => member.id === id));
-  if (gone !== undefined) return { type: 'remove', name: gone.name };
+  const removed = group.find(({ id }) => !main.some((member) => member.id === id));
+  if (removed !== undefined) return { type: 'remove', name: removed.name };
   // Promotions come first, because a demotion may need their votes.
-  const changed = wanted.filter(({ id, readReplica }) => group.find((one) => one.id === id)?.readReplica !== readReplica);
+  const changed = desired.filter(({ id, readReplica }) => group.find((one) => one.id === id)?.readReplica !== readReplica);
   const next = changed.find(({ readReplica }) => readReplica !== true) ?? changed[0];
   return next === undefined ? null : { type: 'role', name: next.name, readReplica: next.readReplica === true };
 }
@@ -49,7 +49,7 @@ export function nextChange(main: readonly MemberInfo[], group: readonly MemberIn
 export class MemberSync {
   readonly #options: MemberSyncOptions;
   /** The present difference of each group, and the time since when it has lasted. */
-  readonly #since = new Map<string, { readonly what: string; readonly ms: number }>();
+  readonly #differences = new Map<string, { readonly what: string; readonly ms: number }>();
   #nextMs = 0;
   #busy = false;
 
@@ -61,14 +61,14 @@ export class MemberSync {
   tick(): void {
     const now = this.#options.runtime.monotonicMs();
     if (now < this.#nextMs || this.#busy) return;
-    this.#nextMs = now + LOOK_MS;
-    const main = this.#membersOfNow();
-    if (main === null) return this.#since.clear();
-    for (const listed of this.#options.groups()) this.#look(listed, main, now);
+    this.#nextMs = now + POLL_MS;
+    const main = this.#currentMembers();
+    if (main === null) return this.#differences.clear();
+    for (const listed of this.#options.groups()) this.#checkGroup(listed, main, now);
   }
 
   /** The current members; null while this node cannot know them. */
-  #membersOfNow(): readonly MemberInfo[] | null {
+  #currentMembers(): readonly MemberInfo[] | null {
     const { host, mainGroup, staleMs } = this.#options;
     const { condition, contactMs, commitIndex, appliedIndex } = host.view(mainGroup);
     if (condition !== 'ok' || contactMs === null || contactMs > staleMs || appliedIndex < commitIndex) return null;
@@ -76,18 +76,18 @@ export class MemberSync {
     return replica === null || isJoint(replica.raft.confState) ? null : replica.machine.members();
   }
 
-  #look({ id, members }: ListedGroup, main: readonly MemberInfo[], now: number): void {
+  #checkGroup({ id, members }: ListedGroup, main: readonly MemberInfo[], now: number): void {
     const replica = this.#options.host.replica(id);
     const leads = replica?.serving === true && replica.raft.role === 'leader' && !isJoint(replica.raft.confState);
     const change = leads ? nextChange(main, replica.machine.members(), members) : null;
-    if (change === null) return void this.#since.delete(id);
+    if (change === null) return void this.#differences.delete(id);
     const what = describeChange(change);
-    const since = this.#since.get(id);
-    if (since?.what !== what) this.#since.set(id, { what, ms: now });
-    else if (now - since.ms >= SETTLE_MS && !this.#busy) void this.#make(id, change);
+    const previous = this.#differences.get(id);
+    if (previous?.what !== what) this.#differences.set(id, { what, ms: now });
+    else if (now - previous.ms >= SETTLE_MS && !this.#busy) void this.#applyChange(id, change);
   }
 
-  async #make(group: string, change: GroupChange): Promise<void> {
+  async #applyChange(group: string, change: GroupChange): Promise<void> {
     const { changes, runtime, logger } = this.#options;
     const what = describeChange(change);
     this.#busy = true;
@@ -99,7 +99,7 @@ export class MemberSync {
       logger('warn', 'members-followed', { group, change: what, outcome: String(error) });
     } finally {
       this.#busy = false;
-      this.#since.delete(group);
+      this.#differences.delete(group);
     }
   }
 }

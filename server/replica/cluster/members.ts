@@ -6,7 +6,7 @@ import type { ChangeAuthor } from '../../node/node-services.ts';
 import { peerId } from '../../node/peer-name.ts';
 import { packEnvelope, unpackEnvelope } from '../../node/envelope.ts';
 import type { NodeIdentity } from '../loop/identity.ts';
-import { type JoinQuestion, type JoinReply, METHOD_JOIN } from './joining.ts';
+import { type JoinRequest, type JoinReply, METHOD_JOIN } from './joining.ts';
 import type { GroupList } from '../loop/group-manager.ts';
 import { MemberSync } from './member-sync.ts';
 import { type GroupChange, type GroupChangeOutcome, MemberChanges, type MemberChangesOptions } from './member-changes.ts';
@@ -37,18 +37,18 @@ const CLAIM_MS = 4000;
 export class Members {
   readonly #options: MembersOptions;
   readonly #changes: MemberChanges;
-  readonly #follower: MemberSync;
+  readonly #sync: MemberSync;
 
   constructor(options: MembersOptions) {
     this.#options = options;
     this.#changes = new MemberChanges(options);
-    this.#follower = new MemberSync({ ...options, changes: this.#changes, staleMs: options.electionTicks * options.tickIntervalMs });
+    this.#sync = new MemberSync({ ...options, changes: this.#changes, staleMs: options.electionTicks * options.tickIntervalMs });
   }
 
   /** Called at every tick of the node. Promotes learners that have caught up, and lets groups follow the main one. */
   tick(): void {
     this.#changes.tick();
-    this.#follower.tick();
+    this.#sync.tick();
   }
 
   /**
@@ -61,19 +61,19 @@ export class Members {
     const { runtime, drawId, mainGroup, groups } = this.#options;
     const deadlineMs = runtime.monotonicMs() + timeoutMs;
     if (change.type === 'remove' || (change.type === 'role' && change.readReplica)) {
-      const fault = await this.#leaveGroups(change, deadlineMs);
-      return fault ?? this.#inGroup(mainGroup, change, by, deadlineMs);
+      const refusal = await this.#leaveGroups(change, deadlineMs);
+      return refusal ?? this.#changeGroup(mainGroup, change, by, deadlineMs);
     }
     const replaces = change.type === 'add' ? change.replaces : null;
-    const fault = replaces === null || replaces === change.name ? null : this.#successionFault(replaces, change.name);
-    if (fault !== null) return fault;
-    const wanted: GroupChange = change.type === 'add' ? { type: change.type, member: drawn(change, drawId), replaces } : change;
-    const first = await this.#inGroup(mainGroup, wanted, by, deadlineMs);
+    const refusal = replaces === null || replaces === change.name ? null : this.#validateReplacement(replaces, change.name);
+    if (refusal !== null) return refusal;
+    const requested: GroupChange = change.type === 'add' ? { type: change.type, member: newMember(change, drawId), replaces } : change;
+    const first = await this.#changeGroup(mainGroup, requested, by, deadlineMs);
     if (first.kind !== 'done') return first;
     // The other groups add the member exactly as the main group has recorded it.
-    const same: GroupChange = wanted.type === 'add' ? { ...wanted, member: { ...wanted.member, ...first.member } } : wanted;
+    const recorded: GroupChange = requested.type === 'add' ? { ...requested, member: { ...requested.member, ...first.member } } : requested;
     for (const { id, members, removed } of groups())
-      if (!removed && (members === null || members.includes(change.name))) await this.#inGroup(id, same, null, deadlineMs, members);
+      if (!removed && (members === null || members.includes(change.name))) await this.#changeGroup(id, recorded, null, deadlineMs, members);
     return first;
   }
 
@@ -86,7 +86,7 @@ export class Members {
     const { name } = change;
     for (const { id, members, removed } of this.#options.groups()) {
       if (removed || members?.includes(name) === false) continue;
-      const outcome = await this.#inGroup(id, change, null, deadlineMs, members);
+      const outcome = await this.#changeGroup(id, change, null, deadlineMs, members);
       if (outcome.kind === 'done' || (outcome.kind === 'refused' && outcome.code === 'member-not-found')) continue;
       if (outcome.kind === 'refused' && outcome.code === 'last-voter' && change.type === 'remove') {
         const detail = `${name} has the only replica of the group ${id}: move what that keeps to another group, and end it, before ${name} goes`;
@@ -103,7 +103,7 @@ export class Members {
   /**
    * Refuses to replace a node that a group has chosen by name. Nobody takes its place in such a group, so its other members must suffice.
    */
-  #successionFault(old: string, name: string): MemberChangeOutcome | null {
+  #validateReplacement(old: string, name: string): MemberChangeOutcome | null {
     const { host, groups } = this.#options;
     const present = new Set(host.members().flatMap((member) => (member.readReplica === true ? [] : member.name)));
     for (const { id, members, removed } of groups()) {
@@ -120,7 +120,7 @@ export class Members {
    *
    * @param members nodes with a replica, if this node may have none; null if all nodes have one
    */
-  async #inGroup(
+  async #changeGroup(
     group: string,
     change: GroupChange,
     by: ChangeAuthor | null,
@@ -130,33 +130,33 @@ export class Members {
     const { host, runtime, pause } = this.#options;
     for (; runtime.monotonicMs() < deadlineMs; await pause(RETRY_MS)) {
       const { leader, condition } = host.view(group);
-      const isHere = condition === 'ok';
-      if (!isHere && members === null)
+      const hasReplica = condition === 'ok';
+      if (!hasReplica && members === null)
         return { kind: 'refused', code: 'not-ready', detail: `the replica on this node cannot serve requests now: ${condition}` };
       // Without a replica this node does not know the leader, and asks the members one after the other.
-      const asked = isHere ? (leader === null ? [] : [leader]) : (members ?? []);
-      for (const name of asked) {
-        const outcome = await this.#askNode(name, { group, change, by }, deadlineMs);
+      const candidates = hasReplica ? (leader === null ? [] : [leader]) : (members ?? []);
+      for (const name of candidates) {
+        const outcome = await this.#requestChange(name, { group, change, by }, deadlineMs);
         if (outcome.kind !== 'not-leader') return outcome;
       }
     }
     return { kind: 'no-leader' };
   }
 
-  async #askNode(name: string, header: ChangeHeader, deadlineMs: number): Promise<GroupChangeOutcome> {
+  async #requestChange(name: string, header: ChangeHeader, deadlineMs: number): Promise<GroupChangeOutcome> {
     const { host, transport, runtime } = this.#options;
     if (name === host.name) return this.#changes.change(header.group, header.change, header.by, deadlineMs);
     const timeoutMs = deadlineMs - runtime.monotonicMs();
     try {
-      const answer = await transport.request(name, METHOD_CHANGE_MEMBERS, packEnvelope(header), { timeoutMs });
-      return unpackEnvelope(answer).header as GroupChangeOutcome;
+      const response = await transport.request(name, METHOD_CHANGE_MEMBERS, packEnvelope(header), { timeoutMs });
+      return unpackEnvelope(response).header as GroupChangeOutcome;
     } catch (error) {
       return error instanceof PeerError && error.kind === 'unreachable' ? { kind: 'not-leader' } : { kind: 'unknown' };
     }
   }
 
   /** Makes a change that another node has forwarded. */
-  async handedOn(body: Uint8Array, timeoutMs: number): Promise<GroupChangeOutcome> {
+  async handleForwarded(body: Uint8Array, timeoutMs: number): Promise<GroupChangeOutcome> {
     const { runtime } = this.#options;
     const { group, change, by } = unpackEnvelope(body).header as ChangeHeader;
     // Ends a little early, so that the asking node gets the outcome before its own deadline.
@@ -164,39 +164,39 @@ export class Members {
   }
 
   /** Answers a node that asks to join. Any member may be asked; the leader of the main group decides. */
-  async join(body: Uint8Array, handedOn: boolean): Promise<JoinReply> {
+  async join(body: Uint8Array, forwarded: boolean): Promise<JoinReply> {
     const { host, transport, mainGroup } = this.#options;
     const { leader } = host.view(mainGroup);
-    const waits = (detail: string): JoinReply => ({ kind: 'wait', detail });
-    if (leader === null) return waits('The cluster has no leader now.');
-    if (leader === host.name) return this.#letIn(unpackEnvelope(body).header as JoinQuestion);
-    if (handedOn) return waits('Leadership has just changed.');
+    const wait = (detail: string): JoinReply => ({ kind: 'wait', detail });
+    if (leader === null) return wait('The cluster has no leader now.');
+    if (leader === host.name) return this.#admit(unpackEnvelope(body).header as JoinRequest);
+    if (forwarded) return wait('Leadership has just changed.');
     try {
-      const answer = await transport.request(leader, METHOD_JOIN, body, { timeoutMs: CLAIM_MS });
-      return unpackEnvelope(answer).header as JoinReply;
+      const response = await transport.request(leader, METHOD_JOIN, body, { timeoutMs: CLAIM_MS });
+      return unpackEnvelope(response).header as JoinReply;
     } catch {
-      return waits(`The leader, ${leader}, does not answer.`);
+      return wait(`The leader, ${leader}, does not answer.`);
     }
   }
 
-  async #letIn(question: JoinQuestion): Promise<JoinReply> {
+  async #admit(request: JoinRequest): Promise<JoinReply> {
     const { host, runtime, mainGroup } = this.#options;
-    const waits = (detail: string): JoinReply => ({ kind: 'wait', detail });
+    const wait = (detail: string): JoinReply => ({ kind: 'wait', detail });
     const replica = host.replica(mainGroup);
-    if (replica === null) return waits('The leader has just gone out of service.');
-    const { name, peer, url, claim } = question;
+    if (replica === null) return wait('The leader has just gone out of service.');
+    const { name, peer, url, claim } = request;
     const member = replica.machine.members().find((one) => one.name === name);
     if (member === undefined)
-      return waits(`${name} is not a member of this cluster yet: confman members add ${name} --peer ${peer} --url ${url}`);
+      return wait(`${name} is not a member of this cluster yet: confman members add ${name} --peer ${peer} --url ${url}`);
     if (member.claim !== claim && member.claim !== null)
-      return waits(`${name} is a member already, with another disk. Where that is lost: confman members replace ${name}`);
+      return wait(`${name} is a member already, with another disk. Where that is lost: confman members replace ${name}`);
     if (member.peer !== peer || member.url !== url)
-      return waits(
+      return wait(
         `${name} was added as ${member.peer} and ${member.url}, but says that it is ${peer} and ${url}: start it with --advertise-peer ${member.peer} --advertise-url ${member.url}, or remove it and add it as it is.`,
       );
     if (member.claim === null) {
-      const outcome = await this.#changes.claimed(mainGroup, { ...member, claim }, runtime.monotonicMs() + CLAIM_MS / 2);
-      if (outcome.kind !== 'done') return waits('detail' in outcome ? `Not yet: ${outcome.detail}.` : 'Leadership has just changed.');
+      const outcome = await this.#changes.recordClaim(mainGroup, { ...member, claim }, runtime.monotonicMs() + CLAIM_MS / 2);
+      if (outcome.kind !== 'done') return wait('detail' in outcome ? `Not yet: ${outcome.detail}.` : 'Leadership has just changed.');
     }
     return this.#welcome(replica.machine.applied().index, member);
   }
@@ -209,7 +209,7 @@ export class Members {
   }
 }
 
-function drawn(change: Extract<MemberChange, { type: 'add' }>, drawId: () => string): MemberInfo {
+function newMember(change: Extract<MemberChange, { type: 'add' }>, drawId: () => string): MemberInfo {
   const { name, peer, url, readReplica } = change;
   const incarnation = drawId() + drawId();
   return { id: peerId(name, incarnation), name, incarnation, peer, url, ...(readReplica && { readReplica }) };

@@ -11,7 +11,7 @@ function conf(voters: readonly string[], learners: readonly string[] = []): Conf
   return { voters, learners, votersOutgoing: [], learnersNext: [], autoLeave: false };
 }
 
-interface Scene {
+interface Scenario {
   readonly voters?: readonly string[];
   readonly learners?: readonly MemberInfo[];
   readonly dead?: readonly string[];
@@ -23,7 +23,7 @@ interface Scene {
 const nameOf = (id: string): string => id.slice(0, id.indexOf('@'));
 
 /** The leader's view of its group; by default n1 leads and n1 to n3 vote. */
-function view({ voters = ['n1', 'n2', 'n3'], learners = [], dead = [], silent = [], self = 'n1' }: Scene = {}): MembershipView {
+function view({ voters = ['n1', 'n2', 'n3'], learners = [], dead = [], silent = [], self = 'n1' }: Scenario = {}): MembershipView {
   return {
     self: `${self}@1`,
     conf: conf(
@@ -32,7 +32,7 @@ function view({ voters = ['n1', 'n2', 'n3'], learners = [], dead = [], silent = 
     ),
     members: [...voters.map((name) => member(name)), ...learners],
     alive: (id) => !dead.includes(nameOf(id)),
-    answers: (id) => ![...dead, ...silent].includes(nameOf(id)),
+    responds: (id) => ![...dead, ...silent].includes(nameOf(id)),
     match: (id) => (id === 'n3@1' ? 9 : 5),
   };
 }
@@ -131,7 +131,7 @@ describe('removing', () => {
     ['a voter that was not heard from since', 'n2', { silent: ['n2'] }, { kind: 'propose' }],
     ['the leader', 'n1', {}, { kind: 'hand-over', to: 'n3@1' }],
   ] as const)('%s', (_what, name, scene, plan) => {
-    expect(planRemove(view(scene as Scene), name)).toMatchObject(plan);
+    expect(planRemove(view(scene as Scenario), name)).toMatchObject(plan);
   });
 });
 

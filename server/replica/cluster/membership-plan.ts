@@ -21,7 +21,7 @@ export interface MembershipView {
    * Whether the leader has heard from a member since the change was asked for. A member that has just died still counts as alive for a
    * while.
    */
-  readonly answers: (id: PeerId) => boolean;
+  readonly responds: (id: PeerId) => boolean;
   /** Index up to which a member's log is known to equal the leader's. */
   readonly match: (id: PeerId) => number;
 }
@@ -52,12 +52,12 @@ function names(view: MembershipView, ids: readonly PeerId[]): string {
  *
  * @returns null if a majority of them is alive, the leader among them
  */
-function quorumFault(
+function validateQuorum(
   view: MembershipView,
   voters: readonly PeerId[],
-  lives: (id: PeerId) => boolean,
+  isAlive: (id: PeerId) => boolean,
 ): Extract<MembershipPlan, { kind: 'refused' }> | null {
-  const dead = voters.filter((id) => id !== view.self && !lives(id));
+  const dead = voters.filter((id) => id !== view.self && !isAlive(id));
   const needed = Math.floor(voters.length / 2) + 1;
   if (voters.length - dead.length >= needed) return null;
   return refused(
@@ -67,20 +67,20 @@ function quorumFault(
 }
 
 /**
- * @param wanted the new member, with its own incarnation
+ * @param added the new member, with its own incarnation
  * @param replaces name of the member that it replaces, or null
  */
-export function planAdd(view: MembershipView, wanted: MemberInfo, replaces: string | null): MembershipPlan {
+export function planAdd(view: MembershipView, added: MemberInfo, replaces: string | null): MembershipPlan {
   const { members } = view;
-  const same = members.find(({ id }) => id === wanted.id);
+  const same = members.find(({ id }) => id === added.id);
   if (same !== undefined) return { kind: 'done', member: same };
   const old = replaces === null ? undefined : members.find(({ name }) => name === replaces);
   if (replaces !== null && old === undefined) return refused('member-not-found', `there is no member ${replaces} to replace`);
-  const named = members.find(({ name }) => name === wanted.name);
-  if (named !== undefined && isAwaited(view, named) && named.peer === wanted.peer && named.url === wanted.url) {
+  const named = members.find(({ name }) => name === added.name);
+  if (named !== undefined && isAwaited(view, named) && named.peer === added.peer && named.url === added.url) {
     if (
       old === undefined
-        ? named.replaces === undefined && named.readReplica === wanted.readReplica
+        ? named.replaces === undefined && named.readReplica === added.readReplica
         : old.id === named.id || old.id === named.replaces
     )
       return { kind: 'done', member: named };
@@ -90,30 +90,30 @@ export function planAdd(view: MembershipView, wanted: MemberInfo, replaces: stri
       'member-exists',
       `${named.name} is a member already, at ${named.peer} and ${named.url}: take another id, or replace or remove it`,
     );
-  const clash = addressClash(members, wanted, old, named);
+  const clash = addressClash(members, added, old, named);
   if (clash !== null) return clash;
-  if (old === undefined) return propose([{ type: 'add-learner', id: wanted.id }], { ...wanted, claim: null });
-  const heir = old.readReplica === true ? { ...wanted, readReplica: old.readReplica } : wanted;
-  return named === undefined ? planSuccessor(members, heir, old) : planNewDisk(view, heir, old);
+  if (old === undefined) return propose([{ type: 'add-learner', id: added.id }], { ...added, claim: null });
+  const successor = old.readReplica === true ? { ...added, readReplica: old.readReplica } : added;
+  return named === undefined ? planSuccessor(members, successor, old) : planNewDisk(view, successor, old);
 }
 
 function addressClash(
   members: readonly MemberInfo[],
-  wanted: MemberInfo,
+  added: MemberInfo,
   old: MemberInfo | undefined,
   named: MemberInfo | undefined,
 ): MembershipPlan | null {
-  const clash = members.find((one) => one.id !== named?.id && (one.peer === wanted.peer || one.url === wanted.url));
+  const clash = members.find((one) => one.id !== named?.id && (one.peer === added.peer || one.url === added.url));
   if (clash === undefined) return null;
-  const address = clash.peer === wanted.peer ? clash.peer : clash.url;
+  const address = clash.peer === added.peer ? clash.peer : clash.url;
   const advice = clash.id === old?.id ? `; a new disk for ${clash.name} is asked for under its own id` : '';
   return refused('member-exists', `${clash.name} has the address ${address}: two members cannot share one${advice}`);
 }
 
 /** Replaces a member by another node. The member keeps its vote until the new one has caught up. */
-function planSuccessor(members: readonly MemberInfo[], wanted: MemberInfo, old: MemberInfo): MembershipPlan {
+function planSuccessor(members: readonly MemberInfo[], added: MemberInfo, old: MemberInfo): MembershipPlan {
   const rival = members.find(({ replaces }) => replaces === old.id);
-  if (rival === undefined) return propose([{ type: 'add-learner', id: wanted.id }], { ...wanted, claim: null, replaces: old.id });
+  if (rival === undefined) return propose([{ type: 'add-learner', id: added.id }], { ...added, claim: null, replaces: old.id });
   return refused(
     'member-change-pending',
     `${rival.name} is to take the place of ${old.name} already: wait for it, or remove ${rival.name}`,
@@ -121,17 +121,17 @@ function planSuccessor(members: readonly MemberInfo[], wanted: MemberInfo, old: 
 }
 
 /** Replaces a member by the same node with an empty disk. The old member is removed at once. */
-function planNewDisk(view: MembershipView, wanted: MemberInfo, old: MemberInfo): MembershipPlan {
+function planNewDisk(view: MembershipView, added: MemberInfo, old: MemberInfo): MembershipPlan {
   const { voters } = view.conf;
   if (old.id === view.self || view.alive(old.id))
     return refused('member-alive', `${old.name} is alive, with the disk that it has: stop it before it gets a new one`);
-  const fault = voters.includes(old.id) ? quorumFault(view, without(voters, old.id), view.answers) : null;
-  if (fault !== null) return fault;
+  const refusal = voters.includes(old.id) ? validateQuorum(view, without(voters, old.id), view.responds) : null;
+  if (refusal !== null) return refusal;
   const changes: readonly ConfChangeSingle[] = [
     { type: 'remove', id: old.id },
-    { type: 'add-learner', id: wanted.id },
+    { type: 'add-learner', id: added.id },
   ];
-  return propose(changes, { ...wanted, claim: null });
+  return propose(changes, { ...added, claim: null });
 }
 
 /** Whether a member was added and has not joined yet. */
@@ -159,11 +159,11 @@ function withoutVote(view: MembershipView, { id, name }: MemberInfo, plan: Membe
   if (!conf.voters.includes(id)) return plan;
   const rest = without(conf.voters, id);
   if (rest.length === 0) {
-    const coming = conf.learners.filter((learner) => members.find((one) => one.id === learner)?.readReplica !== true);
-    const waiting = coming.length > 0 ? `: wait until ${names(view, coming)} has caught up and votes` : '';
+    const futureVoters = conf.learners.filter((learner) => members.find((one) => one.id === learner)?.readReplica !== true);
+    const waiting = futureVoters.length > 0 ? `: wait until ${names(view, futureVoters)} has caught up and votes` : '';
     return refused('last-voter', `${name} is the only voter, and without one there is no cluster${waiting}`);
   }
-  return quorumFault(view, rest, view.answers) ?? (id === self ? handOver(view, rest) : plan);
+  return validateQuorum(view, rest, view.responds) ?? (id === self ? handOver(view, rest) : plan);
 }
 
 /** Learners whose promotion will add a voter. One that replaces a voter takes over its seat. */
@@ -189,8 +189,8 @@ export function planRole(view: MembershipView, name: string, readReplica: boolea
     const more = waiting.length === 0 ? '' : `, and ${names(view, waiting)} will vote once caught up`;
     return refused('too-many-voters', `there are ${conf.voters.length} voters${more}: demote or remove one first, or raise max-voters`);
   }
-  if (!view.answers(id)) return refused('quorum-at-risk', `${name} cannot be reached, so its vote would count against the quorum`);
-  return quorumFault(view, [...conf.voters, id], view.answers) ?? propose(changes, { id, ...rest });
+  if (!view.responds(id)) return refused('quorum-at-risk', `${name} cannot be reached, so its vote would count against the quorum`);
+  return validateQuorum(view, [...conf.voters, id], view.responds) ?? propose(changes, { id, ...rest });
 }
 
 /** Transfers leadership to the voter with the longest log. */
@@ -214,25 +214,25 @@ export function planPromotion(
   const member = members.find((one) => one.id === id);
   const votes = conf.voters.includes(id);
   if (member === undefined || !(votes || conf.learners.includes(id))) return null;
-  const { replaces, ...kept } = member;
+  const { replaces, ...updated } = member;
   const old = members.find((one) => one.id === replaces)?.id;
   if (member.readReplica === true)
     return old === undefined || conf.voters.includes(old)
       ? null
-      : { kind: 'propose', changes: [{ type: 'remove', id: old }], members: [kept], member: kept };
+      : { kind: 'propose', changes: [{ type: 'remove', id: old }], members: [updated], member: updated };
   if (votes && old === undefined) return null;
   const rest = old === undefined ? conf.voters : without(conf.voters, old);
   const voters = votes ? rest : [...rest, id];
   if (voters.length > votersMax && voters.length > conf.voters.length) return null;
-  if (quorumFault(view, voters, view.alive) !== null) return null;
-  const come: readonly ConfChangeSingle[] = votes ? [] : [{ type: 'add-voter', id }];
+  if (validateQuorum(view, voters, view.alive) !== null) return null;
+  const additions: readonly ConfChangeSingle[] = votes ? [] : [{ type: 'add-voter', id }];
   if (old === self) {
     // Only a voter can lead. If the member to be removed is the only one, the new member becomes a voter first, takes over leadership, and
     // then removes it.
-    if (rest.length === 0) return { kind: 'propose', changes: come, members: [], member };
+    if (rest.length === 0) return { kind: 'propose', changes: additions, members: [], member };
     const plan = handOver(view, rest);
     return plan.kind === 'hand-over' ? plan : null;
   }
-  const go: readonly ConfChangeSingle[] = old === undefined ? [] : [{ type: 'remove', id: old }];
-  return { kind: 'propose', changes: [...come, ...go], members: [kept], member: kept };
+  const removals: readonly ConfChangeSingle[] = old === undefined ? [] : [{ type: 'remove', id: old }];
+  return { kind: 'propose', changes: [...additions, ...removals], members: [updated], member: updated };
 }

@@ -1,11 +1,11 @@
 import type { ReplicaHost } from '../loop/host.ts';
 import type { MetricSample } from '../../engine/types.ts';
 import type { PeerTransport } from '../../peers/types.ts';
-import { type LoopFacts, loopSamples, peerSamples } from '../../node/metrics.ts';
+import { type LoopStats, loopSamples, peerSamples } from '../../node/metrics.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 
 /** Metrics of the consensus thread. Names follow those of etcd if it has the same metric. Labels contain no keys or namespaces. */
-export function raftMetrics(host: ReplicaHost, transport: PeerTransport, loop: LoopFacts): readonly MetricSample[] {
+export function raftMetrics(host: ReplicaHost, transport: PeerTransport, loop: LoopStats): readonly MetricSample[] {
   return [
     ...host.groups().flatMap((group) => [...groupSamples(host, group), ...learnerSamples(host, group)]),
     ...hostSamples(host, transport),

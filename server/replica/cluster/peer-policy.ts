@@ -17,10 +17,10 @@ export interface KnownMembers {
  * A joining node is accepted unless a member of its name has joined already. The leader decides whether to let it in.
  */
 export function checkPeer(own: NodeIdentity, { members, appliedIndex }: KnownMembers, remote: Hello): 'accept' | PeerRefusal {
-  if (own.stage !== 'formed') return judgeWhileForming(own, remote);
+  if (own.stage !== 'formed') return checkWhileForming(own, remote);
   const known = members.find(({ name }) => name === remote.name);
   if (!remote.formed && remote.clusterId === null) {
-    if (remote.claim !== undefined) return known === undefined || mayCome(known, remote.claim) ? 'accept' : 'wiped-node';
+    if (remote.claim !== undefined) return known === undefined || mayJoin(known, remote.claim) ? 'accept' : 'wiped-node';
     return known === undefined ? 'wrong-cluster' : 'wiped-node';
   }
   if (remote.clusterId !== own.clusterId) return 'wrong-cluster';
@@ -30,12 +30,12 @@ export function checkPeer(own: NodeIdentity, { members, appliedIndex }: KnownMem
   return appliedIndex >= remote.memberSince ? 'removed' : 'accept';
 }
 
-function mayCome({ claim }: MemberInfo, offered: string): boolean {
+function mayJoin({ claim }: MemberInfo, offered: string): boolean {
   return claim === null || claim === offered;
 }
 
 /** Accepts every peer while this node belongs to no cluster. Their answers decide whether a new cluster may be formed. */
-function judgeWhileForming(own: NodeIdentity, remote: Hello): 'accept' | PeerRefusal {
-  const ofAnother = own.stage === 'draft' && remote.clusterId !== null && remote.clusterId !== own.clusterId;
-  return ofAnother && !remote.formed ? 'wrong-cluster' : 'accept';
+function checkWhileForming(own: NodeIdentity, remote: Hello): 'accept' | PeerRefusal {
+  const isOtherCluster = own.stage === 'draft' && remote.clusterId !== null && remote.clusterId !== own.clusterId;
+  return isOtherCluster && !remote.formed ? 'wrong-cluster' : 'accept';
 }

@@ -3,8 +3,8 @@ import type { ReplicaHost } from '../loop/host.ts';
 import type { Runtime } from '../../node/runtime.ts';
 import { handOver } from './transfer.ts';
 
-/** A leader in a group of three. `heard` lists, for each step of the clock, the followers that were heard from. */
-function world(heard: readonly (readonly string[])[]) {
+/** A leader in a group of three. `responders` lists, for each step of the clock, the followers that were heard from. */
+function setup(responders: readonly (readonly string[])[]) {
   let nowMs = 0;
   let role = 'leader';
   const asked: string[] = [];
@@ -12,7 +12,7 @@ function world(heard: readonly (readonly string[])[]) {
   const match: Record<string, number> = { a: 9, b: 7, c: 9 };
   const replica = {
     status: () => {
-      const active = heard[Math.min(nowMs / 20, heard.length - 1)] ?? [];
+      const active = responders[Math.min(nowMs / 20, responders.length - 1)] ?? [];
       const progress = new Map(voters.map((id) => [id, { match: match[id], recentActive: active.includes(id) }]));
       return { confState: { voters }, progress };
     },
@@ -30,20 +30,20 @@ function world(heard: readonly (readonly string[])[]) {
 }
 
 test('leadership goes to the active voter with the longest log', async () => {
-  const { asked, end } = world([['b', 'c']]);
+  const { asked, end } = setup([['b', 'c']]);
   await end();
   expect(asked).toEqual(['c']);
 });
 
 test('a transfer waits for the next response when the leader has just reset which voters are active', async () => {
-  const { asked, end, passed } = world([[], [], ['b']]);
+  const { asked, end, passed } = setup([[], [], ['b']]);
   await end();
   expect(asked).toEqual(['b']);
   expect(passed()).toBe(60);
 });
 
 test('a node without an active follower waits no longer than the grace period', async () => {
-  const { asked, end, passed } = world([[]]);
+  const { asked, end, passed } = setup([[]]);
   await end();
   expect(asked).toEqual([]);
   expect(passed()).toBe(200);

@@ -9,7 +9,7 @@ export const METHOD_TRANSFER = 'transfer';
 
 export type TransferOutcome = { readonly kind: 'done' | 'not-a-voter' | 'no-leader' | 'timeout' };
 
-const LOOK_MS = 20;
+const POLL_MS = 20;
 
 /** Makes `node` lead `group`, through the node that leads now. */
 export async function transferLeadership(
@@ -17,9 +17,9 @@ export async function transferLeadership(
   transport: PeerTransport,
   pause: (ms: number) => Promise<void>,
   runtime: Runtime,
-  wanted: { readonly group: string; readonly node: string; readonly timeoutMs: number },
+  request: { readonly group: string; readonly node: string; readonly timeoutMs: number },
 ): Promise<TransferOutcome> {
-  const { group, node, timeoutMs } = wanted;
+  const { group, node, timeoutMs } = request;
   const replica = host.replica(group);
   if (replica === null) return { kind: 'no-leader' };
   const target = replica.status().confState.voters.find((id) => nameOfPeer(id) === node);
@@ -39,7 +39,7 @@ export async function transferLeadership(
   const deadlineMs = runtime.monotonicMs() + timeoutMs;
   while (runtime.monotonicMs() < deadlineMs) {
     if (host.view(group).leader === node) return { kind: 'done' };
-    await pause(LOOK_MS);
+    await pause(POLL_MS);
   }
   return { kind: 'timeout' };
 }
@@ -47,14 +47,14 @@ export async function transferLeadership(
 /** Transfers every group that this node leads to the voter with the longest log. Takes at most `graceMs`. */
 export async function handOver(host: ReplicaHost, pause: (ms: number) => Promise<void>, runtime: Runtime, graceMs: number): Promise<void> {
   const deadlineMs = runtime.monotonicMs() + graceMs;
-  const asked = new Set<string>();
+  const requested = new Set<string>();
   const isLeading = (group: string): boolean =>
     host.view(group).role === 'leader' && (host.replica(group)?.status().confState.voters.length ?? 1) > 1;
   for (;;) {
     const leading = host.groups().filter(isLeading);
     if (leading.length === 0 || runtime.monotonicMs() >= deadlineMs) return;
-    for (const group of leading) if (!asked.has(group) && askFurthest(host, group)) asked.add(group);
-    await pause(LOOK_MS);
+    for (const group of leading) if (!requested.has(group) && transferToBestVoter(host, group)) requested.add(group);
+    await pause(POLL_MS);
   }
 }
 
@@ -63,7 +63,7 @@ export async function handOver(host: ReplicaHost, pause: (ms: number) => Promise
  *
  * @returns false if no voter was heard from since the leader last checked its quorum; a later attempt may succeed
  */
-function askFurthest(host: ReplicaHost, group: string): boolean {
+function transferToBestVoter(host: ReplicaHost, group: string): boolean {
   const replica = host.replica(group);
   const { confState, progress } = replica?.status() ?? { confState: null, progress: null };
   const best = (confState?.voters ?? [])

@@ -10,7 +10,7 @@ import { decodeConfChange } from '../../raft/confchange-codec.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
 import type { Entry } from '../../raft/types.ts';
 import type { Applied, ApplyInput, StateMachine } from '../../state/types.ts';
-import type { Applying, HoldReason } from '../../node/node-groups.ts';
+import type { ApplyControl, PauseReason } from '../../node/node-groups.ts';
 import { decodeConfContext, membersAfter } from './conf-context.ts';
 
 export interface ApplyLoopOptions {
@@ -37,15 +37,15 @@ const TRANSACTION_BYTES = 64 * 1024;
  */
 const TURN_MS_MAX = 25;
 
-export class ApplyLoop implements Applying {
+export class ApplyLoop implements ApplyControl {
   readonly #options: ApplyLoopOptions;
   /** Index up to which entries are committed and durable on this node, and may be applied. */
   #committedTo: number;
-  readonly #holds = new Set<HoldReason>();
+  readonly #pauseReasons = new Set<PauseReason>();
   /** Called when the next empty entry has been applied; null if nobody waits for one. */
-  #marker: (() => void) | null = null;
-  /** Whether applying pauses after an empty entry, until `goOn`. */
-  #paused = false;
+  #onMarker: (() => void) | null = null;
+  /** Whether applying pauses after an empty entry, until `resume`. */
+  #pausedAtMarker = false;
   #count = 0;
 
   constructor(options: ApplyLoopOptions) {
@@ -58,17 +58,17 @@ export class ApplyLoop implements Applying {
     return this.#count;
   }
 
-  hold(reason: HoldReason, held: boolean): void {
-    if (held) this.#holds.add(reason);
-    else this.#holds.delete(reason);
+  setPaused(reason: PauseReason, paused: boolean): void {
+    if (paused) this.#pauseReasons.add(reason);
+    else this.#pauseReasons.delete(reason);
   }
 
   atMarker(reached: (() => void) | null): void {
-    this.#marker = reached;
+    this.#onMarker = reached;
   }
 
-  goOn(): void {
-    this.#paused = false;
+  resume(): void {
+    this.#pausedAtMarker = false;
   }
 
   committed(index: number): void {
@@ -77,7 +77,7 @@ export class ApplyLoop implements Applying {
 
   /** Whether `run` would apply anything. */
   get due(): boolean {
-    return this.#holds.size === 0 && !this.#paused && this.#options.machine().applied().index < this.#committedTo;
+    return this.#pauseReasons.size === 0 && !this.#pausedAtMarker && this.#options.machine().applied().index < this.#committedTo;
   }
 
   /**
@@ -123,10 +123,10 @@ export class ApplyLoop implements Applying {
     for (const entry of entries) {
       if (entry.type !== 'conf-change') {
         batch.push({ entry });
-        if (this.#marker === null || entry.data.byteLength > 0) continue;
+        if (this.#onMarker === null || entry.data.byteLength > 0) continue;
         this.#applyBatch(batch);
         // The remaining entries are read again when applying continues.
-        return this.#stopAtMarker(this.#marker);
+        return this.#stopAtMarker(this.#onMarker);
       }
       this.#applyBatch(batch);
       batch = [];
@@ -138,8 +138,8 @@ export class ApplyLoop implements Applying {
   }
 
   #stopAtMarker(reached: () => void): void {
-    this.#marker = null;
-    this.#paused = true;
+    this.#onMarker = null;
+    this.#pausedAtMarker = true;
     reached();
   }
 

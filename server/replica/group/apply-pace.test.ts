@@ -27,30 +27,30 @@ function paced() {
 
 test('the first entry after a pause is applied at once, and the next ones wait until more have come', () => {
   const { pace, turn, wakes } = paced();
-  expect(pace.rests(1)).toBe(false);
+  expect(pace.shouldDelay(1)).toBe(false);
   turn(2);
-  expect([pace.rests(1), pace.resting]).toEqual([true, true]);
+  expect([pace.shouldDelay(1), pace.delaying]).toEqual([true, true]);
   turn(9);
-  expect([pace.rests(2), wakes()]).toEqual([true, 0]);
+  expect([pace.shouldDelay(2), wakes()]).toEqual([true, 0]);
   turn(10);
-  expect([wakes(), pace.resting, pace.rests(2)]).toEqual([1, false, false]);
+  expect([wakes(), pace.delaying, pace.shouldDelay(2)]).toEqual([1, false, false]);
 });
 
 test('a large backlog is applied at once, with the entries that were delayed', () => {
   const { pace, turn, timers } = paced();
-  pace.rests(1);
+  pace.shouldDelay(1);
   turn(1);
-  expect(pace.rests(63)).toBe(true);
-  expect([pace.rests(64), pace.resting, timers.size]).toEqual([false, false, 0]);
+  expect(pace.shouldDelay(63)).toBe(true);
+  expect([pace.shouldDelay(64), pace.delaying, timers.size]).toEqual([false, false, 0]);
 });
 
 test('after a request has waited, nothing is delayed for a second', () => {
   const { pace, turn } = paced();
-  pace.awaited();
+  pace.noteWaiter();
   turn(998);
-  pace.rests(1);
+  pace.shouldDelay(1);
   turn(999);
-  expect(pace.rests(1)).toBe(false);
+  expect(pace.shouldDelay(1)).toBe(false);
   turn(1_000);
-  expect(pace.rests(1)).toBe(true);
+  expect(pace.shouldDelay(1)).toBe(true);
 });

@@ -17,7 +17,7 @@ export class ApplyPace {
   #appliedAtMs = Number.NEGATIVE_INFINITY;
   #promptUntilMs = Number.NEGATIVE_INFINITY;
   /** Cancels the timer that entries wait for; null if none do. */
-  #endRest: (() => void) | null = null;
+  #cancelTimer: (() => void) | null = null;
 
   /** @param wake called when entries have waited long enough */
   constructor(runtime: Pick<Runtime, 'monotonicMs' | 'after'>, wake: () => void) {
@@ -26,35 +26,35 @@ export class ApplyPace {
   }
 
   /** Whether committed entries wait for more to come. */
-  get resting(): boolean {
-    return this.#endRest !== null;
+  get delaying(): boolean {
+    return this.#cancelTimer !== null;
   }
 
   /** Notes that somebody on this node waits for an entry, or is likely to. */
-  awaited(): void {
+  noteWaiter(): void {
     this.#promptUntilMs = this.#runtime.monotonicMs() + PROMPT_MS;
   }
 
   /** Whether this number of committed entries is to be left for later. If not, the caller applies them now. */
-  rests(entries: number): boolean {
+  shouldDelay(entries: number): boolean {
     const now = this.#runtime.monotonicMs();
     const isPrompt = now < this.#promptUntilMs || entries >= ENTRIES_MAX;
-    const restMs = isPrompt ? 0 : this.#appliedAtMs + INTERVAL_MS - now;
-    if (restMs <= 0) {
-      this.goOn();
+    const delayMs = isPrompt ? 0 : this.#appliedAtMs + INTERVAL_MS - now;
+    if (delayMs <= 0) {
+      this.endDelay();
       this.#appliedAtMs = now;
       return false;
     }
-    this.#endRest ??= this.#runtime.after(restMs, () => {
-      this.#endRest = null;
+    this.#cancelTimer ??= this.#runtime.after(delayMs, () => {
+      this.#cancelTimer = null;
       this.#wake();
     });
     return true;
   }
 
   /** Ends the delay, because entries are applied now. */
-  goOn(): void {
-    this.#endRest?.();
-    this.#endRest = null;
+  endDelay(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
   }
 }

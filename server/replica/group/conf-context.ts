@@ -13,7 +13,7 @@ export interface ConfContext {
   readonly stamp: Stamp | null;
 }
 
-const NOTHING: ConfContext = { members: [], by: null, stamp: null };
+const EMPTY_CONTEXT: ConfContext = { members: [], by: null, stamp: null };
 
 export function encodeConfContext(context: ConfContext): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(context));
@@ -21,7 +21,7 @@ export function encodeConfContext(context: ConfContext): Uint8Array {
 
 /** @throws SyntaxError if the bytes are no such context, because something unknown has proposed the entry */
 export function decodeConfContext(bytes: Uint8Array): ConfContext {
-  if (bytes.byteLength === 0) return NOTHING;
+  if (bytes.byteLength === 0) return EMPTY_CONTEXT;
   const parsed: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
   if (typeof parsed !== 'object' || parsed === null || !('members' in parsed) || !Array.isArray(parsed.members))
     throw new SyntaxError('a configuration change carries no member list');
@@ -34,8 +34,8 @@ export function memberIds(conf: ConfState): readonly string[] {
 }
 
 /** Members after a change: the earlier ones and those that the change added, without any that the configuration no longer has. */
-export function membersAfter(before: readonly MemberInfo[], brought: readonly MemberInfo[], conf: ConfState): readonly MemberInfo[] {
+export function membersAfter(before: readonly MemberInfo[], added: readonly MemberInfo[], conf: ConfState): readonly MemberInfo[] {
   const byId = new Map<string, MemberInfo>();
-  for (const member of [...before, ...brought]) byId.set(member.id, member);
+  for (const member of [...before, ...added]) byId.set(member.id, member);
   return memberIds(conf).flatMap((id) => byId.get(id) ?? []);
 }

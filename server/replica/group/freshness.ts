@@ -3,13 +3,13 @@
  * and name no commit index beyond its own log. So it asks for a read index, and was current at that time once it has applied the index.
  */
 import type { MonotonicMs } from '../../clock/clock.ts';
-import type { ReadQuestion } from '../../node/read-index-queue.ts';
+import type { PendingRead } from '../../node/read-index-queue.ts';
 
 export class Freshness {
   readonly #intervalMs: number;
   #currentMs: number | null = null;
   /** The pending read index request. Its index is null until the leader responds. */
-  #asked: { readonly atMs: number; readonly index: number | null } | null = null;
+  #pending: { readonly atMs: number; readonly index: number | null } | null = null;
   #nextMs = Number.NEGATIVE_INFINITY;
 
   constructor(intervalMs: number) {
@@ -17,15 +17,15 @@ export class Freshness {
   }
 
   /** The read index request to send now, if one is due. */
-  question(nowMs: MonotonicMs, appliedIndex: number): ReadQuestion | null {
+  nextRequest(nowMs: MonotonicMs, appliedIndex: number): PendingRead | null {
     this.#settle(appliedIndex);
-    if (this.#asked !== null || nowMs < this.#nextMs) return null;
-    this.#asked = { atMs: nowMs, index: null };
+    if (this.#pending !== null || nowMs < this.#nextMs) return null;
+    this.#pending = { atMs: nowMs, index: null };
     this.#nextMs = nowMs + this.#intervalMs;
     return {
       deadlineMs: nowMs + 2 * this.#intervalMs,
       settle: (outcome) => {
-        this.#asked = outcome.kind === 'ok' ? { atMs: nowMs, index: outcome.index } : null;
+        this.#pending = outcome.kind === 'ok' ? { atMs: nowMs, index: outcome.index } : null;
       },
     };
   }
@@ -37,8 +37,8 @@ export class Freshness {
   }
 
   #settle(appliedIndex: number): void {
-    if (this.#asked === null || appliedIndex < (this.#asked.index ?? Infinity)) return;
-    this.#currentMs = this.#asked.atMs;
-    this.#asked = null;
+    if (this.#pending === null || appliedIndex < (this.#pending.index ?? Infinity)) return;
+    this.#currentMs = this.#pending.atMs;
+    this.#pending = null;
   }
 }

@@ -196,16 +196,16 @@ test('a leader applies and acknowledges entries only when they are committed', (
     turn();
     store();
   }
-  const answered: unknown[] = [];
+  const outcomes: unknown[] = [];
   for (const together of [1, 2]) {
-    for (let at = 0; at < together; at += 1) replica.propose(proposal(command, ({ kind }) => void answered.push(kind)));
+    for (let at = 0; at < together; at += 1) replica.propose(proposal(command, ({ kind }) => void outcomes.push(kind)));
     const { index } = machine.applied();
     turn();
-    expect([machine.applied().index, answered.length]).toEqual([index, together - 1]);
+    expect([machine.applied().index, outcomes.length]).toEqual([index, together - 1]);
     store();
     turn();
   }
-  expect(answered).toEqual(['applied', 'applied', 'applied']);
+  expect(outcomes).toEqual(['applied', 'applied', 'applied']);
   machine.close();
 });
 

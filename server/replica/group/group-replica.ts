@@ -25,10 +25,10 @@ import { ApplyLoop } from './apply-loop.ts';
 import { ApplyPace } from './apply-pace.ts';
 import { type ConfContext, encodeConfContext } from './conf-context.ts';
 import { Freshness } from './freshness.ts';
-import { stampsBehind } from './log-stamps.ts';
+import { stampsAfter } from './log-stamps.ts';
 import { admitted } from '../../node/admission.ts';
 import { type Proposal, ProposalQueue } from '../../node/proposal-queue.ts';
-import { type ReadQuestion, ReadIndexQueue } from '../../node/read-index-queue.ts';
+import { type PendingRead, ReadIndexQueue } from '../../node/read-index-queue.ts';
 import { ReplicaRaftStorage } from './raft-storage.ts';
 import { RepeatedAcks } from './repeated-acks.ts';
 import type { Logger, Runtime } from '../../node/runtime.ts';
@@ -36,7 +36,7 @@ import type { Stamper } from '../../node/stamper.ts';
 import type { OpenedState, StagedState, StateStorage } from '../../node/snapshots/state-storage.ts';
 
 /** Number of ticks after which a ReadIndex message counts as lost. */
-const READ_PATIENCE_TICKS = 5;
+const READ_RETRY_TICKS = 5;
 /** Most proposals, and bytes of them, that one group may take in a turn, so that no group can starve another (rule T5). */
 const PROPOSALS_MAX = 1024;
 const PROPOSED_BYTES_MAX = 8 * 1024 * 1024;
@@ -123,7 +123,7 @@ export class GroupReplica {
   readonly #pace: ApplyPace;
   #staged: StagedState | null = null;
   /** Time at which this replica last heard from its leader; null if it never has. */
-  #leaderHeardMs: number | null = null;
+  #leaderContactMs: number | null = null;
   /** Time at which this replica last had applied everything that it knew to be committed. */
   #caughtUpMs: number;
   #lastRole: string;
@@ -150,7 +150,7 @@ export class GroupReplica {
       core: this.#core,
       machine: () => this.machine,
       monotonicMs: () => this.#runtime.monotonicMs(),
-      applied: (result) => this.#answer(result),
+      applied: (result) => this.#settleProposal(result),
       confChanged: (input) => this.#confChanged(input),
     });
     this.#pace = new ApplyPace(this.#runtime, () => this.#callbacks.wake());
@@ -234,32 +234,32 @@ export class GroupReplica {
     if (!this.serving) return;
     for (const message of messages) {
       this.#core.step(message);
-      if (message.type === 'app' || message.type === 'heartbeat' || message.type === 'snap') this.#heardFrom(message.from);
+      if (message.type === 'app' || message.type === 'heartbeat' || message.type === 'snap') this.#noteContact(message.from);
     }
   }
 
-  #heardFrom(peer: PeerId): void {
-    if (this.#core.leader === peer) this.#leaderHeardMs = this.#runtime.monotonicMs();
+  #noteContact(peer: PeerId): void {
+    if (this.#core.leader === peer) this.#leaderContactMs = this.#runtime.monotonicMs();
   }
 
   /**
    * @param ticks number of ticks that were due; more than one after this process was stopped
-   * @param beats whether to send heartbeats, as for the core's `tick`
+   * @param heartbeats whether to send heartbeats, as for the core's `tick`
    */
-  tick(ticks: number, beats = true): void {
+  tick(ticks: number, heartbeats = true): void {
     if (!this.serving) return;
     // Missed time counts towards stepping down, never towards standing for election (rule T2).
     const due = Math.min(ticks, 2 * this.#timing.electionTicks);
-    this.#core.tick(beats);
+    this.#core.tick(heartbeats);
     for (let missed = 1; missed < due && this.#core.role === 'leader'; missed += 1) this.#core.tick();
     const { isReadReplica } = this;
-    const question = isReadReplica ? this.#freshness.question(this.#runtime.monotonicMs(), this.machine.applied().index) : null;
-    if (question !== null) this.reads.push(question);
+    const request = isReadReplica ? this.#freshness.nextRequest(this.#runtime.monotonicMs(), this.machine.applied().index) : null;
+    if (request !== null) this.reads.push(request);
     if (this.proposals.queued + this.proposals.pending + this.reads.size === 0) return;
     const now = this.#runtime.monotonicMs();
     this.proposals.expire(now, (proposal) => Math.max(0, now - proposal.deadlineMs));
-    const patience = isReadReplica ? Math.max(READ_PATIENCE_TICKS, this.#timing.electionTicks) : READ_PATIENCE_TICKS;
-    this.reads.expire(now, patience * this.#timing.tickIntervalMs, this.#core.leader !== null);
+    const retryTicks = isReadReplica ? Math.max(READ_RETRY_TICKS, this.#timing.electionTicks) : READ_RETRY_TICKS;
+    this.reads.expire(now, retryTicks * this.#timing.tickIntervalMs, this.#core.leader !== null);
   }
 
   propose(proposal: Proposal): void {
@@ -267,9 +267,9 @@ export class GroupReplica {
     this.proposals.push(proposal);
   }
 
-  readIndex(question: ReadQuestion): void {
-    if (this.serving) this.reads.push(question);
-    else question.settle({ kind: 'no-leader' });
+  readIndex(request: PendingRead): void {
+    if (this.serving) this.reads.push(request);
+    else request.settle({ kind: 'no-leader' });
   }
 
   /** Proposes a change of the members, if this node leads. It is stamped like a command. */
@@ -331,7 +331,7 @@ export class GroupReplica {
 
   /** Whether the core or the state machine has work for a turn. */
   get due(): boolean {
-    return this.serving && ((this.applying.due && !this.#pace.resting) || this.#core.hasReady());
+    return this.serving && ((this.applying.due && !this.#pace.delaying) || this.#core.hasReady());
   }
 
   /** Passes queued proposals and reads to the core, or to the leader's node. A leader that `awaitsHandover` keeps its proposals queued. */
@@ -366,17 +366,17 @@ export class GroupReplica {
    * for one.
    */
   #forwardQueued(leader: PeerId | null): void {
-    const [stay, go]: [Proposal[], Proposal[]] = [[], []];
+    const [waiting, toForward]: [Proposal[], Proposal[]] = [[], []];
     for (const proposal of this.proposals.take(PROPOSALS_MAX, PROPOSED_BYTES_MAX)) {
       if (proposal.forwarded) proposal.settle({ kind: 'not-leader', leader: null });
-      else if (leader === null) stay.push(proposal);
-      else go.push(proposal);
+      else if (leader === null) waiting.push(proposal);
+      else toForward.push(proposal);
     }
-    this.proposals.putBack(stay);
-    if (leader === null || go.length === 0) return;
+    this.proposals.putBack(waiting);
+    if (leader === null || toForward.length === 0) return;
     // Whoever writes through this node is likely to read here what was written.
-    this.#pace.awaited();
-    this.#callbacks.forward(leader, go);
+    this.#pace.noteWaiter();
+    this.#callbacks.forward(leader, toForward);
   }
 
   /** Takes the core's effects: messages are sent, writes go to the disk, reads are answered. */
@@ -384,8 +384,8 @@ export class GroupReplica {
     if (!this.serving || !this.#core.hasReady()) return;
     const ready = this.#core.ready();
     for (const request of ready.readsLost) this.reads.lost(request);
-    for (const { requestId, index } of ready.readStates) this.reads.answered(requestId, index, this.#core.term);
-    this.#send(this.#acks.sift(ready.messages, ready.committedEntries.length > 0));
+    for (const { requestId, index } of ready.readStates) this.reads.confirmed(requestId, index, this.#core.term);
+    this.#send(this.#acks.filter(ready.messages, ready.committedEntries.length > 0));
     const installed = ready.snapshot === undefined || this.#install(ready.snapshot);
     if (installed) this.#persist(ready);
     const last = ready.committedEntries.at(-1);
@@ -410,7 +410,7 @@ export class GroupReplica {
     if (this.#stampsTerm === this.#core.term) return;
     this.#stampsTerm = this.#core.term;
     this.#stamper.raise(this.machine.lastStamp());
-    for (const stamp of stampsBehind(this.#log, this.machine.applied().index)) this.#stamper.raise(stamp);
+    for (const stamp of stampsAfter(this.#log, this.machine.applied().index)) this.#stamper.raise(stamp);
   }
 
   #send(messages: readonly Message[]): void {
@@ -426,18 +426,18 @@ export class GroupReplica {
    * Installs the received state. The state comes first, then the mark in the log. If the process ends in between, the next start completes
    * it.
    */
-  #install(wanted: SnapshotMetadata): boolean {
+  #install(snapshot: SnapshotMetadata): boolean {
     const staged = this.#staged;
     assert(
-      staged !== null && staged.position.index === wanted.index && staged.position.term === wanted.term,
-      () => `group ${this.group}: no staged copy for snapshot ${wanted.term}:${wanted.index}`,
+      staged !== null && staged.position.index === snapshot.index && staged.position.term === snapshot.term,
+      () => `group ${this.group}: no staged copy for snapshot ${snapshot.term}:${snapshot.index}`,
     );
     this.#staged = null;
     this.#storage.install(this.group, staged, this.#state, (state) => {
       this.#state = state;
-      this.applying.committed(wanted.index);
-      this.proposals.skippedTo(wanted.index);
-      this.#core.appliedTo(wanted.index);
+      this.applying.committed(snapshot.index);
+      this.proposals.skippedTo(snapshot.index);
+      this.#core.appliedTo(snapshot.index);
       this.#stamper.raise(this.machine.lastStamp());
       this.#callbacks.membersChanged();
       this.#callbacks.reopened(state);
@@ -445,8 +445,8 @@ export class GroupReplica {
     this.#counters.snapshotsInstalled += 1;
     this.#logger('info', 'snapshot-installed', {
       group: this.group,
-      index: wanted.index,
-      term: wanted.term,
+      index: snapshot.index,
+      term: snapshot.term,
       generation: this.#state.generation,
     });
     return true;
@@ -479,22 +479,22 @@ export class GroupReplica {
 
   /** Applies committed entries, within this group's share of the turn. A follower may leave them for a later turn. */
   applySome(share: number): void {
-    if (!this.serving || this.#rests()) return;
+    if (!this.serving || this.#delaysApply()) return;
     this.applying.run(share);
     if (this.machine.applied().index >= this.#core.commit) this.#caughtUpMs = this.#runtime.monotonicMs();
   }
 
   /** Whether committed entries are left for a later turn. A leader applies at once, because its clients wait for the results. */
-  #rests(): boolean {
+  #delaysApply(): boolean {
     if (!this.applying.due || this.#core.role === 'leader') {
-      this.#pace.goOn();
+      this.#pace.endDelay();
       return false;
     }
-    if (this.proposals.pending > 0 || this.#callbacks.awaited()) this.#pace.awaited();
-    return this.#pace.rests(this.#core.commit - this.machine.applied().index);
+    if (this.proposals.pending > 0 || this.#callbacks.awaited()) this.#pace.noteWaiter();
+    return this.#pace.shouldDelay(this.#core.commit - this.machine.applied().index);
   }
 
-  #answer(applied: Applied): void {
+  #settleProposal(applied: Applied): void {
     this.proposals.applied(applied.position.index, applied.position.term)?.settle({ kind: 'applied', applied });
   }
 
@@ -510,7 +510,7 @@ export class GroupReplica {
   contactMs(): number | null {
     if (this.#core.role === 'leader') return 0;
     if (this.isReadReplica) return this.#freshness.ageMs(this.#runtime.monotonicMs(), this.machine.applied().index);
-    return this.#leaderHeardMs === null ? null : this.#runtime.monotonicMs() - this.#leaderHeardMs;
+    return this.#leaderContactMs === null ? null : this.#runtime.monotonicMs() - this.#leaderContactMs;
   }
 
   lagMs(): number {

@@ -8,7 +8,7 @@ import { decodeConfContext } from './conf-context.ts';
 const TAIL_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Stamps of all entries after `index`. A new leader stamps above them. */
-export function* stampsBehind(log: GroupLog, index: number): Iterable<Stamp> {
+export function* stampsAfter(log: GroupLog, index: number): Iterable<Stamp> {
   for (let next = index + 1; next <= log.lastIndex();) {
     const entries = log.entries(next, log.lastIndex() + 1, TAIL_BYTES_MAX);
     if (typeof entries === 'string' || entries.length === 0) return;

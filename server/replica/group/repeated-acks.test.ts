@@ -12,21 +12,21 @@ describe('an acknowledgement', () => {
   it('is sent at once when it names a new position, term or leader, or rejects', () => {
     const acks = new RepeatedAcks();
     for (const message of [ack(5), ack(6), ack(6, { term: 3 }), ack(6, { term: 3, to: 'c' }), ack(6, { term: 3, to: 'c', rejected: true })])
-      expect(acks.sift([message], true)).toEqual([message]);
+      expect(acks.filter([message], true)).toEqual([message]);
   });
 
   it('that repeats the last one waits for the next message, if it answers a commit index', () => {
     const acks = new RepeatedAcks();
-    acks.sift([ack(5)], false);
-    expect(acks.sift([ack(5)], true)).toEqual([]);
-    expect(acks.sift([ack(5)], true)).toEqual([]);
-    expect(acks.sift([BEAT], false)).toEqual([BEAT, ack(5)]);
-    expect(acks.sift([BEAT], false)).toEqual([BEAT]);
+    acks.filter([ack(5)], false);
+    expect(acks.filter([ack(5)], true)).toEqual([]);
+    expect(acks.filter([ack(5)], true)).toEqual([]);
+    expect(acks.filter([BEAT], false)).toEqual([BEAT, ack(5)]);
+    expect(acks.filter([BEAT], false)).toEqual([BEAT]);
   });
 
   it('that repeats the last one is sent at once when nothing was committed, because its leader is probing', () => {
     const acks = new RepeatedAcks();
-    acks.sift([ack(5)], false);
-    expect(acks.sift([ack(5)], false)).toEqual([ack(5)]);
+    acks.filter([ack(5)], false);
+    expect(acks.filter([ack(5)], false)).toEqual([ack(5)]);
   });
 });

@@ -8,7 +8,7 @@ import type { AppRespMessage, Message } from '../../raft/types.ts';
 export class RepeatedAcks {
   /** Newest acknowledgement, whether it was sent or delayed. */
   #last: AppRespMessage | null = null;
-  #held: AppRespMessage | null = null;
+  #delayed: AppRespMessage | null = null;
 
   /**
    * Messages to send now, in their order.
@@ -16,16 +16,16 @@ export class RepeatedAcks {
    * @param committed whether this turn has learnt of a higher commit index; only then may an acknowledgement wait, because otherwise a
    * leader may be searching for the position from which it can continue
    */
-  sift(messages: readonly Message[], committed: boolean): readonly Message[] {
-    const leaving: Message[] = [];
+  filter(messages: readonly Message[], committed: boolean): readonly Message[] {
+    const outgoing: Message[] = [];
     for (const message of messages) {
-      if (message.type === 'app-resp' && this.#isRepeated(message) && committed) this.#held = message;
-      else leaving.push(message);
+      if (message.type === 'app-resp' && this.#isRepeated(message) && committed) this.#delayed = message;
+      else outgoing.push(message);
     }
-    if (leaving.length === 0 || this.#held === null) return leaving;
-    leaving.push(this.#held);
-    this.#held = null;
-    return leaving;
+    if (outgoing.length === 0 || this.#delayed === null) return outgoing;
+    outgoing.push(this.#delayed);
+    this.#delayed = null;
+    return outgoing;
   }
 
   #isRepeated(message: AppRespMessage): boolean {

@@ -7,7 +7,7 @@ import type { ReplicaView } from '../../node/node-services.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 import type { GroupReplica } from './group-replica.ts';
 
-interface Surroundings {
+interface ViewContext {
   readonly self: PeerId;
   readonly transport: Pick<PeerTransport, 'lastHeardMs'>;
   /** Monotonic time. */
@@ -15,7 +15,7 @@ interface Surroundings {
 }
 
 /** @param replica null if this node has none in service */
-export function viewOf(group: string, replica: GroupReplica | null, condition: ReplicaCondition, around: Surroundings): ReplicaView {
+export function viewOf(group: string, replica: GroupReplica | null, condition: ReplicaCondition, context: ViewContext): ReplicaView {
   if (replica === null)
     return {
       group,
@@ -30,31 +30,31 @@ export function viewOf(group: string, replica: GroupReplica | null, condition: R
       leader: null,
     };
   const { role: raftRole, leader, term, commit, confState, removed } = replica.raft;
-  const passive = replica.isReadReplica ? 'read-replica' : confState.learners.includes(around.self) ? 'learner' : 'follower';
+  const passive = replica.isReadReplica ? 'read-replica' : confState.learners.includes(context.self) ? 'learner' : 'follower';
   // A replica out of service leads nobody, whatever role its core had last.
-  const rank = replica.serving ? raftRole : 'follower';
+  const role = replica.serving ? raftRole : 'follower';
   return {
     group,
     condition: removed && replica.condition === 'ok' ? 'removed' : condition,
-    role: rank === 'leader' ? 'leader' : rank !== 'follower' ? 'candidate' : passive,
+    role: role === 'leader' ? 'leader' : role !== 'follower' ? 'candidate' : passive,
     term,
     commitIndex: commit,
     appliedIndex: replica.machine.applied().index,
     commonIndex: replica.machine.commonIndex(),
     level: replica.machine.level(),
-    contactMs: contactMs(replica, around),
+    contactMs: contactMs(replica, context),
     leader: replica.serving && leader !== null ? nameOfPeer(leader) : null,
   };
 }
 
 /** Time since the last contact: of a follower with its leader, of a leader with a quorum. */
-function contactMs(replica: GroupReplica, { self, transport, nowMs }: Surroundings): number | null {
+function contactMs(replica: GroupReplica, { self, transport, nowMs }: ViewContext): number | null {
   const { role, confState } = replica.raft;
   if (role !== 'leader') return replica.contactMs();
   const ages = confState.voters.map((peer) => {
     if (peer === self) return 0;
-    const heard = transport.lastHeardMs(nameOfPeer(peer));
-    return heard === null ? Number.POSITIVE_INFINITY : nowMs - heard;
+    const lastSeenMs = transport.lastHeardMs(nameOfPeer(peer));
+    return lastSeenMs === null ? Number.POSITIVE_INFINITY : nowMs - lastSeenMs;
   });
   const quorum = ages.toSorted((a, b) => a - b)[Math.floor(ages.length / 2)] ?? 0;
   return Number.isFinite(quorum) ? quorum : null;

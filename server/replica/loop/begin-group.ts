@@ -32,9 +32,9 @@ export async function beginGroup(group: string, first: FirstState | null, option
   if (identity.current.awaiting?.includes(group) === true) return awaitState(group, identity.current, storage);
   // A crash may have left the group in the log without a term. Then the group begins again.
   const stored = log.groups().includes(group) ? log.group(group) : null;
-  const there = stored !== null && stored.lastIndex() >= GENESIS.index && stored.hardState().term >= GENESIS.term;
+  const hasLog = stored !== null && stored.lastIndex() >= GENESIS.index && stored.hardState().term >= GENESIS.term;
   if (hasBegun(identity.current, group)) {
-    if (!there)
+    if (!hasLog)
       throw new LogCorruptionError(`the log holds nothing of group ${group}, though this node has voted in it: log files are missing`);
     return;
   }
@@ -43,7 +43,7 @@ export async function beginGroup(group: string, first: FirstState | null, option
     return awaitState(group, identity.current, storage);
   }
   const termOfDefault = log.groups().includes(DEFAULT_GROUP) ? log.group(DEFAULT_GROUP).hardState().term : 0;
-  if (!there) await createGenesis(group, identity.current, first, storage, append, termOfDefault);
+  if (!hasLog) await createGenesis(group, identity.current, first, storage, append, termOfDefault);
   identity.update((current) => withBegun(current, group));
 }
 
@@ -69,11 +69,11 @@ export function noteReceived(identity: IdentityManager, group: string): void {
  */
 function awaitState(group: string, { clusterId, lineageId }: NodeIdentity, storage: StateStorage): void {
   if (clusterId === null || lineageId === null) throw new Error('a node that has joined has a cluster id');
-  const there = storage.open(group);
-  if (there === null)
+  const existing = storage.open(group);
+  if (existing === null)
     storage.create(
       { group, clusterId, lineages: [{ id: lineageId, forkIndex: null }] },
       { position: { term: 0, index: 0 }, voters: [], level: 1 },
     );
-  else there.machine.close();
+  else existing.machine.close();
 }

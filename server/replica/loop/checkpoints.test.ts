@@ -14,7 +14,7 @@ const CONTACT_MS = 3_000;
 const limits = { ...CHECKPOINT_LIMITS, ...LOG_TAIL_LIMITS, walBytes: 1, tailEntries: 2 };
 
 function entriesOf(term: number, from: number, to: number): Entry[] {
-  return Array.from({ length: to - from + 1 }, (_, place) => ({ term, index: from + place, type: 'normal', data: new Uint8Array(0) }));
+  return Array.from({ length: to - from + 1 }, (_, offset) => ({ term, index: from + offset, type: 'normal', data: new Uint8Array(0) }));
 }
 
 async function logTo(last: number): Promise<MemoryLogStore> {
@@ -48,19 +48,19 @@ function checkpointer(
   log: MemoryLogStore,
   { limits: own = limits, ...options }: Partial<Omit<CheckpointerOptions, 'limits'>> & { readonly limits?: typeof limits } = {},
 ): { readonly run: (replica: Replica, nowMs: number) => void; readonly completed: number } {
-  const cutter = new LogCompactor(log, own, CONTACT_MS);
-  let looked: Replica | null = null;
+  const compactor = new LogCompactor(log, own, CONTACT_MS);
+  let checked: Replica | null = null;
   const point = new Checkpointer({
     limits: own,
     logger: () => undefined,
     resume: (_group, run) => run(),
-    completed: (_group, index, nowMs) => looked !== null && cutter.cut(looked, index, nowMs),
+    completed: (_group, index, nowMs) => checked !== null && compactor.compact(checked, index, nowMs),
     ...options,
   });
   return {
     run: (replica, nowMs) => {
-      looked = replica;
-      cutter.listen(replica, nowMs);
+      checked = replica;
+      compactor.trackFollowers(replica, nowMs);
       point.run(replica, nowMs);
     },
     get completed() {
@@ -76,7 +76,7 @@ function replicaAt(term: number, index: number, followers: readonly Partial<Prog
     group: 'default',
     serving: true,
     machine: { path: null, applied: () => ({ term, index }), walBytes: () => 100, checkpoint: () => index, confState: () => confState },
-    applying: { hold: () => undefined },
+    applying: { setPaused: () => undefined },
     raft: { progress: followers.length === 0 ? null : progress },
     status: () => ({ progress: followers.length === 0 ? null : progress, lastIndex: index }),
   };
@@ -84,15 +84,15 @@ function replicaAt(term: number, index: number, followers: readonly Partial<Prog
 
 test('the state of an idle group is checked once, and again after the next entry', async () => {
   const point = checkpointer(await logTo(12), { limits: { ...CHECKPOINT_LIMITS, ...LOG_TAIL_LIMITS, intervalMs: 1e9 } });
-  let looks = 0;
-  const looked = (index: number): Replica => {
+  let checks = 0;
+  const countingReplica = (index: number): Replica => {
     const replica = replicaAt(2, index);
-    return { ...replica, machine: { ...replica.machine, walBytes: () => (looks += 1) } };
+    return { ...replica, machine: { ...replica.machine, walBytes: () => (checks += 1) } };
   };
-  for (let tick = 0; tick < 10; tick += 1) point.run(looked(10), tick);
-  expect(looks).toBe(1);
-  point.run(looked(11), 11);
-  expect(looks).toBe(2);
+  for (let tick = 0; tick < 10; tick += 1) point.run(countingReplica(10), tick);
+  expect(checks).toBe(1);
+  point.run(countingReplica(11), 11);
+  expect(checks).toBe(2);
 });
 
 test('the write-ahead log is synced in pieces while it grows, one at a time, and from its beginning after a checkpoint', async () => {
@@ -203,11 +203,11 @@ describe('the log behind a checkpoint', () => {
     const log = await logTo(10);
     const data = new Uint8Array(2 ** 20);
     for (const entry of entriesOf(2, 11, 90)) await appendDurably(log, { group: 'default', entries: [{ ...entry, data }] });
-    const cutter = new LogCompactor(log, { ...limits, followerEntriesMax: 1000 }, CONTACT_MS);
+    const compactor = new LogCompactor(log, { ...limits, followerEntriesMax: 1000 }, CONTACT_MS);
     for (const follower of [{ state: 'snapshot', pendingSnapshot: 10 }, { match: 10 }] as const) {
       const replica = replicaAt(2, 90, [follower]);
-      cutter.listen(replica, 0);
-      cutter.cut(replica, 90, 0, 'disk-short');
+      compactor.trackFollowers(replica, 0);
+      compactor.compact(replica, 90, 0, 'disk-short');
       expect(log.group('default').base().index).toBe(26);
     }
   });
@@ -261,7 +261,7 @@ describe('a large checkpoint', () => {
       replica: {
         ...replica,
         machine: { ...replica.machine, checkpoint, walBytes: () => bytes },
-        applying: { hold: (reason, held) => void events.push(held ? `hold for ${reason}` : 'go on') },
+        applying: { setPaused: (reason, held) => void events.push(held ? `hold for ${reason}` : 'go on') },
       },
       copied: async (error, left = 20) => {
         bytes = left;

@@ -7,7 +7,7 @@ interface Item {
 }
 
 /** A write that comes from no core: the beginning or the end of a group's log. */
-interface Single {
+interface StandaloneWrite {
   readonly group: string;
   /** Returns the write, or null for none. Called when the append begins, so that it sees everything written before. */
   readonly write: () => GroupWrite | null;
@@ -23,7 +23,7 @@ export class DiskQueue {
   readonly #persisted: (group: string, number: number, count: number) => void;
   readonly #failed: (error: Error) => void;
   #queued: Item[] = [];
-  #singles: Single[] = [];
+  #standalone: StandaloneWrite[] = [];
   #writing = false;
   #wantsTrim = false;
   #counters = { appends: 0, entries: 0 };
@@ -43,7 +43,7 @@ export class DiskQueue {
   }
 
   get idle(): boolean {
-    return !this.#writing && this.#queued.length === 0 && this.#singles.length === 0;
+    return !this.#writing && this.#queued.length === 0 && this.#standalone.length === 0;
   }
 
   /** Queues a write. If `write` is null, nothing is written, but the confirmation still comes after those of earlier writes. */
@@ -55,9 +55,9 @@ export class DiskQueue {
    * Makes one write durable for a group whose core does not run, together with the writes of other groups. Resolves when it is durable, and
    * never if the log fails.
    */
-  alone(group: string, write: Single['write']): Promise<void> {
+  writeStandalone(group: string, write: StandaloneWrite['write']): Promise<void> {
     return new Promise((resolve) => {
-      this.#singles.push({ group, write, done: resolve });
+      this.#standalone.push({ group, write, done: resolve });
       this.start();
     });
   }
@@ -65,14 +65,14 @@ export class DiskQueue {
   /** Scrubs the log. Other writes share its appends. */
   async scrub(): Promise<void> {
     this.#log.scrub();
-    while (this.#log.isScrubbing) await this.alone('', () => null);
+    while (this.#log.isScrubbing) await this.writeStandalone('', () => null);
     this.start();
   }
 
   /** Frees the space of compacted entries without waiting for further writes. */
   trim(): void {
     this.#wantsTrim = true;
-    void this.alone('', () => null).then(() => this.start());
+    void this.writeStandalone('', () => null).then(() => this.start());
   }
 
   /** Drops the queued writes of a closed group. */
@@ -82,20 +82,20 @@ export class DiskQueue {
 
   /** Starts an append with everything queued, unless one is under way. */
   start(): void {
-    if (this.#writing || (this.#queued.length === 0 && this.#singles.length === 0)) return;
+    if (this.#writing || (this.#queued.length === 0 && this.#standalone.length === 0)) return;
     const items = this.#queued;
-    const singles = this.#singles;
-    [this.#queued, this.#singles] = [[], []];
+    const standalone = this.#standalone;
+    [this.#queued, this.#standalone] = [[], []];
     const writes: GroupWrite[] = [];
     for (const { write } of items) if (write !== null) writes.push(write);
-    for (const single of singles) {
-      const write = single.write();
+    for (const item of standalone) {
+      const write = item.write();
       if (write !== null) writes.push(write);
     }
     const trim = this.#wantsTrim;
     this.#wantsTrim = false;
     if (writes.length === 0 && !trim && !this.#log.isScrubbing) {
-      this.#confirm(items, singles);
+      this.#confirm(items, standalone);
       return;
     }
     this.#writing = true;
@@ -105,9 +105,9 @@ export class DiskQueue {
       writes,
       () => {
         this.#writing = false;
-        this.#confirm(items, singles);
+        this.#confirm(items, standalone);
         // Writes without a core wake no turn, so they are started here.
-        if (this.#singles.length > 0) this.start();
+        if (this.#standalone.length > 0) this.start();
       },
       (error) => this.#failed(error),
       // The log may skip the sync for a commit index alone. Entries, snapshots, terms and votes are always synced.
@@ -115,10 +115,10 @@ export class DiskQueue {
     );
   }
 
-  #confirm(items: readonly Item[], singles: readonly Single[]): void {
+  #confirm(items: readonly Item[], standalone: readonly StandaloneWrite[]): void {
     const last = new Map<string, { number: number; count: number }>();
     for (const { group, number } of items) last.set(group, { number, count: (last.get(group)?.count ?? 0) + 1 });
     for (const [group, { number, count }] of last) this.#persisted(group, number, count);
-    for (const { done } of singles) done();
+    for (const { done } of standalone) done();
   }
 }

@@ -6,7 +6,7 @@ import type { CommandBody, CommandResult } from '../../state/types.ts';
 import type { GroupList, GroupLister, ListedGroup } from './group-manager.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { type NodeIdentity } from './identity.ts';
-import { type Disk, formed, newDisk, type World, world } from '../testing/one-node.ts';
+import { type Disk, formed, newDisk, type NodeFixture, nodeFixture } from '../testing/one-node.ts';
 
 const orders: ListedGroup = { id: 'orders', members: null, first: formed.members, level: 1, removed: false };
 
@@ -26,8 +26,8 @@ function registry(...groups: readonly ListedGroup[]): GroupLister & { now: Group
   };
 }
 
-async function running(disk: Disk, lister: GroupLister, check: (world: World) => Promise<void>): Promise<void> {
-  const one = world(disk.identity, { disk, lister, electionTicks: 2 });
+async function running(disk: Disk, lister: GroupLister, check: (world: NodeFixture) => Promise<void>): Promise<void> {
+  const one = nodeFixture(disk.identity, { disk, lister, electionTicks: 2 });
   try {
     await one.node.start();
     await check(one);
@@ -38,7 +38,7 @@ async function running(disk: Disk, lister: GroupLister, check: (world: World) =>
   }
 }
 
-const leads = (one: World, group: string): Promise<void> => vi.waitFor(() => expect(one.node.view(group).role).toBe('leader'));
+const leads = (one: NodeFixture, group: string): Promise<void> => vi.waitFor(() => expect(one.node.view(group).role).toBe('leader'));
 
 describe('a group that the registry lists', () => {
   test('begins on its first members while the node runs, takes writes, and is there again after a restart', async () => {
@@ -97,7 +97,7 @@ describe('a group that the registry lists', () => {
 describe('a group that was removed', () => {
   test('does not keep a node from starting whose log is damaged: that is out of service', async () => {
     const disk = newDisk({ ...formed, gone: ['orders'] });
-    const one = world(disk.identity, { disk, lister: registry(), damage: 'a segment has the wrong magic' });
+    const one = nodeFixture(disk.identity, { disk, lister: registry(), damage: 'a segment has the wrong magic' });
     await one.node.start();
     expect([one.node.host?.quarantineReason(DEFAULT_GROUP), one.failures]).toEqual(['a segment has the wrong magic', []]);
     await one.node.stop(0);
@@ -144,7 +144,7 @@ describe('a group that was removed', () => {
 
 test('groups are created and removed by commands in the log of the main group', async () => {
   const disk = newDisk(formed);
-  const one = world(formed, { disk, electionTicks: 2 });
+  const one = nodeFixture(formed, { disk, electionTicks: 2 });
   await one.node.start();
   await leads(one, DEFAULT_GROUP);
   await vi.waitFor(() => expect(one.node.view(DEFAULT_GROUP).level).toBe(COMMAND_LEVEL_MAX), 5_000);
@@ -185,7 +185,7 @@ test('a crash at any record of its first write makes a group begin anew, before 
   for (let bytes = 0; bytes <= 320; bytes += 40) {
     const disk = newDisk(formed);
     await running(disk, registry(), (one) => leads(one, DEFAULT_GROUP));
-    const crashed = world(disk.identity, { disk, lister: registry(orders), electionTicks: 20_000 });
+    const crashed = nodeFixture(disk.identity, { disk, lister: registry(orders), electionTicks: 20_000 });
     let torn = false;
     const append = crashed.log.append.bind(crashed.log);
     vi.spyOn(crashed.log, 'append').mockImplementation((writes, ...rest) => {

@@ -114,7 +114,7 @@ export class GroupManager {
   }
 
   /** Acts on the registry if it has changed. Called often. */
-  look(): void {
+  poll(): void {
     if (this.#working || this.#options.signal.aborted || this.#listedEpoch() === this.#epoch) return;
     this.#catchUp().catch((error: unknown) => this.#options.fatal('the groups of this node cannot be kept', asError(error)));
   }
@@ -136,20 +136,20 @@ export class GroupManager {
       const main = host.replica(DEFAULT_GROUP);
       if (main === null) break;
       const { epoch, groups } = lister.list(main.machine);
-      for (const group of groups) if (!signal.aborted) await this.#keep(group);
+      for (const group of groups) if (!signal.aborted) await this.#reconcile(group);
       [this.#epoch, this.#list] = [epoch, groups];
     }
     this.#working = false;
   }
 
-  async #keep(group: ListedGroup): Promise<void> {
+  async #reconcile(group: ListedGroup): Promise<void> {
     const { identity, host, name } = this.#options;
     const { id, members, first, level, removed } = group;
     if (removed) return this.#remove(id);
     if (this.#open.has(id) || identity.current.gone?.includes(id) === true) return;
-    const here = first.some((member) => member.id === host.self);
-    if (!here && members?.includes(name) === false && !hasBegun(identity.current, id)) return;
-    await this.#openOne(id, here ? { members: first, level } : null);
+    const isFirstMember = first.some((member) => member.id === host.self);
+    if (!isFirstMember && members?.includes(name) === false && !hasBegun(identity.current, id)) return;
+    await this.#openOne(id, isFirstMember ? { members: first, level } : null);
   }
 
   async #openOne(group: string, first: FirstState | null): Promise<void> {
@@ -177,7 +177,7 @@ export class GroupManager {
   async #remove(group: string): Promise<void> {
     const { identity, host, logger, changed } = this.#options;
     if (identity.current.gone?.includes(group) === true) return;
-    const had = this.#open.has(group);
+    const wasOpen = this.#open.has(group);
     // The mark is written first. From then on this disk never votes in the group again, whatever else is lost.
     identity.update(({ begun = [], awaiting = [], gone = [], ...rest }) => ({
       ...rest,
@@ -186,7 +186,7 @@ export class GroupManager {
       gone: [...gone, group],
     }));
     await host.remove(group);
-    if (had) logger('info', 'group-removed', { group });
+    if (wasOpen) logger('info', 'group-removed', { group });
     changed();
   }
 }

@@ -1,18 +1,18 @@
 import { expect, test, vi } from 'vitest';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import { formed, newDisk, world } from '../testing/one-node.ts';
+import { formed, newDisk, nodeFixture } from '../testing/one-node.ts';
 
 test('a group with much to apply lets other input in between two turns', async () => {
-  const one = world(formed, { disk: newDisk(formed), electionTicks: 2 });
+  const one = nodeFixture(formed, { disk: newDisk(formed), electionTicks: 2 });
   await one.node.start();
   await vi.waitFor(() => expect(one.node.view(DEFAULT_GROUP).role).toBe('leader'));
   const [host, replica] = [one.node.host!, one.node.host!.replica(DEFAULT_GROUP)!];
-  replica.applying.hold('lab', true);
+  replica.applying.setPaused('lab', true);
   // Entries without content are committed at once in a group of one.
   let last = 0;
   for (let entry = 0; entry < 3_000; entry += 1) last = replica.proposeMarker() ?? last;
   await vi.waitFor(() => expect(replica.raft.commit).toBe(last));
-  replica.applying.hold('lab', false);
+  replica.applying.setPaused('lab', false);
   const seen = new Set<number>();
   host.wake();
   while (replica.machine.applied().index < last) {

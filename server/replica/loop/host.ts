@@ -42,7 +42,7 @@ import type { ScrubbedLog } from '../../node/snapshots/scrubber.ts';
 /** Number of election timeouts without contact after which no log is kept for a follower. */
 const CONTACT_TIMEOUTS = 3;
 /** Heartbeats per election timeout in idle groups. Busy groups send one at every tick. */
-const QUIET_BEATS = 3;
+const IDLE_HEARTBEATS = 3;
 
 /** Event callbacks: those of the engine on this thread, or those of the simulator. */
 export interface HostObserver {
@@ -100,13 +100,13 @@ export class ReplicaHost implements NodeGroups {
   /** Read replicas have a sender of their own, so that no voter waits behind a slow link. */
   readonly #snapshots: readonly [voters: SnapshotSender, readReplicas: SnapshotSender];
   readonly #checkpointer: Checkpointer;
-  readonly #cutter: LogCompactor;
+  readonly #compactor: LogCompactor;
   /** Number of the write, by group, that moves the start of the log to an installed snapshot. */
   readonly #installing = new Map<string, number>();
   /** Groups with input since the last turn, in the order of its arrival. */
   readonly #due = new Set<string>();
   /** Ticks since idle groups last sent their heartbeats. */
-  #sinceBeats = 0;
+  #ticksSinceHeartbeat = 0;
   #scheduled = false;
   #turning = false;
   #stopped = false;
@@ -117,7 +117,7 @@ export class ReplicaHost implements NodeGroups {
       options.log,
       (group, number, count) => {
         this.#journals.get(group)?.durable(number);
-        this.#guard(group, () => {
+        this.#runStep(group, () => {
           this.#noteInstalled(group, number);
           this.#replicas.get(group)?.persisted(number, count);
         });
@@ -133,24 +133,24 @@ export class ReplicaHost implements NodeGroups {
       (group, proposal) => this.propose(group, proposal),
       (peer) => ({ node: nameOfPeer(peer), url: this.members().find(({ id }) => id === peer)?.url ?? '' }),
     );
-    const sending: SnapshotSenderOptions = {
+    const senderOptions: SnapshotSenderOptions = {
       ...options,
       leads: (group) => this.#ledTerm(group),
       done: (group, peer, ok) => this.#replicas.get(group)?.reportSnapshot(peer, ok),
     };
-    this.#snapshots = [new SnapshotSender(sending), new SnapshotSender(sending)];
+    this.#snapshots = [new SnapshotSender(senderOptions), new SnapshotSender(senderOptions)];
     const { electionTicks, tickIntervalMs } = options.timing;
     const resume = (group: string, run: () => void): void => {
-      this.#guard(group, run);
+      this.#runStep(group, run);
       this.wake(group);
     };
     const limits = options.checkpoints ?? { ...CHECKPOINT_LIMITS, ...LOG_TAIL_LIMITS };
-    this.#cutter = new LogCompactor(options.log, limits, CONTACT_TIMEOUTS * electionTicks * tickIntervalMs);
+    this.#compactor = new LogCompactor(options.log, limits, CONTACT_TIMEOUTS * electionTicks * tickIntervalMs);
     const completed = (group: string, index: number, nowMs: MonotonicMs): void => {
       const replica = this.#replicas.get(group);
       if (replica === undefined) return;
-      if (options.isDiskShort?.() !== true) return this.#cutter.cut(replica, index, nowMs);
-      this.#cutter.cut(replica, index, nowMs, 'disk-short');
+      if (options.isDiskShort?.() !== true) return this.#compactor.compact(replica, index, nowMs);
+      this.#compactor.compact(replica, index, nowMs, 'disk-short');
       this.#disk.trim();
     };
     this.#checkpointer = new Checkpointer({ ...options, limits, completed, resume });
@@ -187,7 +187,7 @@ export class ReplicaHost implements NodeGroups {
     );
     this.#journals.set(group, new Journal(name, group, runtime));
     if (opening.state.machine.applied().index > 0) this.#options.received(group);
-    this.#note(group, 'started');
+    this.#recordEvent(group, 'started');
     this.#options.observer.reopened(group, opening.state);
     this.#options.observer.membersChanged(group);
     this.#options.observer.published(group);
@@ -195,13 +195,13 @@ export class ReplicaHost implements NodeGroups {
   }
 
   /** Makes one write durable for a group whose core does not run. */
-  readonly append = (write: GroupWrite): Promise<void> => this.#disk.alone(write.group, () => write);
+  readonly append = (write: GroupWrite): Promise<void> => this.#disk.writeStandalone(write.group, () => write);
 
   readonly scrubbedLog: ScrubbedLog = {
     dropThrough: (group, index) => {
       const { log, runtime } = this.#options;
       const replica = this.#replicas.get(group);
-      if (replica?.serving === true) this.#cutter.cut(replica, index, runtime.monotonicMs(), 'scrub');
+      if (replica?.serving === true) this.#compactor.compact(replica, index, runtime.monotonicMs(), 'scrub');
       return Promise.resolve(log.group(group).base().index >= index ? null : `a follower of group ${group} to catch up`);
     },
     erase: () => this.#disk.scrub(),
@@ -220,7 +220,7 @@ export class ReplicaHost implements NodeGroups {
       this.#disk.forget(group);
       for (const sender of this.#snapshots) sender.forget(group);
       this.#checkpointer.forget(group);
-      this.#cutter.forget(group);
+      this.#compactor.forget(group);
       this.#installing.delete(group);
       this.#replicas.delete(group);
       replica.machine.close();
@@ -229,7 +229,7 @@ export class ReplicaHost implements NodeGroups {
     this.#journals.delete(group);
     observer.closed(group);
     storage.remove(group);
-    await this.#disk.alone(group, () => endOfLog(log, group));
+    await this.#disk.writeStandalone(group, () => endOfLog(log, group));
   }
 
   #callbacks(group: string): GroupCallbacks {
@@ -249,17 +249,17 @@ export class ReplicaHost implements NodeGroups {
       },
       forward: (leader, proposals) => this.#forwarder.forward(group, leader, proposals),
       reopened: (state) => {
-        this.#note(group, 'snapshot');
+        this.#recordEvent(group, 'snapshot');
         observer.reopened(group, state);
         observer.published(group);
       },
       membersChanged: () => {
-        this.keepPeers();
-        this.#note(group, 'configuration');
+        this.syncPeers();
+        this.#recordEvent(group, 'configuration');
         observer.membersChanged(group);
       },
       roleChanged: () => {
-        this.#note(group, 'role');
+        this.#recordEvent(group, 'role');
         observer.roleChanged(group);
       },
       awaited: () => observer.awaited(group),
@@ -350,24 +350,24 @@ export class ReplicaHost implements NodeGroups {
   }
 
   /** Keeps connections to all members. If a connected peer has another disk than the member of the same name, a new handshake is made. */
-  keepPeers(): void {
+  syncPeers(): void {
     const { name: self, transport, initialMembers = [] } = this.#options;
     const others = this.members().filter(({ name }) => name !== self);
     transport.setPeers(
       others.map(({ name, peer }) => ({ name, address: peer, fallback: initialMembers.find((one) => one.name === name)?.peer })),
     );
-    const strangers = others.filter(({ name, incarnation }) => {
+    const mismatched = others.filter(({ name, incarnation }) => {
       const hello = transport.state(name)?.hello ?? null;
       return hello?.formed === true && hello.incarnation !== incarnation;
     });
-    if (strangers.length > 0) transport.reconnect(strangers.map(({ name }) => name));
+    if (mismatched.length > 0) transport.reconnect(mismatched.map(({ name }) => name));
   }
 
   onRaft(group: string, messages: readonly Message[]): void {
     // Messages to an earlier incarnation of this node are dropped (rule M7).
     const ours = messages.filter((message) => message.to === this.#options.self);
     if (ours.length === 0) return;
-    this.#guard(group, () => this.#replicas.get(group)?.step(ours));
+    this.#runStep(group, () => this.#replicas.get(group)?.step(ours));
     this.#wakeIfDue(group);
   }
 
@@ -375,13 +375,13 @@ export class ReplicaHost implements NodeGroups {
   onSnapshot(group: string, message: SnapMessage, staged: StagedState): void {
     const replica = this.#replicas.get(group);
     if (replica === undefined || this.#stopped) staged.discard();
-    else this.#guard(group, () => replica.stepSnapshot(message, staged));
+    else this.#runStep(group, () => replica.stepSnapshot(message, staged));
   }
 
   onRaftDropped(to: string, group: string): void {
     const replica = this.#replicas.get(group);
     const peer = replica?.machine.members().find(({ name }) => name === to);
-    if (replica !== undefined && peer !== undefined) this.#guard(group, () => replica.reportUnreachable(peer.id));
+    if (replica !== undefined && peer !== undefined) this.#runStep(group, () => replica.reportUnreachable(peer.id));
   }
 
   propose(group: string, proposal: Proposal): void {
@@ -394,18 +394,19 @@ export class ReplicaHost implements NodeGroups {
   /** @param ticks number of ticks since the last call, at least 1 */
   tick(ticks: number): void {
     const now = this.#options.runtime.monotonicMs();
-    this.#sinceBeats += ticks;
-    const beats = this.#sinceBeats >= Math.floor(this.#options.timing.electionTicks / QUIET_BEATS);
-    if (beats) this.#sinceBeats = 0;
+    this.#ticksSinceHeartbeat += ticks;
+    const heartbeats = this.#ticksSinceHeartbeat >= Math.floor(this.#options.timing.electionTicks / IDLE_HEARTBEATS);
+    if (heartbeats) this.#ticksSinceHeartbeat = 0;
     for (const [group, replica] of this.#replicas) {
-      this.#guard(group, () => {
-        replica.tick(ticks, beats);
-        if (replica.serving) this.#cutter.listen(replica, now);
+      this.#runStep(group, () => {
+        replica.tick(ticks, heartbeats);
+        if (replica.serving) this.#compactor.trackFollowers(replica, now);
         this.#checkpointer.run(replica, now);
       });
       // Waiting requests may be waiting for a leader. A leader that is alone in its group sends nothing, but its contact time has to be
       // published.
-      if (replica.due || replica.proposals.queued + replica.reads.size > 0 || (beats && replica.raft.role === 'leader')) this.wake(group);
+      if (replica.due || replica.proposals.queued + replica.reads.size > 0 || (heartbeats && replica.raft.role === 'leader'))
+        this.wake(group);
     }
   }
 
@@ -448,7 +449,7 @@ export class ReplicaHost implements NodeGroups {
     }
     this.#due.clear();
     for (const replica of due) {
-      this.#guard(replica.group, () => {
+      this.#runStep(replica.group, () => {
         replica.drain(full, full && this.#options.awaitsHandover?.(replica.group));
         replica.collect();
       });
@@ -459,7 +460,7 @@ export class ReplicaHost implements NodeGroups {
     const share = 1 / Math.max(1, due.filter(({ applying }) => applying.due).length);
     for (const replica of due) {
       const { group } = replica;
-      this.#guard(group, () => {
+      this.#runStep(group, () => {
         replica.applySome(share);
         this.#wakeIfDue(group);
         this.#journals.get(group)?.reached(replica.raft.commit, replica.machine.applied().index);
@@ -472,7 +473,7 @@ export class ReplicaHost implements NodeGroups {
    * Runs a step of one group. Damage takes its replica out of service. Any other failure ends the process, because its memory cannot be
    * trusted.
    */
-  #guard(group: string, run: () => void): void {
+  #runStep(group: string, run: () => void): void {
     try {
       run();
     } catch (error) {
@@ -485,7 +486,7 @@ export class ReplicaHost implements NodeGroups {
     if (this.#quarantined.has(group)) return;
     this.#quarantined.set(group, reason);
     this.#options.logger('error', 'replica-quarantined', { group, reason });
-    this.#note(group, 'quarantined');
+    this.#recordEvent(group, 'quarantined');
     this.#replicas.get(group)?.leaveService('quarantined', reason);
     this.#options.observer.published(group);
   }
@@ -496,7 +497,7 @@ export class ReplicaHost implements NodeGroups {
 
   // ------------------------------------------------------------------------------------------------------- views
 
-  #note(group: string, kind: JournalEvent['kind']): void {
+  #recordEvent(group: string, kind: JournalEvent['kind']): void {
     const replica = this.#replicas.get(group);
     if (replica !== undefined) this.#journals.get(group)?.note(kind, replica.raft, replica.machine.applied().index);
   }

@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest';
-import { formed, world } from '../testing/one-node.ts';
+import { formed, nodeFixture } from '../testing/one-node.ts';
 
 /** Time limit that is long enough on a busy machine. */
 const PATIENCE = { timeout: 20_000 };
 
 test('a tick makes no turn for a group in which nothing has happened', async () => {
-  const { node, published, failures } = world(formed);
+  const { node, published, failures } = nodeFixture(formed);
   await node.start();
   const host = node.host;
   if (host === null) throw new Error('the node serves');
@@ -29,7 +29,7 @@ test('a tick makes no turn for a group in which nothing has happened', async () 
 });
 
 test('a leader that is alone goes on being shown as in contact with its quorum', async () => {
-  const { node, published } = world(formed, { electionTicks: 30 });
+  const { node, published } = nodeFixture(formed, { electionTicks: 30 });
   await node.start();
   await vi.waitFor(() => expect(node.view('default').role).toBe('leader'), PATIENCE);
   for (let round = 0; round < 3; round += 1) {

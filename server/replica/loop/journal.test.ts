@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ENTRIES_MAX, Journal, type Standing } from './journal.ts';
+import { ENTRIES_MAX, Journal, type RaftSummary } from './journal.ts';
 
 function started() {
   const time = { now: 1000 };
@@ -8,7 +8,7 @@ function started() {
 }
 
 const conf = { voters: ['n1@a', 'n2@b'], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
-const standing = (change: Partial<Standing> = {}): Standing => ({
+const standing = (change: Partial<RaftSummary> = {}): RaftSummary => ({
   role: 'follower',
   term: 2,
   leader: 'n2@b',

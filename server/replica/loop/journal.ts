@@ -19,10 +19,10 @@ const [INDEX, TERM, RECEIVED, DURABLE, COMMITTED, APPLIED] = [0, 1, 2, 3, 4, 5] 
 /** Time of a step that has not happened. The clock counts from the start of the machine, so no step has this time. */
 const NEVER = 0;
 
-type Kept = Omit<JournalEvent, 'ageMs'> & { readonly atMs: number };
+type StoredEvent = Omit<JournalEvent, 'ageMs'> & { readonly atMs: number };
 
 /** Role, term and leader of a replica, as its core reports them. */
-export interface Standing {
+export interface RaftSummary {
   readonly role: Role;
   readonly term: number;
   readonly leader: PeerId | null;
@@ -34,7 +34,7 @@ export class Journal {
   readonly #node: string;
   readonly #group: string;
   readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>;
-  readonly #events: Kept[] = [];
+  readonly #events: StoredEvent[] = [];
   /** Times of the steps. Row `index % ENTRIES_MAX` belongs to the index in its first column. */
   readonly #rows = new Float64Array(ENTRIES_MAX * COLUMNS);
   /** Writes under way: their numbers, and the last index of each. */
@@ -51,16 +51,16 @@ export class Journal {
   }
 
   /** Records an event, unless it equals the last one. */
-  note(kind: JournalEvent['kind'], standing: Standing, appliedIndex: number): void {
-    const { confState } = standing;
-    const event: Kept = {
+  note(kind: JournalEvent['kind'], raft: RaftSummary, appliedIndex: number): void {
+    const { confState } = raft;
+    const event: StoredEvent = {
       kind,
       at: new Date(this.#runtime.wallMs()).toISOString(),
       atMs: this.#runtime.monotonicMs(),
       // A pre-candidate is shown as a follower, because it has not started an election.
-      role: standing.role === 'pre-candidate' ? 'follower' : standing.role,
-      term: standing.term,
-      leader: standing.leader === null ? null : nameOfPeer(standing.leader),
+      role: raft.role === 'pre-candidate' ? 'follower' : raft.role,
+      term: raft.term,
+      leader: raft.leader === null ? null : nameOfPeer(raft.leader),
       index: appliedIndex,
       voters: names(confState.voters),
       learners: names(confState.learners),
@@ -76,7 +76,7 @@ export class Journal {
     if (kind !== 'configuration' || !unchanged) this.#push(event);
   }
 
-  #push(event: Kept): void {
+  #push(event: StoredEvent): void {
     this.#events.push(event);
     if (this.#events.length > EVENTS_MAX) this.#events.shift();
   }

@@ -22,7 +22,7 @@ const bytesFor = (entries: number): number => Math.max(BYTES.min, entries * BYTE
 const SHORT_TAIL_BYTES = 4 * 1024 * 1024;
 
 interface Follower {
-  heardMs: number;
+  lastSeenMs: number;
   /** Entries that were written while its snapshot was sent; 0 once it has caught up. */
   backlog: number;
 }
@@ -63,17 +63,17 @@ export class LogCompactor {
   }
 
   /** Records which followers are active. Called once per tick and group. */
-  listen({ group, raft: { progress } }: CompactedReplica, nowMs: MonotonicMs): void {
+  trackFollowers({ group, raft: { progress } }: CompactedReplica, nowMs: MonotonicMs): void {
     if (progress === null) return void this.#followers.delete(group);
     const known = this.#followers.get(group);
     const followers = known ?? new Map<PeerId, Follower>();
     this.#followers.set(group, followers);
     for (const id of followers.keys()) if (!progress.has(id)) followers.delete(id);
     for (const [id, { recentActive, state, pendingSnapshot }] of progress) {
-      const follower = followers.get(id) ?? { heardMs: -Infinity, backlog: 0 };
+      const follower = followers.get(id) ?? { lastSeenMs: -Infinity, backlog: 0 };
       followers.set(id, follower);
       // A new leader has not heard from anybody yet, so all followers count as in contact.
-      if (recentActive || known === undefined) follower.heardMs = nowMs;
+      if (recentActive || known === undefined) follower.lastSeenMs = nowMs;
       if (state === 'snapshot') follower.backlog = this.#log.group(group).lastIndex() - pendingSnapshot;
     }
   }
@@ -82,7 +82,7 @@ export class LogCompactor {
    * @param durable applied index of the checkpoint that has just been completed
    * @param cause why less than usual is kept
    */
-  cut(replica: CompactedReplica, durable: number, nowMs: MonotonicMs, cause?: 'disk-short' | 'scrub'): void {
+  compact(replica: CompactedReplica, durable: number, nowMs: MonotonicMs, cause?: 'disk-short' | 'scrub'): void {
     const log = this.#log.group(replica.group);
     const { tailEntries, followerEntriesMax } = this.#limits;
     const tailBytes = cause === 'disk-short' ? SHORT_TAIL_BYTES : bytesFor(tailEntries);
@@ -90,10 +90,10 @@ export class LogCompactor {
     let keepFrom = tail;
     const { progress, lastIndex } = replica.status();
     for (const [id, { state, match, pendingSnapshot }] of progress ?? []) {
-      const follower = this.#followers.get(replica.group)?.get(id) ?? { heardMs: -Infinity, backlog: 0 };
+      const follower = this.#followers.get(replica.group)?.get(id) ?? { lastSeenMs: -Infinity, backlog: 0 };
       // The log after a snapshot in flight is kept. Otherwise the follower would need another snapshot as soon as this one arrives. The
       // receiver may be too busy to be heard from; if it no longer takes the snapshot, the sender notices.
-      if (state !== 'snapshot' && nowMs - follower.heardMs > this.#contactMs) continue;
+      if (state !== 'snapshot' && nowMs - follower.lastSeenMs > this.#contactMs) continue;
       if (state !== 'snapshot' && match >= tail) {
         follower.backlog = 0;
         continue;

@@ -35,7 +35,7 @@ function stateAt(position: LogPosition, installedAt: LogPosition | null): StateS
 }
 
 function entriesOf(term: number, from: number, to: number): Entry[] {
-  return Array.from({ length: to - from + 1 }, (_, place) => ({ term, index: from + place, type: 'normal', data: new Uint8Array(0) }));
+  return Array.from({ length: to - from + 1 }, (_, offset) => ({ term, index: from + offset, type: 'normal', data: new Uint8Array(0) }));
 }
 
 async function open(

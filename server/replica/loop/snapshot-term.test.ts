@@ -78,9 +78,9 @@ describe('a copy that is of a later term than the message that announced it', ()
     node.step({ ...announced, snapshot: later });
     install(later);
     for (let tick = 0; tick < 3; tick += 1) node.tick();
-    const asked: readonly Message[] = node.ready().messages.filter(({ type, to }) => type === 'pre-vote' && to === 'n3@0');
-    expect(asked).toHaveLength(1);
-    for (const message of asked)
+    const preVotes: readonly Message[] = node.ready().messages.filter(({ type, to }) => type === 'pre-vote' && to === 'n3@0');
+    expect(preVotes).toHaveLength(1);
+    for (const message of preVotes)
       expect(() => core('n3@0', 6).node.step(message)).toThrow('a candidate whose log is of the term it asks for');
   });
 

@@ -103,14 +103,18 @@ export class SnapshotSender {
     runtime.after(retryMs, () => done(group, peer, false));
   }
 
-  async #copyAndSend(group: string, asked: SnapMessage): Promise<void> {
+  async #copyAndSend(group: string, requested: SnapMessage): Promise<void> {
     const { transport, storage, logger, leads } = this.#options;
     // The new leader sends its own snapshot.
     if (leads(group) === null) throw new Error('this node leads no more');
     const copy = await storage.copy(group);
     try {
       const { term, index } = copy.position;
-      const message = { ...asked, snapshot: { term, index, confState: copy.confState }, term: termOf(term, asked.term, leads(group)) };
+      const message = {
+        ...requested,
+        snapshot: { term, index, confState: copy.confState },
+        term: termOf(term, requested.term, leads(group)),
+      };
       const header: SnapshotStreamHeader = { kind: 'snapshot', group, message, sizeBytes: copy.sizeBytes };
       logger('info', 'snapshot-sending', { group, to: message.to, index, term, bytes: copy.sizeBytes });
       await transport.sendStream(nameOfPeer(message.to), packEnvelope(header), copy.chunks(), { signal: this.#stop.signal });
@@ -127,10 +131,10 @@ export class SnapshotSender {
  *
  * @throws Error if the copy has entries of a later term and this node does not lead; the new leader sends a copy of its own
  */
-function termOf(copied: number, asked: number, leads: number | null): number {
-  if (leads !== null) return leads;
-  if (copied > asked) throw new Error(`the copy is of term ${copied}, but this node leads no more since term ${asked}`);
-  return asked;
+function termOf(copyTerm: number, requestedTerm: number, leaderTerm: number | null): number {
+  if (leaderTerm !== null) return leaderTerm;
+  if (copyTerm > requestedTerm) throw new Error(`the copy is of term ${copyTerm}, but this node leads no more since term ${requestedTerm}`);
+  return requestedTerm;
 }
 
 /**

@@ -30,11 +30,11 @@ export const formed: NodeIdentity = {
   members: [{ id: 'n1@0', name: 'n1', incarnation: '0', peer: 'n1:1', url: 'http://n1' }],
 };
 
-export interface World {
+export interface NodeFixture {
   readonly node: ConsensusNode;
   readonly log: MemoryLogStore;
   /** Calls to the transport, in their order. */
-  readonly told: string[];
+  readonly transportCalls: string[];
   /** States that are open at present. */
   readonly open: Set<SqliteStateMachine>;
   readonly failures: string[];
@@ -43,11 +43,11 @@ export interface World {
   readonly identity: () => NodeIdentity;
 }
 
-function transportInto(told: string[]): PeerTransport {
-  const note = (word: string) => () => void told.push(word);
-  const turn = (word: string) => async () => {
+function fakeTransport(transportCalls: string[]): PeerTransport {
+  const note = (method: string) => () => void transportCalls.push(method);
+  const turn = (method: string) => async () => {
     await new Promise((resolve) => setImmediate(resolve));
-    told.push(word);
+    transportCalls.push(method);
   };
   const transport: Partial<PeerTransport> = {
     start: async () => {
@@ -67,10 +67,10 @@ function transportInto(told: string[]): PeerTransport {
   return transport as PeerTransport;
 }
 
-function storageInto(
+function memoryStorage(
   images: Map<string, Uint8Array>,
   open: Set<SqliteStateMachine>,
-  dress: (machine: SqliteStateMachine) => void,
+  patchMachine: (machine: SqliteStateMachine) => void,
 ): StateStorage {
   const unused = (): never => {
     throw new Error('nothing is copied here');
@@ -92,7 +92,7 @@ function storageInto(
         open.delete(machine);
         close();
       };
-      dress(machine);
+      patchMachine(machine);
       return { machine, generation: 1, installedAt: null };
     },
     remove: (group) => void images.delete(group),
@@ -112,8 +112,8 @@ export interface Disk {
   identity: NodeIdentity;
 }
 
-export interface WorldOptions {
-  readonly dress?: (machine: SqliteStateMachine) => void;
+export interface NodeFixtureOptions {
+  readonly patchMachine?: (machine: SqliteStateMachine) => void;
   readonly lister?: GroupLister;
   /** Number of ticks, of 5 ms each, in an election timeout. */
   readonly electionTicks?: number;
@@ -127,9 +127,9 @@ export function newDisk(identity: NodeIdentity): Disk {
 }
 
 /** Starts one node in memory, with a transport that reaches nobody. */
-export function world(first: NodeIdentity, options: WorldOptions = {}): World {
-  const { dress = () => undefined, lister, electionTicks = 20_000, disk = newDisk(first), damage } = options;
-  const [told, failures, published, open]: [string[], string[], string[], Set<SqliteStateMachine>] = [[], [], [], new Set()];
+export function nodeFixture(first: NodeIdentity, options: NodeFixtureOptions = {}): NodeFixture {
+  const { patchMachine = () => undefined, lister, electionTicks = 20_000, disk = newDisk(first), damage } = options;
+  const [transportCalls, failures, published, open]: [string[], string[], string[], Set<SqliteStateMachine>] = [[], [], [], new Set()];
   const log = MemoryLogStore.open(disk.log);
   const node = new ConsensusNode({
     name: 'n1',
@@ -155,9 +155,9 @@ export function world(first: NodeIdentity, options: WorldOptions = {}): World {
       },
     },
     log: damage === undefined ? log : new UnreadableLog(damage),
-    storage: storageInto(disk.states, open, dress),
+    storage: memoryStorage(disk.states, open, patchMachine),
     identities: { load: () => disk.identity, save: (next) => void (disk.identity = next) },
-    createTransport: () => transportInto(told),
+    createTransport: () => fakeTransport(transportCalls),
     logger: () => undefined,
     drawId: () => '0a0b0c0d',
     disk: () => ({ freeBytes: 1, dataBytes: 0, full: false }),
@@ -176,5 +176,5 @@ export function world(first: NodeIdentity, options: WorldOptions = {}): World {
     votersMax: 5,
     lister,
   });
-  return { node, log, told, open, failures, published, identity: () => disk.identity };
+  return { node, log, transportCalls, open, failures, published, identity: () => disk.identity };
 }

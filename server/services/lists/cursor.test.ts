@@ -4,7 +4,7 @@ import type { TestEngine } from '../../engine/testing/test-engine.ts';
 import { decodeCursor, encodeCursor, isText, reachingCursor } from './cursor.ts';
 import type { Call } from '../call.ts';
 
-const QUESTION = ['entries', 'a', '', true];
+const LIST_KEY = ['entries', 'a', '', true];
 let cluster: TestCluster;
 let engine: TestEngine;
 
@@ -26,14 +26,14 @@ const call = (mode: 'eventual' | null): Call => ({
   },
   requestId: 'r',
   consistency: { token: [], mode, maxWaitMs: null, onTimeout: 'fail', node: null },
-  gone: () => new AbortController().signal,
+  disconnectSignal: () => new AbortController().signal,
   relayed: false,
 });
 
 test('round-trips, and makes the next request wait for its state', () => {
-  const text = encodeCursor({ engine, map: { epoch: 0 } }, 'default', QUESTION, { term: 1, index: 7 }, 'größe/1');
+  const text = encodeCursor({ engine, map: { epoch: 0 } }, 'default', LIST_KEY, { term: 1, index: 7 }, 'größe/1');
   expect(text).toMatch(/^[\w-]+$/);
-  const cursor = decodeCursor(engine, QUESTION, text, isText);
+  const cursor = decodeCursor(engine, LIST_KEY, text, isText);
   expect([cursor.position, cursor.asOfIndex]).toEqual(['größe/1', 7]);
   for (const mode of ['eventual', null] as const) {
     const { consistency } = reachingCursor(call(mode), cursor);
@@ -43,7 +43,7 @@ test('round-trips, and makes the next request wait for its state', () => {
 });
 
 test('is valid for one list only', () => {
-  const text = encodeCursor({ engine, map: { epoch: 0 } }, 'default', QUESTION, { term: 1, index: 7 }, 'k');
+  const text = encodeCursor({ engine, map: { epoch: 0 } }, 'default', LIST_KEY, { term: 1, index: 7 }, 'k');
   for (const other of [
     ['entries', 'b', '', true],
     ['entries', 'a', 'p', true],
@@ -55,21 +55,21 @@ test('is valid for one list only', () => {
 });
 
 test('expires once the cluster was restored', () => {
-  const text = encodeCursor({ engine, map: { epoch: 0 } }, 'default', QUESTION, { term: 1, index: 7 }, 'k');
+  const text = encodeCursor({ engine, map: { epoch: 0 } }, 'default', LIST_KEY, { term: 1, index: 7 }, 'k');
   const restored = new TestCluster({
     lineages: [
       { id: '00000001', forkIndex: 9 },
       { id: '00000002', forkIndex: null },
     ],
   });
-  expect(() => decodeCursor(restored.engine('n1'), QUESTION, text, isText)).toThrow(expect.objectContaining({ code: 'cursor-expired' }));
+  expect(() => decodeCursor(restored.engine('n1'), LIST_KEY, text, isText)).toThrow(expect.objectContaining({ code: 'cursor-expired' }));
   restored.close();
 });
 
 test('is refused when it is malformed', () => {
   const forge = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
   const [version, hash, state] = JSON.parse(
-    Buffer.from(encodeCursor({ engine, map: { epoch: 0 } }, 'default', QUESTION, { term: 1, index: 7 }, 'k'), 'base64url').toString(),
+    Buffer.from(encodeCursor({ engine, map: { epoch: 0 } }, 'default', LIST_KEY, { term: 1, index: 7 }, 'k'), 'base64url').toString(),
   ) as [number, string, string];
   for (const broken of [
     '',
@@ -82,6 +82,6 @@ test('is refused when it is malformed', () => {
     forge([version, hash, state, 7]),
     forge([version, hash, 7, 'k']),
   ]) {
-    expect(() => decodeCursor(engine, QUESTION, broken, isText)).toThrow(expect.objectContaining({ code: 'invalid-cursor' }));
+    expect(() => decodeCursor(engine, LIST_KEY, broken, isText)).toThrow(expect.objectContaining({ code: 'invalid-cursor' }));
   }
 });

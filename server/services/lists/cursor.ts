@@ -24,7 +24,7 @@ import type { ShardMap } from '../routing/shard-map.ts';
 const FORMAT = 1;
 
 /** Identifies a list: its route, its filters, and the scope of the caller. A cursor is valid for an equal key only. */
-export type Question = readonly (string | number | boolean | null | readonly string[])[];
+export type ListKey = readonly (string | number | boolean | null | readonly string[])[];
 
 export interface Cursor<P> {
   /** State that the first page was read from. */
@@ -35,15 +35,15 @@ export interface Cursor<P> {
   readonly position: P;
 }
 
-function hashOf(question: Question): string {
-  return createHash('sha256').update(JSON.stringify(question)).digest('base64url').slice(0, 16);
+function hashOf(listKey: ListKey): string {
+  return createHash('sha256').update(JSON.stringify(listKey)).digest('base64url').slice(0, 16);
 }
 
 /** Makes the cursor for the page after `position`. */
 export function encodeCursor(
   { engine, map }: { readonly engine: Engine; readonly map: Pick<ShardMap, 'epoch'> },
   group: string,
-  question: Question,
+  listKey: ListKey,
   asOf: LogPosition,
   position: unknown,
 ): string {
@@ -51,7 +51,7 @@ export function encodeCursor(
   // The registry's epoch is included, as in every token, so that no node with an older registry answers the next page.
   const registry = map.epoch === 0 ? '' : `,${formatFullVersion(history, REGISTRY_GROUP, { term: 0, index: map.epoch })}`;
   const state = formatFullVersion(history, group, asOf) + registry;
-  return Buffer.from(JSON.stringify([FORMAT, hashOf(question), state, position])).toString('base64url');
+  return Buffer.from(JSON.stringify([FORMAT, hashOf(listKey), state, position])).toString('base64url');
 }
 
 /**
@@ -61,14 +61,14 @@ export function encodeCursor(
  */
 export function encodeVectorCursor(
   engine: Engine,
-  question: Question,
+  listKey: ListKey,
   states: Token | readonly { readonly group: string; readonly applied: LogPosition }[],
   position: unknown,
 ): string {
   const state = states.map((one) =>
     'applied' in one ? formatFullVersion(historyOf(engine, one.group), one.group, one.applied) : formatElement(one),
   );
-  return Buffer.from(JSON.stringify([FORMAT, hashOf(question), state.join(','), position])).toString('base64url');
+  return Buffer.from(JSON.stringify([FORMAT, hashOf(listKey), state.join(','), position])).toString('base64url');
 }
 
 /**
@@ -78,7 +78,7 @@ export function encodeVectorCursor(
  * @throws ServiceError `invalid-cursor` if the text is no cursor or belongs to another list, `cursor-expired` if the cluster was restored
  * since
  */
-export function decodeCursor<P>(engine: Engine, question: Question, text: string, isPosition: (value: unknown) => value is P): Cursor<P> {
+export function decodeCursor<P>(engine: Engine, listKey: ListKey, text: string, isPosition: (value: unknown) => value is P): Cursor<P> {
   const invalid = (detail: string): ServiceError =>
     new ServiceError('invalid-cursor', detail, { errors: [{ parameter: 'cursor', detail }] });
   let parts: unknown;
@@ -90,7 +90,7 @@ export function decodeCursor<P>(engine: Engine, question: Question, text: string
   if (!Array.isArray(parts) || parts.length !== 4 || parts[0] !== FORMAT)
     throw invalid('this is not a cursor: send nextCursor back as it came');
   const [, hash, state, position] = parts as readonly unknown[];
-  if (hash !== hashOf(question)) throw invalid('this cursor was made for another list or other filters: start again without it');
+  if (hash !== hashOf(listKey)) throw invalid('this cursor was made for another list or other filters: start again without it');
   if (typeof state !== 'string' || !isPosition(position)) throw invalid('this is not a cursor: send nextCursor back as it came');
   const asOf = readState(state);
   const [element] = asOf ?? [];
@@ -114,9 +114,9 @@ export function reachingCursor(call: Call, cursor: Pick<Cursor<unknown>, 'asOf'>
   if (cursor === null) return call;
   const { consistency } = call;
   const mode = consistency.mode === 'eventual' ? 'read-your-writes' : consistency.mode;
-  const asked = consistency.mode === 'eventual' ? [] : consistency.token;
+  const requested = consistency.mode === 'eventual' ? [] : consistency.token;
   try {
-    return { ...call, consistency: { ...consistency, mode, token: mergeTokens(asked, cursor.asOf) } };
+    return { ...call, consistency: { ...consistency, mode, token: mergeTokens(requested, cursor.asOf) } };
   } catch (error) {
     if (error instanceof TokenError)
       throw new ServiceError('cursor-expired', `the version asked for and this cursor belong to different logs: ${error.message}`);
@@ -129,7 +129,7 @@ export function reachingCursor(call: Call, cursor: Pick<Cursor<unknown>, 'asOf'>
  *
  * @throws ServiceError `cursor-expired` if the namespace has moved to another group since
  */
-export function sameLog(map: ShardMap, read: ReadFacts, namespace: string, cursor: Cursor<unknown> | null): void {
+export function requireSameLog(map: ShardMap, read: ReadFacts, namespace: string, cursor: Cursor<unknown> | null): void {
   if (cursor === null || (cursor.group === read.group && map.startIn(read.group, namespace) <= cursor.asOfIndex)) return;
   throw new ServiceError(
     'cursor-expired',

@@ -3,14 +3,14 @@
  * its share. A group whose share turns out too short is asked again for a whole page, which replaces the first answer: rows of one group
  * always come from one state.
  */
-import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
+import type { QueryResult, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { type FanOutResult, fanOut } from './fan-out.ts';
 import { type GroupPage, type MergedPage, type MergeOrder, mergePages, shareOf, shortOf } from './merge-pages.ts';
 import type { NeededGroups } from './needed-groups.ts';
 
-export interface PageQuestion<N extends QueryName, R, P> {
+export interface PageRequest<N extends QueryName, R, P> {
   /** Upper bound of the number of groups that have rows to add. */
   readonly groups: number;
   /** Returns the query for a group; null if it has nothing to add. */
@@ -19,7 +19,7 @@ export interface PageQuestion<N extends QueryName, R, P> {
   readonly archivedOf?: ((group: string, rowsMax: number) => Query<N> | null) | undefined;
   readonly settled?: boolean | undefined;
   readonly among?: NeededGroups | undefined;
-  readonly pageOf: (part: ReadResult<AnswerOf<N>>) => GroupPage<R, P>;
+  readonly pageOf: (part: ReadResult<QueryResult<N>>) => GroupPage<R, P>;
   readonly order: MergeOrder<R, P>;
 }
 
@@ -27,9 +27,9 @@ export interface PageQuestion<N extends QueryName, R, P> {
 export async function fanOutPage<N extends QueryName, R, P>(
   services: Services,
   call: Call,
-  question: PageQuestion<N, R, P>,
+  request: PageRequest<N, R, P>,
 ): Promise<{ readonly parts: FanOutResult<N>; readonly page: MergedPage<R, P> }> {
-  const { groups, queryOf, archivedOf = () => null, settled, among, pageOf, order } = question;
+  const { groups, queryOf, archivedOf = () => null, settled, among, pageOf, order } = request;
   const { rowsMax } = order;
   const share = shareOf(rowsMax, groups);
   const wholePages = (parts: FanOutResult<N>): ReadonlyMap<string, Query<N>> => {
@@ -46,7 +46,7 @@ export async function fanOutPage<N extends QueryName, R, P>(
     settled,
     among,
     archivedOf: (group) => archivedOf(group, share),
-    again: wholePages,
+    requery: wholePages,
   });
   return { parts, page: mergePages(parts.map(pageOf), order) };
 }

@@ -7,7 +7,7 @@ import { disagreement } from '../../shards/agreement.ts';
 import type { MoveRecord } from '../../shards/import.ts';
 import type { Registry } from '../../shards/registry.ts';
 import type { ConsistencyMode } from '../../../lib/contract/model.ts';
-import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
+import type { QueryResult, Query, QueryName } from '../../state/types.ts';
 import { maxWaitOf } from '../routing/replica-reads.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
@@ -16,12 +16,12 @@ import { movedError, tokenOfRead } from '../routing/placement.ts';
 import type { NeededGroups } from './needed-groups.ts';
 
 /** Interval between two attempts while ranges are moving. */
-const HOLD_MS = 15;
+const RETRY_MS = 15;
 
 /** Moves that each group has reported, with the index at which they last changed. */
 const recordsOf = new WeakMap<Services, Map<string, { readonly at: number; readonly records: readonly MoveRecord[] }>>();
 
-export type FanOutResult<N extends QueryName> = readonly ReadResult<AnswerOf<N>>[];
+export type FanOutResult<N extends QueryName> = readonly ReadResult<QueryResult<N>>[];
 
 export interface FanOutOptions<N extends QueryName> {
   /** Whether each moving range has to be in exactly one result. True by default. */
@@ -31,7 +31,7 @@ export interface FanOutOptions<N extends QueryName> {
   /** Returns the query for the archive of a retired group, which `default` keeps; null if it has nothing to add. */
   readonly archivedOf?: ((group: string) => Query<N> | null) | undefined;
   /** Returns larger queries for groups whose results are too short. The new results replace the first ones. Called once. */
-  readonly again?: ((parts: FanOutResult<N>) => ReadonlyMap<string, Query<N>>) | undefined;
+  readonly requery?: ((parts: FanOutResult<N>) => ReadonlyMap<string, Query<N>>) | undefined;
 }
 
 /**
@@ -44,63 +44,63 @@ export async function fanOut<N extends QueryName>(
   services: Services,
   call: Call,
   queryOf: (group: string) => Query<N> | null,
-  { settled = true, among, archivedOf = () => null, again = () => new Map() }: FanOutOptions<N> = {},
+  { settled = true, among, archivedOf = () => null, requery = () => new Map() }: FanOutOptions<N> = {},
 ): Promise<FanOutResult<N>> {
-  const { map, places, reads, sources, waits } = services;
+  const { map, placements, reads, sources, waits } = services;
   const needs = (group: string): boolean => among?.needs(group) ?? true;
   const startedMs = sources.monotonicMs();
   const deadlineMs = startedMs + maxWaitOf(call);
-  await places.ready(tokenOfRead(call), call, deadlineMs);
+  await placements.ready(tokenOfRead(call), call, deadlineMs);
   // A version of another group may be from after a move that makes it needed.
   const others = tokenOfRead(call).filter(({ group }) => map.groups.includes(group) && !needs(group));
-  if (others.length > 0) await places.registryReady(others, call, deadlineMs);
-  for (let held = false; ; held = true) {
+  if (others.length > 0) await placements.registryReady(others, call, deadlineMs);
+  for (let isRetry = false; ; isRetry = true) {
     const { groups, epoch } = map;
     const needed = groups.filter(needs);
-    const within = (): Call => ({
+    const withRemainingTime = (): Call => ({
       ...call,
       consistency: { ...call.consistency, maxWaitMs: Math.max(1, deadlineMs - sources.monotonicMs()) },
     });
-    const rest = held ? within() : call;
-    const ask = async (group: string, query: Query<N>, by: Call): Promise<ReadResult<AnswerOf<N>>> =>
+    const attemptCall = isRetry ? withRemainingTime() : call;
+    const read = async (group: string, query: Query<N>, groupCall: Call): Promise<ReadResult<QueryResult<N>>> =>
       groups.includes(group)
-        ? reads.ofGroup(group, query, by)
-        : { ...(await reads.ofGroup(DEFAULT_GROUP, query, by)), group, archived: true };
+        ? reads.ofGroup(group, query, groupCall)
+        : { ...(await reads.ofGroup(DEFAULT_GROUP, query, groupCall)), group, archived: true };
     const first = new Map<string, Query<N>>();
     for (const group of needed) addTo(first, group, queryOf(group));
     for (const { id } of map.archived) addTo(first, id, archivedOf(id));
-    const answers = await answersOf(first, (group, query) => ask(group, query, rest));
-    const better = answers.failed === null ? again(answers.parts) : new Map<string, Query<N>>();
-    const { failed, parts: news } =
-      better.size === 0 ? { ...answers, parts: [] } : await answersOf(better, (group, query) => ask(group, query, within()));
-    const parts = answers.parts.map((part) => news.find(({ group }) => group === part.group) ?? part);
+    const results = await readAll(first, (group, query) => read(group, query, attemptCall));
+    const better = results.failed === null ? requery(results.parts) : new Map<string, Query<N>>();
+    const { failed, parts: reread } =
+      better.size === 0 ? { ...results, parts: [] } : await readAll(better, (group, query) => read(group, query, withRemainingTime()));
+    const parts = results.parts.map((part) => reread.find(({ group }) => group === part.group) ?? part);
     map.refresh();
-    const gone = map.epoch !== epoch && groups.some((group) => !map.groups.includes(group));
-    if (failed !== null && !gone) throw failed.reason;
-    const isComplete = !gone && (among === undefined || map.groups.every((group) => needed.includes(group) || !needs(group)));
-    if (isComplete && (!settled || (await agree(services, rest, parts)))) return parts;
-    if (!(await waits.pause(HOLD_MS, deadlineMs, call.gone()))) throw movedError(null, map.epoch);
+    const hasRetired = map.epoch !== epoch && groups.some((group) => !map.groups.includes(group));
+    if (failed !== null && !hasRetired) throw failed.reason;
+    const isComplete = !hasRetired && (among === undefined || map.groups.every((group) => needed.includes(group) || !needs(group)));
+    if (isComplete && (!settled || (await agree(services, attemptCall, parts)))) return parts;
+    if (!(await waits.pause(RETRY_MS, deadlineMs, call.disconnectSignal()))) throw movedError(null, map.epoch);
   }
 }
 
-function addTo<N extends QueryName>(questions: Map<string, Query<N>>, group: string, query: Query<N> | null): void {
-  if (query !== null) questions.set(group, query);
+function addTo<N extends QueryName>(queries: Map<string, Query<N>>, group: string, query: Query<N> | null): void {
+  if (query !== null) queries.set(group, query);
 }
 
-interface Answers<N extends QueryName> {
+interface GroupResults<N extends QueryName> {
   readonly parts: FanOutResult<N>;
   /** Failure of the first group that could not answer; null if all did. */
   readonly failed: PromiseRejectedResult | null;
 }
 
-async function answersOf<N extends QueryName>(
-  questions: ReadonlyMap<string, Query<N>>,
-  ask: (group: string, query: Query<N>) => Promise<ReadResult<AnswerOf<N>>>,
-): Promise<Answers<N>> {
-  const answers = await Promise.allSettled([...questions].map(async ([group, query]) => ask(group, query)));
+async function readAll<N extends QueryName>(
+  queries: ReadonlyMap<string, Query<N>>,
+  read: (group: string, query: Query<N>) => Promise<ReadResult<QueryResult<N>>>,
+): Promise<GroupResults<N>> {
+  const results = await Promise.allSettled([...queries].map(async ([group, query]) => read(group, query)));
   return {
-    parts: answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])),
-    failed: answers.find((answer) => answer.status === 'rejected') ?? null,
+    parts: results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])),
+    failed: results.find((result) => result.status === 'rejected') ?? null,
   };
 }
 
@@ -127,23 +127,23 @@ async function compare(
   const known = await Promise.all(
     parts.map(async ({ group, ownershipIndex = 0 }) => ({ group, records: await movesOf(services, call, group, ownershipIndex) })),
   );
-  const told = known.flatMap(({ group, records }) => (records === null ? [] : [{ group, records }]));
-  if (told.length < known.length) return false;
+  const reported = known.flatMap(({ group, records }) => (records === null ? [] : [{ group, records }]));
+  if (reported.length < known.length) return false;
   const partiesOf = (move: string): { readonly from: string; readonly to: string } | null =>
     moves.find(({ id }) => id === move) ?? ledger.find((row) => row.move === move) ?? null;
-  return disagreement(told, partiesOf) === null;
+  return disagreement(reported, partiesOf) === null;
 }
 
 /** Moves that a group knew in the state that it answered from; null if it knows of newer ones by now. */
 async function movesOf(services: Services, call: Call, group: string, at: number): Promise<readonly MoveRecord[] | null> {
   if (at === 0) return [];
-  const kept = recordsOf.get(services) ?? new Map<string, { readonly at: number; readonly records: readonly MoveRecord[] }>();
-  recordsOf.set(services, kept);
-  const found = kept.get(group);
+  const cache = recordsOf.get(services) ?? new Map<string, { readonly at: number; readonly records: readonly MoveRecord[] }>();
+  recordsOf.set(services, cache);
+  const found = cache.get(group);
   if (found?.at === at) return found.records;
   const local: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
   const { data, ownershipIndex = 0 } = await services.reads.ofGroup(group, { type: 'moves' }, local);
-  kept.set(group, { at: ownershipIndex, records: data });
+  cache.set(group, { at: ownershipIndex, records: data });
   return ownershipIndex === at ? data : null;
 }
 

@@ -26,7 +26,7 @@ export async function fenced<T>(
   causes: readonly Cause[],
   run: (call: Call) => Promise<ReadResult<T>>,
 ): Promise<ReadResult<T>> {
-  const group = map.place(namespace);
+  const group = map.groupOf(namespace);
   const known = passed.get(engine) ?? new Map<string, number>();
   passed.set(engine, known);
   const due = causes.filter(({ name, number }) => number > (known.get(`${group} ${name}`) ?? 0));

@@ -2,11 +2,11 @@
 import { mergeTokens, type Token } from '../../../lib/contract/token.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
-import { type Question, decodeCursor, encodeVectorCursor, reachingCursor } from './cursor.ts';
+import { type ListKey, decodeCursor, encodeVectorCursor, reachingCursor } from './cursor.ts';
 import { ServiceError } from '../errors.ts';
 
 /** Position at which a list continues in one group. */
-export interface GroupPlace<P> {
+export interface GroupPosition<P> {
   /** Last position that was returned; null if the group has returned none. */
   readonly at: P | null;
   /** Index of the state that the first page was read from. */
@@ -17,7 +17,7 @@ export interface GroupPlace<P> {
 
 export interface GroupCursor<P> {
   readonly asOf: Token;
-  readonly places: ReadonlyMap<string, GroupPlace<P>>;
+  readonly positions: ReadonlyMap<string, GroupPosition<P>>;
 }
 
 /** One group in the cursor: `[group, at, owned]`. The indexes of the states are in the token. */
@@ -26,31 +26,32 @@ type Line<P> = readonly [string, P | null, number];
 /** Decodes a cursor. Also takes one that was made while the cluster had a single group. */
 export function decodeGroupCursor<P>(
   { engine }: Services,
-  question: Question,
+  listKey: ListKey,
   text: string,
-  isPlace: (value: unknown) => value is P,
+  isRowPosition: (value: unknown) => value is P,
 ): GroupCursor<P> {
   const isLine = (value: unknown): value is Line<P> =>
     Array.isArray(value) &&
     value.length === 3 &&
     typeof value[0] === 'string' &&
-    (value[1] === null || isPlace(value[1])) &&
+    (value[1] === null || isRowPosition(value[1])) &&
     Number.isSafeInteger(value[2]);
-  const isPosition = (value: unknown): value is P | readonly Line<P>[] => isPlace(value) || (Array.isArray(value) && value.every(isLine));
-  const { asOf, position } = decodeCursor(engine, question, text, isPosition);
-  const lines: readonly Line<P>[] = isPlace(position) ? [['default', position, 0]] : position;
-  const places = new Map<string, GroupPlace<P>>();
+  const isPosition = (value: unknown): value is P | readonly Line<P>[] =>
+    isRowPosition(value) || (Array.isArray(value) && value.every(isLine));
+  const { asOf, position } = decodeCursor(engine, listKey, text, isPosition);
+  const lines: readonly Line<P>[] = isRowPosition(position) ? [['default', position, 0]] : position;
+  const positions = new Map<string, GroupPosition<P>>();
   for (const [group, at, owned] of lines) {
     const index = asOf.find((element) => element.group === group)?.index ?? 0n;
-    places.set(group, { at, asOf: Number(index), owned });
+    positions.set(group, { at, asOf: Number(index), owned });
   }
-  return { asOf, places };
+  return { asOf, positions };
 }
 
 /** Makes the cursor of the next page; null after the last page. */
 export function encodeGroupCursor<P>(
   { engine }: Services,
-  question: Question,
+  listKey: ListKey,
   before: GroupCursor<P> | null,
   parts: readonly ReadResult<unknown>[],
   next: ReadonlyMap<string, P | null>,
@@ -59,11 +60,11 @@ export function encodeGroupCursor<P>(
   const lines: Line<P>[] = [];
   for (const [group, at] of next) {
     const part = parts.find((one) => one.group === group);
-    lines.push([group, at, before?.places.get(group)?.owned ?? part?.ownershipIndex ?? 0]);
+    lines.push([group, at, before?.positions.get(group)?.owned ?? part?.ownershipIndex ?? 0]);
   }
   const live = parts.filter(({ archived }) => archived !== true);
   const states = before?.asOf ?? live.map(({ group, applied }) => ({ group, applied }));
-  return encodeVectorCursor(engine, question, states, lines);
+  return encodeVectorCursor(engine, listKey, states, lines);
 }
 
 /**
@@ -71,8 +72,8 @@ export function encodeGroupCursor<P>(
  *
  * @throws ServiceError `cursor-expired`
  */
-export function sameOwners(cursor: GroupCursor<unknown> | null, parts: readonly ReadResult<unknown>[]): void {
-  const moved = parts.find(({ group, ownershipIndex = 0 }) => cursor !== null && cursor.places.get(group)?.owned !== ownershipIndex);
+export function requireSameOwners(cursor: GroupCursor<unknown> | null, parts: readonly ReadResult<unknown>[]): void {
+  const moved = parts.find(({ group, ownershipIndex = 0 }) => cursor !== null && cursor.positions.get(group)?.owned !== ownershipIndex);
   if (moved === undefined) return;
   throw new ServiceError(
     'cursor-expired',

@@ -30,8 +30,8 @@ export interface LayersQuery<L> {
 
 /** The groups of other layers may have applied the deletion of a key that the replica of `namespace` has yet to receive. */
 function causesIn({ engine, map, remote }: Services, namespace: string, others: readonly string[]): readonly Cause[] {
-  const group = map.place(namespace);
-  return [...new Set(others.map((other) => map.place(other)))]
+  const group = map.groupOf(namespace);
+  return [...new Set(others.map((other) => map.groupOf(other)))]
     .filter((other) => other !== group || !remote.isHere(group))
     .map((other) => ({
       name: `group ${other}`,
@@ -48,12 +48,14 @@ async function putsSince(
   causes: readonly Cause[] = [],
 ): Promise<ReadonlySet<string> | null> {
   const { reads } = services;
-  const now = await fenced(services, call, namespace, causes, async (by) => reads.read(namespace, { type: 'namespace', namespace }, by));
-  if (now.group !== group) return null;
+  const current = await fenced(services, call, namespace, causes, async (readCall) =>
+    reads.read(namespace, { type: 'namespace', namespace }, readCall),
+  );
+  if (current.group !== group) return null;
   const keys = new Set<string>();
-  for (let afterIndex = applied.index; afterIndex < now.applied.index;) {
+  for (let afterIndex = applied.index; afterIndex < current.applied.index;) {
     const query = { type: 'changes', ...CHANGES, namespacePrefix: namespace, keyPrefix, afterIndex } as const;
-    const page = await reads.read(namespace, query, atLeast(call, now));
+    const page = await reads.read(namespace, query, atLeast(call, current));
     if (page.group !== group || page.data.kind !== 'ok') return null;
     for (const { op, key } of page.data.commands.flatMap(({ changes }) => changes)) if (op === 'put' && key !== null) keys.add(key);
     afterIndex = page.data.more ? page.data.upTo.index : Infinity;
@@ -104,7 +106,7 @@ async function readDownwards<L>(
     if (layer !== consumer && !rules.sources(consumer).includes(layer)) continue;
     const call = layer === consumer ? caller : throughLink(services, caller, consumer, layer);
     const causes = causesIn(services, layer, call.via ?? []);
-    const result = await afterRelink(services, call, { consumer, layer }, async (by) => read(by, layer), causes);
+    const result = await afterRelink(services, call, { consumer, layer }, async (readCall) => read(readCall, layer), causes);
     // A deletion in this layer may rely on links that this node has yet to learn.
     if (!rules.hasReached(result.guard ?? 0)) await reads.ofCluster({ type: 'guard' }, linearizable(caller));
     layers.push(result);

@@ -18,9 +18,9 @@ test('pages of several groups are one list in order, without a gap or a repetiti
         const page = (group: string, start: number | null): GroupPage<number, number> => {
           const rest = all.filter((one) => one.group === group && one.value > (start ?? -1)).map(({ value }) => value);
           rest.sort((a, b) => a - b);
-          const looked = (cuts.next().value as number) + 1;
+          const scanned = (cuts.next().value as number) + 1;
           // The page ends after a random number of rows, as if the group had reached a limit.
-          const rows = rest.slice(0, looked);
+          const rows = rest.slice(0, scanned);
           const last = rows.at(-1);
           return { group, rows, start, next: rest.length > rows.length && last !== undefined ? last : null };
         };
@@ -34,28 +34,28 @@ test('pages of several groups are one list in order, without a gap or a repetiti
           expect(pages).toBeLessThan(400);
           const merged = mergePages(
             [...open].map(([group, start]) => page(group, start)),
-            { placeOf: (row: number) => row, compare, rowsMax },
+            { positionOf: (row: number) => row, compare, rowsMax },
           );
           expect(merged.rows.length).toBeLessThanOrEqual(rowsMax);
           for (const { group, row } of merged.rows) got.push(`${row} ${group}`);
           open = new Map(merged.next);
         }
-        const wanted = all.toSorted((a, b) => compare(a.value, a.group, b.value, b.group)).map(({ group, value }) => `${value} ${group}`);
-        expect(got).toEqual(wanted);
+        const expected = all.toSorted((a, b) => compare(a.value, a.group, b.value, b.group)).map(({ group, value }) => `${value} ${group}`);
+        expect(got).toEqual(expected);
       },
     ),
   );
 });
 
 test('a page is the same when whole pages are asked only of the groups whose share was too small', () => {
-  let asked = 0;
+  let requeries = 0;
   let whole = 0;
   fc.assert(
     fc.property(
       fc.uniqueArray(fc.record({ group: fc.nat(7), value: fc.nat(500) }), { selector: ({ value }) => value, maxLength: 120 }),
       fc.integer({ min: 1, max: 60 }),
       (all, rowsMax) => {
-        const order = { placeOf: (row: number) => row, compare: (a: number, _group: string, b: number) => a - b, rowsMax };
+        const order = { positionOf: (row: number) => row, compare: (a: number, _group: string, b: number) => a - b, rowsMax };
         const page = (group: number, rows: number): GroupPage<number, number> => {
           const own = all.filter((one) => one.group === group).map(({ value }) => value);
           own.sort((a, b) => a - b);
@@ -65,18 +65,18 @@ test('a page is the same when whole pages are asked only of the groups whose sha
         const share = shareOf(rowsMax, groups.length);
         const shares = groups.map((group) => page(group, share));
         const short = shortOf(shares, order, share);
-        asked += groups.length;
+        requeries += groups.length;
         whole += short.size;
         const mended = shares.map((one) => (short.has(one.group) ? page(Number(one.group), rowsMax) : one));
-        const wanted = mergePages(
+        const expected = mergePages(
           groups.map((group) => page(group, rowsMax)),
           order,
         );
-        expect(mergePages(mended, order).rows).toEqual(wanted.rows);
-        expect(mergePages(mended, order).next.size > 0).toBe(wanted.next.size > 0);
+        expect(mergePages(mended, order).rows).toEqual(expected.rows);
+        expect(mergePages(mended, order).next.size > 0).toBe(expected.next.size > 0);
       },
     ),
   );
   // If rows are spread by chance, a second query is seldom needed.
-  expect(whole / asked).toBeLessThan(0.1);
+  expect(whole / requeries).toBeLessThan(0.1);
 });

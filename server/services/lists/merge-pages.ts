@@ -11,7 +11,7 @@ export interface GroupPage<R, P> {
 }
 
 export interface MergeOrder<R, P> {
-  readonly placeOf: (row: R) => P;
+  readonly positionOf: (row: R) => P;
   /** Compares positions, also of different groups. Negative if `a` comes first. */
   readonly compare: (a: P, groupOfA: string, b: P, groupOfB: string) => number;
   readonly rowsMax: number;
@@ -29,12 +29,12 @@ export interface MergedPage<R, P> {
 interface Candidate<R, P> {
   readonly group: string;
   readonly row: R;
-  readonly place: P;
+  readonly position: P;
 }
 
-function inOrder<R, P>(pages: readonly GroupPage<R, P>[], { placeOf, compare }: MergeOrder<R, P>): Candidate<R, P>[] {
-  const candidates = pages.flatMap(({ group, rows }) => rows.map((row) => ({ group, row, place: placeOf(row) })));
-  return candidates.sort((a, b) => compare(a.place, a.group, b.place, b.group));
+function inOrder<R, P>(pages: readonly GroupPage<R, P>[], { positionOf, compare }: MergeOrder<R, P>): Candidate<R, P>[] {
+  const candidates = pages.flatMap(({ group, rows }) => rows.map((row) => ({ group, row, position: positionOf(row) })));
+  return candidates.sort((a, b) => compare(a.position, a.group, b.position, b.group));
 }
 
 /**
@@ -47,15 +47,15 @@ export function shareOf(rowsMax: number, groups: number): number {
 }
 
 /**
- * Groups that may have more rows for this page, but were asked for only `asked`. Once they have sent a whole page, no group is short any
+ * Groups that may have more rows for this page, but were asked for only `requested`. Once they have sent a whole page, no group is short any
  * more.
  */
-export function shortOf<R, P>(pages: readonly GroupPage<R, P>[], order: MergeOrder<R, P>, asked: number): ReadonlySet<string> {
+export function shortOf<R, P>(pages: readonly GroupPage<R, P>[], order: MergeOrder<R, P>, requested: number): ReadonlySet<string> {
   // A group that sent fewer rows than it was asked for has reached its limit of rows to search: asking again would not help.
-  const open = pages.filter(({ rows, next }) => next !== null && rows.length >= asked);
+  const open = pages.filter(({ rows, next }) => next !== null && rows.length >= requested);
   const last = open.length === 0 ? undefined : inOrder(pages, order)[order.rowsMax - 1];
   const short = open.filter(
-    ({ group, next }) => last === undefined || (next !== null && order.compare(last.place, last.group, next, group) > 0),
+    ({ group, next }) => last === undefined || (next !== null && order.compare(last.position, last.group, next, group) > 0),
   );
   return new Set(short.map(({ group }) => group));
 }
@@ -67,12 +67,12 @@ export function mergePages<R, P>(pages: readonly GroupPage<R, P>[], order: Merge
   const given = new Map<string, { count: number; last: P }>();
   const rows: { readonly group: string; readonly row: R }[] = [];
   let bytes = 0;
-  for (const { group, row, place } of candidates) {
-    const hidden = pages.some((page) => page.next !== null && compare(place, group, page.next, page.group) > 0);
+  for (const { group, row, position } of candidates) {
+    const hidden = pages.some((page) => page.next !== null && compare(position, group, page.next, page.group) > 0);
     bytes += bytesOf?.(row) ?? 0;
     if (hidden || rows.length === rowsMax || (bytes > bytesMax && rows.length > 0)) break;
     rows.push({ group, row });
-    given.set(group, { count: (given.get(group)?.count ?? 0) + 1, last: place });
+    given.set(group, { count: (given.get(group)?.count ?? 0) + 1, last: position });
   }
   const next = new Map<string, P | null>();
   for (const page of pages) {

@@ -1,6 +1,6 @@
 /** Reads all entries of a namespace at one version. The caller has checked the access. */
 import { LIST_LIMIT_MAX } from '../../../lib/contract/schemas/common.ts';
-import type { AnswerOf, EntryRow } from '../../state/types.ts';
+import type { QueryResult, EntryRow } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
@@ -48,7 +48,7 @@ export async function readLayer(
   }
   const query = { type: 'entries', namespace, prefix, values, rowsMax: LIST_LIMIT_MAX, bytesMax: PAGE_BYTES_MAX } as const;
   const first = await reads.scan(namespace, { ...query, after: null, asOf: null }, call);
-  const pages: ReadResult<AnswerOf<'entries'>>[] = [first];
+  const pages: ReadResult<QueryResult<'entries'>>[] = [first];
   const { group, applied } = first;
   const later = atLeast(call, first);
   for (let [page, chars] = [first, 0]; page.data.more; pages.push(page)) {

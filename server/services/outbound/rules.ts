@@ -34,7 +34,7 @@ export function hostOf({ hostname }: URL): string {
  *
  * @param listedOnly whether public addresses have to be in `allow` too
  */
-export function addressFault(url: URL, address: string, allow: readonly string[], listedOnly = false): string | null {
+export function addressErrorOf(url: URL, address: string, allow: readonly string[], listedOnly = false): string | null {
   if (allow.includes(hostOf(url)) || isIn(allow, address)) return null;
   if (listedOnly) return `${url.hostname} is not in the setting webhook-allow`;
   if (url.protocol !== 'https:') return `use https, or add ${url.hostname} to the setting webhook-allow`;
@@ -42,10 +42,10 @@ export function addressFault(url: URL, address: string, allow: readonly string[]
 }
 
 /** What is wrong with a URL, as far as that shows without DNS; null if nothing. Never contains more of the URL than its host. */
-export function urlFault(text: string, allow: readonly string[], listedOnly = false): string | null {
+export function urlErrorOf(text: string, allow: readonly string[], listedOnly = false): string | null {
   if (!URL.canParse(text) || !/^https?:$/.test(new URL(text).protocol)) return 'expected a URL such as https://example.com/hook';
   const url = new URL(text);
   const host = hostOf(url);
   const mayResolveWell = (url.protocol === 'https:' && !listedOnly) || allow.some((entry) => isIP(entry.split('/')[0] ?? '') !== 0);
-  return isIP(host) === 0 && mayResolveWell ? null : addressFault(url, host, allow, listedOnly);
+  return isIP(host) === 0 && mayResolveWell ? null : addressErrorOf(url, host, allow, listedOnly);
 }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, isIP } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { addressFault, urlFault } from './rules.ts';
+import { addressErrorOf, urlErrorOf } from './rules.ts';
 import { type Network, send, SYSTEM_NETWORK } from './send.ts';
 
 const HOOK = new URL('https://hooks.test/secret');
@@ -16,7 +16,7 @@ test('only public unicast addresses are allowed by default, in every IPv6 form',
   const good = ['93.184.216.34', '172.32.0.1', '2606:2800::1', '::ffff:93.184.216.34', '64:ff9b::5db8:d822'];
   const bad = `0.0.0.0 127.0.0.2 10.1.2.3 100.64.0.1 169.254.1.1 172.31.0.1 192.168.0.1 224.0.0.1 255.255.255.255 :: ::1 fe80::1 fd00::1 ff02::1
     ::ffff:10.0.0.1 ::ffff:7f00:1 ::10.0.0.1 ::ffff:0:a00:1 64:ff9b::a00:1 64:ff9b:1::1 2002:a00:1:: 2001::1 2606:2800::5efe:a00:1 nonsense`;
-  expect([...good, ...bad.split(/\s+/)].filter((address) => addressFault(HOOK, address, []) === null)).toEqual(good);
+  expect([...good, ...bad.split(/\s+/)].filter((address) => addressErrorOf(HOOK, address, []) === null)).toEqual(good);
 });
 
 test.each([
@@ -30,7 +30,7 @@ test.each([
   ['https://0x7f.1', [], false],
   ['ftp://hooks.test', ['hooks.test'], false],
 ])('%s with %j may be saved: %s', (url, allow, isAllowed) => {
-  expect(urlFault(url, allow) === null).toBe(isAllowed);
+  expect(urlErrorOf(url, allow) === null).toBe(isAllowed);
 });
 
 test('connects only if every resolved address is allowed', async () => {

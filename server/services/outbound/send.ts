@@ -5,7 +5,7 @@ import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { Lookups } from './lookups.ts';
-import { addressFault, hostOf, urlFault } from './rules.ts';
+import { addressErrorOf, hostOf, urlErrorOf } from './rules.ts';
 
 export interface OutboundRequest {
   readonly url: string;
@@ -56,18 +56,18 @@ export const SYSTEM_NETWORK: Network = {
 export async function send(request: OutboundRequest, network: Network = SYSTEM_NETWORK): Promise<OutboundResult> {
   const { signal, timeoutMs } = request;
   if (signal.aborted) return { error: 'cancelled' };
-  const over = new AbortController();
+  const finished = new AbortController();
   return new Promise((resolve) => {
     const finish = (result: OutboundResult): void => {
       clearTimeout(timer);
       signal.removeEventListener('abort', cancel);
       resolve(result);
-      over.abort();
+      finished.abort();
     };
     const cancel = (): void => finish({ error: 'cancelled' });
     const timer = setTimeout(() => finish({ error: `no response within ${timeoutMs / 1000} s` }), timeoutMs);
     signal.addEventListener('abort', cancel);
-    attempt({ ...request, signal: over.signal }, network).then(finish, (error: unknown) =>
+    attempt({ ...request, signal: finished.signal }, network).then(finish, (error: unknown) =>
       finish({ error: (error as NodeJS.ErrnoException).code ?? 'the connection failed' }),
     );
   });
@@ -75,11 +75,11 @@ export async function send(request: OutboundRequest, network: Network = SYSTEM_N
 
 async function attempt(request: OutboundRequest, network: Network): Promise<OutboundResult> {
   const { allow, listedOnly, signal } = request;
-  const invalid = urlFault(request.url, allow, listedOnly);
+  const invalid = urlErrorOf(request.url, allow, listedOnly);
   if (invalid !== null) return { error: invalid };
   const url = new URL(request.url);
   const addresses = await network.resolve(hostOf(url), request);
   signal.throwIfAborted();
-  const error = addresses.map(({ address }) => addressFault(url, address, allow, listedOnly)).find((fault) => fault !== null);
+  const error = addresses.map(({ address }) => addressErrorOf(url, address, allow, listedOnly)).find((reason) => reason !== null);
   return error === undefined ? network.connect(request, addresses) : { error };
 }

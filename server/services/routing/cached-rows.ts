@@ -5,7 +5,7 @@
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import type { AnswerOf, EntryRow } from '../../state/types.ts';
+import type { QueryResult, EntryRow } from '../../state/types.ts';
 import { toEntry } from '../rows.ts';
 
 /** Start of an entry's version. It cannot occur inside a JSON string, where quotes are escaped. */
@@ -84,9 +84,9 @@ export function parseEntry(group: string, json: Json): EntryRow {
 }
 
 /** Inverse of `listJson`. */
-export function parseList(group: string, json: Json, namespaceExists: boolean): AnswerOf<'entries'> {
+export function parseList(group: string, json: Json, namespaceExists: boolean): QueryResult<'entries'> {
   const known = { more: false, asOfGone: false, namespaceExists };
-  return lazy<AnswerOf<'entries'>>({ ...known }, () => ({
+  return lazy<QueryResult<'entries'>>({ ...known }, () => ({
     ...known,
     rows: (JSON.parse(json.toString()) as EntryList).items.map((item) => rowOf(group, item)),
   }));

@@ -8,10 +8,10 @@ import type { Refusal } from '../../consistency/token-check.ts';
 import { type Waiter, afterEvent, isCommitted } from '../../consistency/waiter.ts';
 import type { Engine } from '../../engine/types.ts';
 
-const QUESTION_INTERVAL_MS = 20;
+const POLL_INTERVAL_MS = 20;
 /** Longest interval between two polls: it doubles up to this while responses bring nothing new. */
-const QUESTION_INTERVAL_MS_MAX = 640;
-const QUESTION_TIMEOUT_MS = 2_000;
+const POLL_INTERVAL_MS_MAX = 640;
+const POLL_TIMEOUT_MS = 2_000;
 
 /** One waiting read. */
 export interface Registration {
@@ -25,9 +25,9 @@ export class CommitIndexPoller {
   readonly #monotonicMs: () => MonotonicMs;
   readonly #waiting = new Set<Registration>();
   #tickets = 0;
-  #asking = false;
-  #askedAtMs = -Infinity;
-  #intervalMs = QUESTION_INTERVAL_MS;
+  #polling = false;
+  #polledAtMs = -Infinity;
+  #intervalMs = POLL_INTERVAL_MS;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(engine: Engine, group: string, monotonicMs: () => MonotonicMs) {
@@ -41,7 +41,7 @@ export class CommitIndexPoller {
     this.#tickets += 1;
     const registration: Registration = { waiter: { element, ticket: this.#tickets, commitIndex: null }, onRefusal };
     this.#waiting.add(registration);
-    this.#intervalMs = QUESTION_INTERVAL_MS;
+    this.#intervalMs = POLL_INTERVAL_MS;
     this.#schedule();
     return registration;
   }
@@ -54,42 +54,42 @@ export class CommitIndexPoller {
   }
 
   #schedule(): void {
-    if (this.#asking) return;
-    const waitMs = this.#askedAtMs + this.#intervalMs - this.#monotonicMs();
+    if (this.#polling) return;
+    const waitMs = this.#polledAtMs + this.#intervalMs - this.#monotonicMs();
     if (waitMs <= 0) {
-      void this.#ask();
+      void this.#poll();
       return;
     }
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       this.#timer = null;
-      void this.#ask();
+      void this.#poll();
     }, waitMs);
   }
 
-  async #ask(): Promise<void> {
+  async #poll(): Promise<void> {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
-    this.#asking = true;
-    this.#askedAtMs = this.#monotonicMs();
+    this.#polling = true;
+    this.#polledAtMs = this.#monotonicMs();
     this.#tickets += 1;
-    const asked = this.#tickets;
+    const requestTicket = this.#tickets;
     // A failed request counts as no response: waiting reads end at their own deadlines.
-    const outcome = await this.#engine.readIndex(this.#group, { timeoutMs: QUESTION_TIMEOUT_MS }).catch(() => null);
-    this.#asking = false;
+    const outcome = await this.#engine.readIndex(this.#group, { timeoutMs: POLL_TIMEOUT_MS }).catch(() => null);
+    this.#polling = false;
     if (outcome?.kind === 'stopping') return;
-    if (outcome?.kind === 'ok') this.#rule(asked, outcome.index);
+    if (outcome?.kind === 'ok') this.#evaluateWaiters(requestTicket, outcome.index);
     const open = [...this.#waiting].filter(({ waiter }) => !isCommitted(waiter));
     if (open.length === 0) return;
     // Reads that registered after the request was sent need another one soon; the others can wait longer.
-    const slower = Math.min(this.#intervalMs * 2, QUESTION_INTERVAL_MS_MAX);
-    this.#intervalMs = open.some(({ waiter }) => waiter.ticket > asked) ? QUESTION_INTERVAL_MS : slower;
+    const slower = Math.min(this.#intervalMs * 2, POLL_INTERVAL_MS_MAX);
+    this.#intervalMs = open.some(({ waiter }) => waiter.ticket > requestTicket) ? POLL_INTERVAL_MS : slower;
     this.#schedule();
   }
 
-  #rule(asked: number, commitIndex: number): void {
+  #evaluateWaiters(requestTicket: number, commitIndex: number): void {
     for (const registration of this.#waiting) {
-      const outcome = afterEvent(registration.waiter, { type: 'commit-index', asked, commitIndex });
+      const outcome = afterEvent(registration.waiter, { type: 'commit-index', requestTicket, commitIndex });
       if (outcome.kind === 'waiting') {
         registration.waiter = outcome.waiter;
       } else if (outcome.kind === 'refuse') {

@@ -2,7 +2,7 @@
 import { DEFAULT_GROUP, EMPTY_TOKEN } from '../../../lib/contract/token.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../../engine/types.ts';
-import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';
+import type { CommandBody, Query, QueryName, StateReadResult } from '../../state/types.ts';
 import type { Call } from '../call.ts';
 import { GroupMoved, LeaderRedirect, ServiceError } from '../errors.ts';
 import type { Lag } from './lag.ts';
@@ -24,7 +24,7 @@ const FREEING: ReadonlySet<CommandBody['type']> = new Set([
 ]);
 
 /** Whether an error means that the group cannot be reached now, so that the next attempt may succeed. */
-function isUnreached(error: unknown): boolean {
+function isUnreachable(error: unknown): boolean {
   return (
     error instanceof ServiceError ||
     error instanceof GroupMoved ||
@@ -47,7 +47,7 @@ export function systemCall(stopping: AbortSignal): Call {
     },
     requestId: '',
     consistency: { token: EMPTY_TOKEN, mode: 'linearizable', maxWaitMs: WAIT_MS, onTimeout: 'fail', node: null },
-    gone: () => stopping,
+    disconnectSignal: () => stopping,
     relayed: false,
   };
 }
@@ -77,7 +77,7 @@ export class EngineGroupClient implements GroupClient {
 
   leads(): boolean {
     const { role, condition } = this.#engine.view(DEFAULT_GROUP);
-    return role === 'leader' && condition === 'ok' && !this.#call.gone().aborted;
+    return role === 'leader' && condition === 'ok' && !this.#call.disconnectSignal().aborted;
   }
 
   monotonicMs(): MonotonicMs {
@@ -87,43 +87,44 @@ export class EngineGroupClient implements GroupClient {
   async propose(group: string, body: CommandBody): Promise<ProposeOutcome> {
     const command = { actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body };
     const frees = FREEING.has(body.type);
-    const options = { timeoutMs: PROPOSE_MS, forward: 'always', frees, after: null, signal: this.#call.gone() } as const;
+    const options = { timeoutMs: PROPOSE_MS, forward: 'always', frees, after: null, signal: this.#call.disconnectSignal() } as const;
     try {
       if (this.#remote.isHere(group)) return await this.#engine.propose(group, command, options);
       return await this.#remote.propose(wholeGroup(group), command, options, this.#call);
     } catch (error) {
-      if (isUnreached(error)) return { kind: 'unknown', reason: 'connection-lost' };
+      if (isUnreachable(error)) return { kind: 'unknown', reason: 'connection-lost' };
       throw error;
     }
   }
 
-  async read<N extends QueryName>(group: string, query: Query<N>, index: number): Promise<ReadAnswer<N> | null> {
-    return this.#trying(async () => {
-      if (!this.#remote.isHere(group) || (await this.#lag.isBehind(group, index, this.#call.gone()))) return this.#elsewhere(group, query);
-      const waited = await this.#engine.waitApplied(group, index, { timeoutMs: WAIT_MS, signal: this.#call.gone() });
-      return waited.kind === 'applied' ? this.#engine.scan(group, query) : this.#elsewhere(group, query);
+  async read<N extends QueryName>(group: string, query: Query<N>, index: number): Promise<StateReadResult<N> | null> {
+    return this.#nullIfUnreachable(async () => {
+      if (!this.#remote.isHere(group) || (await this.#lag.isBehind(group, index, this.#call.disconnectSignal())))
+        return this.#readRemotely(group, query);
+      const waited = await this.#engine.waitApplied(group, index, { timeoutMs: WAIT_MS, signal: this.#call.disconnectSignal() });
+      return waited.kind === 'applied' ? this.#engine.scan(group, query) : this.#readRemotely(group, query);
     });
   }
 
-  async readLatest<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N> | null> {
-    return this.#trying(async () => {
-      if (!this.#remote.isHere(group)) return this.#elsewhere(group, query);
-      const asked = await this.#engine.readIndex(group, { timeoutMs: WAIT_MS, signal: this.#call.gone() });
-      return asked.kind === 'ok' ? this.read(group, query, asked.index) : null;
+  async readLatest<N extends QueryName>(group: string, query: Query<N>): Promise<StateReadResult<N> | null> {
+    return this.#nullIfUnreachable(async () => {
+      if (!this.#remote.isHere(group)) return this.#readRemotely(group, query);
+      const confirmed = await this.#engine.readIndex(group, { timeoutMs: WAIT_MS, signal: this.#call.disconnectSignal() });
+      return confirmed.kind === 'ok' ? this.read(group, query, confirmed.index) : null;
     });
   }
 
-  async #trying<T>(work: () => Promise<T | null>): Promise<T | null> {
+  async #nullIfUnreachable<T>(work: () => Promise<T | null>): Promise<T | null> {
     try {
       return await work();
     } catch (error) {
-      if (isUnreached(error)) return null;
+      if (isUnreachable(error)) return null;
       throw error;
     }
   }
 
   /** Reads through another node, linearizably: the result has everything that was acknowledged before. */
-  async #elsewhere<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
+  async #readRemotely<N extends QueryName>(group: string, query: Query<N>): Promise<StateReadResult<N>> {
     const { applied, data, guard } = await this.#remote.read(wholeGroup(group), query, this.#call);
     return { applied, data, guard };
   }

@@ -49,8 +49,11 @@ export class Lag {
    * @param index by default the last one that this node knows to be committed
    * @throws LeaderForward if this node is behind, and the request can be forwarded
    */
-  async forwardIfBehind(call: Pick<Call, 'fallback' | 'gone'>, index = this.#engine.view(DEFAULT_GROUP).commitIndex): Promise<void> {
-    if (call.fallback?.action === 'forward' && (await this.isBehind(DEFAULT_GROUP, index, call.gone()))) this.forward(call);
+  async forwardIfBehind(
+    call: Pick<Call, 'fallback' | 'disconnectSignal'>,
+    index = this.#engine.view(DEFAULT_GROUP).commitIndex,
+  ): Promise<void> {
+    if (call.fallback?.action === 'forward' && (await this.isBehind(DEFAULT_GROUP, index, call.disconnectSignal()))) this.forward(call);
   }
 
   /** @throws LeaderForward if another node leads, and the request can be forwarded */
@@ -69,7 +72,7 @@ export class Lag {
   async divertRead(group: string, index: number, call: Call): Promise<void> {
     const { fallback } = call;
     if (fallback === undefined || (group === DEFAULT_GROUP && fallback.action === 'wait')) return;
-    if (!(await this.isBehind(group, index, call.gone()))) return;
+    if (!(await this.isBehind(group, index, call.disconnectSignal()))) return;
     if (group === DEFAULT_GROUP) this.forward(call);
     throw new ReplicaBehind();
   }

@@ -21,7 +21,7 @@ import type { Demand, ShardMap } from './shard-map.ts';
 import type { Waits } from './waits.ts';
 
 /** Interval between two checks of the registry while a namespace is moving. */
-const HOLD_MS = 15;
+const MOVE_POLL_MS = 15;
 
 export interface RequestPlacement extends Demand {
   readonly group: string;
@@ -54,7 +54,7 @@ export class PlacementResolver {
   readonly #lag: Lag;
   readonly #remote: Pick<RemoteGroups, 'committed'>;
   /** Index per group up to which the registry here knows every move by which the group took something over. */
-  readonly #told = new Map<string, { readonly index: number; readonly ownershipIndex: number }>();
+  readonly #movesKnownTo = new Map<string, { readonly index: number; readonly ownershipIndex: number }>();
   /** Commit index of each group when the registry was last confirmed: the registry here covers every version up to it. */
   readonly #confirmed = new Map<string, number>();
 
@@ -68,32 +68,32 @@ export class PlacementResolver {
 
   /** The placement of a namespace by the registry as it is here; null if the token may name something newer. */
   now(namespace: string, token: Token): RequestPlacement | null {
-    const place = this.#placeNow(namespace, token);
-    return place?.unexplained.length === 0 ? place : null;
+    const placement = this.#resolveNow(namespace, token);
+    return placement?.unexplained.length === 0 ? placement : null;
   }
 
   /** The placement of a namespace, once the registry here is as new as the token. Gives up at the deadline. */
   async find(namespace: string, token: Token, call: Call, deadlineMs: number): Promise<RequestPlacement> {
-    const now = this.#placeNow(namespace, token);
+    const current = this.#resolveNow(namespace, token);
     // If this node has replicas of all unexplained groups, they will explain the versions within milliseconds; meanwhile a quorum of the
     // chosen group is asked instead.
-    if (now?.unexplained.every((element) => this.#isHere(element.group)) === true) return now;
+    if (current?.unexplained.every((element) => this.#hasReplica(element.group)) === true) return current;
     await this.#confirm(token, call, deadlineMs, () => this.now(namespace, token) !== null);
     // Elements that are still unexplained belong to other namespaces, unless the namespace is just arriving in their group.
-    return this.#place(namespace, token, (element) => this.#isTold(element) || !this.#map.isArriving(namespace, element.group));
+    return this.#resolve(namespace, token, (element) => this.#areMovesKnown(element) || !this.#map.isArriving(namespace, element.group));
   }
 
-  /** Waits for a registry that places the namespace elsewhere, after `place` has responded that it does not own it. */
-  async findAgain(namespace: string, place: RequestPlacement, token: Token, call: Call, deadlineMs: number): Promise<void> {
-    await this.#confirm(token, call, deadlineMs, () => this.#map.place(namespace) !== place.group);
+  /** Waits for a registry that places the namespace elsewhere, after `placement` has responded that it does not own it. */
+  async findAgain(namespace: string, placement: RequestPlacement, token: Token, call: Call, deadlineMs: number): Promise<void> {
+    await this.#confirm(token, call, deadlineMs, () => this.#map.groupOf(namespace) !== placement.group);
   }
 
-  #placeNow(namespace: string, token: Token): RequestPlacement | null {
-    return this.#map.admits(token) ? this.#place(namespace, token, (element) => this.#isExplained(namespace, element)) : null;
+  #resolveNow(namespace: string, token: Token): RequestPlacement | null {
+    return this.#map.admits(token) ? this.#resolve(namespace, token, (element) => this.#isExplained(namespace, element)) : null;
   }
 
-  #place(namespace: string, token: Token, isExplained: (element: TokenElement) => boolean): RequestPlacement {
-    const group = this.#map.place(namespace);
+  #resolve(namespace: string, token: Token, isExplained: (element: TokenElement) => boolean): RequestPlacement {
+    const group = this.#map.groupOf(namespace);
     const demand = this.#map.demand(group, namespace, token);
     return {
       group,
@@ -139,16 +139,16 @@ export class PlacementResolver {
    *
    * @throws ServiceError `moved` at the deadline of the request
    */
-  async hold(namespace: string, { group }: Pick<GroupMoved, 'group'>, call: Call, deadlineMs: number): Promise<void> {
+  async waitForMove(namespace: string, { group }: Pick<GroupMoved, 'group'>, call: Call, deadlineMs: number): Promise<void> {
     const { epoch } = this.#map;
     this.#map.refresh();
-    if (this.#map.epoch !== epoch && this.#map.place(namespace) !== group) return;
+    if (this.#map.epoch !== epoch && this.#map.groupOf(namespace) !== group) return;
     await this.#lag.forwardIfBehind(call);
-    if (await this.#waits.pause(HOLD_MS, deadlineMs, call.gone())) return;
+    if (await this.#waits.pause(MOVE_POLL_MS, deadlineMs, call.disconnectSignal())) return;
     throw movedError(namespace, this.#map.epoch);
   }
 
-  #isHere(group: string): boolean {
+  #hasReplica(group: string): boolean {
     return this.#engine.view(group).condition === 'ok';
   }
 
@@ -158,26 +158,31 @@ export class PlacementResolver {
    */
   #isExplained(namespace: string | null, element: TokenElement): boolean {
     const { group, index } = element;
-    if (this.#isTold(element) || this.#map.hasEnded(group)) return true;
+    if (this.#areMovesKnown(element) || this.#map.isRetired(group)) return true;
     // A group keeps a range that it takes over a moment before the registry says so.
     const isArriving = namespace !== null && this.#map.isArriving(namespace, group);
     if (index <= BigInt(this.#confirmed.get(group) ?? 0) && !isArriving) return true;
-    return this.#isHere(group) && index <= BigInt(this.#engine.view(group).appliedIndex) && this.#hear(group) && this.#isTold(element);
+    return (
+      this.#hasReplica(group) &&
+      index <= BigInt(this.#engine.view(group).appliedIndex) &&
+      this.#loadMoves(group) &&
+      this.#areMovesKnown(element)
+    );
   }
 
-  #isTold({ group, index }: TokenElement): boolean {
-    return index <= BigInt(this.#told.get(group)?.index ?? 0);
+  #areMovesKnown({ group, index }: TokenElement): boolean {
+    return index <= BigInt(this.#movesKnownTo.get(group)?.index ?? 0);
   }
 
   /** Reads from this node's replica what its group has taken over. False if the registry here does not know all of it yet. */
-  #hear(group: string): boolean {
+  #loadMoves(group: string): boolean {
     // Any query on the whole state returns the index at which the group's moves last changed.
     const { applied, ownershipIndex = 0 } = this.#engine.read(group, { type: 'move', move: '' });
-    if (ownershipIndex !== (this.#told.get(group)?.ownershipIndex ?? 0)) {
+    if (ownershipIndex !== (this.#movesKnownTo.get(group)?.ownershipIndex ?? 0)) {
       const { data } = this.#engine.read(group, { type: 'moves' });
       if (!data.every(({ state, move }) => state !== 'owned' || this.#map.hasDone(move))) return false;
     }
-    this.#told.set(group, { index: applied.index, ownershipIndex });
+    this.#movesKnownTo.set(group, { index: applied.index, ownershipIndex });
     return true;
   }
 

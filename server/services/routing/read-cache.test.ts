@@ -5,7 +5,7 @@ import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { nodeTable } from '../../libraries/config/node-table.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, START_MS, TestLog, del, put, write } from '../../state/testing/harness.ts';
-import type { CommandBody, Operation, Query, QueryName, ReadAnswer } from '../../state/types.ts';
+import type { CommandBody, Operation, Query, QueryName, StateReadResult } from '../../state/types.ts';
 import { ReadCache } from './read-cache.ts';
 
 const NAMESPACES = ['a', 'a/b', 'c'];
@@ -41,15 +41,15 @@ class Replica {
 
   identity = () => this.reader.identity();
 
-  read<N extends QueryName>(_group: string, query: Query<N>): ReadAnswer<N> {
+  read<N extends QueryName>(_group: string, query: Query<N>): StateReadResult<N> {
     if (query.type !== 'touched') this.misses += 1;
     return this.reader.read(query);
   }
 
-  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
-    const answer = this.read(group, query);
+  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<StateReadResult<N>> {
+    const result = this.read(group, query);
     return new Promise((resolve) => {
-      this.scans.push(() => resolve(answer));
+      this.scans.push(() => resolve(result));
     });
   }
 }
@@ -99,7 +99,7 @@ const step = fc.record({
 
 /** The fields of a cached result come in another order. */
 const sortedFields = (data: unknown): unknown => data && Object.fromEntries(Object.entries(data).toSorted(([a], [b]) => (a < b ? -1 : 1)));
-const essence = ({ applied, data, moved, ownershipIndex }: ReadAnswer<QueryName>): string =>
+const essence = ({ applied, data, moved, ownershipIndex }: StateReadResult<QueryName>): string =>
   JSON.stringify([applied, sortedFields(data), moved, ownershipIndex]);
 
 test('a cached read equals the uncached read at the position that it reports, which is at least the published one', async () => {
@@ -117,7 +117,7 @@ test('a cached read equals the uncached read at the position that it reports, wh
           replica.log.index,
           QUERIES.map((query) => essence(newest.read(query))),
         );
-      const results: { query: Query; least: number; answer: Promise<ReadAnswer<QueryName>> }[] = [];
+      const results: { query: Query; least: number; answer: Promise<StateReadResult<QueryName>> }[] = [];
       record();
       for (const { event, publishes, reopens, delivers, reads } of steps) {
         if (event === 'snapshot') {
@@ -191,9 +191,9 @@ test('a full cache admits a list on its second miss', async () => {
   for (let n = 0; n < 90; n += 1) cache.read(replica.view, entry('c', `cold-${n}`));
   replica.misses = 0;
   for (let n = 0; n < 5; n += 1) {
-    const answer = cache.scan(replica.view, list('a'));
+    const result = cache.scan(replica.view, list('a'));
     replica.scans.pop()?.();
-    await answer;
+    await result;
   }
   expect(replica.misses).toBe(2);
 });

@@ -9,7 +9,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
 import type { ReadCacheUsage } from '../../libraries/metrics/api-metrics.ts';
-import type { AnswerOf, EntryRow, Query, QueryName, ReadAnswer } from '../../state/types.ts';
+import type { QueryResult, EntryRow, Query, QueryName, StateReadResult } from '../../state/types.ts';
 import type { Rendered, SharedFindings } from '../call.ts';
 import { entryJson, listJson, parseEntry, parseList } from './cached-rows.ts';
 import { type Linked, RecencyList } from './recency-list.ts';
@@ -19,7 +19,7 @@ import { type Chain, TextStore, storedBytes } from './text-store.ts';
 const ITEM_SHARE = 1 / 8;
 /** Estimated heap memory of an item and of a bucket, besides their names. */
 const ITEM_BYTES = 280;
-const SHELF_BYTES = 280;
+const BUCKET_BYTES = 280;
 /** The cache holds one item for this many bytes of the thread's heap limit, so that small items cannot exhaust a small heap. */
 const HEAP_BYTES_PER_ITEM = 4096;
 /** A text of this length gets a buffer of its own, which hits share. Copies of it would cost more than sending it. */
@@ -34,20 +34,20 @@ const ITEMS_PER_TOUCHED = 4;
 /** A full cache admits one miss in this many. Hot entries still get in, and a pass over cold ones does not evict them. */
 const ADMIT_EVERY = 16;
 
-export type CachedAnswer<N extends QueryName> = ReadAnswer<N> & { readonly rendered?: Rendered | undefined };
+export type CachedResult<N extends QueryName> = StateReadResult<N> & { readonly rendered?: Rendered | undefined };
 type Source = Pick<Engine, 'identity' | 'read' | 'scan'>;
 type View = Pick<GroupView, 'group' | 'appliedIndex' | 'condition'>;
 
 /** The cached results of one namespace in one group. */
-interface Shelf {
+interface Bucket {
   readonly group: string;
   readonly namespace: string;
   /** By key. The empty key is that of the list. */
   readonly items: Map<string, Item>;
 }
 
-interface Item extends Linked<Item>, SharedFindings, Pick<ReadAnswer<QueryName>, 'ownershipIndex' | 'guard'> {
-  readonly shelf: Shelf;
+interface Item extends Linked<Item>, SharedFindings, Pick<StateReadResult<QueryName>, 'ownershipIndex' | 'guard'> {
+  readonly bucket: Bucket;
   readonly key: string;
   /** The query of a list, of which one per namespace is cached; empty for an entry. */
   readonly variant: string;
@@ -61,7 +61,7 @@ interface Item extends Linked<Item>, SharedFindings, Pick<ReadAnswer<QueryName>,
   json: Chain | Buffer | null;
 }
 
-type Place = Pick<Shelf, 'group' | 'namespace'> & Pick<Item, 'key' | 'variant'>;
+type CacheKey = Pick<Bucket, 'group' | 'namespace'> & Pick<Item, 'key' | 'variant'>;
 
 /** The state up to which a group's changes have been invalidated. */
 interface Checked {
@@ -82,11 +82,11 @@ export class ReadCache {
   readonly #engine: Source;
   readonly #bytesMax: number;
   readonly #itemsMax: number;
-  readonly #shelves = new Map<string, Map<string, Shelf>>();
+  readonly #buckets = new Map<string, Map<string, Bucket>>();
   readonly #recent = new RecencyList<Item>();
   readonly #checked = new Map<string, Checked>();
   /** Unfinished scans of lists, by group, applied index and query. */
-  readonly #scans = new Map<string, { readonly identity: Checked['identity']; readonly answer: Promise<ReadAnswer<QueryName>> }>();
+  readonly #scans = new Map<string, { readonly identity: Checked['identity']; readonly result: Promise<StateReadResult<QueryName>> }>();
   #texts: TextStore | null = null;
   #bytes = 0;
   #refused = 0;
@@ -105,7 +105,7 @@ export class ReadCache {
   }
 
   /** As `Engine.read`. @param view the group's view, taken in this turn */
-  read<N extends QueryName>(view: View, query: Query<N>): CachedAnswer<N> {
+  read<N extends QueryName>(view: View, query: Query<N>): CachedResult<N> {
     const { group } = view;
     if (query.type !== 'entry' || !this.#serves(view)) return this.#engine.read(group, query);
     const { namespace, key } = query as Query<'entry'>;
@@ -113,43 +113,43 @@ export class ReadCache {
     const found = this.#find(group, namespace, key);
     if (found?.variant === '' && found.applied !== null) return this.#hit(found, found.applied, checked);
     this.#misses += 1;
-    const answer = this.#engine.read(group, query);
-    const row = answer.data as EntryRow | null;
-    if (!this.#admits(view, answer, row === null ? [] : [row], false)) return answer;
-    return this.#store({ group, namespace, key, variant: '' }, answer, row !== null, row === null ? null : entryJson(group, row));
+    const result = this.#engine.read(group, query);
+    const row = result.data as EntryRow | null;
+    if (!this.#admits(view, result, row === null ? [] : [row], false)) return result;
+    return this.#store({ group, namespace, key, variant: '' }, result, row !== null, row === null ? null : entryJson(group, row));
   }
 
   /** As `Engine.scan`. Only lists of current values that fit on one page are cached. */
-  async scan<N extends QueryName>(view: View, query: Query<N>): Promise<CachedAnswer<N>> {
+  async scan<N extends QueryName>(view: View, query: Query<N>): Promise<CachedResult<N>> {
     const { group } = view;
     if (query.type === 'entry') return this.read(view, query);
     if (query.type !== 'entries' || view.condition !== 'ok') return this.#engine.scan(group, query);
     const { namespace, values, after, asOf } = query as Query<'entries'>;
     if (!values || after !== null || asOf !== null || !this.#serves(view)) return this.#sharedScan(view, query);
     const checked = this.#catchUp(view);
-    const place = { group, namespace, key: '', variant: JSON.stringify(query) };
+    const cacheKey = { group, namespace, key: '', variant: JSON.stringify(query) };
     const found = this.#find(group, namespace, '');
-    if (found?.variant === place.variant && found.applied !== null) return this.#hit(found, found.applied, checked);
+    if (found?.variant === cacheKey.variant && found.applied !== null) return this.#hit(found, found.applied, checked);
     this.#misses += 1;
     // Changes that are invalidated during the scan remove this placeholder, and the result is then not stored.
-    const pending = found?.applied === null ? found : this.#add(place, null, false, 0);
-    const answer = await this.#sharedScan(view, query);
-    const { data } = answer as ReadAnswer<'entries'>;
-    if (data.more || this.#find(group, namespace, '') !== pending) return answer;
+    const pending = found?.applied === null ? found : this.#add(cacheKey, null, false, 0);
+    const result = await this.#sharedScan(view, query);
+    const { data } = result as StateReadResult<'entries'>;
+    if (data.more || this.#find(group, namespace, '') !== pending) return result;
     // The placeholder of an earlier miss shows that the list is in demand.
-    if (!this.#admits(view, answer, data.rows, pending === found)) return answer;
-    return this.#store(place, answer, data.namespaceExists, listJson(group, data.rows));
+    if (!this.#admits(view, result, data.rows, pending === found)) return result;
+    return this.#store(cacheKey, result, data.namespaceExists, listJson(group, data.rows));
   }
 
   /** Equal lists at one applied index share a scan. Otherwise the long polls that one change wakes would fill the reader thread. */
-  async #sharedScan<N extends QueryName>({ group, appliedIndex }: View, query: Query<N>): Promise<ReadAnswer<N>> {
+  async #sharedScan<N extends QueryName>({ group, appliedIndex }: View, query: Query<N>): Promise<StateReadResult<N>> {
     const name = JSON.stringify([group, appliedIndex, query]);
     const [running, identity] = [this.#scans.get(name), this.#engine.identity(group)];
     // A scan that began just after a snapshot may read the previous state file.
-    if (running !== undefined && running.identity === identity) return running.answer as Promise<ReadAnswer<N>>;
-    const answer = this.#engine.scan(group, query).finally(() => this.#scans.delete(name));
-    this.#scans.set(name, { identity, answer });
-    return answer;
+    if (running !== undefined && running.identity === identity) return running.result as Promise<StateReadResult<N>>;
+    const result = this.#engine.scan(group, query).finally(() => this.#scans.delete(name));
+    this.#scans.set(name, { identity, result });
+    return result;
   }
 
   #serves(view: View): boolean {
@@ -157,11 +157,11 @@ export class ReadCache {
   }
 
   #find(group: string, namespace: string, key: string): Item | undefined {
-    return this.#shelves.get(group)?.get(namespace)?.items.get(key);
+    return this.#buckets.get(group)?.get(namespace)?.items.get(key);
   }
 
   /** A text in blocks is copied at once, because they may be reused before the response is sent. */
-  #hit<N extends QueryName>(item: Item, readAt: LogPosition, checked: Checked): CachedAnswer<N> {
+  #hit<N extends QueryName>(item: Item, readAt: LogPosition, checked: Checked): CachedResult<N> {
     this.#hits += 1;
     this.#recent.remove(item);
     this.#recent.add(item);
@@ -171,8 +171,8 @@ export class ReadCache {
     const guard = position === null ? item.guard : checked.guard;
     if (json === null) return { applied, data: null, ownershipIndex, guard };
     const [text, bytes] = Buffer.isBuffer(json) ? [json, json.length] : [this.#blocks().read(json), json.bytes];
-    const { group } = item.shelf;
-    const data = (item.variant === '' ? parseEntry(group, text) : parseList(group, text, item.exists)) as AnswerOf<N>;
+    const { group } = item.bucket;
+    const data = (item.variant === '' ? parseEntry(group, text) : parseList(group, text, item.exists)) as QueryResult<N>;
     return { applied, data, ownershipIndex, guard, rendered: { text, bytes, findings: item } };
   }
 
@@ -180,9 +180,9 @@ export class ReadCache {
     return this.#bytes + size <= this.#bytesMax && this.#recent.size < this.#itemsMax;
   }
 
-  #admits(view: View, answer: ReadAnswer<QueryName>, rows: readonly EntryRow[], isHot: boolean): boolean {
+  #admits(view: View, result: StateReadResult<QueryName>, rows: readonly EntryRow[], isHot: boolean): boolean {
     // Just after a snapshot, this thread may still read the previous state file.
-    if (answer.moved === true || answer.applied.index < view.appliedIndex) return false;
+    if (result.moved === true || result.applied.index < view.appliedIndex) return false;
     // An estimate, because a result that is refused need not be rendered.
     const size = rows.reduce((sum, { value = '' }) => sum + ROW_BYTES + value.length, ITEM_BYTES + ROW_BYTES);
     if (isHot || this.#hasRoom(size)) return true;
@@ -190,27 +190,32 @@ export class ReadCache {
     return this.#refused === 0;
   }
 
-  #store<N extends QueryName>(place: Place, answer: ReadAnswer<N>, exists: boolean, text: string | null): CachedAnswer<N> {
+  #store<N extends QueryName>(cacheKey: CacheKey, result: StateReadResult<N>, exists: boolean, text: string | null): CachedResult<N> {
     const bytes = text === null ? 0 : Buffer.byteLength(text);
-    const item = this.#add(place, answer, exists, bytes);
-    if (text === null) return answer;
+    const item = this.#add(cacheKey, result, exists, bytes);
+    if (text === null) return result;
     if (item !== null) item.json = bytes < SHARED_BYTES_MIN ? this.#blocks().add(text, bytes) : Buffer.from(text);
     if (this.#bytes + (this.#texts?.idleBytes ?? 0) > this.#bytesMax * (1 + IDLE_SHARE)) this.#dropBlocks();
-    const { applied, data, ownershipIndex, guard } = answer;
+    const { applied, data, ownershipIndex, guard } = result;
     return { applied, data, ownershipIndex, guard, rendered: { text, bytes, findings: item ?? { unrestrictedBy: null } } };
   }
 
   /** Adds an item, and evicts others to make room for its text. @returns null if it is too large */
-  #add({ group, namespace, key, variant }: Place, answer: ReadAnswer<QueryName> | null, exists: boolean, bytes: number): Item | null {
+  #add(
+    { group, namespace, key, variant }: CacheKey,
+    result: StateReadResult<QueryName> | null,
+    exists: boolean,
+    bytes: number,
+  ): Item | null {
     const size = ITEM_BYTES + 2 * (namespace.length + key.length + variant.length) + storedBytes(bytes);
     if (size > this.#bytesMax * ITEM_SHARE) return null;
     this.#drop(group, namespace, key);
-    while (this.#recent.oldest !== null && !this.#hasRoom(size + SHELF_BYTES)) this.#remove(this.#recent.oldest);
-    const shelves = this.#shelves.get(group) ?? new Map<string, Shelf>();
-    const shelf = shelves.get(namespace) ?? { group, namespace: detached(namespace), items: new Map() };
-    const { applied = null, ownershipIndex, guard } = answer ?? {};
+    while (this.#recent.oldest !== null && !this.#hasRoom(size + BUCKET_BYTES)) this.#remove(this.#recent.oldest);
+    const buckets = this.#buckets.get(group) ?? new Map<string, Bucket>();
+    const bucket = buckets.get(namespace) ?? { group, namespace: detached(namespace), items: new Map() };
+    const { applied = null, ownershipIndex, guard } = result ?? {};
     const item: Item = {
-      shelf,
+      bucket,
       key: detached(key),
       variant,
       applied,
@@ -223,9 +228,9 @@ export class ReadCache {
       older: null,
       newer: null,
     };
-    this.#bytes += size + (shelf.items.size === 0 ? SHELF_BYTES : 0);
-    shelf.items.set(item.key, item);
-    this.#shelves.set(group, shelves.set(shelf.namespace, shelf));
+    this.#bytes += size + (bucket.items.size === 0 ? BUCKET_BYTES : 0);
+    bucket.items.set(item.key, item);
+    this.#buckets.set(group, buckets.set(bucket.namespace, bucket));
     this.#recent.add(item);
     return item;
   }
@@ -245,12 +250,12 @@ export class ReadCache {
   }
 
   #remove(item: Item): void {
-    const { shelf, key, json, size } = item;
+    const { bucket, key, json, size } = item;
     this.#recent.remove(item);
     if (json !== null && !Buffer.isBuffer(json)) this.#blocks().remove(json);
-    shelf.items.delete(key);
-    this.#bytes -= size + (shelf.items.size === 0 ? SHELF_BYTES : 0);
-    if (shelf.items.size === 0) this.#shelves.get(shelf.group)?.delete(shelf.namespace);
+    bucket.items.delete(key);
+    this.#bytes -= size + (bucket.items.size === 0 ? BUCKET_BYTES : 0);
+    if (bucket.items.size === 0) this.#buckets.get(bucket.group)?.delete(bucket.namespace);
   }
 
   #drop(group: string, namespace: string, key: string): void {
@@ -258,8 +263,8 @@ export class ReadCache {
     if (item !== undefined) this.#remove(item);
   }
 
-  #dropShelf(shelf: Shelf | undefined): void {
-    for (const item of shelf?.items.values() ?? []) this.#remove(item);
+  #dropBucket(bucket: Bucket | undefined): void {
+    for (const item of bucket?.items.values() ?? []) this.#remove(item);
   }
 
   #catchUp({ group, appliedIndex: index }: View): Checked {
@@ -273,11 +278,11 @@ export class ReadCache {
         ? this.#engine.read(group, { type: 'touched', afterIndex: before.index, toIndex: index, rowsMax })
         : null;
     const position = touched?.data?.position ?? null;
-    const shelves = this.#shelves.get(group);
-    if (position === null) for (const shelf of shelves?.values() ?? []) this.#dropShelf(shelf);
+    const buckets = this.#buckets.get(group);
+    if (position === null) for (const bucket of buckets?.values() ?? []) this.#dropBucket(bucket);
     for (const { action, namespace, key } of touched?.data?.rows ?? []) {
       if (namespace === null) continue;
-      if (action === 'namespace.deleted') this.#dropShelf(shelves?.get(namespace));
+      if (action === 'namespace.deleted') this.#dropBucket(buckets?.get(namespace));
       this.#drop(group, namespace, '');
       if (key !== null) this.#drop(group, namespace, key);
     }

@@ -1,7 +1,7 @@
 /** The gate that the result of every read passes. The feature `restricted` implements it. */
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { Engine } from '../../engine/types.ts';
-import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
+import type { QueryResult, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Rules } from '../rules/rules.ts';
 import { ServiceError } from '../errors.ts';
@@ -18,10 +18,10 @@ type HasValue<T> = T extends readonly (infer Item)[]
 
 /** Deletions have no value, and the rows of moves, archives and rewrites go to no caller. */
 type Exempt = 'deleted' | 'lastDeletions' | 'rangeRows' | 'archiveRows' | 'rewritePage';
-export type ValueQueryName = Exclude<{ [N in QueryName]: true extends HasValue<AnswerOf<N>> ? N : never }[QueryName], Exempt>;
+export type ValueQueryName = Exclude<{ [N in QueryName]: true extends HasValue<QueryResult<N>> ? N : never }[QueryName], Exempt>;
 
-export type GatedResult<N extends QueryName> = Pick<ReadResult<AnswerOf<N>>, 'data' | 'guard' | 'rendered' | 'restricted'> &
-  Partial<Pick<ReadResult<AnswerOf<N>>, 'group'>>;
+export type GatedResult<N extends QueryName> = Pick<ReadResult<QueryResult<N>>, 'data' | 'guard' | 'rendered' | 'restricted'> &
+  Partial<Pick<ReadResult<QueryResult<N>>, 'group'>>;
 
 export interface ReadGate {
   /** Like `pass`, but returns null if that would have to wait. This is the hot path. */
@@ -47,15 +47,15 @@ export async function waitForRules(
 ): Promise<void> {
   await lag.forwardIfBehind(call, epoch);
   // A request that has written can only add details to its response.
-  const givesUp = call.fallback?.action === 'read-remotely' && (await lag.isBehind(DEFAULT_GROUP, epoch, call.gone()));
+  const givesUp = call.fallback?.action === 'read-remotely' && (await lag.isBehind(DEFAULT_GROUP, epoch, call.disconnectSignal()));
   const timeoutMs = givesUp ? 0 : maxWaitOf(call);
-  const ends = waits.signal(call.gone());
+  const wait = waits.signal(call.disconnectSignal());
   try {
-    await waits.counted(async () => engine.waitApplied(DEFAULT_GROUP, epoch, { timeoutMs, signal: ends.signal }));
+    await waits.counted(async () => engine.waitApplied(DEFAULT_GROUP, epoch, { timeoutMs, signal: wait.signal }));
   } finally {
-    ends.release();
+    wait.release();
   }
-  waits.throwIfEnded(call.gone());
+  waits.throwIfEnded(call.disconnectSignal());
   if (rules.hasReached(epoch)) return;
   const detail = `${engine.nodeId} has not applied the latest policies and revocations yet: retry, or use another node`;
   throw afterTimeout(engine, DEFAULT_GROUP, call, new ServiceError('rules-not-reached', detail, { retryAfterMs: 100 }));

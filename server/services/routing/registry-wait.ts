@@ -18,7 +18,7 @@ export interface RegistryParts {
   readonly waits: Waits;
 }
 
-interface Asked {
+interface RegistryWait {
   /** Token whose groups and registry epoch have to be known at the end. */
   readonly token: Token;
   /** Elements that an error message names; by default those of `token`. */
@@ -37,18 +37,21 @@ interface Asked {
  */
 export async function confirmRegistry(
   { engine, lag, map, waits }: RegistryParts,
-  { token, about = token, call, deadlineMs, settled }: Asked,
+  { token, about = token, call, deadlineMs, settled }: RegistryWait,
 ): Promise<boolean> {
   refuseForeign(engine, token);
-  const gone = call.gone();
+  const signal = call.disconnectSignal();
   for (;;) {
-    const timeoutMs = waits.restMs(deadlineMs);
-    const asked = await engine.readIndex(DEFAULT_GROUP, { timeoutMs, signal: gone });
-    if (asked.kind === 'aborted') throw new ClientGone();
-    if (asked.kind === 'stopping') throw stoppingError();
-    if (asked.kind === 'ok') {
-      await lag.forwardIfBehind(call, asked.index);
-      const applied = await engine.waitApplied(DEFAULT_GROUP, asked.index, { timeoutMs: waits.restMs(deadlineMs), signal: gone });
+    const timeoutMs = waits.remainingMs(deadlineMs);
+    const confirmed = await engine.readIndex(DEFAULT_GROUP, { timeoutMs, signal });
+    if (confirmed.kind === 'aborted') throw new ClientGone();
+    if (confirmed.kind === 'stopping') throw stoppingError();
+    if (confirmed.kind === 'ok') {
+      await lag.forwardIfBehind(call, confirmed.index);
+      const applied = await engine.waitApplied(DEFAULT_GROUP, confirmed.index, {
+        timeoutMs: waits.remainingMs(deadlineMs),
+        signal,
+      });
       if (applied.kind === 'stopping') throw stoppingError();
       if (applied.kind === 'aborted') throw new ClientGone();
       if (applied.kind === 'applied') {
@@ -58,8 +61,8 @@ export async function confirmRegistry(
       }
     }
     if (settled()) return false;
-    if (await waits.pause(RETRY_MS, deadlineMs, gone)) continue;
-    throw afterTimeout(engine, DEFAULT_GROUP, call, notReachedIn(engine, map, about, asked.kind === 'ok'));
+    if (await waits.pause(RETRY_MS, deadlineMs, signal)) continue;
+    throw afterTimeout(engine, DEFAULT_GROUP, call, notReachedIn(engine, map, about, confirmed.kind === 'ok'));
   }
 }
 
@@ -98,9 +101,9 @@ function isAhead(map: ShardMap, { group, index }: TokenElement): boolean {
 }
 
 /** The problem of a registry that stays behind. It names the unknown elements, or all that may be newer if there are none. */
-function notReachedIn(engine: Engine, map: ShardMap, elements: Token, hasAnswer: boolean): ServiceError {
+function notReachedIn(engine: Engine, map: ShardMap, elements: Token, isConfirmed: boolean): ServiceError {
   const missing = elements.filter((element) => isAhead(map, element) || (element.group !== REGISTRY_GROUP && !map.knows(element.group)));
-  const reason = hasAnswer ? 'its registry of groups and routes may be older' : 'no quorum confirmed how far the registry is';
+  const reason = isConfirmed ? 'its registry of groups and routes may be older' : 'no quorum confirmed how far the registry is';
   const required = missing.length > 0 ? missing : elements.filter(({ group }) => group !== DEFAULT_GROUP);
   return notReached(engine, REGISTRY_GROUP, { term: 0, index: map.epoch }, required.length > 0 ? required : elements, reason);
 }

@@ -4,8 +4,8 @@
  */
 import { parseToken } from '../../../lib/contract/token.ts';
 import { decodePrincipal } from '../../auth/principal.ts';
-import type { RelayAnswer, RelayRequest } from '../../engine/types.ts';
-import { stalenessFault } from './staleness.ts';
+import type { RelayResponse, RelayRequest } from '../../engine/types.ts';
+import { stalenessErrorOf } from './staleness.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { GroupMoved, LeaderRedirect, asServiceError } from '../errors.ts';
@@ -24,39 +24,39 @@ export async function handleRemote(
   services: Services,
   { body, principal }: Pick<RelayRequest, 'body' | 'principal'>,
   describe: (group: string, waitedMs: number, readIndex: number) => string,
-): Promise<RelayAnswer> {
-  const asked = JSON.parse(Buffer.from(body ?? new Uint8Array()).toString('utf8')) as RemoteRequest;
-  const told = await toldOf(services, asked, principal, describe);
-  return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(told)) };
+): Promise<RelayResponse> {
+  const request = JSON.parse(Buffer.from(body ?? new Uint8Array()).toString('utf8')) as RemoteRequest;
+  const response = await respond(services, request, principal, describe);
+  return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(response)) };
 }
 
-async function toldOf(
+async function respond(
   services: Services,
   { target, requestId, consistency, query, propose }: RemoteRequest,
   principal: string,
   describe: (group: string, waitedMs: number, readIndex: number) => string,
 ): Promise<RemoteResponse> {
   const { engine, remote, replicas, staleMsMax } = services;
-  if (!remote.isHere(target.group) || stalenessFault(engine.view(target.group), staleMsMax) !== null) return { kind: 'not-here' };
+  if (!remote.isHere(target.group) || stalenessErrorOf(engine.view(target.group), staleMsMax) !== null) return { kind: 'not-here' };
   const token = parseToken(consistency.token).filter(({ index }) => index > 0n);
   const call: Call = {
     principal: decodePrincipal(principal),
     requestId,
     consistency: { ...consistency, token },
-    gone: () => new AbortController().signal,
+    disconnectSignal: () => new AbortController().signal,
     relayed: true,
   };
   try {
     if (query !== undefined) {
-      const { rendered: _, ...read } = await replicas.scan(await placeOf(services, target, call), query, call);
+      const { rendered: _, ...read } = await replicas.scan(await placementOf(services, target, call), query, call);
       // A caller who has lost only some permissions is checked by the requesting node, once that has the rules that this state has seen.
       narrowedCaller(services, call);
       return { kind: 'read', read: { ...read, replica: describe(target.group, read.waitedMs, read.applied.index) } };
     }
     if (propose === undefined) throw new TypeError('neither a query nor a command was relayed');
     const deadlineMs = services.sources.monotonicMs() + propose.options.timeoutMs;
-    const place = await placeOf(services, target, call);
-    return { kind: 'proposed', outcome: await proposeHere(services, place, propose.command, propose.options, call, deadlineMs) };
+    const placement = await placementOf(services, target, call);
+    return { kind: 'proposed', outcome: await proposeHere(services, placement, propose.command, propose.options, call, deadlineMs) };
   } catch (error) {
     if (error instanceof GroupMoved) return { kind: 'moved' };
     if (error instanceof LeaderRedirect) return { kind: 'redirect', leader: { node: error.node, url: error.url } };
@@ -70,10 +70,10 @@ async function toldOf(
  * The placement as the requesting node has found it, because its registry may be newer than the one here. It has already turned unexplained
  * versions into a linearizable read.
  */
-async function placeOf({ places, map, waits }: Services, target: RemoteRequest['target'], call: Call): Promise<RequestPlacement> {
+async function placementOf({ placements, map, waits }: Services, target: RemoteRequest['target'], call: Call): Promise<RequestPlacement> {
   const { group, namespace, appliedMin } = target;
   const { token } = call.consistency;
-  if (appliedMin === undefined) await places.ready(token, call, waits.monotonicMs() + maxWaitOf(call));
+  if (appliedMin === undefined) await placements.ready(token, call, waits.monotonicMs() + maxWaitOf(call));
   const demand = map.demand(group, namespace, call.consistency.mode === 'eventual' ? [] : token);
   return { group, namespace, ...demand, appliedMin: appliedMin ?? demand.appliedMin, unexplained: [] };
 }

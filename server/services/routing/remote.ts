@@ -5,7 +5,7 @@ import { DEFAULT_GROUP, formatToken } from '../../../lib/contract/token.ts';
 import { encodePrincipal, type Principal } from '../../auth/principal.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine, ProposedCommand, ProposeOptions, ProposeOutcome, RelayRequest } from '../../engine/types.ts';
-import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
+import type { QueryResult, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import { GroupMoved, LeaderRedirect, ServiceError } from '../errors.ts';
 import type { RequestPlacement } from './placement.ts';
@@ -71,54 +71,54 @@ export class RemoteGroups {
    *
    * @throws GroupMoved, or the problem that the other node had
    */
-  async read<N extends QueryName>(place: RequestPlacement, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
+  async read<N extends QueryName>(placement: RequestPlacement, query: Query<N>, call: Call): Promise<ReadResult<QueryResult<N>>> {
     const { consistency } = call;
     // Unexplained versions need a linearizable read: a quorum tells whether the group still keeps the namespace.
-    const asked: Call =
-      place.unexplained.length === 0
+    const remoteCall: Call =
+      placement.unexplained.length === 0
         ? call
         : { ...call, consistency: { ...consistency, mode: 'linearizable', maxWaitMs: Math.max(1, maxWaitOf(call)) } };
-    const told = await this.#ask(place, asked, { query: query as Query }, maxWaitOf(call) + SLACK_MS);
-    if (told?.kind === 'read') return told.read as ReadResult<AnswerOf<N>>;
-    throw told === null ? this.#unreachable(place.group) : failureOf(told, place.group);
+    const response = await this.#send(placement, remoteCall, { query: query as Query }, maxWaitOf(call) + SLACK_MS);
+    if (response?.kind === 'read') return response.read as ReadResult<QueryResult<N>>;
+    throw response === null ? this.#unreachable(placement.group) : failureOf(response, placement.group);
   }
 
   /** Proposes through another node. The outcome is as certain as that of a proposal made here. */
   async propose(
-    place: RequestPlacement,
+    placement: RequestPlacement,
     command: ProposedCommand,
     { signal: _signal, ...options }: ProposeOptions,
     call: Call,
   ): Promise<ProposeOutcome> {
-    const told = await this.#ask(place, call, { propose: { command, options } }, options.timeoutMs + SLACK_MS);
-    if (told?.kind === 'proposed') return told.outcome;
-    if (told === null) return { kind: 'unknown', reason: 'connection-lost' };
-    throw failureOf(told, place.group);
+    const response = await this.#send(placement, call, { propose: { command, options } }, options.timeoutMs + SLACK_MS);
+    if (response?.kind === 'proposed') return response.outcome;
+    if (response === null) return { kind: 'unknown', reason: 'connection-lost' };
+    throw failureOf(response, placement.group);
   }
 
   /** Tries one node after the other until one has a replica in service. Null if a request was sent and timed out. */
-  async #ask(
-    place: RequestPlacement,
+  async #send(
+    placement: RequestPlacement,
     call: Call,
-    what: Pick<RemoteRequest, 'query' | 'propose'>,
+    payload: Pick<RemoteRequest, 'query' | 'propose'>,
     timeoutMs: number,
   ): Promise<RemoteResponse | null> {
-    const { group, namespace, appliedMin } = place;
+    const { group, namespace, appliedMin } = placement;
     const consistency = { ...call.consistency, token: formatToken(call.consistency.token) };
-    const asked: RemoteRequest = { target: { group, namespace, appliedMin }, requestId: call.requestId, consistency, ...what };
+    const remoteRequest: RemoteRequest = { target: { group, namespace, appliedMin }, requestId: call.requestId, consistency, ...payload };
     const request: RelayRequest = {
       method: GROUP_METHOD,
       url: '/',
       headers: {},
-      body: Buffer.from(JSON.stringify(asked)),
+      body: Buffer.from(JSON.stringify(remoteRequest)),
       principal: encodePrincipal(withAuthenticatedIndex(this.#engine, call.principal)),
     };
-    for (const node of await this.#candidates(group, what.propose !== undefined || call.consistency.mode === 'linearizable')) {
-      const outcome = await this.#engine.relay(node, request, { timeoutMs, signal: call.gone() });
+    for (const node of await this.#candidates(group, payload.propose !== undefined || call.consistency.mode === 'linearizable')) {
+      const outcome = await this.#engine.relay(node, request, { timeoutMs, signal: call.disconnectSignal() });
       if (outcome.kind === 'timeout') return null;
       if (outcome.kind !== 'answered') continue;
-      const told = JSON.parse(Buffer.from(outcome.answer.body).toString('utf8')) as RemoteResponse;
-      if (told.kind !== 'not-here') return told;
+      const response = JSON.parse(Buffer.from(outcome.answer.body).toString('utf8')) as RemoteResponse;
+      if (response.kind !== 'not-here') return response;
     }
     throw this.#unreachable(group);
   }
@@ -158,9 +158,9 @@ export function withAuthenticatedIndex(engine: Pick<Engine, 'view'>, principal: 
   return { ...principal, authenticatedIndex: Math.max(principal.authenticatedIndex ?? 0, engine.view(DEFAULT_GROUP).appliedIndex) };
 }
 
-function failureOf(told: RemoteResponse, group: string): Error {
-  if (told.kind === 'moved') return new GroupMoved(group);
-  if (told.kind === 'redirect') return new LeaderRedirect(told.leader);
-  if (told.kind === 'problem' && told.code in PROBLEMS) return new ServiceError(told.code, told.detail, told.extras);
-  return new TypeError(`a relayed question was answered with ${told.kind}`);
+function failureOf(response: RemoteResponse, group: string): Error {
+  if (response.kind === 'moved') return new GroupMoved(group);
+  if (response.kind === 'redirect') return new LeaderRedirect(response.leader);
+  if (response.kind === 'problem' && response.code in PROBLEMS) return new ServiceError(response.code, response.detail, response.extras);
+  return new TypeError(`a relayed question was answered with ${response.kind}`);
 }

@@ -6,7 +6,7 @@ import type { ConsistencyRequest } from '../../consistency/request.ts';
 import { TestCluster } from '../../engine/testing/test-cluster.ts';
 import type { TestEngine } from '../../engine/testing/test-engine.ts';
 import { type Routing, createRouting } from './routing.ts';
-import { placeOfWrite } from '../write/write-command.ts';
+import { placementOfWrite } from '../write/write-command.ts';
 import type { Call } from '../call.ts';
 import type { ServiceSettings } from '../settings.ts';
 import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../errors.ts';
@@ -20,7 +20,7 @@ let cluster: TestCluster;
 let follower: TestEngine;
 let access: Routing;
 
-function accessWith(settings: Partial<ServiceSettings> = {}, engine = follower): Routing {
+function routingWith(settings: Partial<ServiceSettings> = {}, engine = follower): Routing {
   const monotonicMs = (): number => performance.now();
   return createRouting(
     engine,
@@ -33,7 +33,7 @@ function accessWith(settings: Partial<ServiceSettings> = {}, engine = follower):
 beforeEach(() => {
   cluster = new TestCluster({ nodes: ['n1', 'n2'] });
   follower = cluster.engine('n2');
-  access = accessWith();
+  access = routingWith();
 });
 afterEach(() => {
   // Every waiter has to end exactly once, however its test ended.
@@ -60,7 +60,7 @@ function write(value: string): string {
   return `${cluster.term}:${index}`;
 }
 
-function call(min: string | null, more: Partial<ConsistencyRequest> = {}, gone = new AbortController()): Call {
+function call(min: string | null, more: Partial<ConsistencyRequest> = {}, disconnect = new AbortController()): Call {
   return {
     principal: {
       keyId: 'k',
@@ -73,7 +73,7 @@ function call(min: string | null, more: Partial<ConsistencyRequest> = {}, gone =
     },
     requestId: 'r',
     consistency: { token: min === null ? [] : parseToken(min), mode: null, maxWaitMs: 10_000, onTimeout: 'fail', node: null, ...more },
-    gone: () => gone.signal,
+    disconnectSignal: () => disconnect.signal,
     relayed: false,
   };
 }
@@ -81,7 +81,7 @@ function call(min: string | null, more: Partial<ConsistencyRequest> = {}, gone =
 /**
  * Counts what calls have left behind on a signal: listeners besides the one that serves all calls, and signals that follow it in Node.js.
  */
-function leftWith(signal: AbortSignal): number {
+function leakCount(signal: AbortSignal): number {
   const symbol = Object.getOwnPropertySymbols(signal).find(({ description }) => description === 'kDependantSignals');
   const followers = symbol === undefined ? 0 : ((signal as unknown as Record<symbol, Set<unknown> | undefined>)[symbol]?.size ?? 0);
   return Math.max(0, getEventListeners(signal, 'abort').length - 1) + listenersOf(signal) + followers;
@@ -102,48 +102,48 @@ describe('reads of a replica', () => {
     const now = access.reads.now('a', QUERY, call(version));
     expect([now?.data?.value, now?.mode, now?.applied]).toEqual(['one', 'read-your-writes', { term: 1, index: cluster.commitIndex }]);
     expect((await access.reads.ofCluster(QUERY, call(version))).data?.value).toBe('one');
-    expect(cluster.questions).toBe(0);
+    expect(cluster.readIndexRequests).toBe(0);
   });
 
   test('waits for a version without asking more than once in 20 ms, and reads it when it is applied', async () => {
     write('one');
-    follower.holdApply(true);
+    follower.pauseApply(true);
     const version = write('two');
     expect(access.reads.now('a', QUERY, call(version))).toBeNull();
     const waiting = Array.from({ length: 50 }, () => access.reads.ofCluster(QUERY, call(version)));
     await expect.poll(() => access.waits.count).toBe(50);
     // The first poll was sent for the first waiter. One more may follow for the waiters that came after it.
-    expect(cluster.questions).toBeLessThanOrEqual(2);
-    follower.holdApply(false);
-    const answers = await Promise.all(waiting);
-    expect(new Set(answers.map((answer) => answer.data?.value))).toEqual(new Set(['two']));
+    expect(cluster.readIndexRequests).toBeLessThanOrEqual(2);
+    follower.pauseApply(false);
+    const results = await Promise.all(waiting);
+    expect(new Set(results.map((result) => result.data?.value))).toEqual(new Set(['two']));
   });
 
   test('applies a commit index only to reads that waited before it was requested', async () => {
-    follower.holdApply(true);
+    follower.pauseApply(true);
     let release = (): void => undefined;
-    cluster.answersHeld = new Promise((resolve) => {
+    cluster.readIndexDelay = new Promise((resolve) => {
       release = resolve;
     });
     const future = `${HISTORY}/1:${cluster.commitIndex + 1}`;
     const first = access.reads.ofCluster(QUERY, call(future));
-    await expect.poll(() => cluster.questions).toBe(1);
+    await expect.poll(() => cluster.readIndexRequests).toBe(1);
     // The version is committed after the poll was sent, so the late response says nothing about it.
     const version = write('late');
     expect(`${HISTORY}/${version}`).toBe(future);
     const second = access.reads.ofCluster(QUERY, call(future));
-    cluster.answersHeld = null;
+    cluster.readIndexDelay = null;
     release();
     expect((await failure(first)).code).toBe('version-from-the-future');
-    await expect.poll(() => cluster.questions).toBeGreaterThan(1);
-    follower.holdApply(false);
+    await expect.poll(() => cluster.readIndexRequests).toBeGreaterThan(1);
+    follower.pauseApply(false);
     expect((await second).data?.value).toBe('late');
   });
 
   test('keeps waiting for a bare version from the future, and serves it when it comes', async () => {
     const future = `1:${cluster.commitIndex + 1}`;
     const waiting = access.reads.ofCluster(QUERY, call(future));
-    await expect.poll(() => cluster.questions).toBeGreaterThan(1);
+    await expect.poll(() => cluster.readIndexRequests).toBeGreaterThan(1);
     write('came');
     expect((await waiting).data?.value).toBe('came');
   });
@@ -163,7 +163,7 @@ describe('reads of a replica', () => {
   });
 
   test('ends with the report of what was asked and how far it was', async () => {
-    follower.holdApply(true);
+    follower.pauseApply(true);
     const version = write('two');
     const error = await failure(access.reads.ofCluster(QUERY, call(version, { maxWaitMs: 30 })));
     expect(error.code).toBe('version-not-reached');
@@ -173,7 +173,7 @@ describe('reads of a replica', () => {
   });
 
   test('sends the caller to the leader, or lets it answer, once time is over', async () => {
-    follower.holdApply(true);
+    follower.pauseApply(true);
     const version = write('two');
     await expect(access.reads.ofCluster(QUERY, call(version, { maxWaitMs: 1, onTimeout: 'redirect' }))).rejects.toBeInstanceOf(
       LeaderRedirect,
@@ -195,13 +195,13 @@ describe('reads of a replica', () => {
   });
 
   test('ends a wait when its client disconnects, and all waits when the node stops', async () => {
-    follower.holdApply(true);
+    follower.pauseApply(true);
     const version = write('two');
-    const gone = new AbortController();
-    const left = access.reads.ofCluster(QUERY, call(version, {}, gone));
+    const disconnect = new AbortController();
+    const left = access.reads.ofCluster(QUERY, call(version, {}, disconnect));
     const stays = access.reads.ofCluster(QUERY, call(version));
     await expect.poll(() => access.waits.count).toBe(2);
-    gone.abort();
+    disconnect.abort();
     await expect(left).rejects.toBeInstanceOf(ClientGone);
     expect(access.waits.count).toBe(1);
     access.waits.stop();
@@ -217,48 +217,48 @@ describe('reads of a replica', () => {
       }
     }
     vi.stubGlobal('AbortController', Counted);
-    access = accessWith();
+    access = routingWith();
     vi.unstubAllGlobals();
     expect(lasting).toHaveLength(1);
-    const [gone, batch, rounds] = [new AbortController(), 100, 100];
-    lasting.push(gone.signal);
+    const [disconnect, batch, rounds] = [new AbortController(), 100, 100];
+    lasting.push(disconnect.signal);
     for (let round = 0; round < rounds; round += 1) {
-      follower.holdApply(true);
+      follower.pauseApply(true);
       const version = write(`${round}`);
-      const waiting = Array.from({ length: batch }, () => access.reads.read('a', QUERY, call(version, {}, gone)));
-      const pausing = access.waits.pause(1, performance.now() + 1_000, gone.signal);
-      follower.holdApply(false);
+      const waiting = Array.from({ length: batch }, () => access.reads.read('a', QUERY, call(version, {}, disconnect)));
+      const pausing = access.waits.pause(1, performance.now() + 1_000, disconnect.signal);
+      follower.pauseApply(false);
       await Promise.all([...waiting, pausing]);
     }
-    for (const signal of lasting) expect(leftWith(signal)).toBe(0);
+    for (const signal of lasting) expect(leakCount(signal)).toBe(0);
     const followed = new AbortController();
     // Some versions of Node.js note a follower only when somebody listens to it.
     AbortSignal.any([followed.signal]).addEventListener('abort', () => undefined);
-    expect(leftWith(followed.signal)).toBe(1);
+    expect(leakCount(followed.signal)).toBe(1);
   });
 
   test('refuses one waiter more than it may have', async () => {
-    access = accessWith({ waitersMax: 2 });
-    follower.holdApply(true);
+    access = routingWith({ waitersMax: 2 });
+    follower.pauseApply(true);
     const version = write('two');
     const waiting = [access.reads.ofCluster(QUERY, call(version)), access.reads.ofCluster(QUERY, call(version))];
     expect((await failure(access.reads.ofCluster(QUERY, call(version)))).code).toBe('too-many-waiters');
     // Reads that need no wait are still answered.
     expect((await access.reads.ofCluster(QUERY, call(null))).mode).toBe('eventual');
-    follower.holdApply(false);
+    follower.pauseApply(false);
     await Promise.all(waiting);
   });
 
   test('gives a linearizable read only what a quorum confirms', async () => {
     write('one');
-    follower.holdApply(true);
+    follower.pauseApply(true);
     write('two');
     const linear = call(null, { mode: 'linearizable' });
     const waiting = access.reads.ofCluster(QUERY, linear);
     await expect.poll(() => access.waits.count).toBe(1);
-    follower.holdApply(false);
-    const answer = await waiting;
-    expect([answer.data?.value, answer.mode]).toEqual(['two', 'linearizable']);
+    follower.pauseApply(false);
+    const result = await waiting;
+    expect([result.data?.value, result.mode]).toEqual(['two', 'linearizable']);
     cluster.quorum = false;
     expect((await failure(access.reads.ofCluster(QUERY, call(null, { mode: 'linearizable', maxWaitMs: 30 })))).code).toBe(
       'read-index-timeout',
@@ -274,18 +274,18 @@ describe('reads of a replica', () => {
     write('one');
     cluster.leader = null;
     const waiting = access.reads.ofCluster(QUERY, call(null, { mode: 'linearizable' }));
-    await expect.poll(() => cluster.questions).toBeGreaterThan(1);
+    await expect.poll(() => cluster.readIndexRequests).toBeGreaterThan(1);
     cluster.leader = 'n1';
     expect((await waiting).data?.value).toBe('one');
   });
 
   test("uses the node's default mode if the request names none", async () => {
     write('one');
-    access = accessWith({ defaultConsistency: 'linearizable' });
+    access = routingWith({ defaultConsistency: 'linearizable' });
     expect((await access.reads.ofCluster(QUERY, call(null))).mode).toBe('linearizable');
     expect((await access.reads.ofCluster(QUERY, call('1:1'))).mode).toBe('linearizable');
     expect(access.reads.now('a', QUERY, call(null))).toBeNull();
-    access = accessWith({ defaultConsistency: 'read-your-writes' });
+    access = routingWith({ defaultConsistency: 'read-your-writes' });
     expect((await access.reads.ofCluster(QUERY, call(null))).mode).toBe('eventual');
   });
 
@@ -311,7 +311,7 @@ describe('reads of a replica', () => {
       { id: '00000002', forkIndex: null },
     ];
     const restored = new TestCluster({ lineages });
-    const local = accessWith({ waitersMax: 10 }, restored.engine('n1'));
+    const local = routingWith({ waitersMax: 10 }, restored.engine('n1'));
     for (let at = 0; at < 5; at += 1) restored.newTerm(1);
     const read = async (min: string): Promise<unknown> => local.reads.ofCluster(QUERY, call(min));
     await expect(read('0a0b0c0d.00000001/1:3')).resolves.toMatchObject({ mode: 'read-your-writes' });
@@ -328,13 +328,13 @@ describe('reads of a replica', () => {
   });
 });
 
-async function beforeWrite(asked: Call, deadlineMs: number): Promise<void> {
-  await access.replicas.beforeWrite(await placeOfWrite(access, null, asked, deadlineMs), asked, deadlineMs);
+async function beforeWrite(request: Call, deadlineMs: number): Promise<void> {
+  await access.replicas.beforeWrite(await placementOfWrite(access, null, request, deadlineMs), request, deadlineMs);
 }
 
 describe('beforeWrite', () => {
   test('lets a write pass once the leader has committed the version, applied here or not', async () => {
-    follower.holdApply(true);
+    follower.pauseApply(true);
     const version = write('two');
     await expect(beforeWrite(call(version), performance.now() + 1000)).resolves.toBeUndefined();
     await expect(beforeWrite(call(null), performance.now() + 1000)).resolves.toBeUndefined();

@@ -11,13 +11,13 @@ import { checkWait } from '../../consistency/request.ts';
 import { afterEvent } from '../../consistency/waiter.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
 import type { ReadCacheUsage } from '../../libraries/metrics/api-metrics.ts';
-import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
+import type { QueryResult, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import { ClientGone, GroupMoved, type ServiceError } from '../errors.ts';
 import { CommitIndexPoller, type Registration } from './commit-index-poller.ts';
 import type { Lag } from './lag.ts';
 import type { RequestPlacement } from './placement.ts';
-import { type CachedAnswer, ReadCache } from './read-cache.ts';
+import { type CachedResult, ReadCache } from './read-cache.ts';
 import {
   afterTimeout,
   movedNotReached,
@@ -48,8 +48,8 @@ export class ReplicaReads {
   readonly #waits: Waits;
   readonly #lag: Lag;
   readonly #defaultMode: ConsistencyMode;
-  readonly #inquiries = new Map<string, CommitIndexPoller>();
-  readonly #proofs: TermCache;
+  readonly #pollers = new Map<string, CommitIndexPoller>();
+  readonly #terms: TermCache;
   readonly #cache: ReadCache;
   readonly #staleMsMax: number;
   #belowFloor = 0;
@@ -65,7 +65,7 @@ export class ReplicaReads {
     this.#lag = lag;
     this.#defaultMode = settings.defaultConsistency;
     this.#staleMsMax = settings.staleMsMax;
-    this.#proofs = new TermCache(engine);
+    this.#terms = new TermCache(engine);
     this.#cache = new ReadCache(engine, settings.readCacheBytes);
   }
 
@@ -79,11 +79,11 @@ export class ReplicaReads {
   }
 
   /** Reads if that is possible without waiting, and returns null otherwise. This is the hot path: no promise, no timer. */
-  now<N extends QueryName>(place: RequestPlacement, query: Query<N>, call: Call): ReadResult<AnswerOf<N>> | null {
-    const { view, mode } = this.#plan(place, call);
-    if (mode === 'linearizable' || !this.#reached(place, view.appliedIndex)) return null;
-    const answer = this.#cache.read(view, query);
-    return answer.moved !== true && this.#proven(place, answer.applied) ? result(place.group, mode, answer, 0) : null;
+  now<N extends QueryName>(placement: RequestPlacement, query: Query<N>, call: Call): ReadResult<QueryResult<N>> | null {
+    const { view, mode } = this.#plan(placement, call);
+    if (mode === 'linearizable' || !this.#reached(placement, view.appliedIndex)) return null;
+    const response = this.#cache.read(view, query);
+    return response.moved !== true && this.#proven(placement, response.applied) ? toReadResult(placement.group, mode, response, 0) : null;
   }
 
   /**
@@ -91,38 +91,39 @@ export class ReplicaReads {
    *
    * @throws GroupMoved if the group does not keep the namespace of the query
    */
-  async read<N extends QueryName>(place: RequestPlacement, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
-    return this.#reading(place, call, () => this.#cache.read(this.#engine.view(place.group), query));
+  async read<N extends QueryName>(placement: RequestPlacement, query: Query<N>, call: Call): Promise<ReadResult<QueryResult<N>>> {
+    return this.#waitAndRead(placement, call, () => this.#cache.read(this.#engine.view(placement.group), query));
   }
 
   /** Reads on the reader thread: for long lists, searches and scans. */
-  async scan<N extends QueryName>(place: RequestPlacement, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
-    return this.#reading(place, call, () => this.#cache.scan(this.#engine.view(place.group), query));
+  async scan<N extends QueryName>(placement: RequestPlacement, query: Query<N>, call: Call): Promise<ReadResult<QueryResult<N>>> {
+    return this.#waitAndRead(placement, call, () => this.#cache.scan(this.#engine.view(placement.group), query));
   }
 
-  async #reading<N extends QueryName>(
-    place: RequestPlacement,
+  async #waitAndRead<N extends QueryName>(
+    placement: RequestPlacement,
     call: Call,
-    read: () => CachedAnswer<N> | Promise<CachedAnswer<N>>,
-  ): Promise<ReadResult<AnswerOf<N>>> {
-    const { group, appliedMin } = place;
+    read: () => CachedResult<N> | Promise<CachedResult<N>>,
+  ): Promise<ReadResult<QueryResult<N>>> {
+    const { group, appliedMin } = placement;
     const startedMs = this.#waits.monotonicMs();
     const deadlineMs = startedMs + maxWaitOf(call);
-    const { mode } = this.#plan(place, call);
-    const needsQuorum = mode === 'linearizable' || place.unexplained.length > 0;
-    const quorumIndex = needsQuorum ? await this.#quorumIndex(place, call, deadlineMs) : 0;
+    const { mode } = this.#plan(placement, call);
+    const needsQuorum = mode === 'linearizable' || placement.unexplained.length > 0;
+    const quorumIndex = needsQuorum ? await this.#quorumIndex(placement, call, deadlineMs) : 0;
     const floor = Math.max(quorumIndex, appliedMin);
     for (;;) {
       const { appliedIndex } = this.#engine.view(group);
-      if (appliedIndex < floor || !this.#reached(place, appliedIndex)) await this.#wait(place, floor, call, deadlineMs);
+      if (appliedIndex < floor || !this.#reached(placement, appliedIndex)) await this.#wait(placement, floor, call, deadlineMs);
       const waitedMs = this.#waits.monotonicMs() - startedMs;
-      const answer = await read();
+      const response = await read();
       // The state that was read may be older than the published index: the position that was read with it decides.
-      if (answer.applied.index >= floor && this.#proven(place, answer.applied)) {
-        if (answer.moved === true) throw new GroupMoved(group);
-        return result(group, mode, answer, waitedMs);
+      if (response.applied.index >= floor && this.#proven(placement, response.applied)) {
+        if (response.moved === true) throw new GroupMoved(group);
+        return toReadResult(group, mode, response, waitedMs);
       }
-      if (!(await this.#waits.pause(WAIT_MS_MIN, deadlineMs, call.gone()))) throw this.#timedOut(place, place.elements, [], call);
+      if (!(await this.#waits.pause(WAIT_MS_MIN, deadlineMs, call.disconnectSignal())))
+        throw this.#timedOut(placement, placement.elements, [], call);
     }
   }
 
@@ -134,22 +135,28 @@ export class ReplicaReads {
     // Versions from other groups need no wait: until their entries have arrived, the group refuses every write to them.
     if (elements.length === 0) return;
     const { appliedIndex } = this.#engine.view(group);
-    const missing = elements.filter((element) => this.#judge(group, element, appliedIndex) === 'wait');
+    const missing = elements.filter((element) => this.#checkElement(group, element, appliedIndex) === 'wait');
     if (missing.length === 0) return;
     const highest = missing.reduce((max, element) => (element.index > max ? element.index : max), 0n);
     for (;;) {
-      const outcome = await this.#engine.readIndex(group, { timeoutMs: this.#waits.restMs(deadlineMs), signal: call.gone() });
+      const outcome = await this.#engine.readIndex(group, {
+        timeoutMs: this.#waits.remainingMs(deadlineMs),
+        signal: call.disconnectSignal(),
+      });
       if (outcome.kind === 'ok' && BigInt(outcome.index) >= highest) return;
       if (outcome.kind === 'ok') {
         const committed = outcome.index;
         for (const element of missing) {
-          const ruled = afterEvent({ element, ticket: 0, commitIndex: null }, { type: 'commit-index', asked: 1, commitIndex: committed });
-          if (ruled.kind === 'refuse') throw refusalError(element, ruled);
+          const verdict = afterEvent(
+            { element, ticket: 0, commitIndex: null },
+            { type: 'commit-index', requestTicket: 1, commitIndex: committed },
+          );
+          if (verdict.kind === 'refuse') throw refusalError(element, verdict);
         }
       }
       if (outcome.kind === 'aborted') throw new ClientGone();
       if (outcome.kind === 'stopping') throw stoppingError();
-      if (!(await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.gone()))) {
+      if (!(await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.disconnectSignal()))) {
         throw notReached(
           this.#engine,
           group,
@@ -163,60 +170,63 @@ export class ReplicaReads {
 
   /** Position that this node has applied in a group. For responses that read nothing. */
   position(group: string): LogPosition {
-    return this.#proofs.position(group);
+    return this.#terms.position(group);
   }
 
-  #plan(place: RequestPlacement, call: Call): Plan {
-    const view = this.#engine.view(place.group);
-    if (view.condition !== 'ok') throw notReady(place.group, view);
+  #plan(placement: RequestPlacement, call: Call): Plan {
+    const view = this.#engine.view(placement.group);
+    if (view.condition !== 'ok') throw notReady(placement.group, view);
     requireFreshEnough(view, this.#staleMsMax);
-    const constrained = place.elements.length > 0 || place.appliedMin > 0;
-    const mode = selectMode({ asked: call.consistency.mode, constrained, defaultMode: this.#defaultMode });
+    const constrained = placement.elements.length > 0 || placement.appliedMin > 0;
+    const mode = selectMode({ requested: call.consistency.mode, constrained, defaultMode: this.#defaultMode });
     checkWait(mode, maxWaitOf(call));
     return { view, mode };
   }
 
   /** Whether the replica has applied every element. Throws for an element that can never be served. */
   #reached({ group, elements, appliedMin }: RequestPlacement, appliedIndex: number): boolean {
-    return appliedIndex >= appliedMin && elements.every((element) => this.#judge(group, element, appliedIndex) !== 'wait');
+    return appliedIndex >= appliedMin && elements.every((element) => this.#checkElement(group, element, appliedIndex) !== 'wait');
   }
 
-  #judge(group: string, element: TokenElement, appliedIndex: number): 'serve' | 'serve-unproven' | 'wait' {
+  #checkElement(group: string, element: TokenElement, appliedIndex: number): 'serve' | 'serve-unproven' | 'wait' {
     if (element.history !== null) {
       const identity = this.#engine.identity(group);
       if (identity === null) throw notReady(group, this.#engine.view(group));
       const foreign = checkHistory(element, identity);
       if (foreign !== null) throw refusalError(element, foreign);
     }
-    const judgement = checkApplied(element, appliedIndex, (index) => this.#proofs.termAt(group, index));
-    if (judgement.kind === 'refuse') throw refusalError(element, judgement);
-    return judgement.kind;
+    const verdict = checkApplied(element, appliedIndex, (index) => this.#terms.termAt(group, index));
+    if (verdict.kind === 'refuse') throw refusalError(element, verdict);
+    return verdict.kind;
   }
 
   /** Whether the position that a read saw covers every element of the placement. Counts the elements whose term could not be proven. */
   #proven({ group, elements, appliedMin }: RequestPlacement, applied: LogPosition): boolean {
-    this.#proofs.learn(group, applied);
+    this.#terms.learn(group, applied);
     if (applied.index < appliedMin) return false;
     let unproven = 0;
     for (const element of elements) {
-      const judgement = this.#judge(group, element, applied.index);
-      if (judgement === 'wait') return false;
-      if (judgement === 'serve-unproven') unproven += 1;
+      const verdict = this.#checkElement(group, element, applied.index);
+      if (verdict === 'wait') return false;
+      if (verdict === 'serve-unproven') unproven += 1;
     }
     this.#belowFloor += unproven;
     return true;
   }
 
-  async #quorumIndex(place: RequestPlacement, call: Call, deadlineMs: number): Promise<number> {
-    const { group } = place;
+  async #quorumIndex(placement: RequestPlacement, call: Call, deadlineMs: number): Promise<number> {
+    const { group } = placement;
     return this.#waits.counted(async () => {
       for (;;) {
-        const outcome = await this.#engine.readIndex(group, { timeoutMs: this.#waits.restMs(deadlineMs), signal: call.gone() });
+        const outcome = await this.#engine.readIndex(group, {
+          timeoutMs: this.#waits.remainingMs(deadlineMs),
+          signal: call.disconnectSignal(),
+        });
         if (outcome.kind === 'ok') return outcome.index;
         if (outcome.kind === 'aborted') throw new ClientGone();
         if (outcome.kind === 'stopping') throw stoppingError();
-        const again = outcome.kind !== 'timeout' && (await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.gone()));
-        if (!again) throw afterTimeout(this.#engine, group, call, this.#notConfirmed(place, call, quorumNotReached));
+        const again = outcome.kind !== 'timeout' && (await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.disconnectSignal()));
+        if (!again) throw afterTimeout(this.#engine, group, call, this.#notConfirmed(placement, call, quorumNotReached));
       }
     });
   }
@@ -225,48 +235,48 @@ export class ReplicaReads {
    * Waits until the replica has applied what the placement demands. The wait ends early for a refused element, at the deadline, when the
    * client is gone or the node stops.
    */
-  async #wait(place: RequestPlacement, floor: number, call: Call, deadlineMs: number): Promise<void> {
-    const { group, elements } = place;
-    const missing = elements.filter((element) => this.#judge(group, element, this.#engine.view(group).appliedIndex) === 'wait');
+  async #wait(placement: RequestPlacement, floor: number, call: Call, deadlineMs: number): Promise<void> {
+    const { group, elements } = placement;
+    const missing = elements.filter((element) => this.#checkElement(group, element, this.#engine.view(group).appliedIndex) === 'wait');
     const index = missing.reduce((max, element) => Math.max(max, safeIndex(element.index)), floor);
     if (call.fallback !== undefined) await this.#lag.divertRead(group, index, call);
-    const restMs = this.#waits.restMs(deadlineMs);
-    if (restMs < WAIT_MS_MIN) {
+    const remainingMs = this.#waits.remainingMs(deadlineMs);
+    if (remainingMs < WAIT_MS_MIN) {
       // This read does not wait, but a replica that knows of waiting reads applies sooner, which helps the next one.
       void this.#engine.waitApplied(group, index, { timeoutMs: 0 });
-      throw this.#timedOut(place, missing, [], call);
+      throw this.#timedOut(placement, missing, [], call);
     }
     await this.#waits.counted(async () => {
-      const gone = call.gone();
-      const wait = this.#waits.signal(gone);
+      const disconnected = call.disconnectSignal();
+      const wait = this.#waits.signal(disconnected);
       const refusals: ServiceError[] = [];
       const registrations = missing.map((element) =>
-        this.#inquiry(group).register(element, (refusal: Refusal) => {
+        this.#poller(group).register(element, (refusal: Refusal) => {
           refusals.push(refusalError(element, refusal));
           wait.abort();
         }),
       );
       try {
-        const outcome = await this.#engine.waitApplied(group, index, { timeoutMs: restMs, signal: wait.signal });
+        const outcome = await this.#engine.waitApplied(group, index, { timeoutMs: remainingMs, signal: wait.signal });
         const [refused] = refusals;
         if (refused !== undefined) throw refused;
         if (outcome.kind === 'applied') return;
-        if (outcome.kind === 'timeout') throw this.#timedOut(place, missing, registrations, call);
+        if (outcome.kind === 'timeout') throw this.#timedOut(placement, missing, registrations, call);
         if (outcome.kind === 'too-many') throw this.#waits.tooMany();
-        this.#waits.throwIfEnded(gone);
+        this.#waits.throwIfEnded(disconnected);
         throw stoppingError();
       } finally {
         wait.release();
-        for (const registration of registrations) this.#inquiry(group).unregister(registration);
+        for (const registration of registrations) this.#poller(group).unregister(registration);
       }
     });
   }
 
-  #timedOut(place: RequestPlacement, missing: Token, registrations: readonly Registration[], call: Call): Error {
-    const { group, appliedMin } = place;
+  #timedOut(placement: RequestPlacement, missing: Token, registrations: readonly Registration[], call: Call): Error {
+    const { group, appliedMin } = placement;
     const failure = (): ServiceError => {
       if (missing.length > 0) return notReached(this.#engine, group, this.position(group), missing, reasonOf(registrations));
-      if (this.#engine.view(group).appliedIndex >= appliedMin) return this.#notConfirmed(place, call, quorumBehind);
+      if (this.#engine.view(group).appliedIndex >= appliedMin) return this.#notConfirmed(placement, call, quorumBehind);
       return movedNotReached(this.#engine, group, this.position(group), appliedMin);
     };
     return afterTimeout(this.#engine, group, call, failure());
@@ -281,13 +291,13 @@ export class ReplicaReads {
     return notReached(this.#engine, group, this.position(group), unexplained, reason);
   }
 
-  #inquiry(group: string): CommitIndexPoller {
-    let inquiry = this.#inquiries.get(group);
-    if (inquiry === undefined) {
-      inquiry = new CommitIndexPoller(this.#engine, group, () => this.#waits.monotonicMs());
-      this.#inquiries.set(group, inquiry);
+  #poller(group: string): CommitIndexPoller {
+    let poller = this.#pollers.get(group);
+    if (poller === undefined) {
+      poller = new CommitIndexPoller(this.#engine, group, () => this.#waits.monotonicMs());
+      this.#pollers.set(group, poller);
     }
-    return inquiry;
+    return poller;
   }
 }
 
@@ -310,11 +320,11 @@ function safeIndex(index: bigint): number {
   return index > BigInt(Number.MAX_SAFE_INTEGER) ? Number.MAX_SAFE_INTEGER : Number(index);
 }
 
-function result<N extends QueryName>(
+function toReadResult<N extends QueryName>(
   group: string,
   mode: ConsistencyMode,
-  { data, applied, ownershipIndex, guard, rendered }: CachedAnswer<N>,
+  { data, applied, ownershipIndex, guard, rendered }: CachedResult<N>,
   waitedMs: number,
-): ReadResult<AnswerOf<N>> {
+): ReadResult<QueryResult<N>> {
   return { data, group, applied, mode, waitedMs, ownershipIndex, guard, rendered };
 }

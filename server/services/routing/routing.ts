@@ -20,7 +20,7 @@ export interface Routing {
   readonly lag: Lag;
   /** Registry of groups and routes, as this node has applied it. */
   readonly map: ShardMap;
-  readonly places: PlacementResolver;
+  readonly placements: PlacementResolver;
   /** Reads of namespaces and groups, on whichever node their replicas are. */
   readonly reads: Reads;
   /** Reads of the replicas of this node. */
@@ -51,11 +51,11 @@ export function createRouting(
   const map = new ShardMap(engine, monotonicMs);
   const remote = new RemoteGroups(engine, map, monotonicMs);
   const lag = new Lag(engine);
-  const places = new PlacementResolver({ engine, map, waits, lag }, remote);
+  const placements = new PlacementResolver({ engine, map, waits, lag }, remote);
   const replicas = new ReplicaReads(engine, waits, lag, settings);
   const rules = new Rules(engine, monotonicMs);
   const gate = createGate(rules, async (epoch, call) => waitForRules({ engine, lag, rules, waits }, epoch, call));
-  const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });
+  const reads = new Reads({ engine, map, placements, replicas, remote, waits, gate });
   const groupClient = (stopping: AbortSignal): GroupClient => new EngineGroupClient({ engine, lag, remote, monotonicMs, stopping });
-  return { engine, groupClient, waits, lag, map, places, reads, replicas, remote, rules, gate, staleMsMax: settings.staleMsMax };
+  return { engine, groupClient, waits, lag, map, placements, reads, replicas, remote, rules, gate, staleMsMax: settings.staleMsMax };
 }

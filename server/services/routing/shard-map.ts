@@ -21,7 +21,7 @@ import { type LineageSource, LostVersions } from './lost-versions.ts';
 /** Shortest interval between two reads of the registry, unless `refresh` is called. */
 const AGE_MS_MAX = 20;
 /** Most namespaces whose partition is cached. */
-const PARTITIONS_KEPT_MAX = 10_000;
+const PARTITIONS_CACHED_MAX = 10_000;
 
 /** What a token demands of one group's replica (`server/shards/projection.ts`). */
 export interface Demand {
@@ -33,7 +33,7 @@ export interface Demand {
   readonly unexplained: Token;
 }
 
-const NOTHING: Demand = { elements: [], appliedMin: 0, unexplained: [] };
+const NO_DEMAND: Demand = { elements: [], appliedMin: 0, unexplained: [] };
 
 /** One registry with everything that is derived from it. */
 class Snapshot {
@@ -74,44 +74,44 @@ export class ShardMap {
   }
 
   get registry(): Registry {
-    this.#look();
+    this.#refreshIfStale();
     return this.#snapshot.registry;
   }
 
   /** Epoch of the registry; 0 if the cluster has never had a second group. */
   get epoch(): number {
-    this.#look();
+    this.#refreshIfStale();
     return this.#snapshot.registry.epoch;
   }
 
   /** Groups that have replicas, `default` first, then by name. */
   get groups(): readonly string[] {
-    this.#look();
+    this.#refreshIfStale();
     return this.#snapshot.live;
   }
 
   /** Retired groups, whose history `default` keeps. */
   get archived(): readonly RegistryGroup[] {
-    this.#look();
+    this.#refreshIfStale();
     return this.#snapshot.archived;
   }
 
   /** Whether the registry has, or has had, a group. */
   knows(group: string): boolean {
-    this.#look();
+    this.#refreshIfStale();
     return this.#snapshot.known.has(group);
   }
 
   /** The group that owns a namespace. */
-  place(namespace: string): string {
-    this.#look();
+  groupOf(namespace: string): string {
+    this.#refreshIfStale();
     const { registry, router } = this.#snapshot;
     return registry.epoch === 0 ? DEFAULT_GROUP : router.place(namespace, () => this.#partitionOf(namespace)).group;
   }
 
   /** The group that owns a namespace, with the line of the registry that decides it. */
   placement(namespace: string): RegistryPlacement & { readonly inPartition: number } {
-    this.#look();
+    this.#refreshIfStale();
     const inPartition = this.#partitionOf(namespace);
     return { ...this.#snapshot.router.place(namespace, () => inPartition), inPartition };
   }
@@ -122,37 +122,37 @@ export class ShardMap {
    * @throws ServiceError `version-lost-in-restore` if the token may stand for a write to that data which was lost
    */
   demand(group: string, namespace: string | null, token: Token): Demand {
-    if (token.length === 0) return NOTHING;
+    if (token.length === 0) return NO_DEMAND;
     const { ledger, epoch } = this.#snapshot.registry;
     if (epoch > 0) this.#lost.refuse(token, this.#snapshot.registry, { group, namespace, partitionOf: (name) => this.#partitionOf(name) });
     if (token.every((element) => element.group === group) && ledger.length === 0)
-      return { elements: token, appliedMin: 0, unexplained: NOTHING.unexplained };
+      return { elements: token, appliedMin: 0, unexplained: NO_DEMAND.unexplained };
     if (namespace !== null) {
       const partition = (): number => this.#partitionOf(namespace);
       const { own, appliedMin, unexplained } = project(token, { group, namespace, partition }, ledger);
       return { elements: own, appliedMin, unexplained };
     }
     // The whole group is read: if the token names any group that gave something away, all that came here has to be applied.
-    const gave = token.some((element) => ledger.some(({ from }) => from === element.group));
-    const appliedMin = gave ? ledger.reduce((max, row) => (row.to === group ? Math.max(max, row.toStartIndex) : max), 0) : 0;
+    const namesSource = token.some((element) => ledger.some(({ from }) => from === element.group));
+    const appliedMin = namesSource ? ledger.reduce((max, row) => (row.to === group ? Math.max(max, row.toStartIndex) : max), 0) : 0;
     const unexplained = token.filter((element) => element.group !== group && element.group !== REGISTRY_GROUP);
     return { elements: token.filter((element) => element.group === group), appliedMin, unexplained };
   }
 
-  /** Whether a move is finished, by the copy of the registry that `place` and `demand` last used. */
+  /** Whether a move is finished, by the copy of the registry that `groupOf` and `demand` last used. */
   hasDone(move: string): boolean {
     return this.#snapshot.done.has(move);
   }
 
   /**
-   * Whether a group is retired, by the copy of the registry that `place` and `demand` last used. All moves of a retired group are finished.
+   * Whether a group is retired, by the copy of the registry that `groupOf` and `demand` last used. All moves of a retired group are finished.
    */
-  hasEnded(group: string): boolean {
+  isRetired(group: string): boolean {
     return this.#snapshot.archived.some(({ id }) => id === group);
   }
 
   /**
-   * Whether a namespace is moving to a group, by the copy of the registry that `place` and `demand` last used. The group may keep it
+   * Whether a namespace is moving to a group, by the copy of the registry that `groupOf` and `demand` last used. The group may keep it
    * already.
    */
   isArriving(namespace: string, group: string): boolean {
@@ -179,7 +179,7 @@ export class ShardMap {
    * says no.
    */
   admits(token: Token): boolean {
-    this.#look();
+    this.#refreshIfStale();
     if (this.#has(token)) return true;
     this.refresh();
     return this.#has(token);
@@ -193,10 +193,10 @@ export class ShardMap {
   /** Reads the registry again now, because the caller has reason to think that it has changed. */
   refresh(): void {
     this.#readAtMs = -Infinity;
-    this.#look();
+    this.#refreshIfStale();
   }
 
-  #look(): void {
+  #refreshIfStale(): void {
     const nowMs = this.#monotonicMs();
     if (nowMs - this.#readAtMs < AGE_MS_MAX) return;
     this.#readAtMs = nowMs;
@@ -210,10 +210,10 @@ export class ShardMap {
   }
 
   #partitionOf(namespace: string): number {
-    const kept = this.#partitions.get(namespace);
-    if (kept !== undefined) return kept;
+    const cached = this.#partitions.get(namespace);
+    if (cached !== undefined) return cached;
     const partition = hash('sha256', namespace, 'buffer')[0] ?? 0;
-    if (this.#partitions.size >= PARTITIONS_KEPT_MAX) this.#partitions.clear();
+    if (this.#partitions.size >= PARTITIONS_CACHED_MAX) this.#partitions.clear();
     this.#partitions.set(namespace, partition);
     return partition;
   }

@@ -5,7 +5,7 @@
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Engine } from '../../engine/types.ts';
 
-interface Stretch {
+interface TermRange {
   readonly term: number;
   /** Lowest index that is known to have the term. */
   readonly from: number;
@@ -16,7 +16,7 @@ interface Stretch {
 export class TermCache {
   readonly #engine: Engine;
   /** Entries of the newest term seen in each group. Applied entries never change, so this stays true. */
-  readonly #stretches = new Map<string, Stretch>();
+  readonly #ranges = new Map<string, TermRange>();
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -29,8 +29,8 @@ export class TermCache {
 
   /** Term of the entry at `index`; the results are those of `Engine.termAt`. */
   termAt(group: string, index: number): number | 'below-floor' | 'not-applied' {
-    const stretch = this.#stretches.get(group);
-    if (stretch !== undefined && index >= stretch.from && index <= stretch.to) return stretch.term;
+    const range = this.#ranges.get(group);
+    if (range !== undefined && index >= range.from && index <= range.to) return range.term;
     const term = this.#engine.termAt(group, index);
     if (typeof term === 'number') this.#widen(group, term, index);
     return term;
@@ -45,10 +45,10 @@ export class TermCache {
   }
 
   #widen(group: string, term: number, index: number): void {
-    const known = this.#stretches.get(group);
-    if (known === undefined || term > known.term) this.#stretches.set(group, { term, from: index, to: index });
+    const known = this.#ranges.get(group);
+    if (known === undefined || term > known.term) this.#ranges.set(group, { term, from: index, to: index });
     else if (term === known.term && (index < known.from || index > known.to)) {
-      this.#stretches.set(group, { term, from: Math.min(known.from, index), to: Math.max(known.to, index) });
+      this.#ranges.set(group, { term, from: Math.min(known.from, index), to: Math.max(known.to, index) });
     }
   }
 }

@@ -15,14 +15,14 @@ import { maxWaitOf } from './replica-reads.ts';
  * @throws ServiceError `invalid-version-token` if the text is not the version of one entry, or its group is unknown to the whole cluster
  */
 export async function versionPosition(
-  { places, waits }: Pick<Services, 'places' | 'waits'>,
+  { placements, waits }: Pick<Services, 'placements' | 'waits'>,
   call: Call,
   text: string,
   where: Omit<ProblemDetailError, 'detail'>,
 ): Promise<LogPosition & { readonly group: string }> {
   const [element, ...more] = parsed(text, where);
-  if (element !== undefined && more.length === 0 && (await places.knows(element, call, waits.monotonicMs() + maxWaitOf(call))))
-    return { group: element.group, term: safe(element.term), index: safe(element.index) };
+  if (element !== undefined && more.length === 0 && (await placements.knows(element, call, waits.monotonicMs() + maxWaitOf(call))))
+    return { group: element.group, term: toSafeInteger(element.term), index: toSafeInteger(element.index) };
   throw new ServiceError(
     'invalid-version-token',
     `${nameOf(where)} names the version of one entry, as its answer gave it, for example 5:42`,
@@ -51,6 +51,6 @@ function parsed(text: string, where: Omit<ProblemDetailError, 'detail'>): Token 
 }
 
 /** A number of a token, clamped to 2^53-1: no entry lies beyond it, so a larger one still names none. */
-function safe(value: bigint): number {
+function toSafeInteger(value: bigint): number {
   return value > BigInt(Number.MAX_SAFE_INTEGER) ? Number.MAX_SAFE_INTEGER : Number(value);
 }

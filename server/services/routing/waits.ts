@@ -30,7 +30,7 @@ export class Waits {
   }
 
   /** Milliseconds until a deadline; 0 once it has passed. */
-  restMs(deadlineMs: number): number {
+  remainingMs(deadlineMs: number): number {
     return Math.max(0, deadlineMs - this.#monotonicMs());
   }
 
@@ -54,8 +54,8 @@ export class Waits {
   }
 
   /** A signal for one wait: aborts when the client disconnects or the node stops. */
-  signal(gone: AbortSignal): LinkedSignal {
-    return linkedSignal(gone, this.#stop.signal);
+  signal(disconnected: AbortSignal): LinkedSignal {
+    return linkedSignal(disconnected, this.#stop.signal);
   }
 
   /**
@@ -63,26 +63,26 @@ export class Waits {
    *
    * @throws ClientGone, or ServiceError `node-stopping`
    */
-  throwIfEnded(gone: AbortSignal): void {
-    if (gone.aborted) throw new ClientGone();
+  throwIfEnded(disconnected: AbortSignal): void {
+    if (disconnected.aborted) throw new ClientGone();
     if (this.#stop.signal.aborted) throw stoppingError();
   }
 
   /** Pauses for `ms`. Returns false at once if the deadline would pass first. */
-  async pause(ms: number, deadlineMs: number, gone: AbortSignal): Promise<boolean> {
-    if (this.restMs(deadlineMs) <= ms) return false;
-    const ends = this.signal(gone);
+  async pause(ms: number, deadlineMs: number, disconnected: AbortSignal): Promise<boolean> {
+    if (this.remainingMs(deadlineMs) <= ms) return false;
+    const wait = this.signal(disconnected);
     await new Promise<void>((resolve) => {
       const timer = setTimeout(done, ms);
       function done(): void {
         clearTimeout(timer);
         resolve();
       }
-      ends.signal.addEventListener('abort', done, { once: true });
-      if (ends.signal.aborted) done();
+      wait.signal.addEventListener('abort', done, { once: true });
+      if (wait.signal.aborted) done();
     });
-    ends.release();
-    this.throwIfEnded(gone);
+    wait.release();
+    this.throwIfEnded(disconnected);
     return true;
   }
 }

@@ -36,7 +36,7 @@ export async function requireDocuments(
 /** Like `requireDocuments`, for a command on a namespace. Each group raises its own level. */
 export async function requireLevelAt(services: Services, call: Call, namespace: string, needed: number): Promise<void> {
   await requireDocuments(services, call, needed);
-  const group = services.map.place(namespace);
+  const group = services.map.groupOf(namespace);
   if (services.remote.isHere(group)) await requireDocuments(services, call, needed, group);
 }
 
@@ -78,21 +78,21 @@ export async function propagateEpoch(
   restricts = false,
 ): Promise<readonly string[]> {
   if (map.groups.length === 1) return [];
-  const ports = groupClient(call.gone());
-  return broadcastEpoch(ports, map.groups, epoch, Math.max(0, deadlineMs - sources.monotonicMs()), restricts);
+  const client = groupClient(call.disconnectSignal());
+  return broadcastEpoch(client, map.groups, epoch, Math.max(0, deadlineMs - sources.monotonicMs()), restricts);
 }
 
 /**
  * Changes a document, and returns when every group enforces the new epoch.
  *
- * @param judge gets the current document, or null if there is none, and throws if the change is not allowed. It returns null
+ * @param prepare gets the current document, or null if there is none, and throws if the change is not allowed. It returns null
  * after changing other documents, and is then called again
  */
 export async function changeDocument(
   services: Services,
   call: WriteCall,
   { kind, name }: { readonly kind: DocumentKind; readonly name: string },
-  judge: (current: DocumentRow | null) => DocumentChange | Promise<DocumentChange | null>,
+  prepare: (current: DocumentRow | null) => DocumentChange | Promise<DocumentChange | null>,
 ): Promise<WriteResult<DocumentChanged>> {
   await requireDocuments(services, call);
   let deadlineMs = writeDeadline(services, call);
@@ -100,8 +100,8 @@ export async function changeDocument(
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, document } = (await readDocument(services, latest, kind, name)).data;
     // The document may come from the leader.
-    if (!services.rules.hasReached(epoch)) await services.rules.reach(epoch, { deadlineMs, gone: call.gone() });
-    const change = await judge(document?.content === null ? null : document);
+    if (!services.rules.hasReached(epoch)) await services.rules.reach(epoch, { deadlineMs, signal: call.disconnectSignal() });
+    const change = await prepare(document?.content === null ? null : document);
     if (change === null) {
       if (attempt >= ATTEMPTS_MAX) throw new ServiceError('rules-changed', 'the rules keep changing: retry', { retryAfterMs: 100 });
       deadlineMs = writeDeadline(services, call);

@@ -36,7 +36,7 @@ export async function afterRelink<T>(
   run: (call: Call) => Promise<ReadResult<T>>,
   more: readonly Cause[] = [],
 ): Promise<ReadResult<T>> {
-  const isOrdered = services.map.place(layer) === CLUSTER_GROUP;
+  const isOrdered = services.map.groupOf(layer) === CLUSTER_GROUP;
   return fenced(services, call, layer, [...more, { name: 'links', number: isOrdered ? 0 : services.rules.relinkedEpoch(consumer) }], run);
 }
 

@@ -17,7 +17,7 @@ import { toEntry } from '../rows.ts';
 /** A large import has a dry run for each batch, so other secrets are looked for in the first page of a layer only. */
 const FIRST_PAGE = { prefix: '', values: true, after: null, asOf: null, rowsMax: LIST_LIMIT_MAX, bytesMax: 1024 * 1024 } as const;
 
-interface Previewed {
+interface PreviewInput {
   readonly consumer: string;
   readonly policyOf: PolicyOf;
   /** Of all layers, read without restricted values. */
@@ -25,8 +25,8 @@ interface Previewed {
   readonly changes: readonly ResolvedChange<LinkedEntry>[];
 }
 
-export function previewChanges({ rules }: Pick<Services, 'rules'>, { principal }: Call, previewed: Previewed): OriginChange[] {
-  const { consumer, policyOf, entries, changes } = previewed;
+export function previewChanges({ rules }: Pick<Services, 'rules'>, { principal }: Call, input: PreviewInput): OriginChange[] {
+  const { consumer, policyOf, entries, changes } = input;
   const sources = rules.sources(consumer);
   // A link that is only previewed gives no access yet.
   const isReadable = ({ namespace }: LinkedEntry): boolean =>
@@ -78,11 +78,13 @@ export async function previewWrite(
   // Replacing an own entry must not depend on the groups of the sources.
   const needsSources = operations.some(({ op, key }) => op === 'delete' || (op === 'put' && !ownKeys.has(key)));
   const layers = { sources, entries: [...(needsSources ? await Promise.all(sources.map(read)) : []).flat(), ...own] };
-  const now = resolveIn<LinkedEntry>(namespace, layers);
+  const current = resolveIn<LinkedEntry>(namespace, layers);
   const planned = operations.flatMap((operation): LayerChange<LinkedEntry>[] => {
     const { key } = operation;
     if (operation.op !== 'put') return operation.op === 'delete' ? [{ op: 'delete', namespace, key }] : [];
-    return [{ op: 'put', entry: { namespace, key, value: operation.value, type: operation.type ?? now.at(key).before?.type ?? 'text' } }];
+    return [
+      { op: 'put', entry: { namespace, key, value: operation.value, type: operation.type ?? current.at(key).before?.type ?? 'text' } },
+    ];
   });
   const entries = [...layers.entries, ...planned.flatMap((change) => (change.op === 'put' ? change.entry : []))];
   const changes = resolveIn(namespace, layers, planned).changes();

@@ -32,7 +32,7 @@ const REQUEST_MS_MAX = 120_000;
 interface Bounds {
   /** Deadline on the monotonic clock, in milliseconds. */
   readonly deadlineMs: number;
-  readonly gone: AbortSignal;
+  readonly signal: AbortSignal;
 }
 
 /** For each namespace, the starts of keys at which a policy or one of its exceptions begins. */
@@ -207,9 +207,9 @@ export class Rules {
   }
 
   /** Waits until this node has applied the rules of an epoch. */
-  async reach(epoch: number, { deadlineMs, gone }: Bounds): Promise<void> {
+  async reach(epoch: number, { deadlineMs, signal }: Bounds): Promise<void> {
     const timeoutMs = Math.max(0, deadlineMs - this.#monotonicMs());
-    const waited = await this.#engine.waitApplied(GROUP, epoch, { timeoutMs, signal: gone });
+    const waited = await this.#engine.waitApplied(GROUP, epoch, { timeoutMs, signal });
     if (waited.kind === 'aborted') throw new ClientGone();
     if (waited.kind === 'stopping') throw stoppingError();
     if (waited.kind === 'applied' && this.#monotonicMs() < deadlineMs) return;

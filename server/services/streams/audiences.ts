@@ -41,10 +41,10 @@ export class Audiences<T> {
   /** By topic and key prefix. */
   readonly #index = new Map<string, PrefixIndex<Audience<T>>>();
 
-  add(asked: Filter, member: T): Audience<T> {
-    const { namespacePrefix, subtree, keyPrefix, values, rollbacks = false } = asked;
+  add(filter: Filter, member: T): Audience<T> {
+    const { namespacePrefix, subtree, keyPrefix, values, rollbacks = false } = filter;
     // A scope that hides nothing does not divide an audience.
-    const scope = namespacePrefix !== null && covers(asked.scope, namespacePrefix) ? null : asked.scope;
+    const scope = namespacePrefix !== null && covers(filter.scope, namespacePrefix) ? null : filter.scope;
     const id = JSON.stringify([namespacePrefix, subtree, keyPrefix, values, scope, rollbacks]);
     let audience = this.#byId.get(id);
     if (audience === undefined) {

@@ -14,10 +14,10 @@ export class Bookmarks {
   /** Time at which the dispatcher began to read what it has not delivered in full; null if it is up to date. */
   backlogSinceMs: number | null = null;
   /** Time since which changes have waited for a move; null if none do. */
-  heldSinceMs: number | null = null;
+  blockedSinceMs: number | null = null;
   readonly #routing: Routing;
   /** Per group, a commit index that the replica has to apply, and since when it is known. */
-  readonly #owed = new Map<string, { readonly index: number; readonly sinceMs: number }>();
+  readonly #unapplied = new Map<string, { readonly index: number; readonly sinceMs: number }>();
   /** Per group without a replica here, the replica that was polled last. */
   readonly #remote = new Map<string, Pick<GroupView, 'stale' | 'appliedIndex' | 'commitIndex'>>();
   #last: { readonly position: StreamPosition; readonly stale: boolean; readonly frames: Frames } | null = null;
@@ -36,8 +36,8 @@ export class Bookmarks {
   of(position: StreamPosition, { namespacePrefix, subtree }: Filter, needed: NeededGroups, hasJoined: boolean): Frames {
     const { map, waits } = this.#routing;
     const groups =
-      namespacePrefix === null || subtree !== false ? map.groups.filter((group) => needed.needs(group)) : [map.place(namespacePrefix)];
-    const sinceMs = this.heldSinceMs ?? (hasJoined ? this.backlogSinceMs : null);
+      namespacePrefix === null || subtree !== false ? map.groups.filter((group) => needed.needs(group)) : [map.groupOf(namespacePrefix)];
+    const sinceMs = this.blockedSinceMs ?? (hasJoined ? this.backlogSinceMs : null);
     const isLate = sinceMs !== null && waits.monotonicMs() - sinceMs >= BOOKMARK_MS;
     const stale = groups.filter((group) => this.#isStale(group)).length > 0 || isLate;
     if (this.#last?.position !== position || this.#last.stale !== stale)
@@ -51,9 +51,9 @@ export class Bookmarks {
     const view = remote.isHere(group) ? engine.view(group) : this.#remote.get(group);
     if (view === undefined) return false;
     const { stale, appliedIndex, commitIndex } = view;
-    const owed = this.#owed.get(group);
-    if (owed !== undefined && appliedIndex < owed.index) return stale || waits.monotonicMs() - owed.sinceMs >= BOOKMARK_MS;
-    if (commitIndex > appliedIndex) this.#owed.set(group, { index: commitIndex, sinceMs: waits.monotonicMs() });
+    const unapplied = this.#unapplied.get(group);
+    if (unapplied !== undefined && appliedIndex < unapplied.index) return stale || waits.monotonicMs() - unapplied.sinceMs >= BOOKMARK_MS;
+    if (commitIndex > appliedIndex) this.#unapplied.set(group, { index: commitIndex, sinceMs: waits.monotonicMs() });
     return stale;
   }
 }

@@ -7,7 +7,7 @@
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { DEFAULT_GROUP, REGISTRY_GROUP, type Token } from '../../../lib/contract/token.ts';
-import type { Query, ReadAnswer } from '../../state/types.ts';
+import type { Query, StateReadResult } from '../../state/types.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
 import type { GroupFacts } from '../errors.ts';
@@ -41,27 +41,27 @@ export interface FeedRound {
 /** Next item of a feed. */
 export type FeedItem =
   | { readonly kind: 'change'; readonly group: string; readonly command: WatchCommand }
-  /** The group no longer has all changes that the stream has not read yet. `isHeld`: `applied` includes a move that the registry here lacks. */
+  /** The group no longer has all changes that the stream has not read yet. `isBlocked`: `applied` includes a move that the registry here lacks. */
   | {
       readonly kind: 'compacted';
       readonly group: string;
       readonly oldest: LogPosition;
       readonly applied: LogPosition;
-      readonly isHeld: boolean;
+      readonly isBlocked: boolean;
     };
 
-type Page = Pick<ReadAnswer<'changes'>, 'data' | 'applied' | 'ownershipIndex' | 'guard'> &
+type Page = Pick<StateReadResult<'changes'>, 'data' | 'applied' | 'ownershipIndex' | 'guard'> &
   Pick<GroupFacts, 'replica'> & { readonly archived: boolean };
 
 /** Reads a page of a group's changes, wherever they are. Null if the group has just been retired: the next read finds its archive. */
 export async function readPage(services: Routing, call: Call, group: string, query: Query<'changes'>): Promise<Page | null> {
   const { engine, gate, reads, remote, map } = services;
   const archived = map.archived.some(({ id }) => id === group);
-  const [asked, question] = archived ? [DEFAULT_GROUP, { ...query, of: group }] : [group, query];
+  const [sourceGroup, sourceQuery] = archived ? [DEFAULT_GROUP, { ...query, of: group }] : [group, query];
   try {
-    const { data, applied, ownershipIndex, guard, replica }: Omit<Page, 'archived'> = remote.isHere(asked)
-      ? await gate.pass(question, engine.read(asked, question), call)
-      : await reads.ofGroup(asked, question, call);
+    const { data, applied, ownershipIndex, guard, replica }: Omit<Page, 'archived'> = remote.isHere(sourceGroup)
+      ? await gate.pass(sourceQuery, engine.read(sourceGroup, sourceQuery), call)
+      : await reads.ofGroup(sourceGroup, sourceQuery, call);
     return { data, applied, ownershipIndex, guard, replica, archived };
   } catch (error) {
     map.refresh();
@@ -72,10 +72,18 @@ export async function readPage(services: Routing, call: Call, group: string, que
 
 /** The call for reads that accept any state of a replica. */
 export function anyState(call: Call): Call {
-  const { principal, requestId, gone, relayed, restricted, via } = call;
+  const { principal, requestId, disconnectSignal, relayed, restricted, via } = call;
   const { maxWaitMs, onTimeout, node } = call.consistency;
   // Streams keep this object, and one made by spreading is larger.
-  return { principal, requestId, gone, relayed, restricted, via, consistency: { mode: 'eventual', token: [], maxWaitMs, onTimeout, node } };
+  return {
+    principal,
+    requestId,
+    disconnectSignal,
+    relayed,
+    restricted,
+    via,
+    consistency: { mode: 'eventual', token: [], maxWaitMs, onTimeout, node },
+  };
 }
 
 export class ChangeFeed {
@@ -89,18 +97,18 @@ export class ChangeFeed {
   readonly #isResumed: boolean;
   /** Whether another page can be read at once. */
   behind = false;
-  #waits = false;
+  #isWaiting = false;
   /** Whether the current round has advanced any group. */
   #advanced = false;
   /** Groups whose last page stopped at a move. */
-  #held: Set<string> | null = null;
+  #blocked: Set<string> | null = null;
 
   /** @param start positions from `startPositions` */
   constructor(services: Routing, call: Call, start: ReadonlyMap<string, StartPosition>, groups: NeededGroups) {
     this.#services = services;
     this.groups = groups;
     this.#position = this.#startingAt(start);
-    this.#isResumed = [...start.values()].some(({ askedFrom }) => askedFrom !== null);
+    this.#isResumed = [...start.values()].some(({ requestedFrom }) => requestedFrom !== null);
     this.#call = anyState(call);
     this.#moved = new MovedChanges(services, this.#call, start, groups);
   }
@@ -116,9 +124,9 @@ export class ChangeFeed {
   }
 
   /** Whether changes wait for a move: for the registry here to know it, or for the last changes of the group that has given the range. */
-  get isHeld(): boolean {
+  get isBlocked(): boolean {
     return (
-      !this.#hasBegun || [...(this.#held ?? [])].some((group) => this.groups.needs(group) && this.#services.map.groups.includes(group))
+      !this.#hasBegun || [...(this.#blocked ?? [])].some((group) => this.groups.needs(group) && this.#services.map.groups.includes(group))
     );
   }
 
@@ -143,9 +151,9 @@ export class ChangeFeed {
   /** Reads one page of every group that has not reached its target. */
   async *next(round: FeedRound): AsyncGenerator<FeedItem> {
     // A group that waits needs the others to read on, even if they have reached their targets.
-    const readsAll = this.#waits;
+    const readsAll = this.#isWaiting;
     this.behind = false;
-    this.#waits = false;
+    this.#isWaiting = false;
     this.#advanced = false;
     if (!(await this.begin(round.onFailure))) return;
     const { ending } = this.#position;
@@ -164,12 +172,12 @@ export class ChangeFeed {
         round.onFailure(group, error);
       }
     }
-    if (this.#waits && (this.#advanced || !readsAll)) this.behind = true;
+    if (this.#isWaiting && (this.#advanced || !readsAll)) this.behind = true;
   }
 
   /** The archive of a retired group is in `default`, so it can always be read. */
   #reads(group: string): boolean {
-    return this.groups.needs(group) || this.#services.map.hasEnded(group);
+    return this.groups.needs(group) || this.#services.map.isRetired(group);
   }
 
   async *#page(group: string, round: FeedRound, target: number): AsyncGenerator<FeedItem> {
@@ -181,22 +189,28 @@ export class ChangeFeed {
     }
     const { data, applied, archived, replica, ownershipIndex = 0 } = page;
     if (replica !== undefined) round.onRemote?.(group, replica, applied);
-    const held = archived ? null : await this.#moved.unexplainedFrom(group, ownershipIndex);
-    if (held === null) this.#held?.delete(group);
-    else (this.#held ??= new Set()).add(group);
+    const blockedFrom = archived ? null : await this.#moved.unexplainedFrom(group, ownershipIndex);
+    if (blockedFrom === null) this.#blocked?.delete(group);
+    else (this.#blocked ??= new Set()).add(group);
     if (data.kind === 'compacted' || round.isUnknown?.(group) === true) {
-      yield { kind: 'compacted', group, oldest: data.kind === 'compacted' ? data.oldest : applied, applied, isHeld: held !== null };
+      yield {
+        kind: 'compacted',
+        group,
+        oldest: data.kind === 'compacted' ? data.oldest : applied,
+        applied,
+        isBlocked: blockedFrom !== null,
+      };
       return;
     }
-    const isHeld = ({ index }: LogPosition): boolean => held !== null && index >= held;
+    const isBlocked = ({ index }: LogPosition): boolean => blockedFrom !== null && index >= blockedFrom;
     for (const found of data.commands) {
-      if (isHeld(found.position)) return;
+      if (isBlocked(found.position)) return;
       if (this.#waitsAt(group, found.position) !== null) return this.#wait(group, found.position, page);
       const command = this.unseen(group, found);
       this.#advance(group, found.position);
       if (command !== null) yield { kind: 'change', group, command };
     }
-    if (isHeld(data.upTo)) return;
+    if (isBlocked(data.upTo)) return;
     if (this.#waitsAt(group, data.upTo) !== null) return this.#wait(group, data.upTo, page);
     if (data.upTo.index > this.#position.indexIn(group)) this.#advance(group, data.upTo);
     if (data.more) this.behind ||= data.upTo.index < target;
@@ -238,14 +252,14 @@ export class ChangeFeed {
   async #wait(group: string, next: LogPosition, { archived }: Page): Promise<void> {
     const { engine, reads, remote } = this.#services;
     const [at, index] = [this.#position.groups.get(group) ?? LOG_START, this.#waitsAt(group, next) ?? 0];
-    this.#waits = true;
-    (this.#held ??= new Set()).add(group);
+    this.#isWaiting = true;
+    (this.#blocked ??= new Set()).add(group);
     if (index <= at.index) return;
     // The term is not validated in a retired group, nor below the oldest one that is kept.
     let { term } = next;
     // A node of an earlier release would not know the query.
-    const mayAsk = remote.isHere(group) || engine.view(DEFAULT_GROUP).level >= REVIEW_LEVEL;
-    if (!archived && mayAsk && at.term !== term) {
+    const mayQuery = remote.isHere(group) || engine.view(DEFAULT_GROUP).level >= REVIEW_LEVEL;
+    if (!archived && mayQuery && at.term !== term) {
       // An empty range, of which only the position at its end is wanted.
       const query = { type: 'touched', afterIndex: AFTER_ALL, toIndex: index, rowsMax: 0 } as const;
       const read = remote.isHere(group) ? engine.read(group, query) : await reads.ofGroup(group, query, this.#call);
@@ -276,8 +290,8 @@ export class ChangeFeed {
 }
 
 /** The command with those of its changes that fit: the same object if all do, and null if none does. */
-export function onlyChanges(command: WatchCommand, fits: (change: WatchCommand['changes'][number]) => boolean): WatchCommand | null {
-  const changes = command.changes.filter(fits);
+export function onlyChanges(command: WatchCommand, matches: (change: WatchCommand['changes'][number]) => boolean): WatchCommand | null {
+  const changes = command.changes.filter(matches);
   if (changes.length === 0) return null;
   return changes.length === command.changes.length ? command : { ...command, changes };
 }
@@ -304,9 +318,9 @@ export function startPositions(
     const created = map.registry.groups.find(({ id }) => id === group)?.createdEpoch ?? 0;
     const isNew = since.length > 0 && BigInt(created) > epoch;
     if (highest !== undefined)
-      positions.set(group, { term: Number(highest.term), index: Number(highest.index), askedFrom: Number(highest.index) });
-    else if (everything || isNew) positions.set(group, { ...LOG_START, askedFrom: everything ? 0 : null });
-    else if (applied !== null) positions.set(group, { term: applied.term, index: applied.index, askedFrom: null });
+      positions.set(group, { term: Number(highest.term), index: Number(highest.index), requestedFrom: Number(highest.index) });
+    else if (everything || isNew) positions.set(group, { ...LOG_START, requestedFrom: everything ? 0 : null });
+    else if (applied !== null) positions.set(group, { term: applied.term, index: applied.index, requestedFrom: null });
   }
   return positions;
 }

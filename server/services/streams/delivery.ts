@@ -18,7 +18,7 @@ export interface Dispatched {
   /** Position of the dispatcher after the command. */
   readonly after: StreamPosition;
   /** The command with all its values, unchecked, if somebody wants them and they could be read. `guard` is that of their read. */
-  values?: { readonly command: WatchCommand; readonly guard: number };
+  values?: { readonly command: WatchCommand; readonly rulesEpoch: number };
 }
 
 type Shown = Omit<Dispatched, 'values'>;
@@ -30,18 +30,18 @@ export class Delivery {
   /** Null if values are missing. */
   readonly #shown: readonly Shown[] | null;
   readonly #rollbacks: readonly Shown[];
-  readonly #guard: number;
+  readonly #rulesEpoch: number;
   /** By the changes whose values are left out. */
   readonly #frames = new Map<string, Frames>();
   /** The frames for everybody, and the restrictions that were found to cover none of their values. */
-  #open: { readonly restrictions: unknown; readonly frames: Frames } | null = null;
+  #unrestricted: { readonly restrictions: unknown; readonly frames: Frames } | null = null;
 
   /** @param encoded events of the batch, which all its audiences share */
   constructor(routing: Routing, filter: Filter, items: readonly Dispatched[], encoded: Map<WatchCommand, Frames>) {
     this.#routing = routing;
     this.#query = { type: 'changes', afterIndex: 0, rowsMax: 0, bytesMax: 0, ...filter };
     this.#encoded = encoded;
-    this.#guard = items.reduce((max, { values }) => Math.max(max, values?.guard ?? 0), 0);
+    this.#rulesEpoch = items.reduce((max, { values }) => Math.max(max, values?.rulesEpoch ?? 0), 0);
     const shown = items.flatMap(({ group, command: bare, after, values }) => {
       const whole = filter.values ? values?.command : bare;
       const command = whole === undefined ? null : onlyChanges(whole, (change) => shows(filter, change));
@@ -61,14 +61,14 @@ export class Delivery {
     if (ahead !== null) return this.#unseenBy(ahead, this.#shown, call);
     const { rules } = this.#routing;
     rules.epoch();
-    if (this.#open?.restrictions === rules.restrictions && (call.via === undefined || rules.restrictions.length === 0))
-      return this.#open.frames;
+    if (this.#unrestricted?.restrictions === rules.restrictions && (call.via === undefined || rules.restrictions.length === 0))
+      return this.#unrestricted.frames;
     const passed = this.#pass(this.#shown, call);
     if (passed === null) return null;
     const hidden = passed.flatMap(({ command }) => command.changes.map(({ restricted }) => (restricted === true ? 1 : 0))).join('');
     const frames = this.#frames.get(hidden) ?? this.#encode(passed);
     this.#frames.set(hidden, frames);
-    if (passed === this.#shown) this.#open = { restrictions: rules.restrictions, frames };
+    if (passed === this.#shown) this.#unrestricted = { restrictions: rules.restrictions, frames };
     return frames;
   }
 
@@ -92,7 +92,7 @@ export class Delivery {
   #pass(shown: readonly Shown[], call: Call): readonly Shown[] | null {
     if (!this.#query.values) return shown;
     const data = { kind: 'ok', commands: shown.map(({ command }) => command), upTo: LOG_START, more: false } as const;
-    const result = { data, guard: this.#guard };
+    const result = { data, guard: this.#rulesEpoch };
     try {
       const passed = this.#routing.gate.now(this.#query, result, call);
       if (passed === null) return null;

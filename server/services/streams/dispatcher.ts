@@ -77,7 +77,7 @@ export class Dispatcher {
   #started: Promise<void> | null = null;
   #state: { position: StreamPosition; recent: RecentChanges } | null = null;
   #feed: ChangeFeed | null = null;
-  #wantedAtMs = 0;
+  #lastUsedMs = 0;
   #rulesEpoch = 0;
   #work = 0;
 
@@ -100,7 +100,7 @@ export class Dispatcher {
    * @throws ServiceError if `default` cannot be read
    */
   async ready(): Promise<void> {
-    this.#wantedAtMs = this.#routing.waits.monotonicMs();
+    this.#lastUsedMs = this.#routing.waits.monotonicMs();
     this.#started ??= this.#start().catch((error: unknown) => {
       this.#started = null;
       throw error;
@@ -117,7 +117,7 @@ export class Dispatcher {
   /** Makes a stream a member, unless it is behind or follows a group that is left out. It may be ahead. */
   join(member: Member, filter: Filter, feed: ChangeFeed): boolean {
     this.share(feed);
-    if (this.#state === null || !feed.position.covers(this.#state.position) || this.unreadable.faultOf(feed.groups) !== null) return false;
+    if (this.#state === null || !feed.position.covers(this.#state.position) || this.unreadable.errorFor(feed.groups) !== null) return false;
     this.#members.set(member, { audience: this.#audiences.add(filter, member), dueMs: this.#routing.waits.monotonicMs() + BOOKMARK_MS });
     // The first member needs a timer for its bookmark.
     if (this.#members.size === 1) this.#alarm.wake();
@@ -155,8 +155,8 @@ export class Dispatcher {
   }
 
   async #start(): Promise<void> {
-    const now = await this.unreadable.start();
-    const feed = new ChangeFeed(this.#routing, NODE_CALL, startPositions(this.#routing, [], now), allGroupsBut(this.unreadable));
+    const states = await this.unreadable.start();
+    const feed = new ChangeFeed(this.#routing, NODE_CALL, startPositions(this.#routing, [], states), allGroupsBut(this.unreadable));
     await feed.begin((group, error) => this.unreadable.add(group, error));
     this.#feed = feed;
     this.#rulesEpoch = this.#routing.rules.epoch();
@@ -165,11 +165,11 @@ export class Dispatcher {
 
   #restartAt(position: StreamPosition): { position: StreamPosition; recent: RecentChanges } {
     this.#state = { position, recent: new RecentChanges(position) };
-    this.#tell({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
+    this.#notify({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
     return this.#state;
   }
 
-  #tell(round: Round): void {
+  #notify(round: Round): void {
     for (const listener of this.#listeners) listener(round);
   }
 
@@ -183,7 +183,7 @@ export class Dispatcher {
     let pollAtMs = 0;
     let failure: Error | undefined;
     try {
-      while (!this.#stopping.aborted && this.#isWanted()) {
+      while (!this.#stopping.aborted && this.#isInUse()) {
         // A replica that is out of service applies nothing, so no read would notice it.
         const view = engine.view(DEFAULT_GROUP);
         if (view.condition !== 'ok') throw new ReplicaUnavailableError(view.condition);
@@ -191,15 +191,15 @@ export class Dispatcher {
         requireFreshEnough(view, this.#routing.staleMsMax);
         this.bookmarks.backlogSinceMs ??= waits.monotonicMs();
         map.refresh();
-        const here = map.groups.filter((group) => remote.isHere(group));
-        for (const group of here)
+        const localGroups = map.groups.filter((group) => remote.isHere(group));
+        for (const group of localGroups)
           if (!listening.has(group))
             listening.set(
               group,
               engine.onApplied(group, () => this.#alarm.wake()),
             );
         const polls = feed.behind || waits.monotonicMs() >= pollAtMs;
-        const target = (group: string): number => (here.includes(group) ? engine.view(group).appliedIndex : polls ? Infinity : 0);
+        const target = (group: string): number => (localGroups.includes(group) ? engine.view(group).appliedIndex : polls ? Infinity : 0);
         this.unreadable.update();
         const { items, hasGap } = await this.#read(feed, target, unknown);
         if (polls) pollAtMs = waits.monotonicMs() + REMOTE_POLL_MS;
@@ -211,9 +211,9 @@ export class Dispatcher {
           const { position } = state;
           state = this.#restartAt(feed.position);
           await this.#each([...this.#members.keys()], position, () => null);
-        } else await this.#step(state, items, feed.position, here);
+        } else await this.#step(state, items, feed.position, localGroups);
         if (!feed.behind) this.bookmarks.backlogSinceMs = null;
-        const wakeAtMs = Math.min(this.#nextTickMs(), here.length < map.groups.length || outages !== '' ? pollAtMs : Infinity);
+        const wakeAtMs = Math.min(this.#nextTickMs(), localGroups.length < map.groups.length || outages !== '' ? pollAtMs : Infinity);
         if (feed.behind) await nextTurn();
         else await this.#alarm.sleep(Math.max(1, wakeAtMs - waits.monotonicMs()), this.#stopping);
       }
@@ -221,11 +221,11 @@ export class Dispatcher {
       failure = errorOf(error);
     }
     for (const end of listening.values()) end();
-    [this.#state, this.#started, this.bookmarks.backlogSinceMs, this.bookmarks.heldSinceMs] = [null, null, null, null];
+    [this.#state, this.#started, this.bookmarks.backlogSinceMs, this.bookmarks.blockedSinceMs] = [null, null, null, null];
     // A failure can leave members at different positions, so it ends their streams. Clients resume from their last events.
     const { position } = state;
     for (const member of this.#members.keys()) this.#release(member, position, failure);
-    this.#tell({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
+    this.#notify({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
   }
 
   async #read(
@@ -247,27 +247,27 @@ export class Dispatcher {
     let hasGap = false;
     for await (const item of feed.next(round)) {
       if (item.kind === 'change') items.push({ group: item.group, command: item.command, after: feed.position });
-      else if (!item.isHeld) {
+      else if (!item.isBlocked) {
         feed.skip(item.group, item.applied);
         unknown.delete(item.group);
         hasGap = true;
       }
     }
-    this.bookmarks.heldSinceMs = feed.isHeld ? (this.bookmarks.heldSinceMs ?? this.#routing.waits.monotonicMs()) : null;
-    if (feed.hasBegun) for (const [group, { index }] of feed.position.groups) this.#routing.places.explained(group, index);
+    this.bookmarks.blockedSinceMs = feed.isBlocked ? (this.bookmarks.blockedSinceMs ?? this.#routing.waits.monotonicMs()) : null;
+    if (feed.hasBegun) for (const [group, { index }] of feed.position.groups) this.#routing.placements.explained(group, index);
     return { items, hasGap };
   }
 
   /** Ends the streams that follow an unreadable group. Listeners read again, which fails for those that need it. */
   async #checkGroups(position: StreamPosition): Promise<void> {
     await this.#each(this.#members.keys(), position, (member) => member.check(false, position));
-    this.#tell({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
+    this.#notify({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
   }
 
-  #isWanted(): boolean {
+  #isInUse(): boolean {
     const nowMs = this.#routing.waits.monotonicMs();
-    if (this.#members.size > 0 || this.#listeners.size > 0) this.#wantedAtMs = nowMs;
-    return nowMs - this.#wantedAtMs < BOOKMARK_MS;
+    if (this.#members.size > 0 || this.#listeners.size > 0) this.#lastUsedMs = nowMs;
+    return nowMs - this.#lastUsedMs < BOOKMARK_MS;
   }
 
   #nextTickMs(): number {
@@ -279,12 +279,12 @@ export class Dispatcher {
     state: { position: StreamPosition; readonly recent: RecentChanges },
     items: readonly Dispatched[],
     end: StreamPosition,
-    here: readonly string[],
+    localGroups: readonly string[],
   ): Promise<void> {
     const { engine, rules, waits } = this.#routing;
     const before = state.position;
     // Caches of keys and rules go by the index that the engine reports, which can be a moment behind the state.
-    for (const group of here) {
+    for (const group of localGroups) {
       const { index = 0 } = end.groups.get(group) ?? {};
       if (engine.view(group).appliedIndex < index) await engine.waitApplied(group, index, { timeoutMs: PUBLISH_MS });
     }
@@ -297,7 +297,7 @@ export class Dispatcher {
       await this.#deliver(state, batch);
     }
     state.position = end;
-    this.#tell({ before, after: end, commands: items.map(({ command }) => command), hasGap: false, haveRulesChanged });
+    this.#notify({ before, after: end, commands: items.map(({ command }) => command), hasGap: false, haveRulesChanged });
     if (this.#woken.size > 0) await this.#each([...this.#woken], end, () => null);
     const due: Member[] = [];
     // Bookmarks wait for their tick. Otherwise each write would send those that have become due, just when its client wants to read.
@@ -318,9 +318,9 @@ export class Dispatcher {
    * @returns how many of the items can be delivered with them
    */
   async #readValues(items: readonly Dispatched[]): Promise<number> {
-    const wanted = items.filter(({ command }) => [...this.#audiences.of(command.changes)].some(({ filter }) => filter.values));
-    for (const group of new Set(wanted.map((item) => item.group))) {
-      const missing = wanted.filter((item) => item.group === group);
+    const needingValues = items.filter(({ command }) => [...this.#audiences.of(command.changes)].some(({ filter }) => filter.values));
+    for (const group of new Set(needingValues.map((item) => item.group))) {
+      const missing = needingValues.filter((item) => item.group === group);
       if (missing[0] === undefined) continue;
       const scope = [...new Set(missing.flatMap(({ command }) => command.changes.map(({ namespace }) => namespace)))];
       const query = { ...EVERYTHING, type: 'changes', afterIndex: missing[0].command.position.index - 1, scope, values: true } as const;
@@ -330,7 +330,7 @@ export class Dispatcher {
       const found = new Map(page.data.commands.map((command) => [command.position.index, command]));
       for (const item of missing) {
         const command = found.get(item.command.position.index);
-        if (command?.changes.length === item.command.changes.length) item.values = { command, guard: page.guard ?? 0 };
+        if (command?.changes.length === item.command.changes.length) item.values = { command, rulesEpoch: page.guard ?? 0 };
       }
       const { more, upTo } = page.data;
       const beyond = more ? missing.find(({ command }) => command.position.index > upTo.index) : undefined;

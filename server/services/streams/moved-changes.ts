@@ -13,7 +13,7 @@ export interface StartPosition extends LogPosition {
    * First index whose changes the consumer has asked for. Null if it has named no version of this group; if a namespace has left the group,
    * the consumer then wants only later changes.
    */
-  readonly askedFrom: number | null;
+  readonly requestedFrom: number | null;
 }
 
 export class MovedChanges {
@@ -65,11 +65,11 @@ export class MovedChanges {
   #startEarlier(): boolean {
     for (const { from, to, range, fromFinalIndex, toStartIndex } of this.#services.map.registry.ledger) {
       const [before, after] = [this.#start.get(from), this.#start.get(to)];
-      const askedFrom = toStartIndex - 1;
-      if ((before?.askedFrom ?? Infinity) >= fromFinalIndex || (after?.askedFrom ?? Infinity) <= askedFrom) continue;
+      const requestedFrom = toStartIndex - 1;
+      if ((before?.requestedFrom ?? Infinity) >= fromFinalIndex || (after?.requestedFrom ?? Infinity) <= requestedFrom) continue;
       if (!this.#groups.concerns(range)) continue;
-      const isEarly = after !== undefined && after.index <= askedFrom;
-      this.#start = new Map(this.#start).set(to, { ...(isEarly ? after : this.#positionAt(to, askedFrom)), askedFrom });
+      const isEarly = after !== undefined && after.index <= requestedFrom;
+      this.#start = new Map(this.#start).set(to, { ...(isEarly ? after : this.#positionAt(to, requestedFrom)), requestedFrom });
       return true;
     }
     return false;

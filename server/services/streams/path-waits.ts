@@ -35,7 +35,7 @@ export class PathWaits {
   readonly #waitsMax: number;
   readonly #waiting = new PrefixIndex<Alarm>();
   /** Waits that some changes of the rules end, each with its test for that. */
-  readonly #ruled = new Map<Alarm, () => boolean>();
+  readonly #ruleDependent = new Map<Alarm, () => boolean>();
   #count = 0;
   #relayed = 0;
   #unlisten: (() => void) | null = null;
@@ -78,7 +78,7 @@ export class PathWaits {
     this.#unlisten ??= dispatcher.listen((round) => this.#wake(round));
     const end = (): void => {
       for (const prefix of prefixes) this.#waiting.delete(prefix, alarm);
-      this.#ruled.delete(alarm);
+      this.#ruleDependent.delete(alarm);
       this.#count -= 1;
       if (this.#count > 0) return;
       this.#unlisten?.();
@@ -91,7 +91,7 @@ export class PathWaits {
       throw error;
     }
     for (const prefix of prefixes) this.#waiting.add(prefix, alarm);
-    if (isOutdated !== undefined) this.#ruled.set(alarm, isOutdated);
+    if (isOutdated !== undefined) this.#ruleDependent.set(alarm, isOutdated);
     const next = async (ms: number, signal: AbortSignal): Promise<void> => {
       if (dispatcher.position !== null) await alarm.sleep(ms, signal);
       if (signal.aborted) return;
@@ -103,7 +103,7 @@ export class PathWaits {
   }
 
   #wake({ commands, hasGap, haveRulesChanged }: Round): void {
-    if (haveRulesChanged) for (const [alarm, isOutdated] of this.#ruled) if (isOutdated()) alarm.wake();
+    if (haveRulesChanged) for (const [alarm, isOutdated] of this.#ruleDependent) if (isOutdated()) alarm.wake();
     if (hasGap) this.#waiting.below('', wake);
     for (const { changes } of commands) for (const change of changes) this.#wakeFor(change);
   }

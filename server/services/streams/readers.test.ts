@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { formatToken } from '../../../lib/contract/token.ts';
-import { Readers } from './readers.ts';
+import { Subscribers } from './readers.ts';
 
 test('a subscriber is counted once, by what its furthest stream was sent, and forgotten some time after it has disconnected', () => {
   let now = 0;
-  const readers = new Readers({ monotonicMs: () => now, wallMs: () => now }, 'n');
+  const readers = new Subscribers({ monotonicMs: () => now, wallMs: () => now }, 'n');
   const first = readers.follow('shop/1', { namespace: 'shop', subtree: false });
   const second = readers.follow('shop/1', { namespace: null, subtree: true });
-  first.told('1:4');
-  second.told('1:5');
+  first.sent('1:4');
+  second.sent('1:5');
   readers.report('shop/1', 'shop', '1:3');
   const known = (namespace: string): unknown =>
     readers.of(namespace).map(({ name, told, has }) => [name, formatToken(told), formatToken(has)]);
@@ -19,7 +19,7 @@ test('a subscriber is counted once, by what its furthest stream was sent, and fo
   ]);
   const before = readers.revision;
   expect(readers.revision).toBe(before);
-  first.told('1:7');
+  first.sent('1:7');
   expect(readers.revision).not.toBe(before);
   first.end();
   second.end();

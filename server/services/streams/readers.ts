@@ -9,7 +9,7 @@ import type { Sources } from '../settings.ts';
 import { topicsOfFilter, topicsOfNamespace } from './audiences.ts';
 
 /** How long a subscriber stays in the list after its stream has ended, so that a rolling update does not look like a failure. */
-const GONE_MS = 30_000;
+const DISCONNECTED_MS = 30_000;
 /** Most subscribers in the list. Beyond that, those that have been disconnected longest are dropped early. */
 const ROWS_MAX = 20_000;
 /** Most confirmations kept per subscriber: its first ones and its latest. They date the revision that it runs. */
@@ -44,7 +44,7 @@ interface Row {
   readonly follows: Scope | PathSubject;
   open: number;
   /** Open streams, whose tokens may be newer than the version recorded as sent. */
-  streams: Set<Following> | null;
+  streams: Set<StreamTracker> | null;
   told: Token;
   has: Token;
   reports: Confirmation[];
@@ -54,32 +54,32 @@ interface Row {
   /** Keys that the subscriber still uses at an older version. */
   pinned: { readonly state: Token; readonly keys: readonly string[] | null } | null;
   /** Last response to a blocking query: its index, and the state that it was read from; null if there was none. */
-  answered: { readonly index: number; readonly state: Token } | null;
+  lastResponse: { readonly index: number; readonly state: Token } | null;
   /** Whether a read was refused for lack of the reveal permission since the last stream began. */
   isRefused: boolean;
   seenAtMs: number;
 }
 
 /** An open stream. Its token is only parsed when somebody asks for the list, or when it ends. */
-export interface Following {
+export interface StreamTracker {
   readonly token: string | null;
   /** The consumer for which it resolves inherited values; undefined if it takes own entries only. */
   readonly consumer: string | undefined;
   /** Records that everything up to a token was sent. */
-  told(token: string): void;
+  sent(token: string): void;
   end(): void;
 }
 
 /** Functions with which a running blocking query reports on its subscriber. */
-export interface Polling {
+export interface PollTracker {
   /** Records that the subscriber has everything in this state. */
   has(state: Token): void;
   /** Records that a response is sent. The subscriber's next query will contain `index` if the response arrives. */
-  told(index: number, state: Token): void;
+  sent(index: number, state: Token): void;
   end(): void;
 }
 
-export interface KnownReader {
+export interface KnownSubscriber {
   readonly name: string;
   readonly told: Token;
   readonly has: Token;
@@ -95,30 +95,30 @@ export interface KnownReader {
   readonly unaffected: boolean;
 }
 
-export class Readers {
-  static readonly #Stream = class implements Following {
+export class Subscribers {
+  static readonly #Stream = class implements StreamTracker {
     token: string | null = null;
     readonly consumer: string | undefined;
-    readonly #readers: Readers;
+    readonly #subscribers: Subscribers;
     readonly #row: Row;
 
-    constructor(readers: Readers, row: Row, consumer: string | undefined) {
+    constructor(subscribers: Subscribers, row: Row, consumer: string | undefined) {
       this.consumer = consumer;
-      this.#readers = readers;
+      this.#subscribers = subscribers;
       this.#row = row;
     }
 
-    told(token: string): void {
-      if (token !== this.token) this.#readers.#changes++;
+    sent(token: string): void {
+      if (token !== this.token) this.#subscribers.#changes++;
       this.token = token;
     }
 
     end(): void {
-      const [readers, row] = [this.#readers, this.#row];
-      row.told = toldOf(row.told, [this]);
+      const [subscribers, row] = [this.#subscribers, this.#row];
+      row.told = sentTokenOf(row.told, [this]);
       row.streams?.delete(this);
-      readers.#changes++;
-      readers.#close(row);
+      subscribers.#changes++;
+      subscribers.#close(row);
     }
   };
 
@@ -128,7 +128,7 @@ export class Readers {
   readonly #rows = new Map<string, Row>();
   readonly #byTopic = new Map<string, Set<Row>>();
   /** Rows without an open stream or query, the one that was seen longest ago first. */
-  readonly #gone = new Set<Row>();
+  readonly #disconnected = new Set<Row>();
   #changes = 0;
 
   /** @param start random text that distinguishes this process from earlier ones */
@@ -150,9 +150,9 @@ export class Readers {
   }
 
   /** Records that a stream has begun. */
-  follow(name: string, { namespace, subtree, prefix = '' }: Scope, consumer?: string): Following {
+  follow(name: string, { namespace, subtree, prefix = '' }: Scope, consumer?: string): StreamTracker {
     const row = this.#open(name, { namespace, subtree, prefix });
-    const stream = new Readers.#Stream(this, row, consumer);
+    const stream = new Subscribers.#Stream(this, row, consumer);
     row.isRefused = false;
     (row.streams ??= new Set()).add(stream);
     this.#changes++;
@@ -189,13 +189,13 @@ export class Readers {
    *
    * @param index index in the query. If the last response had the same index, the subscriber has received it
    */
-  poll(name: string, { path, isPrefix }: PathSubject, index: number): Polling {
+  poll(name: string, { path, isPrefix }: PathSubject, index: number): PollTracker {
     const row = this.#open(name, { path, isPrefix });
-    if (row.answered?.index === index) this.#advance(row, 'has', row.answered.state);
+    if (row.lastResponse?.index === index) this.#advance(row, 'has', row.lastResponse.state);
     return {
       has: (state) => this.#advance(row, 'has', state),
-      told: (next, state) => {
-        row.answered = { index: next, state };
+      sent: (next, state) => {
+        row.lastResponse = { index: next, state };
         this.#advance(row, 'told', state);
       },
       end: () => this.#close(row),
@@ -203,8 +203,8 @@ export class Readers {
   }
 
   /** Subscribers that follow a namespace, or one entry of it, each once. */
-  of(namespace: string, key: string | null = null): readonly KnownReader[] {
-    return mergeReaders(this.#rowsOf(namespace, key).map((row) => readerOf(row, key)));
+  of(namespace: string, key: string | null = null): readonly KnownSubscriber[] {
+    return mergeSubscribers(this.#rowsOf(namespace, key).map((row) => subscriberOf(row, key)));
   }
 
   /**
@@ -231,19 +231,19 @@ export class Readers {
   #open(name: string, follows: Row['follows']): Row {
     const row = this.#row(name, follows);
     row.open++;
-    this.#gone.delete(row);
+    this.#disconnected.delete(row);
     return row;
   }
 
   #close(row: Row): void {
     row.open--;
-    this.#see(row);
+    this.#markSeen(row);
   }
 
-  #see(row: Row): void {
+  #markSeen(row: Row): void {
     row.seenAtMs = this.#monotonicMs();
-    this.#gone.delete(row);
-    if (row.open === 0) this.#gone.add(row);
+    this.#disconnected.delete(row);
+    if (row.open === 0) this.#disconnected.add(row);
   }
 
   #row(name: string, follows: Row['follows']): Row {
@@ -263,7 +263,7 @@ export class Readers {
         reportedAtMs: null,
         keys: null,
         pinned: null,
-        answered: null,
+        lastResponse: null,
         isRefused: false,
         seenAtMs: 0,
       };
@@ -271,7 +271,7 @@ export class Readers {
       for (const topic of topicsOf(follows)) this.#byTopic.set(topic, (this.#byTopic.get(topic) ?? new Set<Row>()).add(row));
       this.#changes++;
     }
-    this.#see(row);
+    this.#markSeen(row);
     return row;
   }
 
@@ -287,9 +287,9 @@ export class Readers {
 
   #forget(): void {
     const nowMs = this.#monotonicMs();
-    for (const row of this.#gone) {
-      if (nowMs - row.seenAtMs < GONE_MS && this.#rows.size <= ROWS_MAX) break;
-      this.#gone.delete(row);
+    for (const row of this.#disconnected) {
+      if (nowMs - row.seenAtMs < DISCONNECTED_MS && this.#rows.size <= ROWS_MAX) break;
+      this.#disconnected.delete(row);
       this.#rows.delete(row.id);
       for (const topic of topicsOf(row.follows)) {
         const rows = this.#byTopic.get(topic);
@@ -311,9 +311,9 @@ function topicsOf(follows: Row['follows']): readonly string[] {
   return [...(follows.isPrefix ? [`${folder}/`] : []), ...above.map((topic) => BELOW + topic)];
 }
 
-function toldOf(told: Token, streams: Iterable<Following>): Token {
+function sentTokenOf(sent: Token, streams: Iterable<StreamTracker>): Token {
   const tokens = new Set(Array.from(streams, ({ token }) => token));
-  return [...tokens].reduce((all, token) => (token === null ? all : merge(all, parseToken(token))), told);
+  return [...tokens].reduce((all, token) => (token === null ? all : merge(all, parseToken(token))), sent);
 }
 
 /** In reports, `*` also matches slashes. */
@@ -323,9 +323,9 @@ function bounded(patterns: readonly string[] | undefined): readonly string[] | n
     : patterns.map((pattern) => pattern.replaceAll(/\*+/g, '**'));
 }
 
-function readerOf(row: Row, key: string | null): KnownReader {
+function subscriberOf(row: Row, key: string | null): KnownSubscriber {
   const { name, has, reports, reportedAtMs, open, keys, pinned } = row;
-  const told = toldOf(row.told, row.streams ?? []);
+  const told = sentTokenOf(row.told, row.streams ?? []);
   const pollers = 'path' in row.follows ? Math.max(1, open) : 0;
   const matches = (patterns: readonly string[] | null): boolean =>
     key === null || patterns === null || patterns.some((pattern) => matchesPattern(pattern, key));
@@ -349,8 +349,8 @@ function concerns(follows: Row['follows'], namespace: string, key: string | null
     const { path, isPrefix } = follows;
     if (key === null)
       return isPrefix ? rangeWithin(path, namespace) !== null : candidatesOf(path).some((name) => name.namespace === namespace);
-    const asked = pathOf({ namespace, key });
-    return isPrefix ? asked.startsWith(path) : asked === path;
+    const entryPath = pathOf({ namespace, key });
+    return isPrefix ? entryPath.startsWith(path) : entryPath === path;
   }
   if (key !== null && !key.startsWith(follows.prefix ?? '')) return false;
   return follows.namespace === null || follows.namespace === namespace || (follows.subtree && isWithin(namespace, follows.namespace));
@@ -366,7 +366,7 @@ function merge(before: Token, after: Token): Token {
   }
 }
 
-function mergeReader(a: KnownReader, b: KnownReader): KnownReader {
+function mergeSubscriber(a: KnownSubscriber, b: KnownSubscriber): KnownSubscriber {
   const { name, reportedAtMs, unaffected } = (a.reportedAtMs ?? -1) >= (b.reportedAtMs ?? -1) ? a : b;
   const reports = [...a.reports, ...b.reports].toSorted((x, y) => x.atMs - y.atMs);
   reports.splice(2, reports.length - REPORTS_MAX);
@@ -377,11 +377,11 @@ function mergeReader(a: KnownReader, b: KnownReader): KnownReader {
 }
 
 /** Merges subscribers of the same name, on whatever nodes and streams they are. */
-export function mergeReaders(readers: readonly KnownReader[]): readonly KnownReader[] {
-  const byName = new Map<string, KnownReader>();
-  for (const reader of readers) {
-    const known = byName.get(reader.name);
-    byName.set(reader.name, known === undefined ? reader : mergeReader(known, reader));
+export function mergeSubscribers(subscribers: readonly KnownSubscriber[]): readonly KnownSubscriber[] {
+  const byName = new Map<string, KnownSubscriber>();
+  for (const subscriber of subscribers) {
+    const known = byName.get(subscriber.name);
+    byName.set(subscriber.name, known === undefined ? subscriber : mergeSubscriber(known, subscriber));
   }
   return [...byName.values()];
 }

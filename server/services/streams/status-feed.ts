@@ -6,7 +6,7 @@ import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
 
-const ASK_MS = 500;
+const POLL_MS = 500;
 /** Interval at which an unchanged status is sent again, so that the ages on the screen stay true. */
 const REPEAT_MS = 1_000;
 
@@ -17,7 +17,7 @@ export class StatusFeed {
   readonly #monotonicMs: () => MonotonicMs;
   readonly #listeners = new Set<Listener>();
   #timer: NodeJS.Timeout | null = null;
-  #asking = false;
+  #polling = false;
   #last: { readonly text: string; readonly atMs: number } | null = null;
 
   constructor(engine: Engine, monotonicMs: () => MonotonicMs) {
@@ -29,8 +29,8 @@ export class StatusFeed {
     this.#listeners.add(listener);
     // A new listener needs a status at once. The others get the same one.
     this.#last = null;
-    void this.#ask();
-    this.#timer ??= setInterval(() => void this.#ask(), ASK_MS);
+    void this.#poll();
+    this.#timer ??= setInterval(() => void this.#poll(), POLL_MS);
     return () => {
       this.#listeners.delete(listener);
       if (this.#listeners.size > 0 || this.#timer === null) return;
@@ -39,9 +39,9 @@ export class StatusFeed {
     };
   }
 
-  async #ask(): Promise<void> {
-    if (this.#asking) return;
-    this.#asking = true;
+  async #poll(): Promise<void> {
+    if (this.#polling) return;
+    this.#polling = true;
     try {
       const status = await this.#engine.status();
       const text = JSON.stringify(status);
@@ -52,7 +52,7 @@ export class StatusFeed {
     } catch {
       // A stopping node no longer reports its status, and its streams end with it.
     } finally {
-      this.#asking = false;
+      this.#polling = false;
     }
   }
 }

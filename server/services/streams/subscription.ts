@@ -40,7 +40,7 @@ export interface SubscriptionOptions {
   /** A watch gets bookmarks, and ends at a gap. The console continues after one. */
   readonly kind: 'watch' | 'console';
   /** Gets the token of what is sent. */
-  readonly reader?: { told(token: string): void } | undefined;
+  readonly tracker?: { sent(token: string): void } | undefined;
   /** Whether the links have changed with which the stream began. It then fails with `StreamOutdated`, before it sends any more. */
   readonly isOutdated?: (() => boolean) | undefined;
 }
@@ -70,7 +70,7 @@ export class Subscription implements Member {
   readonly #call: Call;
   readonly #sink: EventSink;
   readonly #kind: SubscriptionOptions['kind'];
-  readonly #reader: SubscriptionOptions['reader'];
+  readonly #tracker: SubscriptionOptions['tracker'];
   readonly #access: Access;
   readonly #isOutdated: SubscriptionOptions['isOutdated'];
   #filter: Filter;
@@ -90,7 +90,7 @@ export class Subscription implements Member {
     this.#call = call;
     this.#sink = sink;
     this.#kind = options.kind;
-    this.#reader = options.reader;
+    this.#tracker = options.tracker;
     this.#isOutdated = options.isOutdated;
     this.#access = new Access(services, call.principal);
     const { namespacePrefix, subtree, keyPrefix, values } = options.filter;
@@ -147,9 +147,9 @@ export class Subscription implements Member {
       if (this.#sink.isClosed) return undefined;
       const [from, shared] = [this.feed.position, dispatcher.position];
       this.#isWoken = false;
-      const wanted = (await ordered?.read(shared === null ? from : from.merged(shared))) ?? null;
+      const required = (await ordered?.read(shared === null ? from : from.merged(shared))) ?? null;
       await this.#readPages(ordered, (group) =>
-        toEnd ? Infinity : Math.max(dispatcher.position?.indexIn(group) ?? 0, wanted?.group === group ? wanted.index : 0),
+        toEnd ? Infinity : Math.max(dispatcher.position?.indexIn(group) ?? 0, required?.group === group ? required.index : 0),
       );
       if (this.feed.behind) continue;
       const hasBegun = await this.feed.begin();
@@ -221,8 +221,8 @@ export class Subscription implements Member {
 
   check(isBookmarkDue: boolean, position: StreamPosition): number | null {
     this.#assertJoined();
-    const fault = this.#services.dispatcher.unreadable.faultOf(this.feed.groups);
-    if (fault !== null) throw fault;
+    const error = this.#services.dispatcher.unreadable.errorFor(this.feed.groups);
+    if (error !== null) throw error;
     if (this.#authorize() !== 'same' || this.#isOutdated?.() === true) return null;
     if (!isBookmarkDue || this.#kind !== 'watch' || this.#sink.isBusy) return 0;
     this.#isAhead &&= !position.covers(this.feed.position);
@@ -268,7 +268,7 @@ export class Subscription implements Member {
 
   #write(frames: Frames): number {
     if (this.#sink.isClosed || frames.bytes.length === 0) return 0;
-    if (frames.id !== undefined) this.#reader?.told(frames.id);
+    if (frames.id !== undefined) this.#tracker?.sent(frames.id);
     this.#sink.write(frames);
     return frames.bytes.length;
   }

@@ -24,7 +24,7 @@ export const NODE_CALL: Call = {
   requestId: 'dispatcher',
   // The other groups wait for as long as the read of one that has just failed.
   consistency: { token: [], mode: 'eventual', maxWaitMs: 1_000, onTimeout: 'fail', node: null },
-  gone: () => new AbortController().signal,
+  disconnectSignal: () => new AbortController().signal,
   relayed: false,
   restricted: 'unchecked',
 };
@@ -96,7 +96,7 @@ export class UnreadableGroups {
   }
 
   /** Why a feed cannot get all its changes from the dispatcher; null if it can. */
-  faultOf(groups: NeededGroups): Error | null {
+  errorFor(groups: NeededGroups): Error | null {
     for (const [group, { error }] of this.#outages) if (groups.needs(group)) return error;
     return null;
   }

@@ -1,8 +1,8 @@
 /** The work of the value threads. Arguments and results are plain data. */
 import type { EntryType } from '../../../lib/contract/model.ts';
-import type { ValueFault } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/fault.ts';
 import type { SchemaLint } from '../../../lib/values/schema/compile.ts';
-import { valueFault } from '../../../lib/values/value-fault.ts';
+import { valueViolation } from '../../../lib/values/value-fault.ts';
 import type { MatchJob, MatchResult } from '../../libraries/schema-match/match-job.ts';
 
 export type Job =
@@ -11,7 +11,7 @@ export type Job =
   | MatchJob;
 
 export interface JobResults {
-  readonly type: ValueFault | null;
+  readonly type: ValueViolation | null;
   readonly lint: SchemaLint;
   readonly match: MatchResult;
 }
@@ -19,7 +19,7 @@ export interface JobResults {
 export async function runJob(job: Job): Promise<JobResults[Job['kind']]> {
   switch (job.kind) {
     case 'type':
-      return valueFault(job.type, job.value);
+      return valueViolation(job.type, job.value);
     case 'lint':
       return (await import('../../../lib/values/schema/compile.ts')).lintSchema(job.schema);
     case 'match':

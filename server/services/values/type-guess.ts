@@ -18,7 +18,7 @@ export class TypeGuess {
   }
 
   /** Records the type of an entry that a put has found. */
-  met(namespace: string, type: EntryType): void {
+  record(namespace: string, type: EntryType): void {
     const texts = this.#texts.get(namespace) ?? 0;
     this.#texts.delete(namespace);
     if (type !== 'text') return;

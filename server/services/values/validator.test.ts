@@ -36,22 +36,22 @@ afterEach(async () => {
 test('validates large values on another thread, in any order of requests', async () => {
   const validator = started();
   const large = `[${'1,'.repeat(50_000)}1]`;
-  const faults = await Promise.all([
-    validator.judge('json', large),
-    validator.judge('json', `${large}]`),
-    validator.judge('json', large),
-    validator.judge('json', '[1'),
+  const errors = await Promise.all([
+    validator.validate('json', large),
+    validator.validate('json', `${large}]`),
+    validator.validate('json', large),
+    validator.validate('json', '[1'),
   ]);
-  expect(faults.map((fault) => fault?.offset ?? null)).toEqual([null, large.length, null, 2]);
+  expect(errors.map((error) => error?.offset ?? null)).toEqual([null, large.length, null, 2]);
 });
 
 test('completes pending validations when it is closed', async () => {
   const validator = started();
   const large = `[${'1,'.repeat(50_000)}1`;
-  const asked = validator.judge('json', large);
+  const pending = validator.validate('json', large);
   await validator.close();
-  expect((await asked)?.offset).toBe(large.length);
-  expect((await validator.judge('json', large))?.offset).toBe(large.length);
+  expect((await pending)?.offset).toBe(large.length);
+  expect((await validator.validate('json', large))?.offset).toBe(large.length);
 });
 
 const matchJob = (pattern: string, value: string) =>

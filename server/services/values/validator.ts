@@ -1,7 +1,7 @@
 /** Validates values: the types of small ones on the calling thread, large ones and all schemas on other threads and within bounds. */
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { valueFault } from '../../../lib/values/value-fault.ts';
-import type { ValueFault } from '../../../lib/values/fault.ts';
+import { valueViolation } from '../../../lib/values/value-fault.ts';
+import type { ValueViolation } from '../../../lib/values/fault.ts';
 import type { SchemaLint } from '../../../lib/values/schema/compile.ts';
 import { ServiceError } from '../errors.ts';
 import type { MatchJob, MatchResult } from '../../libraries/schema-match/match-job.ts';
@@ -18,7 +18,12 @@ const INLINE_CHARS_MAX: Readonly<Record<EntryType, number>> = {
   yaml: 4_096,
 };
 
-const TOO_LONG: ValueFault = { detail: 'it takes too long to check: make it smaller or store it as text', line: 1, column: 1, offset: 0 };
+const TOO_LONG: ValueViolation = {
+  detail: 'it takes too long to check: make it smaller or store it as text',
+  line: 1,
+  column: 1,
+  offset: 0,
+};
 
 /** Longest time that a schema validation waits for its turn. */
 const WAIT_MS_MAX = 5_000;
@@ -41,10 +46,10 @@ export class ValueValidator {
   }
 
   /** Returns the validation error of a value, or null if it is valid for its type. */
-  async judge(type: EntryType, value: string): Promise<ValueFault | null> {
-    if (value.length <= INLINE_CHARS_MAX[type]) return valueFault(type, value);
+  async validate(type: EntryType, value: string): Promise<ValueViolation | null> {
+    if (value.length <= INLINE_CHARS_MAX[type]) return valueViolation(type, value);
     const result = await this.#types.run('', { kind: 'type', type, value });
-    if (result === 'dropped') return valueFault(type, value);
+    if (result === 'dropped') return valueViolation(type, value);
     return result === 'exceeded' ? TOO_LONG : result;
   }
 

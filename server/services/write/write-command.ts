@@ -14,7 +14,7 @@ import { clusterWriteEpoch } from '../reauthorize.ts';
 import type { WriteToCheck } from './stages.ts';
 
 const GENERATED_KEY_BYTES = 10;
-const AGAIN_MS = 15;
+const RETRY_MS = 15;
 /** Idempotency key that this node has made: it begins with the time, milliseconds in hexadecimal. */
 const GENERATED_KEY = /^auto-([0-9a-f]{12})-/;
 
@@ -53,7 +53,7 @@ export async function writeCommand(
   request: WriteRequest,
   deadlineMs = writeDeadline(services, call),
 ): Promise<Written> {
-  const { checkWrite, lag, places, rules, sources, waits } = services;
+  const { checkWrite, lag, placements, rules, sources, waits } = services;
   const { checkReplay, encryptBody, encryptIdempotency } = services.encryption;
   const { namespace, frees, right, pointerTo } = request;
   const key = call.write.idempotencyKey ?? generateKey(sources);
@@ -65,8 +65,8 @@ export async function writeCommand(
       namespace === null
         ? { epoch: clusterWriteEpoch(services, call), body: request.body }
         : await checkWrite(services, call, { namespace, body: request.body, right, pointerTo, attempt });
-    const place = await placeOfWrite(services, namespace, call, deadlineMs);
-    const { group } = place;
+    const placement = await placementOfWrite(services, namespace, call, deadlineMs);
+    const { group } = placement;
     const keyId = namespace === null ? null : rules.encryptionKeyId;
     const command: ProposedCommand = {
       actor,
@@ -77,26 +77,26 @@ export async function writeCommand(
     };
     const timeoutMs = Math.max(1, deadlineMs - sources.monotonicMs());
     const options = { timeoutMs, forward: call.write.forward, frees, after };
-    const outcome = await propose(services, place, command, options, call, deadlineMs);
+    const outcome = await propose(services, placement, command, options, call, deadlineMs);
     if (outcome.kind === 'key-changed') {
       await lag.forwardIfBehind(call, outcome.epoch);
-      await rules.reach(outcome.epoch, { deadlineMs, gone: call.gone() });
+      await rules.reach(outcome.epoch, { deadlineMs, signal: call.disconnectSignal() });
       continue;
     }
-    if (outcome.kind !== 'applied') throw lostFate(outcome, key);
+    if (outcome.kind !== 'applied') throw proposalErrorOf(outcome, key);
     const written = writtenOf(group, checkReplay(services, idempotency, outcome.applied), after, deadlineMs);
     const { data } = written;
     // The rules have changed since the command was validated. A change of the rules themselves is retried by `changeDocument`.
     if (data.kind === 'refused' && data.code === 'rules-changed' && body.type !== 'put-document') {
       await lag.forwardIfBehind(call, data.epoch);
-      await rules.reach(data.epoch, { deadlineMs, gone: call.gone() });
+      await rules.reach(data.epoch, { deadlineMs, signal: call.disconnectSignal() });
       // The group enforces this epoch already, but this node does not know yet that commands may carry one.
-      if (data.epoch <= epoch) await waits.pause(AGAIN_MS, deadlineMs, call.gone());
+      if (data.epoch <= epoch) await waits.pause(RETRY_MS, deadlineMs, call.disconnectSignal());
       continue;
     }
     // The group does not own the namespace and has done nothing: the same command goes to its next owner.
     if (namespace !== null && data.kind === 'moved') {
-      await places.hold(namespace, { group }, call, deadlineMs);
+      await placements.waitForMove(namespace, { group }, call, deadlineMs);
       continue;
     }
     const isRetried = data.kind === 'refused' && (data.code === 'rules-changed' || data.code === 'type-changed');
@@ -107,44 +107,44 @@ export async function writeCommand(
 }
 
 /** Finds the placement of a write. A null namespace means data of the whole cluster. */
-export async function placeOfWrite(
-  { places }: Pick<Services, 'places'>,
+export async function placementOfWrite(
+  { placements }: Pick<Services, 'placements'>,
   namespace: string | null,
   call: Call,
   deadlineMs: number,
 ): Promise<RequestPlacement> {
   const { token } = call.consistency;
-  if (namespace !== null) return places.find(namespace, token, call, deadlineMs);
-  await places.ready(token, call, deadlineMs);
-  return places.ofGroup(CLUSTER_GROUP, token);
+  if (namespace !== null) return placements.find(namespace, token, call, deadlineMs);
+  await placements.ready(token, call, deadlineMs);
+  return placements.ofGroup(CLUSTER_GROUP, token);
 }
 
 /** Proposes a command to a group, through another node if this one has no replica of it. */
 async function propose(
   services: Services,
-  place: RequestPlacement,
+  placement: RequestPlacement,
   command: ProposedCommand,
   options: ProposeOptions,
   call: Call,
   deadlineMs: number,
 ): Promise<ProposeOutcome> {
   const { remote } = services;
-  return remote.isHere(place.group)
-    ? proposeHere(services, place, command, options, call, deadlineMs)
-    : remote.propose(place, command, options, call);
+  return remote.isHere(placement.group)
+    ? proposeHere(services, placement, command, options, call, deadlineMs)
+    : remote.propose(placement, command, options, call);
 }
 
 /** Proposes a command to a group that this node has a replica of, once the versions that the call demands are committed. */
 export async function proposeHere(
   { engine, replicas, waits }: Pick<Services, 'engine' | 'replicas' | 'waits'>,
-  place: RequestPlacement,
+  placement: RequestPlacement,
   command: ProposedCommand,
   options: ProposeOptions,
   call: Call,
   deadlineMs: number,
 ): Promise<ProposeOutcome> {
-  await replicas.beforeWrite(place, call, deadlineMs);
-  return engine.propose(place.group, command, { ...options, timeoutMs: Math.max(1, waits.restMs(deadlineMs)) });
+  await replicas.beforeWrite(placement, call, deadlineMs);
+  return engine.propose(placement.group, command, { ...options, timeoutMs: Math.max(1, waits.remainingMs(deadlineMs)) });
 }
 
 /** The command as `group` expects it: preconditions name a version's group only if it is another one. */
@@ -193,7 +193,7 @@ function writtenOf(group: string, applied: Applied, after: ClockValue | null, de
   return { data, group: applied.resultGroup ?? group, position, replayed, clock, clockIgnored, deadlineMs };
 }
 
-function lostFate(outcome: Exclude<ProposeOutcome, { kind: 'applied' | 'key-changed' }>, idempotencyKey: string): Error {
+function proposalErrorOf(outcome: Exclude<ProposeOutcome, { kind: 'applied' | 'key-changed' }>, idempotencyKey: string): Error {
   switch (outcome.kind) {
     case 'no-leader':
       return new ServiceError('no-leader', 'no leader was found in time; the write was certainly not proposed', {
@@ -209,7 +209,7 @@ function lostFate(outcome: Exclude<ProposeOutcome, { kind: 'applied' | 'key-chan
     case 'unknown':
       return new ServiceError(
         'write-outcome-unknown',
-        `${LOST[outcome.reason]}: repeat the request with the Idempotency-Key in this problem to learn what became of it, or to have it done`,
+        `${UNKNOWN_REASONS[outcome.reason]}: repeat the request with the Idempotency-Key in this problem to learn what became of it, or to have it done`,
         {
           idempotencyKey,
           retryAfterMs: 250,
@@ -220,7 +220,7 @@ function lostFate(outcome: Exclude<ProposeOutcome, { kind: 'applied' | 'key-chan
   }
 }
 
-const LOST = {
+const UNKNOWN_REASONS = {
   'leadership-lost': 'leadership changed before the write was confirmed',
   'connection-lost': 'the connection to the leader was cut before it answered',
   deadline: 'the write was not confirmed in time',

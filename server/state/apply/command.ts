@@ -29,7 +29,7 @@ function subjectOf(body: CommandBody): string | null {
  * Whether a result is final, and is stored for retries. `type-changed` and `rules-changed` are not: the proposer validates and proposes the
  * command again.
  */
-function isAnswer(result: CommandResult): boolean {
+function isFinal(result: CommandResult): boolean {
   return !(result.kind === 'refused' && (result.code === 'type-changed' || result.code === 'rules-changed'));
 }
 
@@ -40,7 +40,7 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
   // A new leader that has not applied an activation yet can append a write that is not encrypted with the active key.
   if (namespace !== null && epoch < context.encryption.epoch) context.scrubUnlessRewriting();
   // The check comes first, even before the stored result of a repeated request, which the namespace's present group has as well.
-  if (namespace !== null && !context.keeps(namespace)) return { result: { kind: 'moved' }, replayed: false, resultPosition: position };
+  if (namespace !== null && !context.owns(namespace)) return { result: { kind: 'moved' }, replayed: false, resultPosition: position };
   if (idempotency !== null) {
     const first = statements.recorded.get({ scope: idempotency.scope });
     if (first !== undefined) {
@@ -59,15 +59,15 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
       };
     }
   }
-  const { guard } = context.progress;
+  const { guard: rulesEpoch } = context.progress;
   // From level 4 on, a command for the whole cluster is guarded too, if it carries an epoch.
-  if ((namespace !== null || (epoch > 0 && command.level >= REVIEW_LEVEL)) && epoch < guard) {
-    return { result: { kind: 'refused', code: 'rules-changed', epoch: guard }, replayed: false, resultPosition: position };
+  if ((namespace !== null || (epoch > 0 && command.level >= REVIEW_LEVEL)) && epoch < rulesEpoch) {
+    return { result: { kind: 'refused', code: 'rules-changed', epoch: rulesEpoch }, replayed: false, resultPosition: position };
   }
   context.epoch = epoch;
   const result = applyBody(context, command.body.type, command.body);
   if (namespace !== null && context.mayBeRollingOut(namespace)) rollBackIfInvalid(context, namespace, command.body, result);
-  if (idempotency !== null && isAnswer(result)) {
+  if (idempotency !== null && isFinal(result)) {
     const { scope, request } = idempotency;
     const { term, index } = position;
     // At level 1 the record stays without a namespace. A program that does not know level 2 applies the same bytes, and must get the same

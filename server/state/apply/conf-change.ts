@@ -41,11 +41,11 @@ export function applyConfChange(
   for (const member of after) {
     if (confBefore.learners.includes(member.id) && confState.voters.includes(member.id))
       context.audit({ action: 'member.promoted', message: memberLabel(member) });
-    const was = before.find((one) => one.id === member.id);
-    if (was !== undefined && was.readReplica !== member.readReplica)
+    const previous = before.find((one) => one.id === member.id);
+    if (previous !== undefined && previous.readReplica !== member.readReplica)
       context.audit({
         action: 'member.role-changed',
-        message: memberLabel(member) + (was.readReplica === true ? ', no longer a read replica' : ''),
+        message: memberLabel(member) + (previous.readReplica === true ? ', no longer a read replica' : ''),
       });
   }
   return after;

@@ -18,7 +18,7 @@ import { valueCells } from '../stored-value.ts';
 import { cellOf } from '../tables/namespace-rows.ts';
 
 /** Changes of a namespace that are not written to its row yet. */
-interface Untold {
+interface PendingCounts {
   entries: number;
   /** Number of the last change of an entry; null below level 3. */
   change: number | null;
@@ -53,7 +53,7 @@ const NO_STAMP: Stamp = { ms: 0, counter: 0, node: 'none' };
  * Most entries that the deletion of a namespace deletes in one step, because other writes wait for it. The number is part of level 3:
  * replicas must agree on it.
  */
-const ENDED_AT_ONCE_MAX = 500;
+const DELETED_AT_ONCE_MAX = 500;
 
 /** Most namespaces that are remembered as existing. Beyond that the memory is cleared. */
 const KNOWN_NAMESPACES_MAX = 10_000;
@@ -65,10 +65,10 @@ export class ApplyContext {
   /** Epoch of the rules by which the present command was authorized; 0 if it names none. */
   epoch = 0;
   /** Namespaces that are known to exist. Others may exist too. */
-  readonly #known = new Set<string>();
+  readonly #knownNamespaces = new Set<string>();
 
   /** Unwritten changes by namespace. Empty between transactions. */
-  readonly #untold = new Map<string, Untold>();
+  readonly #pendingCounts = new Map<string, PendingCounts>();
 
   #position: LogPosition = { term: 0, index: 0 };
   #actor: Actor = SYSTEM_ACTOR;
@@ -86,7 +86,7 @@ export class ApplyContext {
   /** Most entries that the deletion of a namespace deletes in one step. */
   readonly endedAtOnceMax: number;
 
-  constructor(group: string, statements: Statements, progress: Progress, endedAtOnceMax = ENDED_AT_ONCE_MAX) {
+  constructor(group: string, statements: Statements, progress: Progress, endedAtOnceMax = DELETED_AT_ONCE_MAX) {
     this.group = group;
     this.endedAtOnceMax = endedAtOnceMax;
     this.statements = statements;
@@ -107,8 +107,8 @@ export class ApplyContext {
     return this.#ownership;
   }
 
-  keeps(namespace: string): boolean {
-    return this.#ownership.keeps(namespace);
+  owns(namespace: string): boolean {
+    return this.#ownership.owns(namespace);
   }
 
   /** To be called when the record of a move has changed, and with it perhaps the group's namespaces. */
@@ -165,7 +165,7 @@ export class ApplyContext {
    * Begins the next entry. If the entry has no stamp (a configuration change) or a lower one (which no correct leader sets), the greatest
    * stamp so far counts. So the order by stamp and index is always the order of the log.
    */
-  turnTo(position: LogPosition, stamp: Stamp | null, actor: Actor, requestId: string): void {
+  beginEntry(position: LogPosition, stamp: Stamp | null, actor: Actor, requestId: string): void {
     const last = this.progress.stamp;
     if (stamp !== null && (last === null || compareClock(stamp, last) > 0)) this.progress.stamp = stamp;
     const effective = this.progress.stamp ?? NO_STAMP;
@@ -218,13 +218,13 @@ export class ApplyContext {
    */
   changed(namespace: string, delta: number): void {
     if (delta === 0 && !this.isNumbered) return;
-    const known = this.#untold.get(namespace);
-    const untold = known ?? { entries: 0, change: null, changedMs: null };
-    if (known === undefined) this.#untold.set(namespace, untold);
-    untold.entries += delta;
+    const known = this.#pendingCounts.get(namespace);
+    const pending = known ?? { entries: 0, change: null, changedMs: null };
+    if (known === undefined) this.#pendingCounts.set(namespace, pending);
+    pending.entries += delta;
     if (!this.isNumbered) return;
-    untold.change = this.changeNumber();
-    untold.changedMs = this.timeMs;
+    pending.change = this.changeNumber();
+    pending.changedMs = this.timeMs;
   }
 
   /**
@@ -232,12 +232,12 @@ export class ApplyContext {
    * transaction ends.
    */
   flushCounts(): void {
-    if (this.#untold.size === 0) return;
-    for (const [namespace, { entries: delta, change, changedMs }] of this.#untold) {
+    if (this.#pendingCounts.size === 0) return;
+    for (const [namespace, { entries: delta, change, changedMs }] of this.#pendingCounts) {
       if (change !== null) this.statements.changeEntries.run({ namespace, delta, change, changedMs });
       else if (delta !== 0) this.statements.countEntries.run({ namespace, delta });
     }
-    this.#untold.clear();
+    this.#pendingCounts.clear();
   }
 
   /** Inserts or replaces a row of a table that moves with its namespace. This is the only way to write one. */
@@ -263,14 +263,14 @@ export class ApplyContext {
   }
 
   namespaceExists(namespace: string): boolean {
-    if (this.#known.has(namespace)) return true;
+    if (this.#knownNamespaces.has(namespace)) return true;
     if (this.statements.namespace.get({ namespace }) === undefined) return false;
-    if (this.#known.size >= KNOWN_NAMESPACES_MAX) this.#known.clear();
-    this.#known.add(namespace);
+    if (this.#knownNamespaces.size >= KNOWN_NAMESPACES_MAX) this.#knownNamespaces.clear();
+    this.#knownNamespaces.add(namespace);
     return true;
   }
 
   forgetNamespace(namespace: string): void {
-    this.#known.delete(namespace);
+    this.#knownNamespaces.delete(namespace);
   }
 }

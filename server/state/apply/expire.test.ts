@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { ALL_AUDIT, ALL_CHANGES, EXPIRE_NOTHING, Harness, START_MS, del, put, write } from '../testing/harness.ts';
 import { IDEMPOTENCY_AGE_MS_MIN, IDEMPOTENCY_KEEP_MIN } from './expire.ts';
 
-function keptRevisions(h: Harness, key: string): readonly number[] {
-  return h.ask('history', { namespace: 'a', key, beforeRevision: null, rowsMax: 1000 }).rows.map((row) => row.revision);
+function retainedRevisions(h: Harness, key: string): readonly number[] {
+  return h.query('history', { namespace: 'a', key, beforeRevision: null, rowsMax: 1000 }).rows.map((row) => row.revision);
 }
 
 function writeTimes(h: Harness, key: string, times: number): void {
@@ -16,10 +16,10 @@ describe('retention of revisions', () => {
     writeTimes(h, 'k', 5);
     writeTimes(h, 'l', 1);
     h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 2 });
-    expect([keptRevisions(h, 'k'), keptRevisions(h, 'l')]).toEqual([[5, 4], [1]]);
-    expect(h.ask('history', { namespace: 'a', key: 'k', beforeRevision: null, rowsMax: 10 }).oldestKept).toBe(4);
+    expect([retainedRevisions(h, 'k'), retainedRevisions(h, 'l')]).toEqual([[5, 4], [1]]);
+    expect(h.query('history', { namespace: 'a', key: 'k', beforeRevision: null, rowsMax: 10 }).oldestKept).toBe(4);
     h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 0 });
-    expect(keptRevisions(h, 'k')).toEqual([5]);
+    expect(retainedRevisions(h, 'k')).toEqual([5]);
     expect(h.value('a', 'k')).toBe('k4');
   });
 
@@ -28,7 +28,7 @@ describe('retention of revisions', () => {
     writeTimes(h, 'k', 45);
     writeTimes(h, 'l', 20);
     h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 20 });
-    expect([keptRevisions(h, 'k').length, keptRevisions(h, 'l').length]).toEqual([20, 20]);
+    expect([retainedRevisions(h, 'k').length, retainedRevisions(h, 'l').length]).toEqual([20, 20]);
   });
 
   test('counts age from when a value stopped being in force, so that an old value outlives its first change', () => {
@@ -37,11 +37,11 @@ describe('retention of revisions', () => {
     h.log.ms += 1000;
     writeTimes(h, 'k', 2);
     h.run({ ...EXPIRE_NOTHING, revisionsBeforeMs: START_MS + 1000 });
-    expect(keptRevisions(h, 'k')).toEqual([3, 2, 1]);
+    expect(retainedRevisions(h, 'k')).toEqual([3, 2, 1]);
     h.run({ ...EXPIRE_NOTHING, revisionsBeforeMs: START_MS + 1003 });
-    expect(keptRevisions(h, 'k')).toEqual([3, 2]);
+    expect(retainedRevisions(h, 'k')).toEqual([3, 2]);
     h.run({ ...EXPIRE_NOTHING, revisionsBeforeMs: START_MS + 9000 });
-    expect(keptRevisions(h, 'k')).toEqual([3]);
+    expect(retainedRevisions(h, 'k')).toEqual([3]);
   });
 
   test('keeps the revision of a deletion, so that counting never restarts', () => {
@@ -49,7 +49,7 @@ describe('retention of revisions', () => {
     writeTimes(h, 'k', 2);
     h.run(write('a', [del('k')]));
     h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 1, revisionsBeforeMs: START_MS + 9000 });
-    expect(keptRevisions(h, 'k')).toEqual([3]);
+    expect(retainedRevisions(h, 'k')).toEqual([3]);
     expect(h.run(write('a', [put('k', 'x')])).result).toMatchObject({ changes: [{ entry: { revision: 4 } }] });
   });
 
@@ -58,11 +58,11 @@ describe('retention of revisions', () => {
     writeTimes(h, 'k', 8);
     const step = () => h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 1, rowsMax: 3 }).result;
     expect(step()).toEqual({ kind: 'done', more: true });
-    expect(keptRevisions(h, 'k').length).toBe(5);
+    expect(retainedRevisions(h, 'k').length).toBe(5);
     step();
-    expect(keptRevisions(h, 'k').length).toBe(2);
+    expect(retainedRevisions(h, 'k').length).toBe(2);
     expect(step()).toEqual({ kind: 'done' });
-    expect(keptRevisions(h, 'k')).toEqual([8]);
+    expect(retainedRevisions(h, 'k')).toEqual([8]);
   });
 
   test('by age gives the same result in small steps as in bulk', () => {
@@ -71,8 +71,8 @@ describe('retention of revisions', () => {
     for (const h of [bulk, stepped]) for (let i = 0; i < 30; i++) h.run(write('a', [put(`k${i % 7}`, `${i}`)]));
     bulk.run({ ...EXPIRE_NOTHING, revisionsBeforeMs: START_MS + 20 });
     for (let i = 0; i < 10; i++) stepped.run({ ...EXPIRE_NOTHING, revisionsBeforeMs: START_MS + 20, rowsMax: 3 });
-    for (let i = 0; i < 7; i++) expect(keptRevisions(stepped, `k${i}`)).toEqual(keptRevisions(bulk, `k${i}`));
-    expect(keptRevisions(bulk, 'k0')).toEqual([5, 4, 3]);
+    for (let i = 0; i < 7; i++) expect(retainedRevisions(stepped, `k${i}`)).toEqual(retainedRevisions(bulk, `k${i}`));
+    expect(retainedRevisions(bulk, 'k0')).toEqual([5, 4, 3]);
   });
 });
 
@@ -80,9 +80,9 @@ describe('retention of audit events', () => {
   test('drops events by time and then reports how far back they reach', () => {
     const h = new Harness();
     writeTimes(h, 'k', 4);
-    expect(h.ask('audit', ALL_AUDIT).oldestKeptMs).toBeNull();
+    expect(h.query('audit', ALL_AUDIT).oldestKeptMs).toBeNull();
     h.run({ ...EXPIRE_NOTHING, auditBeforeMs: START_MS + 3 });
-    const { rows, oldestKeptMs } = h.ask('audit', ALL_AUDIT);
+    const { rows, oldestKeptMs } = h.query('audit', ALL_AUDIT);
     expect(rows.map((row) => [row.index, row.action])).toEqual([
       [5, 'retention.applied'],
       [4, 'config.updated'],
@@ -108,17 +108,17 @@ describe('retention of request records', () => {
       h.log.command({ type: 'touch-keys', uses: [] }, { idempotency: { scope: `s${i}`, request: 'r' } }),
     );
     h.machine.apply(inputs);
-    const kept = (i: number): boolean => h.ask('idempotency', { scope: `s${i}` }) !== null;
+    const isRetained = (i: number): boolean => h.query('idempotency', { scope: `s${i}` }) !== null;
     const greedy = { ...EXPIRE_NOTHING, idempotencyBeforeMs: Number.MAX_SAFE_INTEGER, idempotencyKeep: 0 };
     h.run(greedy);
-    expect([kept(0), kept(4)]).toEqual([true, true]);
+    expect([isRetained(0), isRetained(4)]).toEqual([true, true]);
     h.log.ms = START_MS + IDEMPOTENCY_AGE_MS_MIN + 3;
     h.run(greedy);
     // The records of the first three milliseconds are now older than a day.
-    expect([0, 1, 2, 3, 4, 5].map(kept)).toEqual([false, false, false, true, true, true]);
+    expect([0, 1, 2, 3, 4, 5].map(isRetained)).toEqual([false, false, false, true, true, true]);
     h.log.ms += IDEMPOTENCY_AGE_MS_MIN;
     h.run(greedy);
-    expect([3, 4, 5, 6].map(kept)).toEqual([false, false, true, true]);
+    expect([3, 4, 5, 6].map(isRetained)).toEqual([false, false, true, true]);
   });
 });
 
@@ -127,12 +127,12 @@ describe('after retention', () => {
     const h = new Harness();
     writeTimes(h, 'k', 5);
     h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 2 });
-    const gone = h.ask('changes', ALL_CHANGES);
-    expect(gone).toEqual({ kind: 'compacted', oldest: { term: 1, index: 4 } });
-    const rest = h.ask('changes', { ...ALL_CHANGES, afterIndex: 4 });
+    const expired = h.query('changes', ALL_CHANGES);
+    expect(expired).toEqual({ kind: 'compacted', oldest: { term: 1, index: 4 } });
+    const rest = h.query('changes', { ...ALL_CHANGES, afterIndex: 4 });
     expect(rest).toMatchObject({ kind: 'ok', commands: [{ position: { index: 5 } }] });
-    expect(h.ask('changes', { ...ALL_CHANGES, keyPrefix: 'other' }).kind).toBe('ok');
+    expect(h.query('changes', { ...ALL_CHANGES, keyPrefix: 'other' }).kind).toBe('ok');
     h.run({ ...EXPIRE_NOTHING, auditBeforeMs: START_MS + 6 });
-    expect(h.ask('changes', { ...ALL_CHANGES, keyPrefix: 'other' })).toEqual({ kind: 'compacted', oldest: { term: 1, index: 5 } });
+    expect(h.query('changes', { ...ALL_CHANGES, keyPrefix: 'other' })).toEqual({ kind: 'compacted', oldest: { term: 1, index: 5 } });
   });
 });

@@ -13,8 +13,8 @@ import { formatClock } from '../../clock/hlc.ts';
 import { AUDIT_ORDINALS } from '../schema.ts';
 import { expireArchives } from '../shards/apply/archive.ts';
 import type { ApplyContext, Budget } from './context.ts';
-import { forgetGiven } from '../shards/apply/ranges.ts';
-import { forgetPeople } from '../identity/apply/people.ts';
+import { expireMovedHistory } from '../shards/apply/ranges.ts';
+import { expirePeople } from '../identity/apply/people.ts';
 import { expireRequests } from '../change-requests/retention.ts';
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 
@@ -34,28 +34,28 @@ const PAGE_ROWS = 256;
  * Index of this group's log at which the revisions below this one were superseded. Revisions from another group belong to every state since
  * they came.
  */
-function indexOf(
+function supersededIndexOf(
   context: ApplyContext,
-  of: { readonly namespace: string; readonly key: string },
+  entry: { readonly namespace: string; readonly key: string },
   revision: number,
   superseding: { readonly positionIndex: number; readonly origin: string | null } | undefined,
 ): number {
   if (superseding === undefined) return context.position.index;
   if (superseding.origin === null) return superseding.positionIndex;
-  return context.statements.lastLocalBelow.get({ ...of, revision })?.index ?? 0;
+  return context.statements.lastLocalBelow.get({ ...entry, revision })?.index ?? 0;
 }
 
 /** Removes the revisions of a key below `revision`. Returns their number. */
 function dropBelow(
   context: ApplyContext,
-  of: { readonly namespace: string; readonly key: string },
+  entry: { readonly namespace: string; readonly key: string },
   revision: number,
   superseding: { readonly positionIndex: number; readonly origin: string | null } | undefined,
 ): number {
-  const supersededIndex = indexOf(context, of, revision, superseding);
-  const { changes } = context.statements.dropRevisionsBelow.run({ ...of, revision });
+  const supersededIndex = supersededIndexOf(context, entry, revision, superseding);
+  const { changes } = context.statements.dropRevisionsBelow.run({ ...entry, revision });
   if (changes === 0) return 0;
-  context.statements.raiseOldest.run({ ...of, revision });
+  context.statements.raiseOldest.run({ ...entry, revision });
   context.progress.historyFloorIndex = Math.max(context.progress.historyFloorIndex, supersededIndex);
   return changes;
 }
@@ -85,9 +85,9 @@ function expireByCount(context: ApplyContext, revisionsPerKey: number, budget: B
     if (budget.rows <= 0) break;
     const oldest = Math.min(head.revision - keep + 1, head.oldestRevision + budget.rows);
     const superseding = statements.revision.get({ namespace: head.namespace, key: head.key, revision: oldest });
-    const gone = dropBelow(context, head, oldest, superseding);
-    budget.rows -= gone;
-    dropped += gone;
+    const removed = dropBelow(context, head, oldest, superseding);
+    budget.rows -= removed;
+    dropped += removed;
   }
   return dropped;
 }
@@ -112,8 +112,8 @@ function expireIdempotency(context: ApplyContext, body: ExpireBody, budget: Budg
     rows: budget.rows,
   });
   // Records are in the order of their arrival. One that came with a move may be older than the one before it.
-  const young = rows.findIndex((row) => row.stampMs >= beforeMs);
-  const last = rows[(young === -1 ? rows.length : young) - 1];
+  const firstRecent = rows.findIndex((row) => row.stampMs >= beforeMs);
+  const last = rows[(firstRecent === -1 ? rows.length : firstRecent) - 1];
   if (last === undefined) return 0;
   const { changes } = context.statements.dropRecordedTo.run({ id: last.id });
   budget.rows -= changes;
@@ -133,14 +133,14 @@ function dateNamespaces({ statements, progress }: ApplyContext, budget: Budget):
 
 export function applyExpire(context: ApplyContext, body: ExpireBody): CommandResult {
   const budget: Budget = { rows: body.rowsMax };
-  const own = expireByCount(context, body.revisionsPerKey, budget) + expireByAge(context, body.revisionsBeforeMs, budget);
+  const ownRevisions = expireByCount(context, body.revisionsPerKey, budget) + expireByAge(context, body.revisionsBeforeMs, budget);
   const ownEvents = expireAudit(context, body.auditBeforeMs, budget);
   const requests = expireIdempotency(context, body, budget);
   const archived = expireArchives(context, body, budget);
-  const [revisions, events] = [own + archived.revisions, ownEvents + archived.events];
-  forgetGiven(context, body.revisionsBeforeMs, budget);
+  const [revisions, events] = [ownRevisions + archived.revisions, ownEvents + archived.events];
+  expireMovedHistory(context, body.revisionsBeforeMs, budget);
   if (context.isNumbered) {
-    forgetPeople(context, budget);
+    expirePeople(context, budget);
     dateNamespaces(context, budget);
   }
   if (context.progress.level >= REVIEW_LEVEL && budget.rows > 0) expireRequests(context, body, budget);

@@ -12,7 +12,7 @@ describe('an idempotent request', () => {
     expect(again).toMatchObject({ position: { index: 3 }, replayed: true, resultPosition: { term: 1, index: 1 } });
     expect(again.result).toEqual(first.result);
     expect(h.value('a', 'k')).toBe('2');
-    expect(h.ask('idempotency', { scope: 'scope-1' })).toEqual({
+    expect(h.query('idempotency', { scope: 'scope-1' })).toEqual({
       request: 'request-1',
       position: { term: 1, index: 1 },
       result: first.result,
@@ -43,7 +43,7 @@ describe('an idempotent request', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1', { type: 'number' })]));
     expect(h.outcome(write('a', [put('k', '2', { validFor: ['text'] })]), KEYED)).toBe('type-changed');
-    expect(h.ask('idempotency', { scope: 'scope-1' })).toBeNull();
+    expect(h.query('idempotency', { scope: 'scope-1' })).toBeNull();
     expect(h.outcome(write('a', [put('k', '2', { validFor: ['text', 'number'] })]), KEYED)).toBe('written');
   });
 
@@ -55,7 +55,7 @@ describe('an idempotent request', () => {
       { idempotency: { scope: 'scope-2', request: 'r' } },
     );
     h.run(write('a', [put('k', 'VALUE-SECRET', { ifAbsent: true })]), { idempotency: { scope: 'scope-3', request: 'r' } });
-    const records = ['scope-1', 'scope-2', 'scope-3'].map((scope) => h.ask('idempotency', { scope }));
+    const records = ['scope-1', 'scope-2', 'scope-3'].map((scope) => h.query('idempotency', { scope }));
     expect(records.every((record) => record !== null)).toBe(true);
     expect(JSON.stringify(records)).not.toMatch(/SECRET/);
   });

@@ -6,7 +6,7 @@ import { entries, namespaces, revisions } from '../entries/schema.ts';
 import { onKey, p, value } from './placeholders.ts';
 
 function revisionStatements(db: BetterSQLite3Database) {
-  const keptBeyond = sql`${entries.revision} - ${entries.oldestRevision}`;
+  const olderRevisions = sql`${entries.revision} - ${entries.oldestRevision}`;
   const head = {
     id: entries.id,
     namespace: entries.namespace,
@@ -14,7 +14,7 @@ function revisionStatements(db: BetterSQLite3Database) {
     revision: entries.revision,
     oldestRevision: entries.oldestRevision,
   };
-  const longest = [sql`${keptBeyond} DESC`, sql`${entries.id} DESC`] as const;
+  const longest = [sql`${olderRevisions} DESC`, sql`${entries.id} DESC`] as const;
   return {
     /** Finds keys with more than `keep` revisions by an index. For `keep` >= 16. */
     longHistories: () =>
@@ -30,7 +30,7 @@ function revisionStatements(db: BetterSQLite3Database) {
       db
         .select(head)
         .from(entries)
-        .where(sql`${keptBeyond} >= ${p('keep')}`)
+        .where(sql`${olderRevisions} >= ${p('keep')}`)
         .orderBy(...longest)
         .limit(p('rows'))
         .prepare(),

@@ -72,7 +72,7 @@ function recordStatements({ sqlite, db }: Connection) {
   };
 }
 
-function placeStatements({ sqlite, db }: Connection) {
+function metaStatements({ sqlite, db }: Connection) {
   return {
     meta: () => db.select().from(meta).prepare(),
     updateMeta: () =>
@@ -133,7 +133,7 @@ export function prepareStatements(connection: Connection) {
     ...keyStatements(db),
     ...recordStatements(connection),
     ...retentionStatements(db),
-    ...placeStatements(connection),
+    ...metaStatements(connection),
     ...peopleStatements(db),
     ...webhookStatements(db),
     ...userStatements(db),

@@ -47,7 +47,7 @@ class Requests extends Harness {
   }
 
   numbers(): readonly number[] {
-    return this.ask('changeRequests', { namespace: null, scope: null, among: 'all', before: null, rowsMax: 2000 }).rows.map(
+    return this.query('changeRequests', { namespace: null, scope: null, among: 'all', before: null, rowsMax: 2000 }).rows.map(
       ({ number }) => number,
     );
   }
@@ -106,5 +106,5 @@ test('a damaged value is noticed when it is read', () => {
   const { sqlite } = connectMemory(new Requests().machine.serialize());
   sqlite.exec("UPDATE request_changes SET value = 'w'");
   const h = new Harness(SqliteStateMachine.open(sqlite.serialize()));
-  expect(() => h.ask('changeRequest', { ...FIRST, detail: 'changes' })).toThrow(StateCorruptionError);
+  expect(() => h.query('changeRequest', { ...FIRST, detail: 'changes' })).toThrow(StateCorruptionError);
 });

@@ -10,7 +10,7 @@ import type { CommandResult, Operation } from '../types.ts';
 import { actorOf, awaitedPart, findRequest, recordStep, refuse, refusePurged, resultOf, wrongState } from './record.ts';
 import type { StoredChange } from './store.ts';
 import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
-import { changed, findRollout, inProgress, isRolling } from '../rollouts/record.ts';
+import { updateRollout, findRollout, inProgress, isRolling } from '../rollouts/record.ts';
 import { valueFields } from '../stored-value.ts';
 
 function approvalsStand({ reviews, writers }: RequestHead, approvals: readonly string[]): boolean {
@@ -83,7 +83,7 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
   const published = { at: { group: context.group, ...context.position }, by: actorOf(context), revisions, emergency, acknowledgedBy: null };
   const action = emergency === null ? 'request.published' : 'request.emergency';
   if (isRolling(head)) context.audit({ action: 'rollout.published', namespace, message: `#${number}` });
-  const ended = isRolling(head) ? changed(context, head, { state: 'published', cause: null, silent: body.silent }) : head;
+  const ended = isRolling(head) ? updateRollout(context, head, { state: 'published', cause: null, silent: body.silent }) : head;
   return recordStep(
     context,
     { ...ended, state: 'published', whenApproved: null, published },

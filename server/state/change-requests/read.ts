@@ -7,7 +7,7 @@ import type { HistoryReader } from '../entries/read/history.ts';
 import type { ReadPoint } from '../read/read-point.ts';
 import type { ValueReader } from '../entries/read/revision-rows.ts';
 import { entries } from '../entries/schema.ts';
-import type { AnswerOf, Query } from '../types.ts';
+import type { QueryResult, Query } from '../types.ts';
 import { awaitedPart } from './record.ts';
 import { changeRequests } from './schema.ts';
 import { prepareRequestStore } from './store.ts';
@@ -19,7 +19,7 @@ import { isPurged } from '../stored-value.ts';
 const BASE_BYTES_MAX = 8 * 1024 * 1024;
 const PAGE_ROWS = 256;
 
-type Readers = { readonly [N in keyof RequestQueries]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
+type QueryHandlers = { readonly [N in keyof RequestQueries]: (query: Query<N>, point: ReadPoint) => QueryResult<N> };
 
 function preparePages(db: BetterSQLite3Database) {
   const { createdMs, namespace, number, endedMs, automatic } = changeRequests;
@@ -57,19 +57,19 @@ export function prepareRequestReads(
   history: HistoryReader,
   valueOf: ValueReader,
   keyring: Keyring,
-): Readers {
+): QueryHandlers {
   const store = prepareRequestStore(db);
   const pages = preparePages(db);
   const entry = db.select().from(entries).where(onKey).prepare();
 
   function liveEntry(namespace: string, key: string, { deletions }: ReadPoint): typeof entries.$inferSelect | null {
     const row = entry.get({ namespace, key });
-    return row === undefined || row.deleted === 1 || deletions.endOf(namespace, row.lastChange) !== null ? null : row;
+    return row === undefined || row.deleted === 1 || deletions.pendingFor(namespace, row.lastChange) !== null ? null : row;
   }
 
-  function rowOf(head: RequestHead, moment: ReadPoint): RequestRow {
+  function rowOf(head: RequestHead, point: ReadPoint): RequestRow {
     const changes = head.state === 'draft' || head.state === 'open' ? store.changes(head) : [];
-    const changed = changes.filter(({ key, revision }) => (liveEntry(head.namespace, key, moment)?.revision ?? 0) !== revision);
+    const changed = changes.filter(({ key, revision }) => (liveEntry(head.namespace, key, point)?.revision ?? 0) !== revision);
     const waitsFor = changes.length === 0 ? undefined : awaitedPart(head, store);
     const isEmergency = head.published !== null && head.published.emergency !== null;
     const keys = (isEmergency ? store.changes(head) : changes).map(({ key }) => key);
@@ -77,7 +77,7 @@ export function prepareRequestReads(
     return { ...head, keys, outOfDate: changed.map(({ key }) => key), ...(waitsFor === undefined ? {} : { waitsFor }), ...outdated };
   }
 
-  function changesOf(head: RequestHead, withBases: boolean, moment: ReadPoint, asOf?: number): readonly RequestChangeRow[] {
+  function changesOf(head: RequestHead, withBases: boolean, point: ReadPoint, asOf?: number): readonly RequestChangeRow[] {
     let baseBytes = 0;
     return store.changes(head, asOf).map((change) => {
       const { op, key, revision, type, description } = change;
@@ -87,7 +87,7 @@ export function prepareRequestReads(
         header === null || header.deleted === 1 || isPurged(header) || baseBytes > BASE_BYTES_MAX
           ? null
           : { type: header.type, value: valueOf(header) };
-      const currentRevision = liveEntry(head.namespace, key, moment)?.revision ?? 0;
+      const currentRevision = liveEntry(head.namespace, key, point)?.revision ?? 0;
       const value =
         op === 'put' && !change.isPurged ? keyring.decrypt({ namespace: head.namespace, key }, store.value(head, change)) : null;
       const basePurged = header !== null && isPurged(header) ? { basePurged: true } : {};
@@ -107,19 +107,19 @@ export function prepareRequestReads(
   }
 
   return {
-    changeRequest({ namespace, number, detail, asOf }, moment) {
+    changeRequest({ namespace, number, detail, asOf }, point) {
       const head = store.head({ namespace, number });
       if (head === null) return null;
-      const changes = detail === 'head' ? [] : changesOf(head, detail === 'all', moment, asOf);
+      const changes = detail === 'head' ? [] : changesOf(head, detail === 'all', point, asOf);
       return {
-        ...rowOf(head, moment),
+        ...rowOf(head, point),
         changes,
         steps: detail === 'all' ? store.steps.all({ namespace, number }) : [],
         ...(asOf === undefined ? {} : { asOf }),
       };
     },
 
-    changeRequests({ namespace, scope, among, before, rowsMax }, moment) {
+    changeRequests({ namespace, scope, among, before, rowsMax }, point) {
       const rows: RequestRow[] = [];
       const [createdMs, name, number] = before ?? [Number.MAX_SAFE_INTEGER, '', Number.MAX_SAFE_INTEGER];
       for (let from = { createdMs, namespace: namespace ?? name, number }; ;) {
@@ -127,18 +127,18 @@ export function prepareRequestReads(
         for (const row of page) {
           from = row;
           const isAmong = among === 'all' || (among === 'active' ? row.endedMs === null : row.automatic === 1);
-          const head = isAmong && inScope(scope, row.namespace) && moment.ownership.keeps(row.namespace) ? store.head(row) : null;
+          const head = isAmong && inScope(scope, row.namespace) && point.ownership.owns(row.namespace) ? store.head(row) : null;
           if (head === null) continue;
           if (rows.length === rowsMax) return { rows, more: true };
-          rows.push(rowOf(head, moment));
+          rows.push(rowOf(head, point));
         }
         if (page.length < PAGE_ROWS) return { rows, more: false };
       }
     },
 
-    entryHeads: ({ namespace, keys }, moment) =>
+    entryHeads: ({ namespace, keys }, point) =>
       keys.flatMap((key) => {
-        const row = liveEntry(namespace, key, moment);
+        const row = liveEntry(namespace, key, point);
         if (row === null) return [];
         return {
           key,

@@ -8,7 +8,7 @@ export function expireRequests(context: ApplyContext, { auditBeforeMs }: { reado
   for (const name of requests.endedBefore.all({ beforeMs: auditBeforeMs, rows: budget.rows })) {
     if (budget.rows <= 0) return;
     // A request that a move is still bringing may be reopened in the group that owns it.
-    if (!context.keeps(name.namespace)) continue;
+    if (!context.owns(name.namespace)) continue;
     const isNewest = requests.newest.get(name)?.number === name.number;
     for (const removal of requests.removals) budget.rows -= removal.run(name).changes;
     if (isNewest)

@@ -53,13 +53,13 @@ function isEnding(step: Step): boolean {
   return step.kind === 'rollout-control' ? step.action === 'rollback' || step.action === 'pause' : ENDING.has(step.kind);
 }
 
-function checkRoom({ statements }: ApplyContext, namespace: string): RequestRefusal | null {
+function checkOpenLimit({ statements }: ApplyContext, namespace: string): RequestRefusal | null {
   if ((statements.requests.unfinished.get({ namespace })?.count ?? 0) < UNFINISHED_MAX) return null;
   return refuse('request-limit', `${namespace} has ${UNFINISHED_MAX} open change requests: publish or close some first`);
 }
 
 /** Starts the next iteration, which voids all reviews and an automatic publication. */
-function iterate(context: ApplyContext, head: RequestHead, step: StepOf<'create' | 'edit'>, opens: boolean): RequestResult {
+function startIteration(context: ApplyContext, head: RequestHead, step: StepOf<'create' | 'edit'>, opens: boolean): RequestResult {
   const { namespace, number } = head;
   if (head.iteration >= ITERATIONS_MAX)
     return refuse('request-limit', `a change request has at most ${ITERATIONS_MAX} iterations: open a new one`);
@@ -129,7 +129,7 @@ function create(context: ApplyContext, namespace: string, step: StepOf<'create'>
     origin: step.origin,
     part: step.part,
   };
-  const result = checkPart(context, empty) ?? checkRoom(context, namespace) ?? iterate(context, empty, step, !step.draft);
+  const result = checkPart(context, empty) ?? checkOpenLimit(context, namespace) ?? startIteration(context, empty, step, !step.draft);
   if (result.kind === 'request' && newest?.state === 'expired') {
     for (const removal of statements.requests.removals) removal.run({ namespace, number: newest.number });
   }
@@ -174,7 +174,7 @@ function reopen(context: ApplyContext, head: RequestHead, step: StepOf<'reopen'>
     return refuse('request-state', `a later run of apply has superseded change request ${head.number}: change the files instead`);
   return (
     refusePurged(context, head) ??
-    checkRoom(context, head.namespace) ??
+    checkOpenLimit(context, head.namespace) ??
     recordStep(context, { ...head, state: head.isPrivate ? 'draft' : 'open' }, { ...step, action: 'request.reopened' })
   );
 }
@@ -197,7 +197,7 @@ export function applyStep(context: ApplyContext, body: StepBody): RequestResult 
   if (!STATES[step.kind].includes(head.state)) return wrongState(head);
   switch (step.kind) {
     case 'edit':
-      return iterate(context, head, step, step.opens);
+      return startIteration(context, head, step, step.opens);
     case 'comment':
       if (head.commentCount >= COMMENTS_MAX) return refuse('request-limit', `a change request has at most ${COMMENTS_MAX} comments`);
       return recordStep(

@@ -220,7 +220,7 @@ export interface StepRow {
 }
 
 /** Lists of requests are in descending order of this key. */
-export type RequestPlace = readonly [createdMs: number, namespace: string, number: number];
+export type RequestSortKey = readonly [createdMs: number, namespace: string, number: number];
 
 export interface RequestQueries {
   /**
@@ -248,7 +248,7 @@ export interface RequestQueries {
       readonly namespace: string | null;
       readonly scope: readonly string[] | null;
       readonly among: 'all' | 'active' | 'automatic';
-      readonly before: RequestPlace | null;
+      readonly before: RequestSortKey | null;
       readonly rowsMax: number;
     };
     readonly a: { readonly rows: readonly RequestRow[]; readonly more: boolean };

@@ -54,8 +54,8 @@ test('a state of format 3 keeps its hash and its mark until the level rises', ()
   Object.assign(h.log, h.machine.applied());
   h.run({ type: 'raise-level', level: 4 });
   h.log.level = 4;
-  h.run(write('shop', [{ op: 'describe', key: 'größe', description: 'Size' }]), { epoch: h.ask('guard', {}) });
-  expect(h.ask('entry', { namespace: 'shop', key: 'größe' })).toMatchObject({ value: '"ü"', description: 'Size' });
+  h.run(write('shop', [{ op: 'describe', key: 'größe', description: 'Size' }]), { epoch: h.query('guard', {}) });
+  expect(h.query('entry', { namespace: 'shop', key: 'größe' })).toMatchObject({ value: '"ü"', description: 'Size' });
   expect(mark()).toBe(4);
 });
 

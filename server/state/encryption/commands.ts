@@ -1,6 +1,6 @@
 /** Applies the activation of a key and the steps of a rewrite. None needs a key: envelopes are opaque bytes here. */
 import type { ApplyContext } from '../apply/context.ts';
-import { changeRules, raiseGuard } from '../identity/apply/documents.ts';
+import { changeRules, raiseRulesEpoch } from '../identity/apply/documents.ts';
 import { isRewriting, refuseWhileMoving } from '../shards/apply/registry.ts';
 import type { Commands } from '../commands/declaration.ts';
 import type { CommandResult } from '../types.ts';
@@ -30,7 +30,7 @@ function activate(context: ApplyContext, { keyId }: Body<'activate-key'>): Comma
 
 function beginRewrite(context: ApplyContext, { keyId, epoch }: Body<'begin-rewrite'>): CommandResult {
   if (epoch <= context.encryption.epoch) return DONE;
-  raiseGuard(context, epoch);
+  raiseRulesEpoch(context, epoch);
   context.changeEncryption({ hasEnvelopes: true, keyId, epoch, cursor: REWRITE_START });
   return DONE;
 }

@@ -3,7 +3,7 @@ import { keyIdOf, plaintextBytes } from '../../libraries/encryption/envelope.ts'
 import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import type { Connection } from '../database.ts';
 import { lazily } from '../lazily.ts';
-import type { AnswerOf, Query } from '../types.ts';
+import type { QueryResult, Query } from '../types.ts';
 import { prepareEncryptionRow } from './schema.ts';
 import { type EncryptionQueries, REWRITE_START, type RewriteCursor, VALUE_TABLES } from './types.ts';
 import { prepareValueTables } from './value-tables.ts';
@@ -15,16 +15,16 @@ const PAGE_BYTES = 512 * 1024;
 const SCAN_ROWS = 5000;
 const SCAN_BYTES = 16 * 1024 * 1024;
 
-type Page = NonNullable<AnswerOf<'rewritePage'>>;
-type Readers = { readonly [N in keyof EncryptionQueries]: (query: Query<N>) => AnswerOf<N> };
+type Page = NonNullable<QueryResult<'rewritePage'>>;
+type QueryHandlers = { readonly [N in keyof EncryptionQueries]: (query: Query<N>) => QueryResult<N> };
 
-export function prepareEncryptionReads({ sqlite, db }: Connection, keyring: Keyring): Readers {
+export function prepareEncryptionReads({ sqlite, db }: Connection, keyring: Keyring): QueryHandlers {
   const state = prepareEncryptionRow(db);
   const prepared = lazily({ tables: () => prepareValueTables(sqlite) });
 
   function rowsAfter({ table, after }: RewriteCursor): number {
-    const left = VALUE_TABLES.slice(VALUE_TABLES.indexOf(table));
-    return left.reduce((sum, name) => sum + prepared.tables[name].countAfter(name === table ? after : 0), 0);
+    const remaining = VALUE_TABLES.slice(VALUE_TABLES.indexOf(table));
+    return remaining.reduce((sum, name) => sum + prepared.tables[name].countAfter(name === table ? after : 0), 0);
   }
 
   function pageAfter({ table, after }: RewriteCursor, keyId: string): Pick<Page, 'rows' | 'to'> {

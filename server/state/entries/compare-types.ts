@@ -2,7 +2,7 @@
 import type { EntryState, RevisionRow } from './types.ts';
 
 /** An entry with a hash of its value, so that equal values have equal fingerprints. */
-export interface PrintRow extends EntryState {
+export interface FingerprintRow extends EntryState {
   /** Null if the caller may not reveal the value. */
   readonly print: string | null;
   /** Whether the value is left out because it is restricted. */
@@ -30,7 +30,7 @@ export interface CompareQueries {
       readonly previews?: boolean | undefined;
     };
     readonly a: {
-      readonly rows: readonly PrintRow[];
+      readonly rows: readonly FingerprintRow[];
       readonly more: boolean;
       readonly asOfGone: boolean;
       readonly namespaceExists: boolean;

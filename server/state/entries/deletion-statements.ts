@@ -7,7 +7,7 @@ import { p, value } from '../apply/placeholders.ts';
 /** Live entries of a namespace. */
 const live = and(eq(entries.namespace, p('namespace')), sql`${entries.deleted} = 0`);
 /** Entries from key `from` to key `to` that were last changed before the deletion. */
-const portion = and(
+const batch = and(
   live,
   sql`${entries.key} >= ${p('from')}`,
   sql`${entries.key} <= ${p('to')}`,
@@ -15,7 +15,7 @@ const portion = and(
 );
 
 /** Writes a deletion as the newest revision of each matching entry, in the order of their keys. */
-function insertDeletions(db: BetterSQLite3Database, which: SQL | undefined) {
+function insertDeletions(db: BetterSQLite3Database, condition: SQL | undefined) {
   return db
     .insert(revisions)
     .select((query) =>
@@ -39,14 +39,14 @@ function insertDeletions(db: BetterSQLite3Database, which: SQL | undefined) {
           envelope: sql<Buffer | null>`NULL`.as('envelope'),
         })
         .from(entries)
-        .where(which)
+        .where(condition)
         .orderBy(asc(entries.key)),
     )
     .prepare();
 }
 
 /** Makes the written deletions the newest revisions of their entries. */
-function turnHeads(db: BetterSQLite3Database, which: SQL | undefined) {
+function advanceHeads(db: BetterSQLite3Database, condition: SQL | undefined) {
   return db
     .update(entries)
     .set({
@@ -58,16 +58,16 @@ function turnHeads(db: BetterSQLite3Database, which: SQL | undefined) {
       origin: null,
       lastChange: value('change'),
     })
-    .where(which)
+    .where(condition)
     .prepare();
 }
 
 export function deletionStatements(db: BetterSQLite3Database) {
   return {
     insertTombstones: () => insertDeletions(db, live),
-    tombstoneHeads: () => turnHeads(db, live),
-    insertSomeTombstones: () => insertDeletions(db, portion),
-    tombstoneSomeHeads: () => turnHeads(db, portion),
+    tombstoneHeads: () => advanceHeads(db, live),
+    insertSomeTombstones: () => insertDeletions(db, batch),
+    tombstoneSomeHeads: () => advanceHeads(db, batch),
     liveKeysAfter: () =>
       db
         .select({ key: entries.key })

@@ -6,7 +6,7 @@ import type { deletions } from './schema.ts';
 
 export type DeletionRow = typeof deletions.$inferSelect;
 
-const NOTHING: readonly DeletionRow[] = [];
+const NO_ROWS: readonly DeletionRow[] = [];
 
 export class Deletions {
   /** Deletions in the order of the log. */
@@ -24,11 +24,11 @@ export class Deletions {
 
   /** Deletions of a namespace, oldest first. There are several if it was created and deleted again before the first one was finished. */
   of(namespace: string): readonly DeletionRow[] {
-    return this.#byNamespace.get(namespace) ?? NOTHING;
+    return this.#byNamespace.get(namespace) ?? NO_ROWS;
   }
 
   /** The deletion that a live row of `entries` has yet to get; null if the entry is really live. */
-  endOf(namespace: string, lastChange: number | null): DeletionRow | null {
+  pendingFor(namespace: string, lastChange: number | null): DeletionRow | null {
     return this.of(namespace).find(({ change }) => change > (lastChange ?? 0)) ?? null;
   }
 

@@ -3,7 +3,7 @@ import type { EntryRow } from './types.ts';
 import type { Scope } from '../identity/key-types.ts';
 
 /** One lookup: for the first of several entries that exists, or for all entries whose path begins with a text. */
-export type PathAsk =
+export type PathLookup =
   | { readonly names: readonly { readonly namespace: string; readonly key: string }[] }
   | { readonly prefix: string; readonly values: boolean };
 
@@ -12,7 +12,7 @@ export interface PathRow extends EntryRow {
   readonly changes: { readonly created: number; readonly last: number };
 }
 
-export interface PathAnswer {
+export interface PathResult {
   /** Rows in the order of namespace and key. */
   readonly rows: readonly PathRow[];
   /** Greatest number of a change within the lookup, deletions included, for each namespace that has one. */
@@ -22,7 +22,7 @@ export interface PathAnswer {
 export interface PathQueries {
   /** Runs all lookups on one state. Returns no results if the entries exceed `bytesMax`. */
   paths: {
-    readonly q: { readonly asks: readonly PathAsk[]; readonly scope: Scope; readonly bytesMax: number };
-    readonly a: { readonly answers: readonly PathAnswer[]; readonly isTooLarge: boolean };
+    readonly q: { readonly asks: readonly PathLookup[]; readonly scope: Scope; readonly bytesMax: number };
+    readonly a: { readonly answers: readonly PathResult[]; readonly isTooLarge: boolean };
   };
 }

@@ -28,14 +28,14 @@ function erase(context: ApplyContext, target: PurgeTarget, rows: readonly PurgeR
   const { statements } = context;
   const { valueTables } = statements;
   // Rows that a move has left behind are neither live nor open, whatever they say.
-  const isKept = context.keeps(namespace);
-  const newest = isKept ? findHead(context, namespace, key)?.revision : undefined;
+  const isOwned = context.owns(namespace);
+  const newest = isOwned ? findHead(context, namespace, key)?.revision : undefined;
   for (const revision of revisions) {
     const row = revision === newest ? undefined : statements.revision.get({ namespace, key, revision });
     if (row !== undefined) valueTables.revisions.erase(row.id);
   }
   for (const { id, isOpen } of statements.purges.proposed.all({ namespace, key }))
-    if (!isKept || isOpen !== 1) valueTables.request_changes.erase(id);
+    if (!isOwned || isOpen !== 1) valueTables.request_changes.erase(id);
   for (const { table, id } of rows) valueTables[table].erase(id);
 }
 

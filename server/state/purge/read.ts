@@ -6,14 +6,14 @@ import type { ReadPoint } from '../read/read-point.ts';
 import { archivedEvents } from '../shards/schema.ts';
 import { entries } from '../entries/schema.ts';
 import { idempotency } from '../schema.ts';
-import type { AnswerOf, CommandResult, Query } from '../types.ts';
+import type { QueryResult, CommandResult, Query } from '../types.ts';
 import { preparePurgeStore } from './schema.ts';
 import type { PurgeQueries, PurgeTarget } from './types.ts';
 
 /** Most rows that one page examines. */
 const SCAN_ROWS = 2000;
 
-type Readers = { readonly [N in Exclude<keyof PurgeQueries, 'textRows'>]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
+type QueryHandlers = { readonly [N in Exclude<keyof PurgeQueries, 'textRows'>]: (query: Query<N>, point: ReadPoint) => QueryResult<N> };
 
 /** Whether the body of a request may have had a purged value. A refusal does not say what was sent. */
 function mayHaveCarried(result: CommandResult, { key, revisions }: PurgeTarget, requests: ReadonlySet<number>): boolean {
@@ -44,7 +44,7 @@ function prepareScans(db: BetterSQLite3Database) {
   };
 }
 
-export function preparePurgeReads(db: BetterSQLite3Database): Readers {
+export function preparePurgeReads(db: BetterSQLite3Database): QueryHandlers {
   const store = preparePurgeStore(db);
   const scans = prepareScans(db);
   const head = db.select().from(entries).where(onKey).prepare();
@@ -60,7 +60,7 @@ export function preparePurgeReads(db: BetterSQLite3Database): Readers {
     purgeRows({ target, after }, { ownership }) {
       const { table, id } = after ?? { table: 'archived_events', id: 0 };
       const from = { namespace: target.namespace, key: target.key, after: id };
-      const pageOf = <R extends { readonly id: number }>(rows: readonly R[], isDue: (row: R) => boolean): AnswerOf<'purgeRows'> => {
+      const pageOf = <R extends { readonly id: number }>(rows: readonly R[], isDue: (row: R) => boolean): QueryResult<'purgeRows'> => {
         const last = rows[SCAN_ROWS - 1];
         const end = table === 'archived_events' ? ({ table: 'idempotency', id: 0 } as const) : null;
         return { rows: rows.filter(isDue).map((row) => ({ table, id: row.id })), next: last === undefined ? end : { table, id: last.id } };
@@ -70,21 +70,21 @@ export function preparePurgeReads(db: BetterSQLite3Database): Readers {
       return pageOf(scans.records.all(from), ({ result }) => {
         const parsed = JSON.parse(result ?? 'null') as CommandResult | null;
         // A move leaves records behind, but not the change requests that they are about.
-        if (parsed?.kind === 'request' && !ownership.keeps(target.namespace)) return true;
+        if (parsed?.kind === 'request' && !ownership.owns(target.namespace)) return true;
         return parsed !== null && mayHaveCarried(parsed, target, requests);
       });
     },
 
     purgeFacts({ namespace, key }, { deletions }) {
       const row = head.get({ namespace, key });
-      const isEnded = row?.deleted === 0 && deletions.endOf(namespace, row.lastChange) !== null;
+      const isDeletionPending = row?.deleted === 0 && deletions.pendingFor(namespace, row.lastChange) !== null;
       const proposed = store.proposed.all({ namespace, key }).filter(({ hash }) => hash !== null);
       const numbers = (open: boolean): readonly number[] => [
         ...new Set(proposed.filter(({ isOpen }) => (isOpen === 1) === open).map(({ number }) => number)),
       ];
       return {
-        newest: (row?.revision ?? 0) + (isEnded ? 1 : 0),
-        isLive: row?.deleted === 0 && !isEnded,
+        newest: (row?.revision ?? 0) + (isDeletionPending ? 1 : 0),
+        isLive: row?.deleted === 0 && !isDeletionPending,
         openRequests: numbers(true),
         finishedRequests: numbers(false),
       };

@@ -6,14 +6,14 @@ import { AUDIT_SCAN_ROWS } from './audit.ts';
 type AuditQuery = Queries['audit']['q'];
 
 function events(h: Harness, q: Partial<AuditQuery> = {}): readonly string[] {
-  return h.ask('audit', { ...ALL_AUDIT, ...q }).rows.map((row) => `${row.index}:${row.ordinal} ${row.action}`);
+  return h.query('audit', { ...ALL_AUDIT, ...q }).rows.map((row) => `${row.index}:${row.ordinal} ${row.action}`);
 }
 
 function eventsInPages(h: Harness, q: Partial<AuditQuery>): { ids: readonly string[]; pages: number } {
   const ids: string[] = [];
   let before: AuditQuery['before'] = null;
   for (let pages = 1; ; pages++) {
-    const page: Queries['audit']['a'] = h.ask('audit', { ...ALL_AUDIT, ...q, before });
+    const page: Queries['audit']['a'] = h.query('audit', { ...ALL_AUDIT, ...q, before });
     ids.push(...page.rows.map((row) => row.id));
     if (!page.more) return { ids, pages };
     expect(page.next).not.toEqual(before);
@@ -34,7 +34,7 @@ describe('audit', () => {
   test('returns every field of an event', () => {
     const h = new Harness();
     h.run(write('a', [put('k', 'v')], { message: 'why' }), { requestId: 'req-1' });
-    expect(h.ask('audit', { ...ALL_AUDIT, action: 'config.created' }).rows).toEqual([
+    expect(h.query('audit', { ...ALL_AUDIT, action: 'config.created' }).rows).toEqual([
       {
         id: 'default:1:1',
         hlc: `${START_MS + 1}-0000-n1`,
@@ -144,7 +144,7 @@ describe('audit', () => {
         ),
       ),
     );
-    const first = h.ask('audit', { ...ALL_AUDIT, key: 'rare' });
+    const first = h.query('audit', { ...ALL_AUDIT, key: 'rare' });
     expect([first.rows, first.more]).toEqual([[], true]);
     expect(eventsInPages(h, { key: 'rare' })).toEqual({ ids: ['default:1:1'], pages: 2 });
     expect(eventsInPages(h, { key: 'rare', fromMs: START_MS + 2 })).toMatchObject({ ids: [] });

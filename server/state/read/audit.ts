@@ -16,7 +16,7 @@ import { namespaceRanges } from '../access.ts';
 import type { DisposableIndex } from '../search-index/disposable-index.ts';
 import { AUDIT_ORDINALS, audit } from '../schema.ts';
 import { timeText } from '../time-text.ts';
-import type { AnswerOf, Query } from '../types.ts';
+import type { QueryResult, Query } from '../types.ts';
 import { ABOVE_ALL_TEXT } from './bounds.ts';
 import type { ReadPoint } from './read-point.ts';
 import { hasWildcard } from '../../../lib/contract/scope.ts';
@@ -28,11 +28,11 @@ export const AUDIT_SCAN_ROWS = 10_000;
 /** Number of rows that are read at a time when a text is searched for. */
 const SEARCH_ROWS = 500;
 /** Number of events that are read from the index at a time. Nearly all of them match, except those that the caller may not see. */
-const NAMED_ROWS = 500;
-const NAMED_PAGES_MAX = 100;
+const INDEXED_ROWS = 500;
+const INDEXED_PAGES_MAX = 100;
 
 export type AuditRecord = typeof audit.$inferSelect;
-type AuditAnswerRow = AuditEvent & { readonly index: number; readonly ordinal: number };
+type AuditResultRow = AuditEvent & { readonly index: number; readonly ordinal: number };
 
 /** Milliseconds of a stamp in text form. */
 export function hlcMs(hlc: string): number {
@@ -40,12 +40,12 @@ export function hlcMs(hlc: string): number {
 }
 
 /** Position of an audit row in the log. */
-export function auditPlace(id: number): { readonly index: number; readonly ordinal: number } {
+export function auditPosition(id: number): { readonly index: number; readonly ordinal: number } {
   return { index: Math.floor(id / AUDIT_ORDINALS), ordinal: id % AUDIT_ORDINALS };
 }
 
-function eventOf(row: AuditRecord, group: string): AuditAnswerRow {
-  const { index, ordinal } = auditPlace(row.id);
+function eventOf(row: AuditRecord, group: string): AuditResultRow {
+  const { index, ordinal } = auditPosition(row.id);
   return {
     id: `${group}:${index}:${ordinal}`,
     hlc: row.hlc,
@@ -138,7 +138,7 @@ function prepareStatements(db: BetterSQLite3Database, { table, fields, where }: 
       .limit(p('rows'))
       .prepare(),
     /** Events with these ids that match. */
-    named: db
+    byIds: db
       .select(fields)
       .from(table)
       .where(and(where, sql`${fields.id} IN (SELECT one.value FROM json_each(${p('ids')}) one)`, filters))
@@ -154,7 +154,7 @@ function rangesJson(prefixes: readonly string[] | null): string | null {
 }
 
 /** Range of one namespace without those below it. */
-function only(namespace: string | null): string | null {
+function exactRangeJson(namespace: string | null): string | null {
   return namespace === null ? null : JSON.stringify([[namespace, `${namespace}\0`]]);
 }
 
@@ -165,11 +165,11 @@ function only(namespace: string | null): string | null {
 export function prepareAudit(
   db: BetterSQLite3Database,
   source: AuditSource = OWN,
-  find: DisposableIndex | null = null,
-): (query: Query<'audit'>, group: string, moment: Pick<ReadPoint, 'auditFloorIndex'>) => AnswerOf<'audit'> {
+  searchIndex: DisposableIndex | null = null,
+): (query: Query<'audit'>, group: string, point: Pick<ReadPoint, 'auditFloorIndex'>) => QueryResult<'audit'> {
   const statements = prepareStatements(db, source);
 
-  return (query, of, moment) => {
+  return (query, of, point) => {
     const firstAt = (hlc: string): number => statements.firstFrom.get({ of, hlc })?.id ?? Number.MAX_SAFE_INTEGER;
     const firstAtMs = (ms: number): number => firstAt(formatClock({ ms, counter: 0 }, ''));
     const { before, rowsMax } = query;
@@ -189,26 +189,27 @@ export function prepareAudit(
       key: query.key,
       actor: query.actor,
       action: query.action,
-      namespace: query.subtree === false ? only(query.namespace) : rangesJson(query.namespace === null ? null : [query.namespace]),
+      namespace:
+        query.subtree === false ? exactRangeJson(query.namespace) : rangesJson(query.namespace === null ? null : [query.namespace]),
       scope: rangesJson(query.scope),
       wildcards: JSON.stringify(query.scope?.filter(hasWildcard) ?? []),
     };
-    const named = find === null || query.search !== null ? null : namedBy(find, bounds);
+    const indexed = searchIndex === null || query.search !== null ? null : findIndexed(searchIndex, bounds);
     const records =
-      named ??
+      indexed ??
       (query.search === null ? statements.page.all({ ...bounds, below, rows: rowsMax + 1 }) : searched(query.search, bounds, below));
 
     /** Events that the index finds, after those that it has not seen yet; null if it cannot help with this query. */
-    function namedBy(index: DisposableIndex, rest: typeof bounds): readonly AuditRecord[] | null {
+    function findIndexed(index: DisposableIndex, rest: typeof bounds): readonly AuditRecord[] | null {
       const { seenEvent } = index;
       if (scanEnd !== undefined && scanEnd.id > seenEvent) return null;
       const found = statements.page.all({ ...rest, from: Math.max(from, seenEvent + 1), below, rows: rowsMax + 1 });
       let end = Math.min(below, seenEvent + 1);
       for (let pages = 0; found.length <= rowsMax; pages += 1) {
-        const ids = pages < NAMED_PAGES_MAX ? index.eventsWith(query, from, end, NAMED_ROWS) : null;
+        const ids = pages < INDEXED_PAGES_MAX ? index.eventsWith(query, from, end, INDEXED_ROWS) : null;
         if (ids === null) return null;
-        found.push(...statements.named.all({ ...rest, ids: JSON.stringify(ids), rows: rowsMax + 1 - found.length }));
-        if (ids.length < NAMED_ROWS) break;
+        found.push(...statements.byIds.all({ ...rest, ids: JSON.stringify(ids), rows: rowsMax + 1 - found.length }));
+        if (ids.length < INDEXED_ROWS) break;
         end = ids.at(-1) ?? 0;
       }
       return found;
@@ -227,15 +228,15 @@ export function prepareAudit(
       }
     }
 
-    const oldest = moment.auditFloorIndex === 0 ? undefined : statements.oldest.get({ of });
+    const oldest = point.auditFloorIndex === 0 ? undefined : statements.oldest.get({ of });
     const oldestKeptMs = oldest === undefined ? null : hlcMs(oldest.hlc);
     const rows = records.slice(0, rowsMax).map((record) => eventOf(record, of));
     const last = rows.at(-1);
     if (records.length > rowsMax && last !== undefined) {
       return { rows, more: true, next: { hlc: last.hlc, index: last.index, ordinal: last.ordinal }, oldestKeptMs };
     }
-    if (named === null && scanEnd !== undefined && scanEnd.id > from) {
-      return { rows, more: true, next: { hlc: scanEnd.hlc, ...auditPlace(scanEnd.id) }, oldestKeptMs };
+    if (indexed === null && scanEnd !== undefined && scanEnd.id > from) {
+      return { rows, more: true, next: { hlc: scanEnd.hlc, ...auditPosition(scanEnd.id) }, oldestKeptMs };
     }
     return { rows, more: false, next: null, oldestKeptMs };
   };

@@ -5,9 +5,9 @@ import type { WatchCommand } from '../watch-types.ts';
 import { CHANGES_SCAN_ROWS } from './changes.ts';
 
 function ok(h: Harness, q: Partial<Queries['changes']['q']> = {}) {
-  const answer = h.ask('changes', { ...ALL_CHANGES, ...q });
-  if (answer.kind !== 'ok') throw new Error(`compacted to ${answer.oldest.index}`);
-  return answer;
+  const result = h.query('changes', { ...ALL_CHANGES, ...q });
+  if (result.kind !== 'ok') throw new Error(`compacted to ${result.oldest.index}`);
+  return result;
 }
 
 function summary(commands: readonly WatchCommand[]): readonly string[] {
@@ -144,8 +144,8 @@ describe('changes', () => {
     const h = new Harness();
     for (let i = 0; i < 6; i++) h.run(write('a', [put('hot', `${i}`), put(`k${i}`, 'v')]));
     h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 2 });
-    const answer = h.ask('changes', ALL_CHANGES);
-    expect(answer).toEqual({ kind: 'compacted', oldest: { term: 1, index: 5 } });
+    const result = h.query('changes', ALL_CHANGES);
+    expect(result).toEqual({ kind: 'compacted', oldest: { term: 1, index: 5 } });
     expect(summary(ok(h, { afterIndex: 5 }).commands)).toEqual(['6: put a hot, put a k5']);
     expect(summary(ok(h, { keyPrefix: 'k' }).commands)).toHaveLength(6);
   });

@@ -11,12 +11,12 @@ import type { AuditAction, LogPosition } from '../../../lib/contract/model.ts';
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import { inScope } from '../access.ts';
 import { AUDIT_ORDINALS, audit } from '../schema.ts';
-import type { AnswerOf, Query } from '../types.ts';
+import type { QueryResult, Query } from '../types.ts';
 import type { WatchChange, WatchCommand } from '../watch-types.ts';
-import { type AuditRecord, auditPlace } from './audit.ts';
+import { type AuditRecord, auditPosition } from './audit.ts';
 import type { HistoryReader } from '../entries/read/history.ts';
 import type { ReadPoint } from './read-point.ts';
-import { type RevisionHeader, type ValueReader, answerBytes } from '../entries/read/revision-rows.ts';
+import { type RevisionHeader, type ValueReader, resultBytes } from '../entries/read/revision-rows.ts';
 import type { TermTable } from './terms.ts';
 import { isPurged } from '../stored-value.ts';
 
@@ -54,7 +54,7 @@ export function prepareChanges(
   history: HistoryReader,
   valueOf: ValueReader,
   terms: TermTable,
-): (query: Query<'changes'>, moment: ReadPoint) => AnswerOf<'changes'> {
+): (query: Query<'changes'>, point: ReadPoint) => QueryResult<'changes'> {
   const eventsAfter = prepareEventsAfter(db);
   const revisionOf = ({ namespace, key, newRevision }: AuditRecord): EventRevision | null => {
     const header = namespace === null || key === null || newRevision === null ? null : history.header(namespace, key, newRevision);
@@ -82,7 +82,7 @@ export function prepareEventsAfter(db: BetterSQLite3Database): ChangeSource<Audi
 /** Audit actions that write a revision. Other events may name a key too, but are no changes. */
 const ENTRY_ACTIONS: ReadonlySet<AuditAction> = new Set(['config.created', 'config.updated', 'config.deleted', 'config.restored']);
 
-function isShown(query: Query<'changes'>, row: AuditRecord): boolean {
+function isVisible(query: Query<'changes'>, row: AuditRecord): boolean {
   const { namespace, key } = row;
   if (namespace === null || !inScope(query.scope, namespace)) return false;
   const { namespacePrefix: named, subtree } = query;
@@ -118,7 +118,7 @@ function changeOf<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'
     revision: header.revision,
     previousRevision: row.oldRevision,
   };
-  return { change, bytes: answerBytes(header, query.values) };
+  return { change, bytes: resultBytes(header, query.values) };
 }
 
 /** Events by the entry that wrote them, in the order of the log. */
@@ -126,7 +126,7 @@ function byIndex<R extends AuditRecord>(rows: readonly R[]): readonly (readonly 
   const groups: R[][] = [];
   for (const row of rows) {
     const group = groups.at(-1);
-    if (group?.[0] !== undefined && auditPlace(group[0].id).index === auditPlace(row.id).index) group.push(row);
+    if (group?.[0] !== undefined && auditPosition(group[0].id).index === auditPosition(row.id).index) group.push(row);
     else groups.push([row]);
   }
   return groups;
@@ -144,7 +144,7 @@ function commandOf<R extends AuditRecord>(
   let bytes = 0;
   let message = '';
   for (const row of rows) {
-    if (!isShown(query, row)) continue;
+    if (!isVisible(query, row)) continue;
     const sized = changeOf(source, query, row);
     if (sized === 'expired') return 'expired';
     changes.push(sized.change);
@@ -152,41 +152,43 @@ function commandOf<R extends AuditRecord>(
     if (sized.change.op !== 'rollback') ({ message } = row);
   }
   if (changes.length === 0) return null;
-  const position = { term: first.term, index: auditPlace(first.id).index };
+  const position = { term: first.term, index: auditPosition(first.id).index };
   const isEmergency = rows.some(({ action }) => action === 'request.emergency');
   const publishes = isEmergency ? undefined : rows.find(({ action }) => action === 'rollout.published')?.message.slice('#'.length);
   return { command: { position, changes, actor: first.actor, message, hlc: first.hlc, ...(publishes && { publishes }) }, bytes };
 }
 
-export function readChanges<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'changes'>): AnswerOf<'changes'> {
+export function readChanges<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'changes'>): QueryResult<'changes'> {
   const { positionAt, auditFloorIndex, historyFloorIndex } = source;
-  const compacted = (goneIndex = 0): AnswerOf<'changes'> => {
-    const oldest = Math.max(auditFloorIndex, historyFloorIndex, goneIndex);
+  const compacted = (expiredIndex = 0): QueryResult<'changes'> => {
+    const oldest = Math.max(auditFloorIndex, historyFloorIndex, expiredIndex);
     return { kind: 'compacted', oldest: positionAt(oldest) };
   };
   if (query.afterIndex < auditFloorIndex) return compacted();
 
   const rows = source.eventsAfter((query.afterIndex + 1) * AUDIT_ORDINALS - 1, CHANGES_SCAN_ROWS);
-  const cut = rows.length === CHANGES_SCAN_ROWS;
+  const isTruncated = rows.length === CHANGES_SCAN_ROWS;
   // If the limit was reached, the last entry may have more events.
-  const groups = cut ? byIndex(rows).slice(0, -1) : byIndex(rows);
+  const groups = isTruncated ? byIndex(rows).slice(0, -1) : byIndex(rows);
 
   const commands: WatchCommand[] = [];
   let changes = 0;
   let bytes = 0;
-  let lookedAt = query.afterIndex;
+  let scannedIndex = query.afterIndex;
   for (const group of groups) {
     const found = commandOf(source, query, group);
-    if (found === 'expired') return compacted(auditPlace(group[0]?.id ?? 0).index);
+    if (found === 'expired') return compacted(auditPosition(group[0]?.id ?? 0).index);
     if (found !== null) {
       changes += found.command.changes.length;
       bytes += found.bytes;
       if (commands.length > 0 && (changes > query.rowsMax || bytes > query.bytesMax)) {
-        return { kind: 'ok', commands, upTo: positionAt(lookedAt), more: true };
+        return { kind: 'ok', commands, upTo: positionAt(scannedIndex), more: true };
       }
       commands.push(found.command);
     }
-    lookedAt = auditPlace(group[0]?.id ?? 0).index;
+    scannedIndex = auditPosition(group[0]?.id ?? 0).index;
   }
-  return cut ? { kind: 'ok', commands, upTo: positionAt(lookedAt), more: true } : { kind: 'ok', commands, upTo: source.end, more: false };
+  return isTruncated
+    ? { kind: 'ok', commands, upTo: positionAt(scannedIndex), more: true }
+    : { kind: 'ok', commands, upTo: source.end, more: false };
 }

@@ -8,14 +8,14 @@ import type { Connection } from '../database.ts';
 import type { DisposableIndex } from '../search-index/disposable-index.ts';
 import { prepareCandidates } from '../search-index/candidate-entries.ts';
 import { lazily } from '../lazily.ts';
-import type { AnswerOf, Query, QueryName } from '../types.ts';
+import type { QueryResult, Query, QueryName } from '../types.ts';
 import { prepareArchive } from '../shards/read/archive.ts';
 import { prepareAudit } from './audit.ts';
 import { prepareChanges } from './changes.ts';
 import { prepareCompare } from '../entries/read/compare.ts';
 import { prepareDeleted } from '../entries/read/deleted.ts';
 import { preparePendingDeletions } from '../entries/read/pending-deletions.ts';
-import { type SingleAnswer, prepareEntry, prepareEntryType } from '../entries/read/entry.ts';
+import { type SingleResult, prepareEntry, prepareEntryType } from '../entries/read/entry.ts';
 import { prepareHistory } from '../entries/read/history.ts';
 import { prepareIdempotency } from './idempotency.ts';
 import type { OwnedRanges } from '../shards/read/owned-ranges.ts';
@@ -42,16 +42,16 @@ import { holdOf, prepareHoldStore } from '../holds/schema.ts';
 import { preparePurgeReads } from '../purge/read.ts';
 
 /** Handlers of queries within a transaction that the reader holds. The `ReadPoint` was read first. */
-export type Handlers = { readonly [N in QueryName]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
+export type Handlers = { readonly [N in QueryName]: (query: Query<N>, point: ReadPoint) => QueryResult<N> };
 /** Handlers of queries that are a single statement, and hence a transaction of their own. */
-export type SingleHandlers = { readonly [N in QueryName]?: (query: Query<N>) => SingleAnswer<N> };
+export type SingleHandlers = { readonly [N in QueryName]?: (query: Query<N>) => SingleResult<N> };
 
 export interface ReadContext {
   readonly connection: Connection;
   readonly group: string;
   readonly terms: TermTable;
-  readonly kept: OwnedRanges;
-  readonly find: DisposableIndex | null;
+  readonly ownedRanges: OwnedRanges;
+  readonly searchIndex: DisposableIndex | null;
   readonly keyring: Keyring;
 }
 
@@ -73,7 +73,7 @@ function prepareTools(connection: Connection, keyring: Keyring) {
   });
 }
 
-export function prepareHandlers({ connection, group, terms, kept, find, keyring }: ReadContext): {
+export function prepareHandlers({ connection, group, terms, ownedRanges, searchIndex, keyring }: ReadContext): {
   handlers: Handlers;
   singles: SingleHandlers;
 } {
@@ -93,10 +93,10 @@ export function prepareHandlers({ connection, group, terms, kept, find, keyring 
     keyBySecretHash: () => tools.keys.bySecretHash,
   });
   const handlers: Handlers = lazily({
-    entry: (): Handlers['entry'] => (query, moment) =>
-      tools.ended.newestOf(query.namespace, query.key, moment) === null ? singles.entry(query).data : null,
-    entryType: (): Handlers['entryType'] => (query, moment) =>
-      tools.ended.newestOf(query.namespace, query.key, moment) === null ? singles.entryType(query).data : null,
+    entry: (): Handlers['entry'] => (query, point) =>
+      tools.ended.newestOf(query.namespace, query.key, point) === null ? singles.entry(query).data : null,
+    entryType: (): Handlers['entryType'] => (query, point) =>
+      tools.ended.newestOf(query.namespace, query.key, point) === null ? singles.entryType(query).data : null,
     keyById: (): Handlers['keyById'] => (query) => singles.keyById(query).data,
     keyBySecretHash: (): Handlers['keyBySecretHash'] => (query) => singles.keyBySecretHash(query).data,
     keys: () => tools.keys.keys,
@@ -104,21 +104,21 @@ export function prepareHandlers({ connection, group, terms, kept, find, keyring 
     history: () => histories.history.history,
     namespace: () => tools.namespaces.namespace,
     namespaces: () => tools.namespaces.namespaces,
-    entries: (): Handlers['entries'] => (query, moment) => listEntries(tools.scan, tools.valueOf, query, moment),
+    entries: (): Handlers['entries'] => (query, point) => listEntries(tools.scan, tools.valueOf, query, point),
     deleted: () => prepareDeleted(db, tools.scan, tools.ended),
     search: (): Handlers['search'] => {
       const { scan, valueOf, nextNamespace } = tools;
       const hasEnvelopes = (): boolean => tools.encryption.encryption({ type: 'encryption' }).hasEnvelopes;
-      const search: SearchTools = { hasEnvelopes, scan, valueOf, nextNamespace, places: prepareCandidates(connection, find) };
-      return (query, moment) => searchEntries(search, query, moment);
+      const search: SearchTools = { hasEnvelopes, scan, valueOf, nextNamespace, candidates: prepareCandidates(connection, searchIndex) };
+      return (query, point) => searchEntries(search, query, point);
     },
     audit: (): Handlers['audit'] => {
-      const audit = prepareAudit(db, undefined, find);
-      return (query, moment) => (query.of === undefined ? audit(query, group, moment) : others.archive.audit(query, query.of));
+      const audit = prepareAudit(db, undefined, searchIndex);
+      return (query, point) => (query.of === undefined ? audit(query, group, point) : others.archive.audit(query, query.of));
     },
     changes: (): Handlers['changes'] => {
       const changes = prepareChanges(db, histories.history, tools.valueOf, terms);
-      return (query, moment) => (query.of === undefined ? changes(query, moment) : others.archive.changes(query, query.of));
+      return (query, point) => (query.of === undefined ? changes(query, point) : others.archive.changes(query, query.of));
     },
     touched: () => prepareTouched(connection, terms),
     archive: () => others.archive.archive,
@@ -154,8 +154,8 @@ export function prepareHandlers({ connection, group, terms, kept, find, keyring 
     webhooksToEncrypt: () => prepareWebhooksToEncrypt(connection.sqlite),
     eventsAfter: () => prepareEventPages(db),
     paths: () => preparePaths(connection, tools.valueOf, tools.nextNamespace),
-    move: (): Handlers['move'] => (query) => kept.records().find((record) => record.move === query.move) ?? null,
-    moves: (): Handlers['moves'] => () => kept.records(),
+    move: (): Handlers['move'] => (query) => ownedRanges.records().find((record) => record.move === query.move) ?? null,
+    moves: (): Handlers['moves'] => () => ownedRanges.records(),
     rangeSize: () => prepareRangeSize(db),
     rangeRows: () => prepareRangeRows(connection, group, prepareStoredReader(connection)),
     encryption: () => tools.encryption.encryption,
@@ -163,7 +163,7 @@ export function prepareHandlers({ connection, group, terms, kept, find, keyring 
     purges: () => tools.purges.purges,
     purgeRows: () => tools.purges.purgeRows,
     purgeFacts: () => tools.purges.purgeFacts,
-    textRows: (): Handlers['textRows'] => (query, moment) => readTextRows(connection.sqlite, query, moment),
+    textRows: (): Handlers['textRows'] => (query, point) => readTextRows(connection.sqlite, query, point),
     hash: (): Handlers['hash'] => () => contentHash(connection),
   });
   return { handlers, singles };

@@ -2,9 +2,9 @@
 import { eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { idempotency } from '../schema.ts';
-import type { AnswerOf, CommandResult, Query } from '../types.ts';
+import type { QueryResult, CommandResult, Query } from '../types.ts';
 
-export function prepareIdempotency(db: BetterSQLite3Database): (query: Query<'idempotency'>) => AnswerOf<'idempotency'> {
+export function prepareIdempotency(db: BetterSQLite3Database): (query: Query<'idempotency'>) => QueryResult<'idempotency'> {
   const select = db
     .select()
     .from(idempotency)

@@ -65,8 +65,8 @@ test('no statement of reader or writer scans a table or sorts rows, except those
     connection,
     group,
     terms: new TermTable(connection.db),
-    kept: new OwnedRanges(connection.db, group),
-    find: null,
+    ownedRanges: new OwnedRanges(connection.db, group),
+    searchIndex: null,
     keyring: new Keyring(),
   };
   const { handlers, singles } = prepareHandlers(context);

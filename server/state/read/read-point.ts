@@ -29,7 +29,7 @@ export interface ReadPoint {
   readonly deletions: Deletions;
 }
 
-export function prepareReadPoint({ sqlite, db }: Connection, kept: OwnedRanges, ending: KnownDeletions): () => ReadPoint {
+export function prepareReadPoint({ sqlite, db }: Connection, ownedRanges: OwnedRanges, deletionsCache: DeletionsCache): () => ReadPoint {
   const fields = {
     term: meta.appliedTerm,
     index: meta.appliedIndex,
@@ -53,14 +53,14 @@ export function prepareReadPoint({ sqlite, db }: Connection, kept: OwnedRanges, 
       guard,
       readGuard,
       changeFloor,
-      ownership: kept.at(ownershipIndex),
-      deletions: ending.at(row.deletionsIndex),
+      ownership: ownedRanges.at(ownershipIndex),
+      deletions: deletionsCache.at(row.deletionsIndex),
     };
   };
 }
 
 /** Caches the unfinished deletions. They are valid while the index of their last change stays the same. */
-export class KnownDeletions {
+export class DeletionsCache {
   readonly #rows: () => readonly DeletionRow[];
   #index = 0;
   #deletions = NO_DELETIONS;

@@ -6,7 +6,7 @@ import { and, gte, lt, sql } from 'drizzle-orm';
 import type { Connection } from '../database.ts';
 import { DirectSelect, namesOf } from '../direct-statements.ts';
 import { AUDIT_ORDINALS, audit } from '../schema.ts';
-import type { AnswerOf, Query } from '../types.ts';
+import type { QueryResult, Query } from '../types.ts';
 import type { ReadPoint } from './read-point.ts';
 import type { TermTable } from './terms.ts';
 
@@ -15,7 +15,7 @@ const p = sql.placeholder;
 export function prepareTouched(
   { sqlite, db }: Connection,
   terms: TermTable,
-): (query: Query<'touched'>, moment: ReadPoint) => AnswerOf<'touched'> {
+): (query: Query<'touched'>, point: ReadPoint) => QueryResult<'touched'> {
   const fields = { action: audit.action, namespace: audit.namespace, key: audit.key };
   const inRange = and(gte(audit.id, p('from')), lt(audit.id, p('below')));
   const select = new DirectSelect(sqlite, db.select(fields).from(audit).where(inRange).limit(p('rows')), namesOf(fields));

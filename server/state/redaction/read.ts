@@ -1,7 +1,7 @@
 /** Searches the texts that users wrote. No table has an index for that, so each is read in pages. */
 import type { Database } from 'better-sqlite3';
 import type { ReadPoint } from '../read/read-point.ts';
-import type { AnswerOf, CommandResult, Query } from '../types.ts';
+import type { QueryResult, CommandResult, Query } from '../types.ts';
 import { checksumOf, spansOf, TEXT_COLUMNS } from './texts.ts';
 import { TEXT_TABLES, type TextTable } from './types.ts';
 
@@ -10,7 +10,7 @@ const SCAN_ROWS = 10_000;
 const PAGE_ROWS = 500;
 const PAGE_SPANS = 5_000;
 
-interface Found {
+interface MatchedRow {
   readonly id: number;
   readonly content: string;
   readonly namespace: string | null;
@@ -18,7 +18,7 @@ interface Found {
 }
 
 /** Where the user's text begins in the message of an audit event. Programs read what is before it, and the messages of other events. */
-function userTextAt({ action, content }: Found): number {
+function userTextAt({ action, content }: MatchedRow): number {
   if (action === null || /^(?:config|policy|message)\./.test(action)) return 0;
   return /^(?:request|rollout|access-rule)\./.test(action) && content.includes(': ') ? content.indexOf(': ') + 2 : content.length;
 }
@@ -35,7 +35,7 @@ function selectionOf(table: TextTable): string {
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
 /** Returns whether the request of an idempotency record may have had a text that its result does not repeat. */
-function carriers(sqlite: Database, text: string, { ownership }: ReadPoint): (record: Found) => boolean {
+function carriers(sqlite: Database, text: string, { ownership }: ReadPoint): (record: MatchedRow) => boolean {
   const documents = sqlite.prepare('SELECT position_index FROM documents WHERE instr(message, ?) > 0').pluck().all(text);
   const ofRequest = 'WHERE namespace = @namespace AND number = @number';
   const inRequest = sqlite.prepare(`
@@ -47,21 +47,21 @@ function carriers(sqlite: Database, text: string, { ownership }: ReadPoint): (re
     if (result.kind === 'document') return documents.includes(result.epoch);
     if (result.kind !== 'request' || namespace === null) return false;
     // A move leaves records behind, but not the change requests that they are about.
-    return !ownership.keeps(namespace) || inRequest.get({ namespace, number: result.number, text, json: inJson(text) }) !== undefined;
+    return !ownership.owns(namespace) || inRequest.get({ namespace, number: result.number, text, json: inJson(text) }) !== undefined;
   };
 }
 
-export function readTextRows(sqlite: Database, { text, from }: Query<'textRows'>, moment: ReadPoint): AnswerOf<'textRows'> {
+export function readTextRows(sqlite: Database, { text, from }: Query<'textRows'>, point: ReadPoint): QueryResult<'textRows'> {
   const { table, after } = from ?? { table: TEXT_TABLES[0], after: 0 };
   const end = sqlite
     .prepare<[number], number>(`SELECT rowid FROM ${table} WHERE rowid > ? ORDER BY rowid LIMIT 1 OFFSET ${SCAN_ROWS - 1}`)
     .pluck()
     .get(after);
-  const hasCarried = table === 'idempotency' ? carriers(sqlite, text, moment) : () => false;
+  const hasCarried = table === 'idempotency' ? carriers(sqlite, text, point) : () => false;
   const needle = TEXT_COLUMNS[table].isJson === true ? inJson(text) : text;
-  const rows: AnswerOf<'textRows'>['rows'][number][] = [];
+  const rows: QueryResult<'textRows'>['rows'][number][] = [];
   let spanCount = 0;
-  for (const found of sqlite.prepare<unknown[], Found>(selectionOf(table)).iterate(after, end ?? Number.MAX_SAFE_INTEGER, needle)) {
+  for (const found of sqlite.prepare<unknown[], MatchedRow>(selectionOf(table)).iterate(after, end ?? Number.MAX_SAFE_INTEGER, needle)) {
     const { id, content, namespace } = found;
     const spans = spansOf(table, content, text, userTextAt(found));
     if (spans.length > 0 || hasCarried(found))

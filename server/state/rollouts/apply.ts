@@ -7,7 +7,7 @@ import { checkPublishable, outdatedKeys } from '../change-requests/publish.ts';
 import { actorOf, refuse, resultOf, storeHead } from '../change-requests/record.ts';
 import type { RequestHead, RequestResult } from '../change-requests/types.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
-import { type Rolling, changed, findRollout, inProgress, isRolling, recordRollout, rollBack } from './record.ts';
+import { type Rolling, updateRollout, findRollout, inProgress, isRolling, recordRollout, rollBack } from './record.ts';
 import { rolloutInstances } from './schema.ts';
 import type { RolloutHead, RolloutStep } from './types.ts';
 
@@ -33,7 +33,7 @@ function start(context: ApplyContext, head: RequestHead, { plan, history, approv
   if (latest !== undefined && isActive(latest.state)) return inProgress(latest);
   const refusal = checkPublishable(context, head, approvals);
   if (refusal !== null) return refusal;
-  if (statements.rollouts.active.all().filter(({ namespace }) => context.keeps(namespace)).length >= ACTIVE_MAX)
+  if (statements.rollouts.active.all().filter(({ namespace }) => context.owns(namespace)).length >= ACTIVE_MAX)
     return refuse('request-limit', `the group ${context.group} has ${ACTIVE_MAX} rollouts in progress: wait for one to end`);
   const sequence = head.rollout?.sequence ?? 0;
   // The time keeps ids distinct when a restore makes numbers repeat.
@@ -53,7 +53,7 @@ function start(context: ApplyContext, head: RequestHead, { plan, history, approv
     total: 0,
     selected: 0,
   };
-  return recordRollout(context, changed(context, { ...head, whenApproved: null, rollout }, { state: 'running' }), 'rollout-start');
+  return recordRollout(context, updateRollout(context, { ...head, whenApproved: null, rollout }, { state: 'running' }), 'rollout-start');
 }
 
 function select(context: ApplyContext, head: Rolling, { stage, quota, total, instances, repeats }: StepOf<'rollout-stage'>): RequestResult {
@@ -75,18 +75,18 @@ function select(context: ApplyContext, head: Rolling, { stage, quota, total, ins
   if (rollout.quota !== null && isCurrent) {
     // An advance of a later stage does not cover the canary of a service that has appeared since.
     const advanced = rollout.advanced && !instances.some((one) => one.stage === 1);
-    return storeHead(context, changed(context, head, { selected, total, advanced }));
+    return storeHead(context, updateRollout(context, head, { selected, total, advanced }));
   }
   // An advance may overtake the start of its stage. It does not cover instances that have appeared during a pause.
   const advanced = isCurrent && rollout.advanced && (rollout.selected === 0 || instances.length === 0);
-  const next = changed(context, head, { ...NEW_STAGE, advanced, stage, quota, total, selected, stageSequence: sequence });
+  const next = updateRollout(context, head, { ...NEW_STAGE, advanced, stage, quota, total, selected, stageSequence: sequence });
   return recordRollout(context, next, 'rollout-stage', `stage ${stage} of ${rollout.plan.stages.length}: ${quota} of ${total} instances`);
 }
 
 function control(context: ApplyContext, head: Rolling, step: StepOf<'rollout-control'>): RequestResult {
   const { action, cause: code, text, blamed, failure, immediate } = step;
   // The reason for `not-allowed` may describe a value, which those who read the audit log need not see.
-  const isTold = context.progress.level >= SERVICES_LEVEL && code !== 'not-allowed';
+  const auditsText = context.progress.level >= SERVICES_LEVEL && code !== 'not-allowed';
   const { state, cause, sequence } = head.rollout;
   const resumed = { ...NEW_STAGE, state: 'running', stageSequence: sequence + 1 } as const;
   switch (action) {
@@ -96,18 +96,18 @@ function control(context: ApplyContext, head: Rolling, step: StepOf<'rollout-con
       if (state === 'paused') return resultOf(head);
       return recordRollout(
         context,
-        changed(context, head, { state: 'paused', cause: { code, text, blamed } }),
+        updateRollout(context, head, { state: 'paused', cause: { code, text, blamed } }),
         'rollout-pause',
         text,
-        isTold ? `${code}: ${text}` : code,
+        auditsText ? `${code}: ${text}` : code,
       );
     case 'resume':
-      return state === 'running' ? resultOf(head) : recordRollout(context, changed(context, head, resumed), 'rollout-resume');
+      return state === 'running' ? resultOf(head) : recordRollout(context, updateRollout(context, head, resumed), 'rollout-resume');
     case 'advance':
       if (state === 'paused' && cause?.code !== 'unaffected') return refuse('request-state', 'the rollout is paused: resume it first');
       return recordRollout(
         context,
-        changed(context, head, { ...(state === 'paused' ? resumed : {}), advanced: true }),
+        updateRollout(context, head, { ...(state === 'paused' ? resumed : {}), advanced: true }),
         'rollout-advance',
         text,
       );
@@ -142,13 +142,13 @@ function report(context: ApplyContext, head: RequestHead, step: StepOf<'rollout-
     healthy: cellOf(healthy),
   });
   if (status === 'rejected') return rollBack(context, head, 'rejected', `${row.name} ${rejectionText(step)}`);
-  return storeHead(context, changed(context, head, status === 'left' ? { leftInStage: leftInStage + 1 } : { total: total - 1 }));
+  return storeHead(context, updateRollout(context, head, status === 'left' ? { leftInStage: leftInStage + 1 } : { total: total - 1 }));
 }
 
 /** Lifts the limit of a rollback that is under way. Its cause stays. */
-function hasten(context: ApplyContext, head: Rolling, text: string): RequestResult {
+function makeImmediate(context: ApplyContext, head: Rolling, text: string): RequestResult {
   if (head.rollout.immediate === true) return resultOf(head);
-  return recordRollout(context, changed(context, head, { immediate: true }), 'rollout-rollback', text);
+  return recordRollout(context, updateRollout(context, head, { immediate: true }), 'rollout-rollback', text);
 }
 
 export function applyRolloutStep(context: ApplyContext, request: RequestHead, step: RolloutStep): RequestResult {
@@ -156,7 +156,7 @@ export function applyRolloutStep(context: ApplyContext, request: RequestHead, st
   if (step.kind === 'rollout-report') return report(context, request, step);
   const { rollout } = request;
   if (step.kind === 'rollout-control' && step.immediate === true && rollout?.id === step.id && rollout.state === 'rolled-back')
-    return hasten(context, { ...request, rollout }, step.text);
+    return makeImmediate(context, { ...request, rollout }, step.text);
   const head = findRollout(request, step);
   if ('kind' in head) return head;
   return step.kind === 'rollout-stage' ? select(context, head, step) : control(context, head, step);

@@ -4,13 +4,13 @@ import type { Failure } from '../../../lib/contract/instances.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import { prepareRequestStore } from '../change-requests/store.ts';
 import type { ReadPoint } from '../read/read-point.ts';
-import type { AnswerOf, Query } from '../types.ts';
+import type { QueryResult, Query } from '../types.ts';
 import type { rolloutInstances } from './schema.ts';
 import { prepareRolloutStore } from './store.ts';
 import type { InstanceRow, RolloutQueries } from './types.ts';
 import type { Keyring } from '../../libraries/encryption/keyring.ts';
 
-type Readers = { readonly [N in keyof RolloutQueries]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
+type QueryHandlers = { readonly [N in keyof RolloutQueries]: (query: Query<N>, point: ReadPoint) => QueryResult<N> };
 
 type StoredInstance = Omit<typeof rolloutInstances.$inferSelect, 'id' | 'namespace' | 'number'>;
 
@@ -24,7 +24,7 @@ function rowOf({ service, checked, failure, healthy, ...row }: StoredInstance): 
   };
 }
 
-export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring): Readers {
+export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring): QueryHandlers {
   const requests = prepareRequestStore(db);
   const store = prepareRolloutStore(db);
   return {
@@ -46,6 +46,6 @@ export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring)
       const instances = named !== null || isActive(head.state) ? store.instances.all({ namespace, number, after }).map(rowOf) : [];
       return { rollout: { number: request.number, iteration, head, publishedAt: request.published?.at ?? null, changes, instances } };
     },
-    activeRollouts: (_, { ownership }) => store.active.all().filter(({ namespace }) => ownership.keeps(namespace)),
+    activeRollouts: (_, { ownership }) => store.active.all().filter(({ namespace }) => ownership.owns(namespace)),
   };
 }

@@ -37,7 +37,7 @@ export function findRollout(head: RequestHead, basis: { readonly id: string; rea
 }
 
 /** Returns the request with the next state of its rollout. The caller stores it. */
-export function changed(context: ApplyContext, head: Rolling, change: Partial<RolloutHead>): Rolling {
+export function updateRollout(context: ApplyContext, head: Rolling, change: Partial<RolloutHead>): Rolling {
   const { namespace, number, rollout } = head;
   if (change.state !== undefined) context.store(rollouts, { namespace, number, state: change.state });
   return { ...head, rollout: { ...rollout, ...change, sequence: rollout.sequence + 1 } };
@@ -53,11 +53,11 @@ export function rollBack(
   head: Rolling,
   code: RolloutCause,
   text: string,
-  more: Partial<NonNullable<RolloutHead['cause']>> = {},
+  details: Partial<NonNullable<RolloutHead['cause']>> = {},
 ): RequestResult {
   return recordRollout(
     context,
-    changed(context, head, { state: 'rolled-back', cause: { code, text, blamed: [], ...more } }),
+    updateRollout(context, head, { state: 'rolled-back', cause: { code, text, blamed: [], ...details } }),
     'rollout-rollback',
     text,
   );

@@ -4,7 +4,7 @@ import type { Connection } from '../database.ts';
 import type { Query } from '../types.ts';
 import type { DisposableIndex } from './disposable-index.ts';
 
-export interface Place {
+export interface EntryName {
   readonly namespace: string;
   readonly key: string;
 }
@@ -14,39 +14,39 @@ export interface CandidateFinder {
    * Entries in order, after the one from which the search continues. Some may not contain the text, but none that does is missing. Null if
    * the index cannot help.
    */
-  find(query: Query<'search'>, asOf: number | null, ranges: readonly NameRange[]): readonly Place[] | null;
+  find(query: Query<'search'>, asOf: number | null, ranges: readonly NameRange[]): readonly EntryName[] | null;
   /** Number of further scans that a search makes while it has found nothing. */
-  readonly patience: number;
+  readonly extraScans: number;
 }
 
 /** Most entries for which the index is used. A more frequent text is found soon without it. */
-const PLACES_MAX = 2_000;
+const CANDIDATES_MAX = 2_000;
 /** Most changes that the index has not seen, or that came after the queried state. */
 const CHANGES_MAX = 5_000;
-const PATIENCE = 100;
+const EXTRA_SCANS = 100;
 
-interface Changed extends Place {
+interface Changed extends EntryName {
   readonly id: number;
   readonly deleted: number;
   readonly positionIndex: number;
   readonly origin: string | null;
 }
 
-function compare(a: Place, b: Place): number {
+function compare(a: EntryName, b: EntryName): number {
   if (a.namespace !== b.namespace) return a.namespace < b.namespace ? -1 : 1;
   return Buffer.compare(Buffer.from(a.key), Buffer.from(b.key));
 }
 
 export function prepareCandidates({ sqlite }: Connection, index: DisposableIndex | null): CandidateFinder {
-  if (index === null) return { find: () => null, patience: 0 };
+  if (index === null) return { find: () => null, extraScans: 0 };
   const byId = sqlite.prepare('SELECT namespace, key FROM revisions WHERE id = ?');
   const latest = sqlite.prepare(
     'SELECT id, namespace, key, deleted, position_index AS positionIndex, origin FROM revisions ORDER BY id DESC LIMIT ?',
   );
 
   /** Entries that have changed since the index saw them, or since `asOf`; null if there are too many. */
-  function changedSince(asOf: number | null): readonly Place[] | null {
-    const changed: Place[] = [];
+  function changedSince(asOf: number | null): readonly EntryName[] | null {
+    const changed: EntryName[] = [];
     for (const row of latest.iterate(CHANGES_MAX + 1) as IterableIterator<Changed>) {
       // Deletions of a whole namespace may be written after later changes.
       const isOlder = asOf === null || (row.origin === null && row.deleted === 0 && row.positionIndex <= asOf);
@@ -57,20 +57,20 @@ export function prepareCandidates({ sqlite }: Connection, index: DisposableIndex
   }
 
   return {
-    patience: PATIENCE,
+    extraScans: EXTRA_SCANS,
     find: ({ search, prefix, after }, asOf, ranges) => {
-      const ids = index.revisionsWith(search, PLACES_MAX);
+      const ids = index.revisionsWith(search, CANDIDATES_MAX);
       if (ids === null) return null;
       const changed = changedSince(asOf);
       if (changed === null) return null;
-      const known = ids.flatMap((id) => (byId.get(id) as Place | undefined) ?? []);
-      const places = new Map<string, Place>();
-      for (const place of [...known, ...changed]) {
-        const { namespace, key } = place;
-        const isAsked = key.startsWith(prefix) && ranges.some(({ from, to }) => namespace >= from && (to === null || namespace < to));
-        if (isAsked && (after === null || compare(place, after) > 0)) places.set(`${namespace}\n${key}`, place);
+      const indexed = ids.flatMap((id) => (byId.get(id) as EntryName | undefined) ?? []);
+      const candidates = new Map<string, EntryName>();
+      for (const entry of [...indexed, ...changed]) {
+        const { namespace, key } = entry;
+        const isInRange = key.startsWith(prefix) && ranges.some(({ from, to }) => namespace >= from && (to === null || namespace < to));
+        if (isInRange && (after === null || compare(entry, after) > 0)) candidates.set(`${namespace}\n${key}`, entry);
       }
-      return [...places.values()].toSorted(compare);
+      return [...candidates.values()].toSorted(compare);
     },
   };
 }

@@ -9,13 +9,13 @@ import { type Connection, connectIndex } from '../database.ts';
 import { type EventFilter, SearchIndex, type IndexProgress } from './search-index.ts';
 
 /** Number of calls of `advance` for which an index that failed is left alone. While nothing else happens, one comes every second. */
-const REST_CALLS = 600;
+const RETRY_AFTER_CALLS = 600;
 /** Texts that one call of `pause` checks. */
 const PAUSE_ROWS = 2000;
-const NOTHING: IndexProgress = { isMore: false, newest: 0 };
+const NO_PROGRESS: IndexProgress = { isMore: false, newest: 0 };
 
 /** Number that differs after each reboot; 0 if the system has no boot id. */
-function systemStart(): number {
+function readBootId(): number {
   try {
     return crc32c(readFileSync('/proc/sys/kernel/random/boot_id')) >> 1;
   } catch {
@@ -30,19 +30,19 @@ function systemStart(): number {
  * contain anything, so the index is rebuilt. Only systems without a boot id sync the file.
  */
 function openIndex(state: Connection, path: string): SearchIndex {
-  const start = systemStart();
-  const synchronous = start === 0 ? 'NORMAL' : 'OFF';
+  const bootId = readBootId();
+  const synchronous = bootId === 0 ? 'NORMAL' : 'OFF';
   try {
     const { sqlite, mark } = connectIndex(path, synchronous);
     // Files of 0.4.0 and older never shrink.
-    if (mark === start && sqlite.pragma('auto_vacuum', { simple: true }) === 1) return new SearchIndex(state, sqlite);
+    if (mark === bootId && sqlite.pragma('auto_vacuum', { simple: true }) === 1) return new SearchIndex(state, sqlite);
     sqlite.close();
   } catch {
     // The file is damaged.
   }
   removeDatabase(path);
   const { sqlite } = connectIndex(path, synchronous);
-  sqlite.pragma(`user_version = ${start}`);
+  sqlite.pragma(`user_version = ${bootId}`);
   return new SearchIndex(state, sqlite);
 }
 
@@ -52,7 +52,7 @@ export class DisposableIndex {
   /** Null after a failure. */
   #index: SearchIndex | null = null;
   /** Number of calls of `advance` before the index is rebuilt. */
-  #rest = 0;
+  #callsUntilRetry = 0;
 
   /** @param path path of the index, which is created if there is none */
   constructor(state: Connection, path: string) {
@@ -72,27 +72,27 @@ export class DisposableIndex {
   }
 
   /** As in `SearchIndex`. */
-  advance(rows: number, isOver: () => boolean): IndexProgress {
+  advance(rows: number, shouldStop: () => boolean): IndexProgress {
     if (this.#index === null) {
-      this.#rest -= 1;
-      if (this.#rest <= 0) this.#open();
+      this.#callsUntilRetry -= 1;
+      if (this.#callsUntilRetry <= 0) this.#open();
     }
-    return this.#unlessItFails((index) => index.advance(rows, isOver)) ?? NOTHING;
+    return this.#tryWithIndex((index) => index.advance(rows, shouldStop)) ?? NO_PROGRESS;
   }
 
   /** Called instead of `advance` while disk space is low. Deleting texts needs space at first, so an index with stale ones is removed. */
   pause(): void {
-    if (this.#unlessItFails((index) => index.findsStaleText(PAUSE_ROWS)) === true) this.#giveUp();
+    if (this.#tryWithIndex((index) => index.findsStaleText(PAUSE_ROWS)) === true) this.#discard();
   }
 
   /** As in `SearchIndex`; also null if there is no index now. */
-  revisionsWith(needle: string, most: number): readonly number[] | null {
-    return this.#unlessItFails((index) => index.revisionsWith(needle, most));
+  revisionsWith(needle: string, limit: number): readonly number[] | null {
+    return this.#tryWithIndex((index) => index.revisionsWith(needle, limit));
   }
 
   /** As in `SearchIndex`; also null if there is no index now. */
   eventsWith(filter: EventFilter, from: number, below: number, rows: number): readonly number[] | null {
-    return this.#unlessItFails((index) => index.eventsWith(filter, from, below, rows));
+    return this.#tryWithIndex((index) => index.eventsWith(filter, from, below, rows));
   }
 
   close(): void {
@@ -105,22 +105,22 @@ export class DisposableIndex {
     try {
       this.#index = openIndex(this.#state, this.#path);
     } catch {
-      this.#giveUp();
+      this.#discard();
     }
   }
 
-  #unlessItFails<T>(work: (index: SearchIndex) => T): T | null {
+  #tryWithIndex<T>(work: (index: SearchIndex) => T): T | null {
     if (this.#index === null) return null;
     try {
       return work(this.#index);
     } catch {
-      this.#giveUp();
+      this.#discard();
       return null;
     }
   }
 
-  #giveUp(): void {
-    this.#rest = REST_CALLS;
+  #discard(): void {
+    this.#callsUntilRetry = RETRY_AFTER_CALLS;
     try {
       this.close();
       removeDatabase(this.#path);

@@ -7,7 +7,7 @@ import { connectMemory } from '../database.ts';
 import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import { SqliteStateReader } from '../sqlite-state-reader.ts';
 import { ALL_AUDIT, EXPIRE_NOTHING, GENESIS, Harness, START_MS, del, inTempDir, put, write } from '../testing/harness.ts';
-import type { AnswerOf, Queries } from '../types.ts';
+import type { QueryResult, Queries } from '../types.ts';
 import { SearchIndex } from './search-index.ts';
 
 const SEARCH = { prefix: '', scope: null, inKey: true, inValue: true, after: null, asOf: null, rowsMax: 100, bytesMax: 1e9 } as const;
@@ -24,8 +24,8 @@ function withIndex(work: (h: Harness, reader: SqliteStateReader, path: string) =
   });
 }
 
-function found(reader: SqliteStateReader, search: string, more: Partial<Queries['search']['q']> = {}): readonly string[] {
-  const { rows, more: isMore } = reader.read({ type: 'search', ...SEARCH, search, ...more }).data;
+function found(reader: SqliteStateReader, search: string, overrides: Partial<Queries['search']['q']> = {}): readonly string[] {
+  const { rows, more: isMore } = reader.read({ type: 'search', ...SEARCH, search, ...overrides }).data;
   return [...rows.map(({ namespace, key }) => `${namespace} ${key}`), ...(isMore ? ['…'] : [])];
 }
 
@@ -172,17 +172,17 @@ describe('the index beside a state', () => {
       while (reader.advanceIndex(2000).isMore);
       h.run(write('teams/a', [put('rare', '2')]));
       const plain = SqliteStateReader.open(path);
-      const ask = (from: SqliteStateReader, q: Partial<Queries['audit']['q']>): AnswerOf<'audit'> =>
+      const queryAudit = (from: SqliteStateReader, q: Partial<Queries['audit']['q']>): QueryResult<'audit'> =>
         from.read({ type: 'audit', ...ALL_AUDIT, ...q }).data;
-      const rare = ask(reader, { key: 'rare' });
+      const rare = queryAudit(reader, { key: 'rare' });
       expect([rare.rows.map(({ newRevision }) => newRevision), rare.more]).toEqual([[2, 1], false]);
-      expect(ask(plain, { key: 'rare' }).more).toBe(true);
-      expect(ask(reader, { namespace: 'teams' }).rows).toHaveLength(3);
-      expect(ask(reader, { namespace: 'teams', action: 'config.created' }).rows).toHaveLength(1);
-      expect(ask(reader, { key: 'rare', scope: ['a'] }).rows).toEqual([]);
+      expect(queryAudit(plain, { key: 'rare' }).more).toBe(true);
+      expect(queryAudit(reader, { namespace: 'teams' }).rows).toHaveLength(3);
+      expect(queryAudit(reader, { namespace: 'teams', action: 'config.created' }).rows).toHaveLength(1);
+      expect(queryAudit(reader, { key: 'rare', scope: ['a'] }).rows).toEqual([]);
       for (const q of [{ actor: 'bob', rowsMax: 7 }, { key: 'k10907' }, { rowsMax: 3 }])
-        expect(ask(reader, q).rows).toEqual(ask(plain, q).rows);
-      expect(ask(reader, { key: 'k10907' }).rows).toHaveLength(1);
+        expect(queryAudit(reader, q).rows).toEqual(queryAudit(plain, q).rows);
+      expect(queryAudit(reader, { key: 'k10907' }).rows).toHaveLength(1);
       plain.close();
     });
   });

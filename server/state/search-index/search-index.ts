@@ -81,7 +81,7 @@ function wordsOf({ action, actor, actorId, namespace, key }: UnseenEvent): strin
 }
 
 /** Query for all trigrams of the needle; null if it is too short to have any. */
-function questionOf(needle: string): string | null {
+function trigramQueryOf(needle: string): string | null {
   const characters = Array.from(folded(needle));
   if (characters.length < 3) return null;
   const last = characters.length - 3;
@@ -101,7 +101,7 @@ export class SearchIndex {
   readonly #dropEvents: Statement;
   readonly #texts: Statement;
   readonly #events: Statement;
-  readonly #note: Statement;
+  readonly #saveProgress: Statement;
   readonly #newest: Statement;
   readonly #oldestEvent: Statement;
   readonly #indexedBelow: Statement;
@@ -148,24 +148,24 @@ export class SearchIndex {
     this.#events = index
       .prepare('SELECT rowid FROM events WHERE events MATCH ? AND rowid >= ? AND rowid < ? ORDER BY rowid DESC LIMIT ?')
       .pluck();
-    this.#note = index.prepare('UPDATE seen SET revision = ?, event = ?');
+    this.#saveProgress = index.prepare('UPDATE seen SET revision = ?, event = ?');
   }
 
   /**
    * Indexes the next rows of the state, and removes those that the state no longer has.
    *
    * @param rows most rows of each kind
-   * @param isOver called after each row; true ends the batch
+   * @param shouldStop called after each row; true ends the batch
    */
-  advance(rows: number, isOver: () => boolean): IndexProgress {
+  advance(rows: number, shouldStop: () => boolean): IndexProgress {
     const [event, revision, isMore] = this.#index.transaction(() => {
-      const seenEvent = this.#takeEvents(rows, isOver);
-      const seenRevision = this.#takeRevisions(rows, isOver);
+      const seenEvent = this.#indexEvents(rows, shouldStop);
+      const seenRevision = this.#indexRevisions(rows, shouldStop);
       const isNew = seenEvent !== this.seenEvent || seenRevision !== this.seenRevision;
-      if (isNew) this.#note.run(seenRevision, seenEvent);
+      if (isNew) this.#saveProgress.run(seenRevision, seenEvent);
       // Checking twice as many texts as were added keeps up with any rate of writes.
       const hasSwept = this.#sweep(seenRevision, SWEEP_MIN + 2 * Math.min(rows, seenRevision - this.seenRevision));
-      const hasForgotten = this.#forget(rows);
+      const hasForgotten = this.#dropExpiredEvents(rows);
       return [seenEvent, seenRevision, isNew || hasSwept || hasForgotten] as const;
     })();
     this.seenEvent = event;
@@ -174,25 +174,25 @@ export class SearchIndex {
   }
 
   /** @returns id up to which events are in the index then */
-  #takeEvents(rows: number, isOver: () => boolean): number {
+  #indexEvents(rows: number, shouldStop: () => boolean): number {
     let seen = this.seenEvent;
     for (const one of this.#unseenEvents.iterate(seen, rows) as IterableIterator<UnseenEvent>) {
       this.#putEvent.run(one.id, wordsOf(one));
       seen = one.id;
-      if (isOver()) break;
+      if (shouldStop()) break;
     }
     return seen;
   }
 
   /** @returns id up to which revisions are in the index then */
-  #takeRevisions(rows: number, isOver: () => boolean): number {
+  #indexRevisions(rows: number, shouldStop: () => boolean): number {
     let seen = this.seenRevision;
     const superseded: number[] = [];
     for (const one of this.#unseenRevisions.iterate(seen, rows) as IterableIterator<UnseenRevision>) {
-      this.#take(one);
+      this.#indexRevision(one);
       if (one.before !== null) superseded.push(one.before);
       seen = one.id;
-      if (isOver()) break;
+      if (shouldStop()) break;
     }
     // A deletion makes FTS5 write its pending rows as a segment, so deletions between the inserts would cost a segment each.
     this.#drop(superseded);
@@ -232,7 +232,7 @@ export class SearchIndex {
   }
 
   /** Removes events that the state no longer has. @returns whether there may be more of them */
-  #forget(rows: number): boolean {
+  #dropExpiredEvents(rows: number): boolean {
     const oldest = (this.#oldestEvent.get() as number | null) ?? this.seenEvent + 1;
     if (oldest <= this.#forgottenBelow) return false;
     if (this.#dropEvents.run(oldest, rows).changes > 0) return true;
@@ -240,7 +240,7 @@ export class SearchIndex {
     return false;
   }
 
-  #take({ id, key, value }: UnseenRevision): void {
+  #indexRevision({ id, key, value }: UnseenRevision): void {
     if (value === null) return;
     const text = folded(`${key}\n${value}`);
     for (let at = 0, piece = 0; piece === 0 || at + OVERLAP_LENGTH < text.length; at += PIECE_LENGTH, piece += 1)
@@ -251,13 +251,13 @@ export class SearchIndex {
    * Revisions that may have the needle in their key or value, in no order. Some may not have it, or may no longer be the newest of their
    * key.
    *
-   * @returns null if the needle is too short, or if there are more than `most`
+   * @returns null if the needle is too short, or if there are more than `limit`
    */
-  revisionsWith(needle: string, most: number): readonly number[] | null {
-    const question = questionOf(needle);
-    if (question === null) return null;
-    const rows = this.#texts.all(question, most + 1) as readonly number[];
-    return rows.length > most ? null : [...new Set(rows.map((row) => Math.floor(row / PIECES_MAX)))];
+  revisionsWith(needle: string, limit: number): readonly number[] | null {
+    const query = trigramQueryOf(needle);
+    if (query === null) return null;
+    const rows = this.#texts.all(query, limit + 1) as readonly number[];
+    return rows.length > limit ? null : [...new Set(rows.map((row) => Math.floor(row / PIECES_MAX)))];
   }
 
   /** Ids of events in `[from, below)` that may match, newest first; null if the index knows none of the filter's fields. */

@@ -82,16 +82,16 @@ function restrictionHistory({ db }: Connection, after: number): { readonly inFor
 /** Returns the lifted patterns without which a key of the group would be exposed. */
 function neededIn(group: Connection, lifts: readonly LiftedPattern[], inForce: readonly Restriction[]): readonly Restriction[] {
   // A group is notified of an epoch after everything that was acknowledged before it.
-  const { guard } = metaOf(group);
-  const untold = lifts.filter(({ index }) => index > guard);
+  const { guard: rulesEpoch } = metaOf(group);
+  const laterLifts = lifts.filter(({ index }) => index > rulesEpoch);
   const needed = new Set<Restriction>();
-  if (untold.length === 0) return [];
+  if (laterLifts.length === 0) return [];
   const names = group.sqlite.prepare<[], { readonly namespace: string; readonly key: string }>(
     'SELECT namespace, key FROM entries UNION ALL SELECT namespace, key FROM request_changes',
   );
   for (const { namespace, key } of names.iterate()) {
-    if (!isRestricted(untold, namespace, key) || isRestricted(inForce, namespace, key)) continue;
-    for (const lift of untold) if (isRestricted([lift], namespace, key)) needed.add(lift);
+    if (!isRestricted(laterLifts, namespace, key) || isRestricted(inForce, namespace, key)) continue;
+    for (const lift of laterLifts) if (isRestricted([lift], namespace, key)) needed.add(lift);
   }
   return [...needed];
 }
@@ -116,12 +116,12 @@ function finishedPurges({ db }: Connection, after: number): readonly MissedPurge
 }
 
 function hasValue({ db }: Connection, { namespace, key, revision }: MissedPurge): boolean {
-  const isIt = and(eq(revisions.namespace, namespace), eq(revisions.key, key), eq(revisions.revision, revision));
+  const matches = and(eq(revisions.namespace, namespace), eq(revisions.key, key), eq(revisions.revision, revision));
   return (
     db
       .select({ id: revisions.id })
       .from(revisions)
-      .where(and(isIt, isNotNull(revisions.hash)))
+      .where(and(matches, isNotNull(revisions.hash)))
       .get() !== undefined
   );
 }
@@ -136,7 +136,7 @@ function writtenSince({ db }: Connection, timeMs: number): readonly string[] {
     .map(({ namespace }) => namespace);
 }
 
-function reading<T>(path: string, work: (connection: Connection) => T): T {
+function withConnection<T>(path: string, work: (connection: Connection) => T): T {
   const connection = connectCopier(path);
   try {
     return work(connection);
@@ -149,14 +149,14 @@ function reading<T>(path: string, work: (connection: Connection) => T): T {
 export function findDiscrepancies(ofDefault: string | undefined, others: readonly string[]): Discrepancies {
   const [needed, missingRules, missedPurges] = [new Set<Restriction>(), [] as MissingRules[], [] as MissedPurge[]];
   if (ofDefault !== undefined && others.length > 0)
-    reading(ofDefault, (rules) => {
+    withConnection(ofDefault, (rules) => {
       // An earlier fork has dealt with everything before it.
       const forkIndex = readCluster(rules).identity.lineages.at(-2)?.forkIndex ?? 0;
       const { inForce, lifts } = restrictionHistory(rules, forkIndex);
       const purged = finishedPurges(rules, forkIndex);
       const { appliedIndex, stampMs } = metaOf(rules);
       for (const path of others)
-        reading(path, (group) => {
+        withConnection(path, (group) => {
           for (const lift of neededIn(group, lifts, inForce)) needed.add(lift);
           for (const revision of purged) if (hasValue(group, revision)) missedPurges.push(revision);
           if (metaOf(group).guard <= appliedIndex) return;

@@ -33,7 +33,7 @@ export interface LostGroup {
 /** More entries than any group gets in one lineage. Cursors into a lost log, such as those of webhooks, thus stay before the new one. */
 const LINEAGE_ENTRIES = 2 ** 32;
 
-function using<T>(connection: Connection, work: (connection: Connection) => T): T {
+function inTransaction<T>(connection: Connection, work: (connection: Connection) => T): T {
   try {
     return connection.sqlite.transaction(work)(connection);
   } finally {
@@ -64,7 +64,7 @@ export class LostGroups {
   /** @param paths files of the surviving states by group, with that of `default` */
   constructor(paths: ReadonlyMap<string, string>) {
     this.#path = must(paths.get(DEFAULT_GROUP), 'the group default survives');
-    const main = using(connectCopier(this.#path), (connection) => ({
+    const main = inTransaction(connectCopier(this.#path), (connection) => ({
       known: readRegistry(connection),
       links: readLinks(connection),
       lineages: readCluster(connection).identity.lineages.map(({ id }) => id),
@@ -76,7 +76,7 @@ export class LostGroups {
     const surviving: SurvivingRecord[] = [];
     let { epoch } = main.known;
     for (const [group, path] of paths)
-      using(connectCopier(path), (connection) => {
+      inTransaction(connectCopier(path), (connection) => {
         forks[group] = readApplied(connection).index;
         epoch = Math.max(epoch, readKnownEpochs(connection).registry);
         for (const row of connection.db.select().from(moves).all())
@@ -114,7 +114,7 @@ export class LostGroups {
     });
     const { moves: open } = this.#settled;
     const undo = open.length === this.#registry.moves.length ? this.#registry.undo : null;
-    using(connectWriter(this.#path), ({ db }) => {
+    inTransaction(connectWriter(this.#path), ({ db }) => {
       db.update(registry)
         .set({ epoch: this.#registry.epoch, content: registryContent({ ...this.#registry, groups, moves: open, undo }) })
         .run();
@@ -129,12 +129,12 @@ export class LostGroups {
    * @returns its position
    */
   create(group: string, path: string, term: number): LogPosition {
-    const main = using(connectCopier(this.#path), (connection) => ({
+    const main = inTransaction(connectCopier(this.#path), (connection) => ({
       ...readCluster(connection).identity,
       ...must(connection.db.select().from(meta).get(), 'a state has its meta row'),
     }));
     const position: LogPosition = { term, index: this.#loss.startIndex };
-    using(connectWriter(path), (connection) => {
+    inTransaction(connectWriter(path), (connection) => {
       const { db } = connection;
       const identity = { group, clusterId: main.clusterId, lineages: main.lineages };
       writeGenesis(connection, { identity, confState: confOfMembers([]), members: [], position, level: main.level });

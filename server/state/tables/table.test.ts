@@ -9,7 +9,7 @@ import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import { EXPIRE_NOTHING, GENESIS, Harness, put, write } from '../testing/harness.ts';
 import { replayLevel3 } from '../testing/level-3.ts';
-import type { AnswerOf } from '../types.ts';
+import type { QueryResult } from '../types.ts';
 
 interface Column {
   readonly name: string;
@@ -26,7 +26,7 @@ function tablesOf(sqlite: Database): readonly { readonly name: string; readonly 
 function filled(): Connection {
   const h = replayLevel3();
   h.run({ type: 'raise-level', level: COMMAND_LEVEL_MAX });
-  h.run(write('stays', [put('k', 'v')]), { epoch: h.ask('guard', {}), idempotency: { scope: 'stays', request: 'q' } });
+  h.run(write('stays', [put('k', 'v')]), { epoch: h.query('guard', {}), idempotency: { scope: 'stays', request: 'q' } });
   const connection = connectMemory(h.machine.serialize());
   const { sqlite } = connection;
   for (const { name, columns } of tablesOf(sqlite)) {
@@ -93,10 +93,10 @@ test('a move takes along the rows of every table with a namespace, also those th
   const move = { move: 'm9-1', range: [{ prefix: 'shop', except: [], partitions: null }] };
   let cursor: MoveCursor | null = null;
   for (const description of ['first', 'second']) {
-    expect(from.outcome(write('shop', [{ op: 'describe', key: 'b', description }]), { epoch: from.ask('guard', {}) })).toBe('written');
+    expect(from.outcome(write('shop', [{ op: 'describe', key: 'b', description }]), { epoch: from.query('guard', {}) })).toBe('written');
     for (let done = false; !done;) {
       const before: MoveCursor | null = cursor;
-      const page: AnswerOf<'rangeRows'> = from.ask('rangeRows', { range: move.range, cursor: before, bytesMax: 1 });
+      const page: QueryResult<'rangeRows'> = from.query('rangeRows', { range: move.range, cursor: before, bytesMax: 1 });
       to.run({ type: 'import-rows', ...move, before, after: page.cursor, rows: page.rows });
       ({ cursor, done } = page);
     }
@@ -107,7 +107,7 @@ test('a move takes along the rows of every table with a namespace, also those th
   expect(Object.values(rowsOf(to, 'stays')).flat()).toEqual([]);
 
   from.run({ type: 'fence-range', ...move });
-  while (from.ask('move', move)?.state === 'fenced') from.run({ type: 'release-range', move: move.move, rowsMax: 2 });
+  while (from.query('move', move)?.state === 'fenced') from.run({ type: 'release-range', move: move.move, rowsMax: 2 });
   expect(rowsOf(from, 'stays')).toEqual(staying);
   from.run({ ...EXPIRE_NOTHING, revisionsBeforeMs: Number.MAX_SAFE_INTEGER });
   // Idempotency records stay until they expire.

@@ -10,7 +10,7 @@ import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import type { MemberInfo } from '../member-info.ts';
 import type {
   Actor,
-  AnswerOf,
+  QueryResult,
   Applied,
   ApplyInput,
   Command,
@@ -39,9 +39,9 @@ export function member(name: string): MemberInfo {
 export function put(
   key: string,
   value: string,
-  more: Precondition & { type?: EntryType; validFor?: readonly EntryType[] } = {},
+  options: Precondition & { type?: EntryType; validFor?: readonly EntryType[] } = {},
 ): Operation {
-  const { type = null, validFor = ENTRY_TYPES, ...condition } = more;
+  const { type = null, validFor = ENTRY_TYPES, ...condition } = options;
   return { op: 'put', key, value, type, validFor, ...condition };
 }
 
@@ -52,9 +52,9 @@ export function del(key: string, condition: Precondition = {}): Operation {
 export function write(
   namespace: string,
   operations: readonly Operation[],
-  more: { message?: string; createNamespace?: boolean } = {},
+  options: { message?: string; createNamespace?: boolean } = {},
 ): CommandBody {
-  return { type: 'write', namespace, operations, message: more.message ?? '', createNamespace: more.createNamespace ?? true };
+  return { type: 'write', namespace, operations, message: options.message ?? '', createNamespace: options.createNamespace ?? true };
 }
 
 export const EXPIRE_NOTHING = {
@@ -81,9 +81,9 @@ export class TestLog {
   level = 1;
   readonly entries: ApplyInput[] = [];
 
-  #append(type: Entry['type'], data: Uint8Array, more: Omit<ApplyInput, 'entry'> = {}): ApplyInput {
+  #append(type: Entry['type'], data: Uint8Array, options: Omit<ApplyInput, 'entry'> = {}): ApplyInput {
     this.index++;
-    const input: ApplyInput = { entry: { term: this.term, index: this.index, type, data }, ...more };
+    const input: ApplyInput = { entry: { term: this.term, index: this.index, type, data }, ...options };
     this.entries.push(input);
     return input;
   }
@@ -137,16 +137,16 @@ export class Harness {
     return result?.kind === 'refused' ? result.code : result?.kind;
   }
 
-  ask<N extends QueryName>(type: N, query: Queries[N]['q']): AnswerOf<N> {
+  query<N extends QueryName>(type: N, query: Queries[N]['q']): QueryResult<N> {
     return this.reader.read({ type, ...query }).data;
   }
 
   value(namespace: string, key: string): string | undefined {
-    return this.ask('entry', { namespace, key })?.value;
+    return this.query('entry', { namespace, key })?.value;
   }
 
   auditActions(): readonly string[] {
-    return this.ask('audit', { ...ALL_AUDIT })
+    return this.query('audit', { ...ALL_AUDIT })
       .rows.map((row) => row.action)
       .toReversed();
   }

@@ -14,7 +14,7 @@ export function replayLevel3(): Harness {
   ))
     h.run(body);
   h.run({ type: 'create-group', expectedEpoch: 0, id: 'teams', members: null });
-  const { partitions } = h.ask('registry', {});
+  const { partitions } = h.query('registry', {});
   const moves = [{ from: 'default', to: 'teams', range: RANGE }];
   h.run({ type: 'change-routes', expectedEpoch: 1, routes: [{ prefix: 'teams/a', group: 'teams' }], partitions, moves });
   h.run({ type: 'fence-range', move: 'm2-1', range: RANGE });

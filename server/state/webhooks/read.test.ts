@@ -6,7 +6,7 @@ import { Harness, put, write } from '../testing/harness.ts';
 test('a cursor from a lost part of the history resumes at the fork, and one before expired events reports them', () => {
   const h = new Harness();
   h.run(write('a', [put('kept', 'v')]));
-  const { next: fork } = h.ask('eventsAfter', { after: 'end', of: null });
+  const { next: fork } = h.query('eventsAfter', { after: 'end', of: null });
   h.run(write('a', [put('after-restore', 'v')]));
   const connection = connectMemory(h.machine.serialize());
   connection.sqlite.exec(`UPDATE lineages SET fork_index = ${fork.index}; INSERT INTO lineages VALUES (1, '0000000f', NULL)`);

@@ -4,12 +4,12 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { keyIdOf, parseRequestHash } from '../../libraries/encryption/envelope.ts';
 import { archiveRecordOf } from '../shards/move-rows.ts';
 import { EVENT_FIELDS } from '../shards/read/archive.ts';
-import { auditPlace } from '../read/audit.ts';
+import { auditPosition } from '../read/audit.ts';
 import { prepareEventsAfter } from '../read/changes.ts';
 import type { ReadPoint } from '../read/read-point.ts';
 import { archivedEvents, archives } from '../shards/schema.ts';
 import { AUDIT_ORDINALS, lineages } from '../schema.ts';
-import type { AnswerOf, Query } from '../types.ts';
+import type { QueryResult, Query } from '../types.ts';
 import { webhookProgress } from './schema.ts';
 
 const p = sql.placeholder;
@@ -32,7 +32,7 @@ export function webhookKeyId(content: string): string | null {
   return keyIdOf(parseRequestHash(content));
 }
 
-type StoredRevision = AnswerOf<'webhooksToEncrypt'>[number];
+type StoredRevision = QueryResult<'webhooksToEncrypt'>[number];
 
 /** Returns a function that lists all revisions of webhooks, as they are stored. */
 export function prepareWebhookRevisions(sqlite: Database): () => Iterable<StoredRevision> {
@@ -42,7 +42,7 @@ export function prepareWebhookRevisions(sqlite: Database): () => Iterable<Stored
   return () => select.iterate();
 }
 
-export function prepareWebhooksToEncrypt(sqlite: Database): (query: Query<'webhooksToEncrypt'>) => AnswerOf<'webhooksToEncrypt'> {
+export function prepareWebhooksToEncrypt(sqlite: Database): (query: Query<'webhooksToEncrypt'>) => QueryResult<'webhooksToEncrypt'> {
   const revisions = prepareWebhookRevisions(sqlite);
   return ({ keyId }) => {
     const rows: StoredRevision[] = [];
@@ -51,7 +51,9 @@ export function prepareWebhooksToEncrypt(sqlite: Database): (query: Query<'webho
   };
 }
 
-export function prepareEventPages(db: BetterSQLite3Database): (query: Query<'eventsAfter'>, moment: ReadPoint) => AnswerOf<'eventsAfter'> {
+export function prepareEventPages(
+  db: BetterSQLite3Database,
+): (query: Query<'eventsAfter'>, point: ReadPoint) => QueryResult<'eventsAfter'> {
   const own = prepareEventsAfter(db);
   const ancestry = db.select().from(lineages).orderBy(asc(lineages.seq)).prepare();
   const archive = db
@@ -66,11 +68,11 @@ export function prepareEventPages(db: BetterSQLite3Database): (query: Query<'eve
     .orderBy(asc(archivedEvents.id))
     .limit(PAGE_ROWS)
     .prepare();
-  return ({ after, of }, moment) => {
+  return ({ after, of }, point) => {
     const all = ancestry.all();
     const lineage = all.at(-1)?.lineageId ?? '';
     const retired = of === null ? undefined : archive.get({ of });
-    const endId = lastIdAt(retired === undefined ? moment.applied.index : archiveRecordOf(retired).final.index);
+    const endId = lastIdAt(retired === undefined ? point.applied.index : archiveRecordOf(retired).final.index);
     let id = after === 'end' ? endId : lastIdAt(0);
     if (typeof after === 'object') {
       // A restored group may be older than the cursor, and uses the indexes after its fork again.
@@ -80,10 +82,10 @@ export function prepareEventPages(db: BetterSQLite3Database): (query: Query<'eve
     const found = of === null ? own(id, PAGE_ROWS) : archived.all({ of, id });
     const last = found[PAGE_ROWS - 1];
     return {
-      rows: found.map((row) => ({ ...row, cursor: { lineage, ...auditPlace(row.id) } })),
-      next: { lineage, ...auditPlace(last?.id ?? Math.max(id, endId)) },
+      rows: found.map((row) => ({ ...row, cursor: { lineage, ...auditPosition(row.id) } })),
+      next: { lineage, ...auditPosition(last?.id ?? Math.max(id, endId)) },
       more: last !== undefined,
-      expired: auditPlace(id).index < (retired ?? moment).auditFloorIndex,
+      expired: auditPosition(id).index < (retired ?? point).auditFloorIndex,
     };
   };
 }

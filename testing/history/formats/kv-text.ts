@@ -35,7 +35,7 @@ export function readKvText(text: string): readonly Operation<AppendInput, Append
       throw new UnreadableHistory(line, 'a text with known escapes', content);
     const isValueMissing = value === null;
     if (type === 'info') {
-      calls.answer(line, process, (input) => input.type === kind && input.key === key, null, content);
+      calls.respond(line, process, (input) => input.type === kind && input.key === key, null, content);
     } else if (rawValue === ':timed-out') {
       throw new UnreadableHistory(line, ':timed-out only with :type :info', content);
     } else if (kind === 'get') {
@@ -43,12 +43,12 @@ export function readKvText(text: string): readonly Operation<AppendInput, Append
         throw new UnreadableHistory(line, 'nil in the call of a get, a text in its answer', content);
       if (type === 'invoke') calls.call(line, process, { type: 'get', key }, content);
       else
-        calls.answer(line, process, (input) => input.type === 'get' && input.key === key, { kind: 'value', value: value ?? '' }, content);
+        calls.respond(line, process, (input) => input.type === 'get' && input.key === key, { kind: 'value', value: value ?? '' }, content);
     } else {
       if (isValueMissing) throw new UnreadableHistory(line, `a text as the value of a ${kind}`, content);
       const input: AppendInput = { type: kind === 'put' ? 'put' : 'append', key, value };
       if (type === 'invoke') calls.call(line, process, input, content);
-      else calls.answer(line, process, (called) => JSON.stringify(called) === JSON.stringify(input), { kind: 'done' }, content);
+      else calls.respond(line, process, (called) => JSON.stringify(called) === JSON.stringify(input), { kind: 'done' }, content);
     }
   }
   return calls.operations();

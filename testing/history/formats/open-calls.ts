@@ -21,7 +21,7 @@ export class OpenCalls<Input, Output> {
    * @param matches whether the response repeats the input of the call
    * @param output null if the outcome stays open
    */
-  answer(line: number, process: string, matches: (input: Input) => boolean, output: Output | null, text: string): void {
+  respond(line: number, process: string, matches: (input: Input) => boolean, output: Output | null, text: string): void {
     const open = this.#open.get(process);
     if (open === undefined) throw new UnreadableHistory(line, `a call of process ${process} before an answer to it`, text);
     if (!matches(open.input)) {
@@ -33,7 +33,7 @@ export class OpenCalls<Input, Output> {
 
   /** Returns all operations in the order of their calls. Those without a response stay open. */
   operations(): readonly Operation<Input, Output>[] {
-    const unanswered = [...this.#open].map(([process, { call, input }]) => ({ process, call, return: null, input, output: null }));
-    return [...this.#operations, ...unanswered].toSorted((a, b) => a.call - b.call);
+    const pending = [...this.#open].map(([process, { call, input }]) => ({ process, call, return: null, input, output: null }));
+    return [...this.#operations, ...pending].toSorted((a, b) => a.call - b.call);
   }
 }

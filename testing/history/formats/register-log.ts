@@ -52,17 +52,17 @@ export function readRegisterLog(text: string): readonly Operation<RegisterInput,
       calls.call(line, process, input, content);
     } else if (type === 'info' || (type === 'fail' && kind === 'read')) {
       if (value !== ':timed-out') throw new UnreadableHistory(line, ':timed-out as the value of an outcome that stays open', content);
-      calls.answer(line, process, (input) => input.type === kind, null, content);
+      calls.respond(line, process, (input) => input.type === kind, null, content);
     } else {
-      const { output, matches } = answerOf(line, type === 'fail', kind, value, content);
-      calls.answer(line, process, matches, output, content);
+      const { output, matches } = responseOf(line, type === 'fail', kind, value, content);
+      calls.respond(line, process, matches, output, content);
     }
   }
   if (events === 0) throw new UnreadableHistory(1, 'at least one operation', text);
   return calls.operations();
 }
 
-function answerOf(
+function responseOf(
   line: number,
   failed: boolean,
   kind: Kind,

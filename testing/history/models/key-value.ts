@@ -43,7 +43,7 @@ export interface KeyValueState {
 const UNTOUCHED: KeyValueState = { value: null, version: null, floor: { term: 0, index: 0 }, not: [] };
 
 /** Returns the state if its entry has this version; undefined if that is impossible. */
-function settle(state: KeyValueState, version: Position): KeyValueState | undefined {
+function assumeVersion(state: KeyValueState, version: Position): KeyValueState | undefined {
   if (state.value === null) return undefined;
   if (state.version !== null) return isSame(state.version, version) ? state : undefined;
   if (!isLater(version, state.floor) || state.not.some((excluded) => isSame(excluded, version))) return undefined;
@@ -51,21 +51,21 @@ function settle(state: KeyValueState, version: Position): KeyValueState | undefi
 }
 
 /** Returns the state if the precondition held; undefined if that is impossible. */
-function holding(state: KeyValueState, precondition: Precondition): KeyValueState | undefined {
+function assumeMet(state: KeyValueState, precondition: Precondition): KeyValueState | undefined {
   switch (precondition.kind) {
     case 'none':
       return state;
     case 'absent':
       return state.value === null ? state : undefined;
     case 'version':
-      return settle(state, precondition.version);
+      return assumeVersion(state, precondition.version);
     default:
       return unreachable(precondition);
   }
 }
 
 /** Returns the state if the precondition did not hold; undefined if that is impossible. */
-function failing(state: KeyValueState, precondition: Precondition): KeyValueState | undefined {
+function assumeUnmet(state: KeyValueState, precondition: Precondition): KeyValueState | undefined {
   switch (precondition.kind) {
     case 'none':
       return undefined;
@@ -73,7 +73,7 @@ function failing(state: KeyValueState, precondition: Precondition): KeyValueStat
       return state.value === null ? undefined : state;
     case 'version': {
       const { version } = precondition;
-      if (settle(state, version) === undefined) return state;
+      if (assumeVersion(state, version) === undefined) return state;
       if (state.version !== null) return undefined;
       return { ...state, not: [...state.not, version].toSorted((a, b) => a.index - b.index || a.term - b.term) };
     }
@@ -85,11 +85,11 @@ function failing(state: KeyValueState, precondition: Precondition): KeyValueStat
 type Change = Exclude<KeyValueInput, { readonly type: 'read' }>;
 
 function change(state: KeyValueState, input: Change, output: KeyValueOutput | null): KeyValueState | undefined {
-  if (output?.kind === 'conflict') return failing(state, input.precondition);
+  if (output?.kind === 'conflict') return assumeUnmet(state, input.precondition);
   if (output?.kind === 'absent') return input.type === 'delete' && state.value === null ? state : undefined;
   if (output?.kind === 'found') return undefined;
   if (input.type === 'delete' && state.value === null) return undefined;
-  const before = holding(state, input.precondition);
+  const before = assumeMet(state, input.precondition);
   if (before === undefined) return undefined;
   const value = input.type === 'put' ? input.value : null;
   if (output === null) return { value, version: null, floor: before.floor, not: [] };
@@ -101,7 +101,7 @@ function step(state: KeyValueState, input: KeyValueInput, output: KeyValueOutput
   if (input.type !== 'read') return change(state, input, output);
   if (output === null) return state;
   if (output.kind === 'absent') return state.value === null ? state : undefined;
-  return output.kind === 'found' && output.value === state.value ? settle(state, output.version) : undefined;
+  return output.kind === 'found' && output.value === state.value ? assumeVersion(state, output.version) : undefined;
 }
 
 const show = ({ term, index }: Position): string => `${term}:${index}`;
@@ -113,22 +113,22 @@ function fingerprint({ value, version, floor, not }: KeyValueState): string {
 }
 
 function describeInput(input: KeyValueInput): string {
-  const asked = input.type === 'put' ? `put ${JSON.stringify(input.value)}` : input.type;
-  if (input.type === 'read' || input.precondition.kind === 'none') return asked;
-  return input.precondition.kind === 'absent' ? `${asked} if absent` : `${asked} if at ${show(input.precondition.version)}`;
+  const request = input.type === 'put' ? `put ${JSON.stringify(input.value)}` : input.type;
+  if (input.type === 'read' || input.precondition.kind === 'none') return request;
+  return input.precondition.kind === 'absent' ? `${request} if absent` : `${request} if at ${show(input.precondition.version)}`;
 }
 
 function describe(input: KeyValueInput, output: KeyValueOutput | null): string {
-  const asked = describeInput(input);
-  if (output === null) return asked;
+  const request = describeInput(input);
+  if (output === null) return request;
   switch (output.kind) {
     case 'written':
-      return `${asked}: written as ${show(output.version)}`;
+      return `${request}: written as ${show(output.version)}`;
     case 'found':
-      return `${asked}: ${JSON.stringify(output.value)} at ${show(output.version)}`;
+      return `${request}: ${JSON.stringify(output.value)} at ${show(output.version)}`;
     case 'conflict':
     case 'absent':
-      return `${asked}: ${output.kind}`;
+      return `${request}: ${output.kind}`;
     default:
       return unreachable(output);
   }

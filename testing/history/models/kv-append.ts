@@ -22,9 +22,9 @@ function step(state: string, input: AppendInput, output: AppendOutput | null): s
 }
 
 function describe(input: AppendInput, output: AppendOutput | null): string {
-  const asked = input.type === 'get' ? 'get' : `${input.type} ${JSON.stringify(input.value)}`;
-  if (output === null) return asked;
-  return `${asked}: ${output.kind === 'value' ? JSON.stringify(output.value) : 'done'}`;
+  const request = input.type === 'get' ? 'get' : `${input.type} ${JSON.stringify(input.value)}`;
+  if (output === null) return request;
+  return `${request}: ${output.kind === 'value' ? JSON.stringify(output.value) : 'done'}`;
 }
 
 /** Texts by key, with get, put and append. Each text is empty at first. */

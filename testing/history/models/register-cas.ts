@@ -19,9 +19,9 @@ function step(state: number | null, input: RegisterInput, output: RegisterOutput
     case 'write':
       return output === null || output.kind === 'done' ? input.value : undefined;
     case 'cas': {
-      const holds = state === input.old;
-      if (output?.kind === 'failed') return holds ? undefined : state;
-      return holds && output?.kind !== 'value' ? input.value : undefined;
+      const matches = state === input.old;
+      if (output?.kind === 'failed') return matches ? undefined : state;
+      return matches && output?.kind !== 'value' ? input.value : undefined;
     }
     default:
       return unreachable(input);

@@ -26,23 +26,23 @@ const remove = (call: number, token: string | null): RecordedOperation => ({
   answer: token === null ? null : { outcome: 'written', at: call + 1, token },
 });
 
-interface Asked {
+interface ReadOptions {
   readonly mode?: Mode | undefined;
   readonly session?: string | undefined;
   readonly node?: string | undefined;
   readonly minVersion?: string | undefined;
 }
 
-const request = (call: number, { mode = 'read-your-writes', session = 'reader', node = 'n2', minVersion }: Asked) =>
+const request = (call: number, { mode = 'read-your-writes', session = 'reader', node = 'n2', minVersion }: ReadOptions) =>
   ({ op: 'read', session, node, mode, key: 'k', call, ...(minVersion === undefined ? {} : { minVersion }) }) as const;
 
-const found = (call: number, value: string, version: string, token: string, asked: Asked = {}): RecordedOperation => ({
-  ...request(call, asked),
+const found = (call: number, value: string, version: string, token: string, options: ReadOptions = {}): RecordedOperation => ({
+  ...request(call, options),
   answer: { outcome: 'found', at: call + 1, value, version, token },
 });
 
-const absent = (call: number, token: string, asked: Asked = {}): RecordedOperation => ({
-  ...request(call, asked),
+const absent = (call: number, token: string, options: ReadOptions = {}): RecordedOperation => ({
+  ...request(call, options),
   answer: { outcome: 'absent', at: call + 1, token },
 });
 

@@ -19,10 +19,10 @@ interface Write {
   readonly position: Position;
 }
 
-type AnsweredRead = RecordedRead & { readonly answer: NonNullable<RecordedRead['answer']> };
+type CompletedRead = RecordedRead & { readonly answer: NonNullable<RecordedRead['answer']> };
 
 /** Everything that the history says about one key in one log. */
-interface KeyStory {
+interface KeyHistory {
   /** Acknowledged writes, by position. */
   readonly writes: readonly Write[];
   /** Unacknowledged writes. Each of them may be anywhere in the log, or nowhere. */
@@ -35,22 +35,22 @@ const show = ({ term, index }: Position): string => `${term}:${index}`;
 export function* checkContents(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
   for (const records of groupBy(history, (record) => `${groupOf(record)}/${record.key}`).values()) {
     const open = records.filter((record): record is RecordedWrite => record.op !== 'read' && record.answer === null);
-    for (const [log, told] of groupBy(records, logToldBy)) {
+    for (const [log, logRecords] of groupBy(records, logOfResponse)) {
       if (log === null) continue;
-      const writes = told.flatMap(acknowledged).toSorted((a, b) => a.position.index - b.position.index);
+      const writes = logRecords.flatMap(acknowledged).toSorted((a, b) => a.position.index - b.position.index);
       yield* issuedTwice(writes);
-      const entries = new Map<string, AnsweredRead>();
-      for (const record of told) {
+      const entries = new Map<string, CompletedRead>();
+      for (const record of logRecords) {
         if (record.op !== 'read' || record.answer === null) continue;
-        const read: AnsweredRead = { ...record, answer: record.answer };
-        yield* judgeRead(read, record, { writes, open });
-        yield* judgeAgainstOthers(read, record, entries);
+        const read: CompletedRead = { ...record, answer: record.answer };
+        yield* checkRead(read, record, { writes, open });
+        yield* checkAgainstOthers(read, record, entries);
       }
     }
   }
 }
 
-function logToldBy(record: RecordedOperation): string | null {
+function logOfResponse(record: RecordedOperation): string | null {
   const element = record.answer === null ? undefined : elementFor(record.answer.token, groupOf(record));
   return element === undefined ? null : logOf(element);
 }
@@ -81,7 +81,7 @@ function lastUpTo(writes: readonly Write[], index: number): Write | null {
   return writes[low - 1] ?? null;
 }
 
-function* judgeRead(read: AnsweredRead, record: RecordedRead, { writes, open }: KeyStory): Iterable<SessionViolation> {
+function* checkRead(read: CompletedRead, record: RecordedRead, { writes, open }: KeyHistory): Iterable<SessionViolation> {
   const { answer } = read;
   const element = elementFor(answer.token, groupOf(read));
   if (element === undefined) return;
@@ -103,20 +103,20 @@ function* judgeRead(read: AnsweredRead, record: RecordedRead, { writes, open }: 
   }
   // If there is no earlier write, the entry may be older than the history.
   if (last === null) return;
-  const wanted = show(last.position);
+  const expected = show(last.position);
   if (version.index < last.position.index) {
-    yield { kind: 'old-value', message: `${entry} read at ${show(applied)}, which includes ${wanted}`, record, against };
+    yield { kind: 'old-value', message: `${entry} read at ${show(applied)}, which includes ${expected}`, record, against };
   } else if (isSame(version, last.position)) {
     if (last.record.op === 'put' && last.record.value === answer.value) return;
     const wrote = last.record.op === 'put' ? JSON.stringify(last.record.value) : 'a deletion';
     yield { kind: 'old-value', message: `${entry}, which is ${wrote}`, record, against };
   } else if (!possible.some((write) => write.op === 'put' && write.value === answer.value)) {
-    yield { kind: 'value-nobody-wrote', message: `${entry} follows ${wanted}, and no write can have made it`, record, against };
+    yield { kind: 'value-nobody-wrote', message: `${entry} follows ${expected}, and no write can have made it`, record, against };
   }
 }
 
 /** Checks that two reads of the same version have the same value. */
-function* judgeAgainstOthers(read: AnsweredRead, record: RecordedRead, entries: Map<string, AnsweredRead>): Iterable<SessionViolation> {
+function* checkAgainstOthers(read: CompletedRead, record: RecordedRead, entries: Map<string, CompletedRead>): Iterable<SessionViolation> {
   if (read.answer.outcome !== 'found') return;
   const [version] = elementsOf(read.answer.version);
   const other = entries.get(String(version?.index));

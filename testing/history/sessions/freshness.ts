@@ -43,10 +43,10 @@ function clusterOf(history: string): string {
 /** Checks monotonic reads: the state is not older than any that the session had seen before the call. Eventual reads promise nothing. */
 export function* checkSessionOrder(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
   for (const operations of groupBy(history, ({ session }) => session).values()) {
-    for (const [record, heard] of withObservations(operations)) {
+    for (const [record, observed] of withObservations(operations)) {
       if (record.op !== 'read' || record.mode === 'eventual' || record.answer === null) continue;
       for (const applied of elementsOf(record.answer.token)) {
-        const known = heard.get(logOf(applied));
+        const known = observed.get(logOf(applied));
         if (known === undefined || known.element.index <= applied.index) continue;
         yield { kind: 'went-back', message: `read at ${show(applied)} after ${show(known.element)}`, record, against: known.from };
       }
@@ -56,15 +56,15 @@ export function* checkSessionOrder(history: readonly RecordedOperation[]): Itera
 
 /** Checks recency: a linearizable read includes everything that any client had seen before the call, and a write comes after it. */
 export function* checkRecency(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
-  for (const [record, heard] of withObservations(history)) {
+  for (const [record, observed] of withObservations(history)) {
     const isWrite = record.op !== 'read' && record.answer?.outcome === 'written';
     const isRead = record.op === 'read' && record.mode === 'linearizable';
     if (record.answer === null || !(isWrite || isRead)) continue;
-    for (const told of elementsOf(record.answer.token)) {
-      const known = heard.get(logOf(told));
-      if (known === undefined || known.element.index < told.index || (isRead && known.element.index === told.index)) continue;
+    for (const returned of elementsOf(record.answer.token)) {
+      const known = observed.get(logOf(returned));
+      if (known === undefined || known.element.index < returned.index || (isRead && known.element.index === returned.index)) continue;
       const what = isWrite ? 'written as' : 'read at';
-      yield { kind: 'not-recent', message: `${what} ${show(told)} after ${show(known.element)} was told`, record, against: known.from };
+      yield { kind: 'not-recent', message: `${what} ${show(returned)} after ${show(known.element)} was told`, record, against: known.from };
     }
   }
 }

@@ -20,19 +20,19 @@ export function* withObservations(
   history: readonly RecordedOperation[],
 ): Iterable<readonly [record: RecordedOperation, heard: ReadonlyMap<string, Observed>]> {
   const byCall = history.toSorted((a, b) => a.call - b.call);
-  const byAnswer = history
+  const byResponse = history
     .flatMap((record) => (record.answer === null ? [] : [{ record, answer: record.answer }]))
     .toSorted((a, b) => a.answer.at - b.answer.at);
-  const heard = new Map<string, Observed>();
+  const observed = new Map<string, Observed>();
   let next = 0;
   for (const record of byCall) {
-    for (let due = byAnswer[next]; due !== undefined && due.answer.at < record.call; due = byAnswer[++next]) {
+    for (let due = byResponse[next]; due !== undefined && due.answer.at < record.call; due = byResponse[++next]) {
       for (const element of elementsOf(due.answer.token)) {
-        const known = heard.get(logOf(element));
-        if (known === undefined || known.element.index < element.index) heard.set(logOf(element), { element, from: due.record });
+        const known = observed.get(logOf(element));
+        if (known === undefined || known.element.index < element.index) observed.set(logOf(element), { element, from: due.record });
       }
     }
-    yield [record, heard];
+    yield [record, observed];
   }
 }
 

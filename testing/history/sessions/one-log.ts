@@ -4,13 +4,13 @@ import { elementFor, elementsOf, groupOf, type RecordedOperation } from '../reco
 import { logOf, show } from './observations.ts';
 import type { SessionViolation } from './violation.ts';
 
-interface Told {
+interface ReturnedPosition {
   readonly element: TokenElement;
   readonly record: RecordedOperation;
 }
 
 /** Yields every position in a response: those of its token, and the version of the entry that it shows. */
-function* positionsTold(record: RecordedOperation): Iterable<Told> {
+function* positionsReturned(record: RecordedOperation): Iterable<ReturnedPosition> {
   if (record.answer === null) return;
   for (const element of elementsOf(record.answer.token)) yield { element, record };
   if (record.answer.outcome !== 'found') return;
@@ -24,12 +24,12 @@ function* positionsTold(record: RecordedOperation): Iterable<Told> {
  * logs, have given responses.
  */
 export function* checkOneLog(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
-  for (const told of groupBy(
-    history.flatMap((record) => [...positionsTold(record)]),
+  for (const positions of groupBy(
+    history.flatMap((record) => [...positionsReturned(record)]),
     ({ element }) => logOf(element),
   ).values()) {
-    let highest: Told | null = null;
-    for (const next of told.toSorted((a, b) => Number(a.element.index - b.element.index))) {
+    let highest: ReturnedPosition | null = null;
+    for (const next of positions.toSorted((a, b) => Number(a.element.index - b.element.index))) {
       if (highest !== null) {
         const known = highest.element;
         const contradicts = known.index === next.element.index ? known.term !== next.element.term : known.term > next.element.term;

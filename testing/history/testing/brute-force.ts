@@ -4,7 +4,7 @@ import type { Model, Operation } from '../operation.ts';
  * Checks linearizability literally by its definition: it tries every order of the completed operations with every selection of the
  * unacknowledged ones. Only for tiny histories of one key.
  */
-export function isLinearizableByTrying<State, Input, Output>(
+export function isLinearizableByBruteForce<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   state: State = model.initial,
@@ -13,12 +13,12 @@ export function isLinearizableByTrying<State, Input, Output>(
   return operations.some((operation, at) => {
     if (operations.some((other) => other.return !== null && other.return < operation.call)) return false;
     const next = model.step(state, operation.input, operation.output);
-    return next !== undefined && isLinearizableByTrying(model, operations.toSpliced(at, 1), next);
+    return next !== undefined && isLinearizableByBruteForce(model, operations.toSpliced(at, 1), next);
   });
 }
 
 /** Returns what is wrong with an order that should explain a history; null if it does. */
-export function faultOfOrder<State, Input, Output>(
+export function orderViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   order: readonly Operation<Input, Output>[],

@@ -36,7 +36,7 @@ function play<Choice, Input, Output>(
 }
 
 function turnsOf<Choice>(choice: fc.Arbitrary<Choice>, turnsMax: number): fc.Arbitrary<readonly Turn<Choice>[]> {
-  const die = fc.integer({ min: 0, max: 9 }).map((lot) => lot === 0);
+  const die = fc.integer({ min: 0, max: 9 }).map((roll) => roll === 0);
   return fc.array(fc.record({ process: fc.integer({ min: 0, max: 3 }), choice, die }), { maxLength: turnsMax, size: 'max' });
 }
 

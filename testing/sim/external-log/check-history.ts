@@ -26,7 +26,7 @@ export interface Evidence {
 }
 
 /** An entry of the final log. */
-interface Standing {
+interface FinalEntry {
   readonly position: LogPosition;
   readonly scope: string | null;
   readonly stamp: Stamp | null;
@@ -37,7 +37,7 @@ interface Standing {
  * @throws InvariantError when a promise was broken
  */
 export function checkHistory({ nodes, records, history, acknowledged, never, losses }: Evidence): number {
-  const log = standingIn(records);
+  const log = entriesIn(records);
   for (const { machine, name } of nodes)
     for (const { position } of log)
       assert(
@@ -46,15 +46,15 @@ export function checkHistory({ nodes, records, history, acknowledged, never, los
       );
   const scopes = new Map<string, readonly LogPosition[]>();
   for (const { scope, position } of log) if (scope !== null) scopes.set(scope, [...(scopes.get(scope) ?? []), position]);
-  const gone = [...acknowledged].filter(
+  const lost = [...acknowledged].filter(
     ([scope, at]) => !(scopes.get(scope) ?? []).some(({ term, index }) => term === at.term && index === at.index),
   );
   if (losses !== null) {
     // Nobody can know of a loss when the store and everybody who had read the entries are gone.
-    assert(gone.length === 0 || losses.isNoticed, () => `${gone.length} acknowledged writes have disappeared, and nobody has noticed`);
-    return gone.length;
+    assert(lost.length === 0 || losses.isNoticed, () => `${lost.length} acknowledged writes have disappeared, and nobody has noticed`);
+    return lost.length;
   }
-  assert(gone.length === 0, () => `acknowledged writes are not in the log: ${gone.map(([scope]) => scope).join(', ')}`);
+  assert(lost.length === 0, () => `acknowledged writes are not in the log: ${lost.map(([scope]) => scope).join(', ')}`);
   for (const [scope, positions] of scopes) {
     assert(positions.length === 1, () => `${scope} stands in the log ${positions.length} times`);
     assert(!never.has(scope), () => `${scope} stands in the log, but was certainly never proposed`);
@@ -67,7 +67,7 @@ export function checkHistory({ nodes, records, history, acknowledged, never, los
   return 0;
 }
 
-function checkStamps(log: readonly Standing[]): void {
+function checkStamps(log: readonly FinalEntry[]): void {
   let before: Stamp | null = null;
   for (const { stamp, position } of log) {
     const rises: boolean =
@@ -77,7 +77,7 @@ function checkStamps(log: readonly Standing[]): void {
   }
 }
 
-function standingIn(records: readonly LogRecord[]): readonly Standing[] {
+function entriesIn(records: readonly LogRecord[]): readonly FinalEntry[] {
   return records.flatMap((record) =>
     decodeRecord(record).entries.map((data, offset) => {
       const decoded = data.byteLength === 0 ? null : decodeCommand(data);

@@ -8,7 +8,10 @@ import type * as Runs from './runs.ts';
 const SEEDS = 60;
 const LINES = 60;
 
-async function hold(world: Simulation.LogWorld, annotate: (message: string) => Promise<unknown>): Promise<Runs.LogTally['counts']> {
+async function expectNoAlarm(
+  world: Simulation.LogWorld,
+  annotate: (message: string) => Promise<unknown>,
+): Promise<Runs.LogTally['counts']> {
   const { runLogSeeds, describeLogTally, replayLog, replayLogCommand } = await loadBundled<typeof Runs>('testing/sim/external-log/runs.ts');
   const tally = await runLogSeeds(1, SEEDS, world);
   await annotate(describeLogTally(tally));
@@ -23,7 +26,7 @@ async function hold(world: Simulation.LogWorld, annotate: (message: string) => P
 
 describe('a shared log', () => {
   test('keeps every promise over a store that lies, as long as the store loses nothing', async ({ annotate }) => {
-    const counts = await hold('honest', annotate);
+    const counts = await expectNoAlarm('honest', annotate);
     // Runs in which nothing happens would prove nothing.
     expect(counts.acknowledged / SEEDS).toBeGreaterThan(20);
     expect(counts.crashes / SEEDS).toBeGreaterThan(2);
@@ -36,14 +39,14 @@ describe('a shared log', () => {
   test('never has two entries at one position when the store loses entries, and restores or reports what is missing', async ({
     annotate,
   }) => {
-    const counts = await hold('losses', annotate);
+    const counts = await expectNoAlarm('losses', annotate);
     expect(counts.refilled / SEEDS).toBeGreaterThan(2);
     expect(counts.parted).toBeGreaterThan(5);
     expect(counts.lost).toBeGreaterThan(5);
   });
 
   test('trims the log behind no state that is wrong', async ({ annotate }) => {
-    const counts = await hold('wrong-states', annotate);
+    const counts = await expectNoAlarm('wrong-states', annotate);
     expect(counts.parted).toBeGreaterThan(5);
     expect(counts.trimmed / SEEDS).toBeGreaterThan(5);
   });

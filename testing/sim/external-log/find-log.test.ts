@@ -27,7 +27,7 @@ function world(): { readonly node: LogSimNode; readonly stores: Stores; pass(ms:
     watcher: { applying: () => undefined, applied: () => undefined, point: () => undefined },
     published: () => undefined,
     failed,
-    parted: () => expect.unreachable('the state of a node was given up'),
+    discardedState: () => expect.unreachable('the state of a node was given up'),
     trace: () => undefined,
   });
   const pass = (ms: number): Promise<void> =>

@@ -20,13 +20,13 @@ export interface LogClientContext {
   /** A node does not know a version that its client was given. */
   readonly refused: (node: LogSimNode, version: LogPosition) => void;
   /** Calls back once a node has published something. */
-  readonly onPublished: (node: LogSimNode, look: () => boolean) => void;
+  readonly onPublished: (node: LogSimNode, check: () => boolean) => void;
   readonly active: () => boolean;
 }
 
 const NAMESPACE = 'app';
 const KEYS = ['a', 'b', 'c'] as const;
-const PATIENCE_MS = 2_500;
+const TIMEOUT_MS = 2_500;
 const THINK_MS = 60;
 
 function tokenOf({ term, index }: LogPosition): string {
@@ -65,7 +65,7 @@ export class LogClient {
   }
 
   /** Runs a request that calls back once at most; gives up after a while. */
-  #within(ask: (answer: (run: () => void) => boolean) => void, late: () => void): void {
+  #withTimeout(send: (finish: (run: () => void) => boolean) => void, onTimeout: () => void): void {
     let ended = false;
     const end = (run: () => void): boolean => {
       if (ended) return false;
@@ -75,9 +75,9 @@ export class LogClient {
       this.#next();
       return true;
     };
-    this.#giveUp = () => void end(late);
-    const cancel = this.#context.scheduler.after(PATIENCE_MS, null, this.#giveUp);
-    ask(end);
+    this.#giveUp = () => void end(onTimeout);
+    const cancel = this.#context.scheduler.after(TIMEOUT_MS, null, this.#giveUp);
+    send(end);
   }
 
   #write(node: LogSimNode, key: string): void {
@@ -101,11 +101,11 @@ export class LogClient {
         createNamespace: true,
       },
     });
-    this.#within((end) => {
+    this.#withTimeout((end) => {
       node.run(() =>
         host.propose(DEFAULT_GROUP, {
           bytes,
-          deadlineMs: node.monotonicMs() + 0.8 * PATIENCE_MS,
+          deadlineMs: node.monotonicMs() + 0.8 * TIMEOUT_MS,
           forward: 'always',
           frees: false,
           forwarded: false,
@@ -131,32 +131,32 @@ export class LogClient {
     const token = this.#token;
     const isBound = mode !== 'eventual' && token.index > 0;
     const read = { op: 'read', session: name, node: node.name, mode, key, call: scheduler.nowMs } as const;
-    const asked = isBound ? { ...read, minVersion: tokenOf(token) } : read;
-    const look = (floor: number, end: (run: () => void) => boolean): void => {
+    const request = isBound ? { ...read, minVersion: tokenOf(token) } : read;
+    const readAt = (floor: number, end: (run: () => void) => boolean): void => {
       const attempt = (): boolean => {
         const { machine } = node;
         if (machine === null || node.paused || machine.applied().index < floor) return false;
         return end(() => {
-          const { applied, value, position } = machine.look(NAMESPACE, key);
+          const { applied, value, position } = machine.readKey(NAMESPACE, key);
           // What the services refuse: the version belongs to a history that the store has lost.
           if (isBound && machine.termAt(token.index) !== token.term) return this.#refused(node);
-          const answered = { at: scheduler.nowMs, token: tokenOf(applied) };
-          if (value === null || position === null) history.push({ ...asked, answer: { outcome: 'absent', ...answered } });
-          else history.push({ ...asked, answer: { outcome: 'found', value, version: tokenOf(position), ...answered } });
+          const response = { at: scheduler.nowMs, token: tokenOf(applied) };
+          if (value === null || position === null) history.push({ ...request, answer: { outcome: 'absent', ...response } });
+          else history.push({ ...request, answer: { outcome: 'found', value, version: tokenOf(position), ...response } });
           this.#remember(applied);
         });
       };
       if (!attempt()) this.#context.onPublished(node, attempt);
     };
     const floor = isBound ? token.index : 0;
-    this.#within(
+    this.#withTimeout(
       (end) => {
-        if (mode !== 'linearizable') return look(floor, end);
+        if (mode !== 'linearizable') return readAt(floor, end);
         node.run(() =>
           host.readIndex(DEFAULT_GROUP, {
-            deadlineMs: node.monotonicMs() + 0.8 * PATIENCE_MS,
+            deadlineMs: node.monotonicMs() + 0.8 * TIMEOUT_MS,
             settle: (outcome) => {
-              if (outcome.kind === 'ok') look(Math.max(floor, outcome.index), end);
+              if (outcome.kind === 'ok') readAt(Math.max(floor, outcome.index), end);
               else end(() => undefined);
             },
           }),

@@ -27,7 +27,7 @@ export interface LogSimNodeOptions {
   /** The process has ended by itself, because of a bug. */
   readonly failed: (error: unknown) => void;
   /** The node discards its state, which has entries that the store has lost, or differs from the others. */
-  readonly parted: (node: LogSimNode) => void;
+  readonly discardedState: (node: LogSimNode) => void;
   readonly trace: (line: () => string) => void;
 }
 
@@ -116,7 +116,7 @@ export class LogSimNode {
       storage: this.disk.storage({ scheduler, lifeline, watcher: () => watcher }),
       completeness,
       compression: { pack: (bytes) => Promise.resolve(bytes), unpack: (bytes) => Promise.resolve(bytes) },
-      snapshots: { logBytes: 3_000, ageMs: 1e9, lookMs: 700 },
+      snapshots: { logBytes: 3_000, ageMs: 1e9, pollMs: 700 },
       comparing: { hashes: hashesOf(this.disk), everyMs: 900 },
       clockStore: this.#clockDisk,
       createTransport: (handlers) => {
@@ -132,7 +132,7 @@ export class LogSimNode {
       },
       logger: (level, event, fields) => {
         trace(() => `${name} ${level} ${event} ${JSON.stringify(fields ?? {})}`);
-        if (event === 'writes-lost' || event === 'state-set-aside') this.#options.parted(this);
+        if (event === 'writes-lost' || event === 'state-set-aside') this.#options.discardedState(this);
       },
       drawId: () => this.#random.u32().toString(16).padStart(8, '0'),
       disk: () => ({ freeBytes: 0, dataBytes: 0, full: this.isDiskFull }),
@@ -171,8 +171,8 @@ export class LogSimNode {
     };
   }
 
-  /** Ends the process, and starts the next one after `restMs`. A power loss goes back to what was durable. */
-  restart(mode: 'kill' | 'power', restMs: number): void {
+  /** Ends the process, and starts the next one after `delayMs`. A power loss goes back to what was durable. */
+  restart(mode: 'kill' | 'power', delayMs: number): void {
     const process = this.#process;
     this.#process = null;
     if (process === null) return;
@@ -181,7 +181,7 @@ export class LogSimNode {
     this.#options.network.detach(process.transport);
     this.disk.crash(mode);
     this.#options.trace(() => `${this.name} ends (${mode})`);
-    this.#options.scheduler.after(restMs, null, () => this.boot());
+    this.#options.scheduler.after(delayMs, null, () => this.boot());
   }
 
   /** An administrator gives it an empty disk: what it holds is missing in the store, and nobody can put it back. */

@@ -71,9 +71,9 @@ class LogSimulation {
   /** What was applied at each term and index, by whomever. */
   readonly #applied = new Map<string, string>();
   #isActive = true;
-  #isPeace = false;
-  readonly #truth = new Oracle();
-  #parted = 0;
+  #isHealed = false;
+  readonly #oracle = new Oracle();
+  #discardedStates = 0;
   #lost = 0;
   #powerLosses = 0;
   #wiped = 0;
@@ -113,8 +113,8 @@ class LogSimulation {
       },
       published: (node) => this.#supervisor.published(node),
       failed: (error) => this.#supervisor.failed(error),
-      parted: (node) => {
-        this.#parted += 1;
+      discardedState: (node) => {
+        this.#discardedStates += 1;
         this.#supervisor.trace(() => `${node.name} gives its state up`);
         if (this.#options.world === 'honest')
           this.#supervisor.failed(new Error(`${node.name} gives its state up, although nothing was lost`));
@@ -134,9 +134,9 @@ class LogSimulation {
     try {
       await this.#begin();
       await this.#supervisor.pass(CHAOS_MS, () => false);
-      this.#makePeace();
+      this.#heal();
       await this.#demandProgress();
-      this.#judge();
+      this.#checkHistory();
     } catch (error) {
       this.#supervisor.failed(error);
     }
@@ -155,7 +155,7 @@ class LogSimulation {
         refilled: this.#refilled,
         snapshots: this.#snapshots,
         trimmed: this.#stores.primary.trimmedTo,
-        parted: this.#parted,
+        parted: this.#discardedStates,
         lost: this.#lost,
       },
     };
@@ -165,10 +165,10 @@ class LogSimulation {
     await this.#stores.primary.create(IDENTITY, LOG_BEGINNING);
     const { random } = this.#network;
     this.#stores.conditions = {
-      unheard: random.between(0, 0.05),
+      lostRequests: random.between(0, 0.05),
       late: random.between(0, 0.08),
-      unanswered: random.between(0, 0.08),
-      soft: random.between(0, 0.1),
+      lostResponses: random.between(0, 0.08),
+      unreplicated: random.between(0, 0.1),
       delayMsMax: random.between(1, 30),
     };
     this.#network.conditions = { ...CALM, reset: random.between(0, 0.01), delayMsMax: random.between(2, 20) };
@@ -187,13 +187,13 @@ class LogSimulation {
           if (this.#options.world === 'honest')
             this.#supervisor.failed(new Error(`${node.name} does not know the version ${term}:${index} that was given out`));
         },
-        onPublished: (node, look) => void this.#supervisor.looksAt(node).push(look),
+        onPublished: (node, check) => void this.#supervisor.looksAt(node).push(check),
         active: () => this.#isActive,
       });
       this.#clients.push(client);
       client.start();
     }
-    this.#strikeLater();
+    this.#scheduleFault();
     if (this.#options.world === 'wrong-states') this.#forgetLater();
   }
 
@@ -207,19 +207,19 @@ class LogSimulation {
 
   // ------------------------------------------------------------------------------------------------- what goes wrong
 
-  #strikeLater(): void {
+  #scheduleFault(): void {
     this.#scheduler.after(this.#random.between(50, 900), null, () => {
-      if (this.#isPeace) return;
-      this.#strike();
-      this.#strikeLater();
+      if (this.#isHealed) return;
+      this.#injectFault();
+      this.#scheduleFault();
     });
   }
 
   #later(delayMs: number, run: () => void): void {
-    this.#scheduler.after(delayMs, null, () => !this.#isPeace && run());
+    this.#scheduler.after(delayMs, null, () => !this.#isHealed && run());
   }
 
-  #strike(): void {
+  #injectFault(): void {
     const random = this.#random;
     const node = random.pick(this.#nodes);
     const faults: Readonly<Record<string, () => void>> = {
@@ -230,8 +230,8 @@ class LogSimulation {
         this.#later(random.between(50, 2_000), () => node.resume());
       },
       'no-store': () => {
-        this.#stores.cut.add(node.name);
-        this.#later(random.between(100, 3_000), () => this.#stores.cut.delete(node.name));
+        this.#stores.isolated.add(node.name);
+        this.#later(random.between(100, 3_000), () => this.#stores.isolated.delete(node.name));
       },
       'no-peers': () => {
         for (const other of this.#nodes) {
@@ -271,8 +271,8 @@ class LogSimulation {
     this.#snapshots += node?.snapshots.made ?? 0;
   }
 
-  #makePeace(): void {
-    this.#isPeace = true;
+  #heal(): void {
+    this.#isHealed = true;
     this.#stores.heal();
     this.#network.healAll();
     this.#network.conditions = CALM;
@@ -290,16 +290,16 @@ class LogSimulation {
     });
     assert(this.#acknowledged.size > before, () => `no write was acknowledged within ${SETTLE_MS} ms after everything was healed`);
     this.#isActive = false;
-    await this.#supervisor.pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isLevel(node)));
-    await this.#supervisor.pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isRight(node)));
-    for (const node of this.#nodes) assert(this.#isRight(node), () => `the state of ${node.name} is not what the log leads to`);
+    await this.#supervisor.pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isCaughtUp(node)));
+    await this.#supervisor.pass(SETTLE_MS, () => this.#nodes.every((node) => this.#hasCorrectState(node)));
+    for (const node of this.#nodes) assert(this.#hasCorrectState(node), () => `the state of ${node.name} is not what the log leads to`);
     for (const node of this.#nodes)
-      assert(this.#isLevel(node), () => `${node.name} has not come to the end of the log after everything was healed`);
+      assert(this.#isCaughtUp(node), () => `${node.name} has not come to the end of the log after everything was healed`);
   }
 
   /** Does what the manual says when a store lacks entries that nobody can put back: wipes the states that have them. */
   #administer(): void {
-    const ahead = this.#nodes.filter(({ node }) => node?.replica?.wentBack !== null && node?.replica?.wentBack !== undefined);
+    const ahead = this.#nodes.filter(({ node }) => node?.replica?.regression !== null && node?.replica?.regression !== undefined);
     if (ahead.length === 0) return;
     assert(this.#hasLosses, () => `${ahead[0]?.name} misses entries that the store never lost`);
     for (const node of ahead) node.wipe();
@@ -307,15 +307,15 @@ class LogSimulation {
   }
 
   /** Whether a node has the state that the whole log leads to, from its beginning on. */
-  #isRight(node: LogSimNode): boolean {
-    return this.#isLevel(node) && node.machine?.hash() === this.#truth.hashOf(this.#stores.primary.everything);
+  #hasCorrectState(node: LogSimNode): boolean {
+    return this.#isCaughtUp(node) && node.machine?.hash() === this.#oracle.hashOf(this.#stores.primary.everything);
   }
 
-  #isLevel({ machine }: LogSimNode): boolean {
+  #isCaughtUp({ machine }: LogSimNode): boolean {
     return machine?.applied().index === this.#stores.primary.last.index;
   }
 
-  #judge(): void {
+  #checkHistory(): void {
     for (const client of this.#clients) client.finish();
     // A node with a wrong state gives wrong responses.
     if (this.#options.world === 'wrong-states') return;
@@ -325,7 +325,7 @@ class LogSimulation {
       history: this.#history,
       acknowledged: this.#acknowledged,
       never: this.#never,
-      losses: this.#hasLosses ? { isNoticed: this.#parted + this.#powerLosses + this.#wiped > 0 } : null,
+      losses: this.#hasLosses ? { isNoticed: this.#discardedStates + this.#powerLosses + this.#wiped > 0 } : null,
     });
   }
 }

@@ -45,7 +45,7 @@ class World {
       checkpoints: { walBytes: 1e9, aheadBytes: 1e9, restBytes: 0, intervalMs: 10_000 },
       watcher: { applying: () => undefined, applied: () => undefined, point: () => undefined },
       published: () => undefined,
-      parted: failed,
+      discardedState: failed,
       trace: () => undefined,
     });
     onTestFinished(() => node.close());
@@ -100,9 +100,9 @@ test('no membership expires right after a long outage of the store', async () =>
   const world = new World();
   const [one] = [await world.add('n1'), await world.add('n2', world.newNetwork())];
   await world.pass(10_000);
-  world.stores.cut.add('n1').add('n2');
+  world.stores.isolated.add('n1').add('n2');
   await world.pass(130_000);
-  world.stores.cut.delete('n1');
+  world.stores.isolated.delete('n1');
   await world.pass(15_000);
   expect((await world.status(one)).nodes).toEqual(['n1', 'n2']);
 });
@@ -126,7 +126,7 @@ test('another node takes over from a writer that alone has lost the store', asyn
   const [one, two] = [await world.add('n1'), await world.add('n2')];
   expect(one.node?.replica?.writes).toBe(true);
   expect((await world.status(two)).canLose).toBe(1);
-  world.stores.cut.add('n1');
+  world.stores.isolated.add('n1');
   await world.pass(3_000);
   expect(await world.status(two)).toMatchObject({ verdict: 'degraded', canLose: 0 });
   expect(await world.write(two)).toBe('applied');
@@ -135,7 +135,7 @@ test('another node takes over from a writer that alone has lost the store', asyn
 test('the verdict has a reason even if the store is lost while a silent peer is asked', async () => {
   const world = new World();
   const [one, two] = [await world.add('n1'), await world.add('n2')];
-  world.stores.cut.add('n1');
+  world.stores.isolated.add('n1');
   await world.pass(700 - (one.node?.replica?.contactMs() ?? 0));
   two.pause();
   const { verdict, reasons } = await world.status(one);

@@ -25,7 +25,7 @@ export function describeLogTally({ runs, counts }: LogTally): string {
 }
 
 /** Runs one seed and prints the last lines of its trace. @returns its alarm */
-export async function replayLog(options: LogSimulationOptions, lines: number, say: (line: string) => void): Promise<Error | null> {
+export async function replayLog(options: LogSimulationOptions, lines: number, print: (line: string) => void): Promise<Error | null> {
   const last: string[] = [];
   const { alarm, counts } = await simulateLog({
     ...options,
@@ -34,9 +34,9 @@ export async function replayLog(options: LogSimulationOptions, lines: number, sa
       if (last.length > lines) last.shift();
     },
   });
-  for (const line of last) say(line);
-  say(describeLogTally({ runs: 1, counts, failure: null }));
-  say(alarm === null ? 'every promise was kept' : `ALARM: ${alarm.stack ?? alarm.message}`);
+  for (const line of last) print(line);
+  print(describeLogTally({ runs: 1, counts, failure: null }));
+  print(alarm === null ? 'every promise was kept' : `ALARM: ${alarm.stack ?? alarm.message}`);
   return alarm;
 }
 

@@ -24,22 +24,22 @@ export class Gateway {
   readonly map: ShardMap;
   readonly reads: Routing['reads'];
 
-  constructor(node: SimNode, life: ConsensusNode, { progress, failed }: GatewayEvents) {
+  constructor(node: SimNode, consensus: ConsensusNode, { progress, failed }: GatewayEvents) {
     const monotonicMs = (): number => node.monotonicMs();
-    this.engine = new SimEngine(node, life);
-    const access = createRouting(
-      this.engine.whole,
+    this.engine = new SimEngine(node, consensus);
+    const routing = createRouting(
+      this.engine.asEngine,
       { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, staleMsMax: 0 },
       monotonicMs,
-      valueGate(new ReadAudit(this.engine.whole, monotonicMs)),
+      valueGate(new ReadAudit(this.engine.asEngine, monotonicMs)),
     );
-    this.map = access.map;
-    this.reads = access.reads;
+    this.map = routing.map;
+    this.reads = routing.reads;
     // Every node comes to have a replica of every group in these worlds; until it has, its driver does not reach it.
     const remote = { isHere: () => true } as Pick<RemoteGroups, 'isHere'> as RemoteGroups;
     const stopping = new AbortController().signal;
     const driver = new ShardJob({
-      ports: new EngineGroupClient({ engine: this.engine.whole, lag: access.lag, remote, monotonicMs, stopping }),
+      groupClient: new EngineGroupClient({ engine: this.engine.asEngine, lag: routing.lag, remote, monotonicMs, stopping }),
       onProgress: progress,
       onRetired: () => undefined,
       onFailure: (_move, error) => failed(error),

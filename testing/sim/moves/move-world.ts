@@ -66,19 +66,19 @@ export class MoveWorld {
 
   /** Moves that were done, and those that were undone. */
   get moves(): { readonly done: number; readonly undone: number } {
-    const count = (wanted: MoveProgress['step']): number => [...this.#steps.values()].filter((step) => step === wanted).length;
+    const count = (expected: MoveProgress['step']): number => [...this.#steps.values()].filter((step) => step === expected).length;
     return { done: count('done'), undone: count('undone') };
   }
 
   /** A process begins on a node: it is a gateway, and drives moves while it leads. */
-  booted(node: SimNode, life: ConsensusNode): void {
+  booted(node: SimNode, consensus: ConsensusNode): void {
     const { trace, failed } = this.#context;
     const progress = ({ move, step }: MoveProgress): void => {
       if (this.#steps.get(move) === step) return;
       this.#steps.set(move, step);
       trace(() => `${node.name} drives ${move}: ${step}`);
     };
-    this.#gateways.set(node, new Gateway(node, life, { progress, failed }));
+    this.#gateways.set(node, new Gateway(node, consensus, { progress, failed }));
   }
 
   /** Lets operator and clients begin. */
@@ -183,13 +183,13 @@ export class MoveWorld {
     this.#rollouts.checkEnd(readerOf(ownerOf(ROLLOUT_NAMESPACE)));
     this.#requests.checkEnd(readerOf(ownerOf(REQUEST_NAMESPACE)));
     for (const namespace of NAMESPACES) {
-      const keeping = ['default', ...this.#context.groups].filter(
+      const owners = ['default', ...this.#context.groups].filter(
         (group) => readerOf(group).read({ type: 'namespace', namespace }).moved !== true,
       );
-      assert(keeping.length === 1, () => `${namespace} is kept by ${keeping.join(', ')}, by the registry it is ${ownerOf(namespace)}'s`);
+      assert(owners.length === 1, () => `${namespace} is kept by ${owners.join(', ')}, by the registry it is ${ownerOf(namespace)}'s`);
       for (const key of KEYS) {
-        const place = { namespace, key, beforeRevision: null, rowsMax: 1 } as const;
-        const [newest] = readerOf(ownerOf(namespace)).read({ type: 'history', ...place }).data.rows;
+        const query = { namespace, key, beforeRevision: null, rowsMax: 1 } as const;
+        const [newest] = readerOf(ownerOf(namespace)).read({ type: 'history', ...query }).data.rows;
         const entry = readerOf(ownerOf(namespace)).read({ type: 'entry', namespace, key }).data;
         assert((newest?.value ?? null) === (entry?.value ?? null), () => `${namespace} ${key} is not what its history ends with`);
       }

@@ -19,11 +19,11 @@ import type { KeyWrite, Oracle } from './oracle.ts';
 export const NAMESPACES = ['x', 'x/1', 'y', 'p1', 'p2', 'p3'] as const;
 export const KEYS = ['a', 'b'] as const;
 
-const PATIENCE_MS = 1_500;
+const TIMEOUT_MS = 1_500;
 const THINK_MS = 40;
 const TRIES_MAX = 40;
 /** Interval between polls of a replica that is behind, or of a namespace that is moving. */
-const HOLD_MS = 10;
+const POLL_MS = 10;
 const NOBODY: Call['principal'] = {
   keyId: '',
   name: 'client',
@@ -57,7 +57,7 @@ interface Attempts extends KeyWrite {
   unknown: boolean;
 }
 
-type Place = Pick<KeyWrite, 'namespace' | 'key'>;
+type EntryName = Pick<KeyWrite, 'namespace' | 'key'>;
 
 export class MoverClient {
   readonly #context: MoverContext;
@@ -72,21 +72,21 @@ export class MoverClient {
 
   /** Begins its first operation soon. */
   start(): void {
-    this.#later();
+    this.#scheduleNext();
   }
 
-  #later(ms = this.#context.random.between(1, THINK_MS)): void {
+  #scheduleNext(ms = this.#context.random.between(1, THINK_MS)): void {
     this.#context.scheduler.after(ms, null, () => this.#next());
   }
 
   #next(): void {
     const { random, active } = this.#context;
     if (!active()) return;
-    const place = { namespace: random.pick(NAMESPACES), key: random.pick(KEYS) };
+    const entry = { namespace: random.pick(NAMESPACES), key: random.pick(KEYS) };
     const kind = random.next();
-    if (kind < 0.55) this.#write(place);
-    else if (kind < 0.85) this.#tokenRead(place);
-    else this.#linearizableRead(place);
+    if (kind < 0.55) this.#write(entry);
+    else if (kind < 0.85) this.#tokenRead(entry);
+    else this.#linearizableRead(entry);
   }
 
   /** Runs a piece of work of this client; what it throws ends the run, unless it only says that a node serves nothing now. */
@@ -110,29 +110,29 @@ export class MoverClient {
     this.#token = mergeTokens(this.#token, [element(group, { term, index }), ...registry]);
   }
 
-  #learn({ namespace, key }: Place, revision: number): void {
-    const place = `${namespace} ${key}`;
-    this.#seen.set(place, Math.max(revision, this.#seen.get(place) ?? 0));
+  #learn({ namespace, key }: EntryName, revision: number): void {
+    const entry = `${namespace} ${key}`;
+    this.#seen.set(entry, Math.max(revision, this.#seen.get(entry) ?? 0));
   }
 
   // ------------------------------------------------------------------------------------------------- writes
 
-  #write(place: Place): void {
+  #write(entry: EntryName): void {
     this.#written += 1;
     const scope = `${this.#context.name}-${this.#written}`;
-    this.#attempt({ ...place, scope, value: this.#context.random.chance(0.1) ? null : scope, tries: 0, unknown: false });
+    this.#attempt({ ...entry, scope, value: this.#context.random.chance(0.1) ? null : scope, tries: 0, unknown: false });
   }
 
   #attempt(write: Attempts): void {
     const { scheduler, gateway, counts } = this.#context;
     write.tries += 1;
     const node = gateway();
-    if (node === null) return this.#again(write);
+    if (node === null) return this.#retry(write);
     this.#guard(
       () => {
-        if (!node.map.admits(this.#token)) return this.#again(write);
+        if (!node.map.admits(this.#token)) return this.#retry(write);
         const { namespace, key, value, scope } = write;
-        const [group, { epoch }] = [node.map.place(namespace), node.map];
+        const [group, { epoch }] = [node.map.groupOf(namespace), node.map];
         const operation =
           value === null ? ({ op: 'delete', key } as const) : ({ op: 'put', key, value, type: 'text', validFor: ['text'] } as const);
         let ended = false;
@@ -142,10 +142,10 @@ export class MoverClient {
           cancel();
           this.#guard(
             () => this.#ended(write, group, epoch, outcome),
-            () => this.#again(write),
+            () => this.#retry(write),
           );
         };
-        const cancel = scheduler.after(PATIENCE_MS, null, () => end(null));
+        const cancel = scheduler.after(TIMEOUT_MS, null, () => end(null));
         counts.writes += 1;
         void node.engine
           .propose(
@@ -156,11 +156,11 @@ export class MoverClient {
               idempotency: { scope, request: scope },
               body: { type: 'write', namespace, operations: [operation], message: '', createNamespace: true },
             },
-            { timeoutMs: 0.8 * PATIENCE_MS, forward: 'always', frees: false, after: null },
+            { timeoutMs: 0.8 * TIMEOUT_MS, forward: 'always', frees: false, after: null },
           )
           .then(end);
       },
-      () => this.#again(write),
+      () => this.#retry(write),
     );
   }
 
@@ -174,13 +174,13 @@ export class MoverClient {
     if (outcome === null || outcome.kind === 'unknown') {
       write.unknown = true;
       counts.unknown += 1;
-      return this.#again(write);
+      return this.#retry(write);
     }
-    if (outcome.kind !== 'applied') return this.#again(write);
+    if (outcome.kind !== 'applied') return this.#retry(write);
     const { result, replayed, position, resultPosition, resultGroup = group } = outcome.applied;
     if (result?.kind === 'moved') {
       counts.conflicts += 1;
-      return this.#again(write);
+      return this.#retry(write);
     }
     if (replayed) counts.replays += 1;
     else truth.serve({ group, index: position.index, namespace, what: scope });
@@ -196,113 +196,113 @@ export class MoverClient {
       truth.refuse(scope);
     }
     this.#remember(resultGroup, resultPosition, epoch);
-    this.#later();
+    this.#scheduleNext();
   }
 
   /** Retries with the same idempotency key on any node, or gives up. */
-  #again(write: Attempts): void {
+  #retry(write: Attempts): void {
     const { scheduler, random, truth, active } = this.#context;
     if (write.tries < TRIES_MAX && active() && random.chance(0.97)) {
-      scheduler.after(random.between(HOLD_MS, 5 * HOLD_MS), null, () => this.#attempt(write));
+      scheduler.after(random.between(POLL_MS, 5 * POLL_MS), null, () => this.#attempt(write));
       return;
     }
     if (!write.unknown) truth.refuse(write.scope);
-    this.#later();
+    this.#scheduleNext();
   }
 
   // ------------------------------------------------------------------------------------------------- reads
 
   /** Polls until `check` returns true, or the timeout has passed. */
-  #until(look: () => boolean): void {
+  #until(check: () => boolean): void {
     const { scheduler } = this.#context;
-    const deadlineMs = scheduler.nowMs + PATIENCE_MS;
+    const deadlineMs = scheduler.nowMs + TIMEOUT_MS;
     const turn = (): void => {
       let done = false;
       this.#guard(
-        () => (done = look()),
+        () => (done = check()),
         () => undefined,
       );
-      if (done || scheduler.nowMs > deadlineMs) this.#later();
-      else scheduler.after(HOLD_MS, null, turn);
+      if (done || scheduler.nowMs > deadlineMs) this.#scheduleNext();
+      else scheduler.after(POLL_MS, null, turn);
     };
     turn();
   }
 
-  #judge(place: Place, row: RevisionRow | undefined, least: number, by: string): void {
+  #checkRead(entry: EntryName, row: RevisionRow | undefined, least: number, by: string): void {
     const { truth, trace } = this.#context;
     const revision = row?.revision ?? 0;
-    trace(() => `${by} shows ${place.namespace} ${place.key}#${revision}`);
-    assert(revision >= least, () => `${by} shows ${place.namespace} ${place.key}#${revision}, where #${least} had been seen before`);
-    if (row !== undefined) truth.tell(place, { revision, value: row.value }, by);
-    this.#learn(place, revision);
+    trace(() => `${by} shows ${entry.namespace} ${entry.key}#${revision}`);
+    assert(revision >= least, () => `${by} shows ${entry.namespace} ${entry.key}#${revision}, where #${least} had been seen before`);
+    if (row !== undefined) truth.observe(entry, { revision, value: row.value }, by);
+    this.#learn(entry, revision);
   }
 
   /** With its token: shows at least what this client has written and seen, in whatever group that was. */
-  #tokenRead(place: Place): void {
+  #tokenRead(entry: EntryName): void {
     const { gateway, counts, truth, name } = this.#context;
     const node = gateway();
-    if (node === null) return this.#later();
-    const { namespace } = place;
-    const least = this.#seen.get(`${namespace} ${place.key}`) ?? 0;
+    if (node === null) return this.#scheduleNext();
+    const { namespace } = entry;
+    const least = this.#seen.get(`${namespace} ${entry.key}`) ?? 0;
     const call: Call = {
       principal: NOBODY,
       requestId: '',
       consistency: { token: this.#token, mode: null, maxWaitMs: null, onTimeout: 'fail', node: null },
-      gone: () => NEVER,
+      disconnectSignal: () => NEVER,
       relayed: false,
     };
     this.#until(() => {
       if (!node.engine.alive) return true;
-      const answer = node.reads.now(namespace, newestOf(place), call);
-      if (answer === null) return false;
-      const { group } = answer;
+      const result = node.reads.now(namespace, newestOf(entry), call);
+      if (result === null) return false;
+      const { group } = result;
       counts.tokenReads += 1;
-      truth.serve({ group, index: answer.applied.index, namespace, what: 'a read' });
-      this.#judge(place, answer.data.rows[0], least, `${name} with a token at ${node.engine.nodeId} in ${group}`);
-      this.#remember(group, answer.applied, node.map.epoch);
+      truth.serve({ group, index: result.applied.index, namespace, what: 'a read' });
+      this.#checkRead(entry, result.data.rows[0], least, `${name} with a token at ${node.engine.nodeId} in ${group}`);
+      this.#remember(group, result.applied, node.map.epoch);
       return true;
     });
   }
 
   /** Must show everything that any client had seen before the read began. */
-  #linearizableRead(place: Place): void {
+  #linearizableRead(entry: EntryName): void {
     const { gateway, counts, truth, name } = this.#context;
     const node = gateway();
-    if (node === null) return this.#later();
-    const { namespace, key } = place;
+    if (node === null) return this.#scheduleNext();
+    const { namespace, key } = entry;
     const least = truth.highest(namespace, key);
     let floor: { readonly group: string; readonly index: number } | null = null;
-    let asking = false;
-    const ask = async (group: string): Promise<void> => {
-      asking = true;
-      const outcome = await node.engine.readIndex(group, { timeoutMs: PATIENCE_MS });
-      asking = false;
+    let isPending = false;
+    const requestReadIndex = async (group: string): Promise<void> => {
+      isPending = true;
+      const outcome = await node.engine.readIndex(group, { timeoutMs: TIMEOUT_MS });
+      isPending = false;
       floor = outcome.kind === 'ok' ? { group, index: outcome.index } : null;
     };
     this.#until(() => {
       if (!node.engine.alive) return true;
-      const group = node.map.place(namespace);
+      const group = node.map.groupOf(namespace);
       if (floor?.group !== group) {
-        if (asking) return false;
-        void ask(group);
+        if (isPending) return false;
+        void requestReadIndex(group);
         return false;
       }
-      const answer = node.engine.read(group, newestOf(place));
-      if (answer.applied.index < floor.index) return false;
-      if (answer.moved === true) {
+      const result = node.engine.read(group, newestOf(entry));
+      if (result.applied.index < floor.index) return false;
+      if (result.moved === true) {
         node.map.refresh();
         return false;
       }
       counts.linearizableReads += 1;
-      truth.serve({ group, index: answer.applied.index, namespace, what: 'a linearizable read' });
-      this.#judge(place, answer.data.rows[0], least, `${name} linearizably at ${node.engine.nodeId} in ${group}`);
-      this.#remember(group, answer.applied, node.map.epoch);
+      truth.serve({ group, index: result.applied.index, namespace, what: 'a linearizable read' });
+      this.#checkRead(entry, result.data.rows[0], least, `${name} linearizably at ${node.engine.nodeId} in ${group}`);
+      this.#remember(group, result.applied, node.map.epoch);
       return true;
     });
   }
 }
 
-function newestOf({ namespace, key }: Place): Query<'history'> {
+function newestOf({ namespace, key }: EntryName): Query<'history'> {
   return { type: 'history', namespace, key, beforeRevision: null, rowsMax: 1 };
 }
 

@@ -8,7 +8,7 @@ import type { Registry } from '../../../server/shards/registry.ts';
 import { partitionOf } from '../../../server/state/shards/partition.ts';
 
 /** One revision of a key, as a client or a replica reports it. */
-export interface Told {
+export interface ObservedRevision {
   readonly revision: number;
   /** Null: deleted. */
   readonly value: string | null;
@@ -23,7 +23,7 @@ export interface KeyWrite {
 }
 
 /** A group served a request for a namespace, at this index of its log. */
-interface Service {
+interface ServedRequest {
   readonly group: string;
   readonly index: number;
   readonly namespace: string;
@@ -31,20 +31,20 @@ interface Service {
 }
 
 /** From when to when a group owned a namespace, in indexes of its log; `end` is the first one that no longer counts. */
-interface Stretch {
+interface OwnedSpan {
   readonly group: string;
   readonly start: number;
   end: number;
 }
 
-const placeOf = ({ namespace, key }: Pick<KeyWrite, 'namespace' | 'key'>): string => `${namespace} ${key}`;
+const entryIdOf = ({ namespace, key }: Pick<KeyWrite, 'namespace' | 'key'>): string => `${namespace} ${key}`;
 
 export class Oracle {
   /** Values by entry and revision, as they were first observed. */
-  readonly #told = new Map<string, Map<number, string | null>>();
+  readonly #observed = new Map<string, Map<number, string | null>>();
   readonly #acks = new Map<string, { readonly write: KeyWrite; readonly revision: number }>();
   readonly #never = new Set<string>();
-  readonly #services: Service[] = [];
+  readonly #served: ServedRequest[] = [];
   readonly #highest = new Map<string, number>();
 
   /** Acknowledged writes. */
@@ -54,32 +54,32 @@ export class Oracle {
 
   /** The highest revision of a key that anybody has observed. */
   highest(namespace: string, key: string): number {
-    return this.#highest.get(placeOf({ namespace, key })) ?? 0;
+    return this.#highest.get(entryIdOf({ namespace, key })) ?? 0;
   }
 
   /** Records a revision, and checks that it was never observed with another value. */
-  tell(at: Pick<KeyWrite, 'namespace' | 'key'>, { revision, value }: Told, by: string): void {
-    const place = placeOf(at);
-    const told = this.#told.get(place) ?? new Map<number, string | null>();
-    this.#told.set(place, told);
-    const known = told.get(revision);
+  observe(at: Pick<KeyWrite, 'namespace' | 'key'>, { revision, value }: ObservedRevision, by: string): void {
+    const entryId = entryIdOf(at);
+    const observed = this.#observed.get(entryId) ?? new Map<number, string | null>();
+    this.#observed.set(entryId, observed);
+    const known = observed.get(revision);
     assert(
       known === undefined || known === value,
-      () => `${by} tells ${String(value)} of ${place}#${revision}, which was ${String(known)}`,
+      () => `${by} tells ${String(value)} of ${entryId}#${revision}, which was ${String(known)}`,
     );
-    told.set(revision, value);
-    this.#highest.set(place, Math.max(revision, this.#highest.get(place) ?? 0));
+    observed.set(revision, value);
+    this.#highest.set(entryId, Math.max(revision, this.#highest.get(entryId) ?? 0));
   }
 
   acknowledge(write: KeyWrite, revision: number): void {
     const { scope } = write;
     const known = this.#acks.get(scope);
     assert(known === undefined, () => `${scope} is acknowledged twice, as ${String(known?.revision)} and as ${revision}`);
-    this.tell(write, { revision, value: write.value }, `the answer to ${scope}`);
+    this.observe(write, { revision, value: write.value }, `the answer to ${scope}`);
     for (const [other, ack] of write.value === null ? this.#acks : [])
       assert(
-        placeOf(ack.write) !== placeOf(write) || ack.revision !== revision,
-        () => `${scope} and ${other} are both ${placeOf(write)}#${revision}`,
+        entryIdOf(ack.write) !== entryIdOf(write) || ack.revision !== revision,
+        () => `${scope} and ${other} are both ${entryIdOf(write)}#${revision}`,
       );
     this.#acks.set(scope, { write, revision });
   }
@@ -89,41 +89,41 @@ export class Oracle {
     this.#never.add(scope);
   }
 
-  serve(service: Service): void {
-    this.#services.push(service);
+  serve(request: ServedRequest): void {
+    this.#served.push(request);
   }
 
   /** @param historyOf all that the owner of a namespace keeps of a key, the newest first */
-  checkEnd(registry: Registry, historyOf: (namespace: string, key: string) => readonly Told[]): void {
+  checkEnd(registry: Registry, historyOf: (namespace: string, key: string) => readonly ObservedRevision[]): void {
     const effects = new Set<string>();
-    for (const [place, told] of this.#told) {
-      const [namespace = '', key = ''] = place.split(' ');
+    for (const [entryId, observed] of this.#observed) {
+      const [namespace = '', key = ''] = entryId.split(' ');
       const history = historyOf(namespace, key);
       const revisions = history.map(({ revision }) => revision).join(' ');
       const whole = history.map((_, at) => history.length - at).join(' ');
-      assert(revisions === whole, () => `${place} has the revisions ${revisions}, and not ${whole}`);
+      assert(revisions === whole, () => `${entryId} has the revisions ${revisions}, and not ${whole}`);
       for (const { value, revision } of history) {
         if (value === null) continue;
-        assert(!effects.has(value), () => `${value} was done twice: again as ${place}#${revision}`);
-        assert(!this.#never.has(value), () => `${value} was certainly not done, and is ${place}#${revision}`);
+        assert(!effects.has(value), () => `${value} was done twice: again as ${entryId}#${revision}`);
+        assert(!this.#never.has(value), () => `${value} was certainly not done, and is ${entryId}#${revision}`);
         effects.add(value);
       }
-      for (const [revision, value] of told) {
-        const kept = history[history.length - revision];
+      for (const [revision, value] of observed) {
+        const stored = history[history.length - revision];
         assert(
-          kept?.value === value,
-          () => `${place}#${revision} was ${String(value)}, and is ${String(kept?.value)}: what was told is lost`,
+          stored?.value === value,
+          () => `${entryId}#${revision} was ${String(value)}, and is ${String(stored?.value)}: what was told is lost`,
         );
       }
     }
-    this.#checkServices(registry);
+    this.#checkOwnership(registry);
   }
 
   /** Every group that served a namespace owned it, as the ledger has it: the moves that were done, and nothing of those that were not. */
-  #checkServices({ ledger }: Registry): void {
-    const stretches = new Map<string, readonly Stretch[]>();
-    const stretchesOf = (namespace: string): readonly Stretch[] => {
-      const found: Stretch[] = [{ group: 'default', start: 0, end: Infinity }];
+  #checkOwnership({ ledger }: Registry): void {
+    const spans = new Map<string, readonly OwnedSpan[]>();
+    const spansOf = (namespace: string): readonly OwnedSpan[] => {
+      const found: OwnedSpan[] = [{ group: 'default', start: 0, end: Infinity }];
       for (const { from, to, range, fromFinalIndex, toStartIndex } of ledger) {
         if (!covers(range, namespace, () => partitionOf(namespace))) continue;
         const last = found.at(-1);
@@ -133,12 +133,12 @@ export class Oracle {
       }
       return found;
     };
-    for (const { group, index, namespace, what } of this.#services) {
-      const kept = stretches.get(namespace) ?? stretchesOf(namespace);
-      stretches.set(namespace, kept);
+    for (const { group, index, namespace, what } of this.#served) {
+      const owned = spans.get(namespace) ?? spansOf(namespace);
+      spans.set(namespace, owned);
       assert(
-        kept.some((stretch) => stretch.group === group && index >= stretch.start && index < stretch.end),
-        () => `${group} answered ${what} of ${namespace} at ${index}, but kept it only so: ${JSON.stringify(kept)}`,
+        owned.some((span) => span.group === group && index >= span.start && index < span.end),
+        () => `${group} answered ${what} of ${namespace} at ${index}, but kept it only so: ${JSON.stringify(owned)}`,
       );
     }
   }

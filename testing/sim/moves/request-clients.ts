@@ -6,7 +6,7 @@ import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { assert, must } from '../../../lib/kernel/assert.ts';
 import { ReplicaUnavailableError } from '../../../server/engine/types.ts';
 import { ServiceError } from '../../../server/services/errors.ts';
-import type { AnswerOf, CommandBody, RequestResult, StateReader, Step } from '../../../server/state/types.ts';
+import type { QueryResult, CommandBody, RequestResult, StateReader, Step } from '../../../server/state/types.ts';
 import type { Gateway } from './gateway.ts';
 import type { MoverContext } from './mover-client.ts';
 
@@ -41,7 +41,7 @@ export class RequestClients {
   }
 
   #send(node: Gateway): void {
-    const group = node.map.place(namespace);
+    const group = node.map.groupOf(namespace);
     if (node.engine.view(group).level < REVIEW_LEVEL) return;
     this.#sent += 1;
     const tag = `request-${this.#sent}`;
@@ -77,13 +77,13 @@ export class RequestClients {
 
   /** @param owner state of the group that keeps the namespace at the end */
   checkEnd(owner: StateReader): void {
-    const requestOf = (number: number): NonNullable<AnswerOf<'changeRequest'>> =>
+    const requestOf = (number: number): NonNullable<QueryResult<'changeRequest'>> =>
       must(owner.read({ type: 'changeRequest', namespace, number, detail: 'all' }).data, `request ${number} is lost`);
     for (const [tag, { number, publishedAt }] of this.#acknowledged) {
       const { steps, published } = requestOf(number);
-      const isKept =
+      const isStored =
         publishedAt === null ? steps.some(({ actor }) => actor === tag) : JSON.stringify(publishedAt) === JSON.stringify(published?.at);
-      assert(isKept, () => `${tag} on request ${number} was acknowledged, and is lost`);
+      assert(isStored, () => `${tag} on request ${number} was acknowledged, and is lost`);
     }
     const revisions = KEYS.flatMap(
       (key) => owner.read({ type: 'history', namespace, key, beforeRevision: null, rowsMax: 10_000 }).data.rows,

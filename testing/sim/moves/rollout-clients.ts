@@ -62,7 +62,7 @@ export class RolloutClients {
   #act(node: Gateway | null, driver: number): void {
     if (node === null) return;
     const { engine, map } = node;
-    const group = map.place(namespace);
+    const group = map.groupOf(namespace);
     const read =
       engine.view(group).level < SERVICES_LEVEL ? null : engine.read(group, { type: 'rollout', namespace, number: null, known: null }).data;
     if (read === null) return;
@@ -128,7 +128,7 @@ export class RolloutClients {
   }
 
   #send({ engine, map }: Gateway, body: CommandBody): void {
-    const group = map.place(namespace);
+    const group = map.groupOf(namespace);
     if (engine.view(group).level < SERVICES_LEVEL) return;
     const command = { actor: { keyId: 'rollout', name: 'rollout' }, requestId: 'rollout', idempotency: null, body };
     void engine.propose(group, command, { timeoutMs: 1_000, forward: 'always', frees: false, after: null }).then((outcome) => {

@@ -12,33 +12,33 @@ import {
 } from '../../../server/engine/types.ts';
 import type { ConsensusNode } from '../../../server/replica/consensus-node.ts';
 import { encodeCommand } from '../../../server/state/codec.ts';
-import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from '../../../server/state/types.ts';
+import type { Query, QueryName, StateReadResult, StateIdentity, StateReader } from '../../../server/state/types.ts';
 import type { SimNode } from '../sim-node.ts';
 
 /** Interval between polls of a replica's applied index. */
-const LOOK_MS = 3;
+const POLL_MS = 3;
 
 export class SimEngine implements Pick<
   Engine,
   'nodeId' | 'groups' | 'view' | 'identity' | 'propose' | 'readIndex' | 'waitApplied' | 'read' | 'scan' | 'termAt'
 > {
   readonly #node: SimNode;
-  readonly #life: ConsensusNode;
+  readonly #consensus: ConsensusNode;
 
   /** @param consensus the node's current process. All requests to this engine end with it */
-  constructor(node: SimNode, life: ConsensusNode) {
+  constructor(node: SimNode, consensus: ConsensusNode) {
     this.#node = node;
-    this.#life = life;
+    this.#consensus = consensus;
   }
 
   /** This object, for callers that take an `Engine` but use only the methods here. */
-  get whole(): Engine {
+  get asEngine(): Engine {
     return this as unknown as Engine;
   }
 
   /** Whether this process still runs. */
   get alive(): boolean {
-    return this.#node.node === this.#life;
+    return this.#node.node === this.#consensus;
   }
 
   /** Schedules work in the process, unless it has ended. */
@@ -51,11 +51,11 @@ export class SimEngine implements Pick<
   }
 
   groups(): readonly string[] {
-    return this.#life.host?.groups() ?? [];
+    return this.#consensus.host?.groups() ?? [];
   }
 
   view(group: string): GroupView {
-    const { leader: _, ...view } = this.#life.view(group);
+    const { leader: _, ...view } = this.#consensus.view(group);
     return { ...view, leader: null, stale: false };
   }
 
@@ -71,7 +71,7 @@ export class SimEngine implements Pick<
     const { forward, frees, timeoutMs } = options;
     return new Promise((resolve) => {
       this.#run(() =>
-        this.#life.propose(group, {
+        this.#consensus.propose(group, {
           bytes,
           deadlineMs: this.#node.monotonicMs() + timeoutMs,
           forward,
@@ -85,19 +85,19 @@ export class SimEngine implements Pick<
 
   readIndex(group: string, { timeoutMs }: WaitOptions): Promise<ReadIndexOutcome> {
     return new Promise((resolve) => {
-      this.#run(() => this.#life.readIndex(group, { deadlineMs: this.#node.monotonicMs() + timeoutMs, settle: resolve }));
+      this.#run(() => this.#consensus.readIndex(group, { deadlineMs: this.#node.monotonicMs() + timeoutMs, settle: resolve }));
     });
   }
 
   waitApplied(group: string, index: number, { timeoutMs }: WaitOptions): Promise<WaitOutcome> {
     const deadlineMs = this.#node.monotonicMs() + timeoutMs;
     return new Promise((resolve) => {
-      const look = (): void => {
+      const poll = (): void => {
         if (this.view(group).appliedIndex >= index) resolve({ kind: 'applied' });
         else if (this.#node.monotonicMs() >= deadlineMs) resolve({ kind: 'timeout' });
-        else this.#run(look, LOOK_MS);
+        else this.#run(poll, POLL_MS);
       };
-      look();
+      poll();
     });
   }
 
@@ -107,11 +107,11 @@ export class SimEngine implements Pick<
     return machine.reader();
   }
 
-  read<N extends QueryName>(group: string, query: Query<N>): ReadAnswer<N> {
+  read<N extends QueryName>(group: string, query: Query<N>): StateReadResult<N> {
     return this.#reader(group).read(query);
   }
 
-  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
+  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<StateReadResult<N>> {
     return this.read(group, query);
   }
 

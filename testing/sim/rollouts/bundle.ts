@@ -1,7 +1,7 @@
 /** Loads the simulation of a fleet: the product's code, bundled with the simulated system in place of the real one. */
 import { dirname, join, relative, sep } from 'node:path';
 import type { Plugin } from 'esbuild';
-import { ROOT, loadAnew } from '../bundled.ts';
+import { ROOT, buildAndLoad } from '../bundled.ts';
 import { type Change, loadMutant } from '../mutant-simulation.ts';
 import type * as Runs from './runs.ts';
 
@@ -31,5 +31,5 @@ const simulatedSystem: Plugin = {
 };
 
 export async function loadFleet(mutant?: Change): Promise<typeof Runs> {
-  return mutant === undefined ? loadAnew(ENTRY, [simulatedSystem]) : loadMutant(ENTRY, mutant, [simulatedSystem]);
+  return mutant === undefined ? buildAndLoad(ENTRY, [simulatedSystem]) : loadMutant(ENTRY, mutant, [simulatedSystem]);
 }

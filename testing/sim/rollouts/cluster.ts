@@ -53,14 +53,14 @@ export class Cluster {
     this.#isFaulty = true;
     if (type === 'election' || log.leader === node) this.#elect(type === 'election' ? node : NODES[1 - at], Math.min(forMs, 2000));
     if (type === 'node-restart') this.#stop(node);
-    if (type === 'node-restart' || type === 'node-cut') log.cut.add(node);
+    if (type === 'node-restart' || type === 'node-cut') log.partitioned.add(node);
     if (type === 'node-cut') engine.contactMs = 1000;
-    if (type !== 'election') engine.holdApply(true);
+    if (type !== 'election') engine.pauseApply(true);
     kernel().after(forMs, this.process, () => {
       this.#isFaulty = false;
-      log.cut.delete(node);
+      log.partitioned.delete(node);
       engine.contactMs = 0;
-      engine.holdApply(false);
+      engine.pauseApply(false);
       if (type === 'node-restart') this.#start(node);
     });
   }
@@ -83,7 +83,7 @@ export class Cluster {
       engine,
       settings: TEST_SETTINGS,
       sessionSecret: 'a secret of the simulated cluster',
-      logger: pino({ level: 'warn', base: null, timestamp: false }, { write: (line) => this.#logged(node, line) }),
+      logger: pino({ level: 'warn', base: null, timestamp: false }, { write: (line) => this.#onLogLine(node, line) }),
       version: '0.0.0-test',
       sources: { ...SYSTEM_SOURCES, randomBytes: (count) => Buffer.from(crypto.getRandomValues(new Uint8Array(count))) },
       runsJobs: true,
@@ -101,7 +101,7 @@ export class Cluster {
     running?.app.close();
   }
 
-  #logged(node: string, line: string): void {
+  #onLogLine(node: string, line: string): void {
     const { level, msg } = JSON.parse(line) as { readonly level: number; readonly msg: string };
     kernel().log(node, msg);
     if (level >= 50 || /InvariantError|TypeError/.test(line)) kernel().fail(`error: ${node} logs ${line}`);

@@ -19,7 +19,7 @@ export class Deployment {
   readonly #listener: InstanceListener;
   /** Pods that are not deleted. */
   readonly #pods = new Set<Pod>();
-  readonly #lives: { readonly instance: Instance; endMs: number }[] = [];
+  readonly #lifetimes: { readonly instance: Instance; endMs: number }[] = [];
 
   constructor(service: Service, network: Network, listener: InstanceListener) {
     this.service = service;
@@ -29,7 +29,7 @@ export class Deployment {
 
   /** Instances whose process runs, and is not being shut down. */
   get instances(): readonly Instance[] {
-    return this.#lives.map(({ instance }) => instance).filter(({ program }) => !program.isLeaving);
+    return this.#lifetimes.map(({ instance }) => instance).filter(({ program }) => !program.isLeaving);
   }
 
   get programs(): readonly Program[] {
@@ -43,7 +43,7 @@ export class Deployment {
 
   /** The pods that have had a process since then. */
   podsSince(sinceMs: number): readonly Pod[] {
-    return [...new Set(this.#lives.filter(({ endMs }) => endMs >= sinceMs).map(({ instance }) => instance.program.pod))];
+    return [...new Set(this.#lifetimes.filter(({ endMs }) => endMs >= sinceMs).map(({ instance }) => instance.program.pod))];
   }
 
   wasDown(pod: Pod, sinceMs: number): boolean {
@@ -92,13 +92,13 @@ export class Deployment {
   #launch(pod: Pod, restarts: number): void {
     const { world } = kernel();
     const onExit = (): void => {
-      life.endMs = kernel().nowMs;
+      lifetime.endMs = kernel().nowMs;
       const pauseMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 4 ** restarts);
       kernel().after(pauseMs, world, () => void (this.#pods.has(pod) && this.#launch(pod, restarts + 1)));
     };
     const instance = new Instance(pod, world.random.fork(`${pod.name} ${restarts}`), this.#network, this.#listener, onExit);
-    const life = { instance, endMs: Infinity };
-    this.#lives.push(life);
+    const lifetime = { instance, endMs: Infinity };
+    this.#lifetimes.push(lifetime);
     this.#probe(instance, kernel().nowMs);
   }
 

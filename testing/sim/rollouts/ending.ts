@@ -2,7 +2,7 @@
 import { REPORT_MS, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
 import type { Operator } from './operator.ts';
 import type { Program } from './program.ts';
-import type { Fleet, Promises } from './promises.ts';
+import type { Fleet, Guarantees } from './promises.ts';
 import { KEYS, SOURCE, describe, namespacesOf } from './scenario.ts';
 import { kernel } from './system/kernel.ts';
 
@@ -13,14 +13,14 @@ const QUIET_MS = 35_000;
 
 export class Ending {
   readonly #fleet: Fleet;
-  readonly #promises: Promises;
+  readonly #guarantees: Guarantees;
   readonly #operator: Operator;
   /** When a program last got new values. */
   switchedMs = 0;
 
-  constructor(fleet: Fleet, promises: Promises, operator: Operator) {
+  constructor(fleet: Fleet, guarantees: Guarantees, operator: Operator) {
     this.#fleet = fleet;
-    this.#promises = promises;
+    this.#guarantees = guarantees;
     this.#operator = operator;
   }
 
@@ -34,8 +34,10 @@ export class Ending {
       if (await this.#settles()) return;
     }
     const { history } = this.#fleet;
-    const left = [...history.active.map(({ value }) => value), ...history.holds.map(({ name }) => `the hold of ${name}`)];
-    kernel().fail(`progress: after all repairs, these are left: ${[...left, ...this.#lagging().map(({ pod }) => pod.name)].join(', ')}`);
+    const remaining = [...history.active.map(({ value }) => value), ...history.holds.map(({ name }) => `the hold of ${name}`)];
+    kernel().fail(
+      `progress: after all repairs, these are left: ${[...remaining, ...this.#lagging().map(({ pod }) => pod.name)].join(', ')}`,
+    );
   }
 
   get #programs(): readonly Program[] {
@@ -55,7 +57,7 @@ export class Ending {
     const { history, deployments, scenario } = this.#fleet;
     const startMs = kernel().nowMs;
     for (let movedMs = startMs; kernel().nowMs - startMs < DEADLINE_MS; await kernel().sleep(2000)) {
-      const works = (program: Program): boolean => program.isServing && this.#promises.harmOf(program.pod, program.values ?? {}) === null;
+      const works = (program: Program): boolean => program.isServing && this.#guarantees.harmOf(program.pod, program.values ?? {}) === null;
       const isDone = history.active.length + history.holds.length + this.#lagging().length === 0;
       if (isDone && this.#programs.every(works) && deployments.every(({ isComplete }) => isComplete)) return true;
       if (history.active.some(({ head }) => head.state === 'running')) movedMs = kernel().nowMs;
@@ -118,7 +120,7 @@ export class Ending {
     for (const namespace of namespacesOf(scenario))
       for (const key of KEYS[namespace] ?? []) {
         const value = history.published(namespace)[key] ?? '';
-        if (isBad(value) && !scenario.paceWrites) this.#promises.forcedMs = Infinity;
+        if (isBad(value) && !scenario.paceWrites) this.#guarantees.forcedMs = Infinity;
         if (isBad(value)) await this.#operator.change({ type: 'write', namespace, key, value: `${value}-fixed` });
       }
   }
@@ -131,10 +133,10 @@ export class Ending {
     for (const namespace of new Set(
       instances.flatMap((one) => (one.condition === 'fallback' && one.namespace !== SOURCE ? one.namespace : [])),
     )) {
-      if (!scenario.paceWrites) this.#promises.forcedMs = Infinity;
+      if (!scenario.paceWrites) this.#guarantees.forcedMs = Infinity;
       await this.#operator.change({ type: 'write', namespace, key: 'mode', value: `retry${attempt}` });
     }
-    this.#promises.releasedMs = kernel().nowMs;
+    this.#guarantees.releasedMs = kernel().nowMs;
     for (const namespace of new Set(history.holds.map((hold) => hold.namespace))) await this.#operator.release(namespace);
     for (const rollout of history.active)
       await this.#operator.control(rollout, rollout.head.cause?.code === 'unaffected' ? 'advance' : 'resume');

@@ -20,7 +20,7 @@ export interface Rollout {
   firstStageEndMs?: number;
 }
 
-interface Moment {
+interface HistoryPoint {
   readonly index: number;
   readonly atMs: number;
   /** With the inherited values, by namespace. */
@@ -43,7 +43,7 @@ export class History {
   holdsMs = -Infinity;
   /** When a rollout of each namespace was last rolled back. */
   readonly rolledBackMs = new Map<string, number>();
-  readonly #moments: Moment[] = [];
+  readonly #points: HistoryPoint[] = [];
   readonly #selected = new Set<string>();
   readonly #heldMs = new Map<string, number>();
   readonly #scenario: Scenario;
@@ -56,7 +56,7 @@ export class History {
   }
 
   get index(): number {
-    return this.#moments.at(-1)?.index ?? 0;
+    return this.#points.at(-1)?.index ?? 0;
   }
 
   get active(): readonly Rollout[] {
@@ -64,12 +64,12 @@ export class History {
   }
 
   published(namespace: string, atMs = Infinity): Values {
-    return this.#moments.findLast((moment) => moment.atMs <= atMs)?.published.get(namespace) ?? {};
+    return this.#points.findLast((point) => point.atMs <= atMs)?.published.get(namespace) ?? {};
   }
 
   /** When a value was published; infinite if it never was. */
   publishedMs(namespace: string, key: string, value: string | undefined): number {
-    return this.#moments.find(({ published }) => published.get(namespace)?.[key] === value)?.atMs ?? Infinity;
+    return this.#points.find(({ published }) => published.get(namespace)?.[key] === value)?.atMs ?? Infinity;
   }
 
   /** When the published values of a namespace, with the inherited ones, last changed. */
@@ -83,13 +83,13 @@ export class History {
   }
 
   indexAt(atMs: number): number {
-    return this.#moments.findLast((moment) => moment.atMs <= atMs)?.index ?? 0;
+    return this.#points.findLast((point) => point.atMs <= atMs)?.index ?? 0;
   }
 
   /** Whether a value was published, or a candidate on offer, at `index` or later. */
   wasCurrent(namespace: string, key: string, value: string, index: number): boolean {
-    return this.#moments.some(
-      (moment) => moment.index >= index && (moment.published.get(namespace)?.[key] === value || moment.candidates.includes(value)),
+    return this.#points.some(
+      (point) => point.index >= index && (point.published.get(namespace)?.[key] === value || point.candidates.includes(value)),
     );
   }
 
@@ -102,7 +102,7 @@ export class History {
     const inherited = this.#scenario.inherits ? own(SOURCE) : {};
     const published = new Map(namespaces.map((namespace) => [namespace, { ...inherited, ...own(namespace) }]));
     const changed = namespaces.flatMap((namespace) => this.#readRollout(engine, namespace) ?? []);
-    this.#moments.push({ index, atMs: kernel().nowMs, published, candidates: this.active.map(({ value }) => value) });
+    this.#points.push({ index, atMs: kernel().nowMs, published, candidates: this.active.map(({ value }) => value) });
     const [before, holds] = [this.holds, engine.read('default', { type: 'holds' }).data];
     [this.holds, this.holdsMs] = [holds, holds.length > 0 ? Infinity : Math.min(this.holdsMs, kernel().nowMs)];
     for (const hold of before) if (!holds.map(keyOf).includes(keyOf(hold))) kernel().log('cluster', `the hold ${keyOf(hold)} ends`);

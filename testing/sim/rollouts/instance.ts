@@ -68,7 +68,7 @@ export class Instance implements Link {
     this.#listener = listener;
     this.#onExit = onExit;
     this.#endpoints = random.shuffle(ENDPOINTS);
-    this.#fetch = this.#watched(network.fetchOf(this));
+    this.#fetch = this.#observedFetch(network.fetchOf(this));
     containers.set(this.process, {
       fetch: this.#fetch,
       check: () => this.program.check(),
@@ -78,7 +78,7 @@ export class Instance implements Link {
         void this.#poll();
       },
     });
-    this.#inside(0, () => {
+    this.#schedule(0, () => {
       this.#main().then(
         (status) => this.#exit(`exits with ${status}`),
         (error: unknown) => kernel().fail(error),
@@ -90,7 +90,7 @@ export class Instance implements Link {
     if (this.program.isLeaving) return;
     this.#log('gets SIGTERM');
     [this.program.isLeaving, this.program.pod.leftMs] = [true, kernel().nowMs];
-    this.#inside(0, () => {
+    this.#schedule(0, () => {
       this.#interrupted.abort('SIGTERM');
       for (const listener of this.process.signals.get('SIGTERM') ?? []) listener('SIGTERM');
     });
@@ -112,13 +112,13 @@ export class Instance implements Link {
   }
 
   /** Sends a request to its agent. */
-  ask(method: string, path: string, headers: Headers, onReply: (reply: Reply) => void): void {
+  requestAgent(method: string, path: string, headers: Headers, onReply: (reply: Reply) => void): void {
     const handler = this.#agent;
     const request = { method, url: `/api/v1/namespaces/${this.#service.namespace}${path}`, headers: { ...headers, host: 'localhost' } };
-    if (handler !== null) this.#inside(1, () => void collect(handler, request).then(onReply));
+    if (handler !== null) this.#schedule(1, () => void collect(handler, request).then(onReply));
   }
 
-  #inside(ms: number, run: () => void): void {
+  #schedule(ms: number, run: () => void): void {
     kernel().after(ms, this.process, run);
   }
 
@@ -136,7 +136,7 @@ export class Instance implements Link {
   }
 
   /** Wraps `fetch` so that the checks see the instance's reports and the cluster's responses about permits. */
-  #watched(fetch: Fetch): Fetch {
+  #observedFetch(fetch: Fetch): Fetch {
     let logged = '';
     return async (url, init) => {
       const sentMs = kernel().nowMs;
@@ -144,9 +144,9 @@ export class Instance implements Link {
       if (url.endsWith('/permits') && init.body?.includes('"stopped"') === true) this.program.hasReportedExit = true;
       if (url.endsWith('/readers') && init.body?.includes('"accepted"') === true)
         this.#listener.onAccepted(this.program, JSON.parse(init.body) as AcceptedReport);
-      const answer = await fetch(url, init);
-      if (!url.endsWith('/permits') || answer.status !== 200) return answer;
-      const text = await answer.text();
+      const response = await fetch(url, init);
+      if (!url.endsWith('/permits') || response.status !== 200) return response;
+      const text = await response.text();
       const { state } = JSON.parse(text) as { readonly state: string };
       const { status, values } = JSON.parse(init.body ?? '') as { readonly status: string; readonly values: string };
       const line = `permit: ${status} ${values} -> ${state}`;
@@ -154,7 +154,7 @@ export class Instance implements Link {
       logged = line;
       this.#listener.onPermit(this.program, status, state, sentMs);
       if (served !== null && (status === 'healthy' || status === 'proven')) this.#listener.onWorked(this.program, served, values);
-      return { ...answer, text: async () => text };
+      return { ...response, text: async () => text };
     };
   }
 
@@ -198,10 +198,10 @@ export class Instance implements Link {
   #spawn({ env, onEnd }: ProgramOptions): Child {
     const { program } = this;
     let end: ProgramOptions['onEnd'] = () => undefined;
-    const gone = new Promise<void>((resolve) => {
+    const exited = new Promise<void>((resolve) => {
       end = (status, by) => {
         end = () => undefined;
-        this.#inside(20, () => resolve(onEnd(status, by)));
+        this.#schedule(20, () => resolve(onEnd(status, by)));
       };
     });
     program.start(
@@ -213,7 +213,7 @@ export class Instance implements Link {
       else if (!program.isStopped) program.interrupt();
       end(143, name);
     };
-    return { signal, gone };
+    return { signal, exited };
   }
 
   /** The application behind an agent has a watcher that reads its values, and reloads or restarts it a while later. */
@@ -221,7 +221,7 @@ export class Instance implements Link {
     const { pollMs, reloadMs } = this.#service;
     for (let etag = '"none"'; ; await kernel().sleep(pollMs)) {
       const headers = { 'if-none-match': etag, ...(pollMs === 0 ? { prefer: 'wait=55' } : {}) };
-      const reply = await new Promise<Reply>((resolve) => this.ask('GET', '/resolved?format=entries', headers, resolve));
+      const reply = await new Promise<Reply>((resolve) => this.requestAgent('GET', '/resolved?format=entries', headers, resolve));
       if (reply.status !== 200 && reply.status !== 304) await kernel().sleep(1000);
       if (reply.status !== 200) continue;
       const { entries } = JSON.parse(reply.body.toString()) as Resolved;
@@ -229,13 +229,13 @@ export class Instance implements Link {
       etag = reply.headers['etag'] ?? '';
       this.#listener.onRead(this, reply, values);
       if (describe(values) === describe(this.#fetched ?? {})) continue;
-      this.#inside(this.#fetched === null ? 0 : reloadMs, () => this.#switchTo(values, () => this.#afterCrash()));
+      this.#schedule(this.#fetched === null ? 0 : reloadMs, () => this.#switchTo(values, () => this.#afterCrash()));
       this.#fetched = values;
     }
   }
 
   #afterCrash(): void {
-    this.#inside(RESTART_MS, () => void (this.program.isStopped && this.#restartApplication()));
+    this.#schedule(RESTART_MS, () => void (this.program.isStopped && this.#restartApplication()));
   }
 
   #restartApplication(): void {

@@ -43,7 +43,7 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'an illness of which the cluster does not learn',
     file: 'lib/client/instance/machine.ts',
-    find: 'return isNews && ',
+    find: 'return hasOutageChanged && ',
     put: 'return false && ',
     alarm: /^availability/,
     seed: 22217,
@@ -91,7 +91,7 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'stages that count all services as one',
     file: 'server/features/rollouts/tally.ts',
-    find: "const name = isSplit ? given : '';",
+    find: "const name = isPerService ? given : '';",
     put: "const name = '';",
     alarm: /^containment/,
     seed: 28471,
@@ -99,7 +99,7 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'a selection without a limit',
     file: 'server/features/rollouts/pick.ts',
-    find: 'limitOf(service, seen) - switchingIn(target)',
+    find: 'limitOf(service, observation) - switchingIn(target)',
     put: 'Infinity',
     alarm: /^availability/,
     seed: 249,

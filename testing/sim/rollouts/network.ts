@@ -100,7 +100,7 @@ export class Network {
     link: Link,
     url: string,
     init: Parameters<Fetch>[1],
-    resolve: (answer: FetchAnswer) => void,
+    resolve: (response: FetchAnswer) => void,
     reject: (error: Error) => void,
   ): void {
     const [client, server] = [link.process, this.#cluster.process];

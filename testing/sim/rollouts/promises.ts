@@ -37,7 +37,7 @@ const includes = (values: Values, part: Values): boolean => Object.entries(part)
 const namesOf = (programs: readonly Program[]): string => programs.map(({ pod }) => pod.name).join(', ');
 
 /** What is remembered about one program. */
-interface Past {
+interface ProgramRecord {
   /** The values that it has had, and when each was replaced. */
   readonly ran: { readonly values: Values; readonly untilMs: number }[];
   /** The published values that it lacked, each time that it was told that it is held back. */
@@ -47,16 +47,16 @@ interface Past {
   /** When it last got a permit that it had waited for. */
   grantedMs: number;
   /** When it sent the latest request about a permit that got a response. */
-  heardMs: number;
+  lastSeenMs: number;
 }
 
-export class Promises {
+export class Guarantees {
   /** When an operator last made instances switch without permits, and last released holds. */
   forcedMs = -Infinity;
   releasedMs = -Infinity;
   readonly #fleet: Fleet;
   readonly #harms = new Map<string, Harm>();
-  readonly #pasts = new WeakMap<Program, Past>();
+  readonly #records = new WeakMap<Program, ProgramRecord>();
   /** The serving programs that each bad candidate has reached. */
   readonly #reached = new Map<string, Set<Program>>();
   /** Candidates that failed too late for their first stage. */
@@ -91,11 +91,11 @@ export class Promises {
     const isKnown = ({ seenDownMs }: Program): boolean =>
       service.driver !== 'released' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
     // A new leader learns of a permit only from its holder.
-    const isUnheard = (other: Program): boolean =>
+    const isUnseen = (other: Program): boolean =>
       nowMs >= cluster.electedMs + RENEWAL_MS &&
-      this.#pastOf(other).heardMs < cluster.electedMs &&
+      this.#recordOf(other).lastSeenMs < cluster.electedMs &&
       (deployment.instanceOf(other.pod)?.cutUntilMs ?? 0) > cluster.electedMs;
-    const others = deployment.programs.filter((other) => other !== program && !other.hasReportedExit && !isUnheard(other));
+    const others = deployment.programs.filter((other) => other !== program && !other.hasReportedExit && !isUnseen(other));
     const down = others.filter((other) => !other.isServing && (other.isInterrupted || isKnown(other)));
     // For an instance that has run the held values, they are no new write, so their release is part of an immediate rollback.
     const isForcedRelease = this.forcedMs > -Infinity && this.releasedMs > decidedMs - SILENT_MS;
@@ -108,8 +108,8 @@ export class Promises {
     const { history, network } = this.#fleet;
     const { namespace, ignores } = program.pod.service;
     const published = history.published(namespace);
-    this.#pastOf(program).heardMs = sentMs;
-    if (state === 'granted' && status !== 'switching') this.#pastOf(program).grantedMs = kernel().nowMs;
+    this.#recordOf(program).lastSeenMs = sentMs;
+    if (state === 'granted' && status !== 'switching') this.#recordOf(program).grantedMs = kernel().nowMs;
     // Otherwise the request may be about other values.
     const isCurrent = describe(published) === describe(history.published(namespace, sentMs - TRANSIT_MS)) && !network.wasDisturbed(sentMs);
     if (state !== 'held' || !isCurrent) return;
@@ -117,7 +117,7 @@ export class Promises {
     const harm = this.harmOf({ service: program.pod.service, number: 0 }, values);
     // Any healthy instance ends the hold of a rollback, and values that fail late let one be healthy first.
     if (harm?.afterMs !== 0 && history.holds.some(({ kind }) => kind === 'rollback')) return;
-    if (harm !== null) this.#pastOf(program).held.push({ values, atMs: sentMs });
+    if (harm !== null) this.#recordOf(program).held.push({ values, atMs: sentMs });
   }
 
   onWorked({ pod }: Program, values: Values, digest: string): void {
@@ -132,7 +132,7 @@ export class Promises {
   }
 
   onValues(program: Program, values: Values): void {
-    this.#pastOf(program).ran.push({ values: program.values ?? {}, untilMs: kernel().nowMs });
+    this.#recordOf(program).ran.push({ values: program.values ?? {}, untilMs: kernel().nowMs });
     this.#checkHeld(program, values);
     this.#checkReturn(program, values);
     for (const [key, value] of this.#candidatesIn(program, values)) this.#checkShare(program, key, value);
@@ -146,7 +146,7 @@ export class Promises {
     if (head.state === 'published' && tested.length > 0) kernel().fail(`containment: ${value} is published, and broke ${namesOf(tested)}`);
     if (head.state === 'published') this.#checkTested(rollout);
     const pods = this.#podsIn(text);
-    if (head.state === 'paused' && !this.#isTrue(code, pods)) kernel().fail(`cause: ${value} is paused, and this is not so: ${text}`);
+    if (head.state === 'paused' && !this.#isTrueCause(code, pods)) kernel().fail(`cause: ${value} is paused, and this is not so: ${text}`);
     if (head.state !== 'rolled-back' || (code !== 'rejected' && code !== 'silent' && code !== 'timeout')) return;
     if (code === 'silent' && this.#fleet.network.hadOutage(kernel().nowMs - SILENT_MS, LOSS_MS)) return;
     if (code === 'timeout' && pods.some((pod) => this.#wasDelayed(pod, selectedMs.get(pod.name) ?? 0))) return;
@@ -172,7 +172,7 @@ export class Promises {
   #wasDelayed(pod: Pod, selectedMs: number): boolean {
     const program = this.#deploymentOf(pod.service).instanceOf(pod)?.program;
     if (program === undefined) return false;
-    const { grantedMs, ran } = this.#pastOf(program);
+    const { grantedMs, ran } = this.#recordOf(program);
     if (ran.filter((one) => one.untilMs > selectedMs).length > 2) return true;
     const untilMs = grantedMs > selectedMs ? grantedMs : kernel().nowMs;
     return untilMs - selectedMs > REPORT_MS && this.#fleet.network.hadLoss(Math.max(selectedMs, untilMs - SILENT_MS));
@@ -181,7 +181,7 @@ export class Promises {
   #hasRunBadWrite(program: Program): boolean {
     const isBadWrite = ([key, value]: [string, string]): boolean =>
       this.#harms.has(value) && this.#candidatesIn(program, { [key]: value }).length === 0;
-    return this.#pastOf(program).ran.some(({ values }) => Object.entries(values).some(isBadWrite));
+    return this.#recordOf(program).ran.some(({ values }) => Object.entries(values).some(isBadWrite));
   }
 
   /** An instance that has failed with a write tries each later write as its fix, until it is known to serve again. */
@@ -204,7 +204,7 @@ export class Promises {
   }
 
   /** Whether the cause of a pause holds for the pods that it names. */
-  #isTrue(cause: RolloutCause | undefined, pods: readonly Pod[]): boolean {
+  #isTrueCause(cause: RolloutCause | undefined, pods: readonly Pod[]): boolean {
     const { history, deployments, network } = this.#fleet;
     const sinceMs = kernel().nowMs - SILENT_MS - REPORT_MS;
     if (cause === 'left') return pods.length > 0 && pods.every(({ leftMs, troubleMs }) => Math.max(leftMs, troubleMs) > -Infinity);
@@ -218,18 +218,18 @@ export class Promises {
   /** Whether Confman cannot tell what has happened to a pod from the effect of the values that it got at `sinceMs`. */
   #isSuspect({ troubleMs, leftMs, service }: Pod, sinceMs: number): boolean {
     const { network } = this.#fleet;
-    const hasLeftUnheard = leftMs >= sinceMs - VERDICT_MS && network.wasDisturbed(leftMs, leftMs + REPORT_MS);
+    const hasLeftUnseen = leftMs >= sinceMs - VERDICT_MS && network.wasDisturbed(leftMs, leftMs + REPORT_MS);
     // A released client says nothing about its health before a candidate, and reports neither a failure nor a shutdown.
     const isUnknown =
       service.driver === 'released' && (troubleMs > -Infinity || Math.abs(leftMs - sinceMs) < TRANSIT_MS || network.wasDisturbed(sinceMs));
-    return troubleMs >= sinceMs - VERDICT_MS || hasLeftUnheard || isUnknown || network.hadOutage(sinceMs);
+    return troubleMs >= sinceMs - VERDICT_MS || hasLeftUnseen || isUnknown || network.hadOutage(sinceMs);
   }
 
   /** A held instance gets the held values only by a release or a fix. */
   #checkHeld(program: Program, values: Values): void {
     const { name, service } = program.pod;
     if (this.#fleet.network.hadOutage(kernel().nowMs - lagMs(service) - PATIENCE_MS)) return;
-    const { held: all, before } = this.#pastOf(program);
+    const { held: all, before } = this.#recordOf(program);
     // An instance that fails with a candidate has nothing else to return to.
     if (program.isHarmed && before !== null && describe(before.values) === describe(values)) return;
     // Other values that have worked are a fix, even if they fail later.
@@ -246,26 +246,26 @@ export class Promises {
   #checkReturn(program: Program, values: Values): void {
     const { history } = this.#fleet;
     const { name, service } = program.pod;
-    const past = this.#pastOf(program);
-    const { before } = past;
+    const record = this.#recordOf(program);
+    const { before } = record;
     const running = program.values ?? {};
     if (this.#candidatesIn(program, values).length > 0) {
       // An instance that falls ill before it is held back takes the published values without waiting.
-      if (program.pod.isIll && past.held.every(({ atMs }) => atMs <= this.releasedMs)) return;
+      if (program.pod.isIll && record.held.every(({ atMs }) => atMs <= this.releasedMs)) return;
       const hasWorked = program.isServing && this.#worked.has(`${service.name} ${describe(running)}`);
       // A write that has passed its check beneath one candidate is what the program ran before the next.
       if (before === null || this.#candidatesIn(program, running).length === 0 || (hasWorked && this.#harmsAll(service, running)))
-        past.before = { values: running, next: values, atMs: kernel().nowMs - lagMs(service) };
+        record.before = { values: running, next: values, atMs: kernel().nowMs - lagMs(service) };
       return;
     }
-    past.before = null;
+    record.before = null;
     if (before !== null && describe(before.values) !== describe(values)) this.#untried.add(program.pod);
     else this.#untried.delete(program.pod);
     // A released client takes every write without waiting.
     if (service.driver === 'released' || this.#triesFix(program)) return;
     if (before === null || !program.isHarmed || this.#candidatesIn(program, running).length === 0) return;
     // An instance that has waited for its permit follows a rollback, and has not rejected anything.
-    if (past.grantedMs > program.takenMs || this.harmOf(program.pod, before.values) !== null) return;
+    if (record.grantedMs > program.takenMs || this.harmOf(program.pod, before.values) !== null) return;
     const isSkipped = ([key, value]: [string, string]): boolean =>
       value !== before.values[key] &&
       before.next[key] !== before.values[key] &&
@@ -329,9 +329,9 @@ export class Promises {
     return this.#fleet.deployments.find((one) => one.service === service) as Deployment;
   }
 
-  #pastOf(program: Program): Past {
-    const past = this.#pasts.get(program) ?? { ran: [], held: [], before: null, grantedMs: -Infinity, heardMs: 0 };
-    this.#pasts.set(program, past);
-    return past;
+  #recordOf(program: Program): ProgramRecord {
+    const record = this.#records.get(program) ?? { ran: [], held: [], before: null, grantedMs: -Infinity, lastSeenMs: 0 };
+    this.#records.set(program, record);
+    return record;
   }
 }

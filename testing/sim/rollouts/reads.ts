@@ -36,7 +36,7 @@ export function readAll(history: History, instance: Instance, token: string): vo
   ] as const;
   for (const key of Object.keys(instance.program.values ?? {}))
     for (const [headers, index] of reads)
-      instance.ask('HEAD', `/config/${key}`, { ...headers, accept: 'text/plain' }, (reply) => {
+      instance.requestAgent('HEAD', `/config/${key}`, { ...headers, accept: 'text/plain' }, (reply) => {
         if (reply.status === 200) checkRead(history, instance, reply, { [key]: reply.body.toString() }, index);
       });
 }

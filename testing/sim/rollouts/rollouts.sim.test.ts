@@ -49,9 +49,9 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
 test('a fleet keeps every guarantee while programs fail, pods are replaced, leaders change and messages get lost', async ({ annotate }) => {
   const { runSeeds, explain } = await loadFleet();
   const lines: string[] = [];
-  const say = (line: string): void => void lines.push(line);
-  const { failed, seen } = await runSeeds(SEEDS.from, SEEDS.count, say);
-  if (failed[0] !== undefined) await explain(failed[0], 60, say);
+  const print = (line: string): void => void lines.push(line);
+  const { failed, seen } = await runSeeds(SEEDS.from, SEEDS.count, print);
+  if (failed[0] !== undefined) await explain(failed[0], 60, print);
   expect(failed, lines.join('\n')).toEqual([]);
   await annotate(lines.join('\n'));
   // Runs in which nothing happens would prove nothing.

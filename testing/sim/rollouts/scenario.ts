@@ -190,7 +190,7 @@ export function drawScenario(seed: number): Scenario {
   const types = used.flatMap(([type, weight]) => Array.from({ length: weight }, () => type as Action['type']));
   const steps: Scenario['steps'][number][] = [];
   const count = 2 + random.int(7);
-  const sure = random.int(2);
+  const forcedChangeAt = random.int(2);
   let [atMs, last] = [0, 'shop'];
   if (holds) {
     const write = drawAction(random, 'write', 'bad', { inherits, services }, last) as Change;
@@ -199,7 +199,7 @@ export function drawScenario(seed: number): Scenario {
     atMs += random.int(40_000);
   }
   for (let at = 0; at < count; at++) {
-    const type = at === sure ? random.pick(['rollout', 'rollout', 'write'] as const) : random.pick(types);
+    const type = at === forcedChangeAt ? random.pick(['rollout', 'rollout', 'write'] as const) : random.pick(types);
     const action = drawAction(random, type, String(at + 1), { inherits, services }, last);
     if (action.type === 'rollout') last = action.namespace;
     steps.push({ id: String(at + 1), atMs, action });

@@ -7,7 +7,7 @@ const { simulate } = await loadFleet();
 const ERRORS = { service: 'web', effect: 'errors', afterMs: 0, pod: null } as const;
 
 /** Three instances under `run`, of which one may be down. */
-function scenarioOf(steps: Readonly<Record<number, Action>>, more: Partial<Service> = {}): Scenario {
+function scenarioOf(steps: Readonly<Record<number, Action>>, overrides: Partial<Service> = {}): Scenario {
   const program = { checked: true, fallback: false, ignores: null, startMs: 300, restarts: true, pollMs: 0, reloadMs: 0 };
   const service = { name: 'web', namespace: 'shop', size: 3, fromMs: -15_000, startupTimeoutMs: 20_000, liveness: null };
   return {
@@ -15,7 +15,7 @@ function scenarioOf(steps: Readonly<Record<number, Action>>, more: Partial<Servi
     plan: { stages: [1, 100], bake: '60s', timeout: '40s', maxSilent: 5, healthUrl: undefined, maxUnavailable: 1 },
     inherits: false,
     paceWrites: true,
-    services: [{ ...service, ...program, driver: 'run', ...more }],
+    services: [{ ...service, ...program, driver: 'run', ...overrides }],
     steps: Object.entries(steps).map(([atMs, action]) => ({ id: atMs, atMs: Number(atMs), action })),
   };
 }

@@ -9,7 +9,7 @@ import { History } from './history.ts';
 import type { Instance, InstanceListener } from './instance.ts';
 import { Network, RECOVERY_MS } from './network.ts';
 import { Operator } from './operator.ts';
-import { type Fleet, Promises } from './promises.ts';
+import { type Fleet, Guarantees } from './promises.ts';
 import { checkRead, readAll } from './reads.ts';
 import { type Action, SETTLE_MS, type Scenario, type Target, describe } from './scenario.ts';
 import { Kernel, kernel } from './system/kernel.ts';
@@ -34,7 +34,7 @@ class World implements Fleet {
   readonly deployments: readonly Deployment[];
   readonly seen = new Set<string>();
   readonly #operator = new Operator(this.network);
-  readonly #promises: Promises;
+  readonly #guarantees: Guarantees;
   readonly #ending: Ending;
   /** Faults that wait for the next instance of a service that gets new values. */
   #armed: { readonly target: Target; readonly strike: (instance: Instance) => void }[] = [];
@@ -42,29 +42,29 @@ class World implements Fleet {
   #pending = 0;
 
   constructor(scenario: Scenario) {
-    const promises = new Promises(this, scenario);
+    const guarantees = new Guarantees(this, scenario);
     this.scenario = scenario;
-    this.#promises = promises;
-    this.#ending = new Ending(this, promises, this.#operator);
+    this.#guarantees = guarantees;
+    this.#ending = new Ending(this, guarantees, this.#operator);
     this.history = new History(this.cluster.log, scenario, {
       onRollout: (rollout) => {
         this.seen.add(`${rollout.head.state} ${rollout.head.cause?.code ?? ''}`.trim());
-        promises.onRollout(rollout);
+        guarantees.onRollout(rollout);
       },
       onHold: (hold) => {
         this.seen.add(`hold of a ${hold.kind}`);
-        promises.onHold(hold);
+        guarantees.onHold(hold);
       },
     });
     const listener: InstanceListener = {
-      harmOf: (pod, values) => promises.harmOf(pod, values),
-      onInterrupt: (program) => promises.onInterrupt(program),
-      onPermit: (...response) => promises.onPermit(...response),
-      onWorked: (program, values, digest) => promises.onWorked(program, values, digest),
-      onAccepted: (program, report) => promises.onAccepted(program, report),
+      harmOf: (pod, values) => guarantees.harmOf(pod, values),
+      onInterrupt: (program) => guarantees.onInterrupt(program),
+      onPermit: (...response) => guarantees.onPermit(...response),
+      onWorked: (program, values, digest) => guarantees.onWorked(program, values, digest),
+      onAccepted: (program, report) => guarantees.onAccepted(program, report),
       onRead: (instance, reply, values) => checkRead(this.history, instance, reply, values),
       onValues: (program, values) => {
-        promises.onValues(program, values);
+        guarantees.onValues(program, values);
         if (program.wasServing) this.#ending.switchedMs = kernel().nowMs;
         this.#trigger(this.#deploymentOf(program.pod.service.name)?.instanceOf(program.pod));
       },
@@ -84,15 +84,15 @@ class World implements Fleet {
         kernel().log(`step ${id}`, describe(action));
         await this.#perform(action);
       });
-    await this.#heals();
+    await this.#untilHealed();
     if (this.#armed.length > 0) await kernel().sleep(RECOVERY_MS);
     this.#armed = [];
-    await this.#heals();
+    await this.#untilHealed();
     kernel().log('world', 'the faults have ended');
     await this.#ending.run();
   }
 
-  async #heals(): Promise<void> {
+  async #untilHealed(): Promise<void> {
     do await kernel().sleep(1000);
     while (this.#pending > 0);
   }
@@ -125,17 +125,17 @@ class World implements Fleet {
   }
 
   async #operate(action: Extract<Action, { namespace: string }>): Promise<void> {
-    const [operator, promises] = [this.#operator, this.#promises];
+    const [operator, guarantees] = [this.#operator, this.#guarantees];
     if (action.type === 'rollback') {
       const rollout = [...this.history.rollouts.values()].findLast(({ namespace }) => namespace === action.namespace);
       // The call may take effect at any time until it returns.
-      if (action.immediate) promises.forcedMs = Infinity;
+      if (action.immediate) guarantees.forcedMs = Infinity;
       if (rollout !== undefined) await operator.control(rollout, 'rollback', action.immediate);
-      if (action.immediate) promises.forcedMs = kernel().nowMs;
+      if (action.immediate) guarantees.forcedMs = kernel().nowMs;
     } else if (action.type === 'release') {
-      promises.releasedMs = Infinity;
+      guarantees.releasedMs = Infinity;
       await operator.release(action.namespace);
-      promises.releasedMs = kernel().nowMs;
+      guarantees.releasedMs = kernel().nowMs;
     } else await operator.change(action);
     for (const ms of READ_MS)
       kernel().after(ms, kernel().world, () => {

@@ -1,33 +1,33 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { type SearchWhere, searchQuery } from '@/components/entries/queries/search.ts';
+import { type SearchScope, searchQuery } from '@/components/entries/queries/search.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { SearchPage } from '@/components/search/search-page.tsx';
 
 interface Props {
   readonly searchParams: Promise<Record<string, string | string[] | undefined>>;
 }
 
-async function asked({ searchParams }: Props): Promise<{ readonly query: string; readonly where: SearchWhere }> {
+async function searchOf({ searchParams }: Props): Promise<{ readonly query: string; readonly where: SearchScope }> {
   const { q, in: where } = await searchParams;
   return { query: typeof q === 'string' ? q.trim().slice(0, 500) : '', where: where === 'key' || where === 'value' ? where : 'both' };
 }
 
 export async function generateMetadata(props: Props): Promise<Metadata> {
-  const { query } = await asked(props);
+  const { query } = await searchOf(props);
   return { title: query === '' ? 'Search' : `Search: ${query}` };
 }
 
 export default async function Page(props: Props): Promise<ReactElement> {
-  const { query, where } = await asked(props);
-  const reader = await serverReader();
+  const { query, where } = await searchOf(props);
+  const api = await serverApi();
   const queries = renderQueries();
-  const failure = query === '' ? null : await failureOf(queries.infiniteQuery(searchQuery(reader, query, where)));
+  const failure = query === '' ? null : await failureOf(queries.infiniteQuery(searchQuery(api, query, where)));
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <SearchPage key={`${where} ${query}`} query={query} where={where} failure={failure} />
     </Hydrate>
   );

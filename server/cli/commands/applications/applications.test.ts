@@ -7,18 +7,18 @@ import { type ConfmanClient, createClient } from '../../../../lib/client/create-
 import { BreakableConnection } from '../../../../lib/client/testing/breakable-connection.ts';
 import { shardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
 import { runBuiltCli } from '../../testing/built-cli.ts';
-import { type Ended, TestWorkspace, captureIo } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace, captureIo } from '../../testing/test-io.ts';
 
 const nodes = shardsFixture();
-const running: Promise<Ended>[] = [];
+const running: Promise<CliResult>[] = [];
 /** Keeps a shell running until its test ends. */
 const idle = 'until test -e stop; do sleep 0.1; done';
-let bed: TestWorkspace;
+let workspace: TestWorkspace;
 let line: BreakableConnection;
 let client: ConfmanClient;
 
 beforeEach(async () => {
-  bed = new TestWorkspace();
+  workspace = new TestWorkspace();
   line = new BreakableConnection(() => nodes().urls[2]!);
   await line.start();
   client = createClient({ endpoints: nodes().urls, key: nodes().apis.adminKey });
@@ -29,28 +29,29 @@ afterEach(async () => {
   write('stop', '');
   await Promise.all(running.splice(0));
   line.stop();
-  bed.remove();
+  workspace.remove();
 });
 
-const write = (name: string, text: string): void => writeFileSync(join(bed.cwd, name), text);
-const read = (name: string): string | null => (existsSync(join(bed.cwd, name)) ? readFileSync(join(bed.cwd, name), 'utf8') : null);
+const write = (name: string, text: string): void => writeFileSync(join(workspace.cwd, name), text);
+const read = (name: string): string | null =>
+  existsSync(join(workspace.cwd, name)) ? readFileSync(join(workspace.cwd, name), 'utf8') : null;
 const put = async (key: string, value: string): Promise<string> => (await client.config.put('a', key, { value })).meta.token!;
 const POLL = { interval: 30 };
 const readers = async (key: string): Promise<unknown> =>
   Object.fromEntries((await client.readers.list('a', { key })).data.readers.map(({ name, revision }) => [name, revision]));
 
 /** Starts a command at n3. */
-function start(words: string, ...more: readonly string[]): { readonly ended: Promise<Ended>; readonly log: () => string } {
-  const env = { PATH: process.env['PATH']!, XDG_STATE_HOME: bed.cwd, CONFMAN_ENDPOINT: line.url, CONFMAN_KEY: nodes().apis.adminKey };
-  const { io, ended } = captureIo(bed.cwd, { env });
+function start(words: string, ...more: readonly string[]): { readonly ended: Promise<CliResult>; readonly log: () => string } {
+  const env = { PATH: process.env['PATH']!, XDG_STATE_HOME: workspace.cwd, CONFMAN_ENDPOINT: line.url, CONFMAN_KEY: nodes().apis.adminKey };
+  const { io, ended } = captureIo(workspace.cwd, { env });
   running.push(runBuiltCli([...words.split(' '), ...more], io).then(ended));
   return { ended: running.at(-1)!, log: () => ended(0).stderr };
 }
-const cli = async (words: string, ...more: readonly string[]): Promise<Ended> => start(words, ...more).ended;
+const cli = async (words: string, ...more: readonly string[]): Promise<CliResult> => start(words, ...more).ended;
 
 test('the first read obeys the read options, and saved values do not stand in for it', async () => {
   expect((await cli('render -n a t:-')).stdout).toBe('1');
-  nodes().apis.cluster.engine('n3').holdApply(true);
+  nodes().apis.cluster.engine('n3').pauseApply(true);
   const token = await put('v', '2');
   for (const demand of [`--min-version ${token}`, '--consistency linearizable']) {
     expect((await cli(`run -n a ${demand} --max-wait 20ms -- true`)).code).toBe(125);
@@ -148,12 +149,12 @@ test('migrates a state file of format 1, with its time and its pending commands'
 });
 
 test('--validate keeps all old files if one is invalid, and --no-state saves nothing', async () => {
-  const render = async (): Promise<Ended> => cli('render -n a --once --no-state t:f t:g --validate', 'g:grep -q 1 {}');
+  const render = async (): Promise<CliResult> => cli('render -n a --once --no-state t:f t:g --validate', 'g:grep -q 1 {}');
   expect((await render()).code).toBe(0);
   await put('v', '2');
   expect([(await render()).code, read('f'), read('g')]).toEqual([1, '1', '1']);
   expect((await cli('run -n a --template t:f --validate', 'grep -q 1 {}', 'true')).stderr).toContain('validation of');
-  expect(readdirSync(bed.cwd, { recursive: true }).filter((name) => /\.confman-|settings/.test(String(name)))).toEqual([]);
+  expect(readdirSync(workspace.cwd, { recursive: true }).filter((name) => /\.confman-|settings/.test(String(name)))).toEqual([]);
 });
 
 test.for([

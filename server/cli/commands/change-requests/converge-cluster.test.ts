@@ -4,18 +4,18 @@ import { EncryptionFixture, OLD_KEY } from '../../../features/encryption/testing
 import { TestNamespace } from '../../../features/change-requests/testing/review-fixture.ts';
 import { rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
 import { ShardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
-import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 
 const prepared = rolloutFixture();
 const MANY = Array.from({ length: 130 }, (_, at) => `k${at}=1\n`).join('');
-const beds = new Map<TestNamespace, TestWorkspace>();
-afterAll(() => beds.forEach((bed) => bed.remove()));
+const workspaces = new Map<TestNamespace, TestWorkspace>();
+afterAll(() => workspaces.forEach((workspace) => workspace.remove()));
 
-async function apply(n: TestNamespace, stdin: string, options: string): Promise<Ended> {
-  const bed = beds.get(n) ?? new TestWorkspace();
-  beds.set(n, bed);
-  const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as('root').key };
-  const ended = await bed.run(`apply - --from env -n ${n.name} --yes --prune --allow-split ${options}`.split(' '), { env, stdin });
+async function apply(n: TestNamespace, stdin: string, options: string): Promise<CliResult> {
+  const workspace = workspaces.get(n) ?? new TestWorkspace();
+  workspaces.set(n, workspace);
+  const env = { CONFMAN_ENDPOINT: n.fixture.urls.join(), CONFMAN_KEY: n.as('root').key };
+  const ended = await workspace.run(`apply - --from env -n ${n.name} --yes --prune --allow-split ${options}`.split(' '), { env, stdin });
   expect(ended.code, ended.stderr).toBe(0);
   return ended;
 }
@@ -23,17 +23,17 @@ async function apply(n: TestNamespace, stdin: string, options: string): Promise<
 test('a rerun leaves a rollout running, the next commit takes its place, and a revert rolls it back', async () => {
   const r = await prepared();
   const instance = await r.connect();
-  const rollouts = async (): Promise<unknown> => Promise.all([2, 3].map(async (number) => (await r.n.show('ann', number)).rollout?.state));
+  const rollouts = async (): Promise<unknown> => Promise.all([2, 3].map(async (number) => (await r.ns.show('ann', number)).rollout?.state));
   const options = '--rollout --bake manual --detach';
-  await apply(r.n, 'a=2', options);
+  await apply(r.ns, 'a=2', options);
   expect(await r.next(instance)).toHaveProperty('changes');
-  const { rollout } = await r.n.show('ann', 2);
-  for (const again of [options, '--when-approved']) await apply(r.n, 'a=2', again);
-  expect((await r.n.show('ann', 2)).rollout).toEqual({ id: rollout?.id, state: 'running' });
-  await apply(r.n, 'a=3', options);
+  const { rollout } = await r.ns.show('ann', 2);
+  for (const again of [options, '--when-approved']) await apply(r.ns, 'a=2', again);
+  expect((await r.ns.show('ann', 2)).rollout).toEqual({ id: rollout?.id, state: 'running' });
+  await apply(r.ns, 'a=3', options);
   expect(await rollouts()).toEqual(['rolled-back', 'running']);
-  await apply(r.n, 'a=0', options);
-  expect([await rollouts(), await r.n.entries()]).toEqual([['rolled-back', 'rolled-back'], ['a=0@1']]);
+  await apply(r.ns, 'a=0', options);
+  expect([await rollouts(), await r.ns.entries()]).toEqual([['rolled-back', 'rolled-back'], ['a=0@1']]);
 });
 
 test('encrypted parts keep their order, and are recognised, after a move to another group', async () => {
@@ -41,8 +41,8 @@ test('encrypted parts keep their order, and are recognised, after a move to anot
   await n.activate(OLD_KEY);
   await n.settle();
   await apply(n, MANY, '--propose');
-  await n.bed.group('g');
-  await n.bed.routed('shop', 'g');
+  await n.fixture.group('g');
+  await n.fixture.routed('shop', 'g');
   expect(await n.act('root', '2/publish')).toBe('request-state');
   expect((await apply(n, MANY, '--propose')).stdout.match(/still open/g)).toHaveLength(2);
   expect((await apply(n, 'k=1', '--propose')).stdout.match(/superseded/g)).toHaveLength(2);
@@ -50,11 +50,11 @@ test('encrypted parts keep their order, and are recognised, after a move to anot
 });
 
 test('during a rolling upgrade, requests are superseded, and parts are opened with a warning', async () => {
-  const bed = await ShardsFixture.start({ nodes: ['n1'] });
-  onTestFinished(async () => bed.apis.close());
+  const fixture = await ShardsFixture.start({ nodes: ['n1'] });
+  onTestFinished(async () => fixture.apis.close());
   const body = { type: 'raise-level', level: 5 } as const;
-  bed.apis.cluster.append({ level: 1, actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body });
-  const n = new TestNamespace(bed, new Map([['root', bed.apis.adminKey]]), 'shop');
+  fixture.apis.cluster.append({ level: 1, actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body });
+  const n = new TestNamespace(fixture, new Map([['root', fixture.apis.adminKey]]), 'shop');
   await apply(n, 'a=1', '--propose');
   expect((await apply(n, 'a=1', '--propose')).stdout).toContain('#1: change request is still open');
   const { stdout, stderr } = await apply(n, MANY, '--propose');

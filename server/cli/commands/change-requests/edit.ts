@@ -110,8 +110,8 @@ export async function update(run: Run, args: readonly string[]): Promise<undefin
     if (done.length === request.changes.length)
       throw new CommandError(`all its changes are in effect already: confman requests close ${namespace} ${number}`, EXIT.conflict);
     const notes = done.map((path) => ({ path, text: 'nothing is left to change, so it is dropped from the request' }));
-    const wanted = new Map([...request.changes, ...outdated].map(({ key, value }) => [key, { key, value: value ?? undefined }]));
-    const namespaces = new Map([[namespace, { current, wanted, hasSource: true, demands: () => false }]]);
+    const desired = new Map([...request.changes, ...outdated].map(({ key, value }) => [key, { key, value: value ?? undefined }]));
+    const namespaces = new Map([[namespace, { current, desired, hasSource: true, demands: () => false }]]);
     const plan = { namespaces, changes, equal: request.changes.length - outdated.length, refused: [], notes };
     await run.io.stderr.write(planText(plan, await readSecrecy(connection, plan)));
     if (!flagOption(run, 'yes') && !(await confirm(run.io, 'Base the request on these entries? It then needs new approvals.')))

@@ -13,7 +13,7 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openChangeRequest, type RequestProposal } from '../../../../lib/changes/proposal.ts';
-import { type Kept, type Superseding, nameOf } from './supersede.ts';
+import { type ReusedRequest, type Superseding, nameOf } from './supersede.ts';
 import type { WriteOrder } from '../../../../lib/changes/write-order.ts';
 import { COMMENT_CHARS_MAX, type Dependency, dependencyLine } from '../../../../lib/contract/change-requests.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
@@ -32,7 +32,7 @@ interface Proposal extends Pick<RequestProposal, 'operations' | 'origin' | 'part
   /** Used without `--message`. */
   readonly title?: string | undefined;
   /** An open request that already has these operations. */
-  readonly kept?: Kept | undefined;
+  readonly kept?: ReusedRequest | undefined;
 }
 
 const NAMED_MAX = 5;
@@ -50,8 +50,8 @@ export function receiptText(run: Run, { namespace, number, state, version, kept,
   const name = `${namespace} #${number}${part === undefined ? '' : ` (part ${part.index} of ${part.count})`}`;
   if (state === 'published') return `${name}: published, version ${version}\n`;
   const order = waitsFor === undefined ? '' : `; it waits for ${joinTruncated(waitsFor.map(nameOf), NAMED_MAX)}`;
-  const is = kept === true ? 'is still open, with the same changes and its reviews' : 'is open';
-  return `${name}: change request ${is}${flagOption(run, 'whenApproved') ? ', and will be published when approved' : ''}${order}\n`;
+  const status = kept === true ? 'is still open, with the same changes and its reviews' : 'is open';
+  return `${name}: change request ${status}${flagOption(run, 'whenApproved') ? ', and will be published when approved' : ''}${order}\n`;
 }
 
 /** Whether a request from an earlier run is already being published in the way that this run specifies. */
@@ -161,7 +161,7 @@ export async function proposeAll(
   { earlier, after }: { readonly earlier?: Omit<Superseding, 'overtaken'>; readonly after?: Order } = {},
 ): Promise<void> {
   const all = await batchesOf(run, changes);
-  const keptIn = groupBy(earlier?.kept ?? [], ({ request }) => request.namespace);
+  const reusedByNamespace = groupBy(earlier?.kept ?? [], ({ request }) => request.namespace);
   const requests: Opened[] = [];
   const lastOf = new Map<string, Opened>();
   const report = async (ifNone = 'No change request was opened.\n'): Promise<void> =>
@@ -173,9 +173,9 @@ export async function proposeAll(
     );
   try {
     for (const [namespace, batches] of all) {
-      const kept = keptIn.get(namespace) ?? [];
+      const reused = reusedByNamespace.get(namespace) ?? [];
       // Parts that were published since the last run keep their numbers.
-      const first = kept[0]?.request.part?.index ?? 1;
+      const first = reused[0]?.request.part?.index ?? 1;
       const count = first + batches.length - 1;
       for (const [at, operations] of batches.entries()) {
         const part = count === 1 ? undefined : { index: first + at, count, follows: at === 0 ? undefined : requests.at(-1)?.number };
@@ -184,7 +184,13 @@ export async function proposeAll(
           .flatMap((one) => lastOf.get(one) ?? [])
           .filter(({ state }) => state !== 'published')
           .map((one) => ({ namespace: one.namespace, number: one.number, iteration: one.iteration }));
-        const opened = await open(run, connection, namespace, { operations, part, dependsOn, kept: kept[at], origin: earlier && 'apply' });
+        const opened = await open(run, connection, namespace, {
+          operations,
+          part,
+          dependsOn,
+          kept: reused[at],
+          origin: earlier && 'apply',
+        });
         lastOf.set(namespace, opened);
         requests.push({
           ...opened,

@@ -1,19 +1,19 @@
 import { afterAll, expect, test } from 'vitest';
 import { type TestNamespace, reviewFixture } from '../../../features/change-requests/testing/review-fixture.ts';
-import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 
 const reviewed = reviewFixture({ nodes: ['n1'] });
-const bed = new TestWorkspace();
-afterAll(() => bed.remove());
+const workspace = new TestWorkspace();
+afterAll(() => workspace.remove());
 
 /** Runs a command line as a user. `NS` stands for the namespace. */
-async function cli(n: TestNamespace, who: string, line: string): Promise<Ended> {
-  const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as(who).key, EDITOR: 'printf new >' };
-  return bed.run(line.replaceAll('NS', n.name).split(' '), { env, stdin: 'k=new\n' });
+async function cli(n: TestNamespace, user: string, line: string): Promise<CliResult> {
+  const env = { CONFMAN_ENDPOINT: n.fixture.urls.join(), CONFMAN_KEY: n.as(user).key, EDITOR: 'printf new >' };
+  return workspace.run(line.replaceAll('NS', n.name).split(' '), { env, stdin: 'k=new\n' });
 }
 
-async function ok(n: TestNamespace, who: string, line: string): Promise<string> {
-  const { code, stdout, stderr } = await cli(n, who, line);
+async function ok(n: TestNamespace, user: string, line: string): Promise<string> {
+  const { code, stdout, stderr } = await cli(n, user, line);
   expect(code, `${line}: ${stderr}`).toBe(0);
   return stdout;
 }
@@ -35,7 +35,7 @@ test.each([
     ['', 'new'],
     ['', 'old'],
   ])
-    await n.bed.api.put(`${n.path}${suffix}/config/k`, { value });
+    await n.fixture.api.put(`${n.path}${suffix}/config/k`, { value });
   await n.setPolicy({ review: { approvals: 1 } });
   // A refused `edit` would keep its temporary file.
   if (!line.startsWith('edit')) expect((await cli(n, 'ada', line)).stderr).toContain('change request');

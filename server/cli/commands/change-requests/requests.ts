@@ -34,10 +34,10 @@ export async function list(run: Run, [namespaceText]: readonly string[]): Promis
   const namespace = namespaceText === undefined ? undefined : namespaceArgument(namespaceText);
   const waitingFor = flagOption(run, 'waiting') ? 'me' : undefined;
   // The parser has checked the state. An unacknowledged emergency waits although it is published.
-  const wanted = (textOption(run, 'state') ?? (waitingFor === undefined ? 'open' : 'all')) as RequestState | 'all';
+  const state = (textOption(run, 'state') ?? (waitingFor === undefined ? 'open' : 'all')) as RequestState | 'all';
   await withClient(run, async ({ client, read, output }) =>
     printList(run, output, {
-      open: (limit) => client.changeRequests.list({ ...read, namespace, state: wanted === 'all' ? undefined : wanted, waitingFor, limit }),
+      open: (limit) => client.changeRequests.list({ ...read, namespace, state: state === 'all' ? undefined : state, waitingFor, limit }),
       header: ['NAMESPACE', 'NUMBER', 'TITLE', 'AUTHOR', 'STATUS'],
       row: (one) => [one.namespace, String(one.number), preview(one.title, 50), one.author.name, one.status],
     }),

@@ -32,7 +32,7 @@ export interface OpenRequest {
   readonly isReplaced: boolean;
 }
 
-export interface Kept {
+export interface ReusedRequest {
   readonly request: RequestSummary;
   readonly receipt: RequestReceipt;
 }
@@ -40,7 +40,7 @@ export interface Kept {
 export interface Superseding {
   readonly superseded: readonly RequestReceipt[];
   /** Requests that already propose the first batches of their namespace, in the order of these. */
-  readonly kept: readonly Kept[];
+  readonly kept: readonly ReusedRequest[];
   /** A request that was published or edited since it was listed. */
   readonly overtaken: RequestSummary | undefined;
 }
@@ -94,9 +94,9 @@ export async function readOpen(
   coverage: Coverage,
 ): Promise<readonly OpenRequest[]> {
   const found: OpenRequest[] = [];
-  const near = [...new Map(listed.map((name) => [nameOf(name), name])).values()].filter(({ namespace }) => coverage.reaches(namespace));
+  const relevant = [...new Map(listed.map((name) => [nameOf(name), name])).values()].filter(({ namespace }) => coverage.reaches(namespace));
   const options = { ...planReads(connection), restricted: 'omit' } as const;
-  await mapConcurrently(near, NAMESPACES_AT_ONCE, async (name) => {
+  await mapConcurrently(relevant, NAMESPACES_AT_ONCE, async (name) => {
     const { changes, steps: _, ...request }: ChangeRequest = (await connection.client.changeRequests.get(name, options)).data;
     const keys = changes.map(({ key }) => key);
     const covered = keys.filter((key) => coverage.covers(name.namespace, key));
@@ -122,7 +122,7 @@ export function noteOf({ request, covered, uncovered, isReplaced }: OpenRequest)
 }
 
 /** Whether a request could stand for the next batch: it has as many parts after it, and waits for the right one. */
-function isInPlace({ part }: RequestSummary, before: RequestSummary | undefined, batchesAfter: number): boolean {
+function fitsNextBatch({ part }: RequestSummary, before: RequestSummary | undefined, batchesAfter: number): boolean {
   const follows = before === undefined ? (part?.waitsFor ?? null) === null : part?.follows === before.number;
   return follows && (part === undefined ? 0 : part.count - part.index) === batchesAfter;
 }
@@ -162,34 +162,36 @@ export async function supersede(
 ): Promise<Superseding> {
   const replaced = open.filter(({ isReplaced }) => isReplaced).map(({ request }) => request);
   const report = (connection.output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr;
-  const result = { superseded: [] as RequestReceipt[], kept: [] as Kept[], overtaken: undefined as RequestSummary | undefined };
+  const result = { superseded: [] as RequestReceipt[], kept: [] as ReusedRequest[], overtaken: undefined as RequestSummary | undefined };
   const requestsIn = groupBy(replaced, ({ namespace }) => namespace);
   /** The last request of each namespace whose requests are all kept. */
   const settled = new Map<string, RequestSummary>();
-  const waitsRightly = ({ namespace, waitsFor = [] }: RequestSummary): boolean =>
+  const hasRightDependencies = ({ namespace, waitsFor = [] }: RequestSummary): boolean =>
     waitsFor.length === (after?.get(namespace)?.size ?? 0) &&
     waitsFor.every((one) => {
       const first = after?.get(namespace)?.has(one.namespace) === true ? settled.get(one.namespace) : undefined;
       return first?.number === one.number && first.iteration === one.iteration;
     });
   const supersedeIn = async (namespace: string): Promise<void> => {
-    const wanted = batches.get(namespace) ?? [];
-    const kept: Kept[] = [];
+    const desired = batches.get(namespace) ?? [];
+    const reused: ReusedRequest[] = [];
     for (const request of requestsIn.get(namespace) ?? []) {
-      const fits = isInPlace(request, kept.at(-1)?.request, wanted.length - kept.length - 1) && (kept.length > 0 || waitsRightly(request));
-      const receipt = await supersedeOne(run, connection, request, fits ? wanted[kept.length] : undefined);
+      const fits =
+        fitsNextBatch(request, reused.at(-1)?.request, desired.length - reused.length - 1) &&
+        (reused.length > 0 || hasRightDependencies(request));
+      const receipt = await supersedeOne(run, connection, request, fits ? desired[reused.length] : undefined);
       if (receipt === null) {
         result.overtaken = request;
         return;
       }
-      if (receipt.state === 'open') kept.push({ request, receipt });
+      if (receipt.state === 'open') reused.push({ request, receipt });
       else {
         result.superseded.push(receipt);
         await report.write(`${nameOf(request)}: superseded and closed\n`);
       }
     }
-    result.kept.push(...kept);
-    const last = kept[wanted.length - 1];
+    result.kept.push(...reused);
+    const last = reused[desired.length - 1];
     if (last !== undefined) settled.set(namespace, last.request);
   };
   // After a publication the run plans again, and may then keep the requests that have waited for it.

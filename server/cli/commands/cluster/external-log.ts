@@ -43,19 +43,19 @@ function storeOf({ io, flags, options }: Run): StoreSettings {
  *
  * @throws CommandError if the store cannot be reached, or does not allow it
  */
-async function beginLog(store: StoreSettings): Promise<'created' | 'exists'> {
-  return offline(({ createLog: create }) => create(store, drawId));
+async function createEmptyLog(store: StoreSettings): Promise<'created' | 'exists'> {
+  return withStoreDriver(({ createLog: create }) => create(store, randomId));
 }
 
 /** Creates a log from the data directory of a stopped node, unless there is one with the cluster's name already. */
 async function moveLog(store: StoreSettings, dir: string): Promise<Moved | 'exists'> {
-  return offline(({ moveToLog }) => moveToLog(store, dir, drawId));
+  return withStoreDriver(({ moveToLog }) => moveToLog(store, dir, randomId));
 }
 
-const drawId = (): string => randomBytes(4).toString('hex');
+const randomId = (): string => randomBytes(4).toString('hex');
 
 /** Loads the store's driver, which only these commands need, and runs `work` with it. */
-async function offline<T>(work: (store: typeof CreateLog) => Promise<T>): Promise<T> {
+async function withStoreDriver<T>(work: (store: typeof CreateLog) => Promise<T>): Promise<T> {
   const loaded = await import('../../../main/offline/create-log.ts');
   try {
     return await work(loaded);
@@ -74,7 +74,7 @@ export async function createLog(run: Run): Promise<undefined> {
   const store = storeOf(run);
   const from = textOption(run, 'from');
   const moved = from === undefined ? null : await moveLog(store, resolve(run.io.cwd, from));
-  if (moved === 'exists' || (moved === null && (await beginLog(store)) === 'exists'))
+  if (moved === 'exists' || (moved === null && (await createEmptyLog(store)) === 'exists'))
     throw new CommandError(`there is a log of ${store.clusterName} already: start nodes with it, or choose another --cluster-name`);
   if (moved !== null) {
     const { clusterId, position } = moved;
@@ -96,5 +96,5 @@ export async function ensureLog(io: Io, log: readonly string[], logPassword: str
     { 'cluster-name': logTable['cluster-name'] },
     { flags: {}, env: io.env, parseYaml: parseSettingsYaml },
   );
-  return beginLog({ log, logPassword, clusterName: values['cluster-name'] });
+  return createEmptyLog({ log, logPassword, clusterName: values['cluster-name'] });
 }

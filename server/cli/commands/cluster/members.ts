@@ -2,7 +2,7 @@ import { needsKeyFile } from '../../../../lib/contract/encryption-warnings.ts';
 import { joinCommand } from '../../../../lib/contract/join-command.ts';
 import { DEFAULT_GROUP } from '../../../../lib/contract/token.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
-import { nodeIdFault } from '../../../../lib/contract/names.ts';
+import { nodeIdError } from '../../../../lib/contract/names.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { type Table, confirm, print } from '../../print.ts';
@@ -46,9 +46,10 @@ function roleOf({ groups }: ClusterStatus, { id, replaces, state, readReplica }:
   });
   const [first] = roles;
   const same = roles.every(({ role }) => role === first?.role);
-  const unheard = readReplica === true ? 'read-replica' : state === 'joining' ? 'learner' : '-';
-  const told = first === undefined ? unheard : same ? first.role : roles.map(({ group, role }) => `${role} of ${group}`).join(', ');
-  return replaces === undefined ? told : `${told}, to replace ${replaces}`;
+  const fallbackRole = readReplica === true ? 'read-replica' : state === 'joining' ? 'learner' : '-';
+  const roleText =
+    first === undefined ? fallbackRole : same ? first.role : roles.map(({ group, role }) => `${role} of ${group}`).join(', ');
+  return replaces === undefined ? roleText : `${roleText}, to replace ${replaces}`;
 }
 
 function behindOf({ groups }: ClusterStatus, { id }: NodeRow): string {
@@ -66,21 +67,21 @@ export async function addMember(run: Run, [id = '']: readonly string[]): Promise
 
 export async function replaceMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   const name = nodeArgument(id);
-  const by = textOption(run, 'by') ?? name;
+  const replacement = textOption(run, 'by') ?? name;
   await withClient(run, async (connection) => {
     const { nodes } = await readStatus(connection);
     const old = nodes.find((node) => node.id === name);
     if (old === undefined) throw new CommandError(`there is no member ${name}`);
-    const peer = textOption(run, 'peer') ?? (by === name ? old.peer : undefined);
-    const url = textOption(run, 'url') ?? (by === name ? old.url : undefined);
-    if (peer === undefined || url === undefined) throw new UsageError(`where is ${by}? Give --peer and --url`);
-    const question =
-      by === name
+    const peer = textOption(run, 'peer') ?? (replacement === name ? old.peer : undefined);
+    const url = textOption(run, 'url') ?? (replacement === name ? old.url : undefined);
+    if (peer === undefined || url === undefined) throw new UsageError(`where is ${replacement}? Give --peer and --url`);
+    const prompt =
+      replacement === name
         ? `Replace ${name}? The disk it had must never be started again.`
-        : `Let ${by} take the place of ${name}, which is removed once ${by} has caught up?`;
-    if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, question)))
+        : `Let ${replacement} take the place of ${name}, which is removed once ${replacement} has caught up?`;
+    if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, prompt)))
       throw new CommandError('nothing was replaced');
-    await add(run, connection, { id: nodeArgument(by), peer, url: plainUrl(url), replaces: name });
+    await add(run, connection, { id: nodeArgument(replacement), peer, url: plainUrl(url), replaces: name });
   });
 }
 
@@ -145,8 +146,8 @@ export async function transferLeader(run: Run, [id = '']: readonly string[]): Pr
 }
 
 function nodeArgument(text: string): string {
-  const fault = nodeIdFault(text);
-  if (fault !== null) throw new UsageError(fault);
+  const error = nodeIdError(text);
+  if (error !== null) throw new UsageError(error);
   return text;
 }
 

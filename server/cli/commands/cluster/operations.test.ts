@@ -2,22 +2,22 @@ import { readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { problem } from '../../../../lib/client/testing/scripted-server.ts';
-import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 import { apiKey, TestNode } from '../../testing/test-node.ts';
 
 let api: TestNode;
-let bed: TestWorkspace;
+let workspace: TestWorkspace;
 beforeEach(async () => {
   api = await TestNode.start();
-  bed = new TestWorkspace();
+  workspace = new TestWorkspace();
 });
 afterEach(async () => {
   await api.stop();
-  bed.remove();
+  workspace.remove();
 });
 
-async function confman(...argv: readonly string[]): Promise<Ended> {
-  return bed.run(argv, { env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey } });
+async function confman(...argv: readonly string[]): Promise<CliResult> {
+  return workspace.run(argv, { env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey } });
 }
 
 test.each([
@@ -45,8 +45,8 @@ test('backup --keep deletes only older backups of the same cluster, and only aft
   const foreign = ['bbbbbbbb-20200101T000000000Z.confman-backup', 'notes.txt', '.confman-backup.0123456789ab.part'];
   const [oldest, older] = ['aaaaaaaa-20200101T000000000Z.confman-backup', 'aaaaaaaa-20200102T000000000Z.confman-backup'];
   const abandoned = '.confman-backup.ba9876543210.part';
-  for (const name of [...foreign, oldest, older, abandoned]) writeFileSync(join(bed.cwd, name), '');
-  utimesSync(join(bed.cwd, abandoned), 1, 1);
+  for (const name of [...foreign, oldest, older, abandoned]) writeFileSync(join(workspace.cwd, name), '');
+  utimesSync(join(workspace.cwd, abandoned), 1, 1);
   api.intercept = () => problem('forbidden');
   expect((await confman('backup', '.', '--keep', '1')).code).toBe(6);
   api.intercept = () => null;
@@ -57,7 +57,7 @@ test('backup --keep deletes only older backups of the same cluster, and only aft
   };
   expect(deleted).toEqual([oldest]);
   expect(
-    readdirSync(bed.cwd)
+    readdirSync(workspace.cwd)
       .filter((name) => name.includes('backup') || foreign.includes(name))
       .toSorted(),
   ).toEqual([...foreign, older, basename(file)].toSorted());
@@ -66,25 +66,29 @@ test('backup --keep deletes only older backups of the same cluster, and only aft
 test('backup removes what a killed download has left before it needs the space, and so also if it fails', async () => {
   const left = ['.confman-backup.ba9876543210.part', '.nightly.ba9876543210.part', '.other.ba9876543210.part'];
   for (const name of left) {
-    writeFileSync(join(bed.cwd, name), '');
-    utimesSync(join(bed.cwd, name), 1, 1);
+    writeFileSync(join(workspace.cwd, name), '');
+    utimesSync(join(workspace.cwd, name), 1, 1);
   }
   api.intercept = () => problem('forbidden');
   for (const args of [['.', '--keep', '1'], ['nightly']]) expect((await confman('backup', ...args)).code).toBe(6);
   api.intercept = () => null;
-  expect(readdirSync(bed.cwd).filter((name) => left.includes(name))).toEqual(left.slice(2));
+  expect(readdirSync(workspace.cwd).filter((name) => left.includes(name))).toEqual(left.slice(2));
 });
 
 test('verify-backup needs no cluster, and detects a flipped bit and a truncated file', async () => {
   await confman('backup', 'good');
-  const bytes = readFileSync(join(bed.cwd, 'good'));
-  writeFileSync(join(bed.cwd, 'short'), bytes.subarray(0, -1));
+  const bytes = readFileSync(join(workspace.cwd, 'good'));
+  writeFileSync(join(workspace.cwd, 'short'), bytes.subarray(0, -1));
   writeFileSync(
-    join(bed.cwd, 'flipped'),
+    join(workspace.cwd, 'flipped'),
     bytes.map((byte, at) => (at === bytes.length >> 1 ? byte ^ 1 : byte)),
   );
-  expect(await bed.run(['verify-backup', 'good'])).toMatchObject({ code: 0, stdout: expect.stringContaining('good is intact') as unknown });
-  for (const name of ['short', 'flipped', 'missing']) expect(await bed.run(['verify-backup', name])).toMatchObject({ code: 1, stdout: '' });
+  expect(await workspace.run(['verify-backup', 'good'])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('good is intact') as unknown,
+  });
+  for (const name of ['short', 'flipped', 'missing'])
+    expect(await workspace.run(['verify-backup', name])).toMatchObject({ code: 1, stdout: '' });
 });
 
 test('put without a quorum says "no leader", and gives no advice about reads', async () => {

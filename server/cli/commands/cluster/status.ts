@@ -24,8 +24,8 @@ export async function readStatusWithOptions({ flags }: Run, connection: Connecti
   if (flags['min-version'] === undefined && (flags['consistency'] ?? 'eventual') === 'eventual') return readStatus(connection);
   // The status itself never waits, but this read does, in every group.
   const { meta } = await client.namespaces.list({ ...read, limit: 1 }).page();
-  const mayBePassedOn = (read.onTimeout ?? 'fail') !== 'fail';
-  return readStatus({ ...connection, read: { ...read, node: read.node ?? (mayBePassedOn ? meta.replicas[0]?.node : undefined) } });
+  const mayBeForwarded = (read.onTimeout ?? 'fail') !== 'fail';
+  return readStatus({ ...connection, read: { ...read, node: read.node ?? (mayBeForwarded ? meta.replicas[0]?.node : undefined) } });
 }
 
 const CHECK_EXIT = { healthy: EXIT.ok, degraded: EXIT.other, unavailable: EXIT.unavailable } as const;
@@ -80,11 +80,11 @@ function storeLine(store: LogStore | null): string {
   return `${name} keeps the log, from ${from} on${copy}; ${safety}.`;
 }
 
-function nodeTable({ nodes, node: answering }: ClusterStatus): Table {
+function nodeTable({ nodes, node: respondingNode }: ClusterStatus): Table {
   return {
     header: ['NODE', 'STATE', 'URL', 'VERSION', 'UP', 'DATA', 'DISK FREE', 'KNOWN', 'BUILD'],
     rows: nodes.map(({ id, state, url, version, build, uptimeMs, dataBytes, diskFreeBytes, ageMs }) => [
-      id === answering ? `${id}*` : id,
+      id === respondingNode ? `${id}*` : id,
       state,
       url,
       version ?? '-',

@@ -30,13 +30,13 @@ export async function activateKey(client: ConfmanClient, keyId: string, waitMs: 
 
 export async function activate(run: Run, [keyId = '']: readonly string[]): Promise<undefined> {
   const { io } = run;
-  const fault = ActivateKeyRequest.safeParse({ keyId }).error?.issues[0];
-  if (fault !== undefined) throw new UsageError(fault.message);
+  const issue = ActivateKeyRequest.safeParse({ keyId }).error?.issues[0];
+  if (issue !== undefined) throw new UsageError(issue.message);
   await withClient(run, async (connection) => {
     const { client, write, output } = connection;
     const { activeKeyId, keys } = (await client.cluster.encryption(write)).data;
-    const asks = activeKeyId === null && !flagOption(run, 'yes');
-    if (asks && !(await confirm(io, 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?')))
+    const needsConfirmation = activeKeyId === null && !flagOption(run, 'yes');
+    if (needsConfirmation && !(await confirm(io, 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?')))
       throw new CommandError(io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, enabling encryption needs --yes');
     const activated = await activateKey(client, keyId, keys.length === 0 ? 0 : RELOAD_MS, write);
     await print(io, output, activated, () => `the key ${keyId} is active, version ${activated.version}\n`);

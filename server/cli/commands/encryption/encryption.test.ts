@@ -4,20 +4,20 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { readKeyFile } from '../../../libraries/encryption/key-file.ts';
 import { idOfKey } from '../../../libraries/encryption/keyring.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from '../../../features/encryption/testing/encryption-fixture.ts';
-import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 
-const bed = new TestWorkspace();
-afterAll(() => bed.remove());
+const workspace = new TestWorkspace();
+afterAll(() => workspace.remove());
 
-async function cli(n: EncryptionFixture, line: string): Promise<Ended> {
-  return bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.bed.apis.adminKey } });
+async function cli(n: EncryptionFixture, line: string): Promise<CliResult> {
+  return workspace.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.fixture.urls.join(), CONFMAN_KEY: n.fixture.apis.adminKey } });
 }
 
 test('keygen creates a private file, and appends up to eight keys', async () => {
-  const path = join(bed.cwd, 'new/keys');
+  const path = join(workspace.cwd, 'new/keys');
   const ids = [];
-  for (let count = 0; count < 8; count += 1) ids.push((await bed.run(['encryption', 'keygen', 'new/keys'])).stdout.trim());
-  expect((await bed.run(['encryption', 'keygen', 'new/keys'])).stderr).toContain('at most 8');
+  for (let count = 0; count < 8; count += 1) ids.push((await workspace.run(['encryption', 'keygen', 'new/keys'])).stdout.trim());
+  expect((await workspace.run(['encryption', 'keygen', 'new/keys'])).stderr).toContain('at most 8');
   expect(readKeyFile(path, null).map(idOfKey)).toEqual(ids);
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
@@ -28,25 +28,28 @@ test.each([
   [OLD_KEY.toString('base64'), 2],
   [`\uFEFF${OLD_KEY.toString('base64')}\r\n`, 2],
 ])('keygen extends the file %j and keeps its mode', async (text, count) => {
-  const path = join(bed.cwd, 'existing');
+  const path = join(workspace.cwd, 'existing');
   writeFileSync(path, text, { mode: 0o640 });
   const { mode } = statSync(path);
-  expect((await bed.run(['encryption', 'keygen', path])).stderr).toContain(count === 1 ? 'the only key' : 'now has 2 keys');
+  expect((await workspace.run(['encryption', 'keygen', path])).stderr).toContain(count === 1 ? 'the only key' : 'now has 2 keys');
   expect([readKeyFile(path, null).length, statSync(path).mode]).toEqual([count, mode]);
 });
 
 test('keygen asks before it extends a file that it did not write, such as the cluster secret', async () => {
-  const [secret, text] = [join(bed.cwd, 'secret'), `${NEW_KEY.toString('base64')}\n`];
-  for (const name of ['secret', 'by-hand']) writeFileSync(join(bed.cwd, name), text, { mode: 0o600 });
-  expect(await bed.run(['encryption', 'keygen', secret])).toMatchObject({ code: 1, stderr: expect.stringContaining('--yes') as unknown });
-  expect((await bed.run(['encryption', 'keygen', 'by-hand'], { terminal: true, typed: ['n'] })).code).toBe(1);
-  for (const name of ['secret', 'by-hand']) expect(readFileSync(join(bed.cwd, name), 'utf8')).toBe(text);
-  expect(await bed.run(['encryption', 'keygen', 'by-hand'])).toMatchObject({
+  const [secret, text] = [join(workspace.cwd, 'secret'), `${NEW_KEY.toString('base64')}\n`];
+  for (const name of ['secret', 'by-hand']) writeFileSync(join(workspace.cwd, name), text, { mode: 0o600 });
+  expect(await workspace.run(['encryption', 'keygen', secret])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('--yes') as unknown,
+  });
+  expect((await workspace.run(['encryption', 'keygen', 'by-hand'], { terminal: true, typed: ['n'] })).code).toBe(1);
+  for (const name of ['secret', 'by-hand']) expect(readFileSync(join(workspace.cwd, name), 'utf8')).toBe(text);
+  expect(await workspace.run(['encryption', 'keygen', 'by-hand'])).toMatchObject({
     code: 0,
     stderr: expect.stringContaining('remove its last two lines') as unknown,
   });
-  expect((await bed.run(['encryption', 'keygen', 'by-hand'], { terminal: true })).stderr).toContain('now has 3 keys');
-  expect((await bed.run(['encryption', 'keygen', secret, '--yes'])).code).toBe(0);
+  expect((await workspace.run(['encryption', 'keygen', 'by-hand'], { terminal: true })).stderr).toContain('now has 3 keys');
+  expect((await workspace.run(['encryption', 'keygen', secret, '--yes'])).code).toBe(0);
 });
 
 test.each([
@@ -55,16 +58,16 @@ test.each([
   ['644', true],
   ['660', true],
 ])('keygen on a file of mode %s warns: %s', async (mode, warns) => {
-  const path = join(bed.cwd, `mode-${mode}`);
+  const path = join(workspace.cwd, `mode-${mode}`);
   writeFileSync(path, '');
   chmodSync(path, mode);
-  expect((await bed.run(['encryption', 'keygen', path])).stderr.includes(`has the mode 0${mode}`)).toBe(warns);
+  expect((await workspace.run(['encryption', 'keygen', path])).stderr.includes(`has the mode 0${mode}`)).toBe(warns);
 });
 
 test('keygen leaves a file of another kind unchanged', async () => {
-  const path = join(bed.cwd, 'node.yaml');
+  const path = join(workspace.cwd, 'node.yaml');
   writeFileSync(path, 'id: n1\n');
-  expect((await bed.run(['encryption', 'keygen', path])).stderr).toContain('line 1 is not a key');
+  expect((await workspace.run(['encryption', 'keygen', path])).stderr).toContain('line 1 is not a key');
   expect(readFileSync(path, 'utf8')).toBe('id: n1\n');
 });
 
@@ -119,7 +122,7 @@ test('purge previews, asks and erases, and no command shows the value as empty',
 
 test('a key that a node has only in memory is not activated', async () => {
   const n = await EncryptionFixture.start();
-  for (const engine of n.bed.apis.cluster.engines) {
+  for (const engine of n.fixture.apis.cluster.engines) {
     const status = await engine.status();
     const nodes = status.nodes.map((node) => ({
       ...node,

@@ -6,22 +6,22 @@ import { beforeEach, expect, test } from 'vitest';
 import { EncryptionFixture } from '../../../features/encryption/testing/encryption-fixture.ts';
 import { put } from '../../../features/change-requests/testing/review-fixture.ts';
 import { groupRule, signInUser } from '../../../features/identity/testing/test-users.ts';
-import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 
 // The CLI remembers version tokens, so each cluster needs a home of its own.
-let bed: TestWorkspace;
+let workspace: TestWorkspace;
 beforeEach(() => {
-  bed = new TestWorkspace();
-  return () => bed.remove();
+  workspace = new TestWorkspace();
+  return () => workspace.remove();
 });
 
-async function cli(n: EncryptionFixture, line: string, key = n.bed.apis.adminKey): Promise<Ended> {
-  return bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: key } });
+async function cli(n: EncryptionFixture, line: string, key = n.fixture.apis.adminKey): Promise<CliResult> {
+  return workspace.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.fixture.urls.join(), CONFMAN_KEY: key } });
 }
 
 test("a purge discards other users' drafts on request, also of a user without access, and leaves other requests alone", async () => {
   const n = await EncryptionFixture.start();
-  const { api, apis } = n.bed;
+  const { api, apis } = n.fixture;
   await n.write('leaked', 'safe');
   for (const group of ['team', 'former']) await api.put(`/api/v1/access-rules/${group}`, groupRule(group, 'editor'));
   const [ann, bob] = [signInUser(apis.cluster, 'ann', ['team']), signInUser(apis.cluster, 'bob', ['former'])];
@@ -30,8 +30,8 @@ test("a purge discards other users' drafts on request, also of a user without ac
   await n.propose(ann, [put('other', 'work')], { draft: true });
   await n.propose(ann, [put('k', 'proposed')]);
   await api.delete('/api/v1/access-rules/former');
-  await n.bed.group('g');
-  await n.bed.routed('shop', 'g');
+  await n.fixture.group('g');
+  await n.fixture.routed('shop', 'g');
   const admin = (await api.key('admin', ['shop'])).secret;
 
   const kept = (await cli(n, 'purge shop k 1 --yes', admin)).stdout;
@@ -51,7 +51,7 @@ test("a purge discards other users' drafts on request, also of a user without ac
 
 test('a purge distinguishes the draft of a removed user from that of a new user with the same name', async () => {
   const n = await EncryptionFixture.start();
-  const { api, apis } = n.bed;
+  const { api, apis } = n.fixture;
   await n.write('leaked', 'safe');
   await api.put('/api/v1/access-rules/team', groupRule('team', 'editor'));
   await n.propose(signInUser(apis.cluster, 'ann', ['team']), [put('k', 'leaked')], { draft: true });
@@ -63,12 +63,12 @@ test('a purge distinguishes the draft of a removed user from that of a new user 
 test('redact previews, needs a confirmation, says what it has erased, and never prints the text', async () => {
   const n = await EncryptionFixture.start();
   await cli(n, 'put shop k v -m was:hunter2');
-  writeFileSync(join(bed.cwd, 'leaked'), 'hunter2\r\n');
+  writeFileSync(join(workspace.cwd, 'leaked'), 'hunter2\r\n');
   expect((await cli(n, 'redact')).code).toBe(2);
   expect((await cli(n, 'redact --text-file leaked')).stderr).toContain('needs --yes');
-  const places = '2 texts\n  1 in history of shop\n  1 in audit of shop\n';
-  expect((await cli(n, 'redact --text-file leaked --dry-run --yes')).stdout).toBe(`Would redact ${places}`);
-  expect((await cli(n, 'redact --text-file leaked --yes')).stdout).toBe(`Redacted ${places}`);
+  const locations = '2 texts\n  1 in history of shop\n  1 in audit of shop\n';
+  expect((await cli(n, 'redact --text-file leaked --dry-run --yes')).stdout).toBe(`Would redact ${locations}`);
+  expect((await cli(n, 'redact --text-file leaked --yes')).stdout).toBe(`Redacted ${locations}`);
   expect((await cli(n, 'history shop k')).stdout).toContain('was:███████');
   expect((await cli(n, 'redact --text-file leaked --yes')).stdout).toMatch(/^No message/);
 });

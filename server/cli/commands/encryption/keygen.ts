@@ -62,25 +62,25 @@ function isForeign(path: string): boolean {
 
 async function confirmForeign(run: Run, path: string): Promise<void> {
   const { io } = run;
-  const doubt = `keygen did not write ${path}. If it is the cluster secret, adding a key damages it`;
+  const warning = `keygen did not write ${path}. If it is the cluster secret, adding a key damages it`;
   if (io.stdin.isTerminal && io.stderr.isTerminal) {
-    if (!(await confirm(io, `${doubt}. Add a key?`))) throw new CommandError('no key was added');
+    if (!(await confirm(io, `${warning}. Add a key?`))) throw new CommandError('no key was added');
   } else if (/^(?:cluster-)?secret$/.test(basename(path))) {
-    throw new CommandError(`${doubt}. No key was added: name another file, or add --yes`);
+    throw new CommandError(`${warning}. No key was added: name another file, or add --yes`);
   }
 }
 
 export async function keygen(run: Run, [file = '']: readonly string[]): Promise<undefined> {
   const { io } = run;
   const path = resolve(io.cwd, file);
-  const isInDoubt = !flagOption(run, 'yes') && isForeign(path);
-  if (isInDoubt) await confirmForeign(run, path);
+  const mayBeOtherFile = !flagOption(run, 'yes') && isForeign(path);
+  if (mayBeOtherFile) await confirmForeign(run, path);
   await io.stdout.write(`${addKey(path)}\n`);
   const { length } = readKeyFile(path, null);
   const result =
     length === 1 ? `this is the only key in ${path}; to rotate, name the file that the nodes use` : `${path} now has ${length} keys`;
   await io.stderr.write(`confman: ${result}. ${KEEP_A_COPY}\n`);
-  if (isInDoubt)
+  if (mayBeOtherFile)
     await io.stderr.write(`confman: WARNING: keygen did not write ${path}. If it is a cluster secret, remove its last two lines\n`);
   const mode = statSync(path).mode & 0o777;
   if ((mode & EXPOSING_BITS) !== 0 && process.platform !== 'win32')

@@ -28,9 +28,9 @@ export async function redact(run: Run): Promise<undefined> {
     if (flagOption(run, 'dryRun') || !flagOption(run, 'yes')) {
       const { data: plan } = await client.cluster.dryRunRedact(body, slowWrite);
       if (flagOption(run, 'dryRun')) return print(io, output, plan, () => textOf(plan));
-      const canAsk = io.stdin.isTerminal && file !== '-';
-      if (!canAsk || !(await confirm(io, `${textOf(plan)}This cannot be undone. Redact?`)))
-        throw new CommandError(canAsk ? 'nothing was redacted' : 'without a terminal to ask on, a redaction needs --yes');
+      const canPrompt = io.stdin.isTerminal && file !== '-';
+      if (!canPrompt || !(await confirm(io, `${textOf(plan)}This cannot be undone. Redact?`)))
+        throw new CommandError(canPrompt ? 'nothing was redacted' : 'without a terminal to ask on, a redaction needs --yes');
     }
     const { data } = await client.cluster.redact(body, slowWrite);
     await print(io, output, data, () => textOf(data));

@@ -4,9 +4,9 @@ import { startTestApis } from '../../../features/testing/test-api.ts';
 import { TestWorkspace } from '../../testing/test-io.ts';
 
 test('masks and skips detected secrets, and promotes a missing environment-specific key', async () => {
-  const [apis, bed] = [startTestApis({ nodes: ['n1'] }), new TestWorkspace()];
+  const [apis, workspace] = [startTestApis({ nodes: ['n1'] }), new TestWorkspace()];
   onTestFinished(async () => {
-    bed.remove();
+    workspace.remove();
     await apis.close();
   });
   apis.cluster.raiseLevel();
@@ -17,10 +17,10 @@ test('masks and skips detected secrets, and promotes a missing environment-speci
   await client.namespaces.put('shop/prod');
   await client.policies.put('shop', { secret: ['stripe/id'], own: ['*/url'] });
   const env = { CONFMAN_ENDPOINT: endpoints.join(','), CONFMAN_KEY: apis.adminKey };
-  const { stdout } = await bed.run(['diff-env', 'shop/staging', 'shop/prod'], { env });
+  const { stdout } = await workspace.run(['diff-env', 'shop/staging', 'shop/prod'], { env });
   expect(stdout).toMatch(/^queue\/url +missing in/m);
   expect(stdout).not.toContain('hunter2');
-  const { stderr } = await bed.run(['diff-env', 'shop/staging', 'shop/prod', '--bring', '--yes'], { env });
+  const { stderr } = await workspace.run(['diff-env', 'shop/staging', 'shop/prod', '--bring', '--yes'], { env });
   expect(stderr).toContain('skipped: db/password, dsn');
   expect(await client.config.list('shop/prod').all()).toMatchObject([{ key: 'queue/url' }]);
 });

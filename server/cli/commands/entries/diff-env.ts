@@ -38,7 +38,7 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
   await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'emergency', 'rollout'], 'without --bring');
   return withComparison(run, args, async ({ output }, from, to, rows) => {
     const shown = flagOption(run, 'all') ? rows : rows.filter(({ state }) => state !== 'same');
-    await print(run.io, output, shown.map(told), () =>
+    await print(run.io, output, shown.map(rowJson), () =>
       shown.length === 0 ? `${from} and ${to} are the same\n` : tableOf(from, to, shown),
     );
     return flagOption(run, 'exitCode') && rows.some(isDifference) ? EXIT.drift : EXIT.ok;
@@ -53,12 +53,12 @@ export async function promote(run: Run, args: readonly string[]): Promise<undefi
       const skipped = rows.filter((row) => skipReason(row) === reason).map(({ key }) => printable(key));
       if (skipped.length > 0) await run.io.stderr.write(`confman: ${what} promoted only when named; skipped: ${skipped.join(', ')}\n`);
     }
-    const stuck = hasKeys ? rows.find((row) => row.state !== 'same' && !isPromotable(row)) : undefined;
-    if (stuck !== undefined)
+    const unpromotable = hasKeys ? rows.find((row) => row.state !== 'same' && !isPromotable(row)) : undefined;
+    if (unpromotable !== undefined)
       throw new CommandError(
-        `${to} inherits ${printable(stuck.key)} from ${stuck.right?.origin}, so it can be deleted only there; nothing was changed`,
+        `${to} inherits ${printable(unpromotable.key)} from ${unpromotable.right?.origin}, so it can be deleted only there; nothing was changed`,
       );
-    await bring(
+    await promoteRows(
       run,
       connection,
       from,
@@ -87,7 +87,7 @@ async function withComparison<T>(
 function tableOf(from: string, to: string, rows: readonly ComparedRow[]): Table {
   return {
     header: ['KEY', 'DIFFERENCE', from, to],
-    rows: rows.map((row) => [row.key, words(row, to), side(row, row.left), side(row, row.right)]),
+    rows: rows.map((row) => [row.key, differenceText(row, to), valueCell(row, row.left), valueCell(row, row.right)]),
   };
 }
 
@@ -115,7 +115,7 @@ async function revealed({ client, read }: Connection, from: string, row: Compare
   return typeof entry?.value === 'string' ? { ...row, left: { ...left, value: entry.value, restricted: false } } : row;
 }
 
-async function bring(run: Run, connection: Connection, from: string, to: string, rows: readonly ComparedRow[]): Promise<void> {
+async function promoteRows(run: Run, connection: Connection, from: string, to: string, rows: readonly ComparedRow[]): Promise<void> {
   const { client, write, output } = connection;
   const operations = promotionEdits(to, await Promise.all(rows.map(async (row) => revealed(connection, from, row)))).map(operationOf);
   if (operations.length === 0) {
@@ -130,7 +130,7 @@ async function bring(run: Run, connection: Connection, from: string, to: string,
   const written = operations.map((one) => ({ ...one, secret: rows.some(({ key, secret }) => secret && key === one.key) || undefined }));
   const { text } = await dryRunPreview(connection, to, written);
   if (flagOption(run, 'dryRun')) {
-    await print(run.io, output, rows.map(told), () => tableOf(from, to, rows));
+    await print(run.io, output, rows.map(rowJson), () => tableOf(from, to, rows));
     await ((output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr).write(text);
     await allowingReview(run, client.config.dryRunBatch(to, body, options));
     return;
@@ -154,8 +154,8 @@ async function bring(run: Run, connection: Connection, from: string, to: string,
   );
 }
 
-function told({ key, state, own, left, right, renamed }: ComparedRow): unknown {
-  const about = (one: Compared | null): unknown =>
+function rowJson({ key, state, own, left, right, renamed }: ComparedRow): unknown {
+  const sideJson = (one: Compared | null): unknown =>
     one === null
       ? null
       : {
@@ -166,12 +166,12 @@ function told({ key, state, own, left, right, renamed }: ComparedRow): unknown {
           updatedBy: one.updatedBy,
           origin: one.origin,
         };
-  return { key, state, own, renamed, from: about(left), to: about(right) };
+  return { key, state, own, renamed, from: sideJson(left), to: sideJson(right) };
 }
 
-function words({ state, own, renamed }: ComparedRow, to: string): string {
+function differenceText({ state, own, renamed }: ComparedRow, to: string): string {
   if (own) return 'environment-specific';
-  const said = {
+  const label = {
     same: 'same',
     unknown: 'unknown',
     value: 'different',
@@ -179,10 +179,10 @@ function words({ state, own, renamed }: ComparedRow, to: string): string {
     'only-left': `missing in ${to}`,
     'only-right': `only in ${to}`,
   }[state];
-  return renamed === null ? said : `${said}, perhaps renamed: ${renamed}`;
+  return renamed === null ? label : `${label}, perhaps renamed: ${renamed}`;
 }
 
-function side({ secret }: ComparedRow, one: Compared | null): string {
+function valueCell({ secret }: ComparedRow, one: Compared | null): string {
   if (one === null) return '';
   const value = one.restricted === true ? RESTRICTED : secret ? '********' : preview(one.value, VALUE_CHARS);
   return one.origin === undefined ? value : `${value} (from ${one.origin})`;

@@ -24,7 +24,7 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
         [before, after].map((value) => ({ namespace, key, value })),
       );
       const shown = sides.some((side) => side.masked === true) ? `-${MASK}\n+${MASK}\n` : text;
-      await run.io.stdout.write(paint(`--- ${beforeName}\n+++ ${afterName}\n${shown}`, hasColor(run.io)));
+      await run.io.stdout.write(colorize(`--- ${beforeName}\n+++ ${afterName}\n${shown}`, hasColor(run.io)));
     };
     if (file === undefined) {
       const [before, after] = await twoRevisions(connection, namespace, key, from, to);
@@ -56,18 +56,19 @@ async function twoRevisions(
   from: number | undefined,
   to: number | undefined,
 ): Promise<readonly [Revision, Revision]> {
-  const one = async (revision: number): Promise<Revision> => (await client.config.getRevision(namespace, key, revision, read)).data;
-  if (from !== undefined && to !== undefined) return [await one(from), await one(to)];
+  const readRevision = async (revision: number): Promise<Revision> =>
+    (await client.config.getRevision(namespace, key, revision, read)).data;
+  if (from !== undefined && to !== undefined) return [await readRevision(from), await readRevision(to)];
   const { items } = (await client.config.history(namespace, key, { ...read, limit: 2 }).page()).data;
   const [newest, previous] = items;
   if (newest === undefined) throw new CommandError('the entry has no revisions', EXIT.notFound);
-  if (from !== undefined) return [await one(from), newest];
+  if (from !== undefined) return [await readRevision(from), newest];
   if (previous === undefined) throw new CommandError('the entry has a single revision: there is nothing to compare it with', EXIT.notFound);
   // Reading a purged revision fails, so that it is not compared as an empty value.
-  return [previous.purged === true ? await one(previous.revision) : previous, newest];
+  return [previous.purged === true ? await readRevision(previous.revision) : previous, newest];
 }
 
-function paint(text: string, color: boolean): string {
+function colorize(text: string, color: boolean): string {
   if (!color) return text;
   return text.replaceAll(/^([-+@]).*$/gm, (line, mark: string) => `\u001b[${mark === '-' ? 31 : mark === '+' ? 32 : 36}m${line}\u001b[39m`);
 }

@@ -31,7 +31,7 @@ export async function put(run: Run, [namespaceText, keyText, valueText]: readonl
     const options = { ...connection.write, ifMatch, ifNoneMatch: create ? ('*' as const) : undefined };
     const target = { run, connection, namespace, key, options };
     if (file === undefined) await store(target, body);
-    else await storeRead(target, body);
+    else await storeFileValue(target, body);
   });
 }
 
@@ -64,7 +64,7 @@ interface Target {
  * Stores a value from a file or a pipe unchanged, if it is valid for the entry's type. Otherwise stores it without the byte order mark and
  * the line end that editors and `echo` add, because a number, for example, must not have them.
  */
-async function storeRead(target: Target, body: PutEntryRequest): Promise<void> {
+async function storeFileValue(target: Target, body: PutEntryRequest): Promise<void> {
   try {
     await store(target, body);
   } catch (error) {

@@ -3,16 +3,16 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { IdentityFixture, HOUR_MS, PASSWORD, bearer } from '../../../features/identity/testing/identity-fixture.ts';
-import { type Ended, TestWorkspace, type TestProcess } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace, type TestProcess } from '../../testing/test-io.ts';
 
 async function start() {
-  const [api, bed] = [await IdentityFixture.start(), new TestWorkspace()];
-  onTestFinished(() => bed.remove());
+  const [api, workspace] = [await IdentityFixture.start(), new TestWorkspace()];
+  onTestFinished(() => workspace.remove());
   const run =
     (env: Readonly<Record<string, string>>) =>
-    async (line: string, process: TestProcess = {}): Promise<Ended> =>
-      bed.run(line.split(' '), { ...process, env: { CONFMAN_ENDPOINT: api.urls[0] ?? '', ...env, ...process.env } });
-  return { api, bed, admin: run({ CONFMAN_KEY: api.apis.adminKey }), user: run({}) };
+    async (line: string, process: TestProcess = {}): Promise<CliResult> =>
+      workspace.run(line.split(' '), { ...process, env: { CONFMAN_ENDPOINT: api.urls[0] ?? '', ...env, ...process.env } });
+  return { api, workspace, admin: run({ CONFMAN_KEY: api.apis.adminKey }), user: run({}) };
 }
 
 test('access put keeps what is omitted, and says what the rule grants', async () => {
@@ -86,14 +86,14 @@ test('users rm lists what remains, and revokes only what was asked for', async (
 });
 
 test('a user accepts an invitation, approves, changes their password and signs out', async () => {
-  const { api, bed, admin, user } = await start();
+  const { api, workspace, admin, user } = await start();
   const link = (await admin('users add ana --role editor')).stdout.trim();
   await admin('put shop k v --propose');
   expect((await user(`login ${link.split('&')[0]}`)).stderr).toContain('incomplete');
   expect((await user(`login ${link}`, { terminal: true, typed: [PASSWORD, 'another'] })).stderr).toContain('do not match');
   const accepted = await user(`login ${link}`, { terminal: true, typed: [PASSWORD, PASSWORD] });
   expect(accepted.stdout).toMatch(/^signed in as ana until .*: editor everywhere/);
-  const logins = join(bed.cwd, 'state', 'confman', 'logins');
+  const logins = join(workspace.cwd, 'state', 'confman', 'logins');
   expect(readdirSync(logins).map((name) => statSync(join(logins, name)).mode & 0o777)).toEqual([0o600]);
   expect(await user('requests approve shop 1 --iteration 1')).toMatchObject({ code: 0 });
   expect((await api.ok('GET /namespaces/shop/change-requests/1'))['reviews']).toMatchObject([{ reviewer: { name: 'ana' } }]);

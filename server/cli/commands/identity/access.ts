@@ -41,16 +41,16 @@ export async function listRules(run: Run): Promise<undefined> {
 /** The settings of a rule that the options name. One that is present but undefined is cleared. */
 function settingsOf(run: Run): Partial<AccessRule> {
   const [issuer, when, role, scope] = ['issuer', 'when', 'role', 'scope'].map((name) => textOption(run, name));
-  const read = readConditions((when ?? '').replaceAll(';', '\n'));
-  if ('fault' in read)
+  const parsed = readConditions((when ?? '').replaceAll(';', '\n'));
+  if ('fault' in parsed)
     throw new UsageError(
-      `--when: ${JSON.stringify(read.fault)} is not a condition; write "groups = platform-team" or "sub starts with repo:acme/"`,
+      `--when: ${JSON.stringify(parsed.fault)} is not a condition; write "groups = platform-team" or "sub starts with repo:acme/"`,
     );
   const everywhere = flagOption(run, 'allNamespaces');
   if (everywhere && scope !== undefined) throw new UsageError('give either --scope or --all-namespaces');
   return {
     ...(issuer === undefined ? {} : { issuer }),
-    ...(when === undefined ? {} : { when: [...read.conditions] }),
+    ...(when === undefined ? {} : { when: [...parsed.conditions] }),
     ...(role === undefined ? {} : { role: role as Role }),
     ...(everywhere || scope !== undefined ? { namespaces: scope?.split(',') } : {}),
     ...(run.explicit('reveal') ? { reveal: flagOption(run, 'reveal') || undefined } : {}),
@@ -68,7 +68,7 @@ function merged(name: string, before: AccessRule | undefined, settings: Partial<
 }
 
 /** Asks on a terminal before access is widened, and warns otherwise. */
-async function announce(run: Run, name: string, widens: readonly string[]): Promise<void> {
+async function confirmWidening(run: Run, name: string, widens: readonly string[]): Promise<void> {
   if (widens.length === 0) return;
   const { io } = run;
   await io.stderr.write(`confman: this change of ${name} widens access: ${widens.join('; ')}\n`);
@@ -90,7 +90,7 @@ async function mergeRule(run: Run, connection: Connection, name: string, setting
     const widens = (data.widens ?? []).map((text) => `  widens access: ${text}\n`).join('');
     return print(run.io, output, { ...data, rule }, () => `${name}: not saved (dry run)\n  would grant ${ruleEffect(rule)}\n${widens}`);
   }
-  await announce(run, name, before === undefined ? [] : widenings(before, rule));
+  await confirmWidening(run, name, before === undefined ? [] : widenings(before, rule));
   const data = await confirmed(run, async (yes) => client.accessRules.put(name, rule, { ...options, confirm: yes }));
   return print(run.io, output, { ...data, rule }, () => `${changeText(data)}  grants ${ruleEffect(rule)}\n`);
 }

@@ -24,11 +24,12 @@ export function revokeOption(run: Run): Kinds | null {
   return LEFTOVER_KINDS.filter((kind) => names.includes('all') || names.includes(`${kind}s`));
 }
 
-async function settle(run: Run, { client, write }: Connection, item: Leftover, kinds: Kinds | null): Promise<Outcome> {
-  const asks = kinds === null && !flagOption(run, 'yes');
-  const isWanted =
-    item.revocable && (asks ? await confirm(run.io, `${REVOCATIONS[item.kind].verb} the ${item.text}?`) : kinds?.includes(item.kind));
-  if (isWanted !== true) return { ...item, revoked: false };
+async function revokeIfChosen(run: Run, { client, write }: Connection, item: Leftover, kinds: Kinds | null): Promise<Outcome> {
+  const shouldPrompt = kinds === null && !flagOption(run, 'yes');
+  const shouldRevoke =
+    item.revocable &&
+    (shouldPrompt ? await confirm(run.io, `${REVOCATIONS[item.kind].verb} the ${item.text}?`) : kinds?.includes(item.kind));
+  if (shouldRevoke !== true) return { ...item, revoked: false };
   try {
     await revokeLeftover(client, item, write);
     return { ...item, revoked: true };
@@ -55,16 +56,16 @@ export async function handleLeftovers(
   report: (settled: Leftovers) => { readonly data: unknown; readonly heading: string },
 ): Promise<void> {
   const items: Outcome[] = [];
-  for (const item of leftovers?.items ?? []) items.push(await settle(run, connection, item, kinds));
+  for (const item of leftovers?.items ?? []) items.push(await revokeIfChosen(run, connection, item, kinds));
   const complete = leftovers?.complete === true;
   const { data, heading } = report({ items, complete });
   await print(run.io, connection.output, data, () => `${heading}\n${items.map(lineOf).join('')}`);
-  const again = `${COMMAND} users leftovers ${user}`;
-  if (!complete) await run.io.stderr.write(`confman: the user may have left more behind: check with ${again}\n`);
+  const listCommand = `${COMMAND} users leftovers ${user}`;
+  if (!complete) await run.io.stderr.write(`confman: the user may have left more behind: check with ${listCommand}\n`);
   if (items.some(({ error }) => error !== undefined) || ((kinds?.length ?? 0) > 0 && !complete))
-    throw new CommandError(`not everything was revoked: see ${again}`);
+    throw new CommandError(`not everything was revoked: see ${listCommand}`);
   if (items.some(({ revocable, revoked }) => revocable && !revoked))
-    await run.io.stderr.write(`confman: to revoke what remains, run ${again} --revoke all\n`);
+    await run.io.stderr.write(`confman: to revoke what remains, run ${listCommand} --revoke all\n`);
 }
 
 export async function showLeftovers(run: Run, [user = '']: readonly string[]): Promise<undefined> {

@@ -21,15 +21,15 @@ async function readPasswords({ stdin, stderr }: Io, prompts: readonly string[]):
     if (prompts.every((_, at) => (lines[at] ?? '') !== '')) return lines;
     throw new UsageError(`without a terminal, standard input needs a line with the ${prompts.join(', then one with the ').toLowerCase()}`);
   }
-  const ask = async (prompt: string): Promise<string> => {
+  const promptFor = async (prompt: string): Promise<string> => {
     const line = (await stdin.readLine({ prompt: async () => stderr.write(`${prompt}: `) })) ?? '';
     await stderr.write('\n');
     if (line === '') throw new CommandError('no password was entered');
     return line;
   };
   const passwords: string[] = [];
-  for (const prompt of prompts) passwords.push(await ask(prompt));
-  if (prompts.includes(NEW) && (await ask('Repeat it')) !== passwords.at(-1)) throw new CommandError('the passwords do not match');
+  for (const prompt of prompts) passwords.push(await promptFor(prompt));
+  if (prompts.includes(NEW) && (await promptFor('Repeat it')) !== passwords.at(-1)) throw new CommandError('the passwords do not match');
   return passwords;
 }
 
@@ -42,7 +42,7 @@ function readLink(text: string): { readonly username: string; readonly invitatio
   return { username, invitation, endpoint: url.origin };
 }
 
-function keep({ env }: Io, { endpoints, jar }: Connection): void {
+function saveSession({ env }: Io, { endpoints, jar }: Connection): void {
   deleteLogin(env, endpoints);
   saveLogin(env, endpoints, must(jar.cookie, 'a sign-in sets a cookie'));
 }
@@ -60,7 +60,7 @@ export async function login(run: Run, [user = '']: readonly string[]): Promise<u
   await withClient(endpoint === null ? run : { ...run, flags: { ...run.flags, endpoint } }, async (connection) => {
     const { client, write, output } = connection;
     const { data } = await client.users.signIn({ username: link?.username ?? user, password, invitation: link?.invitation }, write);
-    keep(io, connection);
+    saveSession(io, connection);
     await print(io, output, data, () => describe(data));
   });
   if (endpoint !== null) await io.stderr.write(`confman: to use this session, set CONFMAN_ENDPOINT=${endpoint}\n`);
@@ -82,7 +82,7 @@ export async function changePassword(run: Run): Promise<undefined> {
     const [password = '', newPassword = ''] = await readPasswords(io, [CURRENT, NEW]);
     const usesLogin = connection.jar.cookie !== null && connection.jar.cookie === savedLogin(io.env, endpoints);
     const { data } = await client.users.changePassword({ password, newPassword }, write);
-    if (usesLogin) keep(io, connection);
+    if (usesLogin) saveSession(io, connection);
     await print(
       io,
       output,

@@ -1,13 +1,13 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { IdentityFixture, PASSWORD } from '../../../features/identity/testing/identity-fixture.ts';
-import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 import { apiKey, TestNode } from '../../testing/test-node.ts';
 
 test('users add, list, reset and rm, access remove-user, and a backup-only key', async () => {
-  const [api, bed] = [await IdentityFixture.start(), new TestWorkspace()];
-  onTestFinished(() => bed.remove());
-  const confman = async (line: string, key = api.apis.adminKey): Promise<Ended> =>
-    bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: api.urls[0] ?? '', CONFMAN_KEY: key } });
+  const [api, workspace] = [await IdentityFixture.start(), new TestWorkspace()];
+  onTestFinished(() => workspace.remove());
+  const confman = async (line: string, key = api.apis.adminKey): Promise<CliResult> =>
+    workspace.run(line.split(' '), { env: { CONFMAN_ENDPOINT: api.urls[0] ?? '', CONFMAN_KEY: key } });
   expect((await confman('users add ana --namespace shop')).stderr).toContain('needs a --role');
   await confman('users add ana --role editor --namespace shop -n */prod --group a --group b');
   expect((await confman('users list')).stdout).toMatch(/ana\s+a,b\s+invited\s+editor in shop,\*\/prod/);
@@ -29,15 +29,15 @@ test.each([
   ['users add bo --role editor', /bo is invited, but .* users reset bo/],
   ['users reset ana', /ana is invited, but .* users reset ana/],
 ])('%s says what exists and what to do if its first response is lost', async (line, advice) => {
-  const [node, bed] = [await TestNode.start(), new TestWorkspace()];
+  const [node, workspace] = [await TestNode.start(), new TestWorkspace()];
   onTestFinished(async () => node.stop());
-  onTestFinished(() => bed.remove());
-  const confman = async (words: string): Promise<Ended> =>
-    bed.run(words.split(' '), { env: { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: apiKey } });
+  onTestFinished(() => workspace.remove());
+  const confman = async (words: string): Promise<CliResult> =>
+    workspace.run(words.split(' '), { env: { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: apiKey } });
   await confman('users add ana');
-  node.intercept = (asked) => {
+  node.intercept = (request) => {
     node.intercept = () => null;
-    return { handle: (response) => node.pass(asked).handle?.(Object.assign(response, { writeHead: () => response.destroy() })) };
+    return { handle: (response) => node.pass(request).handle?.(Object.assign(response, { writeHead: () => response.destroy() })) };
   };
   expect(await confman(line)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(advice) as unknown });
 });

@@ -21,9 +21,8 @@ function profileOf(run: Run): ResetUserRequest {
   return { name: textOption(run, 'name'), groups: listOf(run, 'group')?.filter((group) => group !== '') };
 }
 
-async function requireConsent(run: Run, question: string): Promise<void> {
-  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, question)))
-    throw new CommandError('nothing was changed');
+async function requireConsent(run: Run, prompt: string): Promise<void> {
+  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, prompt))) throw new CommandError('nothing was changed');
 }
 
 async function printInvitation({ io }: Run, output: Output, invitation: Invitation): Promise<void> {
@@ -43,11 +42,11 @@ async function printInvitation({ io }: Run, output: Output, invitation: Invitati
 async function remove(
   run: Run,
   user: string,
-  question: string,
+  prompt: string,
   send: (connection: Connection) => Promise<{ readonly data: RemovedUser }>,
 ): Promise<void> {
   const kinds = revokeOption(run);
-  await requireConsent(run, question);
+  await requireConsent(run, prompt);
   await withClient(run, async (connection) => {
     const { data } = await send(connection);
     // A node of an earlier version names only the rules.

@@ -58,8 +58,8 @@ export async function validatePlan(
   mayPropose: boolean,
   isEarly: (change: Change) => boolean,
 ): Promise<Plan> {
-  const asked = ({ operation: { key, ifMatch } }: Change): BatchOperation => ({ op: 'describe', key, ifMatch, description: '' });
-  const changesNow = plan.changes.map((change) => (isEarly(change) ? { ...change, operation: asked(change) } : change));
+  const asDescribe = ({ operation: { key, ifMatch } }: Change): BatchOperation => ({ op: 'describe', key, ifMatch, description: '' });
+  const changesNow = plan.changes.map((change) => (isEarly(change) ? { ...change, operation: asDescribe(change) } : change));
   const refusals = new Map<string, Refusals>();
   const notes = [...plan.notes];
   const outdated = new Set<string>();
@@ -158,8 +158,8 @@ function withoutRefused({ io }: Run, plan: Plan, refusals: ReadonlyMap<string, R
   const lineOf = lineFinderIn(io.cwd);
   const result: Plan = { ...plan, changes: [], refused: [...plan.refused] };
   const errors = [...refusals.values()].flatMap((found) => [...found.values()]);
-  const shares = new Map<ConfmanError, number>();
-  for (const error of errors) shares.set(error, (shares.get(error) ?? 0) + 1);
+  const changesPerError = new Map<ConfmanError, number>();
+  for (const error of errors) changesPerError.set(error, (changesPerError.get(error) ?? 0) + 1);
   const deletions = groupBy(
     plan.changes.filter(({ operation }) => operation.op === 'delete'),
     ({ namespace }) => namespace,
@@ -172,7 +172,7 @@ function withoutRefused({ io }: Run, plan: Plan, refusals: ReadonlyMap<string, R
     if (error === undefined) result.changes.push(change);
     else
       for (const refused of refusalsOf(change, error, lineOf))
-        result.refused.push(shares.get(error) === 1 ? refused : { ...refused, summary: summaryOf(change, refused.reason) });
+        result.refused.push(changesPerError.get(error) === 1 ? refused : { ...refused, summary: summaryOf(change, refused.reason) });
   }
   return result;
 }

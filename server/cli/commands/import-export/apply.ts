@@ -12,7 +12,7 @@ import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openSource } from './open-source.ts';
 import type { SourceReader } from '../../plan/source.ts';
 import { type CoveringPlan, type Plan, makePlan, valueOptions } from '../../plan/plan.ts';
-import { type SavedPlan, outdatedBy, changedSincePlan, readSavedPlan, resolvesOtherwise, resumePlan, savePlan } from './saved-plan.ts';
+import { type SavedPlan, outdatedBy, changedSincePlan, readSavedPlan, resolutionConflicts, resumePlan, savePlan } from './saved-plan.ts';
 import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../../plan/show-plan.ts';
 import { warnOfPruneOptions } from '../../plan/prune.ts';
 import { withClient } from '../../with-client.ts';
@@ -22,7 +22,7 @@ import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../cha
 import { type OpenRequest, type Superseding, listOpen, nameOf, noteOf, readOpen, supersede } from '../change-requests/supersede.ts';
 
 /** Options that decide what a plan contains. */
-const PLANNING = [
+const PLANNING_OPTIONS = [
   'namespace',
   'prefix',
   'from',
@@ -67,15 +67,15 @@ async function review(
   known: readonly RequestName[],
 ): Promise<Review> {
   let listed: readonly RequestName[] = [];
-  const made = await make(connection, async (names) => {
+  const draft = await make(connection, async (names) => {
     listed = await listOpen(connection, names, saved?.seen?.until);
   });
-  const plan = await checked(run, connection, made, mayPropose);
-  const found = await readOpen(run, connection, [...listed, ...known], made.coverage);
+  const plan = await checked(run, connection, draft, mayPropose);
+  const found = await readOpen(run, connection, [...listed, ...known], draft.coverage);
   const open = found.filter(({ request }) => request.state === 'open');
   const published = found.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
-  if (saved !== null) plan.refused.push(...found.flatMap((one) => outdatedBy(saved, one)), ...resolvesOtherwise(saved, made));
-  return { plan: { ...made, ...plan, notes: [...plan.notes, ...open.map(noteOf)] }, open, published };
+  if (saved !== null) plan.refused.push(...found.flatMap((one) => outdatedBy(saved, one)), ...resolutionConflicts(saved, draft));
+  return { plan: { ...draft, ...plan, notes: [...plan.notes, ...open.map(noteOf)] }, open, published };
 }
 
 export async function showPlan(run: Run, [path = '']: readonly string[]): Promise<number> {
@@ -138,7 +138,7 @@ async function prepare(
       await failOnErrors(run, plan, 'nothing was applied');
       const batches = await batchesOf(run, isProposing(run) ? operationsOf(plan) : []);
       await requireEnforcedOrder(run, connection, plan.after);
-      await agree(run, connection, plan, saved === null && !flagOption(run, 'yes'), open);
+      await confirmPlan(run, connection, plan, saved === null && !flagOption(run, 'yes'), open);
       const result = await supersede(run, connection, open, batches, plan.after);
       superseded.push(...result.superseded);
       ({ overtaken } = result);
@@ -151,21 +151,22 @@ async function prepare(
 }
 
 /** Shows the plan, and asks whether to apply it. A run that only supersedes requests needs no --yes in a script. */
-async function agree(run: Run, connection: Connection, plan: Plan, mayAsk: boolean, open: readonly OpenRequest[]): Promise<void> {
+async function confirmPlan(run: Run, connection: Connection, plan: Plan, mayPrompt: boolean, open: readonly OpenRequest[]): Promise<void> {
   const { output, endpoints } = connection;
   const { stdin, stdout, stderr } = run.io;
   const secrecy = await readSecrecy(connection, plan);
-  const asks = mayAsk && (plan.changes.length > 0 || (stdin.isTerminal && stderr.isTerminal && open.some(({ isReplaced }) => isReplaced)));
+  const prompts =
+    mayPrompt && (plan.changes.length > 0 || (stdin.isTerminal && stderr.isTerminal && open.some(({ isReplaced }) => isReplaced)));
   if ((output ?? 'table') === 'table') await stdout.write(planText(plan, secrecy));
-  else if (asks) await stderr.write(planText(plan, secrecy));
-  if (asks && !stdin.isTerminal) throw new UsageError('without a terminal, apply needs --yes or a saved plan; nothing was applied');
-  if (asks && !(await confirm(run.io, `Apply this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was applied');
+  else if (prompts) await stderr.write(planText(plan, secrecy));
+  if (prompts && !stdin.isTerminal) throw new UsageError('without a terminal, apply needs --yes or a saved plan; nothing was applied');
+  if (prompts && !(await confirm(run.io, `Apply this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was applied');
 }
 
 function plannerOf(run: Run, path: string): Planner {
   const saved = readSavedPlan(resolve(run.io.cwd, path));
   if (saved !== null) {
-    refuseOptions(run, PLANNING, 'cannot change a saved plan: give it when you make the plan');
+    refuseOptions(run, PLANNING_OPTIONS, 'cannot change a saved plan: give it when you make the plan');
     return { saved, make: async (connection, beforeReading) => beforeReading([]).then(async () => resumePlan(connection, saved)) };
   }
   if (!run.explicit('prefix') && !run.explicit('namespace'))

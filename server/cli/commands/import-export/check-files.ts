@@ -34,7 +34,7 @@ export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf, outcome
     if (!planned.hasSource) continue;
     for (const { value: key, from } of missingKeys(namespace, policyOf, [
       ...planned.current.keys(),
-      ...planned.wanted.keys(),
+      ...planned.desired.keys(),
       ...(outcomes.get(namespace)?.all() ?? []).filter(({ after }) => after !== null).map((one) => one.key),
     ])) {
       const [path, text] = [`${namespace} ${key}`, `it is missing, and the policy of ${from || 'the cluster'} requires it`];

@@ -43,22 +43,22 @@ function ordered(plan: Plan, linked: Linked): Plan {
 export async function checkPlan(
   run: Run,
   connection: Connection,
-  made: Plan & { readonly linked: Linked },
-  how: Validation,
+  draft: Plan & { readonly linked: Linked },
+  validation: Validation,
 ): Promise<Plan> {
-  const { linked } = made;
+  const { linked } = draft;
   const { policyOf } = linked;
-  await linked.readReach(new Set(made.changes.map(({ namespace }) => namespace)));
-  const outcomes = outcomesOf(linked, made.changes);
-  const compared = checkFiles(run, made, policyOf, outcomes);
+  await linked.readReach(new Set(draft.changes.map(({ namespace }) => namespace)));
+  const outcomes = outcomesOf(linked, draft.changes);
+  const compared = checkFiles(run, draft, policyOf, outcomes);
   // The server validates each namespace alone, before a source has the key.
   const isMovingRequired = ({ namespace, operation: { op, key } }: Change): boolean => {
     const after = op === 'delete' ? (outcomes.get(namespace)?.at(key).after ?? null) : null;
     return after !== null && after.version === undefined && requiredBy(namespace, policyOf, key) !== null;
   };
   const validate = async (): Promise<Plan> => {
-    if (how === 'local') return validateLocally(run, compared, linked, outcomes);
-    return how === 'none' ? compared : validatePlan(run, connection, compared, how === 'propose', isMovingRequired);
+    if (validation === 'local') return validateLocally(run, compared, linked, outcomes);
+    return validation === 'none' ? compared : validatePlan(run, connection, compared, validation === 'propose', isMovingRequired);
   };
   const plan = ordered(await validate(), linked);
   const secrecyOf = secrecyIn(policyOf, plan);

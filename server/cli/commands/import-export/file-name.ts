@@ -19,22 +19,22 @@ export function fileNameOf(key: string, atTop: boolean): string {
   return Buffer.byteLength(safe) <= nameBytesMax ? safe : distinctName(safe, key);
 }
 
-/** Adds a hash of `meaning` to a name that is already in use. */
-export function distinctName(name: string, meaning: string): string {
-  const hash = createHash('sha256').update(meaning).digest('hex').slice(0, 16);
-  return `${cut(name, nameBytesMax - hash.length - 2)}%~${hash}`;
+/** Adds a hash of `identity` to a name that is already in use. */
+export function distinctName(name: string, identity: string): string {
+  const hash = createHash('sha256').update(identity).digest('hex').slice(0, 16);
+  return `${truncate(name, nameBytesMax - hash.length - 2)}%~${hash}`;
 }
 
 /** Returns the longest start of a text that fits in `bytesMax` bytes of UTF-8, without cutting a character. */
-function cut(text: string, bytesMax: number): string {
+function truncate(text: string, bytesMax: number): string {
   let bytes = 0;
-  let kept = '';
+  let prefix = '';
   for (const character of text) {
     bytes += Buffer.byteLength(character);
     if (bytes > bytesMax) break;
-    kept += character;
+    prefix += character;
   }
-  return kept;
+  return prefix;
 }
 
 /**

@@ -70,7 +70,7 @@ export function checkFlattened(plan: Plan, flattened: Flattened, policyOf: Polic
   const policy = policyInForce(namespace, policyOf);
   const refused: Change[] = [];
   for (const [parent, members] of membersByParent(flattened)) {
-    const sample = members.find(({ key }) => planned.wanted.has(key));
+    const sample = members.find(({ key }) => planned.desired.has(key));
     if (sample === undefined) continue;
     const isEscaped = ({ value }: InForce<SchemaRule>): boolean =>
       !schemasOfKey(namespace, policyOf, sample.key).some((one) => one.value === value);

@@ -17,7 +17,7 @@ test('import, plan and apply work while another group has no leader', async () =
   onTestFinished(() => workspace.remove());
   const env = { CONFMAN_ENDPOINT: urls[0] ?? '', CONFMAN_KEY: apis.adminKey, CONFMAN_MAX_WAIT: '500ms' };
 
-  for (const [line, code, says] of [
+  for (const [line, code, message] of [
     ['import --from env - -n near/new --yes', 0, '1 new'],
     ['import --from env - -n near/old --delete --yes', 0, '1 deleted'],
     ['plan --from env - -n near/more', 0, '1 to add'],
@@ -26,6 +26,6 @@ test('import, plan and apply work while another group has no leader', async () =
     ['import --from env - -n far --yes', 5, 'of g needs a quorum'],
   ] as const) {
     const ended = await workspace.run(line.split(' '), { env, stdin: 'A=1\n' });
-    expect([ended.code, ended.stdout + ended.stderr], line).toEqual([code, expect.stringContaining(says)]);
+    expect([ended.code, ended.stdout + ended.stderr], line).toEqual([code, expect.stringContaining(message)]);
   }
 });

@@ -33,18 +33,18 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   const source = openSource(run, path);
   await warnOfPruneOptions(run, 'delete');
   return withClient(run, async (connection) => {
-    const made = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
+    const draft = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
     if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
-      made.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
-      return report(run, connection, await checkPlan(run, connection, made, 'local'));
+      draft.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
+      return report(run, connection, await checkPlan(run, connection, draft, 'local'));
     }
     // A partial import without a preview meets the same refusals when it writes.
     const previews = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
-    const plan = await checkPlan(run, connection, made, isProposing(run) ? 'propose' : previews || !partial ? 'server' : 'none');
+    const plan = await checkPlan(run, connection, draft, isProposing(run) ? 'propose' : previews || !partial ? 'server' : 'none');
     if (dryRun) return report(run, connection, plan);
     if (!partial && plan.refused.length > 0) throw refusal(plan, deletes);
     await requireEnforcedOrder(run, connection, plan.after);
-    await askFirst(run, connection, plan);
+    await confirmImport(run, connection, plan);
     if (isProposing(run)) {
       await proposeAll(run, connection, operationsOf(plan), { after: plan.after });
       if (plan.refused.length > 0)
@@ -67,7 +67,7 @@ function shortened(lines: readonly string[]): string {
 }
 
 /** Asks for confirmation. Without a terminal and without --yes, an import may only add entries that replace no inherited value. */
-async function askFirst(run: Run, { endpoints }: Connection, plan: Plan): Promise<void> {
+async function confirmImport(run: Run, { endpoints }: Connection, plan: Plan): Promise<void> {
   const overriding = new Set(
     plan.resolved?.flatMap(({ effect, key, after, namespaces }) =>
       effect === 'changed' ? (after?.namespace === namespaces[0] ? namespaces : [after?.namespace]).map((one) => `${one} ${key}`) : [],
@@ -78,8 +78,8 @@ async function askFirst(run: Run, { endpoints }: Connection, plan: Plan): Promis
       ? !overriding.has(`${change.namespace} ${change.operation.key}`)
       : keepsValue(change) && change.now.description === undefined;
   const touched = plan.changes.filter((change) => !onlyAdds(change));
-  const canAsk = run.io.stdin.isTerminal && run.io.stderr.isTerminal;
-  if (plan.changes.length === 0 || flagOption(run, 'yes') || (!canAsk && touched.length === 0)) return;
+  const canPrompt = run.io.stdin.isTerminal && run.io.stderr.isTerminal;
+  if (plan.changes.length === 0 || flagOption(run, 'yes') || (!canPrompt && touched.length === 0)) return;
   const lines = [...touched, ...plan.changes.filter(onlyAdds)].map(changeLine);
   const resolved = resolvedBlocks(plan.resolved ?? [])
     .flat()
@@ -90,7 +90,7 @@ async function askFirst(run: Run, { endpoints }: Connection, plan: Plan): Promis
       .map(shortened)
       .join('\n')}\n${counts(plan)}${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}\n`,
   );
-  if (!canAsk)
+  if (!canPrompt)
     throw new UsageError(`${touched.length} existing entries would change, and without a terminal this needs --yes; nothing was imported`);
   if (!(await confirm(run.io, `Store this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was imported');
 }
@@ -129,15 +129,15 @@ async function report(run: Run, { client, output }: Connection, plan: Plan): Pro
     notes,
     token,
   };
-  const place = ({ path, file = path, line }: Origin): string =>
+  const locationOf = ({ path, file = path, line }: Origin): string =>
     line === undefined || file.endsWith(path) ? path : `${path} (${file}:${line})`;
   await print(run.io, output, data, () => {
     const lines = plan.changes
       .filter(({ now, operation }) => dryRun || (now !== null && operation.op === 'put' && operation.type !== now.type))
       .map(changeLine);
     if (dryRun) lines.push(...resolvedBlocks(plan.resolved ?? []).flat());
-    for (const note of notes) lines.push(`note     ${place(note)}: ${note.text}`);
-    for (const one of refused) lines.push(`refused  ${place(one)}: ${one.reason}`);
+    for (const note of notes) lines.push(`note     ${locationOf(note)}: ${note.text}`);
+    for (const one of refused) lines.push(`refused  ${locationOf(one)}: ${one.reason}`);
     lines.push(`${counts(plan)} (${dryRun ? 'would be imported' : 'imported'}), ${refused.length} refused`);
     return `${lines.map(printable).join('\n')}\n`;
   });

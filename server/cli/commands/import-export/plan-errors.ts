@@ -3,11 +3,11 @@ import { exitCodeOf, explain } from '../../exit.ts';
 import { type Refused, originOf } from '../../plan/source.ts';
 import type { ConfmanError } from '../../../../lib/client/errors.ts';
 import type { Change } from '../../plan/plan.ts';
-import type { LineOf, ValuePlace } from './value-line.ts';
+import type { LineOf, ValueLocation } from './value-line.ts';
 
 export const STALE = 'somebody has changed this entry since the plan was made: plan or import again';
 
-export interface Mismatch extends ValuePlace {
+export interface Mismatch extends ValueLocation {
   readonly detail: string;
   readonly policy?: string | undefined;
 }

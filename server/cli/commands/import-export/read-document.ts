@@ -4,7 +4,7 @@ import { basename, isAbsolute, join, normalize, posix, resolve, sep } from 'node
 import { decodeText } from '../../../../lib/values/decode-text.ts';
 import { readKeptKeys } from '../../../../lib/values/kept-keys.ts';
 import { SourceError, type SourceFile } from '../../../../lib/values/importers/types.ts';
-import { type PlaceOptions, type Source as System, convertSource } from '../../../../lib/values/importers/convert.ts';
+import { type ConvertOptions, type Source as System, convertSource } from '../../../../lib/values/importers/convert.ts';
 import { UsageError } from '../../exit.ts';
 import { walkFolder } from './walk.ts';
 import type { Io } from '../../io.ts';
@@ -13,7 +13,7 @@ import type { Source } from '../../plan/source.ts';
 const EMPTY: Source = { entries: [], namespaces: [], prefix: null, ignores: () => false, kept: [], emptyFiles: [], refused: [], notes: [] };
 
 /** @param path a file, `-` for standard input, or a folder for systems that have one file per secret or application */
-export async function readDocument(io: Io, system: System, path: string, options: PlaceOptions): Promise<Source> {
+export async function readDocument(io: Io, system: System, path: string, options: ConvertOptions): Promise<Source> {
   const hasFolders = system === 'vault' || system === 'spring';
   if (path === '-' && hasFolders) throw new UsageError(`--from ${system} takes keys from file names, so it cannot read standard input`);
   if (path === '-') {
@@ -37,7 +37,7 @@ export async function readDocument(io: Io, system: System, path: string, options
 }
 
 /** @param file what the user has named, for messages */
-export async function parseSource(system: System, files: readonly SourceFile[], file: string, options: PlaceOptions): Promise<Source> {
+export async function parseSource(system: System, files: readonly SourceFile[], file: string, options: ConvertOptions): Promise<Source> {
   try {
     const { entries, namespace, skipped, refused } = await convertSource(system, files, options);
     return {

@@ -129,13 +129,13 @@ function digestOf(entry: LinkedEntry | null, isSecret: boolean): string | null {
 }
 
 /** Returns an error for each key that would no longer resolve as the plan has shown, because a source or a link has changed. */
-export function resolvesOtherwise({ resolved = [] }: SavedPlan, { linked, changes, namespaces }: CoveringPlan): readonly Refused[] {
+export function resolutionConflicts({ resolved = [] }: SavedPlan, { linked, changes, namespaces }: CoveringPlan): readonly Refused[] {
   const outcomes = outcomesOf(linked, changes);
   const isPending = new Set(changes.map(({ operation }) => operation.key));
   // A namespace that is no longer linked has only what the plan puts there.
   const ownOf = (namespace: string, key: string): LinkedEntry | null => {
-    const wanted = namespaces.get(namespace)?.wanted.get(key);
-    return wanted === undefined ? null : { ...wanted, namespace };
+    const desired = namespaces.get(namespace)?.desired.get(key);
+    return desired === undefined ? null : { ...desired, namespace };
   };
   const afterOf = (namespace: string, key: string): LinkedEntry | null =>
     outcomes.has(namespace) ? (outcomes.get(namespace)?.at(key).after ?? null) : ownOf(namespace, key);
@@ -173,7 +173,7 @@ export async function resumePlan(connection: Connection, saved: SavedPlan): Prom
     const puts = operations.filter((operation) => operation.op === 'put');
     plan.namespaces.set(namespace, {
       current,
-      wanted: new Map(puts.map((put) => [put.key, put])),
+      desired: new Map(puts.map((put) => [put.key, put])),
       masked,
       hasSource: true,
       demands: () => false,

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { readFileIfAny } from '../../../../lib/client/node/atomic-file.ts';
-import { keyFault, namespaceFault } from '../../../../lib/contract/names.ts';
+import { keyError, namespaceError } from '../../../../lib/contract/names.ts';
 import { VALUE_BYTES_HARD_MAX } from '../../../../lib/contract/schemas/common.ts';
 import { decodeText } from '../../../../lib/values/decode-text.ts';
 import { formatOfName, IMPORT_FORMATS } from '../../../../lib/values/documents.ts';
@@ -43,7 +43,7 @@ export function scanTree(root: string, given: ScanOptions): Source {
   for (const path of walked.paths.filter((each) => each !== MANIFEST_NAME)) {
     const { folder, key, type, description } = entryOfPath(path, manifest);
     const namespace = namespaceOf(folder, options);
-    const reason = namespace === null ? AT_TOP : (namespaceFault(namespace) ?? keyFault(key));
+    const reason = namespace === null ? AT_TOP : (namespaceError(namespace) ?? keyError(key));
     if (namespace === null || reason !== null) {
       refused.push({ path, reason: reason ?? '' });
       continue;
@@ -79,10 +79,10 @@ export async function scanDocuments(root: string, options: ScanOptions, shape: S
     const name = posix.basename(path);
     const stem = name.startsWith('.env.') ? name.slice('.env.'.length) : name.replace(/\.[^.]*$/, '');
     const namespace = namespaceOf([...path.split('/').slice(0, -1), ...(stem === '' ? [] : [stem])].join('/'), options);
-    const fault = namespace === null ? AT_TOP : namespaceFault(namespace);
+    const nameError = namespace === null ? AT_TOP : namespaceError(namespace);
     if (format === null || (stem === '' && name !== '.env'))
       refused.push({ path, reason: `its name is not NAME${EXTENSIONS.join(', ')}: rename it, or list it in .confmanignore` });
-    else if (fault !== null) refused.push({ path, reason: fault });
+    else if (nameError !== null) refused.push({ path, reason: nameError });
     else {
       const files = [{ path, bytes: readFileSync(join(root, path)) }];
       const dialect = dialectOfName(path) ?? shape.dialect;

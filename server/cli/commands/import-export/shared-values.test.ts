@@ -164,8 +164,8 @@ test('a request cannot depend on one that its author may not see, or on a cluste
   const message = `Probe\nDepends-On: ${SHARED} #1 (iteration 1)`;
   expect((await p.cli.confman(`put ${API} k v --propose -m '${message}'`, { env: { CONFMAN_KEY: key.secret } })).code).toBe(6);
   const { api } = p.cli;
-  api.intercept = (asked) =>
-    asked.path.includes('layers=true') ? api.pass({ ...asked, path: asked.path.replace('layers=', 'later=') }) : null;
+  api.intercept = (request) =>
+    request.path.includes('layers=true') ? api.pass({ ...request, path: request.path.replace('layers=', 'later=') }) : null;
   p.commit(MOVED);
   expect((await p.run('ci', `apply ${p.SOURCE} --when-approved -y`)).stderr).toContain('propose the changes of shop/shared first');
   expect(await p.open()).toEqual([]);

@@ -4,53 +4,53 @@ import { dirname, join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { problem } from '../../../../lib/client/testing/scripted-server.ts';
 import { apiKey, TestNode } from '../../testing/test-node.ts';
-import { type Ended, type TestProcess, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, type TestProcess, TestWorkspace } from '../../testing/test-io.ts';
 import { TreeWriter } from './write-tree.ts';
 import type { BatchRequest } from '../../../../lib/contract/schemas/entries.ts';
 
 let api: TestNode;
-let bed: TestWorkspace;
+let workspace: TestWorkspace;
 beforeEach(async () => {
   api = await TestNode.start();
-  bed = new TestWorkspace();
+  workspace = new TestWorkspace();
 });
 afterEach(async () => {
   await api.stop();
-  bed.remove();
+  workspace.remove();
 });
 
-async function confman(argv: readonly string[], process: TestProcess = {}): Promise<Ended> {
-  return bed.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey } });
+async function confman(argv: readonly string[], process: TestProcess = {}): Promise<CliResult> {
+  return workspace.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey } });
 }
 
-function plant(files: Readonly<Record<string, string | Uint8Array>>, root = 'tree'): void {
+function writeTree(files: Readonly<Record<string, string | Uint8Array>>, root = 'tree'): void {
   for (const [path, content] of Object.entries(files)) {
-    const file = join(bed.cwd, root, path);
+    const file = join(workspace.cwd, root, path);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, content);
   }
 }
 
 /** Returns the content of every file below a folder by its path, without the manifest. */
-function harvest(root: string): Record<string, string> {
+function readTree(root: string): Record<string, string> {
   const found: Record<string, string> = {};
   const walk = (directory: string): void => {
     for (const item of readdirSync(directory, { withFileTypes: true })) {
       const path = join(directory, item.name);
       if (item.isDirectory()) walk(path);
-      else if (item.name !== '.confman.json') found[relative(join(bed.cwd, root), path)] = readFileSync(path, 'base64');
+      else if (item.name !== '.confman.json') found[relative(join(workspace.cwd, root), path)] = readFileSync(path, 'base64');
     }
   };
-  walk(join(bed.cwd, root));
+  walk(join(workspace.cwd, root));
   return found;
 }
 
 const batches = (): readonly BatchRequest[] =>
-  api.server.asked.filter(({ path }) => path.endsWith('/batch')).map(({ body }) => JSON.parse(body) as BatchRequest);
+  api.server.requests.filter(({ path }) => path.endsWith('/batch')).map(({ body }) => JSON.parse(body) as BatchRequest);
 
 describe('import', () => {
   test('makes folders namespaces and files keys, with types by extension if the content is valid for them', async () => {
-    plant({
+    writeTree({
       'app/a.json': '{"a":1}',
       'app/b.yaml': 'a: 1\n',
       'app/c.yml': 'a: [',
@@ -75,7 +75,7 @@ describe('import', () => {
   });
 
   test('lists what breaks rules with the rule, stores everything else, and ends with 1', async () => {
-    plant({
+    writeTree({
       'README.md': '# top',
       'app/fine': 'x',
       'app/binary': new Uint8Array([0xff, 0x00]),
@@ -85,12 +85,12 @@ describe('import', () => {
       'a b/k': 'x',
       'app/e\u0301': 'x',
     });
-    symlinkSync('fine', join(bed.cwd, 'tree', 'app', 'link'));
+    symlinkSync('fine', join(workspace.cwd, 'tree', 'app', 'link'));
     const socket = createServer();
     await new Promise<void>((resolve) => {
-      socket.listen(join(bed.cwd, 'tree', 'app', 'pipe'), resolve);
+      socket.listen(join(workspace.cwd, 'tree', 'app', 'pipe'), resolve);
     });
-    writeFileSync(Buffer.concat([Buffer.from(`${join(bed.cwd, 'tree', 'app')}/`), Buffer.from([0x66, 0xff])]), 'x');
+    writeFileSync(Buffer.concat([Buffer.from(`${join(workspace.cwd, 'tree', 'app')}/`), Buffer.from([0x66, 0xff])]), 'x');
     const ended = await confman(['import', 'tree', '-o', 'json']);
     socket.close();
     expect(ended.code).toBe(1);
@@ -111,14 +111,14 @@ describe('import', () => {
   });
 
   test('puts files at the top where --namespace says, and folders below --prefix', async () => {
-    plant({ 'README.md': '# top', 'app/k': 'x' });
+    writeTree({ 'README.md': '# top', 'app/k': 'x' });
     expect((await confman(['import', 'tree', '--namespace', 'docs', '--prefix', 'teams/a'])).code).toBe(0);
     expect(api.namespaces().toSorted()).toEqual(['docs', 'teams/a/app']);
   });
 
   test('goes below --namespace as a whole, and asks before it changes what is there', async () => {
-    plant({ 'application.yml': 'a: 1', 'orders/application.yml': 'a: 2', '.git/config': 'x', 'orders/.DS_Store': 'x' });
-    plant({ '.github/workflows/ci.yml': 'x', '.vscode/settings.json': '{}', 'orders/.gitkeep': '', 'orders/._application.yml': '\0' });
+    writeTree({ 'application.yml': 'a: 1', 'orders/application.yml': 'a: 2', '.git/config': 'x', 'orders/.DS_Store': 'x' });
+    writeTree({ '.github/workflows/ci.yml': 'x', '.vscode/settings.json': '{}', 'orders/.gitkeep': '', 'orders/._application.yml': '\0' });
     api.put('orders', 'application.yml', 'not mine');
     const first = await confman(['import', 'tree', '--namespace', 'shop/x']);
     expect(first.stdout).toContain('2 new, 0 changed');
@@ -127,7 +127,7 @@ describe('import', () => {
     expect(api.namespaces().toSorted()).toEqual(['orders', 'shop/x', 'shop/x/orders']);
     expect(api.entries('orders')).toMatchObject([{ value: 'not mine' }]);
 
-    plant({ 'orders/application.yml': 'a: 3' });
+    writeTree({ 'orders/application.yml': 'a: 3' });
     const refused = await confman(['import', 'tree', '--namespace', 'shop/x']);
     expect(refused.code).toBe(2);
     expect(refused.stderr).toContain('change  shop/x/orders  application.yml  yaml');
@@ -138,7 +138,7 @@ describe('import', () => {
   });
 
   test('deletes with --delete what the tree has no file for, after a preview, and only where it has files', async () => {
-    plant({ 'app/a': '1' });
+    writeTree({ 'app/a': '1' });
     for (const key of ['a', 'b', 'c']) api.put('app', key, '1');
     api.put('other', 'z', '1');
     expect((await confman(['import', 'tree', '--delete', '--dry-run'])).stdout).toContain('delete  app  b\ndelete  app  c\n');
@@ -147,12 +147,12 @@ describe('import', () => {
     const ended = await confman(['import', 'tree', '--delete', '--yes']);
     expect(ended.stdout).toContain('0 new, 0 changed, 1 equal, 2 deleted (imported), 0 refused');
     expect([...api.entries('app'), ...api.entries('other')].map(({ key }) => key)).toEqual(['a', 'z']);
-    plant({ 'app/odd': new Uint8Array([0x61, 0xf6, 0x0a]) });
+    writeTree({ 'app/odd': new Uint8Array([0x61, 0xf6, 0x0a]) });
     expect((await confman(['import', 'tree', '--delete', '--yes'])).stderr).toContain('--delete needs a source without errors');
   });
 
   test('adds notes about the files of other tools and of exports', async () => {
-    plant({
+    writeTree({
       'app/bom.json': '\ufeff{"a": 1}\r\n',
       'app/db%2Furl': 'x',
       'app/path%~a0af9f865bf637e6': 'x',
@@ -168,18 +168,18 @@ describe('import', () => {
   });
 
   test('skips what is equal, and changes only what differs', async () => {
-    plant({ 'app/a': '1', 'app/b': '2', 'app/c': '3' });
+    writeTree({ 'app/a': '1', 'app/b': '2', 'app/c': '3' });
     api.put('app', 'a', '1');
     api.put('app', 'b', 'old');
     expect((await confman(['import', 'tree', '-y'])).stdout).toContain('1 new, 1 changed, 1 equal');
     expect(api.entry('app', 'a')?.revision).toBe(1);
-    api.server.asked.length = 0;
+    api.server.requests.length = 0;
     expect((await confman(['import', 'tree'])).stdout).toContain('0 new, 0 changed, 3 equal');
     expect(batches()).toEqual([]);
   });
 
   test('only shows what it would do with --dry-run', async () => {
-    plant({ 'app/a': '1', 'app/b.json': '{' });
+    writeTree({ 'app/a': '1', 'app/b.json': '{' });
     const ended = await confman(['import', 'tree', '--dry-run']);
     expect(ended.stdout).toContain('add     app  a  text\n');
     expect(ended.stdout).toContain('2 new, 0 changed, 0 equal (would be imported), 0 refused');
@@ -187,7 +187,7 @@ describe('import', () => {
   });
 
   test('prompts on a terminal, and stops when the user declines', async () => {
-    plant({ 'app/a': '1' });
+    writeTree({ 'app/a': '1' });
     const refused = await confman(['import', 'tree'], { terminal: true, typed: ['no'] });
     expect(refused).toMatchObject({ code: 1 });
     expect(refused.stderr).toContain('add     app  a  text');
@@ -198,15 +198,15 @@ describe('import', () => {
 
   test('keeps every batch within the bounds of the API, whatever the values', async () => {
     // A quote takes two bytes in JSON.
-    plant(Object.fromEntries(Array.from({ length: 300 }, (_, number) => [`app/${number}`, '"'.repeat(number < 20 ? 500_000 : 1000)])));
+    writeTree(Object.fromEntries(Array.from({ length: 300 }, (_, number) => [`app/${number}`, '"'.repeat(number < 20 ? 500_000 : 1000)])));
     expect((await confman(['import', 'tree'])).code).toBe(0);
     expect(api.entries('app')).toHaveLength(300);
     expect(Math.max(...batches().map(({ operations }) => operations.length))).toBeLessThanOrEqual(128);
-    expect(api.server.asked.every(({ body }) => Buffer.byteLength(body) <= 8 * 1024 * 1024)).toBe(true);
+    expect(api.server.requests.every(({ body }) => Buffer.byteLength(body) <= 8 * 1024 * 1024)).toBe(true);
   });
 
   test('takes what the node refuses out of its batch, and stores the rest', async () => {
-    plant({ 'app/a': 'x', 'app/big': 'y'.repeat(1_100_000), 'app/raced': '1', 'app/z': 'x' });
+    writeTree({ 'app/a': 'x', 'app/big': 'y'.repeat(1_100_000), 'app/raced': '1', 'app/z': 'x' });
     api.intercept = ({ path }) => {
       if (path.endsWith('/batch')) api.put('app', 'raced', '2');
       return null;
@@ -219,7 +219,7 @@ describe('import', () => {
   });
 
   test('finds the refused operation even if the node does not name it', async () => {
-    plant(Object.fromEntries(Array.from({ length: 9 }, (_, number) => [`app/${number}`, number === 6 ? 'poison' : 'x'])));
+    writeTree(Object.fromEntries(Array.from({ length: 9 }, (_, number) => [`app/${number}`, number === 6 ? 'poison' : 'x'])));
     api.intercept = ({ body, path }) =>
       path.endsWith('/batch') && body.includes('poison') ? problem('value-too-large', { detail: 'not this' }) : null;
     const ended = await confman(['import', 'tree']);
@@ -228,7 +228,7 @@ describe('import', () => {
   });
 
   test('resumes an import that an outage has interrupted', async () => {
-    plant(Object.fromEntries(Array.from({ length: 12 }, (_, number) => [`ns${number}/k`, 'x'])));
+    writeTree(Object.fromEntries(Array.from({ length: 12 }, (_, number) => [`ns${number}/k`, 'x'])));
     let down = true;
     api.intercept = ({ path }) => (down && path.includes('ns7/batch') ? problem('storage-full') : null);
     expect((await confman(['import', 'tree'])).code).toBe(5);
@@ -249,7 +249,7 @@ describe('import --from', () => {
       { key: Buffer.from('/shop/limits.json').toString('base64'), value: Buffer.from('{"max": 1}').toString('base64') },
       { key: Buffer.from('/shop/raw').toString('base64'), value: Buffer.from([0xff, 0x01]).toString('base64') },
     ];
-    plant({ 'etcd.json': JSON.stringify({ header: {}, kvs, count: 2 }), '.env': 'A=1\n' });
+    writeTree({ 'etcd.json': JSON.stringify({ header: {}, kvs, count: 2 }), '.env': 'A=1\n' });
     const refused = await confman(['import', '--from', 'etcd', 'tree/etcd.json']);
     expect(refused.code).toBe(1);
     expect(refused.stderr).toContain('1 refused, so nothing was imported');
@@ -262,7 +262,7 @@ describe('import --from', () => {
   });
 
   test('maps a Vault secret to the same entry, whether its file or the whole folder is imported', async () => {
-    plant({ 'shop/db.json': '{"request_id":"r","data":{"data":{"user":"u"},"metadata":{}}}', 'notes.txt': 'x' }, 'secret');
+    writeTree({ 'shop/db.json': '{"request_id":"r","data":{"data":{"user":"u"},"metadata":{}}}', 'notes.txt': 'x' }, 'secret');
     expect((await confman(['import', '--from', 'vault', 'secret/'])).stdout).toContain('1 new');
     expect(api.entries('secret')).toMatchObject([{ key: 'shop/db/user', value: 'u' }]);
     expect((await confman(['import', '--from', 'vault', 'secret/shop/db.json'])).stdout).toContain('0 new, 0 changed, 1 equal');
@@ -271,7 +271,7 @@ describe('import --from', () => {
 
 describe('export', () => {
   test('is the inverse of import to the byte', async () => {
-    plant({
+    writeTree({
       'a/x.json': '{"a":1}',
       'a/b/y.yaml': 'a: 1\n',
       'a/bad.json': '{',
@@ -285,7 +285,7 @@ describe('export', () => {
     expect((await confman(['import', 'tree'])).code).toBe(0);
     const ended = await confman(['export', 'out']);
     expect(ended).toMatchObject({ code: 0 });
-    expect(harvest('out')).toEqual(harvest('tree'));
+    expect(readTree('out')).toEqual(readTree('tree'));
   });
 
   test('brings keys and types back that file names cannot hold', async () => {
@@ -320,7 +320,7 @@ describe('export', () => {
       api.put(namespace, key, `${namespace} ${key}`);
     const before = api.namespaces().flatMap((namespace) => api.entries(namespace).map(({ key, value }) => `${namespace} ${key} ${value}`));
     expect((await confman(['export', 'out'])).code).toBe(0);
-    const paths = Object.keys(harvest('out'));
+    const paths = Object.keys(readTree('out'));
     expect(new Set(paths.map((path) => path.toLowerCase())).size).toBe(7);
     expect(paths).toContain('a/b/c');
     api.clear();
@@ -333,17 +333,17 @@ describe('export', () => {
     for (const key of ['a', 'b', 'sub/x']) api.put('app', key, '1');
     api.put('app/sub', 'y', '1');
     expect((await confman(['export', 'out'])).code).toBe(0);
-    plant({ 'app/mine': 'm' }, 'out');
+    writeTree({ 'app/mine': 'm' }, 'out');
     api.clear();
     api.put('app', 'a', '2');
     api.put('app/b', 'now-a-folder', '3');
     const ended = await confman(['export', 'out', '--force']);
     expect(ended.stdout).toContain('removed  app/sub/y: its entry no longer exists');
-    expect(Object.keys(harvest('out')).toSorted()).toEqual(['app/a', 'app/b/now-a-folder', 'app/mine']);
-    expect(existsSync(join(bed.cwd, 'out', 'app', 'sub'))).toBe(false);
+    expect(Object.keys(readTree('out')).toSorted()).toEqual(['app/a', 'app/b/now-a-folder', 'app/mine']);
+    expect(existsSync(join(workspace.cwd, 'out', 'app', 'sub'))).toBe(false);
     // An export of another part of the cluster does not remove the earlier one.
     expect((await confman(['export', 'out', '--namespace', 'app/b', '--force'])).code).toBe(0);
-    expect(Object.keys(harvest('out')).toSorted()).toEqual(['app/a', 'app/b/now-a-folder', 'app/mine', 'now-a-folder']);
+    expect(Object.keys(readTree('out')).toSorted()).toEqual(['app/a', 'app/b/now-a-folder', 'app/mine', 'now-a-folder']);
   });
 
   test('takes a part of the tree when asked', async () => {
@@ -351,23 +351,23 @@ describe('export', () => {
     api.put('teams/a/prod', 'k', '2');
     api.put('teams/ab', 'k', '3');
     expect((await confman(['export', 'part', '--prefix', 'teams/a'])).code).toBe(0);
-    expect(Object.keys(harvest('part')).toSorted()).toEqual(['k', 'prod/k']);
+    expect(Object.keys(readTree('part')).toSorted()).toEqual(['k', 'prod/k']);
     expect((await confman(['export', 'one', '--namespace', 'teams/a'])).code).toBe(0);
-    expect(Object.keys(harvest('one'))).toEqual(['k']);
+    expect(Object.keys(readTree('one'))).toEqual(['k']);
     expect((await confman(['import', 'part', '--prefix', 'copy'])).code).toBe(0);
     expect([...api.entries('copy'), ...api.entries('copy/prod')].map(({ value }) => value)).toEqual(['1', '2']);
   });
 
   test('writes into an empty folder only, unless forced', async () => {
     api.put('app', 'k', 'new');
-    plant({ 'app/k': 'old' }, 'out');
+    writeTree({ 'app/k': 'old' }, 'out');
     expect((await confman(['export', 'out'])).code).toBe(2);
     expect((await confman(['export', 'out', '--force'])).code).toBe(0);
-    expect(readFileSync(join(bed.cwd, 'out', 'app', 'k'), 'utf8')).toBe('new');
+    expect(readFileSync(join(workspace.cwd, 'out', 'app', 'k'), 'utf8')).toBe('new');
   });
 
   test('writes nothing outside its folder, whatever a server sends', () => {
-    const root = join(bed.cwd, 'out');
+    const root = join(workspace.cwd, 'out');
     const writer = new TreeWriter(root, { overwrite: false, scope: 'all', folders: ['../cluster/up'] });
     const entry = {
       namespace: 'x',
@@ -386,6 +386,6 @@ describe('export', () => {
     writer.write(entry, '../cluster/up');
     expect(writer.written).toBe(0);
     expect(writer.refused).toHaveLength(3);
-    expect(existsSync(join(bed.cwd, 'up'))).toBe(false);
+    expect(existsSync(join(workspace.cwd, 'up'))).toBe(false);
   });
 });

@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isMap, isNode, isScalar, isSeq, visit } from 'yaml';
-import { isFault, lineFinder } from '../../../../lib/values/fault.ts';
+import { isViolation, lineFinder } from '../../../../lib/values/fault.ts';
 import { withoutComments } from '../../../../lib/values/json.ts';
 import { composeYaml } from '../../../../lib/values/yaml.ts';
 import type { Change } from '../../plan/plan.ts';
 
-export interface ValuePlace {
+export interface ValueLocation {
   readonly valuePointer?: string | undefined;
   readonly line?: number | undefined;
 }
@@ -18,7 +18,7 @@ type Finder = (line: number, steps: readonly string[], valueLine: number) => num
 /** For JSON and YAML. A path that leads through an alias or a masked name ends there. */
 function documentFinder(text: string): Finder | null {
   const documents = composeYaml(text);
-  if (isFault(documents)) return null;
+  if (isViolation(documents)) return null;
   const lineAt = lineFinder(text);
   const lineOf = (node: unknown): number | null => (isNode(node) && node.range ? lineAt(node.range[0]) : null);
   const values = new Map<number | null, unknown>();
@@ -72,7 +72,7 @@ function finderOf(file: string): Finder | null {
   return /\.(?:json|ya?ml)$/i.test(file) ? documentFinder(file.endsWith('.json') ? withoutComments(text) : text) : null;
 }
 
-export type LineOf = (change: Change, place: ValuePlace) => number | undefined;
+export type LineOf = (change: Change, location: ValueLocation) => number | undefined;
 
 /** Returns a function that parses each file at most once. Where it finds no better line, it gives that of the entry. */
 export function lineFinderIn(cwd: string): LineOf {

@@ -1,10 +1,9 @@
 /** Lists the files of a folder, without those that `.confmanignore` excludes. */
 import { type Dirent, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import ignore from 'ignore';
+import ignore, { type Ignore } from 'ignore';
 import { decodeText } from '../../../../lib/values/decode-text.ts';
-import { isLeftOut } from '../../../../lib/values/file-type.ts';
-import type { Ignore } from 'ignore';
+import { isIgnoredName } from '../../../../lib/values/file-type.ts';
 import type { Note, Refused } from '../../plan/source.ts';
 
 const IGNORE_NAME = '.confmanignore';
@@ -37,9 +36,9 @@ export function walkFolder(root: string, isExported: (path: string) => boolean =
       const name = item.name.toString('utf8');
       const path = folder + name;
       if (item === ignoreFile || isExcluded(rules, item.isDirectory() ? `${path}/` : path)) continue;
-      const odd = oddKind(item, name);
-      if (isLeftOut(name) && !isExported(path)) found.notes.push({ path, text: 'left out: it is not configuration' });
-      else if (odd !== null) found.refused.push({ path, reason: odd });
+      const unsupported = unsupportedReason(item, name);
+      if (isIgnoredName(name) && !isExported(path)) found.notes.push({ path, text: 'left out: it is not configuration' });
+      else if (unsupported !== null) found.refused.push({ path, reason: unsupported });
       else if (item.isFile()) found.paths.push(path);
       else {
         try {
@@ -86,7 +85,7 @@ function isExcluded(rules: ReadonlyMap<string, Rules>, path: string): boolean {
   return false;
 }
 
-function oddKind(item: Dirent<Buffer>, name: string): string | null {
+function unsupportedReason(item: Dirent<Buffer>, name: string): string | null {
   if (!Buffer.from(name).equals(item.name)) return 'its name is not UTF-8';
   if (item.isSymbolicLink()) return 'it is a symbolic link, which is not followed';
   return item.isFile() || item.isDirectory() ? null : 'it is neither a file nor a folder';

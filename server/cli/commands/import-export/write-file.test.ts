@@ -25,9 +25,9 @@ test('a full disk leaves the file of an earlier export as it was, and no part of
   // The limit is 8 blocks of 512 bytes, so the first write ends after 4 KiB and the next one fails.
   const script = 'ulimit -f 8; exec "$0" --import tsx --input-type=module -e "$1"';
   const env = { ...process.env, TSX_DISABLE_CACHE: '1' };
-  const told = execFileSync('sh', ['-c', script, process.execPath, program], { encoding: 'utf8', env, cwd: import.meta.dirname });
-  expect(told).toContain(`${old} cannot be written: EFBIG`);
-  expect(told).toContain(`${created} cannot be written: EFBIG`);
+  const output = execFileSync('sh', ['-c', script, process.execPath, program], { encoding: 'utf8', env, cwd: import.meta.dirname });
+  expect(output).toContain(`${old} cannot be written: EFBIG`);
+  expect(output).toContain(`${created} cannot be written: EFBIG`);
   expect([readdirSync(dir), readFileSync(old, 'utf8')]).toEqual([['old'], 'the old one']);
 });
 

@@ -3,7 +3,7 @@ import { readdirSync, rmdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeDirectory } from '../../../../lib/client/node/make-directory.ts';
 import { readFileIfAny } from '../../../../lib/client/node/atomic-file.ts';
-import { keyFault, namespaceFault } from '../../../../lib/contract/names.ts';
+import { keyError, namespaceError } from '../../../../lib/contract/names.ts';
 import { typeOfName } from '../../../../lib/values/file-type.ts';
 import {
   MANIFEST_NAME,
@@ -57,7 +57,7 @@ export class TreeWriter {
     makeDirectory(root);
     this.#earlier = parseManifest(readFileIfAny(join(root, MANIFEST_NAME)) ?? '');
     this.#taken.add(foldedPath(MANIFEST_NAME));
-    for (const folder of options.folders) if (namespaceFault(folder) === null) this.#placeFolder(folder);
+    for (const folder of options.folders) if (namespaceError(folder) === null) this.#assignFolder(folder);
   }
 
   get written(): number {
@@ -68,18 +68,18 @@ export class TreeWriter {
   write(entry: Entry, folder: string): void {
     const { namespace, key, value = '', type } = entry;
     // The server's names are checked, because they must not be able to place files outside the tree.
-    const odd = (folder === '' ? null : namespaceFault(folder)) ?? keyFault(key);
-    if (odd !== null) {
-      this.refused.push({ namespace, key, reason: odd });
+    const nameError = (folder === '' ? null : namespaceError(folder)) ?? keyError(key);
+    if (nameError !== null) {
+      this.refused.push({ namespace, key, reason: nameError });
       return;
     }
-    const directory = this.#placeFolder(folder);
+    const directory = this.#assignFolder(folder);
     const plain = fileNameOf(key, folder === '');
-    const name = this.#claim(directory, plain) ? plain : distinctName(plain, key);
+    const name = this.#isFree(directory, plain) ? plain : distinctName(plain, key);
     const path = directory === '' ? name : `${directory}/${name}`;
     this.#taken.add(foldedPath(path));
     const file = join(this.#root, path);
-    this.#clearWay(path);
+    this.#removeConflicts(path);
     makeDirectory(dirname(file));
     writeWholeFile(file, value, this.#options);
     this.#files.set(path, {
@@ -96,38 +96,38 @@ export class TreeWriter {
    */
   finish(): void {
     const earlier = this.#earlier;
-    const same = earlier?.scope === this.#options.scope;
-    for (const [path, about] of earlier?.files ?? []) {
+    const isSameScope = earlier?.scope === this.#options.scope;
+    for (const [path, metadata] of earlier?.files ?? []) {
       if (this.#files.has(path)) continue;
-      if (same) this.#remove(path);
-      else this.#files.set(path, about);
+      if (isSameScope) this.#remove(path);
+      else this.#files.set(path, metadata);
     }
-    const scope = earlier === null || same ? this.#options.scope : null;
-    const all = [...(same ? [] : (earlier?.skipped ?? [])), ...this.skipped];
+    const scope = earlier === null || isSameScope ? this.#options.scope : null;
+    const all = [...(isSameScope ? [] : (earlier?.skipped ?? [])), ...this.skipped];
     const skipped = [...new Map(all.map(({ folder, key }) => [`${folder} ${key}`, { folder, key }])).values()];
     writeWholeFile(join(this.#root, MANIFEST_NAME), formatManifest({ scope, files: this.#files, skipped }), this.#options);
   }
 
   /** Returns the folder of a namespace, with a different name if its own is in use. */
-  #placeFolder(folder: string): string {
+  #assignFolder(folder: string): string {
     const known = this.#folders.get(folder);
     if (known !== undefined) return known;
     const slash = folder.lastIndexOf('/');
-    const parent = this.#placeFolder(folder.slice(0, Math.max(0, slash)));
+    const parent = this.#assignFolder(folder.slice(0, Math.max(0, slash)));
     const plain = folder.slice(slash + 1);
-    const name = this.#claim(parent, plain) ? plain : distinctName(plain, folder);
+    const name = this.#isFree(parent, plain) ? plain : distinctName(plain, folder);
     const path = parent === '' ? name : `${parent}/${name}`;
     this.#taken.add(foldedPath(path));
     this.#folders.set(folder, path);
     return path;
   }
 
-  #claim(directory: string, name: string): boolean {
+  #isFree(directory: string, name: string): boolean {
     return !this.#taken.has(foldedPath(directory === '' ? name : `${directory}/${name}`));
   }
 
   /** Removes files of an earlier export that are in the way: a file where a folder is needed, or a folder where a file is needed. */
-  #clearWay(path: string): void {
+  #removeConflicts(path: string): void {
     const parts = path.split('/');
     for (const depth of parts.keys()) {
       const each = parts.slice(0, depth + 1).join('/');

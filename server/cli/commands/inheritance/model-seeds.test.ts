@@ -4,8 +4,8 @@ import { shardsFixture } from '../../../features/shards/testing/shards-fixture.t
 import { runModel } from './testing/model.ts';
 
 const SEEDS = Array.from({ length: Number(process.env['CONFMAN_SEEDS'] ?? 8) }, (_, at) => at + 1);
-const bed = shardsFixture();
+const fixture = shardsFixture();
 
 test.each(SEEDS)('all readers and previews agree with the reference model, seed %i', async (seed) => {
-  expect(await runModel(bed(), seed, 24)).toEqual([]);
+  expect(await runModel(fixture(), seed, 24)).toEqual([]);
 });

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { shardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
 import { runModel } from './testing/model.ts';
 
-const bed = shardsFixture();
+const fixture = shardsFixture();
 
 test('all readers and previews agree with the reference model, seed 6', async () => {
-  expect(await runModel(bed(), 6, 15)).toEqual([]);
+  expect(await runModel(fixture(), 6, 15)).toEqual([]);
 });

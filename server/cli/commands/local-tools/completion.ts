@@ -2,7 +2,7 @@ import { UsageError } from '../../exit.ts';
 import type { Command } from 'commander';
 import type { Run } from '../../declaration.ts';
 
-interface Offer {
+interface CompletionSet {
   /** Words of the command line after which these completions are offered, such as `confman` or `confman keys`. */
   readonly after: readonly string[];
   readonly words: readonly { readonly word: string; readonly doc: string }[];
@@ -11,16 +11,16 @@ interface Offer {
 /** Prints a completion script for the commands of this build. */
 export function completion(program: Command): (run: Run, args: readonly string[]) => Promise<undefined> {
   return async ({ io }, [shell]) => {
-    const offers = offersOf(program, []);
+    const sets = completionSetsOf(program, []);
     switch (shell) {
       case 'bash':
-        await io.stdout.write(bash(offers));
+        await io.stdout.write(bash(sets));
         return undefined;
       case 'zsh':
-        await io.stdout.write(zsh(offers));
+        await io.stdout.write(zsh(sets));
         return undefined;
       case 'fish':
-        await io.stdout.write(fish(offers));
+        await io.stdout.write(fish(sets));
         return undefined;
       default:
         throw new UsageError('the shell is bash, zsh or fish');
@@ -28,7 +28,7 @@ export function completion(program: Command): (run: Run, args: readonly string[]
   };
 }
 
-function offersOf(command: Command, path: readonly string[]): readonly Offer[] {
+function completionSetsOf(command: Command, path: readonly string[]): readonly CompletionSet[] {
   const global = path.length === 0 ? [] : rootOf(command).options;
   const flags = [...command.options, ...global].flatMap(({ long, description }) =>
     long === undefined || long === null ? [] : [{ word: long, doc: description }],
@@ -36,7 +36,7 @@ function offersOf(command: Command, path: readonly string[]): readonly Offer[] {
   const commands = command.commands.map((child) => ({ word: child.name(), doc: child.description() }));
   return [
     { after: path, words: [...commands, ...flags] },
-    ...command.commands.flatMap((child) => offersOf(child, [...path, child.name()])),
+    ...command.commands.flatMap((child) => completionSetsOf(child, [...path, child.name()])),
   ];
 }
 
@@ -49,17 +49,17 @@ function plain(text: string): string {
   return text.replaceAll(/["'`$\\\n[\]:]/g, ' ');
 }
 
-function cases(offers: readonly Offer[], line: (offer: Offer) => string): string {
+function cases(sets: readonly CompletionSet[], line: (set: CompletionSet) => string): string {
   // The longest path comes first, because the first matching case is used.
-  return offers
+  return sets
     .toSorted((a, b) => b.after.length - a.after.length)
     .map(line)
     .join('\n');
 }
 
-function bash(offers: readonly Offer[]): string {
+function bash(sets: readonly CompletionSet[]): string {
   const lines = cases(
-    offers,
+    sets,
     ({ after, words }) => `    "${after.map((word) => `${word} `).join('')}"*) words="${words.map(({ word }) => word).join(' ')}" ;;`,
   );
   return `# confman completion for bash: source <(confman completion bash)
@@ -75,9 +75,9 @@ complete -F _confman confman ./confman
 `;
 }
 
-function zsh(offers: readonly Offer[]): string {
+function zsh(sets: readonly CompletionSet[]): string {
   const lines = cases(
-    offers,
+    sets,
     ({ after, words }) =>
       `    "${after.map((word) => `${word} `).join('')}"*) offered=(${words.map(({ word, doc }) => `"${word}:${plain(doc)}"`).join(' ')}) ;;`,
   );
@@ -95,8 +95,8 @@ if [ "$funcstack[1]" = "_confman" ]; then _confman "$@"; else compdef _confman c
 `;
 }
 
-function fish(offers: readonly Offer[]): string {
-  const lines = offers.flatMap(({ after, words }) => {
+function fish(sets: readonly CompletionSet[]): string {
+  const lines = sets.flatMap(({ after, words }) => {
     const condition =
       after.length === 0 ? '__fish_use_subcommand' : after.map((word) => `__fish_seen_subcommand_from ${word}`).join('; and ');
     return words.map(({ word, doc }) => {

@@ -24,8 +24,8 @@ export async function runConfigCheck(argv: readonly string[], io: Io): Promise<n
     await checkPeerCertificate(settings);
     (await import('../../../main/public-tls.ts')).checkPublicCertificate(settings);
     await show(io, format, nodeTable, resolved);
-    const marked = secretBomAdvice(settings.clusterSecret);
-    if (marked !== null) await io.stderr.write(`confman: ${marked}\n`);
+    const bomAdvice = secretBomAdvice(settings.clusterSecret);
+    if (bomAdvice !== null) await io.stderr.write(`confman: ${bomAdvice}\n`);
   }
   return EXIT.ok;
 }

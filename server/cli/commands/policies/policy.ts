@@ -3,7 +3,7 @@ import { matchLines } from '../../../../lib/contract/policy-text.ts';
 import { linkChangeText } from '../../../../lib/contract/reach-text.ts';
 import { Policy, type PolicyChange } from '../../../../lib/contract/schemas/policies.ts';
 import { yamlData } from '../../../../lib/values/yaml-entries.ts';
-import { yamlFault } from '../../../../lib/values/yaml.ts';
+import { yamlViolation } from '../../../../lib/values/yaml.ts';
 import { confirmOption, flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
@@ -92,21 +92,21 @@ async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean)
   if (!isWeaker && (change.links?.lost ?? 0) === 0) return [];
   const what = isWeaker ? (isFile ? 'weakens it' : 'weakens the policy') : 'takes inherited values away';
   const warning = `${isFile ? 'the file replaces the whole policy, and' : 'this'} ${what}:\n${effectText(change)}`;
-  const canAsk = io.stdin.isTerminal && io.stderr.isTerminal;
-  if (!canAsk && !isFile) await io.stderr.write(`warning: ${warning}`);
+  const canPrompt = io.stdin.isTerminal && io.stderr.isTerminal;
+  if (!canPrompt && !isFile) await io.stderr.write(`warning: ${warning}`);
   else if (!(await confirm(io, `${warning}Save it?`)))
     throw new CommandError(
-      canAsk ? 'nothing was saved' : `${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`,
+      canPrompt ? 'nothing was saved' : `${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`,
     );
   return [...effectLines(change), ...(change.warnings ?? [])];
 }
 
 export async function deletePolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
   const [path, dryRun, unlink] = [pathArgument(pathText), flagOption(run, 'dryRun'), flagOption(run, 'unlink') || undefined];
-  const asks = !dryRun && !flagOption(run, 'yes');
-  if (asks && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
+  const prompts = !dryRun && !flagOption(run, 'yes');
+  if (prompts && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
   await withClient(run, async ({ client, write, output }) => {
-    if (asks) {
+    if (prompts) {
       const effect = effectText((await client.policies.delete(path, { ...write, unlink, dryRun: true })).data);
       if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
     }
@@ -179,8 +179,8 @@ function mismatchLines(mismatches: PolicyChange['mismatches']): readonly string[
 
 async function readData(run: Run, file: string): Promise<unknown> {
   const text = await readValueFile(run.io, file);
-  const fault = yamlFault(text);
-  if (fault !== null) throw new UsageError(`${file}:${fault.line}: ${fault.detail}`);
+  const syntaxError = yamlViolation(text);
+  if (syntaxError !== null) throw new UsageError(`${file}:${syntaxError.line}: ${syntaxError.detail}`);
   return yamlData(text) ?? null;
 }
 

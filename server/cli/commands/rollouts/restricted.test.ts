@@ -2,20 +2,20 @@
 import { afterAll, expect, test } from 'vitest';
 import { until } from '../../../../testing/harness/until.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
-import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 
 const prepared = rolloutFixture();
-const bed = new TestWorkspace();
-afterAll(() => bed.remove());
+const workspace = new TestWorkspace();
+afterAll(() => workspace.remove());
 
-async function cli({ n }: RolloutFixture, line: string): Promise<Ended> {
-  const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as('ann').key };
-  return bed.run(line.replaceAll('NS', n.name).split(' '), { env, stdin: 'a=new\npin=Hunter-3\n' });
+async function cli({ ns }: RolloutFixture, line: string): Promise<CliResult> {
+  const env = { CONFMAN_ENDPOINT: ns.fixture.urls.join(), CONFMAN_KEY: ns.as('ann').key };
+  return workspace.run(line.replaceAll('NS', ns.name).split(' '), { env, stdin: 'a=new\npin=Hunter-3\n' });
 }
 
 async function restricted(): Promise<RolloutFixture> {
   const r = await prepared({ restricted: ['pin'] });
-  await r.n.bed.api.put(`${r.n.path}/config/pin`, { value: 'Hunter-1' });
+  await r.ns.fixture.api.put(`${r.ns.path}/config/pin`, { value: 'Hunter-1' });
   expect((await cli(r, 'get NS pin')).code).toBe(6);
   return r;
 }
@@ -39,15 +39,15 @@ test('waiting for a rollout that is published succeeds', async () => {
   const instance = await r.connect('root');
   const ended = cli(r, 'put NS pin Hunter-2 --rollout --bake manual');
   expect(await Promise.race([r.next(instance), ended])).toHaveProperty('changes');
-  const body = { namespace: r.n.name, version: '0:0', rollout: (await r.n.show('root', 2)).rollout?.id, status: 'accepted' };
+  const body = { namespace: r.ns.name, version: '0:0', rollout: (await r.ns.show('root', 2)).rollout?.id, status: 'accepted' };
   await until('it is published', async () => {
-    await r.n.bed.apis.apps[1]?.inject({ method: 'POST', url: '/api/v1/readers', headers: r.headers(instance, 'root'), body });
+    await r.ns.fixture.apis.apps[1]?.inject({ method: 'POST', url: '/api/v1/readers', headers: r.headers(instance, 'root'), body });
     await cli(r, 'rollout advance NS');
-    return (await r.n.show('root', 2)).state === 'published';
+    return (await r.ns.show('root', 2)).state === 'published';
   });
   for (const { code, stdout, stderr } of [await ended, await cli(r, 'rollout status NS --watch')])
     expect([code, `${stdout}${stderr}`]).toEqual([0, expect.not.stringMatching(/reveal-required|Hunter/)]);
-  expect(await r.n.entries()).toContain('pin=Hunter-2@2');
+  expect(await r.ns.entries()).toContain('pin=Hunter-2@2');
 });
 
 test('other commands that write a restricted value succeed, and print none', async () => {

@@ -3,17 +3,17 @@ import { createClient } from '../../../../lib/client/create-client.ts';
 import type { SubscribeOptions } from '../../../../lib/client/view/options.ts';
 import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
-import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 import { Progress } from './progress.ts';
 
 const prepared = rolloutFixture();
-const bed = new TestWorkspace();
-afterAll(() => bed.remove());
+const workspace = new TestWorkspace();
+afterAll(() => workspace.remove());
 
 /** Runs a command line as an editor. `NS` stands for the namespace. */
-async function cli({ n }: RolloutFixture, line: string): Promise<Ended> {
-  const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as('ann').key };
-  return bed.run(line.replaceAll('NS', n.name).split(' '), { env, stdin: 'a=new\n' });
+async function cli({ ns }: RolloutFixture, line: string): Promise<CliResult> {
+  const env = { CONFMAN_ENDPOINT: ns.fixture.urls.join(), CONFMAN_KEY: ns.as('ann').key };
+  return workspace.run(line.replaceAll('NS', ns.name).split(' '), { env, stdin: 'a=new\n' });
 }
 
 test.each([
@@ -24,12 +24,12 @@ test.each([
   'promote NS-dev NS --yes --rollout',
 ])('"%s" waits, and exits with 7 after a rollback', async (line) => {
   const r = await prepared({ rollout: { required: true, bake: '5m' } });
-  await r.n.bed.api.put(`${r.n.path}-dev/config/a`, { value: 'new' });
+  await r.ns.fixture.api.put(`${r.ns.path}-dev/config/a`, { value: 'new' });
   const instance = await r.connect();
   const ended = cli(r, line);
   expect(await Promise.race([r.next(instance), ended])).toMatchObject({ changes: [{ key: 'a' }] });
   expect((await cli(r, 'rollout rollback NS')).code).toBe(0);
-  expect([(await ended).code, (await ended).stdout, await r.n.entries()]).toEqual([
+  expect([(await ended).code, (await ended).stdout, await r.ns.entries()]).toEqual([
     7,
     expect.stringContaining('stage 1 of 4: 1 of 1 instance\nrolled back: requested by ann\n'),
     ['a=0@1'],
@@ -39,7 +39,7 @@ test.each([
 test('a refused rollout leaves no open request', async () => {
   const r = await prepared();
   const { code, stderr } = await cli(r, 'put NS a 2 --rollout');
-  expect([code, stderr, (await r.n.show('ann', 2)).state]).toEqual([4, expect.stringContaining('no-instances'), 'closed']);
+  expect([code, stderr, (await r.ns.show('ann', 2)).state]).toEqual([4, expect.stringContaining('no-instances'), 'closed']);
 });
 
 test('starts, pauses, resumes, advances and watches', async () => {
@@ -50,7 +50,7 @@ test('starts, pauses, resumes, advances and watches', async () => {
   await cli(r, 'rollout start NS --bake manual --detach');
   const baking = await r.until({ counts: { accepted: 1 } }, 'accepted');
   expect((await cli(r, 'rollout status NS')).stdout).toContain(`accepted   ${instance}`);
-  const paused = `paused: requested by ann\nto continue: confman rollout resume ${r.n.name} 1\n`;
+  const paused = `paused: requested by ann\nto continue: confman rollout resume ${r.ns.name} 1\n`;
   for (const command of ['pause', 'status']) expect((await cli(r, `rollout ${command} NS`)).stdout).toContain(paused);
   await cli(r, 'rollout resume NS');
   await r.until({ status: baking.status }, 'accepted');
@@ -62,7 +62,7 @@ test('starts, pauses, resumes, advances and watches', async () => {
   });
   expect(await cli(r, 'rollout rollback NS')).toMatchObject({
     code: 4,
-    stderr: expect.stringContaining(`confman requests revert ${r.n.name} 1\n`) as string,
+    stderr: expect.stringContaining(`confman requests revert ${r.ns.name} 1\n`) as string,
   });
 
   const written: unknown[] = [];
@@ -71,28 +71,28 @@ test('starts, pauses, resumes, advances and watches', async () => {
 });
 
 test.each(['--max-unavailable 0%', '--accept-timeout 2h', '--max-silent 26', '--min-instances many'])('refuses %s', async (flags) => {
-  const { code, stderr } = await bed.run(['rollout', 'start', 'shop', ...flags.split(' ')]);
+  const { code, stderr } = await workspace.run(['rollout', 'start', 'shop', ...flags.split(' ')]);
   expect([code, stderr]).toEqual([2, expect.stringContaining(`${flags.split(' ')[0]} is a`)]);
 });
 
 test('takes the plan from the policy and the flags', async () => {
   const r = await prepared();
   await r.connect();
-  const env = { CONFMAN_ENDPOINT: r.n.bed.urls.join(), CONFMAN_KEY: r.n.bed.apis.adminKey };
+  const env = { CONFMAN_ENDPOINT: r.ns.fixture.urls.join(), CONFMAN_KEY: r.ns.fixture.apis.adminKey };
   const fields = ['rollout.stages=5,100', 'rollout.maxUnavailable=10%', 'rollout.paceWrites=true'];
-  expect(await bed.run(['policy', 'set', r.n.name, ...fields], { env })).toMatchObject({ code: 0 });
+  expect(await workspace.run(['policy', 'set', r.ns.name, ...fields], { env })).toMatchObject({ code: 0 });
   await cli(r, 'rollout start NS --max-unavailable 2 --accept-timeout 30s --max-silent 0% --min-instances 1 --detach');
   expect((await r.show()).plan).toMatchObject({ stages: [5, 100], maxUnavailable: 2, timeout: '30s', maxSilent: 0, minInstances: 1 });
 });
 
-async function subscribe({ n }: RolloutFixture, name: string, options: SubscribeOptions): Promise<void> {
+async function subscribe({ ns }: RolloutFixture, name: string, options: SubscribeOptions): Promise<void> {
   const client = createClient({
-    endpoints: n.bed.urls,
-    key: n.as('vic').key,
+    endpoints: ns.fixture.urls,
+    key: ns.as('vic').key,
     headers: { 'x-confman-client': name },
     onNotice: () => undefined,
   });
-  const view = await client.subscribe(n.name, options);
+  const view = await client.subscribe(ns.name, options);
   onTestFinished(() => view.close());
 }
 
@@ -122,7 +122,7 @@ test('shows a paced rollback, and forces it', async () => {
   await cli(r, 'rollout start NS --stages 100 --bake manual --detach');
   await eventually(r, 'rollout status NS').toContain('service web: 2 of 2 selected, 2 accepted');
   restart = new Promise(() => undefined);
-  const force = `confman rollout rollback ${r.n.name} 1 --immediate\n`;
+  const force = `confman rollout rollback ${r.ns.name} 1 --immediate\n`;
   expect((await cli(r, 'rollout rollback NS')).stdout).toContain(force);
   await eventually(r, 'rollout status NS').toContain(`still on the candidate: 1 instance. To return all at once: ${force}`);
   expect((await cli(r, 'rollout status NS')).stdout).toMatch(/\n {2}withdrawn +web-1 .*\n {2}withdrawn +web-2 /);

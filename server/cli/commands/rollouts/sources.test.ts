@@ -18,19 +18,22 @@ interface Consumer {
 
 /** Links a namespace to that of the fixture, with two instances of a service. */
 async function consumerOf(r: RolloutFixture, service: string): Promise<Consumer> {
-  const { bed, name: source } = r.n;
+  const { fixture, name: source } = r.ns;
   const name = `${service}-${source}`;
-  expect((await bed.api.put(`/api/v1/namespaces/${encodeURIComponent(name)}/policy`, { inherits: [source] })).status).toBe(200);
-  const key = String((await bed.api.post('/api/v1/keys', { name, role: 'editor', scope: [name] })).json['secret']);
+  expect((await fixture.api.put(`/api/v1/namespaces/${encodeURIComponent(name)}/policy`, { inherits: [source] })).status).toBe(200);
+  const key = String((await fixture.api.post('/api/v1/keys', { name, role: 'editor', scope: [name] })).json['secret']);
   const headers = (instance: string) => ({ ...r.headers(instance), authorization: `Bearer ${key}`, 'x-confman-service': service });
   for (const instance of [`${service}-first`, `${service}-second`])
     for (const layer of [name, `${source}&via=${name}`]) {
-      const stream = await EventReader.open(`${bed.urls[0]}/api/v1/watch?subtree=false&values=true&namespace=${layer}`, headers(instance));
+      const stream = await EventReader.open(
+        `${fixture.urls[0]}/api/v1/watch?subtree=false&values=true&namespace=${layer}`,
+        headers(instance),
+      );
       r.streams.set(`${instance} ${layer}`, stream);
       await stream.next(({ event }) => event === 'rollout');
     }
   const cli = async (line: string): Promise<string> => {
-    const env = { CONFMAN_ENDPOINT: bed.urls[0] ?? '', CONFMAN_KEY: key };
+    const env = { CONFMAN_ENDPOINT: fixture.urls[0] ?? '', CONFMAN_KEY: key };
     const { stdout, stderr } = await workspace.run(line.replaceAll('NS', name).split(' '), { env });
     return stdout + stderr;
   };
@@ -39,8 +42,8 @@ async function consumerOf(r: RolloutFixture, service: string): Promise<Consumer>
 
 async function shared(): Promise<RolloutFixture> {
   const r = await prepared({ rollout: { paceWrites: true } });
-  r.n.bed.apis.cluster.raiseLevel();
-  await r.n.setPolicy({ rollout: { paceWrites: true }, sharedWith: [`web-${r.n.name}`, `api-${r.n.name}`] });
+  r.ns.fixture.apis.cluster.raiseLevel();
+  await r.ns.setPolicy({ rollout: { paceWrites: true }, sharedWith: [`web-${r.ns.name}`, `api-${r.ns.name}`] });
   return r;
 }
 
@@ -50,8 +53,8 @@ test('name the source that is rolling out', async () => {
   expect(await cli('rollout status NS')).not.toContain('source');
   await r.start();
   for (const line of ['rollout status NS', 'rollout status NS --watch', 'clients NS'])
-    expect(await cli(line)).toContain(`the source ${r.n.name} is rolling out #1: confman rollout status ${r.n.name}`);
-  expect(await cli('rollout rollback NS')).toContain(`confman rollout rollback ${r.n.name}`);
+    expect(await cli(line)).toContain(`the source ${r.ns.name} is rolling out #1: confman rollout status ${r.ns.name}`);
+  expect(await cli('rollout rollback NS')).toContain(`confman rollout rollback ${r.ns.name}`);
 });
 
 test('the progress of a source says why its first stage bakes twice', async () => {
@@ -68,21 +71,26 @@ test('name the source that holds back their service, and no other consumer', asy
   const r = await shared();
   const [web, api] = [await consumerOf(r, 'web'), await consumerOf(r, 'api')];
   let sequence = 0;
-  const say = async (instance: string, status: string, failure?: object): Promise<unknown> => {
-    const body = { sequence: ++sequence, status, values: 'bad', namespaces: [{ namespace: r.n.name, keys: ['a'] }], failure };
-    const response = await r.n.bed.apis.apps[0]?.inject({ method: 'POST', url: '/api/v1/permits', headers: web.headers(instance), body });
+  const report = async (instance: string, status: string, failure?: object): Promise<unknown> => {
+    const body = { sequence: ++sequence, status, values: 'bad', namespaces: [{ namespace: r.ns.name, keys: ['a'] }], failure };
+    const response = await r.ns.fixture.apis.apps[0]?.inject({
+      method: 'POST',
+      url: '/api/v1/permits',
+      headers: web.headers(instance),
+      body,
+    });
     return response?.json<{ state: string }>().state;
   };
-  await expect.poll(async () => say('web-first', 'requested'), { timeout: 20_000 }).toBe('granted');
-  await say('web-first', 'failed', { source: 'program', exitCode: 3 });
-  await expect.poll(async () => say('web-second', 'requested')).toBe('held');
-  const waiting = say('web-second', 'held');
-  await expect.poll(async () => web.cli('clients NS')).toMatch(new RegExp(`web-second +held back in ${r.n.name}`));
-  expect(await web.cli('clients NS')).toMatch(new RegExp(`web-first +failed with the values of ${r.n.name}`));
+  await expect.poll(async () => report('web-first', 'requested'), { timeout: 20_000 }).toBe('granted');
+  await report('web-first', 'failed', { source: 'program', exitCode: 3 });
+  await expect.poll(async () => report('web-second', 'requested')).toBe('held');
+  const waiting = report('web-second', 'held');
+  await expect.poll(async () => web.cli('clients NS')).toMatch(new RegExp(`web-second +held back in ${r.ns.name}`));
+  expect(await web.cli('clients NS')).toMatch(new RegExp(`web-first +failed with the values of ${r.ns.name}`));
   for (const line of ['rollout status NS', 'rollout release NS', 'clients NS']) {
-    expect(await web.cli(line)).toContain(`confman rollout release ${r.n.name} --service web`);
+    expect(await web.cli(line)).toContain(`confman rollout release ${r.ns.name} --service web`);
     expect(await api.cli(line)).not.toContain('web');
   }
-  await r.n.bed.api.post(`${r.n.path}/restarts/release`, {});
+  await r.ns.fixture.api.post(`${r.ns.path}/restarts/release`, {});
   await waiting;
 });

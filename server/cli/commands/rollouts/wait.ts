@@ -18,11 +18,11 @@ import { Progress, fetchAdvice, returnLines } from './progress.ts';
 const POLL_MS = 500;
 const APPROVAL_POLL_MS = 2000;
 
-/** Repeats `look` until it returns something. The rollout outlasts an outage, and so does this. */
-async function poll<T>({ io }: Run, progress: Progress, intervalMs: number, look: () => Promise<T | null>): Promise<T> {
+/** Repeats `check` until it returns something. The rollout outlasts an outage, and so does this. */
+async function poll<T>({ io }: Run, progress: Progress, intervalMs: number, check: () => Promise<T | null>): Promise<T> {
   for (;;) {
     try {
-      const found = await look();
+      const found = await check();
       if (found !== null) return found;
     } catch (error) {
       if (!isConfmanError(error) || !error.retryable) throw error;

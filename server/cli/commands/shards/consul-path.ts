@@ -1,6 +1,6 @@
 /** Prints the entries that a path of Consul's protocol names, and where a new one would be stored. */
 import { isConfmanError } from '../../../../lib/client/errors.ts';
-import { type EntryName, candidatesOf, homeOf, pathFault, readablePath } from '../../../../lib/contract/paths.ts';
+import { type EntryName, candidatesOf, newEntryNameOf, pathError, readablePath } from '../../../../lib/contract/paths.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
@@ -9,9 +9,9 @@ import { withClient } from '../../with-client.ts';
 const ABSENT = ['entry-not-found', 'namespace-not-found', 'forbidden'] as const;
 
 /** Whether the requested object exists and the key may see it. */
-async function isThere(asked: Promise<unknown>): Promise<boolean> {
+async function exists(request: Promise<unknown>): Promise<boolean> {
   try {
-    await asked;
+    await request;
     return true;
   } catch (error) {
     if (ABSENT.some((code) => isConfmanError(error, code))) return false;
@@ -21,7 +21,7 @@ async function isThere(asked: Promise<unknown>): Promise<boolean> {
 
 export async function wherePath(run: Run, text: string): Promise<undefined> {
   const path = readablePath(text);
-  const fault = pathFault(path);
+  const fault = pathError(path);
   if (fault !== null) throw new UsageError(fault);
   const candidates = candidatesOf(path);
   await withClient(run, async ({ client, read, output }) => {
@@ -29,11 +29,11 @@ export async function wherePath(run: Run, text: string): Promise<undefined> {
     const entries: EntryName[] = [];
     const namespaces = new Set<string>();
     for (const { namespace, key } of candidates) {
-      if (!(await isThere(client.namespaces.get(namespace, latest)))) continue;
+      if (!(await exists(client.namespaces.get(namespace, latest)))) continue;
       namespaces.add(namespace);
-      if (await isThere(client.config.get(namespace, key, { ...latest, restricted: 'omit' }))) entries.push({ namespace, key });
+      if (await exists(client.config.get(namespace, key, { ...latest, restricted: 'omit' }))) entries.push({ namespace, key });
     }
-    const target = entries[0] ?? homeOf(path, (namespace) => namespaces.has(namespace));
+    const target = entries[0] ?? newEntryNameOf(path, (namespace) => namespaces.has(namespace));
     if (target === null) throw new CommandError(`no entry can have the path ${path}`);
     await print(run.io, output, { path, entries, target }, () => describe(path, entries, target));
   });

@@ -85,24 +85,24 @@ function describe({ epoch, groups, routes: prefixes, moves }: Registry): string 
   return parts.join('\n');
 }
 
-type Ask = (connection: Connection, options: ShardOptions) => Promise<Answer<ShardOutcome>>;
+type SendChange = (connection: Connection, options: ShardOptions) => Promise<Answer<ShardOutcome>>;
 
 /** Shows the plan of a change, asks for confirmation, and makes the change. */
-async function change(run: Run, ask: Ask, what: string): Promise<undefined> {
+async function change(run: Run, send: SendChange, prompt: string): Promise<undefined> {
   await withClient(run, async (connection) => {
     const { write, output } = connection;
     const dryRun = flagOption(run, 'dryRun');
-    const asks = !dryRun && !flagOption(run, 'yes') && run.io.stdin.isTerminal;
-    if (asks) {
-      const { data: plan } = await ask(connection, { ...write, dryRun: true });
-      if (!(await confirm(run.io, `${said(plan)}${what}?`))) throw new CommandError('nothing was changed');
+    const prompts = !dryRun && !flagOption(run, 'yes') && run.io.stdin.isTerminal;
+    if (prompts) {
+      const { data: plan } = await send(connection, { ...write, dryRun: true });
+      if (!(await confirm(run.io, `${outcomeText(plan)}${prompt}?`))) throw new CommandError('nothing was changed');
     }
-    const { data } = await ask(connection, { ...write, dryRun });
-    await print(run.io, output, data, () => said(data));
+    const { data } = await send(connection, { ...write, dryRun });
+    await print(run.io, output, data, () => outcomeText(data));
   });
 }
 
-function said(outcome: ShardOutcome): string {
+function outcomeText(outcome: ShardOutcome): string {
   const moves = outcome.plan
     ? outcome.moves.map(({ from, to, entries, rows, bytes }) => `${from} to ${to}: ${entries} entries, ${rows} revisions, ${bytes} bytes`)
     : outcome.moves.map(({ id, from, to }) => `${id}: ${from} to ${to}`);

@@ -3,11 +3,11 @@ import * as z from 'zod';
 import { openapiDocument } from '../openapi.ts';
 import { routeTable } from '../../route-table.ts';
 
-interface Answer {
+interface ResponseObject {
   readonly content?: Readonly<Record<string, { readonly schema: Readonly<Record<string, unknown>> }>>;
 }
 interface Document {
-  readonly paths: Readonly<Record<string, Readonly<Record<string, { readonly responses: Readonly<Record<string, Answer>> }>>>>;
+  readonly paths: Readonly<Record<string, Readonly<Record<string, { readonly responses: Readonly<Record<string, ResponseObject>> }>>>>;
   readonly components: { readonly schemas: Readonly<Record<string, unknown>> };
 }
 
@@ -16,7 +16,7 @@ const document = openapiDocument(routeTable(true), '0.0.0') as unknown as Docume
 const paths = Object.keys(document.paths)
   .toSorted((a, b) => Number(a.includes('{')) - Number(b.includes('{')))
   .map((path) => ({ path, pattern: new RegExp(`^${path.replaceAll('.', '\\.').replaceAll(/\{[a-z]+\}/g, '[^/]+')}$`) }));
-const judges = new Map<string, z.ZodType>();
+const validators = new Map<string, z.ZodType>();
 
 /** Differences between a JSON response and its description in the document; empty if there are none. */
 export function openapiViolations(method: string, address: string, status: number, json: unknown): readonly unknown[] {
@@ -24,18 +24,18 @@ export function openapiViolations(method: string, address: string, status: numbe
   const responses = document.paths[found?.path ?? '']?.[method.toLowerCase()]?.responses;
   // A path that is not in the document can only answer with a problem.
   if (responses === undefined) return status >= 400 ? [] : [`${method} ${address} is not in the document`];
-  const answer = responses[status] ?? responses['default'];
-  const [schema] = Object.entries(answer?.content ?? {}).flatMap(([type, media]) => (type.endsWith('json') ? [media.schema] : []));
+  const response = responses[status] ?? responses['default'];
+  const [schema] = Object.entries(response?.content ?? {}).flatMap(([type, media]) => (type.endsWith('json') ? [media.schema] : []));
   if (schema === undefined) return [`${method} ${found?.path} ${status} has no JSON in the document`];
-  return judgeOf(schema).safeParse(json).error?.issues ?? [];
+  return validatorOf(schema).safeParse(json).error?.issues ?? [];
 }
 
-function judgeOf(schema: Readonly<Record<string, unknown>>): z.ZodType {
+function validatorOf(schema: Readonly<Record<string, unknown>>): z.ZodType {
   const text = JSON.stringify(schema);
-  const known = judges.get(text);
+  const known = validators.get(text);
   if (known !== undefined) return known;
   const whole = JSON.stringify({ ...schema, $defs: document.components.schemas }).replaceAll('#/components/schemas/', '#/$defs/');
-  const judge = z.fromJSONSchema(JSON.parse(whole) as Parameters<typeof z.fromJSONSchema>[0]);
-  judges.set(text, judge);
-  return judge;
+  const validator = z.fromJSONSchema(JSON.parse(whole) as Parameters<typeof z.fromJSONSchema>[0]);
+  validators.set(text, validator);
+  return validator;
 }

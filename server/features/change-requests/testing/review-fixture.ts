@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect } from 'vitest';
 import type { ChangeRequest } from '../../../../lib/contract/schemas/change-requests.ts';
 import { ShardsFixture } from '../../shards/testing/shards-fixture.ts';
-import { type SuiteAnswer, fresh } from '../../../http/testing/suite-api.ts';
+import { type SuiteResponse, fresh } from '../../../http/testing/suite-api.ts';
 import type { TestApiOptions } from '../../testing/test-api.ts';
 import { groupRule, signInUser } from '../../identity/testing/test-users.ts';
 
@@ -14,13 +14,13 @@ export const put = (key: string, value: string, more: object = {}): object => ({
 
 /** One namespace. `who` is the name of a user, `root` for the first API key, or a secret. */
 export class TestNamespace {
-  readonly bed: ShardsFixture;
+  readonly fixture: ShardsFixture;
   readonly name: string;
   readonly path: string;
   readonly #keys: ReadonlyMap<string, string>;
 
-  constructor(bed: ShardsFixture, keys: ReadonlyMap<string, string>, name: string) {
-    this.bed = bed;
+  constructor(fixture: ShardsFixture, keys: ReadonlyMap<string, string>, name: string) {
+    this.fixture = fixture;
     this.#keys = keys;
     this.name = name;
     this.path = `/api/v1/namespaces/${encodeURIComponent(name)}`;
@@ -31,22 +31,22 @@ export class TestNamespace {
   }
 
   below(segment: string): TestNamespace {
-    return new TestNamespace(this.bed, this.#keys, `${this.name}/${segment}`);
+    return new TestNamespace(this.fixture, this.#keys, `${this.name}/${segment}`);
   }
 
-  async setPolicy(policy: object): Promise<SuiteAnswer> {
-    const answer = await this.bed.api.put(`${this.path}/policy?confirm=true`, policy);
-    expect(answer.status, answer.text).toBe(200);
-    return answer;
+  async setPolicy(policy: object): Promise<SuiteResponse> {
+    const response = await this.fixture.api.put(`${this.path}/policy?confirm=true`, policy);
+    expect(response.status, response.text).toBe(200);
+    return response;
   }
 
-  async propose(who: string, operations: readonly object[] = [put('a', '1'), put('b', '1')], more: object = {}): Promise<SuiteAnswer> {
-    return this.bed.api.post(`${this.path}/change-requests`, { title: 'Change', operations, ...more }, this.as(who));
+  async propose(who: string, operations: readonly object[] = [put('a', '1'), put('b', '1')], more: object = {}): Promise<SuiteResponse> {
+    return this.fixture.api.post(`${this.path}/change-requests`, { title: 'Change', operations, ...more }, this.as(who));
   }
 
   /** Posts to a request, by default about iteration 1. Returns the error code, or else the state of the request. */
   async act(who: string, route: string, body: object = {}): Promise<unknown> {
-    const { json } = await this.bed.api.post(`${this.path}/change-requests/${route}`, { iteration: 1, ...body }, this.as(who));
+    const { json } = await this.fixture.api.post(`${this.path}/change-requests/${route}`, { iteration: 1, ...body }, this.as(who));
     return json['code'] ?? json['state'];
   }
 
@@ -55,36 +55,36 @@ export class TestNamespace {
   }
 
   async show(who = 'ann', number = 1): Promise<ChangeRequest> {
-    return (await this.bed.api.get(`${this.path}/change-requests/${number}`, this.as(who))).json as ChangeRequest;
+    return (await this.fixture.api.get(`${this.path}/change-requests/${number}`, this.as(who))).json as ChangeRequest;
   }
 
   /** Numbers of this namespace's requests in the list of all namespaces. */
   async listed(who: string, query = ''): Promise<readonly number[]> {
-    const { json } = await this.bed.api.get(`/api/v1/change-requests${query}`, this.as(who));
+    const { json } = await this.fixture.api.get(`/api/v1/change-requests${query}`, this.as(who));
     return (json['items'] as readonly ChangeRequest[]).filter(({ namespace }) => namespace === this.name).map(({ number }) => number);
   }
 
   /** The entries as `key=value@revision`. */
   async entries(): Promise<readonly string[]> {
-    const { items = [] } = (await this.bed.api.get(`${this.path}/config`)).json as { items?: readonly Record<string, string>[] };
+    const { items = [] } = (await this.fixture.api.get(`${this.path}/config`)).json as { items?: readonly Record<string, string>[] };
     return items.map(({ key, value, revision }) => `${key}=${value}@${revision}`);
   }
 }
 
 /** Call at the top of a test file. Returns a function that makes a namespace with a policy, by default for one approval. */
 export function reviewFixture(options: TestApiOptions = {}): (policy?: object) => Promise<TestNamespace> {
-  let bed: ShardsFixture;
+  let fixture: ShardsFixture;
   const keys = new Map<string, string>();
   beforeAll(async () => {
-    bed = await ShardsFixture.start({ nodes: ['n1', 'n2'], ...options });
-    bed.apis.cluster.raiseLevel();
-    keys.set('root', bed.apis.adminKey);
-    for (const [name, role] of Object.entries(RULES)) await bed.api.put(`/api/v1/access-rules/${name}`, groupRule(name, role));
-    for (const [name, group] of Object.entries(USERS)) keys.set(name, signInUser(bed.apis.cluster, name, [group]));
+    fixture = await ShardsFixture.start({ nodes: ['n1', 'n2'], ...options });
+    fixture.apis.cluster.raiseLevel();
+    keys.set('root', fixture.apis.adminKey);
+    for (const [name, role] of Object.entries(RULES)) await fixture.api.put(`/api/v1/access-rules/${name}`, groupRule(name, role));
+    for (const [name, group] of Object.entries(USERS)) keys.set(name, signInUser(fixture.apis.cluster, name, [group]));
   });
-  afterAll(async () => bed.apis.close());
+  afterAll(async () => fixture.apis.close());
   return async (policy = { review: { approvals: 1 } }) => {
-    const namespace = new TestNamespace(bed, keys, `shop/${fresh('n')}`);
+    const namespace = new TestNamespace(fixture, keys, `shop/${fresh('n')}`);
     await namespace.setPolicy(policy);
     return namespace;
   };

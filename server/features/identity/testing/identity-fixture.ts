@@ -69,13 +69,13 @@ export class IdentityFixture {
 
   /** Starts nodes that stop when the test ends. */
   static async start(settings: Partial<ApiSettings> = {}, level = COMMAND_LEVEL_MAX): Promise<IdentityFixture> {
-    const bed = new IdentityFixture(await TestIssuer.start('ES256'), settings, level);
+    const fixture = new IdentityFixture(await TestIssuer.start('ES256'), settings, level);
     onTestFinished(async () => {
-      await Promise.all([bed.apis.close(), bed.issuer.stop()]);
-      rmSync(bed.#folder, { recursive: true });
+      await Promise.all([fixture.apis.close(), fixture.issuer.stop()]);
+      rmSync(fixture.#folder, { recursive: true });
     });
-    bed.urls = await bed.apis.listen();
-    return bed;
+    fixture.urls = await fixture.apis.listen();
+    return fixture;
   }
 
   trust(issuers: readonly object[]): void {

@@ -15,51 +15,51 @@ export function valuesOf({ entries }: Snapshot): Record<string, string> {
 }
 
 /** @returns the status and the body */
-export async function ask(
+export async function fetchText(
   { url, key }: Caller,
   path: string,
-  more: Readonly<Record<string, string>> = {},
+  extraHeaders: Readonly<Record<string, string>> = {},
   method = 'GET',
 ): Promise<string> {
   const body = method === 'GET' ? null : '{}';
-  const headers = { authorization: `Bearer ${key}`, ...(body === null ? {} : { 'content-type': 'application/json' }), ...more };
+  const headers = { authorization: `Bearer ${key}`, ...(body === null ? {} : { 'content-type': 'application/json' }), ...extraHeaders };
   const response = await fetch(url + path, { method, body, headers });
   return `${response.status} ${await response.text()}`;
 }
 
 /** The ids of the routes whose response has a text, with `shop` or `shared` in every place that takes a namespace, and `broker` as the key. */
-export async function routesWith(caller: Caller, text: string): Promise<readonly string[]> {
+export async function routesExposing(caller: Caller, text: string): Promise<readonly string[]> {
   const found = new Set<string>();
   for (const { id, method, path } of routeTable(false).filter(({ kind }) => kind !== 'stream' && kind !== 'write')) {
     for (const namespace of ['shop', 'shared']) {
       const url = path.replace(':namespace', namespace).replace(':key', 'broker').replaceAll(/:\w+/g, '1');
       for (const query of ['', `?namespace=${namespace}`, '?namespace=shop&previews=true&inherited=true', '?search=marker', '?revision=2'])
-        if ((await ask(caller, url + query, {}, method)).includes(text)) found.add(id);
+        if ((await fetchText(caller, url + query, {}, method)).includes(text)) found.add(id);
     }
   }
   for (const path of ['/v1/kv/shop/broker?raw', '/v1/kv/shared/broker?raw'])
-    if ((await ask(caller, path)).includes(text)) found.add('consul');
+    if ((await fetchText(caller, path)).includes(text)) found.add('consul');
   return [...found].toSorted();
 }
 
-export interface Lagging extends Caller {
+export interface LaggingNode extends Caller {
   readonly client: ConfmanClient;
   /** Pauses applying on the node, in a group that `choice` may pick. @returns a function that resumes it */
-  readonly hold: (choice: number) => Promise<() => unknown>;
+  readonly pause: (choice: number) => Promise<() => unknown>;
   readonly waiters: () => Promise<number>;
   /** Called three times between steps. */
   readonly disturb: () => Promise<unknown>;
 }
 
 /** Changes three layers and their links at random, and compares a view and a read at a lagging node with a plain merge. */
-export async function compareWithModel({ config, policies }: ConfmanClient, late: Lagging, seed: number): Promise<void> {
+export async function compareWithModel({ config, policies }: ConfmanClient, lagging: LaggingNode, seed: number): Promise<void> {
   const random = new SeededRandom(seed);
   const [base, shared, own] = ['base/model', 'shared/model', 'shop/model'];
   const model = new Map([base, shared, own].map((namespace) => [namespace, new Map([['k0', namespace]])]));
   for (const namespace of model.keys()) await config.put(namespace, 'k0', { value: namespace });
   await policies.put(base, { sharedWith: [own] });
   const minVersion = (await policies.put(shared, { sharedWith: [own] })).meta.token ?? '';
-  const view = await late.client.subscribe(own, { minVersion, consistency: 'linearizable' });
+  const view = await lagging.client.subscribe(own, { minVersion, consistency: 'linearizable' });
   let inherits: string[] = [];
   const change = async (value: string): Promise<{ readonly meta: { readonly token: string | null } }> => {
     const [[namespace, layer], key] = [random.pick([...model]), random.pick(['k0', 'k1', 'k2'])];
@@ -71,12 +71,12 @@ export async function compareWithModel({ config, policies }: ConfmanClient, late
   };
   try {
     for (let step = 0; step < 40; step++) {
-      if (step % 13 === 12) await late.disturb();
-      const release = await late.hold(random.below(2));
+      if (step % 13 === 12) await lagging.disturb();
+      const release = await lagging.pause(random.below(2));
       const token = (await change(`v${step}`)).meta.token ?? '';
       const results = Promise.all([
         view.atLeast(token).then(() => valuesOf(view.snapshot())),
-        ask(late, `/api/v1/namespaces/${encodeURIComponent(own)}/resolved?format=json&plain=true`, {
+        fetchText(lagging, `/api/v1/namespaces/${encodeURIComponent(own)}/resolved?format=json&plain=true`, {
           'x-confman-min-version': token,
           'x-confman-max-wait': '30s',
         }).then((text) => JSON.parse(text.slice(4)) as unknown),
@@ -84,7 +84,7 @@ export async function compareWithModel({ config, policies }: ConfmanClient, late
       // Whatever does not wait for the node has responded by then, with a wrong result.
       let hasResponded = false;
       void results.finally(() => (hasResponded = true));
-      await expect.poll(async () => hasResponded || (await late.waiters()) > 0, { interval: 5 }).toBe(true);
+      await expect.poll(async () => hasResponded || (await lagging.waiters()) > 0, { interval: 5 }).toBe(true);
       await release();
       const merged = Object.fromEntries([...inherits, own].flatMap((namespace) => [...(model.get(namespace) ?? [])]));
       expect(await results, `step ${step}`).toEqual([merged, merged]);

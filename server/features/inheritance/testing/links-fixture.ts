@@ -6,33 +6,37 @@ import type { CreateKeyRequest } from '../../../../lib/contract/schemas/access.t
 import { type ShardsFixture, shardsFixture } from '../../shards/testing/shards-fixture.ts';
 
 export interface LinksFixture {
-  readonly bed: () => ShardsFixture;
+  readonly fixture: () => ShardsFixture;
   /** A client of one node; by default the administrator's, at the leader. Its views end with the test. */
   readonly client: (key?: string, node?: number, options?: Partial<ClientOptions>) => ConfmanClient;
-  readonly keyOf: (request: Omit<CreateKeyRequest, 'name'>) => Promise<string>;
+  readonly createKey: (request: Omit<CreateKeyRequest, 'name'>) => Promise<string>;
 }
 
 export function linksFixture(): LinksFixture {
-  const bed = shardsFixture();
-  const client = (key = bed().apis.adminKey, node = 0, options: Partial<ClientOptions> = {}): ConfmanClient => {
-    const made = createClient({ endpoints: [bed().urls[node] ?? ''], key, onNotice: () => undefined, ...options });
-    const subscribe = made.subscribe.bind(made);
-    made.subscribe = async (...args) => {
+  const fixture = shardsFixture();
+  const client = (key = fixture().apis.adminKey, node = 0, options: Partial<ClientOptions> = {}): ConfmanClient => {
+    const created = createClient({ endpoints: [fixture().urls[node] ?? ''], key, onNotice: () => undefined, ...options });
+    const subscribe = created.subscribe.bind(created);
+    created.subscribe = async (...args) => {
       const view = await subscribe(...args);
       onTestFinished(() => view.close());
       return view;
     };
-    return made;
+    return created;
   };
   beforeEach(async () => {
-    bed().apis.cluster.raiseLevel();
-    await bed().group('g');
-    await bed().routed('shared', 'g');
+    fixture().apis.cluster.raiseLevel();
+    await fixture().group('g');
+    await fixture().routed('shared', 'g');
     const { config, policies } = client();
     await config.put('shared', 'broker', { value: 'amqp://one' });
     await config.put('shop', 'port', { value: '80' });
     await policies.put('shared', { sharedWith: ['shop', 'search'] });
   });
   let keys = 0;
-  return { bed, client, keyOf: async (request) => (await client().keys.create({ name: `key-${++keys}`, ...request })).data.secret ?? '' };
+  return {
+    fixture,
+    client,
+    createKey: async (request) => (await client().keys.create({ name: `key-${++keys}`, ...request })).data.secret ?? '',
+  };
 }

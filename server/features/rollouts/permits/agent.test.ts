@@ -1,19 +1,33 @@
 import { expect, test } from 'vitest';
 import { PermitAgent } from './agent.ts';
-import type { Ask, Batch, BatchResponse } from './messages.ts';
+import type { SwitchRequest, Batch, BatchResponse } from './messages.ts';
 
 test('a coordinator up to 0.4.0 gets no report of availability, which it would take for the return of a permit', async () => {
   const stopping = new AbortController();
-  const received: Ask['status'][] = [];
+  const received: SwitchRequest['status'][] = [];
   const send = ({ asks }: Batch): Promise<BatchResponse> => {
     received.push(...asks.map(([, { status }]) => status));
     return Promise.resolve({ epoch: 'e', verdicts: asks.map(([id]) => [id, 'granted']) });
   };
-  const ports = { id: 'n1', hasLeader: () => true, isHeld: () => false, monotonicMs: () => 0, openMax: 10, onChange: () => undefined };
-  const agent = new PermitAgent({ ...ports, send, stopping: stopping.signal });
-  const request = async (status: Ask['status'], sequence: number): Promise<string> => {
-    const ask = { instance: 'i', name: 'web-1', callerId: 'k', service: 'web', values: 'new', claims: [], status, sequence };
-    return agent.request({ ask, waitMs: 60_000, gone: stopping.signal, returning: [], subject: '', claims: () => Promise.resolve([]) });
+  const dependencies = {
+    id: 'n1',
+    hasLeader: () => true,
+    isHeld: () => false,
+    monotonicMs: () => 0,
+    openMax: 10,
+    onChange: () => undefined,
+  };
+  const agent = new PermitAgent({ ...dependencies, send, stopping: stopping.signal });
+  const request = async (status: SwitchRequest['status'], sequence: number): Promise<string> => {
+    const switchRequest = { instance: 'i', name: 'web-1', callerId: 'k', service: 'web', values: 'new', claims: [], status, sequence };
+    return agent.request({
+      switchRequest,
+      waitMs: 60_000,
+      signal: stopping.signal,
+      returning: [],
+      subject: '',
+      claims: () => Promise.resolve([]),
+    });
   };
   expect([await request('switching', 1), await request('unready', 2)]).toEqual(['granted', 'none']);
   expect(new Set(received)).toEqual(new Set(['switching']));

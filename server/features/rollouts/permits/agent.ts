@@ -5,7 +5,7 @@ import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { onAbort } from '../../../../lib/kernel/on-abort.ts';
 import type { MonotonicMs } from '../../../clock/clock.ts';
 import { ServiceError } from '../../../services/errors.ts';
-import { type Ask, type Batch, type BatchResponse, isAsking } from './messages.ts';
+import { type SwitchRequest, type Batch, type BatchResponse, isRequesting } from './messages.ts';
 
 /** Pause between two batches while instances wait, and while requests keep arriving. */
 const POLL_MS = 100;
@@ -14,11 +14,11 @@ const BATCH_MAX = 1000;
 /** Time without a coordinator or leader after which waiting instances are sent to another node. */
 const CONTACT_MS = 5000;
 /** Interval at which the limits of waiting instances are looked up again. */
-const REVIEW_MS = 500;
+const RECHECK_MS = 500;
 /** Time in which an instance that goes on waiting sends its next request. */
 const GAP_MS = 1000;
 
-export interface AgentPorts {
+export interface AgentDependencies {
   /** Unique among all nodes and their restarts. */
   readonly id: string;
   /** @returns null if the coordinator has not responded */
@@ -26,7 +26,7 @@ export interface AgentPorts {
   /** Whether this node is in contact with a leader. A coordinator that does not respond is then only busy or new. */
   readonly hasLeader: () => boolean;
   /** Whether this node's replica has a hold that stops the switch. */
-  readonly isHeld: (ask: Ask) => boolean;
+  readonly isHeld: (switchRequest: SwitchRequest) => boolean;
   readonly monotonicMs: () => MonotonicMs;
   readonly stopping: AbortSignal;
   readonly openMax: number;
@@ -35,14 +35,14 @@ export interface AgentPorts {
 }
 
 export interface OpenRequest {
-  readonly ask: Ask;
+  readonly switchRequest: SwitchRequest;
   readonly waitMs: number;
-  readonly gone: AbortSignal;
+  readonly signal: AbortSignal;
   /** Namespaces in which the instance still runs a candidate that was withdrawn. */
   readonly returning: readonly string[];
   /** Requests with the same `subject` have the same claims. */
   readonly subject: string;
-  readonly claims: () => Promise<Ask['claims']>;
+  readonly claims: () => Promise<SwitchRequest['claims']>;
   /** Called before the response to a renewal if the other instances use up the limit. */
   readonly onAtLimit?: () => void;
 }
@@ -53,42 +53,44 @@ interface Pending extends OpenRequest {
   readonly settle: (state: PermitState | null) => void;
 }
 
-const isWaiting = ({ status }: Ask): boolean => status === 'waiting' || status === 'held';
+const isWaiting = ({ status }: SwitchRequest): boolean => status === 'waiting' || status === 'held';
 
 export class PermitAgent {
-  readonly #ports: AgentPorts;
+  readonly #dependencies: AgentDependencies;
   readonly #pending = new Map<number, Pending>();
-  readonly #unsent = new Map<number, Ask>();
+  readonly #unsent = new Map<number, SwitchRequest>();
   /** By instance, the requests that have just ended with the state that it knew. */
-  readonly #between = new Map<string, OpenRequest>();
+  readonly #betweenPolls = new Map<string, OpenRequest>();
   #lastId = 0;
   #epoch = '';
   #isRunning = false;
   #wake: (() => void) | null = null;
 
-  constructor(ports: AgentPorts) {
-    this.#ports = ports;
+  constructor(dependencies: AgentDependencies) {
+    this.#dependencies = dependencies;
   }
 
   /** The requests of instances that know that they wait, or are held back. */
   get waiting(): readonly OpenRequest[] {
-    return [...this.#pending.values(), ...this.#between.values()].filter(({ ask }) => isWaiting(ask));
+    return [...this.#pending.values(), ...this.#betweenPolls.values()].filter(({ switchRequest }) => isWaiting(switchRequest));
   }
 
   /** Resolves when the state differs from the one that the instance knows, or after `waitMs`. @throws ServiceError without a leader */
   async request(request: OpenRequest): Promise<PermitState> {
-    const { openMax, stopping, hasLeader, isHeld } = this.#ports;
-    const { ask, gone } = request;
+    const { openMax, stopping, hasLeader, isHeld } = this.#dependencies;
+    const { switchRequest, signal } = request;
     // Renewals and reports end at once, and are never refused.
-    if (isWaiting(ask) && this.#pending.size >= openMax)
+    if (isWaiting(switchRequest) && this.#pending.size >= openMax)
       throw new ServiceError('too-busy', `${openMax} instances already wait for a permit on this node`, { retryAfterMs: 5000 });
     const state = await this.#open(request);
     if (state !== null) return state;
     // After errors, instances go ahead without a permit. Overload must not cause that.
-    if (isAsking(ask.status) && !gone.aborted && !stopping.aborted && hasLeader()) return isHeld(ask) ? 'held' : 'waiting';
-    if (isAsking(ask.status)) this.cancel(ask);
+    if (isRequesting(switchRequest.status) && !signal.aborted && !stopping.aborted && hasLeader())
+      return isHeld(switchRequest) ? 'held' : 'waiting';
+    if (isRequesting(switchRequest.status)) this.cancel(switchRequest);
     // The instance may exit before there is a leader again.
-    if (ask.status === 'failed' && this.#pending.size < openMax) void this.#open({ ...request, waitMs: SILENT_MS, gone: stopping });
+    if (switchRequest.status === 'failed' && this.#pending.size < openMax)
+      void this.#open({ ...request, waitMs: SILENT_MS, signal: stopping });
     throw new ServiceError('no-leader', 'this node has no contact with the leader, which grants permits', {
       leader: null,
       retryAfterMs: 500,
@@ -96,60 +98,60 @@ export class PermitAgent {
   }
 
   async #open(request: OpenRequest): Promise<PermitState | null> {
-    const { stopping, onChange } = this.#ports;
-    const { ask, waitMs, gone } = request;
-    const waits = isWaiting(ask);
+    const { stopping, onChange } = this.#dependencies;
+    const { switchRequest, waitMs, signal: gone } = request;
+    const waits = isWaiting(switchRequest);
     const id = ++this.#lastId;
     const releases: (() => void)[] = [];
     const state = await new Promise<PermitState | null>((settle) => {
       const pending: Pending = { ...request, state: null, settle };
-      const timer = setTimeout(() => settle(isAsking(ask.status) ? pending.state : null), waitMs);
+      const timer = setTimeout(() => settle(isRequesting(switchRequest.status) ? pending.state : null), waitMs);
       releases.push(() => clearTimeout(timer), ...[gone, stopping].map((signal) => onAbort(signal, () => settle(null))));
       this.#pending.set(id, pending);
-      this.#queue(id, ask);
-      const hasWaited = !isAvailability(ask.status) && this.#between.delete(ask.instance);
+      this.#queue(id, switchRequest);
+      const hasWaited = !isAvailability(switchRequest.status) && this.#betweenPolls.delete(switchRequest.instance);
       if (waits || hasWaited) onChange();
     });
     for (const release of releases) release();
     this.#pending.delete(id);
     this.#unsent.delete(id);
-    if (waits && state === ask.status) this.#bridge(request);
+    if (waits && state === switchRequest.status) this.#bridge(request);
     if (waits) onChange();
     return state;
   }
 
   /** Keeps an instance in the status between two of its requests. */
   #bridge(request: OpenRequest): void {
-    const { instance } = request.ask;
-    this.#between.set(instance, request);
+    const { instance } = request.switchRequest;
+    this.#betweenPolls.set(instance, request);
     setTimeout(() => {
-      if (this.#between.get(instance) === request && this.#between.delete(instance)) this.#ports.onChange();
+      if (this.#betweenPolls.get(instance) === request && this.#betweenPolls.delete(instance)) this.#dependencies.onChange();
     }, GAP_MS).unref();
   }
 
   /** Withdraws an instance, without waiting. If that gets lost, its lease expires. */
-  cancel(ask: Ask): void {
-    if (this.#unsent.size < this.#ports.openMax + BATCH_MAX)
-      this.#queue(++this.#lastId, { ...ask, status: 'cancelled', failure: undefined });
+  cancel(switchRequest: SwitchRequest): void {
+    if (this.#unsent.size < this.#dependencies.openMax + BATCH_MAX)
+      this.#queue(++this.#lastId, { ...switchRequest, status: 'cancelled', failure: undefined });
   }
 
-  #queue(id: number, ask: Ask): void {
-    this.#unsent.set(id, ask);
+  #queue(id: number, switchRequest: SwitchRequest): void {
+    this.#unsent.set(id, switchRequest);
     this.#wake?.();
     if (!this.#isRunning) void this.#run();
   }
 
   async #run(): Promise<void> {
-    const { monotonicMs, stopping, hasLeader } = this.#ports;
+    const { monotonicMs, stopping, hasLeader } = this.#dependencies;
     this.#isRunning = true;
-    for (let contactMs = monotonicMs(), reviewMs = contactMs; this.#pending.size + this.#unsent.size > 0 && !stopping.aborted;) {
+    for (let contactMs = monotonicMs(), recheckMs = contactMs; this.#pending.size + this.#unsent.size > 0 && !stopping.aborted;) {
       const hasContact = await this.#exchange();
       if (hasContact) contactMs = monotonicMs();
       else if (monotonicMs() - contactMs >= CONTACT_MS && !hasLeader())
-        for (const { ask, settle } of this.#pending.values()) if (isWaiting(ask)) settle(null);
-      if (monotonicMs() - reviewMs >= REVIEW_MS) {
-        reviewMs = monotonicMs();
-        void this.#review();
+        for (const { switchRequest, settle } of this.#pending.values()) if (isWaiting(switchRequest)) settle(null);
+      if (monotonicMs() - recheckMs >= RECHECK_MS) {
+        recheckMs = monotonicMs();
+        void this.#recheckLimits();
       }
       await new Promise((resolve) => void setTimeout(resolve, hasContact ? BATCH_MS : POLL_MS));
       if (this.#unsent.size === 0) await this.#idle();
@@ -172,14 +174,14 @@ export class PermitAgent {
   async #exchange(): Promise<boolean> {
     const batch = [...this.#unsent].slice(0, BATCH_MAX);
     for (const [id] of batch) this.#unsent.delete(id);
-    const asks = batch.filter(([, { status }]) => !isAvailability(status));
+    const requests = batch.filter(([, { status }]) => !isAvailability(status));
     const availabilities = batch.filter(([, { status }]) => isAvailability(status));
-    const response = await this.#ports.send({ agent: this.#ports.id, asks, availabilities });
+    const response = await this.#dependencies.send({ agent: this.#dependencies.id, asks: requests, availabilities });
     // A lost response may have had verdicts for any request.
     if (response?.epoch !== this.#epoch) {
       for (const [id, pending] of this.#pending) {
         pending.state = null;
-        this.#unsent.set(id, pending.ask);
+        this.#unsent.set(id, pending.switchRequest);
       }
     }
     if (response === null) return false;
@@ -191,22 +193,22 @@ export class PermitAgent {
       if (pending === undefined) continue;
       pending.state = state;
       if (isAtLimit === true) pending.onAtLimit?.();
-      if (pending.ask.status === 'failed' && state === 'waiting') this.#unsent.set(id, pending.ask);
-      else if (state !== pending.ask.status) pending.settle(state);
+      if (pending.switchRequest.status === 'failed' && state === 'waiting') this.#unsent.set(id, pending.switchRequest);
+      else if (state !== pending.switchRequest.status) pending.settle(state);
     }
     return true;
   }
 
   /** Ends the requests whose limits have changed, as by an immediate rollback, so that their instances send new ones. */
-  async #review(): Promise<void> {
+  async #recheckLimits(): Promise<void> {
     const bySubject = groupBy(
-      [...this.#pending.values()].filter(({ state, ask }) => state !== null && isAsking(ask.status)),
+      [...this.#pending.values()].filter(({ state, switchRequest }) => state !== null && isRequesting(switchRequest.status)),
       ({ subject }) => subject,
     );
     for (const all of bySubject.values()) {
       const claims = await all[0]?.claims().catch(() => undefined);
-      const isSame = ({ ask }: Pending): boolean =>
-        claims?.length === ask.claims.length && claims.every(({ max }, at) => max === ask.claims[at]?.max);
+      const isSame = ({ switchRequest }: Pending): boolean =>
+        claims?.length === switchRequest.claims.length && claims.every(({ max }, at) => max === switchRequest.claims[at]?.max);
       if (claims !== undefined) for (const pending of all) if (!isSame(pending)) pending.settle(pending.state);
     }
   }

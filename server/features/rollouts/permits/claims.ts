@@ -8,12 +8,12 @@ import type { Services } from '../../../services/context.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { Hold } from '../../../state/types.ts';
 import type { Selections } from '../selections.ts';
-import type { Ask, Claim } from './messages.ts';
+import type { SwitchRequest, Claim } from './messages.ts';
 
-type Sources = Pick<Services, 'engine' | 'rules'> & { readonly selections: Selections };
+type ClaimDependencies = Pick<Services, 'engine' | 'rules'> & { readonly selections: Selections };
 
 interface Claimant {
-  readonly status: Ask['status'];
+  readonly status: SwitchRequest['status'];
   /** Whether a hold of that kind stops its request. An immediate rollback overrides that of a rollback, but not that of a write. */
   readonly isHeld: (kind: Hold['kind']) => boolean;
   /** See `WAS_HELD_HEADER`. */
@@ -26,7 +26,12 @@ export function writeLimit({ rules }: Pick<Services, 'rules'>, namespace: string
 }
 
 /** The plan that paces a rollout and its rollback; null if none does. @param id after the publication, the number of its request */
-async function planOf({ rules, selections }: Sources, namespace: string, id: string, mayForce: () => boolean): Promise<Plan | null> {
+async function planOf(
+  { rules, selections }: ClaimDependencies,
+  namespace: string,
+  id: string,
+  mayForce: () => boolean,
+): Promise<Plan | null> {
   const { head, number } = (await selections.current(namespace))?.rollout ?? {};
   // This node may lag, or the next rollout may have started.
   if (head === undefined || (head.id !== id && String(number) !== id))
@@ -35,29 +40,33 @@ async function planOf({ rules, selections }: Sources, namespace: string, id: str
 }
 
 async function claimOf(
-  sources: Sources,
+  dependencies: ClaimDependencies,
   { namespace, keys, candidate, leaves }: NamespaceSwitch,
   { status, isHeld, wasHeld }: Claimant,
 ): Promise<readonly Claim[]> {
   const ofRollout = async (id: string, kind: Claim['kind']): Promise<readonly Claim[]> => {
-    const plan = await planOf(sources, namespace, id, () => kind === 'rollback' && !isHeld('write'));
+    const plan = await planOf(dependencies, namespace, id, () => kind === 'rollback' && !isHeld('write'));
     return plan?.maxUnavailable === undefined ? [] : [{ namespace, kind, max: plan.maxUnavailable, timeoutMs: planMs(plan.timeout) }];
   };
   if (candidate !== undefined) return ofRollout(candidate, 'candidate');
   const rollback = leaves === undefined ? null : await ofRollout(leaves, 'rollback');
-  const max = keys === undefined ? null : writeLimit(sources, namespace, keys);
+  const max = keys === undefined ? null : writeLimit(dependencies, namespace, keys);
   // An immediate rollback does not wait for a write that comes with it, unless that is the fix or the release of a hold.
   if (max === null || (rollback?.length === 0 && (!wasHeld || isHeld('rollback')))) return rollback ?? [];
-  const timeoutMs = planMs(sources.rules.rollout(namespace, keys).plan.timeout);
+  const timeoutMs = planMs(dependencies.rules.rollout(namespace, keys).plan.timeout);
   return [{ namespace, kind: 'write', max, timeoutMs, keys: status === 'switching' || status === 'failed' ? keys : undefined }];
 }
 
 /** Empty if the switch is not paced. No switch is paced while a node of an earlier release could be the coordinator. */
-export async function claimsOf(sources: Sources, parts: readonly NamespaceSwitch[], claimant: Claimant): Promise<readonly Claim[]> {
-  if (sources.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
+export async function claimsOf(
+  dependencies: ClaimDependencies,
+  parts: readonly NamespaceSwitch[],
+  claimant: Claimant,
+): Promise<readonly Claim[]> {
+  if (dependencies.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
   // An instance that is down counts under every limit, and needs none of its own.
   if (isAvailability(claimant.status)) return parts.map(({ namespace }) => ({ namespace, kind: 'unchanged', max: 1, timeoutMs: 0 }));
-  const claims = await Promise.all(parts.map(async (part) => claimOf(sources, part, claimant)));
+  const claims = await Promise.all(parts.map(async (part) => claimOf(dependencies, part, claimant)));
   const [first] = claims.flat();
   return first === undefined ? [] : parts.map(({ namespace }, at) => claims[at]?.[0] ?? { ...first, namespace, kind: 'unchanged' });
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { PermitState } from '../../../../lib/contract/restarts.ts';
 import { REPORT_MS, SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { Coordinator, GRACE_MS } from './coordinator.ts';
-import type { Ask, Claim } from './messages.ts';
+import type { SwitchRequest, Claim } from './messages.ts';
 
 const claim = (kind: Claim['kind'], namespace = 'shop'): Claim => ({ namespace, kind, max: '25%', timeoutMs: 300_000 });
 const range = (length: number): readonly number[] => Array.from({ length }, (_, at) => at);
@@ -11,7 +11,7 @@ const range = (length: number): readonly number[] => Array.from({ length }, (_, 
 class Fleet {
   readonly coordinator: Coordinator;
   readonly states = new Map<number, PermitState>();
-  readonly #asks = new Map<number, Ask>();
+  readonly #requests = new Map<number, SwitchRequest>();
   readonly #claims: readonly Claim[];
   #nowMs = 0;
 
@@ -22,7 +22,7 @@ class Fleet {
     this.say(range(size), 'requested');
   }
 
-  say(ids: readonly number[], status: Ask['status'], more: Partial<Ask> = {}, agent = 'n1'): void {
+  say(ids: readonly number[], status: SwitchRequest['status'], more: Partial<SwitchRequest> = {}, agent = 'n1'): void {
     const asks = ids.map((id) => {
       const first = {
         instance: `i${id}`,
@@ -33,10 +33,10 @@ class Fleet {
         claims: this.#claims,
         sequence: 0,
       };
-      const before = this.#asks.get(id) ?? first;
-      const ask = { ...before, status, sequence: before.sequence + 1, ...more };
-      this.#asks.set(id, ask);
-      return [id, ask] as const;
+      const before = this.#requests.get(id) ?? first;
+      const request = { ...before, status, sequence: before.sequence + 1, ...more };
+      this.#requests.set(id, request);
+      return [id, request] as const;
     });
     for (const [id, state] of this.coordinator.exchange({ agent, asks }, this.#nowMs)) this.states.set(id, state);
   }
@@ -220,10 +220,10 @@ test('an instance that is down counts against the limit once, until it is ready 
 });
 
 test('an instance that has failed counts as down until its own report of that can have arrived', () => {
-  const [late, silent, gone] = [new Fleet('candidate', 2), new Fleet('candidate', 2), new Fleet('candidate', 2)];
-  gone.say([0], 'stopped', { sequence: 9 });
-  for (const fleet of [late, silent, gone]) fleet.say([0], 'failed', { sequence: 8 });
-  expect([late, silent, gone].map((fleet) => fleet.in('granted'))).toEqual([[], [], [1]]);
+  const [late, silent, exited] = [new Fleet('candidate', 2), new Fleet('candidate', 2), new Fleet('candidate', 2)];
+  exited.say([0], 'stopped', { sequence: 9 });
+  for (const fleet of [late, silent, exited]) fleet.say([0], 'failed', { sequence: 8 });
+  expect([late, silent, exited].map((fleet) => fleet.in('granted'))).toEqual([[], [], [1]]);
   late.say([0], 'failing', { ...DOWN, sequence: 7 });
   for (const fleet of [late, silent]) fleet.pass(REPORT_MS);
   expect([late.in('granted'), silent.in('granted')]).toEqual([[], [1]]);

@@ -18,7 +18,7 @@ export class Fallbacks {
   }
 
   get all(): readonly InstanceCondition[] {
-    this.#forget();
+    this.#prune();
     return [...this.#rows.values()].map(({ row }) => row);
   }
 
@@ -28,10 +28,10 @@ export class Fallbacks {
     const key = `${namespace} ${name}`;
     if (this.#rows.delete(key) !== (failure !== undefined)) this.#onChange();
     if (failure !== undefined) this.#rows.set(key, { row: { namespace, name, condition: 'fallback', failure }, atMs: this.#monotonicMs() });
-    this.#forget();
+    this.#prune();
   }
 
-  #forget(): void {
+  #prune(): void {
     const oldestMs = this.#monotonicMs() - SILENT_MS;
     for (const [key, { atMs }] of this.#rows) {
       if (atMs > oldestMs && this.#rows.size <= ROWS_MAX) break;

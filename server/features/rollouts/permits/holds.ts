@@ -1,7 +1,7 @@
 /** The holds that a coordinator knows: those in the replicated state, and those on their way there. Pure. */
 import type { MonotonicMs } from '../../../clock/clock.ts';
 import type { Hold, HoldRow } from '../../../state/types.ts';
-import type { Ask } from './messages.ts';
+import type { SwitchRequest } from './messages.ts';
 
 /** Most holds that one API key or workload can cause. */
 const PER_CALLER_MAX = 1000;
@@ -32,7 +32,7 @@ export class Holds {
   }
 
   /** The holds on any of the digests, for the service and namespaces of a switch. */
-  of({ service, claims }: Ask, digests: readonly string[]): readonly KnownHold[] {
+  of({ service, claims }: SwitchRequest, digests: readonly string[]): readonly KnownHold[] {
     if (this.#known.size === 0) return [];
     return claims.flatMap(({ namespace }) => digests.flatMap((values) => this.#known.get(keyOf(namespace, { service, values })) ?? []));
   }
@@ -55,7 +55,7 @@ export class Holds {
   }
 
   /** Notes that an instance switches to a candidate or from one, which may have overridden held values. */
-  cover({ service, claims }: Ask, nowMs: MonotonicMs): void {
+  cover({ service, claims }: SwitchRequest, nowMs: MonotonicMs): void {
     for (const known of this.#known.values()) {
       const { hold } = known;
       const kind = hold.service === service ? claims.find(({ namespace }) => namespace === hold.namespace)?.kind : undefined;
@@ -64,7 +64,7 @@ export class Holds {
   }
 
   /** Notes that an instance is healthy with its new values. */
-  healthy({ instance, service, values, claims }: Ask): void {
+  healthy({ instance, service, values, claims }: SwitchRequest): void {
     // A consumer's candidate may only override the held values of its source.
     const hasCandidate = claims.some(({ kind }) => kind === 'candidate');
     for (const known of this.#known.values()) {

@@ -22,13 +22,13 @@ const UNUSED_MS = 10_000;
 const CHECK_MS = 1000;
 const MARKS_MAX = 10_000;
 
-type Parts = Pick<Services, 'engine' | 'rules' | 'map' | 'sources' | 'groupClient'> & {
+type Dependencies = Pick<Services, 'engine' | 'rules' | 'map' | 'sources' | 'groupClient'> & {
   readonly instances: Instances;
   readonly selections: Selections;
 };
 
 /** What belongs to one term of the leader. */
-interface Term {
+interface TermState {
   readonly term: number;
   readonly coordinator: Coordinator;
   /** `Hold.changedMs` by namespace and digest, read at the first request: by the time of a failure, its fix may have been written. */
@@ -39,25 +39,25 @@ interface Term {
 }
 
 export class PermitJob {
-  readonly #parts: Parts;
-  readonly #ports: GroupClient;
+  readonly #dependencies: Dependencies;
+  readonly #groupClient: GroupClient;
   readonly #stopping: AbortSignal;
-  #term: Term | null = null;
+  #term: TermState | null = null;
   #failure: { readonly error: unknown } | null = null;
 
-  constructor(parts: Parts, stopping: AbortSignal) {
-    this.#parts = parts;
-    this.#ports = parts.groupClient(stopping);
+  constructor(dependencies: Dependencies, stopping: AbortSignal) {
+    this.#dependencies = dependencies;
+    this.#groupClient = dependencies.groupClient(stopping);
     this.#stopping = stopping;
   }
 
   leads(): boolean {
-    return this.#ports.leads();
+    return this.#groupClient.leads();
   }
 
   /** @returns null unless this node is the coordinator */
   exchange(batch: Batch): BatchResponse | null {
-    const { engine, sources } = this.#parts;
+    const { engine, sources } = this.#dependencies;
     const term = this.#current();
     if (term === null) return null;
     for (const [, { values, claims }] of batch.asks)
@@ -80,7 +80,7 @@ export class PermitJob {
     const term = this.#current() ?? (await this.#begin());
     if (term === null) return false;
     const { coordinator, dueMs } = term;
-    const nowMs = this.#parts.sources.monotonicMs();
+    const nowMs = this.#dependencies.sources.monotonicMs();
     coordinator.tick(nowMs);
     for (const [task, atMs] of dueMs) if (atMs <= nowMs) dueMs.delete(task);
     const { namespaces, holds } = coordinator;
@@ -92,8 +92,8 @@ export class PermitJob {
     return namespaces.size > 0;
   }
 
-  #current(): Term | null {
-    const { engine } = this.#parts;
+  #current(): TermState | null {
+    const { engine } = this.#dependencies;
     const { term, commonIndex, stale } = engine.view(CLUSTER_GROUP);
     if (!this.leads() || this.#term?.term !== term) this.#term = null;
     if (this.#term === null || stale) return null;
@@ -102,12 +102,12 @@ export class PermitJob {
     return this.#term;
   }
 
-  async #begin(): Promise<Term | null> {
-    const { engine, sources } = this.#parts;
+  async #begin(): Promise<TermState | null> {
+    const { engine, sources } = this.#dependencies;
     const { term, level } = engine.view(CLUSTER_GROUP);
     if (this.#term !== null || !this.leads() || level < SERVICES_LEVEL) return null;
     // After this read, the replica has every hold of earlier leaders.
-    if ((await this.#ports.readLatest(CLUSTER_GROUP, { type: 'guard' })) === null) return null;
+    if ((await this.#groupClient.readLatest(CLUSTER_GROUP, { type: 'guard' })) === null) return null;
     // The log begins after index 1, so the leader that wrote the next entry has had no predecessor.
     const coordinator = new Coordinator(sources.monotonicMs(), engine.termAt(CLUSTER_GROUP, 2) === term ? 0 : GRACE_MS);
     this.#term = { term, coordinator, marks: new Map(), dueMs: new Map(), commonIndex: -1 };
@@ -115,16 +115,16 @@ export class PermitJob {
   }
 
   /** Runs a task in the background, so that a group without a quorum delays no other. */
-  #start({ dueMs }: Term, task: string, pauseMs: number, work: () => Promise<unknown>): void {
+  #start({ dueMs }: TermState, task: string, pauseMs: number, work: () => Promise<unknown>): void {
     if (dueMs.has(task)) return;
     dueMs.set(task, Infinity);
     void work()
       .catch((error: unknown) => void (this.#failure = { error }))
-      .then(() => dueMs.set(task, this.#parts.sources.monotonicMs() + pauseMs));
+      .then(() => dueMs.set(task, this.#dependencies.sources.monotonicMs() + pauseMs));
   }
 
-  async #count({ coordinator }: Term, namespace: string): Promise<void> {
-    const { connected } = await this.#parts.instances.census(systemCall(this.#stopping), { namespace, id: null });
+  async #count({ coordinator }: TermState, namespace: string): Promise<void> {
+    const { connected } = await this.#dependencies.instances.census(systemCall(this.#stopping), { namespace, id: null });
     const services = groupBy(connected, ({ service, inherits }) =>
       inherits === true ? service.slice(0, service.lastIndexOf('@')) : service,
     );
@@ -133,19 +133,19 @@ export class PermitJob {
 
   /** The time of the latest write to a namespace or its sources. @returns undefined if one of them cannot be read now */
   async #changedMs(namespace: string): Promise<number | null | undefined> {
-    const layers = [namespace, ...this.#parts.rules.sources(namespace)];
+    const layers = [namespace, ...this.#dependencies.rules.sources(namespace)];
     const times = await Promise.all(layers.map(async (layer) => this.#layerChangedMs(layer)));
     return times.includes(undefined) ? undefined : Math.max(...times.map((ms) => ms ?? 0)) || null;
   }
 
   async #layerChangedMs(namespace: string): Promise<number | null | undefined> {
-    const { map } = this.#parts;
+    const { map } = this.#dependencies;
     map.refresh();
-    const read = await this.#ports.readLatest(map.place(namespace), { type: 'namespace', namespace });
+    const read = await this.#groupClient.readLatest(map.groupOf(namespace), { type: 'namespace', namespace });
     return read === null || read.moved === true ? undefined : (read.data?.changedMs ?? null);
   }
 
-  async #mark({ marks }: Term, namespace: string, values: string): Promise<number | null | undefined> {
+  async #mark({ marks }: TermState, namespace: string, values: string): Promise<number | null | undefined> {
     const key = `${namespace} ${values}`;
     const mark = marks.get(key) ?? this.#changedMs(namespace).catch(() => undefined);
     if (marks.size >= MARKS_MAX) marks.clear();
@@ -153,12 +153,12 @@ export class PermitJob {
     return mark;
   }
 
-  #store(term: Term): void {
+  #store(term: TermState): void {
     for (const { hold, stored } of term.coordinator.holds) {
       if (stored !== null) continue;
       this.#start(term, `hold ${nameOf(hold)}`, 0, async () => {
         const changedMs = (await this.#mark(term, hold.namespace, hold.values)) ?? (await this.#changedMs(hold.namespace)) ?? null;
-        await this.#ports.propose(CLUSTER_GROUP, { type: 'hold-restarts', hold: { ...hold, changedMs } });
+        await this.#groupClient.propose(CLUSTER_GROUP, { type: 'hold-restarts', hold: { ...hold, changedMs } });
       });
     }
   }
@@ -167,14 +167,14 @@ export class PermitJob {
     const { namespace, service, values } = known.hold;
     const reason = await this.#reasonToEnd(known, nowMs);
     if (reason !== null)
-      await this.#ports.propose(CLUSTER_GROUP, { type: 'release-restarts', holds: { namespace, service, values }, reason });
+      await this.#groupClient.propose(CLUSTER_GROUP, { type: 'release-restarts', holds: { namespace, service, values }, reason });
   }
 
   /** Whether a rollback may yet uncover the held values. Instances that run a candidate in their place do not request them. */
   async #isCovered(known: KnownHold, nowMs: MonotonicMs): Promise<boolean> {
     const { hold, keys, coveredMs } = known;
     if (coveredMs === null || hold.kind !== 'write') return false;
-    const selection = await this.#parts.selections.latest(hold.namespace);
+    const selection = await this.#dependencies.selections.latest(hold.namespace);
     const state = selection?.rollout?.head.state;
     const isRecent = nowMs - coveredMs < UNUSED_MS;
     if (selection !== null && !isActive(state)) return state === 'rolled-back' && isRecent;
@@ -186,7 +186,7 @@ export class PermitJob {
 
   async #reasonToEnd(known: KnownHold, nowMs: MonotonicMs): Promise<string | null> {
     if (known.outcome === 'recovered') return 'the values have worked after all';
-    if (known.hold.kind === 'write' && writeLimit(this.#parts, known.hold.namespace) === null) return 'writes are no longer paced';
+    if (known.hold.kind === 'write' && writeLimit(this.#dependencies, known.hold.namespace) === null) return 'writes are no longer paced';
     if (await this.#isCovered(known, nowMs)) return null;
     const { hold, outcome, usedMs } = known;
     const unusedMs = nowMs - usedMs;

@@ -19,7 +19,7 @@ export interface Claim {
 }
 
 /** One request of an instance, with the limits that its node has found for it. */
-export interface Ask {
+export interface SwitchRequest {
   readonly instance: string;
   readonly name: string;
   readonly callerId: string;
@@ -36,7 +36,7 @@ export interface Ask {
 /** The new requests of one node, each under a number of its choice. */
 export interface Batch {
   readonly agent: string;
-  readonly asks: readonly (readonly [id: number, ask: Ask])[];
+  readonly asks: readonly (readonly [id: number, ask: SwitchRequest])[];
   /** Reports of availability. In `asks`, a coordinator up to 0.4.0 would take one for the return of the instance's permit. */
   readonly availabilities?: Batch['asks'];
 }
@@ -51,6 +51,6 @@ export interface BatchResponse {
   readonly verdicts: readonly Verdict[];
 }
 
-export function isAsking(status: Ask['status']): boolean {
+export function isRequesting(status: SwitchRequest['status']): boolean {
   return status === 'requested' || status === 'waiting' || status === 'held';
 }

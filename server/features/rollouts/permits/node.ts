@@ -5,7 +5,7 @@ import type { InstanceCondition, Restarts } from '../../../../lib/contract/schem
 import { covers } from '../../../../lib/contract/scope.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { encodePrincipal } from '../../../auth/principal.ts';
-import type { RelayAnswer, RelayRequest } from '../../../engine/types.ts';
+import type { RelayResponse, RelayRequest } from '../../../engine/types.ts';
 import type { Services } from '../../../services/context.ts';
 import { systemCall } from '../../../services/routing/group-client.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
@@ -15,7 +15,7 @@ import { sum } from '../tally.ts';
 import { PermitAgent } from './agent.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { PermitJob } from './job.ts';
-import { type Ask, type Batch, type BatchResponse, type Claim, PERMITS_METHOD, RESTARTS_METHOD } from './messages.ts';
+import { type SwitchRequest, type Batch, type BatchResponse, type Claim, PERMITS_METHOD, RESTARTS_METHOD } from './messages.ts';
 
 const RELAY_MS = 1000;
 export const LISTED_MAX = 1000;
@@ -32,7 +32,7 @@ interface Conditions extends Counts, Pick<Restarts, 'instances' | 'unavailable'>
   readonly processes?: readonly string[];
 }
 type ProcessCondition = InstanceCondition & { readonly process?: string };
-type NodeMethod = readonly [string, (body: RelayRequest['body']) => RelayAnswer];
+type NodeMethod = readonly [string, (body: RelayRequest['body']) => RelayResponse];
 
 const selects = ({ namespace, scope }: Selector, name: string): boolean => (namespace === null ? covers(scope, name) : name === namespace);
 const countsOf = (count: (condition: Condition) => number): Restarts['counts'] => ({
@@ -45,7 +45,7 @@ const countAll = (all: readonly InstanceCondition[]): Counts => ({
   returning: all.filter(({ kind }) => kind === 'rollback').length,
 });
 
-function nodeMethod(method: string, respond: (question: unknown) => object | null): NodeMethod {
+function nodeMethod(method: string, respond: (payload: unknown) => object | null): NodeMethod {
   return [
     method,
     (body) => {
@@ -64,25 +64,25 @@ export class RestartNode {
   readonly #stopping: AbortSignal;
 
   /** @param onChange called when the condition of an instance has changed */
-  constructor(parts: ConstructorParameters<typeof PermitJob>[0], openMax: number, stopping: AbortSignal, onChange: () => void) {
-    const { engine, sources } = parts;
+  constructor(dependencies: ConstructorParameters<typeof PermitJob>[0], openMax: number, stopping: AbortSignal, onChange: () => void) {
+    const { engine, sources } = dependencies;
     const { monotonicMs } = sources;
     const send = async (batch: Batch): Promise<BatchResponse | null> => {
       const { leader } = engine.view(CLUSTER_GROUP);
-      return leader === null ? null : this.#ask<BatchResponse>(leader.node, PERMITS_METHOD, batch);
+      return leader === null ? null : this.#callNode<BatchResponse>(leader.node, PERMITS_METHOD, batch);
     };
     const hasLeader = (): boolean => {
       const { leader, stale, condition } = engine.view(CLUSTER_GROUP);
       return leader !== null && !stale && condition === 'ok';
     };
-    const isHeld = (ask: Ask): boolean => this.holdsOn(ask, ask.claims).length > 0;
+    const isHeld = (request: SwitchRequest): boolean => this.holdsOn(request, request.claims).length > 0;
     const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
     this.#engine = engine;
     this.#stopping = stopping;
     this.agent = new PermitAgent({ id, send, hasLeader, isHeld, monotonicMs, stopping, openMax, onChange });
-    this.job = new PermitJob(parts, stopping);
-    parts.instances.conditionsOf = (namespace) =>
-      this.job.conditions((one) => one === namespace || parts.rules.sources(one).includes(namespace));
+    this.job = new PermitJob(dependencies, stopping);
+    dependencies.instances.conditionsOf = (namespace) =>
+      this.job.conditions((one) => one === namespace || dependencies.rules.sources(one).includes(namespace));
     this.fallbacks = new Fallbacks(monotonicMs, onChange);
     this.methods = [
       nodeMethod(PERMITS_METHOD, (batch) => this.job.exchange(batch as Batch)),
@@ -96,7 +96,10 @@ export class RestartNode {
   }
 
   /** The holds that stop a switch in any of its namespaces. */
-  holdsOn({ service, values, contains = [] }: Omit<Ask, 'claims'>, parts: readonly Pick<Claim, 'namespace'>[]): readonly HoldRow[] {
+  holdsOn(
+    { service, values, contains = [] }: Omit<SwitchRequest, 'claims'>,
+    parts: readonly Pick<Claim, 'namespace'>[],
+  ): readonly HoldRow[] {
     return this.#allHolds().filter(
       (hold) =>
         (hold.values === values || (hold.kind === 'write' && contains.includes(hold.values))) &&
@@ -117,7 +120,7 @@ export class RestartNode {
 
   /** The instances on this node that do not run the current values. */
   local(selector: Selector): Conditions {
-    const waiting = this.agent.waiting.flatMap(({ ask: { instance: process, name, status, claims }, returning }) =>
+    const waiting = this.agent.waiting.flatMap(({ switchRequest: { instance: process, name, status, claims }, returning }) =>
       claims.flatMap(({ namespace, kind }): ProcessCondition | [] => {
         if (kind === 'unchanged') return [];
         const why = kind === 'candidate' ? {} : { kind: returning.includes(namespace) ? 'rollback' : kind };
@@ -141,7 +144,7 @@ export class RestartNode {
     // A node of an earlier release would not know the method.
     const isKnown = engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL;
     const responses = await Promise.all(
-      others.map(async (node) => (isKnown ? this.#ask<Conditions>(node, RESTARTS_METHOD, selector) : null)),
+      others.map(async (node) => (isKnown ? this.#callNode<Conditions>(node, RESTARTS_METHOD, selector) : null)),
     );
     const parts = [this.local(selector), ...responses.filter((part) => part !== null)];
     // An instance that has changed its node is listed by both for a while.
@@ -160,9 +163,9 @@ export class RestartNode {
     };
   }
 
-  async #ask<T>(node: string, method: string, question: object): Promise<T | null> {
+  async #callNode<T>(node: string, method: string, payload: object): Promise<T | null> {
     const principal = encodePrincipal(systemCall(this.#stopping).principal);
-    const request = { method, url: '/', headers: {}, body: Buffer.from(JSON.stringify(question)), principal };
+    const request = { method, url: '/', headers: {}, body: Buffer.from(JSON.stringify(payload)), principal };
     const outcome = await this.#engine.relay(node, request, { timeoutMs: RELAY_MS, signal: this.#stopping });
     return outcome.kind === 'answered' && outcome.answer.status === 200
       ? (JSON.parse(Buffer.from(outcome.answer.body).toString()) as T)

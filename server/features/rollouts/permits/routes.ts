@@ -1,6 +1,6 @@
 /** Routes of restarts for operators. Instances request permits through the routes of readers. */
 import * as schemas from '../../../../lib/contract/schemas/restarts.ts';
-import { readAnswer, wroteAnswer } from '../../../http/response.ts';
+import { readResponse, writeResponse } from '../../../http/response.ts';
 import { rolloutRoute } from '../runtime.ts';
 import { getRestarts, releaseHolds } from './service.ts';
 
@@ -14,10 +14,10 @@ export const restartRoutes = [
     summary: 'List holds, and instances that do not run the current values',
     description: 'They wait for a permit, are held back, or run on last known good values. By default of all readable namespaces.',
     query: schemas.RestartsQuery,
-    answers: { 200: { description: 'The holds, and the instances on all nodes that respond', schema: schemas.Restarts } },
+    responses: { 200: { description: 'The holds, and the instances on all nodes that respond', schema: schemas.Restarts } },
     handle: async ({ api, call, query }) => {
       const read = await api.services.reads.ofCluster({ type: 'guard' }, call);
-      return readAnswer({ ...read, data: await getRestarts(api.services, call, query.namespace ?? null) });
+      return readResponse({ ...read, data: await getRestarts(api.services, call, query.namespace ?? null) });
     },
   }),
   rolloutRoute<Record<string, never>, schemas.ReleaseRequest>({
@@ -29,8 +29,8 @@ export const restartRoutes = [
     summary: 'Release the instances that a failure holds back',
     description: 'One instance of each service tries the values again. If it fails, the rest are held back again.',
     body: schemas.ReleaseRequest,
-    answers: { 200: { description: 'The holds have ended', schema: schemas.Released } },
+    responses: { 200: { description: 'The holds have ended', schema: schemas.Released } },
     handle: async ({ api, write, params, body }) =>
-      wroteAnswer(await releaseHolds(api.services, write(), params.namespace, body.service ?? null)),
+      writeResponse(await releaseHolds(api.services, write(), params.namespace, body.service ?? null)),
   }),
 ];

@@ -12,10 +12,10 @@ import { timeOf } from '../../../services/rows.ts';
 import { refusalOf } from '../../../services/write/refusals.ts';
 import { writeCommand } from '../../../services/write/write-command.ts';
 import type { HoldRow } from '../../../state/types.ts';
-import type { Connected } from '../observation.ts';
+import type { ConnectedInstance } from '../observation.ts';
 import type { RolloutServices } from '../runtime.ts';
 import { claimsOf } from './claims.ts';
-import { type Ask, isAsking } from './messages.ts';
+import { type SwitchRequest, isRequesting } from './messages.ts';
 import { LISTED_MAX } from './node.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 
@@ -39,7 +39,7 @@ interface HoldHeaders {
 export async function requestPermit(
   services: RolloutServices,
   call: Call,
-  { instance, name, callerId, service }: Connected,
+  { instance, name, callerId, service }: ConnectedInstance,
   { namespaces, ...request }: PermitRequest,
   { contained = '', wasHeld }: HoldHeaders,
 ): Promise<Permit> {
@@ -48,14 +48,14 @@ export async function requestPermit(
   for (const { namespace } of namespaces) requireSubscriber(services, call, namespace);
   if (status === 'stopped' && request.failure === undefined)
     for (const { namespace } of namespaces) services.instances.stopped([namespace, ...services.rules.sources(namespace)], instance);
-  const asked = { ...request, instance, name, callerId, service, contains: digestsOf(contained) };
+  const base = { ...request, instance, name, callerId, service, contains: digestsOf(contained) };
   const isHeld = (kind: HoldRow['kind']): boolean =>
-    isAsking(status) && services.restarts.holdsOn(asked, namespaces).some((hold) => hold.kind === kind);
-  const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces, { status, isHeld, wasHeld });
-  const ask: Ask = { ...asked, claims: await claims() };
-  if (ask.claims.length === 0) {
+    isRequesting(status) && services.restarts.holdsOn(base, namespaces).some((hold) => hold.kind === kind);
+  const claims = async (): Promise<SwitchRequest['claims']> => claimsOf(services, namespaces, { status, isHeld, wasHeld });
+  const switchRequest: SwitchRequest = { ...base, claims: await claims() };
+  if (switchRequest.claims.length === 0) {
     // The switch may have been paced when it began.
-    if (status !== 'requested' && services.engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL) agent.cancel(ask);
+    if (status !== 'requested' && services.engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL) agent.cancel(switchRequest);
     return { state: 'none' };
   }
   const waits = status === 'waiting' || status === 'held';
@@ -66,8 +66,8 @@ export async function requestPermit(
   const returning = namespaces.flatMap(({ namespace, leaves }) => (leaves === undefined ? [] : namespace));
   let atLimit: true | undefined;
   const onAtLimit = (): void => void (atLimit = true);
-  const subject = JSON.stringify([namespaces, service, ask.values, contained, wasHeld]);
-  const state = await agent.request({ ask, waitMs, gone: call.gone(), returning, subject, claims, onAtLimit });
+  const subject = JSON.stringify([namespaces, service, switchRequest.values, contained, wasHeld]);
+  const state = await agent.request({ switchRequest, waitMs, signal: call.disconnectSignal(), returning, subject, claims, onAtLimit });
   return { state, atLimit };
 }
 

@@ -40,14 +40,14 @@ class World {
 
   constructor(seed: number, kind: Claim['kind'], loss: number) {
     [this.#seed, this.#kind, this.#loss] = [Math.imul(seed, 0x9e_37_79_b1), kind, loss];
-    const ports = {
+    const dependencies = {
       send: async (batch: Batch) => this.#send(batch),
       monotonicMs: () => Date.now(),
       openMax: 100,
       onChange: () => undefined,
     };
     const replica = { hasLeader: () => this.#coordinator !== null, isHeld: () => this.holds.length > 0 };
-    this.agents = ['n1', 'n2'].map((id) => new PermitAgent({ ...ports, ...replica, id, stopping: this.stopping.signal }));
+    this.agents = ['n1', 'n2'].map((id) => new PermitAgent({ ...dependencies, ...replica, id, stopping: this.stopping.signal }));
     setInterval(() => this.#step(), 500);
   }
 
@@ -125,9 +125,9 @@ class World {
       kind: keys === undefined ? 'unchanged' : this.#kind,
     }));
     const state = await this.agents[Number(new URL(url).port) - 1]?.request({
-      ask: { ...request, instance, name: instance, callerId: 'k', service: 'web', claims },
+      switchRequest: { ...request, instance, name: instance, callerId: 'k', service: 'web', claims },
       waitMs: ['waiting', 'held'].includes(request.status) ? 20_000 : 2000,
-      gone: signal,
+      signal,
       returning: [],
       subject: JSON.stringify(namespaces),
       claims: async () => claims,

@@ -21,7 +21,7 @@
 import { type PermitState, isAvailability } from '../../../../lib/contract/restarts.ts';
 import { assert } from '../../../../lib/kernel/assert.ts';
 import type { MonotonicMs } from '../../../clock/clock.ts';
-import { type Ask, type Claim } from './messages.ts';
+import { type SwitchRequest, type Claim } from './messages.ts';
 
 /** The instances of one service in one namespace. An instance may have two tickets, so the maps count tickets by instance. */
 export interface Pool {
@@ -37,18 +37,18 @@ export interface Pool {
   canaries: number;
 }
 
-export interface Place {
+export interface Slot {
   readonly pool: Pool;
   claim: Claim;
   isCanary: boolean;
 }
 
 export interface Ticket {
-  ask: Ask;
+  request: SwitchRequest;
   phase: 'waiting' | 'held' | 'offered' | 'switching' | 'overdue' | 'down' | 'ended';
-  readonly places: readonly Place[];
+  readonly slots: readonly Slot[];
   replyTo: readonly [agent: string, id: number];
-  heardMs: number;
+  lastSeenMs: number;
   readonly sinceMs: number;
   /** When it was offered or became unavailable otherwise. */
   unavailableMs: number;
@@ -61,8 +61,8 @@ export const isUnavailable = (ticket: Ticket): boolean => ticket.phase !== 'ende
 export const stateOf = ({ phase }: Ticket): PermitState =>
   phase === 'waiting' || phase === 'held' ? phase : phase === 'ended' || phase === 'down' ? 'none' : 'granted';
 export const availabilityKey = (instance: string): string => `${instance} availability`;
-export const keyOf = ({ instance, status }: Ask): string => (isAvailability(status) ? availabilityKey(instance) : instance);
-export const isSameSwitch = (a: Ask, b: Ask): boolean =>
+export const keyOf = ({ instance, status }: SwitchRequest): string => (isAvailability(status) ? availabilityKey(instance) : instance);
+export const isSameSwitch = (a: SwitchRequest, b: SwitchRequest): boolean =>
   a.values === b.values &&
   a.service === b.service &&
   a.claims.length === b.claims.length &&
@@ -78,20 +78,20 @@ export function add(counts: Map<string, number>, key: string, difference: number
 
 /** Changes the phase of a ticket, and with it the queues and counts of its pools. @returns whether that may let another one go */
 export function move(ticket: Ticket, phase: Ticket['phase'], nowMs: MonotonicMs): boolean {
-  const { instance, values } = ticket.ask;
+  const { instance, values } = ticket.request;
   const [before, wasUnavailable] = [ticket.phase, isUnavailable(ticket)];
   ticket.phase = phase;
   const difference = Number(isUnavailable(ticket)) - Number(wasUnavailable);
   if (difference > 0) ticket.unavailableMs = nowMs;
   // An overdue canary has had its verdict, so after a release another may try.
   const isTrying = phase === 'offered' || phase === 'switching';
-  for (const place of ticket.places) {
-    const { pool, claim, isCanary } = place;
+  for (const slot of ticket.slots) {
+    const { pool, claim, isCanary } = slot;
     if (isQueued(ticket)) pool.queue.add(ticket);
     else pool.queue.delete(ticket);
     add(pool.unavailable, instance, difference);
-    place.isCanary = isTrying && (wasUnavailable ? isCanary : claim.kind === 'write' && !pool.proven.has(values));
-    pool.canaries += Number(place.isCanary) - Number(isCanary);
+    slot.isCanary = isTrying && (wasUnavailable ? isCanary : claim.kind === 'write' && !pool.proven.has(values));
+    pool.canaries += Number(slot.isCanary) - Number(isCanary);
     assert(pool.canaries <= pool.unavailable.size, () => `${pool.key} has a canary without a permit`);
     assert(pool.unavailable.size <= pool.members.size, () => `${pool.key} counts an instance that it does not know`);
   }

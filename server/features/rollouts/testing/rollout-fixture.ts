@@ -9,25 +9,25 @@ import type { TestApiOptions } from '../../testing/test-api.ts';
 
 /** A namespace with the entry `a=0`, and request 1, which sets it to 1. */
 export class RolloutFixture {
-  readonly n: TestNamespace;
+  readonly ns: TestNamespace;
   /** Streams by the id of their instance, which is also its name. */
   readonly streams = new Map<string, EventReader>();
   /** Advances the cluster's monotonic clock. */
   readonly skip: (ms: number) => void;
 
-  constructor(n: TestNamespace, skip: (ms: number) => void) {
-    this.n = n;
+  constructor(ns: TestNamespace, skip: (ms: number) => void) {
+    this.ns = ns;
     this.skip = skip;
   }
 
   headers(instance: string, who = 'vic'): Record<string, string> {
-    return { authorization: `Bearer ${this.n.as(who).key}`, 'x-confman-instance': instance, 'x-confman-client': instance };
+    return { authorization: `Bearer ${this.ns.as(who).key}`, 'x-confman-instance': instance, 'x-confman-client': instance };
   }
 
   /** Connects an instance to the node that does not drive. */
   async connect(who?: string, declared: Record<string, string> = {}): Promise<string> {
     const id = fresh('instance');
-    const url = `${this.n.bed.urls[1]}/api/v1/watch?namespace=${this.n.name}&subtree=false&values=true`;
+    const url = `${this.ns.fixture.urls[1]}/api/v1/watch?namespace=${this.ns.name}&subtree=false&values=true`;
     this.streams.set(id, await EventReader.open(url, { ...this.headers(id, who), ...declared }));
     expect(await this.next(id)).toEqual({ id: null });
     return id;
@@ -39,22 +39,22 @@ export class RolloutFixture {
   }
 
   async start(plan: object = { bake: 'manual' }, more: object = {}): Promise<unknown> {
-    return this.n.act('ann', '1/publish', { rollout: plan, ...more });
+    return this.ns.act('ann', '1/publish', { rollout: plan, ...more });
   }
 
   async show(query = ''): Promise<Rollout> {
-    return (await this.n.bed.api.get(`${this.n.path}/change-requests/1/rollout${query}`)).json as Rollout;
+    return (await this.ns.fixture.api.get(`${this.ns.path}/change-requests/1/rollout${query}`)).json as Rollout;
   }
 
   async control(action: string, who = 'bob', more: object = {}): Promise<unknown> {
-    return this.n.act(who, '1/rollout', { iteration: undefined, id: (await this.show()).id, action, ...more });
+    return this.ns.act(who, '1/rollout', { iteration: undefined, id: (await this.show()).id, action, ...more });
   }
 
   /** @returns the status code */
   async report(instance: string, status: string, who = 'vic', more: object = {}, node = 1): Promise<number> {
-    const body = { namespace: this.n.name, version: '0:0', rollout: (await this.show()).id, status, ...more };
+    const body = { namespace: this.ns.name, version: '0:0', rollout: (await this.show()).id, status, ...more };
     return (
-      await this.n.bed.apis.apps[node]!.inject({ method: 'POST', url: '/api/v1/readers', headers: this.headers(instance, who), body })
+      await this.ns.fixture.apis.apps[node]!.inject({ method: 'POST', url: '/api/v1/readers', headers: this.headers(instance, who), body })
     ).statusCode;
   }
 
@@ -79,20 +79,20 @@ export function rolloutFixture(options: TestApiOptions = {}): (policy?: object) 
     runsJobs: true,
     sources: { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + skippedMs },
   });
-  const beds: RolloutFixture[] = [];
+  const fixtures: RolloutFixture[] = [];
   afterEach(async () => {
-    for (const { streams, n } of beds.splice(0)) {
+    for (const { streams, ns } of fixtures.splice(0)) {
       for (const stream of streams.values()) stream.close();
-      await n.act('root', '1/close');
+      await ns.act('root', '1/close');
     }
   });
   return async (policy = {}) => {
-    const n = await reviewed({});
-    await n.bed.api.put(`${n.path}/config/a`, { value: '0' });
-    await n.setPolicy(policy);
-    await n.propose('ann', [put('a', '1')]);
-    const bed = new RolloutFixture(n, (ms) => void (skippedMs += ms));
-    beds.push(bed);
-    return bed;
+    const ns = await reviewed({});
+    await ns.fixture.api.put(`${ns.path}/config/a`, { value: '0' });
+    await ns.setPolicy(policy);
+    await ns.propose('ann', [put('a', '1')]);
+    const fixture = new RolloutFixture(ns, (ms) => void (skippedMs += ms));
+    fixtures.push(fixture);
+    return fixture;
   };
 }

@@ -3,9 +3,15 @@ import { type Plan, completePlan } from '../../../../lib/contract/rollouts.ts';
 import { must } from '../../../../lib/kernel/assert.ts';
 import type { InstanceRow, RolloutHead } from '../../../state/types.ts';
 import { decide } from '../decide.ts';
-import type { Condition, Connected, Decision, Observation, Report, Timers } from '../observation.ts';
+import type { Condition, ConnectedInstance, Decision, Observation, Report, Timers } from '../observation.ts';
 
-export const connect = (name: string, caller = 'key'): Connected => ({ instance: name, name, caller, callerId: caller, service: caller });
+export const connect = (name: string, caller = 'key'): ConnectedInstance => ({
+  instance: name,
+  name,
+  caller,
+  callerId: caller,
+  service: caller,
+});
 
 /** Selected instances report `accepted` every second, unless `behaviour` says otherwise. */
 export class Fleet {
@@ -16,7 +22,7 @@ export class Fleet {
   readonly sizes: number[] = [];
   /** The instances of each selection. */
   readonly selections: string[][] = [];
-  connected: Connected[];
+  connected: ConnectedInstance[];
   head: RolloutHead;
   timers: Timers | null = null;
   /** Of the last pause or rollback. */
@@ -41,13 +47,13 @@ export class Fleet {
   }
 
   /** Connects instances with a health check, named after their service: `a0`, `a1` and so on. */
-  add(service: string, size: number, more: Partial<Connected> = {}, from = 0): this {
+  add(service: string, size: number, more: Partial<ConnectedInstance> = {}, from = 0): this {
     for (let at = from; at < from + size; at++) this.connected.push({ ...connect(`${service}${at}`), service, checked: true, ...more });
     return this;
   }
 
   /** Sets what the coordinator of permits knows about an instance; null for nothing. */
-  know(id: string, state: Condition['state'] | null, more: Partial<Condition> = {}): this {
+  setCondition(id: string, state: Condition['state'] | null, more: Partial<Condition> = {}): this {
     const facts = { process: id, name: id, service: '', namespace: '', kind: 'candidate', forMs: 0, ...more } as const;
     const condition = state === null ? undefined : { ...facts, state };
     this.connected = this.connected.map((one) => (one.instance === id ? { ...one, condition } : one));

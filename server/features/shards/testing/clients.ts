@@ -12,41 +12,41 @@ const KEYS = ['k1', 'k2', 'k3'];
 /** Partition of any namespace. It does not matter here, because all routes of this test are by prefix except those of `default`. */
 const PARTITION = (): number => 0;
 
-interface Known {
+interface KeyModel {
   /** Values by revision; null for a deletion. */
   readonly history: (string | null)[];
 }
 
 export class Clients {
   readonly world: GroupWorld;
-  readonly keys = new Map<string, Known>();
+  readonly keys = new Map<string, KeyModel>();
   readonly requests: { readonly namespace: string; readonly id: string; readonly body: CommandBody; readonly result: CommandResult }[] = [];
   /** Namespaces that exist. */
   readonly namespaces = new Set<string>();
   refused = 0;
-  readonly #chance: (below: number) => number;
+  readonly #random: (below: number) => number;
   #written = 0;
 
-  constructor(world: GroupWorld, chance: (below: number) => number) {
+  constructor(world: GroupWorld, random: (below: number) => number) {
     this.world = world;
-    this.#chance = chance;
+    this.#random = random;
   }
 
   /** Lets one client act, with the registry that some replica of `default` has. */
   act(): void {
     const namespace = this.#pick(NAMESPACES);
-    const group = placeOf(this.world.read('default', { type: 'registry' }).data, namespace);
-    const action = this.#chance(10);
+    const group = groupOf(this.world.read('default', { type: 'registry' }).data, namespace);
+    const action = this.#random(10);
     if (action === 0) return this.#deleteNamespace(group, namespace);
     if (action === 1) return this.#repeat();
     this.#write(group, namespace);
   }
 
   #pick<T>(from: readonly T[]): T {
-    return from[this.#chance(from.length)] as T;
+    return from[this.#random(from.length)] as T;
   }
 
-  known(namespace: string, key: string): Known {
+  known(namespace: string, key: string): KeyModel {
     const id = `${namespace} ${key}`;
     const known = this.keys.get(id) ?? { history: [] };
     this.keys.set(id, known);
@@ -58,7 +58,7 @@ export class Clients {
     const { history } = this.known(namespace, key);
     const isLive = (history.at(-1) ?? null) !== null;
     const value = `v${(this.#written += 1)}`;
-    const isDelete = isLive && this.#chance(5) === 0;
+    const isDelete = isLive && this.#random(5) === 0;
     const operation = isDelete ? ({ op: 'delete', key } as const) : ({ op: 'put', key, value, type: null, validFor: ['text'] } as const);
     const body: CommandBody = { type: 'write', namespace, operations: [operation], message: '', createNamespace: true };
     const id = `request-${this.#written}`;
@@ -90,9 +90,9 @@ export class Clients {
 
   /** Repeats a completed request, at whichever group owns its namespace by now. */
   #repeat(): void {
-    const request = this.requests[this.#chance(Math.max(1, this.requests.length))];
+    const request = this.requests[this.#random(Math.max(1, this.requests.length))];
     if (request === undefined) return;
-    const group = placeOf(this.world.read('default', { type: 'registry' }).data, request.namespace);
+    const group = groupOf(this.world.read('default', { type: 'registry' }).data, request.namespace);
     const outcome = this.world.propose(group, request.body, 'commit', { scope: request.id, request: 'body' });
     const result = resultOf(outcome);
     if (result.kind === 'moved') return;
@@ -103,9 +103,9 @@ export class Clients {
   /** Checks that every namespace which a group says it keeps is as it was last written, and that no two groups keep the same one. */
   check(): void {
     for (const namespace of NAMESPACES) {
-      const keeping = GROUPS.filter((group) => this.world.readLatest(group, { type: 'namespace', namespace }).moved !== true);
-      expect(keeping.length).toBeLessThanOrEqual(1);
-      for (const group of keeping) this.#checkNamespace(group, namespace);
+      const owners = GROUPS.filter((group) => this.world.readLatest(group, { type: 'namespace', namespace }).moved !== true);
+      expect(owners.length).toBeLessThanOrEqual(1);
+      for (const group of owners) this.#checkNamespace(group, namespace);
     }
   }
 
@@ -133,7 +133,7 @@ export class Clients {
     );
     expect(listed.toSorted()).toEqual([...this.namespaces].toSorted());
     for (const namespace of NAMESPACES) {
-      const group = placeOf(registry, namespace);
+      const group = groupOf(registry, namespace);
       for (const key of KEYS) {
         const { history } = this.known(namespace, key);
         const { rows } = world.readLatest(group, { type: 'history', namespace, key, beforeRevision: null, rowsMax: 1000 }).data;
@@ -151,6 +151,6 @@ export function resultOf(outcome: ProposeOutcome): CommandResult {
   return outcome.applied.result;
 }
 
-function placeOf(registry: Registry, namespace: string): string {
+function groupOf(registry: Registry, namespace: string): string {
   return new RegistryRouter(registry).place(namespace, PARTITION).group;
 }

@@ -6,7 +6,7 @@ import type { RegistryMove } from '../../../shards/registry.ts';
 import { retire } from '../retire.ts';
 import type { CommandBody, CommandResult } from '../../../state/types.ts';
 
-export class ShardJob {
+export class ManualMover {
   readonly #cluster: TestCluster;
 
   constructor(cluster: TestCluster) {
@@ -64,12 +64,12 @@ export class ShardJob {
     const ended = await retire(
       {
         leads: () => true,
-        propose: async (of, body) => {
+        propose: async (groupId, body) => {
           const command = { actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body };
-          return node.propose(of, command, { timeoutMs: 5_000, forward: 'always', frees: false, after: null });
+          return node.propose(groupId, command, { timeoutMs: 5_000, forward: 'always', frees: false, after: null });
         },
-        read: async (of, query) => node.read(of, query),
-        readLatest: async (of, query) => node.read(of, query),
+        read: async (groupId, query) => node.read(groupId, query),
+        readLatest: async (groupId, query) => node.read(groupId, query),
         monotonicMs: () => 0,
       },
       group,

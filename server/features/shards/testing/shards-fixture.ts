@@ -1,21 +1,21 @@
 /** Three nodes in one process with a driver of moves, for tests of groups. Each test gets new ones. */
 import { afterEach, beforeEach, expect } from 'vitest';
-import { ShardJob } from './manual-mover.ts';
+import { ManualMover } from './manual-mover.ts';
 import type { Received } from '../../../http/testing/sse.ts';
-import { SuiteApi, type SuiteAnswer } from '../../../http/testing/suite-api.ts';
+import { SuiteApi, type SuiteResponse } from '../../../http/testing/suite-api.ts';
 import { type TestApiOptions, type TestApis, startTestApis } from '../../testing/test-api.ts';
 
 export class ShardsFixture {
   readonly apis: TestApis;
   readonly urls: readonly string[];
   readonly api: SuiteApi;
-  readonly driver: ShardJob;
+  readonly driver: ManualMover;
 
   private constructor(apis: TestApis, urls: readonly string[]) {
     this.apis = apis;
     this.urls = urls;
     this.api = new SuiteApi({ name: 'shards', baseUrl: () => urls[0]!, adminKey: () => apis.adminKey });
-    this.driver = new ShardJob(apis.cluster);
+    this.driver = new ManualMover(apis.cluster);
   }
 
   static async start(options: TestApiOptions = {}): Promise<ShardsFixture> {
@@ -23,18 +23,18 @@ export class ShardsFixture {
     return new ShardsFixture(apis, await apis.listen());
   }
 
-  async group(id: string): Promise<SuiteAnswer> {
-    const made = await this.api.post('/api/v1/cluster/groups', { id });
-    expect(made.status).toBe(201);
-    return made;
+  async group(id: string): Promise<SuiteResponse> {
+    const created = await this.api.post('/api/v1/cluster/groups', { id });
+    expect(created.status).toBe(201);
+    return created;
   }
 
   /** Routes a prefix to a group and completes the moves that follow. */
-  async routed(prefix: string, to: string): Promise<SuiteAnswer> {
-    const answer = await this.api.put('/api/v1/cluster/routes', { prefix, group: to });
-    expect(answer.status, answer.text).toBeLessThan(300);
+  async routed(prefix: string, to: string): Promise<SuiteResponse> {
+    const response = await this.api.put('/api/v1/cluster/routes', { prefix, group: to });
+    expect(response.status, response.text).toBeLessThan(300);
     await this.driver.driveAll();
-    return answer;
+    return response;
   }
 }
 
@@ -45,17 +45,17 @@ export class ShardsFixture {
  * @returns a function for the nodes of the running test
  */
 export function shardsFixture(options?: () => TestApiOptions): () => ShardsFixture {
-  let bed: ShardsFixture | null = null;
+  let fixture: ShardsFixture | null = null;
   beforeEach(async () => {
-    bed = await ShardsFixture.start(options?.());
+    fixture = await ShardsFixture.start(options?.());
   });
   afterEach(async () => {
-    await bed?.apis.close();
-    bed = null;
+    await fixture?.apis.close();
+    fixture = null;
   });
   return () => {
-    if (bed === null) throw new TypeError('there is no bed outside of a test');
-    return bed;
+    if (fixture === null) throw new TypeError('there is no bed outside of a test');
+    return fixture;
   };
 }
 

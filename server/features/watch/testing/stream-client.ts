@@ -13,7 +13,7 @@ export class StreamClient extends Socket {
   writes = 0;
   #isSlow = false;
   #isComplete = false;
-  #held: (() => void) | null = null;
+  #pendingWrite: (() => void) | null = null;
   /** Bytes that are no whole chunk yet, and text that is no whole event yet. */
   #raw = '';
   #text = '';
@@ -32,10 +32,10 @@ export class StreamClient extends Socket {
   /** Stops taking data, or takes it again. */
   slow(isSlow: boolean): void {
     this.#isSlow = isSlow;
-    const held = this.#held;
-    if (isSlow || held === null) return;
-    this.#held = null;
-    held();
+    const pendingWrite = this.#pendingWrite;
+    if (isSlow || pendingWrite === null) return;
+    this.#pendingWrite = null;
+    pendingWrite();
   }
 
   named(name: string): readonly Received[] {
@@ -55,10 +55,10 @@ export class StreamClient extends Socket {
   #receive(bytes: string, done: Done): void {
     const take = (): void => {
       this.writes += 1;
-      this.#take(bytes);
+      this.#parse(bytes);
       done();
     };
-    if (this.#isSlow) this.#held = take;
+    if (this.#isSlow) this.#pendingWrite = take;
     else take();
   }
 
@@ -66,7 +66,7 @@ export class StreamClient extends Socket {
     this.#receive(chunks.map(({ chunk }) => chunk.toString('latin1')).join(''), done);
   }
 
-  #take(bytes: string): void {
+  #parse(bytes: string): void {
     this.#raw += bytes;
     if (this.status === null) {
       this.status = Number(this.#raw.split(' ')[1]);

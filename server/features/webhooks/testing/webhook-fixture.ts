@@ -13,7 +13,7 @@ export const HOOK = `${HOOKS}/hook`;
 export function webhookFixture() {
   /** How far the clocks of the nodes are ahead. */
   const ahead = { wallMs: 0, monotonicMs: 0 };
-  const bed = shardsFixture(() => {
+  const fixture = shardsFixture(() => {
     ahead.wallMs = 0;
     const sources = {
       ...SYSTEM_SOURCES,
@@ -24,10 +24,10 @@ export function webhookFixture() {
   });
 
   async function subscribe(body: PutWebhookRequest = {}, path = HOOK) {
-    bed().apis.cluster.raiseLevel();
+    fixture().apis.cluster.raiseLevel();
     const receiver = await WebhookReceiver.start();
     onTestFinished(() => receiver.stop());
-    const created = await bed().api.put(path, { url: receiver.url, events: ['config.created', 'config.updated'], ...body });
+    const created = await fixture().api.put(path, { url: receiver.url, events: ['config.created', 'config.updated'], ...body });
     expect(created.status, created.text).toBe(201);
     const secret = String(created.json['secret']);
     const received = (count: number) =>
@@ -35,20 +35,20 @@ export function webhookFixture() {
     return { receiver, secret, received };
   }
 
-  const write = (namespace: string, key = 'k', value = 'the-value') => bed().api.put(entry(namespace, key), { value });
+  const write = (namespace: string, key = 'k', value = 'the-value') => fixture().api.put(entry(namespace, key), { value });
 
   /** Waits for the recorded state, and skips the pause between two records. */
-  function recorded(holds: (hook: Webhook) => boolean): Promise<Webhook> {
+  function recorded(matches: (hook: Webhook) => boolean): Promise<Webhook> {
     return until(
       'the progress is recorded',
       async () => {
         ahead.monotonicMs += 1_000;
-        const hook = (await bed().api.get(HOOK)).json as Webhook;
-        return holds(hook) && hook;
+        const hook = (await fixture().api.get(HOOK)).json as Webhook;
+        return matches(hook) && hook;
       },
       30_000,
     );
   }
 
-  return { bed, ahead, subscribe, write, recorded };
+  return { fixture, ahead, subscribe, write, recorded };
 }

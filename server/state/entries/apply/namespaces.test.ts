@@ -28,7 +28,7 @@ describe('put-namespace', () => {
       updatedAtMs: START_MS + 3,
       entries: 1,
     });
-    expect(h.ask('namespace', { namespace: 'a' })).toMatchObject({
+    expect(h.query('namespace', { namespace: 'a' })).toMatchObject({
       description: 'about a',
       owner: 'ops',
       position: { term: 1, index: 3 },
@@ -50,8 +50,8 @@ describe('delete-namespace', () => {
 
   test('takes the entries with it, and only its own', () => {
     const h = deleted();
-    expect(h.ask('namespace', { namespace: 'a' })).toBeNull();
-    expect(h.ask('entries', { namespace: 'a', ...ALL_ENTRIES })).toMatchObject({ rows: [], namespaceExists: false });
+    expect(h.query('namespace', { namespace: 'a' })).toBeNull();
+    expect(h.query('entries', { namespace: 'a', ...ALL_ENTRIES })).toMatchObject({ rows: [], namespaceExists: false });
     expect(h.value('a', 'x')).toBeUndefined();
     expect(h.value('a/b', 'x')).toBe('below');
   });
@@ -60,7 +60,7 @@ describe('delete-namespace', () => {
     const h = deleted();
     const history = (key: string) =>
       h
-        .ask('history', { namespace: 'a', key, beforeRevision: null, rowsMax: 10 })
+        .query('history', { namespace: 'a', key, beforeRevision: null, rowsMax: 10 })
         .rows.map((row) => [row.revision, row.deleted, row.value]);
     expect(history('x')).toEqual([
       [2, true, null],
@@ -73,7 +73,7 @@ describe('delete-namespace', () => {
   });
 
   test('writes one audit event with the number of entries', () => {
-    const [event] = deleted().ask('audit', { ...ALL_AUDIT, rowsMax: 1 }).rows;
+    const [event] = deleted().query('audit', { ...ALL_AUDIT, rowsMax: 1 }).rows;
     expect(event).toMatchObject({
       id: 'default:4:0',
       action: 'namespace.deleted',
@@ -89,7 +89,7 @@ describe('delete-namespace', () => {
       namespaceCreated: true,
       changes: [{ created: true, entry: { revision: 3 } }],
     });
-    expect(h.ask('namespace', { namespace: 'a' })?.entries).toBe(1);
+    expect(h.query('namespace', { namespace: 'a' })?.entries).toBe(1);
   });
 
   test('is refused for a missing or already deleted namespace', () => {

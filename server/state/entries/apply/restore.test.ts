@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { Harness, del, put, write } from '../../testing/harness.ts';
 import type { CommandBody, Precondition } from '../../types.ts';
 
-function restore(revision: number, more: Precondition & { key?: string; namespace?: string } = {}): CommandBody {
-  return { type: 'restore', namespace: 'a', key: 'k', revision, message: 'back', ...more };
+function restore(revision: number, overrides: Precondition & { key?: string; namespace?: string } = {}): CommandBody {
+  return { type: 'restore', namespace: 'a', key: 'k', revision, message: 'back', ...overrides };
 }
 
 describe('a restore', () => {
@@ -17,7 +17,7 @@ describe('a restore', () => {
     });
     expect(h.value('a', 'k')).toBe('1');
     expect(h.auditActions().at(-1)).toBe('config.restored');
-    expect(h.ask('namespace', { namespace: 'a' })?.entries).toBe(1);
+    expect(h.query('namespace', { namespace: 'a' })?.entries).toBe(1);
   });
 
   test('brings a deleted key back', () => {
@@ -26,7 +26,7 @@ describe('a restore', () => {
     h.run(write('a', [del('k')]));
     expect(h.run(restore(1)).result).toMatchObject({ changes: [{ created: true, entry: { revision: 3 } }] });
     expect(h.value('a', 'k')).toBe('1');
-    expect(h.ask('namespace', { namespace: 'a' })?.entries).toBe(1);
+    expect(h.query('namespace', { namespace: 'a' })?.entries).toBe(1);
   });
 
   test('is refused without namespace, entry or revision, and for the revision that was a deletion', () => {

@@ -33,7 +33,7 @@ function filled(): Harness {
   return h;
 }
 
-const newest = (h: Harness, key: string) => h.ask('history', { namespace: 'big', key, beforeRevision: null, rowsMax: 1 }).rows[0];
+const newest = (h: Harness, key: string) => h.query('history', { namespace: 'big', key, beforeRevision: null, rowsMax: 1 }).rows[0];
 
 /** Sweeps until nothing is left. @returns the number of commands */
 function sweepAll(h: Harness): number {
@@ -64,7 +64,7 @@ test('no command writes more rows than it is allowed, however many there are', (
   const expire: CommandBody = { ...EXPIRE_NOTHING, revisionsPerKey: 1, auditBeforeMs: h.log.ms, rowsMax: ROWS_MAX };
   expect(written(expire)).toBeLessThanOrEqual(WRITTEN_MAX);
   // A move copies at most 500 rows in one command.
-  expect(h.ask('rangeRows', { range: RANGE, cursor: null, bytesMax: 1e9 }).rows).toHaveLength(500);
+  expect(h.query('rangeRows', { range: RANGE, cursor: null, bytesMax: 1e9 }).rows).toHaveLength(500);
   expect(written(DELETE)).toBeLessThanOrEqual(10);
   const portions = Array.from({ length: 5 }, () => written(SWEEP));
   expect(Math.max(...portions)).toBeLessThanOrEqual(WRITTEN_MAX);
@@ -86,15 +86,15 @@ describe('a namespace that is being swept', () => {
     for (const key of [keyOf(0), keyOf(ENTRIES - 1)]) {
       expect(h.value('big', key)).toBeUndefined();
       expect(newest(h, key)).toMatchObject({ revision: 3, deleted: true, position, author: 'ann', message: 'deleted with 3000 entries' });
-      expect(h.ask('revision', { namespace: 'big', key, revision: 3 })).toMatchObject({ deleted: true, position });
-      expect(h.ask('revision', { namespace: 'big', key, revision: 2 })?.value).toBe('two');
+      expect(h.query('revision', { namespace: 'big', key, revision: 3 })).toMatchObject({ deleted: true, position });
+      expect(h.query('revision', { namespace: 'big', key, revision: 2 })?.value).toBe('two');
     }
-    expect(h.ask('entries', { namespace: 'big', ...ALL_ENTRIES })).toMatchObject({ rows: [], namespaceExists: false });
-    expect(h.ask('entries', { namespace: 'big', ...ALL_ENTRIES, asOf: before }).rows).toHaveLength(1000);
-    expect(h.ask('changes', { ...ALL_CHANGES, afterIndex: before })).toMatchObject({
+    expect(h.query('entries', { namespace: 'big', ...ALL_ENTRIES })).toMatchObject({ rows: [], namespaceExists: false });
+    expect(h.query('entries', { namespace: 'big', ...ALL_ENTRIES, asOf: before }).rows).toHaveLength(1000);
+    expect(h.query('changes', { ...ALL_CHANGES, afterIndex: before })).toMatchObject({
       commands: [{ position, changes: [{ op: 'delete-namespace', count: ENTRIES }] }],
     });
-    expect(h.ask('audit', { ...ALL_AUDIT, action: 'namespace.deleted' }).rows).toHaveLength(1);
+    expect(h.query('audit', { ...ALL_AUDIT, action: 'namespace.deleted' }).rows).toHaveLength(1);
   });
 
   test('is recreated with only the new entries, and its history continues', () => {
@@ -107,9 +107,9 @@ describe('a namespace that is being swept', () => {
       [keyOf(2999), 4, 'one'],
     ];
     const rows = () =>
-      h.ask('entries', { namespace: 'big', ...ALL_ENTRIES }).rows.map(({ key, revision, value }) => [key, revision, value]);
+      h.query('entries', { namespace: 'big', ...ALL_ENTRIES }).rows.map(({ key, revision, value }) => [key, revision, value]);
     expect(rows()).toEqual(live);
-    expect(h.ask('namespace', { namespace: 'big' })?.entries).toBe(2);
+    expect(h.query('namespace', { namespace: 'big' })?.entries).toBe(2);
     expect(sweepAll(h)).toBe(Math.floor(ENTRIES / ROWS_MAX) + 1);
     expect(rows()).toEqual(live);
     expect(h.machine.isSweeping()).toBe(false);
@@ -121,7 +121,7 @@ describe('a namespace that is being swept', () => {
     const fence: CommandBody = { type: 'fence-range', move: 'm1', range: RANGE };
     const rangeRows = { range: RANGE, cursor: null, bytesMax: 1e9 } as const;
     expect(h.run(fence).result).toMatchObject({ kind: 'range', record: null });
-    expect(h.ask('rangeRows', rangeRows).done).toBe(false);
+    expect(h.query('rangeRows', rangeRows).done).toBe(false);
     sweepAll(h);
     expect(h.run(fence).result).toMatchObject({ kind: 'range', record: { state: 'fenced' } });
   });
@@ -134,12 +134,12 @@ test('an entry written during an unfinished deletion is still listed after its a
   h.run(write('big', [put('new', '2')]));
   h.run({ ...EXPIRE_NOTHING, auditBeforeMs: h.log.ms + 1 });
   expect(h.machine.isSweeping()).toBe(true);
-  expect(h.ask('entries', { namespace: 'big', ...ALL_ENTRIES }).rows.map(({ key }) => key)).toEqual(['new']);
+  expect(h.query('entries', { namespace: 'big', ...ALL_ENTRIES }).rows.map(({ key }) => key)).toEqual(['new']);
 });
 
 test('a list shows no deleted entry when a namespace is deleted and written a second time', () => {
   const h = filled();
-  const keys = () => h.ask('entries', { ...ALL_ENTRIES, namespace: 'big' }).rows.map(({ key }) => key);
+  const keys = () => h.query('entries', { ...ALL_ENTRIES, namespace: 'big' }).rows.map(({ key }) => key);
   h.run(DELETE);
   h.run(write('big', [put('z-first', 'one')]));
   expect(keys()).toEqual(['z-first']);

@@ -15,7 +15,7 @@ function deleteEntries({ statements }: ApplyContext, deletion: DeletionRow, from
 
 /** Writes the deletion of a single entry that is about to be changed, if its namespace was deleted and the sweep has not reached it yet. */
 export function settleEntry(context: ApplyContext, namespace: string, key: string, lastChange: number | null): boolean {
-  const deletion = context.deletions.endOf(namespace, lastChange);
+  const deletion = context.deletions.pendingFor(namespace, lastChange);
   if (deletion !== null) deleteEntries(context, deletion, key, key);
   return deletion !== null;
 }

@@ -22,15 +22,15 @@ describe('a put', () => {
       resultPosition: { term: 1, index: 1 },
       stamp: { ms: START_MS + 1, counter: 0, node: 'n1' },
     });
-    expect(h.ask('entry', { namespace: 'teams/a', key: 'k' })).toEqual({ namespace: 'teams/a', ...entry, value: 'v' });
-    expect(h.ask('namespace', { namespace: 'teams/a' })).toMatchObject({ entries: 1, description: '', createdAtMs: START_MS + 1 });
+    expect(h.query('entry', { namespace: 'teams/a', key: 'k' })).toEqual({ namespace: 'teams/a', ...entry, value: 'v' });
+    expect(h.query('namespace', { namespace: 'teams/a' })).toMatchObject({ entries: 1, description: '', createdAtMs: START_MS + 1 });
     expect(h.auditActions()).toEqual(['namespace.created', 'config.created']);
   });
 
   test('is refused in an unknown namespace when it may not create one, and leaves nothing behind', () => {
     const h = new Harness();
     expect(h.outcome(write('a', [put('k', 'v')], { createNamespace: false }))).toBe('namespace-not-found');
-    expect(h.ask('namespace', { namespace: 'a' })).toBeNull();
+    expect(h.query('namespace', { namespace: 'a' })).toBeNull();
     expect(h.auditActions()).toEqual([]);
     expect(h.machine.applied()).toEqual({ term: 1, index: 1 });
   });
@@ -49,7 +49,7 @@ describe('a put', () => {
     h.run(write('a', [put('k', '1', { type: 'number' })]));
     const { result } = h.run(write('a', [del('k')]));
     expect(result).toMatchObject({ changes: [{ op: 'delete', key: 'k', revision: 2, previousRevision: 1 }] });
-    expect(h.ask('entry', { namespace: 'a', key: 'k' })).toBeNull();
+    expect(h.query('entry', { namespace: 'a', key: 'k' })).toBeNull();
     const again = h.run(write('a', [put('k', 'x')]));
     expect(again.result).toMatchObject({
       changes: [{ created: true, previousRevision: null, entry: { revision: 3, type: 'text', createdAtMs: START_MS + 3 } }],
@@ -60,9 +60,9 @@ describe('a put', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1', { type: 'number' })]));
     h.run(write('a', [put('k', '2')]));
-    expect(h.ask('entry', { namespace: 'a', key: 'k' })?.type).toBe('number');
+    expect(h.query('entry', { namespace: 'a', key: 'k' })?.type).toBe('number');
     h.run(write('a', [put('k', '2', { type: 'text' })]));
-    expect(h.ask('entry', { namespace: 'a', key: 'k' })?.type).toBe('text');
+    expect(h.query('entry', { namespace: 'a', key: 'k' })?.type).toBe('text');
   });
 
   test('is refused as type-changed when its value was not validated for the type it would get', () => {
@@ -151,7 +151,7 @@ describe('a batch', () => {
         { op: 'put', created: true, entry: { key: 'z', position: { index: 2 } } },
       ],
     });
-    const events = h.ask('audit', { ...ALL_AUDIT, rowsMax: 3 }).rows.toReversed();
+    const events = h.query('audit', { ...ALL_AUDIT, rowsMax: 3 }).rows.toReversed();
     expect(
       events.map(({ id, action, key, oldRevision, newRevision, message, requestId, actor, version }) => ({
         id,
@@ -199,21 +199,21 @@ describe('a batch', () => {
         version: '1:2',
       },
     ]);
-    expect(h.ask('namespace', { namespace: 'a' })?.entries).toBe(2);
+    expect(h.query('namespace', { namespace: 'a' })?.entries).toBe(2);
   });
 
   test('changes nothing at all when one operation is refused, and says which', () => {
     const h = new Harness();
     h.run(write('a', [put('x', '1')]));
-    const before = h.ask('entries', { namespace: 'a', ...ALL_ENTRIES }).rows;
+    const before = h.query('entries', { namespace: 'a', ...ALL_ENTRIES }).rows;
     expect(h.run(write('a', [put('x', '2'), del('absent')])).result).toMatchObject({ code: 'entry-not-found', operation: 1 });
     expect(h.run(write('a', [put('n', '2'), put('x', '2', { ifAbsent: true })])).result).toMatchObject({
       code: 'version-conflict',
       operation: 1,
     });
     expect(h.run(write('new', [put('n', '2'), del('absent')])).result).toMatchObject({ code: 'entry-not-found', operation: 1 });
-    expect(h.ask('entries', { namespace: 'a', ...ALL_ENTRIES }).rows).toEqual(before);
-    expect(h.ask('namespace', { namespace: 'new' })).toBeNull();
+    expect(h.query('entries', { namespace: 'a', ...ALL_ENTRIES }).rows).toEqual(before);
+    expect(h.query('namespace', { namespace: 'new' })).toBeNull();
     expect(h.auditActions()).toEqual(['namespace.created', 'config.created']);
   });
 });

@@ -19,7 +19,7 @@ function effectiveType(operation: PutOperation, head: Head | null): EntryType {
   return operation.type ?? liveOf(head)?.type ?? 'text';
 }
 
-function judge(context: ApplyContext, operation: Operation, head: Head | null, ordinal: number): Refusal | null {
+function validate(context: ApplyContext, operation: Operation, head: Head | null, ordinal: number): Refusal | null {
   const live = liveOf(head);
   const conflict = preconditionRefusal(context, operation, operation.key, live, ordinal);
   if (conflict !== null) return conflict;
@@ -68,7 +68,7 @@ export function applyWrite(context: ApplyContext, body: WriteBody): CommandResul
   // any takes effect.
   const heads = operations.map((operation) => findHead(context, namespace, operation.key));
   for (const [ordinal, operation] of operations.entries()) {
-    const refusal = judge(context, operation, heads[ordinal] ?? null, ordinal);
+    const refusal = validate(context, operation, heads[ordinal] ?? null, ordinal);
     if (refusal !== null) return refusal;
   }
 

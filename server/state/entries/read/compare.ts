@@ -3,19 +3,19 @@ import { hash } from 'node:crypto';
 import { desc, lt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { formatClock } from '../../../clock/hlc.ts';
-import type { CompareQueries, PrintRow } from '../compare-types.ts';
+import type { CompareQueries, FingerprintRow } from '../compare-types.ts';
 import { audit } from '../../schema.ts';
-import type { AnswerOf, Query } from '../../types.ts';
-import { auditPlace } from '../../read/audit.ts';
+import type { QueryResult, Query } from '../../types.ts';
+import { auditPosition } from '../../read/audit.ts';
 import type { HistoryReader } from './history.ts';
 import { type EntryScan, listEntries } from './list.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import type { ValueReader } from './revision-rows.ts';
 import { previewOf } from '../../../../lib/contract/preview.ts';
 
-type Readers = { readonly [N in keyof CompareQueries]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
+type QueryHandlers = { readonly [N in keyof CompareQueries]: (query: Query<N>, point: ReadPoint) => QueryResult<N> };
 
-export function prepareCompare(db: BetterSQLite3Database, scan: EntryScan, history: HistoryReader, valueOf: ValueReader): Readers {
+export function prepareCompare(db: BetterSQLite3Database, scan: EntryScan, history: HistoryReader, valueOf: ValueReader): QueryHandlers {
   const lastBefore = db
     .select({ id: audit.id })
     .from(audit)
@@ -24,9 +24,9 @@ export function prepareCompare(db: BetterSQLite3Database, scan: EntryScan, histo
     .limit(1)
     .prepare();
   return {
-    prints: (query, moment) => {
-      const { rows, ...rest } = listEntries(scan, valueOf, { ...query, type: 'entries', values: true }, moment);
-      const prints = rows.map(({ value = '', namespace: _namespace, ...row }): PrintRow => {
+    prints: (query, point) => {
+      const { rows, ...rest } = listEntries(scan, valueOf, { ...query, type: 'entries', values: true }, point);
+      const fingerprints = rows.map(({ value = '', namespace: _namespace, ...row }): FingerprintRow => {
         return {
           ...row,
           print: hash('sha256', value, 'base64url'),
@@ -34,17 +34,17 @@ export function prepareCompare(db: BetterSQLite3Database, scan: EntryScan, histo
           ...(query.previews === true ? { preview: previewOf(value) } : {}),
         };
       });
-      return { ...rest, rows: prints };
+      return { ...rest, rows: fingerprints };
     },
-    lastDeletions: ({ namespace, keys }, moment) =>
+    lastDeletions: ({ namespace, keys }, point) =>
       keys.flatMap((key) => {
-        const [newest] = history.history({ type: 'history', namespace, key, beforeRevision: null, rowsMax: 1 }, moment).rows;
+        const [newest] = history.history({ type: 'history', namespace, key, beforeRevision: null, rowsMax: 1 }, point).rows;
         return newest?.deleted === true ? [newest] : [];
       }),
     // Every change of an entry writes an event.
     indexAt: ({ atMs }, { auditFloorIndex }) => {
       const last = lastBefore.get({ hlc: formatClock({ ms: atMs + 1, counter: 0 }, '') });
-      if (last !== undefined) return auditPlace(last.id).index;
+      if (last !== undefined) return auditPosition(last.id).index;
       return auditFloorIndex > 0 ? null : 0;
     },
   };

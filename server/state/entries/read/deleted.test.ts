@@ -5,8 +5,8 @@ import { DELETED_SCAN_ROWS } from './deleted.ts';
 
 const ALL = { namespace: 'a', prefix: '', after: null, asOf: null, rowsMax: 1000 } as const satisfies Queries['deleted']['q'];
 
-function deleted(h: Harness, more: Partial<Queries['deleted']['q']> = {}): readonly string[] {
-  return h.ask('deleted', { ...ALL, ...more }).rows.map((row) => row.key);
+function deleted(h: Harness, overrides: Partial<Queries['deleted']['q']> = {}): readonly string[] {
+  return h.query('deleted', { ...ALL, ...overrides }).rows.map((row) => row.key);
 }
 
 function sample(): Harness {
@@ -25,7 +25,7 @@ function sample(): Harness {
 test('lists which keys are deleted now, by whom and why', () => {
   const h = sample();
   expect(deleted(h)).toEqual(['c', 'd/1', 'd/2']);
-  expect(h.ask('deleted', ALL).rows[0]).toMatchObject({ revision: 2, value: null, deleted: true, author: 'ann', message: 'tidied up' });
+  expect(h.query('deleted', ALL).rows[0]).toMatchObject({ revision: 2, value: null, deleted: true, author: 'ann', message: 'tidied up' });
   h.run(write('a', [put('c', 'back')]));
   expect(deleted(h)).toEqual(['d/1', 'd/2']);
   expect(deleted(h, { prefix: 'd/', after: 'd/1' })).toEqual(['d/2']);
@@ -36,13 +36,13 @@ test('still has the keys of a deleted namespace', () => {
   const h = sample();
   h.run({ type: 'delete-namespace', namespace: 'a' });
   expect(deleted(h)).toEqual(['b', 'c', 'd/1', 'd/2', 'e']);
-  expect(h.ask('deleted', ALL).namespaceExists).toBe(false);
+  expect(h.query('deleted', ALL).namespaceExists).toBe(false);
 });
 
 test('has pages that fit together while keys are deleted and brought back between them', () => {
   const h = sample();
   const asOf = h.machine.applied().index;
-  const first = h.ask('deleted', { ...ALL, rowsMax: 1 });
+  const first = h.query('deleted', { ...ALL, rowsMax: 1 });
   expect([first.rows.map((row) => row.key), first.next]).toEqual([['c'], 'c']);
   h.run(write('a', [put('d/1', 'back'), del('e'), del('b')]));
   expect(deleted(h, { after: 'c', asOf })).toEqual(['d/1', 'd/2']);
@@ -62,8 +62,8 @@ test('scans a bounded number of keys, and continues where it stopped', () => {
   }
   const last = keys.at(-1) ?? '';
   h.run(write('a', [del(last)]));
-  const first = h.ask('deleted', ALL);
+  const first = h.query('deleted', ALL);
   expect([first.rows.length, first.next]).toEqual([0, keys[DELETED_SCAN_ROWS - 1]]);
-  const second = h.ask('deleted', { ...ALL, after: first.next });
+  const second = h.query('deleted', { ...ALL, after: first.next });
   expect([second.rows.map((row) => row.key), second.next]).toEqual([[last], null]);
 });

@@ -7,7 +7,7 @@
 import { and, asc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { entries, revisions } from '../schema.ts';
-import type { AnswerOf, Query } from '../../types.ts';
+import type { QueryResult, Query } from '../../types.ts';
 import { type EntryScan, effectiveAsOf, entryIndex, inRange, keyRange, liveFields, revisionIdAsOf } from './list.ts';
 import type { PendingDeletions } from './pending-deletions.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
@@ -52,35 +52,35 @@ function prepareStatements(db: BetterSQLite3Database) {
 }
 
 /** Merges both lists in the order that SQLite has for keys. */
-function inOrder(written: readonly RevisionHeader[], ended: readonly RevisionHeader[]): readonly RevisionHeader[] {
-  if (ended.length === 0) return written;
-  return [...written, ...ended].toSorted((a, b) => Buffer.compare(Buffer.from(a.key), Buffer.from(b.key)));
+function inOrder(written: readonly RevisionHeader[], pending: readonly RevisionHeader[]): readonly RevisionHeader[] {
+  if (pending.length === 0) return written;
+  return [...written, ...pending].toSorted((a, b) => Buffer.compare(Buffer.from(a.key), Buffer.from(b.key)));
 }
 
 export function prepareDeleted(
   db: BetterSQLite3Database,
   scan: EntryScan,
-  ended: PendingDeletions,
-): (query: Query<'deleted'>, moment: ReadPoint) => AnswerOf<'deleted'> {
+  pending: PendingDeletions,
+): (query: Query<'deleted'>, point: ReadPoint) => QueryResult<'deleted'> {
   const statements = prepareStatements(db);
-  return (query, moment) => {
+  return (query, point) => {
     const { namespace, rowsMax } = query;
-    const asOf = effectiveAsOf(query.asOf, moment);
+    const asOf = effectiveAsOf(query.asOf, point);
     const whole = keyRange(query.prefix, query.after);
     const end = statements.scanEnd.get({ namespace, from: whole.from, to: whole.to });
     const range = end === undefined ? whole : { from: whole.from, to: `${end.key}\0` };
     const bounds = { namespace, from: range.from, to: range.to, rows: rowsMax + 1 };
     const written = asOf === null ? statements.now.all(bounds) : statements.asOf.all({ ...bounds, asOf });
-    const headers = inOrder(written, ended.page(namespace, range, asOf, bounds.rows, moment)).slice(0, bounds.rows);
+    const headers = inOrder(written, pending.page(namespace, range, asOf, bounds.rows, point)).slice(0, bounds.rows);
 
-    const shown = headers.slice(0, rowsMax);
-    const last = shown.at(-1);
-    const cut = headers.length > rowsMax && last !== undefined ? last.key : null;
-    const covered = cut === null ? range : { from: range.from, to: `${cut}\0` };
+    const page = headers.slice(0, rowsMax);
+    const last = page.at(-1);
+    const pageEnd = headers.length > rowsMax && last !== undefined ? last.key : null;
+    const covered = pageEnd === null ? range : { from: range.from, to: `${pageEnd}\0` };
     return {
-      rows: shown.map((header) => revisionRow(header, null)),
-      next: cut ?? end?.key ?? null,
-      asOfGone: scan.isGone(namespace, covered, asOf, moment),
+      rows: page.map((header) => revisionRow(header, null)),
+      next: pageEnd ?? end?.key ?? null,
+      asOfGone: scan.isExpired(namespace, covered, asOf, point),
       namespaceExists: scan.exists(namespace),
     };
   };

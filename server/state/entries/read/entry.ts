@@ -10,8 +10,8 @@ import { DirectSelect, namesOf } from '../../direct-statements.ts';
 import { StateCorruptionError } from '../../errors.ts';
 import { entries, revisions } from '../schema.ts';
 import { meta } from '../../schema.ts';
-import type { Query, QueryName, ReadAnswer } from '../../types.ts';
-import { entryRow, proven } from './revision-rows.ts';
+import type { Query, QueryName, StateReadResult } from '../../types.ts';
+import { entryRow, verifiedRowValue } from './revision-rows.ts';
 import type { Keyring } from '../../../libraries/encryption/keyring.ts';
 import { storedIn } from '../../stored-value.ts';
 
@@ -22,13 +22,13 @@ const onLiveEntry = and(
 );
 
 /** Result of a query that is a single statement. */
-export type SingleAnswer<N extends QueryName> = ReadAnswer<N> & {
+export type SingleResult<N extends QueryName> = StateReadResult<N> & {
   readonly guard: number;
   /** Set while deletions of namespaces are unfinished, because one of them may have deleted the entry. */
   readonly isUnsure?: boolean | undefined;
 };
 
-export function prepareEntry({ sqlite, db }: Connection, keyring: Keyring): (query: Query<'entry'>) => SingleAnswer<'entry'> {
+export function prepareEntry({ sqlite, db }: Connection, keyring: Keyring): (query: Query<'entry'>) => SingleResult<'entry'> {
   const columns = {
     appliedTerm: meta.appliedTerm,
     appliedIndex: meta.appliedIndex,
@@ -86,14 +86,14 @@ export function prepareEntry({ sqlite, db }: Connection, keyring: Keyring): (que
       applied,
       ownershipIndex,
       guard,
-      data: entryRow(revision, keyring.decrypt(revision, proven(revision, row.value))),
+      data: entryRow(revision, keyring.decrypt(revision, verifiedRowValue(revision, row.value))),
       ...(isUnsure ? { isUnsure } : {}),
     };
   };
 }
 
 /** Prepares reading the type of an entry without its value, as puts without a type need it. */
-export function prepareEntryType({ sqlite, db }: Connection): (query: Query<'entryType'>) => SingleAnswer<'entryType'> {
+export function prepareEntryType({ sqlite, db }: Connection): (query: Query<'entryType'>) => SingleResult<'entryType'> {
   const columns = {
     term: meta.appliedTerm,
     index: meta.appliedIndex,

@@ -2,10 +2,10 @@
 import { and, desc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { entries, revisions } from '../schema.ts';
-import type { AnswerOf, Query, RevisionRow } from '../../types.ts';
+import type { QueryResult, Query, RevisionRow } from '../../types.ts';
 import type { PendingDeletions } from './pending-deletions.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
-import { type RevisionHeader, type ValueReader, answerBytes, revisionFields, revisionRow } from './revision-rows.ts';
+import { type RevisionHeader, type ValueReader, resultBytes, revisionFields, revisionRow } from './revision-rows.ts';
 import { isPurged } from '../../stored-value.ts';
 
 const p = sql.placeholder;
@@ -17,13 +17,13 @@ export const HISTORY_BYTES_MAX = 16 * 1024 * 1024;
 const NO_REVISION = Number.MAX_SAFE_INTEGER;
 
 export interface HistoryReader {
-  readonly revision: (query: Query<'revision'>, moment: ReadPoint) => AnswerOf<'revision'>;
-  readonly history: (query: Query<'history'>, moment: ReadPoint) => AnswerOf<'history'>;
+  readonly revision: (query: Query<'revision'>, point: ReadPoint) => QueryResult<'revision'>;
+  readonly history: (query: Query<'history'>, point: ReadPoint) => QueryResult<'history'>;
   /** Reads a retained revision without its value. */
   readonly header: (namespace: string, key: string, revision: number) => RevisionHeader | null;
 }
 
-export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, ended: PendingDeletions): HistoryReader {
+export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, pending: PendingDeletions): HistoryReader {
   const ofKey = and(eq(revisions.namespace, p('namespace')), eq(revisions.key, p('key')));
   const one = db
     .select(revisionFields)
@@ -49,20 +49,20 @@ export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, 
 
   return {
     header,
-    revision: ({ namespace, key, revision }, moment) => {
-      const last = ended.newestOf(namespace, key, moment);
+    revision: ({ namespace, key, revision }, point) => {
+      const last = pending.newestOf(namespace, key, point);
       const found = last?.revision === revision ? last : header(namespace, key, revision);
       return found === null ? null : withValue(found);
     },
-    history: ({ namespace, key, beforeRevision, rowsMax }, moment) => {
+    history: ({ namespace, key, beforeRevision, rowsMax }, point) => {
       const before = beforeRevision ?? NO_REVISION;
       const written = page.all({ namespace, key, before, rows: rowsMax + 1 });
-      const last = ended.newestOf(namespace, key, moment);
+      const last = pending.newestOf(namespace, key, point);
       const headers = last !== null && last.revision < before ? [last, ...written].slice(0, rowsMax + 1) : written;
       const rows: RevisionRow[] = [];
       let bytes = 0;
       for (const found of headers.slice(0, rowsMax)) {
-        bytes += answerBytes(found, true);
+        bytes += resultBytes(found, true);
         if (rows.length > 0 && bytes > HISTORY_BYTES_MAX) break;
         rows.push(withValue(found));
       }

@@ -4,12 +4,12 @@ import { COMMAND_LEVEL_MAX } from '../../../../lib/contract/command-levels.ts';
 import type { Queries } from '../../types.ts';
 import { keyRange } from './list.ts';
 
-function list(h: Harness, more: Partial<Queries['entries']['q']> = {}) {
-  return h.ask('entries', { namespace: 'a', ...ALL_ENTRIES, ...more });
+function list(h: Harness, overrides: Partial<Queries['entries']['q']> = {}) {
+  return h.query('entries', { namespace: 'a', ...ALL_ENTRIES, ...overrides });
 }
 
-function keys(h: Harness, more: Partial<Queries['entries']['q']> = {}): readonly string[] {
-  return list(h, more).rows.map((row) => row.key);
+function keys(h: Harness, overrides: Partial<Queries['entries']['q']> = {}): readonly string[] {
+  return list(h, overrides).rows.map((row) => row.key);
 }
 
 describe('listing entries', () => {
@@ -138,7 +138,7 @@ describe('history', () => {
     h.run(write('a', [put('k', '1')], { message: 'one' }));
     h.run(write('a', [put('k', '2')]), { actor: { keyId: 'k2', name: 'bob' } });
     h.run(write('a', [del('k')]));
-    const page = h.ask('history', { namespace: 'a', key: 'k', beforeRevision: null, rowsMax: 2 });
+    const page = h.query('history', { namespace: 'a', key: 'k', beforeRevision: null, rowsMax: 2 });
     expect(page).toMatchObject({
       more: true,
       oldestKept: 1,
@@ -147,7 +147,7 @@ describe('history', () => {
         { revision: 2, author: 'bob', value: '2' },
       ],
     });
-    const rest = h.ask('history', { namespace: 'a', key: 'k', beforeRevision: 2, rowsMax: 2 });
+    const rest = h.query('history', { namespace: 'a', key: 'k', beforeRevision: 2, rowsMax: 2 });
     expect(rest).toEqual({
       rows: [
         {
@@ -166,14 +166,14 @@ describe('history', () => {
       more: false,
       oldestKept: 1,
     });
-    expect(h.ask('history', { namespace: 'a', key: 'none', beforeRevision: null, rowsMax: 2 })).toEqual({
+    expect(h.query('history', { namespace: 'a', key: 'none', beforeRevision: null, rowsMax: 2 })).toEqual({
       rows: [],
       more: false,
       oldestKept: null,
     });
-    expect(h.ask('revision', { namespace: 'a', key: 'k', revision: 2 })).toMatchObject({ value: '2' });
-    expect(h.ask('revision', { namespace: 'a', key: 'k', revision: 3 })).toMatchObject({ value: null, deleted: true });
-    expect(h.ask('revision', { namespace: 'a', key: 'k', revision: 4 })).toBeNull();
+    expect(h.query('revision', { namespace: 'a', key: 'k', revision: 2 })).toMatchObject({ value: '2' });
+    expect(h.query('revision', { namespace: 'a', key: 'k', revision: 3 })).toMatchObject({ value: null, deleted: true });
+    expect(h.query('revision', { namespace: 'a', key: 'k', revision: 4 })).toBeNull();
   });
 });
 
@@ -182,8 +182,8 @@ describe('namespaces', () => {
     const h = new Harness();
     for (const name of ['teams', 'teams/a', 'teams/a/b', 'teams/ab', 'teams-x', 'other']) h.run(write(name, [put('k', 'v')]));
     const names = (q: Partial<Queries['namespaces']['q']>) => {
-      const { rows, more } = h.ask('namespaces', { prefix: '', scope: null, after: null, rowsMax: 10, ...q });
-      return [rows.map((row) => row.namespace), more];
+      const { rows, more: overrides } = h.query('namespaces', { prefix: '', scope: null, after: null, rowsMax: 10, ...q });
+      return [rows.map((row) => row.namespace), overrides];
     };
     expect(names({})).toEqual([['other', 'teams', 'teams-x', 'teams/a', 'teams/a/b', 'teams/ab'], false]);
     expect(names({ prefix: 'teams/a' })).toEqual([['teams/a', 'teams/a/b', 'teams/ab'], false]);
@@ -195,7 +195,7 @@ describe('namespaces', () => {
 
   test('report when an entry last changed, deletions included, once the cluster counts changes', () => {
     const h = new Harness();
-    const changed = (): number | null | undefined => h.ask('namespace', { namespace: 'a' })?.changedMs;
+    const changed = (): number | null | undefined => h.query('namespace', { namespace: 'a' })?.changedMs;
     h.run(write('a', [put('k', 'v')]));
     expect(changed()).toBeNull();
     h.run({ type: 'raise-level', level: COMMAND_LEVEL_MAX });

@@ -11,11 +11,11 @@ import { prefixEnd } from '../../access.ts';
 import type { Connection } from '../../database.ts';
 import { DirectSelect, namesOf } from '../../direct-statements.ts';
 import { entries, namespaces, revisions } from '../schema.ts';
-import type { AnswerOf, EntryRow, Query } from '../../types.ts';
+import type { QueryResult, EntryRow, Query } from '../../types.ts';
 import { ABOVE_ALL_TEXT, type KeyRange } from '../../read/bounds.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { pageAmong, prepareWrittenSince } from './written-since.ts';
-import { type RevisionHeader, type ValueReader, answerBytes, entryRow, revisionFields } from './revision-rows.ts';
+import { type RevisionHeader, type ValueReader, resultBytes, entryRow, revisionFields } from './revision-rows.ts';
 import { isPurged } from '../../stored-value.ts';
 
 const p = sql.placeholder;
@@ -55,21 +55,21 @@ const isAboveFloor = sql`coalesce(${entries.lastChange}, 0) >= ${p('floor')}`;
 /** Condition for keys that were written after the deletion of their namespace. */
 const isAmong = sql`${entries.key} IN (SELECT value FROM json_each(${p('among')}))`;
 
-function live(sqlite: Connection['sqlite'], db: Connection['db'], more: SQL | undefined) {
+function live(sqlite: Connection['sqlite'], db: Connection['db'], condition: SQL | undefined) {
   return new DirectSelect(
     sqlite,
     db
       .select(liveFields)
       .from(entries)
       .innerJoin(revisions, eq(revisions.id, entries.revisionId))
-      .where(and(sql`${entries.deleted} = 0`, inRange(), more))
+      .where(and(sql`${entries.deleted} = 0`, inRange(), condition))
       .orderBy(asc(entries.key))
       .limit(p('rows')),
     namesOf(liveFields),
   );
 }
 
-function listedAsOf(sqlite: Connection['sqlite'], db: Connection['db'], more: SQL | undefined) {
+function listedAsOf(sqlite: Connection['sqlite'], db: Connection['db'], condition: SQL | undefined) {
   return new DirectSelect(
     sqlite,
     db
@@ -79,7 +79,7 @@ function listedAsOf(sqlite: Connection['sqlite'], db: Connection['db'], more: SQ
         revisions,
         sql`${revisions.id} = CASE WHEN ${entryIndex} <= ${p('asOf')} THEN ${entries.revisionId} ELSE ${revisionIdAsOf} END`,
       )
-      .where(and(inRange(), sql`(${entries.deleted} = 0 OR ${entryIndex} > ${p('asOf')})`, sql`${revisions.deleted} = 0`, more))
+      .where(and(inRange(), sql`(${entries.deleted} = 0 OR ${entryIndex} > ${p('asOf')})`, sql`${revisions.deleted} = 0`, condition))
       .orderBy(asc(entries.key))
       .limit(p('rows')),
     namesOf(revisionFields),
@@ -94,7 +94,7 @@ function prepareStatements({ sqlite, db }: Connection) {
     asOf: listedAsOf(sqlite, db, undefined),
     asOfAbove: listedAsOf(sqlite, db, sql`(${entryIndex} > ${p('asOf')} OR ${isAboveFloor})`),
     asOfAmong: listedAsOf(sqlite, db, isAmong),
-    gone: db
+    expired: db
       .select({ id: entries.id })
       .from(entries)
       .where(and(inRange(), sql`${entryIndex} > ${p('asOf')}`, sql`${entries.oldestRevision} > 1`, sql`${revisionIdAsOf} IS NULL`))
@@ -111,9 +111,9 @@ function prepareStatements({ sqlite, db }: Connection) {
 /** Functions that lists and search share. They read entries of a range without values, now or as of an index. */
 export interface EntryScan {
   /** At most `rows` entries of the range, in the order of their keys. */
-  page(namespace: string, range: KeyRange, asOf: number | null, rows: number, moment: ReadPoint): readonly RevisionHeader[];
+  page(namespace: string, range: KeyRange, asOf: number | null, rows: number, point: ReadPoint): readonly RevisionHeader[];
   /** Whether a revision has expired that the range would need as of `asOf`. */
-  isGone(namespace: string, range: KeyRange, asOf: number | null, moment: ReadPoint): boolean;
+  isExpired(namespace: string, range: KeyRange, asOf: number | null, point: ReadPoint): boolean;
   exists(namespace: string): boolean;
 }
 
@@ -138,31 +138,31 @@ export function prepareEntryScan(connection: Connection): EntryScan {
       }
       return asOf === null ? statements.live.all(bounds) : statements.asOf.all({ ...bounds, asOf });
     },
-    isGone(namespace, range, asOf, moment) {
+    isExpired(namespace, range, asOf, point) {
       if (asOf === null) return false;
-      if (asOf < moment.ownership.of(namespace).since) return true;
-      if (asOf >= moment.historyFloorIndex) return false;
-      return statements.gone.get({ namespace, from: range.from, to: range.to, asOf }) !== undefined;
+      if (asOf < point.ownership.of(namespace).since) return true;
+      if (asOf >= point.historyFloorIndex) return false;
+      return statements.expired.get({ namespace, from: range.from, to: range.to, asOf }) !== undefined;
     },
     exists: (namespace) => statements.exists.get({ namespace }) !== undefined,
   };
 }
 
 /** `asOf` if it makes a difference; null if the present state gives the same result. */
-export function effectiveAsOf(asOf: number | null, moment: ReadPoint): number | null {
-  return asOf === null || asOf >= moment.applied.index ? null : asOf;
+export function effectiveAsOf(asOf: number | null, point: ReadPoint): number | null {
+  return asOf === null || asOf >= point.applied.index ? null : asOf;
 }
 
-export function listEntries(scan: EntryScan, valueOf: ValueReader, query: Query<'entries'>, moment: ReadPoint): AnswerOf<'entries'> {
+export function listEntries(scan: EntryScan, valueOf: ValueReader, query: Query<'entries'>, point: ReadPoint): QueryResult<'entries'> {
   const { namespace, values, rowsMax, bytesMax } = query;
-  const asOf = effectiveAsOf(query.asOf, moment);
+  const asOf = effectiveAsOf(query.asOf, point);
   const range = keyRange(query.prefix, query.after);
-  const headers = scan.page(namespace, range, asOf, rowsMax + 1, moment);
+  const headers = scan.page(namespace, range, asOf, rowsMax + 1, point);
 
   const rows: EntryRow[] = [];
   let bytes = 0;
   for (const header of headers.slice(0, rowsMax)) {
-    bytes += answerBytes(header, values);
+    bytes += resultBytes(header, values);
     if (rows.length > 0 && bytes > bytesMax) break;
     if (values && isPurged(header)) return { rows: [], more: false, asOfGone: true, namespaceExists: scan.exists(namespace) };
     rows.push(entryRow(header, values ? valueOf(header) : undefined));
@@ -170,5 +170,5 @@ export function listEntries(scan: EntryScan, valueOf: ValueReader, query: Query<
   const more = rows.length < headers.length;
   const last = rows.at(-1);
   const covered = more && last !== undefined ? upTo(range, last.key) : range;
-  return { rows, more, asOfGone: scan.isGone(namespace, covered, asOf, moment), namespaceExists: scan.exists(namespace) };
+  return { rows, more, asOfGone: scan.isExpired(namespace, covered, asOf, point), namespaceExists: scan.exists(namespace) };
 }

@@ -4,7 +4,7 @@ import { inScope, namespaceRanges } from '../../access.ts';
 import type { Connection } from '../../database.ts';
 import { DirectSelect, columnsOf } from '../../direct-statements.ts';
 import { namespaces } from '../schema.ts';
-import type { AnswerOf, NamespaceRow, Query } from '../../types.ts';
+import type { QueryResult, NamespaceRow, Query } from '../../types.ts';
 import { ABOVE_ALL_TEXT } from '../../read/bounds.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { enclosingScope } from '../../../../lib/contract/scope.ts';
@@ -26,8 +26,8 @@ function rowOf(row: typeof namespaces.$inferSelect): NamespaceRow {
 }
 
 export interface NamespaceReader {
-  readonly namespace: (query: Query<'namespace'>) => AnswerOf<'namespace'>;
-  readonly namespaces: (query: Query<'namespaces'>, moment: ReadPoint) => AnswerOf<'namespaces'>;
+  readonly namespace: (query: Query<'namespace'>) => QueryResult<'namespace'>;
+  readonly namespaces: (query: Query<'namespaces'>, point: ReadPoint) => QueryResult<'namespaces'>;
 }
 
 export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
@@ -61,7 +61,7 @@ export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
         for (;;) {
           const limit = rowsMax + 1 - rows.length;
           const found = page.all({ from, to: range.to ?? ABOVE_ALL_TEXT, rows: limit });
-          for (const row of found) if (ownership.keeps(row.namespace) && inScope(scope, row.namespace)) rows.push(rowOf(row));
+          for (const row of found) if (ownership.owns(row.namespace) && inScope(scope, row.namespace)) rows.push(rowOf(row));
           if (rows.length > rowsMax) return { rows: rows.slice(0, rowsMax), more: true };
           const last = found.at(-1);
           if (last === undefined || found.length < limit) break;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { pathOf } from '../../../../lib/contract/paths.ts';
 import { COMMAND_LEVEL_MAX } from '../../../../lib/contract/command-levels.ts';
 import { Harness, del, put, write } from '../../testing/harness.ts';
-import type { PathAnswer, PathAsk } from '../../types.ts';
+import type { PathResult, PathLookup } from '../../types.ts';
 
 const BYTES_MAX = 1_000_000;
 
@@ -16,11 +16,11 @@ function tree(): Harness {
   return h;
 }
 
-const ask = (h: Harness, question: PathAsk, scope: readonly string[] | null = null): PathAnswer =>
-  h.ask('paths', { asks: [question], scope, bytesMax: BYTES_MAX }).answers[0] as PathAnswer;
-const entriesOf = (h: Harness, prefix: string, scope: readonly string[] | null = null): PathAnswer =>
-  ask(h, { prefix, values: true }, scope);
-const pathsOf = ({ rows }: PathAnswer): readonly string[] => rows.map(pathOf).toSorted();
+const lookUp = (h: Harness, lookup: PathLookup, scope: readonly string[] | null = null): PathResult =>
+  h.query('paths', { asks: [lookup], scope, bytesMax: BYTES_MAX }).answers[0] as PathResult;
+const entriesOf = (h: Harness, prefix: string, scope: readonly string[] | null = null): PathResult =>
+  lookUp(h, { prefix, values: true }, scope);
+const pathsOf = ({ rows }: PathResult): readonly string[] => rows.map(pathOf).toSorted();
 
 test('a prefix finds entries of every namespace that it touches, as text and not by segments', () => {
   const h = tree();
@@ -33,18 +33,18 @@ test('a prefix finds entries of every namespace that it touches, as text and not
 
 test('an entry comes with the numbers of its first and last change, and its index rises with each change, deletions included', () => {
   const h = tree();
-  const look = () => {
-    const { rows, indexes } = ask(h, { names: [{ namespace: 'shop', key: 'name' }] });
+  const readNumbers = () => {
+    const { rows, indexes } = lookUp(h, { names: [{ namespace: 'shop', key: 'name' }] });
     return { changes: rows[0]?.changes, index: indexes[0]?.index ?? 0 };
   };
-  const first = look();
+  const first = readNumbers();
   expect(first.changes?.last).toBe(first.index);
   h.run(write('shop', [put('name', 'y')]));
-  const second = look();
+  const second = readNumbers();
   expect(second.index).toBeGreaterThan(first.index);
   expect(second.changes).toEqual({ created: first.changes?.created, last: second.index });
   h.run(write('shop', [del('name')]));
-  const third = look();
+  const third = readNumbers();
   expect(third.changes).toBeUndefined();
   expect(third.index).toBeGreaterThan(second.index);
 });
@@ -72,12 +72,12 @@ test('of two entries with one path the first that was named is found', () => {
     { namespace: 'shop/prod', key: 'db' },
     { namespace: 'shop', key: 'prod/db' },
   ];
-  expect(ask(h, { names }).rows[0]?.value).toBe('of prod');
+  expect(lookUp(h, { names }).rows[0]?.value).toBe('of prod');
   h.run(write('shop/prod', [del('db')]));
-  expect(ask(h, { names }).rows[0]?.value).toBe('of shop');
+  expect(lookUp(h, { names }).rows[0]?.value).toBe('of shop');
 });
 
 test('returns no rows if the result would be too large', () => {
   const everything = { asks: [{ prefix: '', values: true }], scope: null, bytesMax: 700 };
-  expect(tree().ask('paths', everything)).toEqual({ answers: [], isTooLarge: true });
+  expect(tree().query('paths', everything)).toEqual({ answers: [], isTooLarge: true });
 });

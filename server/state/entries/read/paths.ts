@@ -10,12 +10,12 @@ import { inScope } from '../../access.ts';
 import type { Connection } from '../../database.ts';
 import { DirectSelect, namesOf } from '../../direct-statements.ts';
 import { entries, namespaces, revisions } from '../schema.ts';
-import type { AnswerOf, PathAnswer, PathAsk, PathRow, Query } from '../../types.ts';
+import type { QueryResult, PathResult, PathLookup, PathRow, Query } from '../../types.ts';
 import { changesOf } from './change-numbers.ts';
 import type { KeyRange } from '../../read/bounds.ts';
 import { inRange, keyRange, liveFields } from './list.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
-import { type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
+import { type ValueReader, resultBytes, entryRow } from './revision-rows.ts';
 import type { NextNamespace } from './search.ts';
 
 const p = sql.placeholder;
@@ -65,7 +65,7 @@ export function preparePaths(
   connection: Connection,
   valueOf: ValueReader,
   nextNamespace: NextNamespace,
-): (query: Query<'paths'>, moment: ReadPoint) => AnswerOf<'paths'> {
+): (query: Query<'paths'>, point: ReadPoint) => QueryResult<'paths'> {
   const statements = prepareStatements(connection);
 
   /** Greatest number of a change in the range; 0 if there never was one. */
@@ -84,17 +84,17 @@ export function preparePaths(
   const touched = (prefix: string, { ownership }: ReadPoint): readonly string[] => {
     const names = new Set(namespacesAbove(prefix));
     for (let name = nextNamespace(prefix); name?.startsWith(prefix) === true; name = nextNamespace(`${name}\0`)) names.add(name);
-    return [...names.add(ROOT_NAMESPACE)].filter((name) => ownership.keeps(name));
+    return [...names.add(ROOT_NAMESPACE)].filter((name) => ownership.owns(name));
   };
 
-  const rowsIn = (namespace: string, keyPrefix: string, values: boolean, moment: ReadPoint, budget: Budget): readonly PathRow[] => {
+  const rowsIn = (namespace: string, keyPrefix: string, values: boolean, point: ReadPoint, budget: Budget): readonly PathRow[] => {
     const rows: PathRow[] = [];
     for (let after: string | null = null; !budget.isOver;) {
-      const page = liveIn(namespace, keyRange(keyPrefix, after), PAGE_ROWS, moment);
+      const page = liveIn(namespace, keyRange(keyPrefix, after), PAGE_ROWS, point);
       for (const header of page) {
-        budget.take(answerBytes(header, values));
+        budget.take(resultBytes(header, values));
         if (budget.isOver) break;
-        rows.push(rowOf(header, values, moment));
+        rows.push(rowOf(header, values, point));
       }
       if (page.length < PAGE_ROWS) break;
       after = page.at(-1)?.key ?? null;
@@ -111,38 +111,38 @@ export function preparePaths(
    * Finds the first of several entries that exists. The missing ones before it count for the index too: if one of them comes back, the
    * result changes.
    */
-  const firstOf = (names: Extract<PathAsk, { names: unknown }>['names'], moment: ReadPoint, budget: Budget): PathAnswer => {
+  const firstOf = (names: Extract<PathLookup, { names: unknown }>['names'], point: ReadPoint, budget: Budget): PathResult => {
     const indexes: { namespace: string; index: number }[] = [];
     for (const { namespace, key } of names) {
-      if (!moment.ownership.keeps(namespace)) continue;
+      if (!point.ownership.owns(namespace)) continue;
       const range = { from: key, to: `${key}\0` };
-      const index = lastIn(namespace, range, false, moment);
+      const index = lastIn(namespace, range, false, point);
       if (index > 0) indexes.push({ namespace, index });
-      const [header] = liveIn(namespace, range, 1, moment);
+      const [header] = liveIn(namespace, range, 1, point);
       if (header === undefined) continue;
-      budget.take(answerBytes(header, true));
-      return { rows: budget.isOver ? [] : [rowOf(header, true, moment)], indexes };
+      budget.take(resultBytes(header, true));
+      return { rows: budget.isOver ? [] : [rowOf(header, true, point)], indexes };
     }
     return { rows: [], indexes };
   };
 
-  const allOf = (prefix: string, values: boolean, scope: Query<'paths'>['scope'], moment: ReadPoint, budget: Budget): PathAnswer => {
+  const allOf = (prefix: string, values: boolean, scope: Query<'paths'>['scope'], point: ReadPoint, budget: Budget): PathResult => {
     const rows: PathRow[] = [];
     const indexes: { namespace: string; index: number }[] = [];
-    for (const namespace of touched(prefix, moment)) {
+    for (const namespace of touched(prefix, point)) {
       const range = rangeWithin(prefix, namespace);
       if (range === null || !inScope(scope, namespace)) continue;
-      const index = lastIn(namespace, keyRange(range.keyPrefix, null), range.keyPrefix === '', moment);
+      const index = lastIn(namespace, keyRange(range.keyPrefix, null), range.keyPrefix === '', point);
       if (index > 0) indexes.push({ namespace, index });
-      for (const row of rowsIn(namespace, range.keyPrefix, values, moment, budget)) rows.push(row);
+      for (const row of rowsIn(namespace, range.keyPrefix, values, point, budget)) rows.push(row);
     }
     return { rows, indexes };
   };
 
-  return ({ asks, scope, bytesMax }, moment) => {
+  return ({ asks, scope, bytesMax }, point) => {
     const budget = new Budget(bytesMax);
-    const answers = asks.map((ask) =>
-      'names' in ask ? firstOf(ask.names, moment, budget) : allOf(ask.prefix, ask.values, scope, moment, budget),
+    const answers = asks.map((lookup) =>
+      'names' in lookup ? firstOf(lookup.names, point, budget) : allOf(lookup.prefix, lookup.values, scope, point, budget),
     );
     return budget.isOver ? { answers: [], isTooLarge: true } : { answers, isTooLarge: false };
   };

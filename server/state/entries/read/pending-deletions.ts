@@ -18,13 +18,13 @@ function deletionOf(newest: RevisionHeader, deletion: DeletionRow): RevisionHead
 
 export interface PendingDeletions {
   /** The unwritten deletion of a key as its newest revision; null if there is none, so that the rows are right. */
-  newestOf(namespace: string, key: string, moment: ReadPoint): RevisionHeader | null;
+  newestOf(namespace: string, key: string, point: ReadPoint): RevisionHeader | null;
   /** Unwritten deletions in a range of keys, in order, as of an index. */
-  page(namespace: string, range: KeyRange, asOf: number | null, rows: number, moment: ReadPoint): readonly RevisionHeader[];
+  page(namespace: string, range: KeyRange, asOf: number | null, rows: number, point: ReadPoint): readonly RevisionHeader[];
 }
 
 export function preparePendingDeletions({ db }: Connection): PendingDeletions {
-  const ended = db
+  const unswept = db
     .select({ ...revisionFields, lastChange: entries.lastChange })
     .from(entries)
     .innerJoin(revisions, eq(revisions.id, entries.revisionId))
@@ -40,13 +40,13 @@ export function preparePendingDeletions({ db }: Connection): PendingDeletions {
     .orderBy(asc(entries.key))
     .limit(p('rows'))
     .prepare();
-  const page: PendingDeletions['page'] = (namespace, { from, to }, asOf, rows, moment) => {
-    const floor = moment.deletions.floorOf(namespace, asOf);
+  const page: PendingDeletions['page'] = (namespace, { from, to }, asOf, rows, point) => {
+    const floor = point.deletions.floorOf(namespace, asOf);
     if (floor === 0) return [];
-    return ended.all({ namespace, from, to, floor, rows }).flatMap(({ lastChange, ...newest }) => {
-      const deletion = moment.deletions.endOf(namespace, lastChange);
+    return unswept.all({ namespace, from, to, floor, rows }).flatMap(({ lastChange, ...newest }) => {
+      const deletion = point.deletions.pendingFor(namespace, lastChange);
       return deletion === null ? [] : [deletionOf(newest, deletion)];
     });
   };
-  return { page, newestOf: (namespace, key, moment) => page(namespace, { from: key, to: `${key}\0` }, null, 1, moment)[0] ?? null };
+  return { page, newestOf: (namespace, key, point) => page(namespace, { from: key, to: `${key}\0` }, null, 1, point)[0] ?? null };
 }

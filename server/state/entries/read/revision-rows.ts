@@ -56,7 +56,7 @@ export interface RevisionHeader {
 const ROW_BYTES = 300;
 
 /** Size of a row in a result, for `bytesMax`. */
-export function answerBytes(row: Pick<RevisionHeader, 'key' | 'message' | 'description' | 'bytes'>, withValue: boolean): number {
+export function resultBytes(row: Pick<RevisionHeader, 'key' | 'message' | 'description' | 'bytes'>, withValue: boolean): number {
   return ROW_BYTES + row.key.length + row.message.length + (row.description?.length ?? 0) + (withValue ? (row.bytes ?? 0) : 0);
 }
 
@@ -76,13 +76,13 @@ export function prepareStoredReader({ sqlite, db }: Connection): StoredReader {
     if (value === undefined || value === null) {
       throw new StateCorruptionError(`revision ${row.revision} of ${row.namespace} ${row.key} has lost its value`);
     }
-    return proven(row, value);
+    return verifiedRowValue(row, value);
   };
 }
 
 type Identified = Pick<RevisionHeader, 'namespace' | 'key' | 'revision' | 'type' | 'positionTerm' | 'positionIndex' | 'hash'>;
 
-export function proven(row: Identified, value: Stored): Stored {
+export function verifiedRowValue(row: Identified, value: Stored): Stored {
   const { namespace, key, revision, type } = row;
   return verifiedValue({ namespace, key, revision, type, position: { term: row.positionTerm, index: row.positionIndex } }, value, row.hash);
 }

@@ -16,7 +16,7 @@ const ALL = {
 } as const;
 
 function search(h: Harness, q: Partial<Queries['search']['q']> = {}) {
-  return h.ask('search', { ...ALL, ...q });
+  return h.query('search', { ...ALL, ...q });
 }
 
 function found(h: Harness, q: Partial<Queries['search']['q']> = {}): readonly string[] {

@@ -9,12 +9,12 @@ import { asc, sql } from 'drizzle-orm';
 import { type NameRange, inScope, namespaceRanges } from '../../access.ts';
 import type { Connection } from '../../database.ts';
 import { DirectSelect } from '../../direct-statements.ts';
-import type { CandidateFinder, Place } from '../../search-index/candidate-entries.ts';
+import type { CandidateFinder, EntryName } from '../../search-index/candidate-entries.ts';
 import { entries } from '../schema.ts';
-import type { AnswerOf, EntryRow, Query } from '../../types.ts';
+import type { QueryResult, EntryRow, Query } from '../../types.ts';
 import { type EntryScan, effectiveAsOf, keyRange, upTo } from './list.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
-import { type RevisionHeader, type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
+import { type RevisionHeader, type ValueReader, resultBytes, entryRow } from './revision-rows.ts';
 import { enclosingScope } from '../../../../lib/contract/scope.ts';
 import { isRestricted } from '../../../../lib/contract/restricted.ts';
 import { isPurged } from '../../stored-value.ts';
@@ -47,7 +47,7 @@ export interface SearchTools {
   readonly valueOf: ValueReader;
   readonly nextNamespace: NextNamespace;
   /** Finds entries that may contain a text; returns null if the index cannot help. */
-  readonly places: CandidateFinder;
+  readonly candidates: CandidateFinder;
   /** Whether values may be encrypted. The index has only the keys of those. */
   readonly hasEnvelopes: () => boolean;
 }
@@ -55,26 +55,26 @@ export interface SearchTools {
 /** One call: its matches, and the work that it may still do. */
 class Search {
   readonly rows: EntryRow[] = [];
-  gone = false;
+  isExpired = false;
   readonly scanned: { all: number; readonly upToRow: number[] } | undefined;
   /** Last entry that was read. */
-  #seen: Place | null;
+  #cursor: EntryName | null;
   #scanRows = SEARCH_SCAN_ROWS;
   #scanBytes = SEARCH_SCAN_BYTES;
-  #answerBytes = 0;
+  #resultBytes = 0;
   readonly #tools: SearchTools;
   readonly #query: Query<'search'>;
-  readonly #moment: ReadPoint;
+  readonly #point: ReadPoint;
   readonly #asOf: number | null;
   readonly #needle: string;
 
-  constructor(tools: SearchTools, query: Query<'search'>, moment: ReadPoint) {
+  constructor(tools: SearchTools, query: Query<'search'>, point: ReadPoint) {
     this.#tools = tools;
     this.#query = query;
-    this.#moment = moment;
-    this.#asOf = effectiveAsOf(query.asOf, moment);
+    this.#point = point;
+    this.#asOf = effectiveAsOf(query.asOf, point);
     this.#needle = query.search.toLowerCase();
-    this.#seen = query.after;
+    this.#cursor = query.after;
     if (query.inValue && query.search !== '' && tools.hasEnvelopes()) {
       const { groups = 1 } = query;
       this.scanned = { all: 0, upToRow: [] };
@@ -83,17 +83,17 @@ class Search {
       this.#scanBytes = DECRYPT_BYTES / groups;
     }
     // The state cannot be searched any more if the group has received or lost whole namespaces since.
-    this.gone = this.#asOf !== null && moment.ownership.hasChangedSince(this.#asOf);
+    this.isExpired = this.#asOf !== null && point.ownership.hasChangedSince(this.#asOf);
   }
 
   /** Entry to continue from; null before the first entry was read. */
-  get seen(): Place | null {
-    return this.#seen;
+  get cursor(): EntryName | null {
+    return this.#cursor;
   }
 
   /** Searches the names in a range. False if it had to stop before the end. */
   range(range: NameRange): boolean {
-    const start = this.#seen;
+    const start = this.#cursor;
     let from = start !== null && start.namespace > range.from ? start.namespace : range.from;
     for (;;) {
       const namespace = this.#tools.nextNamespace(from);
@@ -105,10 +105,10 @@ class Search {
       }
       // Without a key, the cursor is before all keys of this namespace.
       if (this.#scanRows-- <= 0) {
-        if (this.#seen?.namespace !== namespace) this.#seen = { namespace, key: '' };
+        if (this.#cursor?.namespace !== namespace) this.#cursor = { namespace, key: '' };
         return false;
       }
-      if (!this.#moment.ownership.keeps(namespace)) {
+      if (!this.#point.ownership.owns(namespace)) {
         from = `${namespace}\0`;
         continue;
       }
@@ -119,20 +119,20 @@ class Search {
   }
 
   /** Searches only these entries. False if it had to stop before the end. */
-  among(places: readonly Place[]): boolean {
+  among(candidates: readonly EntryName[]): boolean {
     this.#scanRows = Infinity;
-    for (const { namespace, key } of places) {
-      if (!this.#moment.ownership.keeps(namespace) || !inScope(this.#query.scope, namespace)) continue;
+    for (const { namespace, key } of candidates) {
+      if (!this.#point.ownership.owns(namespace) || !inScope(this.#query.scope, namespace)) continue;
       const range = { from: key, to: `${key}\0` };
-      const [header] = this.#tools.scan.page(namespace, range, this.#asOf, 1, this.#moment);
-      if (this.#tools.scan.isGone(namespace, range, this.#asOf, this.#moment)) this.gone = true;
+      const [header] = this.#tools.scan.page(namespace, range, this.#asOf, 1, this.#point);
+      if (this.#tools.scan.isExpired(namespace, range, this.#asOf, this.#point)) this.isExpired = true;
       if (header !== undefined && !this.#take(header)) return false;
     }
     return true;
   }
 
   /** Allows as much work again, because nothing was found yet. */
-  renew(): void {
+  resetBudget(): void {
     this.#scanRows = SEARCH_SCAN_ROWS;
     this.#scanBytes = SEARCH_SCAN_BYTES;
   }
@@ -142,11 +142,11 @@ class Search {
     for (;;) {
       const range = keyRange(this.#query.prefix, cursor);
       const rows = Math.min(PAGE_ROWS, this.#scanRows + 1);
-      const headers = this.#tools.scan.page(namespace, range, this.#asOf, rows, this.#moment);
+      const headers = this.#tools.scan.page(namespace, range, this.#asOf, rows, this.#point);
       const last = headers[rows - 1];
       // Checking the rest of the namespace for each page would take quadratic time.
-      if (this.#tools.scan.isGone(namespace, last === undefined ? range : upTo(range, last.key), this.#asOf, this.#moment))
-        this.gone = true;
+      if (this.#tools.scan.isExpired(namespace, last === undefined ? range : upTo(range, last.key), this.#asOf, this.#point))
+        this.isExpired = true;
       for (const header of headers) {
         if (!this.#take(header)) return false;
         cursor = header.key;
@@ -162,53 +162,53 @@ class Search {
     const { inKey, inValue, restrictions = [] } = this.#query;
     const hitInKey = inKey && header.key.toLowerCase().includes(this.#needle);
     const isHidden = (): boolean => isRestricted(restrictions, header.namespace, header.key);
-    if (isPurged(header)) this.gone ||= hitInKey || inValue;
+    if (isPurged(header)) this.isExpired ||= hitInKey || inValue;
     // A restricted value is not decrypted, so that the progress does not depend on its length.
     else if (hitInKey || (inValue && (this.scanned === undefined || !isHidden()))) {
       const value = this.#tools.valueOf(header);
       this.#scanBytes -= header.bytes ?? 0;
       if (hitInKey || (value.toLowerCase().includes(this.#needle) && !isHidden())) {
-        const bytes = answerBytes(header, true);
-        if (this.rows.length > 0 && this.#answerBytes + bytes > this.#query.bytesMax) return this.#stopBefore(header);
-        this.#answerBytes += bytes;
+        const bytes = resultBytes(header, true);
+        if (this.rows.length > 0 && this.#resultBytes + bytes > this.#query.bytesMax) return this.#stopBefore(header);
+        this.#resultBytes += bytes;
         this.rows.push(entryRow(header, value));
         this.scanned?.upToRow.push(this.scanned.all + 1);
       }
     }
     if (this.scanned !== undefined) this.scanned.all += 1;
-    this.#seen = { namespace: header.namespace, key: header.key };
+    this.#cursor = { namespace: header.namespace, key: header.key };
     return true;
   }
 
   #stopBefore(header: RevisionHeader): false {
-    if (this.#seen?.namespace !== header.namespace) this.#seen = { namespace: header.namespace, key: '' };
+    if (this.#cursor?.namespace !== header.namespace) this.#cursor = { namespace: header.namespace, key: '' };
     return false;
   }
 }
 
-export function searchEntries(tools: SearchTools, query: Query<'search'>, moment: ReadPoint): AnswerOf<'search'> {
-  const search = new Search(tools, query, moment);
+export function searchEntries(tools: SearchTools, query: Query<'search'>, point: ReadPoint): QueryResult<'search'> {
+  const search = new Search(tools, query, point);
   const { after } = query;
   const ranges = namespaceRanges(query.namespacePrefix ?? '', enclosingScope(query.scope));
   const { scanned } = search;
   const mustDecrypt = scanned !== undefined;
   // The index covers restricted values too, so the page boundaries of an indexed search would depend on them.
-  const places =
-    mustDecrypt || (query.restrictions ?? []).length > 0 ? null : tools.places.find(query, effectiveAsOf(query.asOf, moment), ranges);
-  if (places !== null) {
-    const more = !search.among(places);
-    return { rows: search.rows, more, next: more ? search.seen : null, asOfGone: search.gone };
+  const candidates =
+    mustDecrypt || (query.restrictions ?? []).length > 0 ? null : tools.candidates.find(query, effectiveAsOf(query.asOf, point), ranges);
+  if (candidates !== null) {
+    const more = !search.among(candidates);
+    return { rows: search.rows, more, next: more ? search.cursor : null, asOfGone: search.isExpired };
   }
-  const patience = mustDecrypt ? 0 : tools.places.patience;
+  const extraScans = mustDecrypt ? 0 : tools.candidates.extraScans;
   for (const range of ranges) {
     if (after !== null && range.to !== null && range.to <= after.namespace) continue;
-    let isThrough = search.range(range);
+    let isComplete = search.range(range);
     // Without the index, a frequent or short text is usually found within a few more scans.
-    for (let again = 0; !isThrough && search.rows.length === 0 && again < patience; again += 1) {
-      search.renew();
-      isThrough = search.range(range);
+    for (let scans = 0; !isComplete && search.rows.length === 0 && scans < extraScans; scans += 1) {
+      search.resetBudget();
+      isComplete = search.range(range);
     }
-    if (!isThrough) return { rows: search.rows, more: true, next: search.seen, asOfGone: search.gone, scanned };
+    if (!isComplete) return { rows: search.rows, more: true, next: search.cursor, asOfGone: search.isExpired, scanned };
   }
-  return { rows: search.rows, more: false, next: null, asOfGone: search.gone, scanned };
+  return { rows: search.rows, more: false, next: null, asOfGone: search.isExpired, scanned };
 }

@@ -13,7 +13,7 @@ const KEYS_MAX = 20_000;
 /** Most keys in one statement. */
 const PART_KEYS = 500;
 
-interface Written {
+interface WrittenKeys {
   /** Id in `audit` up to which events were read. */
   after: number;
   readonly keys: Set<string>;
@@ -26,7 +26,7 @@ export type WrittenSince = (deletion: DeletionRow) => readonly Buffer[] | null;
 
 export function prepareWrittenSince({ sqlite, db }: Connection): WrittenSince {
   // By log index, because SQLite reuses the id of a deletion that has been swept.
-  const known = new Map<number, Written>();
+  const cache = new Map<number, WrittenKeys>();
   const query = db
     .select({ id: audit.id, key: audit.key })
     .from(audit)
@@ -34,11 +34,11 @@ export function prepareWrittenSince({ sqlite, db }: Connection): WrittenSince {
     .orderBy(asc(audit.id));
   const events = new DirectSelect(sqlite, query, ['id', 'key']);
   return ({ namespace, positionIndex }) => {
-    const written = known.get(positionIndex) ?? { after: (positionIndex + 1) * AUDIT_ORDINALS - 1, keys: new Set<string>(), sorted: null };
-    if (!known.has(positionIndex)) {
+    const written = cache.get(positionIndex) ?? { after: (positionIndex + 1) * AUDIT_ORDINALS - 1, keys: new Set<string>(), sorted: null };
+    if (!cache.has(positionIndex)) {
       // Only the newest deletions are unfinished.
-      for (const older of known.keys()) if (older < positionIndex && known.size >= 8) known.delete(older);
-      known.set(positionIndex, written);
+      for (const older of cache.keys()) if (older < positionIndex && cache.size >= 8) cache.delete(older);
+      cache.set(positionIndex, written);
     }
     if (written.keys.size > KEYS_MAX) return null;
     for (const event of events.all({ after: written.after, namespace })) {
@@ -53,13 +53,13 @@ export function prepareWrittenSince({ sqlite, db }: Connection): WrittenSince {
   };
 }
 
-/** Queries these keys in parts until there are `rows` results. `ask` gets the keys as JSON. */
-export function pageAmong<R>(keys: readonly Buffer[], from: string, rows: number, ask: (keys: string) => readonly R[]): readonly R[] {
+/** Queries these keys in parts until there are `rows` results. `select` gets the keys as JSON. */
+export function pageAmong<R>(keys: readonly Buffer[], from: string, rows: number, select: (keys: string) => readonly R[]): readonly R[] {
   const found: R[] = [];
   const start = Buffer.from(from);
   const rest = keys.filter((key) => Buffer.compare(key, start) >= 0);
   for (let at = 0; at < rest.length && found.length < rows; at += PART_KEYS) {
-    found.push(...ask(JSON.stringify(rest.slice(at, at + PART_KEYS).map(String))));
+    found.push(...select(JSON.stringify(rest.slice(at, at + PART_KEYS).map(String))));
   }
   return found.slice(0, rows);
 }

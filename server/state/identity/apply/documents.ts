@@ -14,19 +14,19 @@ type PutDocument = Extract<PeopleCommandBody, { type: 'put-document' }>;
  *
  * @param restricts whether the rules have restricted values. From the first time on, every epoch guards reads too
  */
-export function raiseGuard({ progress }: ApplyContext, epoch: number, restricts = false): void {
+export function raiseRulesEpoch({ progress }: ApplyContext, epoch: number, restricts = false): void {
   progress.guard = Math.max(progress.guard, epoch);
   if (restricts || progress.readGuard > 0) progress.readGuard = progress.guard;
 }
 
 export function applyGuard(context: ApplyContext, { epoch, restricts }: Extract<PeopleCommandBody, { type: 'guard' }>): CommandResult {
-  raiseGuard(context, epoch, restricts);
+  raiseRulesEpoch(context, epoch, restricts);
   return { kind: 'done' };
 }
 
 /** Records in `default` that the present entry changes the rules. */
 export function changeRules(context: ApplyContext, restricts = false): void {
-  if (context.isNumbered) raiseGuard(context, context.position.index, restricts);
+  if (context.isNumbered) raiseRulesEpoch(context, context.position.index, restricts);
 }
 
 const ACTIONS: { readonly [K in DocumentKind]: { readonly changed: AuditAction; readonly deleted: AuditAction } } = {

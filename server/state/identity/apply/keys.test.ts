@@ -5,8 +5,17 @@ import type { CommandBody } from '../../types.ts';
 
 type CreateKey = Extract<CommandBody, { type: 'create-key' }>;
 
-function createKey(id: string, more: Partial<CreateKey> = {}): CreateKey {
-  return { type: 'create-key', id, name: `key ${id}`, role: 'admin', scope: null, expiresAtMs: null, secretHash: `hash-${id}`, ...more };
+function createKey(id: string, overrides: Partial<CreateKey> = {}): CreateKey {
+  return {
+    type: 'create-key',
+    id,
+    name: `key ${id}`,
+    role: 'admin',
+    scope: null,
+    expiresAtMs: null,
+    secretHash: `hash-${id}`,
+    ...overrides,
+  };
 }
 
 function revoke(id: string): CommandBody {
@@ -29,10 +38,10 @@ describe('create-key', () => {
       revokedAt: null,
     };
     expect(result).toEqual({ kind: 'key', key });
-    expect(h.ask('keyBySecretHash', { secretHash: 'hash-k2' })).toEqual({ ...key, secretHash: 'hash-k2', person: null });
-    expect(h.ask('keyById', { id: 'k2' })).toEqual({ ...key, secretHash: 'hash-k2', person: null });
-    expect(h.ask('keyById', { id: 'other' })).toBeNull();
-    expect(h.ask('audit', ALL_AUDIT).rows[0]).toMatchObject({ action: 'key.created', message: 'key k2 (editor, teams/a)' });
+    expect(h.query('keyBySecretHash', { secretHash: 'hash-k2' })).toEqual({ ...key, secretHash: 'hash-k2', person: null });
+    expect(h.query('keyById', { id: 'k2' })).toEqual({ ...key, secretHash: 'hash-k2', person: null });
+    expect(h.query('keyById', { id: 'other' })).toBeNull();
+    expect(h.query('audit', ALL_AUDIT).rows[0]).toMatchObject({ action: 'key.created', message: 'key k2 (editor, teams/a)' });
   });
 
   test('is refused for an id or a secret that is taken', () => {
@@ -106,7 +115,7 @@ describe('touch-keys', () => {
     });
     h.run(touch(5000));
     h.run(touch(4000));
-    expect(h.ask('keyById', { id: 'k1' })?.lastUsedAt).toBe(timeText(5000));
+    expect(h.query('keyById', { id: 'k1' })?.lastUsedAt).toBe(timeText(5000));
     expect(h.auditActions().length).toBe(events);
   });
 });
@@ -117,7 +126,7 @@ describe('seed', () => {
     const seed = (keyId: string): CommandBody => ({ type: 'seed', keyId, name: 'first', secretHash: `hash-${keyId}` });
     expect(h.run(seed('k1')).result).toEqual({ kind: 'done' });
     expect(h.run(seed('k2')).result).toEqual({ kind: 'done' });
-    expect(h.ask('keys', { rowsMax: 10, after: null }).rows).toMatchObject([
+    expect(h.query('keys', { rowsMax: 10, after: null }).rows).toMatchObject([
       { id: 'k1', role: 'admin', scope: null, secretHash: 'hash-k1' },
     ]);
     expect(h.auditActions()).toEqual(['cluster.formed', 'key.created']);
@@ -128,9 +137,9 @@ describe('listing keys', () => {
   test('pages in order of id', () => {
     const h = new Harness();
     for (const id of ['c', 'a', 'b']) h.run(createKey(id));
-    const first = h.ask('keys', { rowsMax: 2, after: null });
+    const first = h.query('keys', { rowsMax: 2, after: null });
     expect([first.rows.map((row) => row.id), first.more]).toEqual([['a', 'b'], true]);
-    const second = h.ask('keys', { rowsMax: 2, after: 'b' });
+    const second = h.query('keys', { rowsMax: 2, after: 'b' });
     expect([second.rows.map((row) => row.id), second.more]).toEqual([['c'], false]);
   });
 });

@@ -12,7 +12,7 @@ import { changeRules } from './documents.ts';
 /** Most people that a cluster keeps. */
 const PEOPLE_MAX = 10_000;
 /** Time after a person's last sign-in for which they are kept. */
-const PEOPLE_KEPT_MS = 400 * 24 * 3_600_000;
+const PEOPLE_RETENTION_MS = 400 * 24 * 3_600_000;
 
 type Body<T extends PeopleCommandBody['type']> = Extract<PeopleCommandBody, { type: T }>;
 
@@ -22,8 +22,8 @@ function personOf(context: ApplyContext, id: string): CommandResult {
     'the person was just found',
   );
   const person = { id: personId, issuer, subject, name, email, signedInMs, signedInIndex, sessionsSince };
-  const { guard } = context.progress;
-  return { kind: 'person', person, ...(guard === context.position.index ? { epoch: guard } : {}) };
+  const { guard: rulesEpoch } = context.progress;
+  return { kind: 'person', person, ...(rulesEpoch === context.position.index ? { epoch: rulesEpoch } : {}) };
 }
 
 /** Description of a person in audit events. */
@@ -55,15 +55,16 @@ export function endSessions(context: ApplyContext, { person: id, everywhere }: B
 }
 
 export function recordSignIns(context: ApplyContext, { node, byKey, refused }: Body<'tell-sign-ins'>): CommandResult {
-  const often = (times: number): string => ['', 'once', 'twice'][times] ?? `${times} times`;
+  const timesText = (times: number): string => ['', 'once', 'twice'][times] ?? `${times} times`;
   for (const { id, name, times } of byKey)
-    context.audit({ action: 'key.signed-in', message: `${often(times)} at ${node}`, actor: { keyId: id, name } });
-  for (const { reason, times } of refused) context.audit({ action: 'sign-in.refused', message: `${often(times)} at ${node}: ${reason}` });
+    context.audit({ action: 'key.signed-in', message: `${timesText(times)} at ${node}`, actor: { keyId: id, name } });
+  for (const { reason, times } of refused)
+    context.audit({ action: 'sign-in.refused', message: `${timesText(times)} at ${node}: ${reason}` });
   return { kind: 'done' };
 }
 
 /** Removes people who have not signed in for a long time. If they return, they count as new. */
-export function forgetPeople({ statements, timeMs }: ApplyContext, budget: Budget): void {
+export function expirePeople({ statements, timeMs }: ApplyContext, budget: Budget): void {
   if (budget.rows <= 0) return;
-  budget.rows -= statements.dropPeople.run({ beforeMs: timeMs - PEOPLE_KEPT_MS, rows: budget.rows }).changes;
+  budget.rows -= statements.dropPeople.run({ beforeMs: timeMs - PEOPLE_RETENTION_MS, rows: budget.rows }).changes;
 }

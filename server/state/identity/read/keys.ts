@@ -5,8 +5,8 @@ import { must } from '../../../../lib/kernel/assert.ts';
 import { type ApiKeyRecord, apiKeyOf } from '../apply/keys.ts';
 import { apiKeys } from '../schema.ts';
 import { meta } from '../../schema.ts';
-import type { AnswerOf, ApiKeyRow, Query } from '../../types.ts';
-import type { SingleAnswer } from '../../entries/read/entry.ts';
+import type { QueryResult, ApiKeyRow, Query } from '../../types.ts';
+import type { SingleResult } from '../../entries/read/entry.ts';
 
 const p = sql.placeholder;
 
@@ -21,17 +21,17 @@ function prepareOne(db: BetterSQLite3Database, on: SQL) {
     .leftJoin(apiKeys, on)
     .where(eq(meta.id, 1))
     .prepare();
-  return (wanted: string): SingleAnswer<'keyById'> => {
-    const { term, index, guard, key } = must(select.get({ wanted }), 'a state has its meta row');
+  return (idOrHash: string): SingleResult<'keyById'> => {
+    const { term, index, guard, key } = must(select.get({ wanted: idOrHash }), 'a state has its meta row');
     return { applied: { term, index }, guard, data: key === null ? null : rowOf(key) };
   };
 }
 
 export interface KeyReader {
-  readonly bySecretHash: (query: Query<'keyBySecretHash'>) => SingleAnswer<'keyBySecretHash'>;
-  readonly byId: (query: Query<'keyById'>) => SingleAnswer<'keyById'>;
+  readonly bySecretHash: (query: Query<'keyBySecretHash'>) => SingleResult<'keyBySecretHash'>;
+  readonly byId: (query: Query<'keyById'>) => SingleResult<'keyById'>;
   /** Reads a page of keys in the order of their ids. */
-  readonly keys: (query: Query<'keys'>) => AnswerOf<'keys'>;
+  readonly keys: (query: Query<'keys'>) => QueryResult<'keys'>;
 }
 
 export function prepareKeys(db: BetterSQLite3Database): KeyReader {

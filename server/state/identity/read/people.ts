@@ -4,7 +4,7 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { must } from '../../../../lib/kernel/assert.ts';
 import { documents, people } from '../schema.ts';
 import { meta } from '../../schema.ts';
-import type { AnswerOf, DocumentRow, PeopleQueries, PersonRow, Query } from '../../types.ts';
+import type { QueryResult, DocumentRow, PeopleQueries, PersonRow, Query } from '../../types.ts';
 
 const p = sql.placeholder;
 
@@ -28,10 +28,10 @@ function personOf(row: typeof people.$inferSelect): PersonRow {
   return { id, issuer, subject, name, email, signedInMs, signedInIndex, sessionsSince, claims };
 }
 
-type Readers = { readonly [N in keyof PeopleQueries]: (query: Query<N>) => AnswerOf<N> };
+type QueryHandlers = { readonly [N in keyof PeopleQueries]: (query: Query<N>) => QueryResult<N> };
 
-export function preparePeople(db: BetterSQLite3Database): Readers {
-  const guard = db.select({ guard: meta.guard }).from(meta).prepare();
+export function preparePeople(db: BetterSQLite3Database): QueryHandlers {
+  const selectEpoch = db.select({ guard: meta.guard }).from(meta).prepare();
   const ofName = and(eq(documents.kind, p('kind')), eq(documents.name, p('name')));
   const nextName = db
     .select({ name: documents.name })
@@ -67,7 +67,7 @@ export function preparePeople(db: BetterSQLite3Database): Readers {
     .orderBy(asc(people.personId))
     .limit(p('rows'))
     .prepare();
-  const epoch = (): number => must(guard.get(), 'a state has its meta row').guard;
+  const epoch = (): number => must(selectEpoch.get(), 'a state has its meta row').guard;
 
   return {
     guard: epoch,

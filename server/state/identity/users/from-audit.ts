@@ -1,5 +1,5 @@
 /** When the level rises to 6, recovers from the audit log what earlier levels did not store: removals of users, and who issued credentials. */
-import { LOCAL_ISSUER, usernameFault } from '../../../../lib/contract/users.ts';
+import { LOCAL_ISSUER, usernameError } from '../../../../lib/contract/users.ts';
 import { parseClock } from '../../../clock/hlc.ts';
 import type { ApplyContext } from '../../apply/context.ts';
 import { changeRules } from '../apply/documents.ts';
@@ -19,8 +19,8 @@ function recoverRemovals(context: ApplyContext, events: readonly UserEvent[]): v
   const { statements } = context;
   const withdrawn = statements.withdrawnPeople.all();
   // A missing account shows a removal even if its event has expired.
-  const gone = withdrawn.filter(({ personId: person, issuer }) => issuer === LOCAL_ISSUER && !statements.localUser.get({ person }));
-  for (const { issuer, subject, sessionsSince: index } of gone)
+  const removed = withdrawn.filter(({ personId: person, issuer }) => issuer === LOCAL_ISSUER && !statements.localUser.get({ person }));
+  for (const { issuer, subject, sessionsSince: index } of removed)
     statements.putRemoval.run({ issuer, subject, index, timeMs: context.timeMs });
   const others = withdrawn.filter(({ issuer }) => issuer !== LOCAL_ISSUER);
   const byIndex = new Map(others.map((person) => [person.sessionsSince, person]));
@@ -29,10 +29,10 @@ function recoverRemovals(context: ApplyContext, events: readonly UserEvent[]): v
   // An event names a local user by username, and any other by label.
   for (const { index, timeMs, message } of removals) {
     const user =
-      byIndex.get(index) ?? (usernameFault(message) === null ? { issuer: LOCAL_ISSUER, subject: message } : byLabel.get(message));
+      byIndex.get(index) ?? (usernameError(message) === null ? { issuer: LOCAL_ISSUER, subject: message } : byLabel.get(message));
     if (user !== undefined) statements.putRemoval.run({ issuer: user.issuer, subject: user.subject, index, timeMs });
   }
-  if (gone.length + removals.length > 0) changeRules(context);
+  if (removed.length + removals.length > 0) changeRules(context);
 }
 
 function recoverIssuers({ statements }: ApplyContext, events: readonly UserEvent[]): void {

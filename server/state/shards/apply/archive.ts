@@ -8,7 +8,7 @@ import type { ArchiveCommandBody, CommandResult } from '../../types.ts';
 import type { ApplyContext, Budget } from '../../apply/context.ts';
 import { storedOf, valueCells } from '../../stored-value.ts';
 
-function answer({ statements }: ApplyContext, group: string): CommandResult {
+function resultOf({ statements }: ApplyContext, group: string): CommandResult {
   const row = statements.archiveRow.get({ group });
   return { kind: 'archive', record: row === undefined ? null : archiveRecordOf(row) };
 }
@@ -22,16 +22,16 @@ function seal(context: ApplyContext): CommandResult {
     statements.insertArchive.run({ group, ...position, auditFloorIndex, historyFloorIndex });
     context.seal();
   }
-  return answer(context, group);
+  return resultOf(context, group);
 }
 
 function importArchive(context: ApplyContext, body: Extract<ArchiveCommandBody, { type: 'import-archive' }>): CommandResult {
   const { statements } = context;
   const { group, before, after, final, auditFloorIndex, historyFloorIndex, complete, events } = body;
   const isRetiring = parseRegistry(statements.registry.get()).groups.some(({ id, state }) => id === group && state === 'retiring');
-  if (context.group !== DEFAULT_GROUP || !isRetiring) return answer(context, group);
+  if (context.group !== DEFAULT_GROUP || !isRetiring) return resultOf(context, group);
   const row = statements.archiveRow.get({ group });
-  if (row?.complete === 1 || (row?.cursor ?? null) !== before) return answer(context, group);
+  if (row?.complete === 1 || (row?.cursor ?? null) !== before) return resultOf(context, group);
   const floors = { auditFloorIndex, historyFloorIndex };
   if (row === undefined) statements.insertArchive.run({ group, ...final, ...floors });
   for (const { revision, ...event } of events) {
@@ -45,7 +45,7 @@ function importArchive(context: ApplyContext, body: Extract<ArchiveCommandBody, 
     });
   }
   statements.advanceArchive.run({ group, cursor: after, complete: complete ? 1 : 0, ...floors });
-  return answer(context, group);
+  return resultOf(context, group);
 }
 
 export function applyArchive(context: ApplyContext, body: ArchiveCommandBody): CommandResult {
@@ -69,13 +69,13 @@ export function expireArchives(
     if (row.complete === 0 || budget.rows <= 0) continue;
     const { groupId: group } = row;
     let { auditFloorIndex, historyFloorIndex } = row;
-    const old = statements.archivedBefore.all({ group, hlc: textOf(before.auditBeforeMs), rows: budget.rows }).at(-1);
+    const old = statements.archivedBefore.all({ group, hlc: hlcAt(before.auditBeforeMs), rows: budget.rows }).at(-1);
     if (old !== undefined) {
       events += spend(budget, statements.dropArchivedTo.run({ group, id: old.id }).changes);
       auditFloorIndex = Math.floor(old.id / AUDIT_ORDINALS);
     }
     const oldest = budget.rows <= 0 ? [] : statements.archivedRevisions.all({ group, rows: budget.rows });
-    const outdated = oldest.findLast(({ hlc }) => hlc < textOf(before.revisionsBeforeMs));
+    const outdated = oldest.findLast(({ hlc }) => hlc < hlcAt(before.revisionsBeforeMs));
     if (outdated !== undefined) {
       revisions += spend(budget, statements.dropArchivedRevisionsTo.run({ group, id: outdated.id }).changes);
       historyFloorIndex = Math.floor(outdated.id / AUDIT_ORDINALS);
@@ -86,7 +86,7 @@ export function expireArchives(
   return { events, revisions };
 }
 
-function textOf(ms: number): string {
+function hlcAt(ms: number): string {
   return formatClock({ ms, counter: 0 }, '');
 }
 

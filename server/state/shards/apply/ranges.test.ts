@@ -26,14 +26,14 @@ function step(h: Harness, body: CommandBody): MoveRecord | null {
 }
 
 /** Makes the group that has all namespaces at first. */
-function giver(): Harness {
+function sourceGroup(): Harness {
   const h = new Harness();
   run(h, { type: 'raise-level', level: 2 });
   return h;
 }
 
 /** Makes a group that owns nothing yet. */
-function taker(): Harness {
+function targetGroup(): Harness {
   const create = { ...GENESIS, identity: { ...GENESIS.identity, group: 'g1' } };
   const h = new Harness(SqliteStateMachine.open(':memory:', { create }));
   run(h, { type: 'raise-level', level: 2 });
@@ -42,7 +42,7 @@ function taker(): Harness {
 
 /** Returns the rows that the source group copies after a cursor. */
 function rowsOf(h: Harness, cursor: MoveCursor | null): { readonly rows: readonly ImportRow[]; readonly cursor: MoveCursor } {
-  const page = h.ask('rangeRows', { range: RANGE, cursor, bytesMax: 1e6 });
+  const page = h.query('rangeRows', { range: RANGE, cursor, bytesMax: 1e6 });
   expect([page.done, page.lost]).toEqual([true, false]);
   return page;
 }
@@ -57,7 +57,7 @@ const voided = (h: Harness): MoveRecord | null => step(h, { type: 'void-range', 
 
 describe('in the target group, a move', () => {
   test('is owned only where the copy has come as far as its driver says', () => {
-    const h = taker();
+    const h = targetGroup();
     importing(h, null, HALF);
     importing(h, HALF, WHOLE);
     expect(own(h, HALF)?.state).toBe('importing');
@@ -67,7 +67,7 @@ describe('in the target group, a move', () => {
   });
 
   test('imports only rows after its cursor, and only once', () => {
-    const h = taker();
+    const h = targetGroup();
     importing(h, null, HALF);
     expect(importing(h, null, WHOLE)?.cursor).toEqual(HALF);
     expect(importing(h, WHOLE, HALF)?.cursor).toEqual(HALF);
@@ -75,47 +75,47 @@ describe('in the target group, a move', () => {
   });
 
   test('is decided by whatever came first in the log, and by nothing after it', () => {
-    const first = taker();
+    const first = targetGroup();
     importing(first, null, WHOLE);
     own(first, WHOLE);
     expect(voided(first)?.state).toBe('owned');
 
-    const second = taker();
+    const second = targetGroup();
     importing(second, null, WHOLE);
     voided(second);
     expect(own(second, WHOLE)?.state).toBe('voided');
     expect(importing(second, WHOLE, { ...WHOLE, revisions: 3 })?.state).toBe('voided');
 
-    const third = taker();
+    const third = targetGroup();
     voided(third);
     expect(importing(third, null, WHOLE)?.state).toBe('voided');
   });
 
   test('copies values, counts and versions, hides them until the range is owned, and copies no events', () => {
-    const from = giver();
+    const from = sourceGroup();
     from.run(write('team/a', [put('k', 'old'), put('gone', 'x')]));
     from.run(write('team/a', [put('k', 'new')]));
     from.run(write('team/a', [{ op: 'delete', key: 'gone' }]));
     from.run(write('other', [put('k', 'stays')]));
     const page = rowsOf(from, null);
 
-    const to = taker();
+    const to = targetGroup();
     importing(to, null, page.cursor, page.rows);
     const list = { prefix: '', scope: null, after: null, rowsMax: 10 } as const;
-    expect(to.ask('namespaces', list).rows).toEqual([]);
+    expect(to.query('namespaces', list).rows).toEqual([]);
     own(to, page.cursor);
-    expect(to.ask('namespaces', list).rows.map(({ namespace, entries }) => [namespace, entries])).toEqual([['team/a', 1]]);
+    expect(to.query('namespaces', list).rows.map(({ namespace, entries }) => [namespace, entries])).toEqual([['team/a', 1]]);
     expect(
-      to.ask('entries', { ...ALL_ENTRIES, namespace: 'team/a' }).rows.map(({ key, value, revision }) => [key, value, revision]),
+      to.query('entries', { ...ALL_ENTRIES, namespace: 'team/a' }).rows.map(({ key, value, revision }) => [key, value, revision]),
     ).toEqual([['k', 'new', 2]]);
     expect(to.auditActions().filter((action) => action.startsWith('config.'))).toEqual([]);
-    const changes = to.ask('changes', ALL_CHANGES);
+    const changes = to.query('changes', ALL_CHANGES);
     expect(changes.kind === 'ok' && changes.commands).toEqual([]);
     // Revision numbers continue after the imported ones, for deleted and live keys.
     to.run(write('team/a', [put('gone', 'back'), put('k', 'newest')]));
-    expect(to.ask('entry', { namespace: 'team/a', key: 'gone' })?.revision).toBe(3);
-    expect(to.ask('entry', { namespace: 'team/a', key: 'k' })?.revision).toBe(3);
-    const history = to.ask('history', { namespace: 'team/a', key: 'k', beforeRevision: null, rowsMax: 10 });
+    expect(to.query('entry', { namespace: 'team/a', key: 'gone' })?.revision).toBe(3);
+    expect(to.query('entry', { namespace: 'team/a', key: 'k' })?.revision).toBe(3);
+    const history = to.query('history', { namespace: 'team/a', key: 'k', beforeRevision: null, rowsMax: 10 });
     expect(history.rows.map(({ value }) => value)).toEqual(['newest', 'new', 'old']);
   });
 });
@@ -125,7 +125,7 @@ describe('in the source group, a fence', () => {
   const lift = (h: Harness, unfenced = false): MoveRecord | null => step(h, { type: 'lift-fence', move: MOVE, range: RANGE, unfenced });
 
   test('refuses writes and reads of its range, and nothing else; once lifted, it has no effect', () => {
-    const h = giver();
+    const h = sourceGroup();
     h.run(write('team/a', [put('k', 'v')]));
     expect(fence(h)?.index).toBe(h.log.index);
     expect(h.outcome(write('team/a', [put('k', 'late')]))).toBe('moved');
@@ -138,18 +138,18 @@ describe('in the source group, a fence', () => {
   });
 
   test('is not set after it was cancelled, and not cancelled by a driver that has not seen it', () => {
-    const before = giver();
+    const before = sourceGroup();
     lift(before, true);
     expect(fence(before)?.state).toBe('lifted');
     expect(before.outcome(write('team/a', [put('k', 'v')]))).toBe('written');
 
-    const after = giver();
+    const after = sourceGroup();
     fence(after);
     expect(lift(after, true)?.state).toBe('fenced');
   });
 
   test('removes entries in batches, and keeps their audit events', () => {
-    const h = giver();
+    const h = sourceGroup();
     for (let at = 0; at < 5; at += 1) h.run(write(`team/${at}`, [put('k', 'v')]));
     fence(h);
     const portions: boolean[] = [];
@@ -158,9 +158,9 @@ describe('in the source group, a fence', () => {
       more = result?.kind === 'range' && result.more;
     }
     expect(portions.length).toBeGreaterThan(2);
-    expect(h.ask('move', { move: MOVE })?.state).toBe('released');
-    expect(h.ask('rangeSize', { range: RANGE })).toMatchObject({ namespaces: 0, entries: 0 });
-    expect(h.ask('audit', ALL_AUDIT).rows.filter(({ action }) => action === 'config.created')).toHaveLength(5);
+    expect(h.query('move', { move: MOVE })?.state).toBe('released');
+    expect(h.query('rangeSize', { range: RANGE })).toMatchObject({ namespaces: 0, entries: 0 });
+    expect(h.query('audit', ALL_AUDIT).rows.filter(({ action }) => action === 'config.created')).toHaveLength(5);
   });
 });
 
@@ -183,13 +183,13 @@ test('a range that leaves and comes back within one transaction counts its entri
     });
   one.machine.apply(inputsOf(one));
   for (const input of inputsOf(many)) many.apply(input);
-  for (const h of [one, many]) expect(h.ask('namespace', { namespace: 'team/a' })).toMatchObject({ entries: 2 });
+  for (const h of [one, many]) expect(h.query('namespace', { namespace: 'team/a' })).toMatchObject({ entries: 2 });
   expect(one.machine.hash()).toBe(many.machine.hash());
 });
 
 /** Makes a group with one entry in the range. */
 function filled(): Harness {
-  const h = giver();
+  const h = sourceGroup();
   run(h, write('team/a', [put('k1', 'w')]));
   return h;
 }
@@ -197,17 +197,17 @@ function filled(): Harness {
 describe('the record of a request', () => {
   const records = (h: Harness, prefix: string): readonly unknown[] =>
     h
-      .ask('rangeRows', { range: [{ prefix, except: [], partitions: null }], cursor: null, bytesMax: 1e6 })
+      .query('rangeRows', { range: [{ prefix, except: [], partitions: null }], cursor: null, bytesMax: 1e6 })
       .rows.flatMap((row) => (row.kind === 'record' ? [[row.scope, row.namespace]] : []));
 
   test('has no namespace at level 1, as in the first release, and is copied by every move', () => {
-    const h = giver();
+    const h = sourceGroup();
     h.run(write('team/a', [put('k', 'v')]), { idempotency: { scope: 's', request: 'r' } });
     expect([records(h, 'team'), records(h, 'other')]).toEqual([[['s', null]], [['s', null]]]);
   });
 
   test('has its namespace from level 2 on, and moves only with that', () => {
-    const h = giver();
+    const h = sourceGroup();
     run(h, write('team/a', [put('k', 'v')]), { scope: 's', request: 'r' });
     expect([records(h, 'team'), records(h, 'other')]).toEqual([[['s', 'team/a']], []]);
   });

@@ -10,7 +10,7 @@ import { type MoveRow, rangeOf, recordOf } from '../move-rows.ts';
 import { partitionOf } from '../partition.ts';
 import type { CommandResult, RangeCommandBody } from '../../types.ts';
 import type { ApplyContext, Budget } from '../../apply/context.ts';
-import { raiseGuard } from '../../identity/apply/documents.ts';
+import { raiseRulesEpoch } from '../../identity/apply/documents.ts';
 import { importBytes, importRow } from './import-rows.ts';
 import { sweep } from './sweep.ts';
 
@@ -20,11 +20,11 @@ function find({ statements }: ApplyContext, move: string): MoveRow | undefined {
   return statements.moveRow.get({ move });
 }
 
-function answer(context: ApplyContext, move: string, more = false): CommandResult {
+function resultOf(context: ApplyContext, move: string, more = false): CommandResult {
   const row = find(context, move);
   const { guard, readGuard } = context.progress;
-  const told = guard === 0 ? {} : { guard, ...(readGuard > 0 ? { restricts: true } : {}) };
-  return { kind: 'range', record: row === undefined ? null : { ...recordOf(row), ...told }, more };
+  const epochFields = guard === 0 ? {} : { guard, ...(readGuard > 0 ? { restricts: true } : {}) };
+  return { kind: 'range', record: row === undefined ? null : { ...recordOf(row), ...epochFields }, more };
 }
 
 /** Records a decision on a move. From then on the group owns the namespaces that follow from it. */
@@ -47,18 +47,18 @@ function fence(context: ApplyContext, { move, range }: Body<'fence-range'>): Com
   // The range would stay fenced until an unfinished deletion has deleted all its entries, so the driver has to try again later.
   const isBusy = context.deletions.rows.some(({ namespace }) => covers(range, namespace, () => partitionOf(namespace)));
   if (find(context, move) === undefined && !isBusy) decide(context, { move, range }, 'fenced', 'range.fenced');
-  return answer(context, move);
+  return resultOf(context, move);
 }
 
 function lift(context: ApplyContext, { move, range, unfenced }: Body<'lift-fence'>): CommandResult {
   const row = find(context, move);
   if (row === undefined) decide(context, { move, range }, 'lifted', null);
   else if (row.state === 'fenced' && !unfenced) decide(context, { move, range: null }, 'lifted', 'range.unfenced');
-  return answer(context, move);
+  return resultOf(context, move);
 }
 
 /** Whether an earlier move may have left rows of the range here, which would mix with the imported ones. */
-function isInTheWay(row: MoveRow, range: ShardRange): boolean {
+function hasLeftoverRows(row: MoveRow, range: ShardRange): boolean {
   return (row.state === 'fenced' || row.state === 'voided') && mayOverlap(rangeOf(row), range);
 }
 
@@ -66,31 +66,32 @@ function importRows(context: ApplyContext, body: Body<'import-rows'>): CommandRe
   const { statements } = context;
   const { move, range, before, after, rows } = body;
   const row = find(context, move);
-  if (row !== undefined && row.state !== 'importing') return answer(context, move);
-  if ((row?.cursor ?? null) !== (before === null ? null : JSON.stringify(before))) return answer(context, move);
-  if (row === undefined && statements.moveRows.all().some((other) => isInTheWay(other, range))) return answer(context, move);
+  if (row !== undefined && row.state !== 'importing') return resultOf(context, move);
+  if ((row?.cursor ?? null) !== (before === null ? null : JSON.stringify(before))) return resultOf(context, move);
+  if (row === undefined && statements.moveRows.all().some((other) => hasLeftoverRows(other, range))) return resultOf(context, move);
   // Rows of a namespace that this group owns are never overwritten. A move that would do so was planned wrongly.
-  if (rows.some(({ kind, namespace }) => kind !== 'record' && namespace !== null && context.keeps(namespace))) return answer(context, move);
+  if (rows.some(({ kind, namespace }) => kind !== 'record' && namespace !== null && context.owns(namespace)))
+    return resultOf(context, move);
   if (row === undefined) decide(context, { move, range }, 'importing', null);
   for (const one of rows) importRow(context, one);
   statements.importMove.run({ move, cursor: JSON.stringify(after), rows: rows.length, bytes: importBytes(rows) });
-  return answer(context, move);
+  return resultOf(context, move);
 }
 
 function own(context: ApplyContext, { move, cursor, fromFinalIndex, guard, restricts }: Body<'own-range'>): CommandResult {
   const row = find(context, move);
   if (row?.state === 'importing' && row.cursor === JSON.stringify(cursor)) {
     decide(context, { move, range: null }, 'owned', 'range.taken', fromFinalIndex);
-    raiseGuard(context, guard, restricts);
+    raiseRulesEpoch(context, guard, restricts);
   }
-  return answer(context, move);
+  return resultOf(context, move);
 }
 
 function voidRange(context: ApplyContext, { move, range }: Body<'void-range'>): CommandResult {
   const row = find(context, move);
   if (row === undefined) decide(context, { move, range }, 'voided', 'range.refused');
   else if (row.state === 'importing') decide(context, { move, range: null }, 'voided', 'range.refused');
-  return answer(context, move);
+  return resultOf(context, move);
 }
 
 function end(context: ApplyContext, move: string, state: MoveRecord['state']): void {
@@ -104,17 +105,17 @@ function release(context: ApplyContext, { move, rowsMax }: Body<'release-range'>
   if (row?.state === 'fenced') {
     // Only namespaces that this move gave away are dropped. Others may have come back since, or be about to move elsewhere.
     const done = sweep(context, row, 'entries', budget, (namespace) => context.ownership.of(namespace).since === row.decidedIndex);
-    if (!done) return answer(context, move, true);
+    if (!done) return resultOf(context, move, true);
     end(context, move, 'released');
   } else if (row?.state === 'voided') {
-    if (!sweep(context, row, 'history', budget, (namespace) => !context.keeps(namespace))) return answer(context, move, true);
+    if (!sweep(context, row, 'history', budget, (namespace) => !context.owns(namespace))) return resultOf(context, move, true);
     end(context, move, 'dropped');
   }
-  return answer(context, move);
+  return resultOf(context, move);
 }
 
 /** Removes the history that stayed here when a range was given away. All of it goes together, once it is older than any revision may be. */
-export function forgetGiven(context: ApplyContext, beforeMs: number, budget: Budget): void {
+export function expireMovedHistory(context: ApplyContext, beforeMs: number, budget: Budget): void {
   const rows = context.statements.moveRows.all();
   const arriving = rows.filter(({ state }) => state === 'importing').flatMap(rangeOf);
   for (const row of rows) {

@@ -6,7 +6,7 @@ import type { AuditAction } from '../../../../lib/contract/model.ts';
 import { must } from '../../../../lib/kernel/assert.ts';
 import type { ConfState } from '../../../raft/types.ts';
 import {
-  type Birth,
+  type CreationContext,
   type RegistryChange,
   type RegistryRecord,
   abortMove,
@@ -34,7 +34,7 @@ function moveLabel({ id, from, to }: RegistryMove): string {
 }
 
 /** State of `default` for a group that is created by the present entry. */
-function birthOf({ statements, position, progress }: ApplyContext): Birth {
+function birthOf({ statements, position, progress }: ApplyContext): CreationContext {
   const row = must(statements.cluster.get(), 'a state has its cluster row');
   const confState = JSON.parse(row.confState) as ConfState;
   const members = JSON.parse(row.members) as readonly MemberInfo[];
@@ -53,8 +53,8 @@ function change(context: ApplyContext, registry: RegistryRecord, body: RegistryC
     case 'retire-group':
       return retireGroup(registry, body.id);
     case 'remove-group': {
-      const isKept = context.statements.archiveRow.get({ group: body.id })?.complete === 1;
-      return removeGroup(registry, body.id, isKept);
+      const isArchived = context.statements.archiveRow.get({ group: body.id })?.complete === 1;
+      return removeGroup(registry, body.id, isArchived);
     }
     case 'change-routes':
       return changeRoutes(registry, { routes: body.routes, partitions: body.partitions }, body.moves);

@@ -8,13 +8,13 @@ import { partitionOf } from '../partition.ts';
 import type { ApplyContext, Budget } from '../../apply/context.ts';
 
 /** Extent of a sweep. `entries`: entries and namespaces, while their history stays. `history`: the history as well. */
-export type Swept = 'entries' | 'history';
+export type SweepExtent = 'entries' | 'history';
 
 /** The first namespace after `after` with rows to be removed. */
-function nextName({ statements }: ApplyContext, after: string, what: Swept): string | null {
+function nextName({ statements }: ApplyContext, after: string, extent: SweepExtent): string | null {
   const found = [statements.nextNameOfEntries.get({ after }), statements.nextNameOfNamespaces.get({ after })];
   for (const table of statements.namespaceTables.values()) found.push(table.nextName(after));
-  if (what === 'history') found.push(statements.nextNameOfRevisions.get({ after }));
+  if (extent === 'history') found.push(statements.nextNameOfRevisions.get({ after }));
   const names = found.flatMap((row) => (row === undefined ? [] : [row.namespace]));
   // Names are ASCII, so JavaScript and SQLite order them in the same way.
   return names.length === 0 ? null : names.reduce((first, name) => (name < first ? name : first));
@@ -41,19 +41,25 @@ function dropHistory(context: ApplyContext, namespace: string, budget: Budget): 
  * @param isDue whether to remove a namespace of the range; a later move may have brought it back
  * @returns whether nothing is left
  */
-export function sweep(context: ApplyContext, row: MoveRow, what: Swept, budget: Budget, isDue: (namespace: string) => boolean): boolean {
+export function sweep(
+  context: ApplyContext,
+  row: MoveRow,
+  extent: SweepExtent,
+  budget: Budget,
+  isDue: (namespace: string) => boolean,
+): boolean {
   const { statements } = context;
   const range = rangeOf(row);
   let after = row.swept ?? '';
   for (;;) {
-    const namespace = nextName(context, after, what);
+    const namespace = nextName(context, after, extent);
     if (namespace === null) return true;
     if (budget.rows <= 0) break;
     budget.rows -= 1;
     if (covers(range, namespace, () => partitionOf(namespace)) && isDue(namespace)) {
       budget.rows -= statements.dropHeads.run({ namespace, rows: Math.max(0, budget.rows) }).changes;
       for (const table of statements.namespaceTables.values()) budget.rows -= table.drop(namespace, Math.max(0, budget.rows));
-      if (what === 'history' && budget.rows > 0) dropHistory(context, namespace, budget);
+      if (extent === 'history' && budget.rows > 0) dropHistory(context, namespace, budget);
       // The namespace may have more rows, with which the next command continues.
       if (budget.rows <= 0) break;
       statements.dropNamespaceNamed.run({ namespace });

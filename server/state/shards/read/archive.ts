@@ -7,12 +7,12 @@ import { StateCorruptionError } from '../../errors.ts';
 import { archiveRecordOf } from '../move-rows.ts';
 import { AUDIT_ORDINALS } from '../../schema.ts';
 import { archivedEvents, archives } from '../schema.ts';
-import type { AnswerOf, Query } from '../../types.ts';
+import type { QueryResult, Query } from '../../types.ts';
 import { type AuditFields, type AuditRecord, prepareAudit } from '../../read/audit.ts';
 import { type EventRevision, prepareEventsAfter, readChanges } from '../../read/changes.ts';
 import type { HistoryReader } from '../../entries/read/history.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
-import { type StoredReader, proven } from '../../entries/read/revision-rows.ts';
+import { type StoredReader, verifiedRowValue } from '../../entries/read/revision-rows.ts';
 import type { Keyring } from '../../../libraries/encryption/keyring.ts';
 import { isPurged, plaintextBytesIn, storedIn, valueFields } from '../../stored-value.ts';
 
@@ -24,11 +24,11 @@ const PAGE_ROWS = 1000;
 const EVENT_BYTES = 400;
 
 export interface ArchiveReads {
-  readonly archive: (query: Query<'archive'>) => AnswerOf<'archive'>;
-  readonly archiveRows: (query: Query<'archiveRows'>, moment: ReadPoint) => AnswerOf<'archiveRows'>;
+  readonly archive: (query: Query<'archive'>) => QueryResult<'archive'>;
+  readonly archiveRows: (query: Query<'archiveRows'>, point: ReadPoint) => QueryResult<'archiveRows'>;
   /** Reads audit events of a retired group. */
-  readonly audit: (query: Query<'audit'>, of: string) => AnswerOf<'audit'>;
-  readonly changes: (query: Query<'changes'>, of: string) => AnswerOf<'changes'>;
+  readonly audit: (query: Query<'audit'>, of: string) => QueryResult<'audit'>;
+  readonly changes: (query: Query<'changes'>, of: string) => QueryResult<'changes'>;
 }
 
 export const EVENT_FIELDS = {
@@ -95,9 +95,9 @@ function revisionOf({ value }: Statements, row: ArchivedRow, keyring: Keyring): 
   return {
     header: { key, revision, type, deleted, message, hash, bytes },
     value: () => {
-      const kept = value.get({ rowId: row.rowId })?.value ?? null;
-      if (kept === null) throw new StateCorruptionError(`revision ${revision} of ${namespace} ${key} has lost its value`);
-      return keyring.decrypt({ namespace, key }, proven({ namespace, key, revision, type, hash, ...position }, kept));
+      const stored = value.get({ rowId: row.rowId })?.value ?? null;
+      if (stored === null) throw new StateCorruptionError(`revision ${revision} of ${namespace} ${key} has lost its value`);
+      return keyring.decrypt({ namespace, key }, verifiedRowValue({ namespace, key, revision, type, hash, ...position }, stored));
     },
   };
 }
@@ -110,7 +110,7 @@ export function prepareArchive(db: BetterSQLite3Database, history: HistoryReader
   const readAudit = prepareAudit(db, { table: archivedEvents, fields, where: eq(archivedEvents.groupId, p('of')) });
 
   /** An event of this group, in the form in which it is copied. */
-  function leaving({ namespace, key, newRevision, ...event }: AuditRecord): ArchivedEvent {
+  function toArchivedEvent({ namespace, key, newRevision, ...event }: AuditRecord): ArchivedEvent {
     const header = namespace === null || key === null || newRevision === null ? null : history.header(namespace, key, newRevision);
     const isDeleted = header?.deleted === 1;
     const revision =
@@ -135,7 +135,7 @@ export function prepareArchive(db: BetterSQLite3Database, history: HistoryReader
       const events: ArchivedEvent[] = [];
       let bytes = 0;
       for (const row of rows) {
-        const event = leaving(row);
+        const event = toArchivedEvent(row);
         bytes += EVENT_BYTES + event.message.length + Buffer.byteLength(event.revision?.envelope ?? event.revision?.value ?? '');
         if (events.length > 0 && bytes > bytesMax) break;
         events.push(event);

@@ -4,7 +4,7 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { Ownership } from '../../../shards/ownership.ts';
 import { ownershipOf, recordOf } from '../move-rows.ts';
 import { moves } from '../schema.ts';
-import type { AnswerOf, Query, QueryName } from '../../types.ts';
+import type { QueryResult, Query, QueryName } from '../../types.ts';
 
 /** Caches the set of namespaces that the group owns. It is valid while the index of its last change stays the same. */
 export class OwnedRanges {
@@ -32,12 +32,12 @@ export class OwnedRanges {
   }
 
   /** The cached set for this index; null if it has to be read in a transaction. */
-  known(ownershipIndex: number): Ownership | null {
+  cached(ownershipIndex: number): Ownership | null {
     return ownershipIndex === this.#index ? this.#ownership : null;
   }
 
   /** The group's records of moves, oldest first. */
-  records(): AnswerOf<'moves'> {
+  records(): QueryResult<'moves'> {
     return this.#rows().map(recordOf);
   }
 }
@@ -46,7 +46,7 @@ export class OwnedRanges {
 type NamespaceQuery = { [N in QueryName]: Query<N> extends { readonly namespace: string } ? N : never }[QueryName];
 
 /** Empty results for queries on a namespace that the group does not own. No conclusion may be drawn from them. */
-const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } & Readonly<Record<NamespaceQuery, unknown>> = {
+const EMPTY_RESULTS: { readonly [N in QueryName]?: QueryResult<N> } & Readonly<Record<NamespaceQuery, unknown>> = {
   entry: null,
   entryType: null,
   revision: null,
@@ -69,8 +69,8 @@ const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } & Readonly<Record<Nam
  *
  * @returns undefined for every other query
  */
-export function movedAnswer<N extends QueryName>(query: Query<N>, ownership: Ownership): AnswerOf<N> | undefined {
-  const nothing = NOTHING[query.type] as AnswerOf<N> | undefined;
-  if (nothing === undefined || !('namespace' in query) || typeof query.namespace !== 'string') return undefined;
-  return ownership.keeps(query.namespace) ? undefined : nothing;
+export function movedResult<N extends QueryName>(query: Query<N>, ownership: Ownership): QueryResult<N> | undefined {
+  const empty = EMPTY_RESULTS[query.type] as QueryResult<N> | undefined;
+  if (empty === undefined || !('namespace' in query) || typeof query.namespace !== 'string') return undefined;
+  return ownership.owns(query.namespace) ? undefined : empty;
 }

@@ -21,7 +21,7 @@ import { partitionOf } from '../partition.ts';
 import { AUDIT_ORDINALS, audit, idempotency } from '../../schema.ts';
 import { entries, namespaces, revisions } from '../../entries/schema.ts';
 import { type NamespaceTable, prepareNamespaceTables } from '../../tables/namespace-rows.ts';
-import type { AnswerOf, Query } from '../../types.ts';
+import type { QueryResult, Query } from '../../types.ts';
 import { changesOf } from '../../entries/read/change-numbers.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { type StoredReader, revisionFields } from '../../entries/read/revision-rows.ts';
@@ -81,7 +81,7 @@ function prepareStatements(db: BetterSQLite3Database) {
 
 type Statements = ReturnType<typeof prepareStatements>;
 
-interface Giver {
+interface SourceGroup {
   readonly group: string;
   /** Number that every entry's last change has at least, as in `ReadPoint`. */
   readonly changeFloor: number;
@@ -98,7 +98,7 @@ class Page {
   readonly #changeFloor: number;
   #bytes = 0;
 
-  constructor(statements: Statements, query: Query<'rangeRows'>, { group, changeFloor }: Giver, cursor: MoveCursor) {
+  constructor(statements: Statements, query: Query<'rangeRows'>, { group, changeFloor }: SourceGroup, cursor: MoveCursor) {
     this.#statements = statements;
     this.#query = query;
     this.#group = group;
@@ -171,11 +171,11 @@ class Page {
 
   /** Adds namespaces in which anything has happened, as they are now: their number of entries changes with every entry. */
   events(): void {
-    const told = new Set<string>();
+    const added = new Set<string>();
     const rows = this.#statements.eventsAfter.all({ after: this.cursor.events, rows: RANGE_SCAN_ROWS });
     const last = this.#each(rows, ({ namespace }) => {
-      if (namespace === null || told.has(namespace) || !this.#covers(namespace)) return true;
-      told.add(namespace);
+      if (namespace === null || added.has(namespace) || !this.#covers(namespace)) return true;
+      added.add(namespace);
       return this.#takeNamespace(this.#namespaceRow(namespace, this.#statements.namespace.get({ namespace })));
     });
     this.cursor = { ...this.cursor, events: last?.id ?? this.cursor.events };
@@ -258,17 +258,17 @@ export function prepareRangeRows(
   connection: Connection,
   group: string,
   valueOf: StoredReader,
-): (query: Query<'rangeRows'>, moment: ReadPoint) => AnswerOf<'rangeRows'> {
+): (query: Query<'rangeRows'>, point: ReadPoint) => QueryResult<'rangeRows'> {
   const statements = prepareStatements(connection.db);
   const tables = prepareNamespaceTables(connection);
-  return (query, moment) => {
-    const cursor = query.cursor ?? start(moment);
+  return (query, point) => {
+    const cursor = query.cursor ?? start(point);
     // If events have expired, namespaces may have been deleted without a trace, and the other group would never know.
-    const lost = moment.auditFloorIndex > 0 && cursor.events < (moment.auditFloorIndex + 1) * AUDIT_ORDINALS - 1;
+    const lost = point.auditFloorIndex > 0 && cursor.events < (point.auditFloorIndex + 1) * AUDIT_ORDINALS - 1;
     if (lost) return { rows: [], cursor, done: false, lost };
-    const page = new Page(statements, query, { group, changeFloor: moment.changeFloor }, cursor);
+    const page = new Page(statements, query, { group, changeFloor: point.changeFloor }, cursor);
     // The names are complete only together with all events since the copy started, and this state has not reached those yet.
-    if (cursor.names !== null && moment.applied.index < Math.floor(cursor.events / AUDIT_ORDINALS)) {
+    if (cursor.names !== null && point.applied.index < Math.floor(cursor.events / AUDIT_ORDINALS)) {
       return { rows: [], cursor, done: false, lost };
     }
     if (cursor.names !== null) page.names(cursor.names);
@@ -279,7 +279,7 @@ export function prepareRangeRows(
     page.revisions(valueOf);
     page.records();
     // Unwritten deletions of entries are copied as revisions, once they are written.
-    const isBusy = moment.deletions.rows.some(({ namespace }) => covers(query.range, namespace, () => partitionOf(namespace)));
+    const isBusy = point.deletions.rows.some(({ namespace }) => covers(query.range, namespace, () => partitionOf(namespace)));
     return { rows: page.rows, cursor: page.cursor, done: page.done && !isBusy, lost };
   };
 }

@@ -4,13 +4,13 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { covers } from '../../../shards/range.ts';
 import { partitionOf } from '../partition.ts';
 import { entries, namespaces, revisions } from '../../entries/schema.ts';
-import type { AnswerOf, Query } from '../../types.ts';
+import type { QueryResult, Query } from '../../types.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { plaintextBytesIn } from '../../stored-value.ts';
 
 const p = sql.placeholder;
 
-export function prepareRangeSize(db: BetterSQLite3Database): (query: Query<'rangeSize'>, moment: ReadPoint) => AnswerOf<'rangeSize'> {
+export function prepareRangeSize(db: BetterSQLite3Database): (query: Query<'rangeSize'>, point: ReadPoint) => QueryResult<'rangeSize'> {
   const nextName = db
     .select({ namespace: entries.namespace })
     .from(entries)
@@ -25,7 +25,7 @@ export function prepareRangeSize(db: BetterSQLite3Database): (query: Query<'rang
     .orderBy(asc(namespaces.namespace))
     .limit(1)
     .prepare();
-  const kept = db
+  const historySize = db
     .select({ revisions: sql<number>`count(*)`, bytes: sql<number>`coalesce(sum(${plaintextBytesIn(revisions)}), 0)` })
     .from(revisions)
     .where(eq(revisions.namespace, p('namespace')))
@@ -33,16 +33,16 @@ export function prepareRangeSize(db: BetterSQLite3Database): (query: Query<'rang
 
   return ({ range }, { ownership }) => {
     const size = { namespaces: 0, entries: 0, revisions: 0, bytes: 0 };
-    const isWanted = (name: string): boolean => covers(range, name, () => partitionOf(name)) && ownership.keeps(name);
+    const isCounted = (name: string): boolean => covers(range, name, () => partitionOf(name)) && ownership.owns(name);
     for (let row = names.get({ after: '' }); row !== undefined; row = names.get({ after: row.namespace })) {
-      if (!isWanted(row.namespace)) continue;
+      if (!isCounted(row.namespace)) continue;
       size.namespaces += 1;
       size.entries += row.entries;
     }
     // Deleted namespaces have a history too.
     for (let row = nextName.get({ after: '' }); row !== undefined; row = nextName.get({ after: row.namespace })) {
-      if (!isWanted(row.namespace)) continue;
-      const found = kept.get({ namespace: row.namespace });
+      if (!isCounted(row.namespace)) continue;
+      const found = historySize.get({ namespace: row.namespace });
       size.revisions += found?.revisions ?? 0;
       size.bytes += found?.bytes ?? 0;
     }

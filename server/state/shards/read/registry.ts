@@ -3,12 +3,12 @@ import { asc } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { parseLedgerRow, parseRegistry } from '../registry-content.ts';
 import { ledger, registry } from '../schema.ts';
-import type { AnswerOf } from '../../types.ts';
+import type { QueryResult } from '../../types.ts';
 
-export function prepareRegistry(db: BetterSQLite3Database): () => AnswerOf<'registry'> {
+export function prepareRegistry(db: BetterSQLite3Database): () => QueryResult<'registry'> {
   const one = db.select({ epoch: registry.epoch, content: registry.content }).from(registry).prepare();
   const rows = db.select({ content: ledger.content }).from(ledger).orderBy(asc(ledger.epoch)).prepare();
-  let last: AnswerOf<'registry'> | null = null;
+  let last: QueryResult<'registry'> | null = null;
   return () => {
     const row = one.get();
     // Every change raises the epoch, so the cached registry is right.

@@ -70,10 +70,10 @@ export class App {
     this.#hooks.get('preClose')?.(ignore);
   }
 
-  readonly handle: Handler = (given, response) => {
+  readonly handle: Handler = (incoming, response) => {
     const { genReqId, rewriteUrl, routerOptions } = this.#options;
-    const { method, headers, body } = given;
-    const raw = { ...given, url: rewriteUrl(given), socket: {} };
+    const { method, headers, body } = incoming;
+    const raw = { ...incoming, url: rewriteUrl(incoming), socket: {} };
     const [path = '', search = ''] = raw.url.split('?');
     const segments = path.split('/');
     let branch: Branch | undefined = this.#root;

@@ -13,7 +13,7 @@ export type CheckResult = number | 'refused' | 'hangs';
 
 export interface Child {
   readonly signal: (signal: NodeJS.Signals) => void;
-  readonly gone: Promise<void>;
+  readonly exited: Promise<void>;
 }
 
 /** The surroundings of a process of `confman run` or `confman agent`. */
@@ -28,7 +28,7 @@ export const containers = new WeakMap<Process, Container>();
 
 const container = (): Container => must(containers.get(kernel().current), 'the process has a container');
 const disk = (): Map<string, string> => kernel().current.disk;
-const nothing = (): undefined => undefined;
+const noop = (): undefined => undefined;
 
 /** A descriptor is the path itself, and every folder exists. */
 const fs = {
@@ -43,15 +43,15 @@ const fs = {
   writeFileSync: (path: string, text: string): void => void disk().set(path, text),
   renameSync: (from: string, to: string): void => void disk().set(to, fs.readFileSync(from)).delete(from),
   rmSync: (path: string): void => void disk().delete(path),
-  fsyncSync: nothing,
-  closeSync: nothing,
+  fsyncSync: noop,
+  closeSync: noop,
 };
 
 const timers = {
   setImmediate: async (): Promise<void> => kernel().sleep(0),
   setTimeout: async (ms: number, _value: unknown, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> =>
     new Promise((resolve, reject) => {
-      const release = signal === undefined ? nothing : onAbort(signal, () => reject(new DOMException('aborted', 'AbortError')));
+      const release = signal === undefined ? noop : onAbort(signal, () => reject(new DOMException('aborted', 'AbortError')));
       setTimeout(() => resolve(release()), ms);
     }),
 };
@@ -68,7 +68,7 @@ const http = {
       response.emit('end');
     };
     if (result !== 'hangs') setTimeout(respond, 1);
-    return Object.assign(request, { end: () => request, destroy: nothing });
+    return Object.assign(request, { end: () => request, destroy: noop });
   },
   createServer: (_options: object, handler: Handler): EventEmitter => {
     const server = new EventEmitter();
@@ -77,7 +77,7 @@ const http = {
       setImmediate(() => server.emit('listening'));
       return server;
     };
-    return Object.assign(server, { listen, address: () => ({ port: 8500 }), close: () => ({ closeAllConnections: nothing }) });
+    return Object.assign(server, { listen, address: () => ({ port: 8500 }), close: () => ({ closeAllConnections: noop }) });
   },
 };
 
@@ -92,8 +92,8 @@ class Program {
     this.#child.signal(signal);
   }
 
-  async gone(): Promise<void> {
-    return this.#child.gone;
+  async waitForExit(): Promise<void> {
+    return this.#child.exited;
   }
 }
 
@@ -104,6 +104,6 @@ export const MODULES: Readonly<Record<string, object>> = {
   'node:net': { Socket: EventEmitter },
   'node:timers/promises': timers,
   fastify: { default: (options: ConstructorParameters<typeof App>[0]) => new App(options), LogController: Object },
-  'http-fetch.ts': { httpFetch: () => ({ fetch: container().fetch, close: nothing }) },
-  'program.ts': { Program, checkSize: nothing },
+  'http-fetch.ts': { httpFetch: () => ({ fetch: container().fetch, close: noop }) },
+  'program.ts': { Program, checkSize: noop },
 };

@@ -5,7 +5,7 @@ import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { deletedQuery } from '@/components/entries/queries/history.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { DeletedPage } from '@/components/history/deleted-page.tsx';
 
 interface Props {
@@ -18,11 +18,11 @@ export async function generateMetadata({ params }: Props): Promise<Metadata> {
 
 export default async function Page({ params }: Props): Promise<ReactElement> {
   const namespace = namespaceOfSegments((await params).namespace);
-  const reader = await serverReader();
+  const api = await serverApi();
   const queries = renderQueries();
-  const failure = await failureOf(queries.infiniteQuery(deletedQuery(reader, namespace)));
+  const failure = await failureOf(queries.infiniteQuery(deletedQuery(api, namespace)));
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <DeletedPage namespace={namespace} failure={failure} />
     </Hydrate>
   );

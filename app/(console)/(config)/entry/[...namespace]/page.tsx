@@ -3,7 +3,7 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { entryQuery } from '@/components/entries/queries/entries.ts';
 import { type EntryAddress, entryOfAddress } from '@/components/entries/entry-address.ts';
 import { EntryPage } from '@/components/entries/editor/entry-page.tsx';
@@ -15,11 +15,11 @@ export async function generateMetadata(address: EntryAddress): Promise<Metadata>
 
 export default async function Page(address: EntryAddress): Promise<ReactElement> {
   const { namespace, key } = await entryOfAddress(address);
-  const reader = await serverReader();
+  const api = await serverApi();
   const queries = renderQueries();
-  const failure = await failureOf(queries.query(entryQuery(reader, namespace, key)));
+  const failure = await failureOf(queries.query(entryQuery(api, namespace, key)));
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <EntryPage key={`${namespace} ${key}`} namespace={namespace} entryKey={key} failure={failure} />
     </Hydrate>
   );

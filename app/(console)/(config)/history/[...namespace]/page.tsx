@@ -3,7 +3,7 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { changesQuery, historyQuery } from '@/components/entries/queries/history.ts';
@@ -12,29 +12,29 @@ import { HistoryPage } from '@/components/history/entry-history-page.tsx';
 import { NamespaceHistoryPage } from '@/components/history/namespace-history-page.tsx';
 
 export async function generateMetadata(address: EntryAddress): Promise<Metadata> {
-  const whole = await namespaceAlone(address);
-  if (whole !== null) return { title: `History · ${whole}` };
+  const wholeNamespace = await namespaceIfNoKey(address);
+  if (wholeNamespace !== null) return { title: `History · ${wholeNamespace}` };
   const { namespace, key } = await entryOfAddress(address);
   return { title: `History of ${key} · ${namespace}` };
 }
 
 /** Returns the namespace of an address without a key, which asks for the history of the whole namespace. */
-async function namespaceAlone({ params, searchParams }: EntryAddress): Promise<string | null> {
+async function namespaceIfNoKey({ params, searchParams }: EntryAddress): Promise<string | null> {
   const [{ namespace }, { key }] = await Promise.all([params, searchParams]);
   return key === undefined || key === '' ? namespaceOfSegments(namespace) : null;
 }
 
 export default async function Page(address: EntryAddress): Promise<ReactElement> {
-  const whole = await namespaceAlone(address);
-  return whole === null ? <EntryHistory {...address} /> : <NamespaceHistory namespace={whole} />;
+  const wholeNamespace = await namespaceIfNoKey(address);
+  return wholeNamespace === null ? <EntryHistory {...address} /> : <NamespaceHistory namespace={wholeNamespace} />;
 }
 
 async function NamespaceHistory({ namespace }: { readonly namespace: string }): Promise<ReactElement> {
-  const reader = await serverReader();
+  const api = await serverApi();
   const queries = renderQueries();
-  const failure = await failureOf(queries.infiniteQuery(changesQuery(reader, namespace)));
+  const failure = await failureOf(queries.infiniteQuery(changesQuery(api, namespace)));
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <NamespaceHistoryPage key={namespace} namespace={namespace} failure={failure} />
     </Hydrate>
   );
@@ -42,14 +42,14 @@ async function NamespaceHistory({ namespace }: { readonly namespace: string }): 
 
 async function EntryHistory(address: EntryAddress): Promise<ReactElement> {
   const { namespace, key } = await entryOfAddress(address);
-  const reader = await serverReader();
+  const api = await serverApi();
   const queries = renderQueries();
   const [failure] = await Promise.all([
-    failureOf(queries.infiniteQuery(historyQuery(reader, namespace, key))),
-    failureOf(queries.infiniteQuery(auditQuery(reader, { namespace, key }))),
+    failureOf(queries.infiniteQuery(historyQuery(api, namespace, key))),
+    failureOf(queries.infiniteQuery(auditQuery(api, { namespace, key }))),
   ]);
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <HistoryPage key={`${namespace} ${key}`} namespace={namespace} entryKey={key} failure={failure} />
     </Hydrate>
   );

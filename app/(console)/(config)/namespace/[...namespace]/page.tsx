@@ -4,7 +4,7 @@ import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverReader } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/reader.ts';
 import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
 import { entriesQuery } from '@/components/entries/queries/entries.ts';
 import { namespaceQuery } from '@/components/shell/queries/namespaces.ts';
@@ -21,18 +21,18 @@ export async function generateMetadata({ params }: Props): Promise<Metadata> {
 
 export default async function Page({ params }: Props): Promise<ReactElement> {
   const namespace = namespaceOfSegments((await params).namespace);
-  const reader = await serverReader();
+  const api = await serverApi();
   const queries = renderQueries();
   const [about, entries] = await Promise.all([
-    failureOf(queries.query(namespaceQuery(reader, namespace))),
-    failureOf(queries.infiniteQuery(entriesQuery(reader, namespace))),
+    failureOf(queries.query(namespaceQuery(api, namespace))),
+    failureOf(queries.infiniteQuery(entriesQuery(api, namespace))),
   ]);
   if (about?.code === 'namespace-not-found' || about?.code === 'forbidden') {
-    const below = reader.client.namespaces.list({ ...reader.options(0), prefix: `${namespace}/`, limit: 1 }).page();
+    const below = api.client.namespaces.list({ ...api.options(0), prefix: `${namespace}/`, limit: 1 }).page();
     if ((await failureOf(below)) === null && (await below).data.items.length > 0) redirect(paths.service(namespace));
   }
   return (
-    <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
+    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <NamespacePage
         namespace={namespace}
         aboutFailure={about}

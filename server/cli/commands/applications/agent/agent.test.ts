@@ -71,7 +71,7 @@ async function rollOut(changes: Record<string, string>, rollout: RolloutPlan = {
 
 test('a token gets the new value or a 503 while the node lags, and never the old value', async () => {
   const { get } = await start();
-  apis.cluster.engine('n2').holdApply(true);
+  apis.cluster.engine('n2').pauseApply(true);
   const demand = { 'x-confman-min-version': await put('v', 'new'), accept: 'text/plain' };
   expect(await get(ENTRY, { accept: 'text/plain' })).toMatchObject({ status: 200, body: 'good' });
   for (const [headers, code] of [
@@ -82,7 +82,7 @@ test('a token gets the new value or a 503 while the node lags, and never the old
     expect([refused.status, JSON.parse(refused.body)]).toMatchObject([503, { code, retryable: true }]);
   }
   const waiting = [get(ENTRY, { ...demand, 'x-confman-max-wait': '30s' }), get('/v1/kv/shop/prod/v?raw&consistent')];
-  apis.cluster.engine('n2').holdApply(false);
+  apis.cluster.engine('n2').pauseApply(false);
   expect((await Promise.all(waiting)).map(({ body }) => body)).toEqual(['new', 'new']);
 });
 

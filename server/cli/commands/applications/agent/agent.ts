@@ -10,8 +10,8 @@ import type { Run } from '../../../declaration.ts';
 import { explain, UsageError } from '../../../exit.ts';
 import { modeOption } from '../../../output-file.ts';
 import { listenAddress } from '../probes/liveness.ts';
-import { type Outlet, type Parts, follow } from '../render/follow.ts';
-import { withParts } from '../render/render.ts';
+import { type Outlet, type RenderContext, follow } from '../render/follow.ts';
+import { withRenderContext } from '../render/render.ts';
 import { commandTimeoutMs } from '../render/run-command.ts';
 import { parseTargets, STDOUT } from '../render/target.ts';
 import { patternOf } from '../run/environment.ts';
@@ -19,7 +19,7 @@ import { durationOption, namespacesOf } from '../subscription/open-settings.ts';
 import { serviceOfAgent } from '../subscription/service-name.ts';
 import type { Desired, Plan } from '../supervision/desired.ts';
 import type { Driver } from '../supervision/driver.ts';
-import { parsed, supervisionOf } from '../supervision/options.ts';
+import { parsedOption, supervisionOf } from '../supervision/options.ts';
 import { Access } from './access.ts';
 import { agentHandler, monitorHandler } from './handler.ts';
 import { type Address, type Listener, listen } from './listen.ts';
@@ -32,8 +32,10 @@ const KEYS_SHOWN_MAX = 10;
 function listenOptions(run: Run): { readonly address: Address; readonly token: string | null } {
   const socket = (path: string): Address => ({ path: resolve(run.io.cwd, path), mode: modeOption(textOption(run, 'mode')) });
   const parse = (text: string): Address => (text.startsWith('unix:') ? socket(text.slice('unix:'.length)) : listenAddress(text));
-  const address = parsed(run, 'listen', '--listen', parse) ?? { host: '127.0.0.1', port: 8500 };
-  const token = parsed(run, 'listenTokenFile', '--listen-token-file', (file) => readFileSync(resolve(run.io.cwd, file), 'utf8').trim());
+  const address = parsedOption(run, 'listen', '--listen', parse) ?? { host: '127.0.0.1', port: 8500 };
+  const token = parsedOption(run, 'listenTokenFile', '--listen-token-file', (file) =>
+    readFileSync(resolve(run.io.cwd, file), 'utf8').trim(),
+  );
   if (token !== null && !TOKEN.test(token))
     throw new UsageError('--listen-token-file has one token of at least 16 visible ASCII characters, such as from: openssl rand -hex 24');
   if (token === null && 'host' in address && !isLoopback(address.host))
@@ -50,8 +52,8 @@ function servingPlan(plan: Plan, served: Served, only: readonly string[]): Plan 
   const digests = (settings: Desired['settings']): string => settings.map((snapshot) => served.table(snapshot).digest).join();
   return {
     ...plan,
-    desire: async (settings, validates) => {
-      const desired = await plan.desire(settings, validates);
+    prepare: async (settings, validates) => {
+      const desired = await plan.prepare(settings, validates);
       return { ...desired, files: desired.files + digests(settings), keys: only.length === 0 ? ['*'] : [...only, ...desired.keys] };
     },
     output: (settings) => [plan.output(settings), digests(settings)],
@@ -62,22 +64,22 @@ function servingPlan(plan: Plan, served: Served, only: readonly string[]): Plan 
 type OnUndelivered = (failure: Failure) => void;
 
 /** Sends the POST of `--reload-url`. */
-function notifier(run: Run, { supervision, variables }: Parts, onUndelivered: OnUndelivered): Outlet['notify'] {
+function notifier(run: Run, { supervision, variables }: RenderContext, onUndelivered: OnUndelivered): Outlet['notify'] {
   let isFirst = true;
   return async (desired, signal) => {
     // The application may not have started yet.
     const mayFail = isFirst;
     isFirst = false;
-    const fault = await supervision.reloadUrl?.({ variables: variables(desired), timeoutMs: commandTimeoutMs(run), signal });
-    if (mayFail || !fault) return null;
+    const error = await supervision.reloadUrl?.({ variables: variables(desired), timeoutMs: commandTimeoutMs(run), signal });
+    if (mayFail || !error) return null;
     // The application may have refused a file, which it gets without a read.
-    if (desired.candidate !== undefined && desired.rendered.files.length === 0 && !signal.aborted) onUndelivered(fault.failure);
-    return fault;
+    if (desired.candidate !== undefined && desired.rendered.files.length === 0 && !signal.aborted) onUndelivered(error.failure);
+    return error;
   };
 }
 
 /** Completes a switch once the application has the values. Until then, the rollout's status says that it has not. */
-function deliverer(served: Served, { source, notice }: Parts, onUndelivered: OnUndelivered): Outlet['deliver'] {
+function deliverer(served: Served, { source, notice }: RenderContext, onUndelivered: OnUndelivered): Outlet['deliver'] {
   const failure = { source: 'fetch' } as const;
   return async ({ rendered: { keys }, settings }, signal) => {
     const clear = (): void => source.setFailing(settings, null);
@@ -111,7 +113,7 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
   if (targets.some(({ file }) => file === STDOUT)) throw new UsageError('the agent writes templates to files, not to standard output');
   const namespaces = [...new Set(namespacesOf(run))];
   const { address, token } = listenOptions(run);
-  const monitor = parsed(run, 'monitor', '--monitor', listenAddress);
+  const monitor = parsedOption(run, 'monitor', '--monitor', listenAddress);
   const only = listOption(run, 'only');
   const patterns = only.map(patternOf);
   const fetchMs = durationOption(run, 'fetchTimeout', null);
@@ -140,7 +142,7 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
     if (monitor !== null) await open('--monitor', monitor, monitorHandler(status));
     const service = serviceOfAgent(namespaces);
     const consumer = ['agent', textOption(run, 'service') ?? service, ...targets.map(({ file }) => file)];
-    return await withParts(run, { targets, supervision, consumer, service, once: false, reloadsItself: true }, async (parts) => {
+    return await withRenderContext(run, { targets, supervision, consumer, service, once: false, reloadsItself: true }, async (parts) => {
       served.follow(parts.source.views);
       const unchecked = [...only];
       if (!supervision.checked && run.options['rollout'] !== false)

@@ -8,7 +8,7 @@ import { ConsulFault, DATACENTER, type ReadParameters, readParameters } from '..
 import { CONSUL_PREFIX } from '../../../../features/consul/target.ts';
 import type { PathEntry } from '../../../../features/consul/value.ts';
 import { ServiceError } from '../../../../services/errors.ts';
-import { type Asked, type Reply, jsonReply, markers } from './reply.ts';
+import { type AgentRequest, type Reply, jsonReply, stateHeaders } from './reply.ts';
 import type { Served, State } from './served.ts';
 
 /** Greatest index of a caller that the agent continues from. */
@@ -24,11 +24,11 @@ export function textReply(status: number, body: string, headers: readonly string
  */
 class Paths {
   readonly #served: Served;
-  #of: readonly Snapshot[] = [];
+  #snapshots: readonly Snapshot[] = [];
   #entries = new Map<string, PathEntry>();
   #latest = Date.now();
   #floor = this.#latest;
-  #deleted = 0;
+  #deletedIndex = 0;
 
   constructor(served: Served) {
     this.#served = served;
@@ -40,19 +40,19 @@ class Paths {
   }
 
   find({ path, isPrefix }: KvRead): { readonly entries: readonly PathEntry[]; readonly index: number } {
-    if (this.#of !== this.#served.snapshots) this.#update();
+    if (this.#snapshots !== this.#served.snapshots) this.#update();
     const found = isPrefix ? [...this.#entries.values()].filter((one) => one.path.startsWith(path)) : [this.#entries.get(path)];
     const entries = found.filter((one) => one !== undefined);
-    const least = Math.max(this.#floor, isPrefix || entries.length === 0 ? this.#deleted : 0);
+    const least = Math.max(this.#floor, isPrefix || entries.length === 0 ? this.#deletedIndex : 0);
     return { entries, index: entries.reduce((index, { changed }) => Math.max(index, changed), least) };
   }
 
   #update(): void {
     const before = this.#entries;
     const index = (this.#latest = Math.max(this.#latest + 1, Date.now()));
-    this.#of = this.#served.snapshots;
+    this.#snapshots = this.#served.snapshots;
     // Of two entries with one path, that of the longer namespace comes last and wins.
-    const all = this.#of
+    const all = this.#snapshots
       .toSorted((a, b) => a.namespace.length - b.namespace.length)
       .flatMap((snapshot) => this.#served.table(snapshot).entries.map(({ key, value }) => ({ namespace: snapshot.namespace, key, value })))
       .map((entry) => ({ path: pathOf(entry), value: entry.value, bytes: Buffer.from(pathOf(entry)) }))
@@ -63,7 +63,7 @@ class Paths {
         return [path, old?.value === value ? old : { path, value, created: old?.created ?? index, changed: index }];
       }),
     );
-    if ([...before.keys()].some((path) => !this.#entries.has(path))) this.#deleted = index;
+    if ([...before.keys()].some((path) => !this.#entries.has(path))) this.#deletedIndex = index;
   }
 }
 
@@ -77,13 +77,13 @@ export class Consul {
     this.#paths = new Paths(served);
   }
 
-  respond(asked: Asked): Reply | Promise<Reply> {
-    const { route } = asked;
-    const target = asked.path.slice(CONSUL_PREFIX.length);
-    const query = new URLSearchParams(asked.search);
-    if (route === 'kv') return this.#read(asked, target, query);
+  respond(incoming: AgentRequest): Reply | Promise<Reply> {
+    const { route } = incoming;
+    const target = incoming.path.slice(CONSUL_PREFIX.length);
+    const query = new URLSearchParams(incoming.search);
+    if (route === 'kv') return this.#read(incoming, target, query);
     // The agent counts as the leader, so that a health indicator passes while it serves last known good values.
-    const self = `127.0.0.1:${asked.request.socket.localPort ?? 8500}`;
+    const self = `127.0.0.1:${incoming.request.socket.localPort ?? 8500}`;
     if (route === 'leader') return jsonReply(self);
     if (route === 'peers') return jsonReply([self]);
     if (route === 'self')
@@ -91,17 +91,17 @@ export class Consul {
         Config: { Datacenter: DATACENTER, NodeName: 'agent', Server: false },
         Member: { Name: 'agent', Addr: '127.0.0.1' },
       });
-    if (route === 'catalog') return this.#catalog(asked, CATALOG[target], readParameters(query));
+    if (route === 'catalog') return this.#catalog(incoming, CATALOG[target], readParameters(query));
     throw new ConsulFault(404, "Confman's agent serves reads of /v1/kv only: send writes and transactions to the cluster");
   }
 
-  async #catalog({ gone }: Asked, json: unknown, { index, waitMs }: ReadParameters): Promise<Reply> {
+  async #catalog({ disconnectSignal }: AgentRequest, json: unknown, { index, waitMs }: ReadParameters): Promise<Reply> {
     const { waits } = this.#served;
-    if (index === CATALOG_INDEX) await waits.counted(async () => waits.pause(waitMs, Infinity, gone()));
+    if (index === CATALOG_INDEX) await waits.counted(async () => waits.pause(waitMs, Infinity, disconnectSignal()));
     return jsonReply(json, 200, indexHeaders(CATALOG_INDEX, null, false));
   }
 
-  #read(asked: Asked, target: string, query: URLSearchParams): Reply | Promise<Reply> {
+  #read(incoming: AgentRequest, target: string, query: URLSearchParams): Reply | Promise<Reply> {
     const served = this.#served;
     const read = kvRead(target, query);
     const { path, isPrefix, parameters } = read;
@@ -117,8 +117,8 @@ export class Consul {
       const states = ranges
         .map(({ namespace, keyPrefix }) => {
           const state = served.now(namespace);
-          if (state !== null && parameters.form !== 'keys' && asked.request.method === 'GET')
-            served.delivery[isPrefix ? 'gotPrefix' : 'gotKey'](state.snapshot, keyPrefix);
+          if (state !== null && parameters.form !== 'keys' && incoming.request.method === 'GET')
+            served.delivery[isPrefix ? 'recordPrefixRead' : 'recordKeyRead'](state.snapshot, keyPrefix);
           return state;
         })
         .filter((state) => state !== null);
@@ -130,28 +130,28 @@ export class Consul {
     };
     if (parameters.index === null && !isConsistent && served.snapshots.length > 0) return reply();
     const confirmed = isConsistent ? ranges.map(({ namespace }) => namespace) : [];
-    return this.#wait(read, confirmed, asked.gone()).then(reply);
+    return this.#wait(read, confirmed, incoming.disconnectSignal()).then(reply);
   }
 
   /** @param confirmed namespaces whose served state the cluster has to confirm */
-  async #wait(read: KvRead, confirmed: readonly string[], gone: AbortSignal): Promise<void> {
+  async #wait(read: KvRead, confirmed: readonly string[], disconnected: AbortSignal): Promise<void> {
     const served = this.#served;
     const { index, waitMs } = read.parameters;
     const sinceMs = served.waits.monotonicMs();
-    await served.loaded(served.namespaces[0] ?? '', sinceMs + MAX_WAIT_MS_DEFAULT, gone);
+    await served.loaded(served.namespaces[0] ?? '', sinceMs + MAX_WAIT_MS_DEFAULT, disconnected);
     if (index !== null) this.#paths.exceed(index);
-    const isNews = (): boolean => index === null || index >= ADOPTED_MAX || this.#paths.find(read).index > index;
-    while (!isNews() && (await served.polled(sinceMs, sinceMs + waitMs, gone)));
-    await Promise.all(confirmed.map(async (namespace) => this.#confirm(namespace, gone)));
+    const hasChanged = (): boolean => index === null || index >= ADOPTED_MAX || this.#paths.find(read).index > index;
+    while (!hasChanged() && (await served.polled(sinceMs, sinceMs + waitMs, disconnected)));
+    await Promise.all(confirmed.map(async (namespace) => this.#confirm(namespace, disconnected)));
   }
 
   /** Only the served state has indexes, so a confirmed read waits until that is the latest one. */
-  async #confirm(namespace: string, gone: AbortSignal): Promise<void> {
+  async #confirm(namespace: string, disconnected: AbortSignal): Promise<void> {
     const served = this.#served;
     const deadlineMs = served.waits.monotonicMs() + MAX_WAIT_MS_DEFAULT;
-    const view = await served.reach(namespace, 'linearizable', '0:0', deadlineMs, gone);
+    const view = await served.reach(namespace, 'linearizable', '0:0', deadlineMs, disconnected);
     while (served.isBehind(view))
-      if (!(await served.changed(deadlineMs, gone)))
+      if (!(await served.changed(deadlineMs, disconnected)))
         throw new ServiceError('read-index-timeout', `the agent has not switched to the latest values of ${namespace}: see its log`);
   }
 }
@@ -171,5 +171,5 @@ function headersOf(index: number, states: readonly State[], isConsistent: boolea
   const ages = states.map(({ staleMs }) => staleMs).filter((ms) => ms !== null);
   const staleMs = ages.length === 0 ? null : Math.max(...ages);
   const { snapshot } = states.find((state) => state.snapshot.rollout !== undefined) ?? states[0] ?? {};
-  return [...indexHeaders(index, staleMs, isConsistent), ...(snapshot === undefined ? [] : markers({ snapshot, staleMs }))];
+  return [...indexHeaders(index, staleMs, isConsistent), ...(snapshot === undefined ? [] : stateHeaders({ snapshot, staleMs }))];
 }

@@ -50,13 +50,13 @@ test('by default, only its rollout limits the wait for a candidate, and its publ
   expect([onLate.mock.calls, onEnd.mock.calls]).toEqual([[[['v']]], []]);
   served.show([state({ v: 'better' })]);
   await vi.advanceTimersByTimeAsync(0);
-  expect([onEnd.mock.calls, served.delivery.owedSinceMs()]).toEqual([[[[]]], Infinity]);
+  expect([onEnd.mock.calls, served.delivery.unfetchedSinceMs()]).toEqual([[[[]]], Infinity]);
 });
 
 test('long polls end early only while a value is unfetched, and then once a second', async () => {
   const first = state({ v: '1' });
   served.show([first]);
-  served.delivery.gotKey(first, 'v');
+  served.delivery.recordKeyRead(first, 'v');
   const stopped = new AbortController();
   let responses = 0;
   const poll = async (): Promise<never> => {
@@ -78,7 +78,7 @@ test('long polls end early only while a value is unfetched, and then once a seco
 test.each(['v', 'w'])('a further write to %s does not prolong the wait for an application that no longer reads', async (key) => {
   const first = state({ v: '1', w: '1' });
   served.show([first]);
-  served.delivery.gotPrefix(first, '');
+  served.delivery.recordPrefixRead(first, '');
   served.show([state({ v: '2', w: '1' })]);
   expect(await missedAfter(FETCH_MS - 1)).toBeUndefined();
   served.show([state({ v: '2', w: '1', [key]: '3' })]);
@@ -89,7 +89,7 @@ test('a paced write beneath a candidate is waited for, and then given up on', as
   const first = { ...state({ v: 'good', w: '1' }), pacedChanges: 0 };
   const candidate = state({ v: 'better', w: '1' }, first);
   served.show([candidate]);
-  served.delivery.gotPrefix(candidate, '');
+  served.delivery.recordPrefixRead(candidate, '');
   served.show([state({ v: 'better', w: '2' }, { ...state({ v: 'good', w: '2' }), pacedChanges: 1 })]);
   expect([await missedAfter(FETCH_MS - 1), await missedAfter(1)]).toEqual([undefined, []]);
 });
@@ -98,7 +98,7 @@ test('a rollback beneath another candidate is waited for', async () => {
   const published = state({ v: 'good', w: '1' });
   const both = { ...state({ v: 'better', w: '2' }), rollout: { id: 'r0', published } };
   served.show([both]);
-  served.delivery.gotPrefix(both, '');
+  served.delivery.recordPrefixRead(both, '');
   served.show([state({ v: 'better', w: '1' }, published)]);
   expect([await missedAfter(FETCH_MS - 1), await missedAfter(1)]).toEqual([undefined, []]);
 });

@@ -14,17 +14,17 @@ const PUBLISHED_MS = 60_000;
 const LATE_MS = REPORT_MS / 2;
 
 /** Values are undefined for a key that does not exist. */
-interface Owed {
+interface UnfetchedValue {
   readonly value: string | undefined;
   /** What the application has instead. */
-  readonly had: string | undefined;
+  readonly lastFetched: string | undefined;
   readonly sinceMs: number;
   /** Whether a restart permit waits for it beneath a candidate. */
   readonly isPaced: boolean;
 }
 
-class Reading {
-  readonly owed = new Map<string, Owed>();
+class NamespaceReads {
+  readonly unfetched = new Map<string, UnfetchedValue>();
   readonly keys = new Set<string>();
   readonly prefixes = new Set<string>();
 
@@ -35,7 +35,7 @@ class Reading {
 }
 
 interface AwaitedValue {
-  readonly reading: Reading;
+  readonly reading: NamespaceReads;
   readonly key: string;
   readonly isOfCandidate: boolean;
   readonly sinceMs: number;
@@ -58,7 +58,7 @@ function isPacedBeneath(before: Snapshot, after: Snapshot): boolean {
 export class Delivery {
   readonly #includes: (key: string) => boolean;
   readonly #fetchMs: number | null;
-  readonly #readings = new Map<string, Reading>();
+  readonly #reads = new Map<string, NamespaceReads>();
   #snapshots: readonly Snapshot[] = [];
   #alarm: Alarm | null = null;
   #hasRead = false;
@@ -71,27 +71,27 @@ export class Delivery {
 
   /** Takes the served states, one for each namespace. The first ones can have a candidate already. */
   switched(snapshots: readonly Snapshot[]): void {
-    for (const [at, after] of snapshots.entries()) this.#owe(this.#snapshots[at] ?? after.rollout?.published ?? after, after);
+    for (const [at, after] of snapshots.entries()) this.#trackChanges(this.#snapshots[at] ?? after.rollout?.published ?? after, after);
     this.#snapshots = snapshots;
     // A publication changes no value, but it changes the time limit.
     this.#alarm?.wake();
   }
 
   /** A candidate's values always have to be fetched, and published ones if the application has read their keys before. */
-  #owe(before: Snapshot, after: Snapshot): void {
+  #trackChanges(before: Snapshot, after: Snapshot): void {
     if (before === after) return;
-    const reading = this.#of(after);
+    const reading = this.#readsOf(after);
     const isPaced = isPacedBeneath(before, after);
     for (const { key, entry, previous } of differences(before.entries, after.entries)) {
-      const earlier = reading.owed.get(key);
-      const { had } = earlier ?? { had: previous?.value };
+      const earlier = reading.unfetched.get(key);
+      const { lastFetched } = earlier ?? { lastFetched: previous?.value };
       const value = entry?.value;
       if (value === previous?.value) continue;
       const isOnTrial = isCandidate(after, key);
       const sinceMs = (isOnTrial ? undefined : earlier?.sinceMs) ?? performance.now();
-      if (value !== had && this.#includes(key) && (isOnTrial || reading.uses(key)))
-        reading.owed.set(key, { value, had, sinceMs, isPaced: isPaced || earlier?.isPaced === true });
-      else reading.owed.delete(key);
+      if (value !== lastFetched && this.#includes(key) && (isOnTrial || reading.uses(key)))
+        reading.unfetched.set(key, { value, lastFetched, sinceMs, isPaced: isPaced || earlier?.isPaced === true });
+      else reading.unfetched.delete(key);
     }
   }
 
@@ -101,26 +101,26 @@ export class Delivery {
   }
 
   /** The application has got one key of a snapshot, or learned that it is absent. */
-  gotKey(snapshot: Snapshot, key: string): void {
-    const reading = this.#of(snapshot);
+  recordKeyRead(snapshot: Snapshot, key: string): void {
+    const reading = this.#readsOf(snapshot);
     this.#hasRead = true;
     if (snapshot.entries.has(key)) reading.keys.add(key);
-    this.#settle(reading, snapshot, key);
+    this.#markFetched(reading, snapshot, key);
   }
 
   /** The application has got the keys with a prefix. @param isOnPage narrows them to one page of a list */
-  gotPrefix(snapshot: Snapshot, prefix: string, isOnPage: (key: string) => boolean = () => true): void {
-    const reading = this.#of(snapshot);
+  recordPrefixRead(snapshot: Snapshot, prefix: string, isOnPage: (key: string) => boolean = () => true): void {
+    const reading = this.#readsOf(snapshot);
     this.#hasRead = true;
     reading.prefixes.add(reading.prefixes.size < PREFIXES_MAX || reading.prefixes.has(prefix) ? prefix : '');
-    for (const key of reading.owed.keys()) if (key.startsWith(prefix) && isOnPage(key)) this.#settle(reading, snapshot, key);
+    for (const key of reading.unfetched.keys()) if (key.startsWith(prefix) && isOnPage(key)) this.#markFetched(reading, snapshot, key);
   }
 
   /** Since when the application has had a value to fetch, for which its time is not up; Infinity if there is none. */
-  owedSinceMs(): number {
+  unfetchedSinceMs(): number {
     const nowMs = performance.now();
     for (const snapshot of this.#snapshots)
-      for (const [key, { sinceMs }] of this.#of(snapshot).owed)
+      for (const [key, { sinceMs }] of this.#readsOf(snapshot).unfetched)
         if (nowMs < sinceMs + this.#limitMs(isCandidate(snapshot, key))) return sinceMs;
     return Infinity;
   }
@@ -150,10 +150,11 @@ export class Delivery {
         onLate?.(awaited.map(({ key }) => key));
       }
       const first = awaited.reduce((a, b) => (b.dueMs < a.dueMs ? b : a));
-      const restMs = first.dueMs - nowMs;
-      if (restMs > 0) await alarm.sleep(Math.ceil(Math.min(restMs, waitedMs < LATE_MS ? LATE_MS - waitedMs : PUBLISHED_MS)), superseded);
+      const remainingMs = first.dueMs - nowMs;
+      if (remainingMs > 0)
+        await alarm.sleep(Math.ceil(Math.min(remainingMs, waitedMs < LATE_MS ? LATE_MS - waitedMs : PUBLISHED_MS)), superseded);
       else if (first.isOfCandidate) return awaited.flatMap(({ key, isOfCandidate }) => (isOfCandidate ? key : []));
-      else for (const { key, isOfCandidate, reading } of awaited) if (!isOfCandidate) reading.owed.delete(key);
+      else for (const { key, isOfCandidate, reading } of awaited) if (!isOfCandidate) reading.unfetched.delete(key);
     }
     return [];
   }
@@ -161,10 +162,10 @@ export class Delivery {
   #awaited(isInFile: (key: string) => boolean, isOnTrial: boolean): readonly AwaitedValue[] {
     const awaited: AwaitedValue[] = [];
     for (const snapshot of this.#snapshots) {
-      const reading = this.#of(snapshot);
-      for (const [key, { sinceMs, isPaced }] of reading.owed) {
+      const reading = this.#readsOf(snapshot);
+      for (const [key, { sinceMs, isPaced }] of reading.unfetched) {
         const isOfCandidate = isCandidate(snapshot, key);
-        if (isInFile(key) && !reading.uses(key)) reading.owed.delete(key);
+        if (isInFile(key) && !reading.uses(key)) reading.unfetched.delete(key);
         else if (!isOnTrial || isOfCandidate || isPaced)
           awaited.push({ reading, key, isOfCandidate, sinceMs, dueMs: sinceMs + this.#limitMs(isOfCandidate) });
       }
@@ -177,16 +178,16 @@ export class Delivery {
     return this.#fetchMs ?? (isOnTrial ? Infinity : PUBLISHED_MS);
   }
 
-  #settle({ owed }: Reading, snapshot: Snapshot, key: string): void {
-    const one = owed.get(key);
-    if (one === undefined || one.value !== snapshot.entries.get(key)?.value) return;
-    owed.delete(key);
+  #markFetched({ unfetched }: NamespaceReads, snapshot: Snapshot, key: string): void {
+    const pending = unfetched.get(key);
+    if (pending === undefined || pending.value !== snapshot.entries.get(key)?.value) return;
+    unfetched.delete(key);
     this.#alarm?.wake();
   }
 
-  #of({ namespace }: Snapshot): Reading {
-    const reading = this.#readings.get(namespace) ?? new Reading();
-    this.#readings.set(namespace, reading);
+  #readsOf({ namespace }: Snapshot): NamespaceReads {
+    const reading = this.#reads.get(namespace) ?? new NamespaceReads();
+    this.#reads.set(namespace, reading);
     return reading;
   }
 }

@@ -5,13 +5,13 @@ import { PROBLEMS } from '../../../../../lib/contract/problems.ts';
 import { ConsulFault } from '../../../../features/consul/parameters.ts';
 import { CONSUL_PREFIX, consulTarget, splitOnce } from '../../../../features/consul/target.ts';
 import { PROBLEM_TYPE, problemOf, toServiceError } from '../../../../http/problem-body.ts';
-import { goneSignal, header, requestIdOf } from '../../../../http/request-context.ts';
+import { disconnectSignal, header, requestIdOf } from '../../../../http/request-context.ts';
 import { commonHeaders } from '../../../../http/version-headers.ts';
 import { ClientGone, ServiceError } from '../../../../services/errors.ts';
 import { explain } from '../../../exit.ts';
 import type { Access } from './access.ts';
 import { Consul, textReply } from './consul.ts';
-import { type Asked, type Reply, jsonReply } from './reply.ts';
+import { type AgentRequest, type Reply, jsonReply } from './reply.ts';
 import { ProblemAt, Rest } from './rest.ts';
 import { routeOf } from './routes.ts';
 import type { Served } from './served.ts';
@@ -28,12 +28,12 @@ export interface HandlerOptions {
 }
 
 function send(request: IncomingMessage, response: ServerResponse, id: string, { status, headers, body }: Reply): void {
-  const all = commonHeaders(id, header(request, 'traceparent'));
-  all.push('cache-control', 'private, no-store', ...headers);
+  const allHeaders = commonHeaders(id, header(request, 'traceparent'));
+  allHeaders.push('cache-control', 'private, no-store', ...headers);
   const bytes = Buffer.byteLength(body);
-  if (status !== 304) all.push('content-length', String(bytes));
+  if (status !== 304) allHeaders.push('content-length', String(bytes));
   // Text is written together with the headers, and ASCII needs no conversion.
-  response.writeHead(status, all).end(body, bytes === body.length ? 'latin1' : 'utf8');
+  response.writeHead(status, allHeaders).end(body, bytes === body.length ? 'latin1' : 'utf8');
 }
 
 function failureReply(failure: unknown, isConsul: boolean, id: string, rest: Rest): Reply {
@@ -43,7 +43,7 @@ function failureReply(failure: unknown, isConsul: boolean, id: string, rest: Res
   // Consul's clients know 403 for a missing token, and retry after a 500.
   if (isConsul)
     return status === 401 || status === 403 ? textReply(403, `Permission denied: ${message}`) : textReply(Math.min(status, 500), message);
-  const state = failure instanceof ProblemAt ? failure.headers : status === 401 || status === 403 ? [] : rest.position();
+  const state = failure instanceof ProblemAt ? failure.headers : status === 401 || status === 403 ? [] : rest.positionHeaders();
   const headers = [...state, 'content-type', PROBLEM_TYPE];
   const { retryAfterMs } = extras;
   if (retryAfterMs !== undefined)
@@ -53,13 +53,13 @@ function failureReply(failure: unknown, isConsul: boolean, id: string, rest: Res
   return { status, headers, body: JSON.stringify(problemOf(code, message, id, extras)) };
 }
 
-function rejection({ search }: Asked, { served, reject }: HandlerOptions): Reply {
+function rejection({ search }: AgentRequest, { served, reject }: HandlerOptions): Reply {
   const ids = served.snapshots.flatMap(({ rollout }) => rollout?.id ?? []);
-  const named = new URLSearchParams(search).get('rollout');
-  if (named === null ? ids.length === 0 : !ids.includes(named))
+  const requestedId = new URLSearchParams(search).get('rollout');
+  if (requestedId === null ? ids.length === 0 : !ids.includes(requestedId))
     throw new ServiceError(
       'not-selected',
-      `the agent serves no candidate${named === null ? '' : ' of that rollout'}: nothing was rejected`,
+      `the agent serves no candidate${requestedId === null ? '' : ' of that rollout'}: nothing was rejected`,
     );
   reject();
   return jsonReply({ rejected: ids });
@@ -68,16 +68,16 @@ function rejection({ search }: Asked, { served, reject }: HandlerOptions): Reply
 export function agentHandler(options: HandlerOptions): RequestListener {
   const { served, status, access, onNotice } = options;
   const [rest, consul] = [new Rest(served, options.omitsRestricted), new Consul(served)];
-  const respond = (asked: Asked, isConsul: boolean): Reply | Promise<Reply> => {
-    const { request, path, route } = asked;
+  const respond = (agentRequest: AgentRequest, isConsul: boolean): Reply | Promise<Reply> => {
+    const { request, path, route } = agentRequest;
     access.checkOrigin(request);
     // As on nodes, probes need no token.
     const isProbe = /^\/(?:health(?:\/ready)?$|v1\/(?:status\/leader$|catalog\/|agent\/(?:services|checks)$))/.test(path);
     if (!isProbe) access.checkToken(request);
-    if (request.method === 'POST' && route === 'reject') return rejection(asked, options);
+    if (request.method === 'POST' && route === 'reject') return rejection(agentRequest, options);
     if (request.method !== 'GET' && request.method !== 'HEAD')
       throw new ServiceError('method-not-allowed', 'the agent is read-only: send this request to the cluster');
-    return isConsul ? consul.respond(asked) : (status.respond(route) ?? rest.respond(asked));
+    return isConsul ? consul.respond(agentRequest) : (status.respond(route) ?? rest.respond(agentRequest));
   };
   return (request, response) => {
     const [path, search] = splitOnce(withNamesInPath(consulTarget(request)), '?');
@@ -93,7 +93,10 @@ export function agentHandler(options: HandlerOptions): RequestListener {
       finish(failureReply(failure, isConsul, id, rest));
     };
     try {
-      const reply = respond({ request, path, route: routeOf(path), search, gone: goneSignal({ raw: response }) }, isConsul);
+      const reply = respond(
+        { request, path, route: routeOf(path), search, disconnectSignal: disconnectSignal({ raw: response }) },
+        isConsul,
+      );
       if (reply instanceof Promise) void reply.then(finish).catch(fail);
       else finish(reply);
     } catch (failure) {

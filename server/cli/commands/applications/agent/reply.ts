@@ -3,14 +3,14 @@ import type { IncomingMessage } from 'node:http';
 import type { AgentRoute } from './routes.ts';
 import type { State } from './served.ts';
 
-export interface Asked {
+export interface AgentRequest {
   readonly request: IncomingMessage;
   readonly path: string;
   readonly route: AgentRoute | null;
   /** The query string, without its `?`. */
   readonly search: string;
   /** Returns a signal that aborts when the client leaves. */
-  readonly gone: () => AbortSignal;
+  readonly disconnectSignal: () => AbortSignal;
 }
 
 export interface Reply {
@@ -25,7 +25,7 @@ export function jsonReply(value: unknown, status = 200, headers: readonly string
 }
 
 /** Says whether a response has a candidate, and how old it is if it may be out of date. */
-export function markers({ snapshot: { rollout }, staleMs }: Pick<State, 'snapshot' | 'staleMs'>): string[] {
+export function stateHeaders({ snapshot: { rollout }, staleMs }: Pick<State, 'snapshot' | 'staleMs'>): string[] {
   const headers = rollout === undefined ? [] : ['x-confman-rollout', rollout.id];
   if (staleMs !== null) headers.push('age', String(Math.floor(staleMs / 1000)));
   return headers;

@@ -14,7 +14,7 @@ import { parseQueryString } from '../../../../http/query-string.ts';
 import { checkParams, consistencyOf, queryOf, restrictedOf } from '../../../../http/request-context.ts';
 import { JSON_TYPE } from '../../../../http/response.ts';
 import { ServiceError } from '../../../../services/errors.ts';
-import { type Asked, type Reply, markers } from './reply.ts';
+import { type AgentRequest, type Reply, stateHeaders } from './reply.ts';
 import { AGENT_ROUTES } from './routes.ts';
 import type { Served, State } from './served.ts';
 
@@ -66,13 +66,13 @@ export class Rest {
   }
 
   /** @returns no promise unless the read has to wait */
-  respond(asked: Asked): Reply | Promise<Reply> {
-    const { request, route, gone } = asked;
+  respond(agentRequest: AgentRequest): Reply | Promise<Reply> {
+    const { request, route, disconnectSignal } = agentRequest;
     if (route !== 'entry' && route !== 'list' && route !== 'resolved')
       throw notServed('this path, only config, config/KEY and resolved of its namespaces (write shop%2Fprod)');
-    const [, first = '', second] = AGENT_ROUTES[route].exec(asked.path) ?? [];
+    const [, first = '', second] = AGENT_ROUTES[route].exec(agentRequest.path) ?? [];
     const [namespace, key] = [decoded(first), second === undefined ? undefined : decoded(second)];
-    const raw = parseQueryString(asked.search);
+    const raw = parseQueryString(agentRequest.search);
     const consistency = consistencyOf(request, raw);
     const isServed = this.#served.namespaces.includes(namespace);
     checkParams([...(isServed ? [] : ['namespace' as const]), ...(key === undefined ? [] : ['key' as const])], { namespace, key });
@@ -80,26 +80,27 @@ export class Rest {
     if (consistency.node !== null) throw notServed('reads at a given node');
     if (restrictedOf(request) !== undefined && !this.#omitsRestricted)
       throw new ParameterFault('X-Confman-Restricted', 'the agent cannot omit values for one request: start it with --skip-restricted');
-    if (route === 'resolved') return this.#resolved(asked, namespace, consistency, queryOf(QUERIES.resolved, raw) as ResolvedQuery);
+    if (route === 'resolved') return this.#resolved(agentRequest, namespace, consistency, queryOf(QUERIES.resolved, raw) as ResolvedQuery);
     const query = queryOf(QUERIES[route], raw) as ListEntriesQuery & GetEntryQuery;
     if ((key === undefined ? query.at : query.revision) !== null) throw notServed('earlier revisions');
     if (key !== undefined && !this.#served.includes(key)) throw notServed(`${key}, which --only leaves out`);
-    const reply = (state: State): Reply => (key === undefined ? this.#list(asked, state, query) : this.#entry(asked, state, key));
-    const state = this.#served.read(namespace, consistency, gone);
+    const reply = (state: State): Reply =>
+      key === undefined ? this.#list(agentRequest, state, query) : this.#entry(agentRequest, state, key);
+    const state = this.#served.read(namespace, consistency, disconnectSignal);
     return state instanceof Promise ? state.then(reply) : reply(state);
   }
 
   /** The version headers for an error that does not come from reading a particular state. */
-  position(): readonly string[] {
+  positionHeaders(): readonly string[] {
     const state = this.#served.now(this.#served.namespaces[0] ?? '');
-    return state === null ? [] : this.#position(this.#served.confirmed(state));
+    return state === null ? [] : this.#positionHeaders(this.#served.confirmed(state));
   }
 
   #headers(state: State): string[] {
-    return [...this.#position(state), ...markers(state), 'x-confman-consistency', state.mode];
+    return [...this.#positionHeaders(state), ...stateHeaders(state), 'x-confman-consistency', state.mode];
   }
 
-  #position(state: State): string[] {
+  #positionHeaders(state: State): string[] {
     const { staleMs } = state;
     const token = state.token ?? '0:0';
     if (token !== this.#last.token) {
@@ -111,9 +112,9 @@ export class Rest {
     return ['x-confman-version', version, 'x-confman-token', token, 'x-confman-replica', replica];
   }
 
-  #entry({ request }: Asked, state: State, key: string): Reply {
+  #entry({ request }: AgentRequest, state: State, key: string): Reply {
     const { snapshot } = state;
-    const { accept, 'if-none-match': known } = request.headers;
+    const { accept, 'if-none-match': ifNoneMatch } = request.headers;
     const [entry, headers] = [snapshot.entries.get(key), this.#headers(state)];
     const representation = representationOf(accept, entry?.type ?? 'text');
     if (entry !== undefined && representation === null)
@@ -122,7 +123,7 @@ export class Rest {
         'an entry comes as application/json, text/plain, or application/yaml where it is YAML',
         headers,
       );
-    if (request.method === 'GET') this.#served.delivery.gotKey(snapshot, key);
+    if (request.method === 'GET') this.#served.delivery.recordKeyRead(snapshot, key);
     if (entry === undefined || representation === null)
       throw new ProblemAt('entry-not-found', `there is no entry ${key} in ${snapshot.namespace}`, headers);
     // A candidate has the version of its base.
@@ -131,7 +132,7 @@ export class Rest {
       rollout === undefined || rollout.published.entries.get(key) === entry ? entry.version : `${entry.version};${rollout.id}`;
     const etag = entityTag(version, representation !== 'json');
     headers.push('etag', etag);
-    if (isUnchanged(known, etag)) return { status: 304, headers, body: '' };
+    if (isUnchanged(ifNoneMatch, etag)) return { status: 304, headers, body: '' };
     headers.push('content-type', representation === 'json' ? JSON_TYPE : VALUE_CONTENT_TYPE[representation]);
     if (representation !== 'json') return { status: 200, headers, body: entry.value };
     const body = this.#bodies.get(entry) ?? entryJson(entry, true);
@@ -139,9 +140,9 @@ export class Rest {
     return { status: 200, headers, body };
   }
 
-  #list({ request }: Asked, latest: State, { prefix, values, limit, cursor }: ListEntriesQuery): Reply {
-    const question = hash('sha256', JSON.stringify([latest.snapshot.namespace, prefix, values]), 'base64url').slice(0, 16);
-    const { state, after } = cursor === null ? { state: latest, after: '' } : this.#resume(cursor, question, latest);
+  #list({ request }: AgentRequest, latest: State, { prefix, values, limit, cursor }: ListEntriesQuery): Reply {
+    const queryHash = hash('sha256', JSON.stringify([latest.snapshot.namespace, prefix, values]), 'base64url').slice(0, 16);
+    const { state, after } = cursor === null ? { state: latest, after: '' } : this.#resume(cursor, queryHash, latest);
     const { snapshot } = state;
     const isLater = (key: string, than: string): boolean => than === '' || Buffer.compare(Buffer.from(key), Buffer.from(than)) > 0;
     const { entries } = this.#served.table(snapshot);
@@ -156,8 +157,8 @@ export class Rest {
       last = entry.key;
     }
     if (values && request.method === 'GET')
-      this.#served.delivery.gotPrefix(snapshot, prefix, (key) => isLater(key, after) && !(more && isLater(key, last)));
-    const next = more ? Buffer.from([question, this.#idOf(state), last].join('\n')).toString('base64url') : null;
+      this.#served.delivery.recordPrefixRead(snapshot, prefix, (key) => isLater(key, after) && !(more && isLater(key, last)));
+    const next = more ? Buffer.from([queryHash, this.#idOf(state), last].join('\n')).toString('base64url') : null;
     const headers = [...this.#headers(state), 'content-type', JSON_TYPE];
     return { status: 200, headers, body: `{"items":[${items.join()}],"nextCursor":${JSON.stringify(next)}}` };
   }
@@ -170,10 +171,10 @@ export class Rest {
   }
 
   /** Later pages show the state of the first one. Once that is outdated, they have its token and are marked stale. */
-  #resume(cursor: string, question: string, latest: State): { readonly state: State; readonly after: string } {
-    const [asked, id, after] = Buffer.from(cursor, 'base64url').toString().split('\n');
+  #resume(cursor: string, queryHash: string, latest: State): { readonly state: State; readonly after: string } {
+    const [cursorHash, id, after] = Buffer.from(cursor, 'base64url').toString().split('\n');
     const detail = 'this cursor was not made by this agent for this list and these filters: start again without it';
-    if (asked !== question || after === undefined)
+    if (cursorHash !== queryHash || after === undefined)
       throw new ServiceError('invalid-cursor', detail, { errors: [{ parameter: 'cursor', detail }] });
     const first = [...this.#paged.values()].find((known) => known.id === id)?.state;
     if (first === undefined) throw new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it');
@@ -181,20 +182,25 @@ export class Rest {
     return { state: { ...first, mode: 'eventual', staleMs: this.#served.ageMs(first.snapshot) }, after };
   }
 
-  async #resolved({ request, gone }: Asked, namespace: string, consistency: ConsistencyRequest, query: ResolvedQuery): Promise<Reply> {
+  async #resolved(
+    { request, disconnectSignal }: AgentRequest,
+    namespace: string,
+    consistency: ConsistencyRequest,
+    query: ResolvedQuery,
+  ): Promise<Reply> {
     const served = this.#served;
-    const known = request.headers['if-none-match'];
+    const ifNoneMatch = request.headers['if-none-match'];
     const waitMs = longPollMs(request);
     const sinceMs = served.waits.monotonicMs();
     for (;;) {
       const before = served.snapshots;
-      const state = await served.read(namespace, consistency, gone);
+      const state = await served.read(namespace, consistency, disconnectSignal);
       const { body, contentType, etag } = this.#document(state.snapshot, query);
       // A caller that sends the document's ETag already has its values.
-      if (request.method === 'GET' && known?.trim() !== '*') served.delivery.gotPrefix(state.snapshot, '');
+      if (request.method === 'GET' && ifNoneMatch?.trim() !== '*') served.delivery.recordPrefixRead(state.snapshot, '');
       const headers = [...this.#headers(state), 'etag', etag, ...(waitMs === 0 ? [] : ['preference-applied', `wait=${waitMs / 1000}`])];
-      if (!isUnchanged(known, etag)) return { status: 200, headers: [...headers, 'content-type', contentType], body };
-      if (before === served.snapshots && !(await served.polled(sinceMs, sinceMs + waitMs, gone())))
+      if (!isUnchanged(ifNoneMatch, etag)) return { status: 200, headers: [...headers, 'content-type', contentType], body };
+      if (before === served.snapshots && !(await served.polled(sinceMs, sinceMs + waitMs, disconnectSignal())))
         return { status: 304, headers, body: '' };
     }
   }

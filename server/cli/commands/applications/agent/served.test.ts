@@ -26,7 +26,7 @@ async function afterWrites(isLagging: boolean) {
     await apis.close();
   });
   await view.catchUp();
-  apis.cluster.engine('n2').holdApply(isLagging);
+  apis.cluster.engine('n2').pauseApply(isLagging);
   const own = await put('shop', 'mode', 'new');
   const source = await put('shared', 'broker', 'new');
   await expect.poll(() => [view.get('broker'), view.get('mode')]).toEqual(['new', isLagging ? 'old' : 'new']);

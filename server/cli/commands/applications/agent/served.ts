@@ -20,7 +20,7 @@ import { Delivery } from './delivery.ts';
 
 const WAITERS_MAX = 1024;
 /** Longest wait of a long poll while the application has another value to fetch. */
-const OWED_POLL_MS = 1000;
+const UNFETCHED_POLL_MS = 1000;
 /** Longest wait of a read for a layer that is behind another. */
 const ALIGN_MS = 500;
 const TOKEN_PROBLEMS: ReadonlySet<string> = new Set([...HISTORY_PROBLEMS, 'version-of-unknown-group']);
@@ -92,13 +92,13 @@ export class Served {
     this.views = views;
     for (const [namespace, view] of views)
       view.onChange(() => {
-        const snapshot = this.#of(namespace);
+        const snapshot = this.#snapshotOf(namespace);
         if (snapshot !== undefined && isWithdrawn(snapshot, view) && !this.#withdrawnAtMs.has(snapshot))
           this.#withdrawnAtMs.set(snapshot, publishedOf(snapshot).confirmedAtMs);
       });
   }
 
-  #of(namespace: string): Snapshot | undefined {
+  #snapshotOf(namespace: string): Snapshot | undefined {
     return this.snapshots.find((one) => one.namespace === namespace);
   }
 
@@ -125,13 +125,13 @@ export class Served {
 
   /** Whether the view has published values that are not served, or has dropped the candidate that is. */
   isBehind(view: View): boolean {
-    const snapshot = this.#of(view.namespace);
+    const snapshot = this.#snapshotOf(view.namespace);
     return snapshot === undefined || publishedOf(snapshot) !== publishedOf(view.snapshot()) || isWithdrawn(snapshot, view);
   }
 
   /** What a read without a requirement gets; null until the namespace is loaded. */
   now(namespace: string, mode: ConsistencyMode = 'eventual'): State | null {
-    const [snapshot, view] = [this.#of(namespace), this.views.get(namespace)];
+    const [snapshot, view] = [this.#snapshotOf(namespace), this.views.get(namespace)];
     if (snapshot === undefined || view === undefined) return null;
     if (this.isBehind(view)) {
       const tokens = this.#tokens.get(snapshot) ?? { token: snapshot.token, completeUpTo: completeUpTo(snapshot) };
@@ -152,15 +152,17 @@ export class Served {
    *
    * @returns no promise unless the read has to wait
    */
-  read(namespace: string, consistency: ConsistencyRequest, gone: () => AbortSignal): State | Promise<State> {
-    const mode = selectMode({ asked: consistency.mode, constrained: consistency.token.length > 0, defaultMode: 'eventual' });
+  read(namespace: string, consistency: ConsistencyRequest, disconnectSignal: () => AbortSignal): State | Promise<State> {
+    const mode = selectMode({ requested: consistency.mode, constrained: consistency.token.length > 0, defaultMode: 'eventual' });
     const state = this.now(namespace, mode);
     const token = mode === 'eventual' ? null : formatToken(consistency.token);
     const maxWaitMs = consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
     if (state !== null && (token === null || satisfies(state, token))) return this.#align(state, maxWaitMs);
     checkWait(mode, maxWaitMs);
     const deadlineMs = this.waits.monotonicMs() + maxWaitMs;
-    return this.#wait(namespace, mode, token, deadlineMs, gone()).then(async (one) => this.#align(one, this.waits.restMs(deadlineMs)));
+    return this.#wait(namespace, mode, token, deadlineMs, disconnectSignal()).then(async (one) =>
+      this.#align(one, this.waits.remainingMs(deadlineMs)),
+    );
   }
 
   /** A state whose layers may not all have reached its token gets the one that they have, and is marked stale. */
@@ -191,71 +193,83 @@ export class Served {
     return typeof attempt === 'boolean' || maxWaitMs < ALIGN_MS ? this.confirmed(state) : attempt.then(() => this.confirmed(state));
   }
 
-  async #wait(namespace: string, mode: ConsistencyMode, demanded: string | null, deadlineMs: number, gone: AbortSignal): Promise<State> {
-    const loaded = await this.loaded(namespace, deadlineMs, gone);
-    if (demanded === null) return loaded;
-    const view = await this.reach(namespace, mode, demanded, deadlineMs, gone);
+  async #wait(
+    namespace: string,
+    mode: ConsistencyMode,
+    requiredToken: string | null,
+    deadlineMs: number,
+    disconnected: AbortSignal,
+  ): Promise<State> {
+    const loaded = await this.loaded(namespace, deadlineMs, disconnected);
+    if (requiredToken === null) return loaded;
+    const view = await this.reach(namespace, mode, requiredToken, deadlineMs, disconnected);
     const state = this.now(namespace, mode) ?? loaded;
     const latest = view.snapshot();
     if (latest.deleted && latest.rollout === undefined) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`);
-    if (!this.isBehind(view) || satisfies(state, demanded)) return state;
+    if (!this.isBehind(view) || satisfies(state, requiredToken)) return state;
     // A candidate is served only once the supervisor has switched to it.
     const snapshot = latest.rollout?.id === state.snapshot.rollout?.id ? latest : publishedOf(latest);
     return { snapshot, token: view.token, completeUpTo: view.completeUpTo, staleMs: view.stale ? view.ageMs : null, mode };
   }
 
   /** @throws ServiceError `node-not-ready` at the deadline */
-  async loaded(namespace: string, deadlineMs: number, gone: AbortSignal): Promise<State> {
+  async loaded(namespace: string, deadlineMs: number, disconnected: AbortSignal): Promise<State> {
     for (let state = this.now(namespace); ; state = this.now(namespace)) {
       if (state !== null) return state;
-      if (!(await this.changed(deadlineMs, gone)))
+      if (!(await this.changed(deadlineMs, disconnected)))
         throw new ServiceError('node-not-ready', `the agent has not loaded ${namespace} yet`, { retryAfterMs: 1000 });
     }
   }
 
   /** Waits until the view has a version, or with `linearizable` the latest one. */
-  async reach(namespace: string, mode: ConsistencyMode, demanded: string, deadlineMs: number, gone: AbortSignal): Promise<View> {
+  async reach(
+    namespace: string,
+    mode: ConsistencyMode,
+    requiredToken: string,
+    deadlineMs: number,
+    disconnected: AbortSignal,
+  ): Promise<View> {
     const view = this.views.get(namespace);
     if (view === undefined) throw new ServiceError('node-not-ready', 'the agent is starting');
-    const ends = this.waits.signal(gone);
+    const waitEnd = this.waits.signal(disconnected);
     const limits = (): { signal: AbortSignal; timeoutMs: number } => ({
-      signal: ends.signal,
-      timeoutMs: Math.max(1, Math.ceil(this.waits.restMs(deadlineMs))),
+      signal: waitEnd.signal,
+      timeoutMs: Math.max(1, Math.ceil(this.waits.remainingMs(deadlineMs))),
     });
     return this.waits
       .counted(async () => {
-        await view.atLeast(demanded, limits());
+        await view.atLeast(requiredToken, limits());
         if (mode === 'linearizable') await view.catchUp(limits());
         return view;
       })
       .catch((error: unknown) => {
-        this.waits.throwIfEnded(gone);
+        this.waits.throwIfEnded(disconnected);
         throw isConfmanError(error) ? refusalOf(error, mode, namespace) : error;
       })
-      .finally(() => ends.release());
+      .finally(() => waitEnd.release());
   }
 
   /**
    * As `changed`, for a long poll that began at `sinceMs`. It ends early while other values are unfetched, because some libraries poll their
    * paths one after another, as Spring Cloud Consul does.
    */
-  async polled(sinceMs: number, deadlineMs: number, gone: AbortSignal): Promise<boolean> {
-    return this.changed(Math.min(deadlineMs, Math.max(sinceMs, this.delivery.owedSinceMs()) + OWED_POLL_MS), gone);
+  async polled(sinceMs: number, deadlineMs: number, disconnected: AbortSignal): Promise<boolean> {
+    return this.changed(Math.min(deadlineMs, Math.max(sinceMs, this.delivery.unfetchedSinceMs()) + UNFETCHED_POLL_MS), disconnected);
   }
 
   /** Waits for the next switch, or the deadline. @returns false at once if that has passed */
-  async changed(deadlineMs: number, gone: AbortSignal): Promise<boolean> {
-    const restMs = this.waits.restMs(deadlineMs);
-    if (restMs === 0) return false;
-    const [alarm, ends] = [new Alarm(), this.waits.signal(gone)];
+  async changed(deadlineMs: number, disconnected: AbortSignal): Promise<boolean> {
+    const remainingMs = this.waits.remainingMs(deadlineMs);
+    if (remainingMs === 0) return false;
+    const [alarm, waitEnd] = [new Alarm(), this.waits.signal(disconnected)];
     this.#alarms.add(alarm);
     try {
-      await this.waits.counted(async () => alarm.sleep(Math.ceil(restMs), ends.signal));
+      await this.waits.counted(async () => alarm.sleep(Math.ceil(remainingMs), waitEnd.signal));
     } finally {
       this.#alarms.delete(alarm);
-      ends.release();
+      waitEnd.release();
     }
-    this.waits.throwIfEnded(gone);
+    this.waits.throwIfEnded(disconnected);
     return true;
   }
 }

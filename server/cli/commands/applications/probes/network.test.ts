@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Action, type Fault, expandUrl, httpProbe, httpReload, tcpProbe } from './network.ts';
+import { type Action, type ActionFailure, expandUrl, httpProbe, httpReload, tcpProbe } from './network.ts';
 import type { AddressInfo } from 'node:net';
 
 /** Responds with the status in the path; a reload must be a POST. `?to=` redirects. */
@@ -14,7 +14,7 @@ const server = createServer(({ url = '', method }, response) => {
 beforeAll(async () => void (await once(server.listen(0, '127.0.0.1'), 'listening')));
 afterAll(() => server.close().closeAllConnections());
 
-async function call(action: Action, timeoutMs = 30_000): Promise<Fault | null> {
+async function call(action: Action, timeoutMs = 30_000): Promise<ActionFailure | null> {
   return action({ variables: { PORT: String((server.address() as AddressInfo).port) }, timeoutMs, signal: new AbortController().signal });
 }
 

@@ -7,21 +7,21 @@ import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
 import { isLoopback, parseHostPort } from '../../../../libraries/config/units.ts';
 
 /** A failure for the cluster, and a text for the local log, which may say more. */
-export interface Fault {
+export interface ActionFailure {
   readonly failure: Failure;
   readonly text: string;
 }
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-export interface Call {
+export interface ActionContext {
   readonly variables: Variables;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
 /** Resolves with null if it has succeeded, and never rejects. */
-export type Action = (call: Call) => Promise<Fault | null>;
+export type Action = (call: ActionContext) => Promise<ActionFailure | null>;
 
 type Outcome = Omit<Failure, 'source'> | null;
 

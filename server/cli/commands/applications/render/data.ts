@@ -71,8 +71,8 @@ const numberMark = '\u{10fffd}number';
 
 function parseJson(text: string): unknown {
   // The pattern also matches quoted texts, which are skipped, so that everything else that it matches is a number.
-  const marked = text.replaceAll(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (found) =>
-    found.startsWith('"') || String(Number(found)) === found ? found : JSON.stringify({ [numberMark]: found }),
+  const marked = text.replaceAll(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (token) =>
+    token.startsWith('"') || String(Number(token)) === token ? token : JSON.stringify({ [numberMark]: token }),
   );
   return JSON.parse(marked, (_, value: unknown) => {
     if (typeof value !== 'object' || value === null || !(numberMark in value)) return value;
@@ -86,8 +86,8 @@ function parseYaml(text: string): unknown {
   const documents = parseAllDocuments(text, { merge: true, resolveKnownTags: false, uniqueKeys: false, logLevel: 'error' });
   const contents = [...documents].map((document): unknown => {
     visit(document, {
-      Scalar: (place, node) => {
-        if (place === 'key') node.value = keyOf(node);
+      Scalar: (role, node) => {
+        if (role === 'key') node.value = keyOf(node);
         else if (typeof node.value === 'number' && node.source !== undefined) node.value = numberOf(node.source);
       },
     });
@@ -104,14 +104,14 @@ function keyOf({ value, source }: Scalar): unknown {
 }
 
 /** Returns the approximate length of data as text. All aliases of an anchor are one object, which is measured once. */
-function writtenLength(value: unknown, known: Map<object, number>): number {
+function writtenLength(value: unknown, lengths: Map<object, number>): number {
   if (typeof value === 'string') return value.length + 1;
   if (typeof value !== 'object' || value === null || value instanceof WrittenNumber) return 1;
-  const found = known.get(value);
-  if (found !== undefined) return found;
+  const cached = lengths.get(value);
+  if (cached !== undefined) return cached;
   let length = 1;
-  for (const [name, inner] of Object.entries(value)) length += name.length + writtenLength(inner, known);
-  known.set(value, length);
+  for (const [name, inner] of Object.entries(value)) length += name.length + writtenLength(inner, lengths);
+  lengths.set(value, length);
   return length;
 }
 

@@ -1,7 +1,7 @@
 /** Follows changes for `render` and `agent`, until a signal ends that. */
 import { once } from 'node:events';
 import { EXIT, explain } from '../../../exit.ts';
-import type { Fault, Variables } from '../probes/network.ts';
+import type { ActionFailure, Variables } from '../probes/network.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
 import { type Desired, NOTHING, type Plan } from '../supervision/desired.ts';
 import { Driver } from '../supervision/driver.ts';
@@ -11,7 +11,7 @@ import { firstDesired, lastKnownGood } from '../supervision/start.ts';
 import type { Reloader } from './reloader.ts';
 import { changedFiles } from './target.ts';
 
-export interface Parts {
+export interface RenderContext {
   readonly source: OpenSettings;
   readonly plan: Plan;
   readonly supervision: Supervision;
@@ -28,22 +28,22 @@ export interface Outlet {
   /** As `Workload.show`. */
   readonly show: (desired: Desired) => void;
   /** Tells the program to read its values again. Called after the files are written. */
-  readonly notify: (desired: Desired, superseded: AbortSignal) => Promise<Fault | null>;
+  readonly notify: (desired: Desired, superseded: AbortSignal) => Promise<ActionFailure | null>;
   /** Called after `notify`. Resolves when the program has the values. */
-  readonly deliver: (desired: Desired, superseded: AbortSignal) => Promise<Fault | null>;
+  readonly deliver: (desired: Desired, superseded: AbortSignal) => Promise<ActionFailure | null>;
   readonly uses: (key: string) => boolean;
   /** Called at SIGUSR2, which ends following as a shutdown does, but not the process. */
   readonly onDrain: () => void;
 }
 
-export async function load(desired: Desired, { reloader, notice }: Pick<Parts, 'reloader' | 'notice'>): Promise<boolean> {
-  const fault = await reloader.attempt(desired);
-  if (fault !== null) notice(fault.text);
-  return fault === null;
+export async function load(desired: Desired, { reloader, notice }: Pick<RenderContext, 'reloader' | 'notice'>): Promise<boolean> {
+  const failure = await reloader.attempt(desired);
+  if (failure !== null) notice(failure.text);
+  return failure === null;
 }
 
-export async function follow(parts: Parts, interrupted: AbortSignal, outlet?: Outlet): Promise<number> {
-  const { source, plan, supervision, reloader, variables, notice, interruptCommands } = parts;
+export async function follow(context: RenderContext, interrupted: AbortSignal, outlet?: Outlet): Promise<number> {
+  const { source, plan, supervision, reloader, variables, notice, interruptCommands } = context;
   const { fallback } = supervision;
   const unusable = (text: string): void => notice(`nothing was written: ${text}`);
   let [driver, follower]: [Driver | null, Follower | null] = [null, null];
@@ -71,28 +71,28 @@ export async function follow(parts: Parts, interrupted: AbortSignal, outlet?: Ou
     ...(outlet && { SIGUSR2: drain }),
   });
   try {
-    const good = await lastKnownGood(source, plan, fallback);
-    const first = fallback && good !== null ? await firstDesired(source, plan, good, notice) : NOTHING;
+    const knownGood = await lastKnownGood(source, plan, fallback);
+    const first = fallback && knownGood !== null ? await firstDesired(source, plan, knownGood, notice) : NOTHING;
     if (stopping.signal.aborted) return EXIT.ok;
     const workload = {
       reload: async (desired: Desired, superseded: AbortSignal) => {
-        let fault = await reloader.attempt(desired, superseded);
+        let failure = await reloader.attempt(desired, superseded);
         for (const next of [outlet?.notify, outlet?.deliver])
-          if (!superseded.aborted) fault ??= (await next?.(desired, superseded)) ?? null;
-        return fault;
+          if (!superseded.aborted) failure ??= (await next?.(desired, superseded)) ?? null;
+        return failure;
       },
       show: (desired: Desired) => outlet?.show(desired),
       variables,
       usage: (desired: Desired) => desired,
       uses: ({ rendered: { keys } }: Desired, key: string) => outlet?.uses(key) === true || keys.includes('*') || keys.includes(key),
     };
-    const running = (driver = new Driver(first, good, { ...supervision, source, workload, checksLast: true, onNotice: notice }));
+    const running = (driver = new Driver(first, knownGood, { ...supervision, source, workload, checksLast: true, onNotice: notice }));
     outlet?.onDriver(running);
     running.dispatch({ type: 'begin' });
     let latest = first;
     // Somebody may have changed or removed a file.
     const checkFiles = (): void => {
-      if (running.has === latest && !stopping.signal.aborted && isOutdated(latest, reloader)) running.dispatch({ type: 'outdated' });
+      if (running.current === latest && !stopping.signal.aborted && isOutdated(latest, reloader)) running.dispatch({ type: 'outdated' });
     };
     const onWanted = (wanted: Desired, urgent: boolean): void => {
       const isDeferred = urgent && reloader.isBusy;
@@ -101,13 +101,16 @@ export async function follow(parts: Parts, interrupted: AbortSignal, outlet?: Ou
       if (isDeferred) void reloader.idle().then(checkFiles);
       else checkFiles();
     };
-    follower = new Follower({ ...first, keys: ['*'] }, { source, plan, fallback, onUnusable: unusable, onNotice: notice, onWanted });
+    follower = new Follower(
+      { ...first, keys: ['*'] },
+      { source, plan, fallback, onUnusable: unusable, onNotice: notice, onDesired: onWanted },
+    );
     if (first === NOTHING || first.replaces !== undefined) follower.refresh(true);
     await running.left;
     await source.leave();
     // Once this process has exited, nothing would roll a candidate back.
-    const holdsCandidate = (await reloader.holdsCandidate()) || (outlet !== undefined && running.has.candidate !== undefined);
-    const status = holdsCandidate ? await restore(running, follower, parts, outlet) : EXIT.ok;
+    const holdsCandidate = (await reloader.holdsCandidate()) || (outlet !== undefined && running.current.candidate !== undefined);
+    const status = holdsCandidate ? await restore(running, follower, context, outlet) : EXIT.ok;
     if (!ending.signal.aborted) await once(ending.signal, 'abort');
     return status;
   } finally {
@@ -115,18 +118,18 @@ export async function follow(parts: Parts, interrupted: AbortSignal, outlet?: Ou
   }
 }
 
-async function restore(driver: Driver, follower: Follower, parts: Parts, outlet: Outlet | undefined): Promise<number> {
+async function restore(driver: Driver, follower: Follower, context: RenderContext, outlet: Outlet | undefined): Promise<number> {
   // If the candidate has been published or replaced already, later values may be held back.
-  const { has } = driver;
-  const isPublished = has.candidate === undefined && has.files !== '';
-  const unusable = (error: unknown): void => parts.notice(`nothing was written: ${explain(error)}`);
-  const restored = driver.resolve((isPublished ? has : await parts.plan.desire(follower.published).catch(unusable)) ?? undefined);
+  const { current } = driver;
+  const isPublished = current.candidate === undefined && current.files !== '';
+  const unusable = (error: unknown): void => context.notice(`nothing was written: ${explain(error)}`);
+  const restored = driver.resolve((isPublished ? current : await context.plan.prepare(follower.published).catch(unusable)) ?? undefined);
   if (restored.files === '') return EXIT.other;
   outlet?.show(restored);
-  if (!(await load(restored, parts))) return EXIT.other;
+  if (!(await load(restored, context))) return EXIT.other;
   // The program may have ended first, so this is no reason to fail.
-  const fault = await outlet?.notify(restored, new AbortController().signal);
-  if (fault) parts.notice(fault.text);
+  const failure = await outlet?.notify(restored, new AbortController().signal);
+  if (failure) context.notice(failure.text);
   return EXIT.ok;
 }
 

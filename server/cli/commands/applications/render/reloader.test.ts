@@ -27,8 +27,8 @@ function prepare(succeeds: (command: string) => Promise<boolean> | boolean): {
   const reloader = new Reloader({
     targets,
     hasReloadUrl: true,
-    place: { mode: 0o600, inPlace: false },
-    saved: { isOwed: () => false, setOwed: () => undefined },
+    fileOptions: { mode: 0o600, inPlace: false },
+    saved: { isPending: () => false, setPending: () => undefined },
     runCommand: async (command) => {
       ran.push(`${Date.now()} ${command === RELOAD_URL ? 'url' : command}`);
       return (await succeeds(command)) ? null : { failure: { source: 'reload' }, text: '' };

@@ -2,7 +2,7 @@
 import { explain } from '../../../exit.ts';
 import { STDOUT, type Target, changedFiles, writeOutputFiles } from './target.ts';
 import type { OutputFileOptions } from '../../../output-file.ts';
-import type { Fault } from '../probes/network.ts';
+import type { ActionFailure } from '../probes/network.ts';
 import type { SavedState } from '../subscription/saved-state.ts';
 import type { Desired } from '../supervision/desired.ts';
 
@@ -12,9 +12,9 @@ export const RELOAD_URL = '\0reload-url';
 export interface ReloaderOptions {
   readonly targets: readonly Target[];
   readonly hasReloadUrl: boolean;
-  readonly place: OutputFileOptions;
-  readonly saved: Pick<SavedState, 'isOwed' | 'setOwed'>;
-  readonly runCommand: (command: string, desired: Desired) => Promise<Fault | null>;
+  readonly fileOptions: OutputFileOptions;
+  readonly saved: Pick<SavedState, 'isPending' | 'setPending'>;
+  readonly runCommand: (command: string, desired: Desired) => Promise<ActionFailure | null>;
   readonly print: (text: string) => Promise<void>;
   readonly onNotice: (text: string) => void;
 }
@@ -22,7 +22,7 @@ export interface ReloaderOptions {
 export class Reloader {
   readonly #options: ReloaderOptions;
   /** Commands that have not succeeded since their files changed. */
-  readonly #owed: Set<string>;
+  readonly #pending: Set<string>;
   #busy: Promise<unknown> = Promise.resolve();
   #holdsCandidate = false;
   #attempts = 0;
@@ -30,7 +30,9 @@ export class Reloader {
   constructor(options: ReloaderOptions) {
     this.#options = options;
     const { targets, saved } = options;
-    this.#owed = new Set(targets.flatMap((target) => this.#commandsOf(target).filter((command) => saved.isOwed(target.file, command))));
+    this.#pending = new Set(
+      targets.flatMap((target) => this.#commandsOf(target).filter((command) => saved.isPending(target.file, command))),
+    );
   }
 
   get isBusy(): boolean {
@@ -48,7 +50,7 @@ export class Reloader {
   }
 
   /** Writes what has changed, and runs each pending command once. @returns the first failure */
-  async attempt(desired: Desired, superseded?: AbortSignal): Promise<Fault | null> {
+  async attempt(desired: Desired, superseded?: AbortSignal): Promise<ActionFailure | null> {
     const attempt = this.#busy.then(async () =>
       superseded?.aborted === true ? null : ((await this.#write(desired)) ?? this.#run(desired, superseded)),
     );
@@ -57,8 +59,8 @@ export class Reloader {
     return attempt.finally(() => this.#attempts--);
   }
 
-  async #write({ rendered, candidate }: Desired): Promise<Fault | null> {
-    const { place, saved, print, onNotice } = this.#options;
+  async #write({ rendered, candidate }: Desired): Promise<ActionFailure | null> {
+    const { fileOptions, saved, print, onNotice } = this.#options;
     this.#holdsCandidate ||= candidate !== undefined;
     try {
       for (const target of changedFiles(rendered.files)) {
@@ -68,10 +70,10 @@ export class Reloader {
         }
         // The command is recorded as pending first, so that it runs at the next start if this process dies.
         for (const command of this.#commandsOf(target)) {
-          saved.setOwed(target.file, command, true);
-          this.#owed.add(command);
+          saved.setPending(target.file, command, true);
+          this.#pending.add(command);
         }
-        writeOutputFiles([target], place);
+        writeOutputFiles([target], fileOptions);
         onNotice(`wrote ${target.file}`);
       }
     } catch (error) {
@@ -81,20 +83,20 @@ export class Reloader {
     return null;
   }
 
-  async #run(desired: Desired, superseded: AbortSignal | undefined): Promise<Fault | null> {
+  async #run(desired: Desired, superseded: AbortSignal | undefined): Promise<ActionFailure | null> {
     const { targets, saved, runCommand } = this.#options;
-    const faults: Fault[] = [];
+    const failures: ActionFailure[] = [];
     for (const command of new Set([...targets.flatMap((target) => target.command ?? []), RELOAD_URL])) {
       if (superseded?.aborted === true) return null;
       // A command may prepare what the reload loads.
-      if (!this.#owed.has(command) || (command === RELOAD_URL && faults.length > 0)) continue;
-      const fault = await runCommand(command, desired);
-      if (fault === null) {
-        this.#owed.delete(command);
-        for (const target of targets) if (this.#commandsOf(target).includes(command)) saved.setOwed(target.file, command, false);
-      } else faults.push(fault);
+      if (!this.#pending.has(command) || (command === RELOAD_URL && failures.length > 0)) continue;
+      const failure = await runCommand(command, desired);
+      if (failure === null) {
+        this.#pending.delete(command);
+        for (const target of targets) if (this.#commandsOf(target).includes(command)) saved.setPending(target.file, command, false);
+      } else failures.push(failure);
     }
-    return faults[0] === undefined ? null : { ...faults[0], text: faults.map(({ text }) => text).join('; ') };
+    return failures[0] === undefined ? null : { ...failures[0], text: failures.map(({ text }) => text).join('; ') };
   }
 
   #commandsOf({ command }: Target): readonly string[] {

@@ -7,10 +7,10 @@ import { variablesOf } from '../run/environment.ts';
 import { type OpenOptions, openSettings } from '../subscription/open-settings.ts';
 import { serviceOfFiles } from '../subscription/service-name.ts';
 import { probe } from '../supervision/checks.ts';
-import { type Desired, NOTHING, type Plan, blaming, filesText } from '../supervision/desired.ts';
+import { type Desired, NOTHING, type Plan, withFailureSource, filesText } from '../supervision/desired.ts';
 import { type Supervision, UNVERIFIED_RELOAD, supervisionOf } from '../supervision/options.ts';
 import { firstDesired, lastKnownGood } from '../supervision/start.ts';
-import { type Parts, follow, load } from './follow.ts';
+import { type RenderContext, follow, load } from './follow.ts';
 import { RELOAD_URL, Reloader } from './reloader.ts';
 import { childEnvironment, commandRunner, commandTimeoutMs } from './run-command.ts';
 import { STDOUT, type Target, changedFiles, checksumVariable, parseTargets, renderTargets } from './target.ts';
@@ -37,21 +37,29 @@ export async function render(run: Run, texts: readonly string[]): Promise<number
   const supervision = supervisionOf(run, false);
   const { reloadUrl, checked } = supervision;
   const files = targets.map(({ file }) => file);
-  return withParts(run, { targets, supervision, consumer: files, service: serviceOfFiles(files), once }, async (parts, validate) => {
-    if (check) return printChanges(run, renderTargets(targets, parts.source.first), validate);
-    if (once) return renderOnce(parts, !prints, io.interrupted);
-    if (!checked && (reloadUrl !== null || targets.some(({ command }) => command !== null))) parts.notice(UNVERIFIED_RELOAD);
-    return follow(parts, io.interrupted);
-  });
+  return withRenderContext(
+    run,
+    { targets, supervision, consumer: files, service: serviceOfFiles(files), once },
+    async (context, validate) => {
+      if (check) return printChanges(run, renderTargets(targets, context.source.first), validate);
+      if (once) return renderOnce(context, !prints, io.interrupted);
+      if (!checked && (reloadUrl !== null || targets.some(({ command }) => command !== null))) context.notice(UNVERIFIED_RELOAD);
+      return follow(context, io.interrupted);
+    },
+  );
 }
 
 /** Subscribes to the namespaces for the time of `work`. */
-export async function withParts(run: Run, options: Consumer, work: (parts: Parts, validate: Validate) => Promise<number>): Promise<number> {
+export async function withRenderContext(
+  run: Run,
+  options: Consumer,
+  work: (context: RenderContext, validate: Validate) => Promise<number>,
+): Promise<number> {
   const { io } = run;
   const { targets, supervision, consumer, service, once } = options;
   const notice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
   const { reloadUrl, checked } = supervision;
-  const place = { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') };
+  const fileOptions = { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') };
   let commands = new AbortController();
   const interruptCommands = (): void => {
     commands.abort();
@@ -66,7 +74,7 @@ export async function withParts(run: Run, options: Consumer, work: (parts: Parts
     const reloader = new Reloader({
       targets,
       hasReloadUrl: reloadUrl !== null && options.reloadsItself !== true,
-      place,
+      fileOptions,
       saved: source.saved,
       runCommand: async (command, desired) =>
         command === RELOAD_URL && reloadUrl !== null
@@ -83,8 +91,8 @@ export async function withParts(run: Run, options: Consumer, work: (parts: Parts
 
 function planOf(targets: readonly Target[], validate: Validate): Plan {
   return {
-    desire: async (settings, validates = true) => {
-      const rendered = blaming('template', () => renderTargets(targets, settings));
+    prepare: async (settings, validates = true) => {
+      const rendered = withFailureSource('template', () => renderTargets(targets, settings));
       if (validates) await validate(changedFiles(rendered.files));
       return { ...NOTHING, files: filesText(rendered), rendered, settings, keys: rendered.keys };
     },
@@ -97,14 +105,14 @@ function planOf(targets: readonly Target[], validate: Validate): Plan {
 function probeVariables(run: Run): (desired: Desired) => Variables {
   const base = childEnvironment(run);
   const names = ['healthCommand', 'healthHttp', 'healthTcp', 'reloadUrl'].flatMap((name) => variablesIn(textOption(run, name) ?? ''));
-  const known = new WeakMap<Desired, Variables>();
+  const cache = new WeakMap<Desired, Variables>();
   return (desired) => {
-    if (!known.has(desired)) {
+    if (!cache.has(desired)) {
       const { variables } = variablesOf(desired.settings, { prefix: '', only: [], map: new Map(), keep: true }, base);
       const named = Object.entries(variables).filter(([name]) => names.includes(name));
-      known.set(desired, { ...base, ...Object.fromEntries(named), ...checksumVariable(desired.rendered) });
+      cache.set(desired, { ...base, ...Object.fromEntries(named), ...checksumVariable(desired.rendered) });
     }
-    return known.get(desired) ?? base;
+    return cache.get(desired) ?? base;
   };
 }
 
@@ -117,21 +125,21 @@ async function printChanges(run: Run, { files }: Desired['rendered'], validate: 
 }
 
 /** @param canRepeat whether the output can be written a second time */
-async function renderOnce(parts: Parts, canRepeat: boolean, interrupted: AbortSignal): Promise<number> {
-  const { source, plan, supervision, reloader, variables, notice } = parts;
-  const good = supervision.fallback ? await lastKnownGood(source, plan, true) : null;
-  const desired = await firstDesired(source, plan, good, notice).catch((error: unknown) =>
+async function renderOnce(context: RenderContext, canRepeat: boolean, interrupted: AbortSignal): Promise<number> {
+  const { source, plan, supervision, reloader, variables, notice } = context;
+  const knownGood = supervision.fallback ? await lastKnownGood(source, plan, true) : null;
+  const desired = await firstDesired(source, plan, knownGood, notice).catch((error: unknown) =>
     notice(`nothing was written: ${explain(error)}`),
   );
   if (desired === undefined) return EXIT.other;
-  if (await load(desired, parts)) {
+  if (await load(desired, context)) {
     if (desired.replaces !== undefined) return EXIT.ok;
-    const fault = await probe(supervision.probes, variables(desired), interrupted);
-    if (fault === null) source.accept(desired);
-    else notice(`the values do not become last known good: ${fault.text}`);
+    const failure = await probe(supervision.probes, variables(desired), interrupted);
+    if (failure === null) source.accept(desired);
+    else notice(`the values do not become last known good: ${failure.text}`);
     return EXIT.ok;
   }
-  if (good === null || good.files === desired.files || !canRepeat || interrupted.aborted) return EXIT.other;
+  if (knownGood === null || knownGood.files === desired.files || !canRepeat || interrupted.aborted) return EXIT.other;
   notice('returning to the last known good values');
-  return (await load(good, { reloader, notice })) ? EXIT.ok : EXIT.other;
+  return (await load(knownGood, { reloader, notice })) ? EXIT.ok : EXIT.other;
 }

@@ -7,17 +7,17 @@ import { durationOption } from '../subscription/open-settings.ts';
 import { ProcessTree } from '../run/process-tree.ts';
 import type { Run } from '../../../declaration.ts';
 import type { Failure, FailureSource } from '../../../../../lib/contract/instances.ts';
-import type { Action, Call, Fault } from '../probes/network.ts';
+import type { Action, ActionContext, ActionFailure } from '../probes/network.ts';
 
-export interface CommandFault extends Fault {
+export interface CommandFailure extends ActionFailure {
   /** How the command has ended, such as "status 1". */
   readonly ending: string;
 }
 
 /** Runs a command. @returns null if it has succeeded */
-export type RunCommand = (command: string, source: FailureSource) => Promise<CommandFault | null>;
+export type RunCommand = (command: string, source: FailureSource) => Promise<CommandFailure | null>;
 
-interface CommandOptions extends Call {
+interface CommandOptions extends ActionContext {
   readonly cwd: string;
   /** Where the command's standard output goes. */
   readonly output: 'stdout' | 'stderr' | 'ignore';
@@ -42,26 +42,26 @@ export function commandRunner(run: Run, signal: () => AbortSignal, output: Comma
 
 /** Its standard output is discarded, because it runs for as long as the program does. */
 export function commandProbe(command: string, cwd: string): Action {
-  return async (call) => {
-    const fault = await runCommand(command, 'health-command', { ...call, cwd, output: 'ignore' });
-    return fault === null ? null : { ...fault, text: `the health command failed: ${fault.ending}` };
+  return async (context) => {
+    const failure = await runCommand(command, 'health-command', { ...context, cwd, output: 'ignore' });
+    return failure === null ? null : { ...failure, text: `the health command failed: ${failure.ending}` };
   };
 }
 
-async function runCommand(command: string, source: FailureSource, options: CommandOptions): Promise<CommandFault | null> {
+async function runCommand(command: string, source: FailureSource, options: CommandOptions): Promise<CommandFailure | null> {
   const { cwd, variables, timeoutMs, signal, output } = options;
-  const fault = (ending: string, how: Omit<Failure, 'source'> = {}): CommandFault => ({
-    failure: { source, ...how },
+  const toFailure = (ending: string, details: Omit<Failure, 'source'> = {}): CommandFailure => ({
+    failure: { source, ...details },
     ending,
     text: `${command}: ${ending}`,
   });
-  let cut: CommandFault | null = null;
+  let killReason: CommandFailure | null = null;
   let tree: ProcessTree | null = null;
-  const cutOff = (why: CommandFault): void => {
-    cut ??= why;
+  const kill = (reason: CommandFailure): void => {
+    killReason ??= reason;
     tree?.signal('SIGKILL');
   };
-  const ended = new Promise<CommandFault | null>((resolve, reject) => {
+  const ended = new Promise<CommandFailure | null>((resolve, reject) => {
     const child = spawn('/bin/sh', ['-c', command], {
       cwd,
       env: variables as NodeJS.ProcessEnv,
@@ -70,14 +70,20 @@ async function runCommand(command: string, source: FailureSource, options: Comma
     });
     tree = child.pid === undefined ? null : new ProcessTree(child.pid, true);
     child.once('error', reject);
-    child.once('exit', (code, by) => {
-      resolve(code === 0 ? null : by === null ? fault(`status ${code}`, { exitCode: code ?? 1 }) : fault(by, { signal: by }));
+    child.once('exit', (code, exitSignal) => {
+      resolve(
+        code === 0
+          ? null
+          : exitSignal === null
+            ? toFailure(`status ${code}`, { exitCode: code ?? 1 })
+            : toFailure(exitSignal, { signal: exitSignal }),
+      );
     });
   });
-  const timer = setTimeout(cutOff, timeoutMs, fault(`it took longer than ${timeoutMs / 1000} s`, { timedOut: true }));
-  const release = onAbort(signal, () => cutOff(fault('interrupted')));
-  const ending = await ended.catch((error: unknown) => fault(explain(error)));
+  const timer = setTimeout(kill, timeoutMs, toFailure(`it took longer than ${timeoutMs / 1000} s`, { timedOut: true }));
+  const release = onAbort(signal, () => kill(toFailure('interrupted')));
+  const ending = await ended.catch((error: unknown) => toFailure(explain(error)));
   clearTimeout(timer);
   release();
-  return cut ?? ending;
+  return killReason ?? ending;
 }

@@ -36,17 +36,17 @@ export function templateData(settings: Settings, read: Set<string> = new Set()):
     const { key, namespace, type, value } = setting;
     return { key, namespace, type, value, data };
   });
-  const noting = <T>(key: string | symbol, result: T): T => {
+  const recordRead = <T>(key: string | symbol, result: T): T => {
     if (typeof key === 'string') read.add(key);
     return result;
   };
   return {
     // Liquid tests whether a property is an own one before it reads it.
     config: new Proxy(config, {
-      getOwnPropertyDescriptor: (target, key) => noting(key, Reflect.getOwnPropertyDescriptor(target, key)),
-      ownKeys: (target) => noting('*', Reflect.ownKeys(target)),
+      getOwnPropertyDescriptor: (target, key) => recordRead(key, Reflect.getOwnPropertyDescriptor(target, key)),
+      ownKeys: (target) => recordRead('*', Reflect.ownKeys(target)),
     }),
-    entries: new Proxy(entries, { get: (target, key): unknown => noting<unknown>('*', Reflect.get(target, key)) }),
+    entries: new Proxy(entries, { get: (target, key): unknown => recordRead<unknown>('*', Reflect.get(target, key)) }),
   };
 }
 
@@ -128,7 +128,7 @@ function withFile(error: unknown, files: ReadonlyMap<string, string>): unknown {
   return file === undefined
     ? error
     : new Error(
-        error.message.replace(/, line:\d+, col:\d+$/, (place) => `, file:${file}${place}`),
+        error.message.replace(/, line:\d+, col:\d+$/, (position) => `, file:${file}${position}`),
         { cause: error },
       );
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, extname, join, resolve } from 'node:path';
 import { flagOption, listOption } from '../../../arguments.ts';
 import { UsageError } from '../../../exit.ts';
-import { blaming, UnusableError } from '../supervision/desired.ts';
+import { withFailureSource, UnusableError } from '../supervision/desired.ts';
 import { type RenderedFile, STDOUT, type Target } from './target.ts';
 import { shellWord } from './shell-word.ts';
 import type { Run } from '../../../declaration.ts';
@@ -30,12 +30,12 @@ export function validatorOf(run: Run, targets: readonly Target[], runCommand: Ru
         const folder = file === STDOUT || flagOption(run, 'inPlace') ? tmpdir() : dirname(file);
         const candidate = join(folder, `.confman-${randomBytes(6).toString('hex')}${extname(file).slice(0, 32)}`);
         try {
-          blaming('validate', () => writeFileSync(candidate, text, { flag: 'wx', mode: 0o600 }));
-          const fault = await runCommand(
+          withFailureSource('validate', () => writeFileSync(candidate, text, { flag: 'wx', mode: 0o600 }));
+          const result = await runCommand(
             command.replaceAll(/(["']?)\{\}\1/g, () => shellWord(candidate)),
             'validate',
           );
-          if (fault !== null) throw new UnusableError(`validation of ${file} failed: ${command}: ${fault.ending}`, fault.failure);
+          if (result !== null) throw new UnusableError(`validation of ${file} failed: ${command}: ${result.ending}`, result.failure);
         } finally {
           rmSync(candidate, { force: true });
         }

@@ -23,13 +23,13 @@ describe('entries as variables', () => {
 
   test('the later namespace wins, and what does not fit is refused by name', () => {
     expect(variablesOf(settings({ a: '1', b: '1' }, { a: '2' }), plain, {}).variables).toEqual({ A: '2', B: '1' });
-    const { faults } = variablesOf(
+    const { errors } = variablesOf(
       settings({ 'a-b': '1', 'a/b': '2', big: 'x'.repeat(131_068), fits: 'x'.repeat(131_066), nul: '\0' }),
       plain,
       {},
     );
-    expect(faults.join('\n')).toMatch(/a-b and a\/b are both A_B.*\nbig: .*128 KiB.*BIG.*\nnul: .*NUL/);
-    expect(faults).toHaveLength(3);
+    expect(errors.join('\n')).toMatch(/a-b and a\/b are both A_B.*\nbig: .*128 KiB.*BIG.*\nnul: .*NUL/);
+    expect(errors).toHaveLength(3);
   });
 
   test('only, map and keep choose', () => {

@@ -25,7 +25,7 @@ export interface Variables {
   /** Names that are left out because they change how programs are loaded. */
   readonly leftOut: readonly string[];
   /** Reasons why the entries cannot become environment variables; empty if they can. */
-  readonly faults: readonly string[];
+  readonly errors: readonly string[];
 }
 
 /** Most bytes of one variable on Linux, including its name, `=` and a NUL: `MAX_ARG_STRLEN`, execve(2). */
@@ -62,7 +62,7 @@ export function variablesOf(
 ): Variables {
   const found = new Map<string, { readonly key: string; readonly value: string }>();
   const leftOut = new Set<string>();
-  const faults: string[] = [];
+  const errors: string[] = [];
   const mapped = new Set(options.map.values());
   const only = options.only.map(patternOf);
   const allowed = (options.allow ?? []).map(patternOf);
@@ -75,7 +75,7 @@ export function variablesOf(
       if (mapped.has(key) || (only.length > 0 && !only.some((pattern) => pattern.test(key)))) continue;
       const name = variableOf(key, options.prefix, options.keepCase);
       const other = own.get(`${layer} ${name}`);
-      if (other !== undefined) faults.push(`${layer}: the keys ${other} and ${key} are both ${name}: name one of them with --map`);
+      if (other !== undefined) errors.push(`${layer}: the keys ${other} and ${key} are both ${name}: name one of them with --map`);
       own.set(`${layer} ${name}`, key);
       if (changesLoading(options.keepCase === true ? name.toUpperCase() : name) && !allowed.some((pattern) => pattern.test(name)))
         leftOut.add(name);
@@ -84,24 +84,24 @@ export function variablesOf(
   }
   for (const [name, key] of options.map) {
     const value = values.get(key);
-    if (value === undefined) faults.push(`--map ${name}: there is no key ${key}`);
+    if (value === undefined) errors.push(`--map ${name}: there is no key ${key}`);
     else found.set(name, { key, value });
   }
   const variables = new Map<string, string>();
   for (const name of [...found.keys()].toSorted()) {
     const { key, value } = found.get(name) ?? { key: '', value: '' };
     if (options.keep && typeof base[name] === 'string') continue;
-    const fault = faultOf(name, value);
-    if (fault === null) variables.set(name, value);
-    else faults.push(`${key}: ${fault}; a file made by --template can hold it`);
+    const error = validationErrorOf(name, value);
+    if (error === null) variables.set(name, value);
+    else errors.push(`${key}: ${error}; a file made by --template can hold it`);
   }
   const keys = [...values.keys()];
   const unmatched = options.only.filter((_, at) => !keys.some((key) => only[at]?.test(key) === true));
   const sources = new Map([...found].map(([name, { key }]) => [name, key]));
-  return { variables: Object.fromEntries(variables), sources, unmatched, leftOut: [...leftOut].toSorted(), faults };
+  return { variables: Object.fromEntries(variables), sources, unmatched, leftOut: [...leftOut].toSorted(), errors };
 }
 
-function faultOf(name: string, value: string): string | null {
+function validationErrorOf(name: string, value: string): string | null {
   if (value.includes('\0')) return 'a variable may not contain the character NUL';
   const bytes = Buffer.byteLength(name) + Buffer.byteLength(value) + 2;
   return bytes > variableBytesMax ? `a variable may have at most 128 KiB with its name, and ${name} has ${bytes} bytes` : null;

@@ -4,7 +4,7 @@ import { UsageError } from '../../../exit.ts';
 import { childEnvironment, commandRunner } from '../render/run-command.ts';
 import { type Target, changedFiles, renderTargets } from '../render/target.ts';
 import { validatorOf } from '../render/validate.ts';
-import { type Desired, type Plan, blaming, filesText, variablesOfDesired } from '../supervision/desired.ts';
+import { type Desired, type Plan, withFailureSource, filesText, variablesOfDesired } from '../supervision/desired.ts';
 import { type EnvironmentOptions, variablesOf } from './environment.ts';
 import { checkSize } from './program.ts';
 import type { Run } from '../../../declaration.ts';
@@ -30,10 +30,10 @@ export function planOf(run: Run, { command, targets, reloads, ended, onNotice }:
   );
   let warned: readonly string[] = [];
   return {
-    desire: async (settings, validates = true) => {
-      const { variables, sources, leftOut, unmatched, faults } = variablesOf(settings, options, base);
-      blaming('variables', () => {
-        if (faults.length > 0) throw new Error(faults.join('\n'));
+    prepare: async (settings, validates = true) => {
+      const { variables, sources, leftOut, unmatched, errors } = variablesOf(settings, options, base);
+      withFailureSource('variables', () => {
+        if (errors.length > 0) throw new Error(errors.join('\n'));
         checkSize({ command, env: { ...base, ...variables } });
       });
       const warnings = unmatched.map((pattern) => `--only '${pattern}' matches no key; it selects keys such as db/url, not variable names`);
@@ -43,14 +43,14 @@ export function planOf(run: Run, { command, targets, reloads, ended, onNotice }:
         for (const warning of warnings) if (!warned.includes(warning)) onNotice(warning);
         warned = warnings;
       }
-      const rendered = blaming('template', () => renderTargets(targets, settings));
+      const rendered = withFailureSource('template', () => renderTargets(targets, settings));
       if (validates) await validate(changedFiles(rendered.files));
       const keys = options.only.length === 0 ? ['*'] : [...options.only, ...options.map.values(), ...rendered.keys];
       return { environment: JSON.stringify(variables), files: filesText(rendered), sources, rendered, settings, keys };
     },
     output: (settings) => {
-      const { variables, faults } = variablesOf(settings, options, base);
-      return [variables, faults, filesText(renderTargets(targets, settings))];
+      const { variables, errors } = variablesOf(settings, options, base);
+      return [variables, errors, filesText(renderTargets(targets, settings))];
     },
     needsStart: (candidate, published) => {
       if (!reloads) return true;

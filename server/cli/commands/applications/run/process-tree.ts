@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
-interface Found {
+interface ProcessInfo {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
@@ -47,7 +47,7 @@ export class ProcessTree {
     }
   }
 
-  #members(): readonly Found[] {
+  #members(): readonly ProcessInfo[] {
     const all = runningProcesses(this.#proc);
     if (all === null) return this.#rootIfRunning();
     if (this.#ownSession && all[0]?.session !== null) return all.filter(({ session }) => session === this.#root);
@@ -61,7 +61,7 @@ export class ProcessTree {
   }
 
   /** Without a list of processes, only the program or its process group can be found. */
-  #rootIfRunning(): readonly Found[] {
+  #rootIfRunning(): readonly ProcessInfo[] {
     try {
       process.kill(this.#ownSession ? -this.#root : this.#root, 0);
       return [{ pid: this.#root, parent: process.pid, group: this.#root, session: null }];
@@ -72,11 +72,11 @@ export class ProcessTree {
 }
 
 /** Returns all processes except zombies; null if the system has neither the `/proc` of Linux nor a working `ps`. */
-function runningProcesses(proc: string): readonly Found[] | null {
+function runningProcesses(proc: string): readonly ProcessInfo[] | null {
   return existsSync(`${proc}/self/stat`) ? listFromProc(proc) : listFromPs();
 }
 
-function listFromPs(): readonly Found[] | null {
+function listFromPs(): readonly ProcessInfo[] | null {
   const columns = ['pid=', 'ppid=', 'pgid=', 'stat='].flatMap((column) => ['-o', column]);
   const { status, stdout } = spawnSync('ps', ['-A', ...columns], { encoding: 'latin1', maxBuffer: 64 * 1024 * 1024 });
   if (status !== 0) return null;
@@ -86,7 +86,7 @@ function listFromPs(): readonly Found[] | null {
     : rows.map(([, pid, parent, group]) => ({ pid: Number(pid), parent: Number(parent), group: Number(group), session: null }));
 }
 
-function listFromProc(proc: string): readonly Found[] {
+function listFromProc(proc: string): readonly ProcessInfo[] {
   return readdirSync(proc).flatMap((name) => {
     if (!/^\d+$/.test(name)) return [];
     try {

@@ -15,9 +15,9 @@ export interface ProgramOptions {
   readonly terminal: boolean;
   /**
    * Called with the program's exit code: 128 plus the number of the signal that ended it, 126 if it cannot be executed, 127 if it does not
-   * exist. `by` is that signal or error.
+   * exist. `cause` is that signal or error.
    */
-  readonly onEnd: (status: number, by: NodeJS.Signals | Error | null) => void;
+  readonly onEnd: (status: number, cause: NodeJS.Signals | Error | null) => void;
 }
 
 /**
@@ -47,15 +47,15 @@ export class Program {
   readonly #ended: Promise<void>;
 
   constructor({ command: [file = '', ...args], env, cwd, terminal, onEnd }: ProgramOptions) {
-    let told = (): void => undefined;
+    let resolveEnded = (): void => undefined;
     this.#ended = new Promise((resolve) => {
-      told = resolve;
+      resolveEnded = resolve;
     });
     let ended = false;
-    const end: ProgramOptions['onEnd'] = (status, by) => {
-      if (!ended) onEnd(status, by);
+    const end: ProgramOptions['onEnd'] = (status, cause) => {
+      if (!ended) onEnd(status, cause);
       ended = true;
-      told();
+      resolveEnded();
     };
     try {
       this.#child = spawn(file, args, { cwd, env: env as NodeJS.ProcessEnv, stdio: 'inherit', detached: !terminal });
@@ -84,7 +84,7 @@ export class Program {
   }
 
   /** Resolves when none of the program's processes runs any more. `onEnd` has been called by then. */
-  async gone(): Promise<void> {
+  async waitForExit(): Promise<void> {
     await this.#ended;
     while (this.#tree?.isRunning() === true) await new Promise((resolve) => setTimeout(resolve, pollMs));
   }

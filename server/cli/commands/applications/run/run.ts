@@ -9,7 +9,7 @@ import { type OpenSettings, openSettings } from '../subscription/open-settings.t
 import { serviceOfProgram } from '../subscription/service-name.ts';
 import { Driver } from '../supervision/driver.ts';
 import { Follower, type FollowerOptions } from '../supervision/follower.ts';
-import { type Supervision, UNVERIFIED_RELOAD, parsed, supervisionOf } from '../supervision/options.ts';
+import { type Supervision, UNVERIFIED_RELOAD, parsedOption, supervisionOf } from '../supervision/options.ts';
 import { firstDesired, lastKnownGood } from '../supervision/start.ts';
 import { planOf } from './plan.ts';
 import { handleSignals, interruptibleBy, signalNamed, stopSignalOf } from './signals.ts';
@@ -34,22 +34,22 @@ export async function runProgram(given: Run, command: readonly string[]): Promis
     const { reloads, checked, fallback, reloadUrl } = supervision;
     const plan = planOf(run, { command, targets, reloads, ended: ended.signal, onNotice });
     const terminal = io.stdin.isTerminal;
-    const place = { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') };
+    const fileOptions = { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') };
     const program = { command, env: childEnvironment(run), cwd: io.cwd, terminal };
     const signal = reloadSignal(run, targets);
-    const workload = programWorkload({ program, place, signal, stopSignal, reloadUrl, reloadMs: commandTimeoutMs(run), onNotice });
+    const workload = programWorkload({ program, fileOptions, signal, stopSignal, reloadUrl, reloadMs: commandTimeoutMs(run), onNotice });
     liveness = await openLiveness(run, supervision, () => driver, onNotice);
     const once = flagOption(run, 'once');
     // The program and its script identify it. Further arguments often differ from run to run.
     const consumer = command.filter((word) => !word.startsWith('-')).slice(0, 2);
     source = await openSettings(run, { consumer, service: serviceOfProgram(command, io.cwd), once, live: false, checked, onNotice });
-    const good = fallback || !once ? await lastKnownGood(source, plan, fallback) : null;
-    const first = await firstDesired(source, plan, fallback ? good : null, onNotice);
+    const knownGood = fallback || !once ? await lastKnownGood(source, plan, fallback) : null;
+    const first = await firstDesired(source, plan, fallback ? knownGood : null, onNotice);
     if (process.pid === 1)
       onNotice('this is process 1, and it does not reap zombie processes: start the container with --init, or with tini');
     if (reloads && !checked && !once) onNotice(UNVERIFIED_RELOAD);
-    driver = new Driver(first, good, { ...supervision, source, workload, checksLast: !terminal, onNotice });
-    writeOutputFiles(changedFiles(driver.resolve().rendered.files), place);
+    driver = new Driver(first, knownGood, { ...supervision, source, workload, checksLast: !terminal, onNotice });
+    writeOutputFiles(changedFiles(driver.resolve().rendered.files), fileOptions);
     const onUnusable = (text: string): void => onNotice(`the program keeps its current values: ${text}`);
     return await supervise(run, driver, first, stopSignal, { source, plan, fallback, onUnusable, onNotice });
   } catch (error) {
@@ -85,7 +85,7 @@ async function openLiveness(
   driver: () => Driver | null,
   onNotice: (text: string) => void,
 ): Promise<LivenessEndpoint | null> {
-  const address = parsed(run, 'liveness', '--liveness', listenAddress);
+  const address = parsedOption(run, 'liveness', '--liveness', listenAddress);
   if (address === null) return null;
   const endMs = performance.now() + startupMs;
   const passes = (path: string): boolean =>
@@ -102,19 +102,19 @@ async function supervise(
   driver: Driver,
   first: Desired,
   stopSignal: NodeJS.Signals,
-  options: Omit<FollowerOptions, 'onWanted'>,
+  options: Omit<FollowerOptions, 'onDesired'>,
 ): Promise<number> {
-  const toldToEnd = (): void => driver.dispatch({ type: 'told-to-end' });
-  const release = handleSignals({ terminal: io.stdin.isTerminal, stopSignal, forward: (signal) => driver.signal(signal), toldToEnd });
+  const onShutdown = (): void => driver.dispatch({ type: 'told-to-end' });
+  const release = handleSignals({ terminal: io.stdin.isTerminal, stopSignal, forward: (signal) => driver.signal(signal), onShutdown });
   driver.dispatch({ type: 'begin' });
   // The interruption may have come while the program was being started.
   if (io.interrupted.aborted) {
-    toldToEnd();
+    onShutdown();
     driver.signal(io.interrupted.reason as NodeJS.Signals);
   }
   const follower = new Follower(first, {
     ...options,
-    onWanted: (wanted, urgent) => driver.dispatch({ type: 'wanted', wanted, random: Math.random(), urgent }),
+    onDesired: (wanted, urgent) => driver.dispatch({ type: 'wanted', wanted, random: Math.random(), urgent }),
   });
   try {
     return await driver.exited;

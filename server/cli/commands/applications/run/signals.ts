@@ -9,10 +9,10 @@ const stopSignals = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUS
 /** Signals that can be caught and do not concern `run` itself. */
 const forwarded = [...stopSignals, 'SIGALRM', 'SIGCONT', 'SIGTSTP'] as const;
 /** Signals that a terminal sends to every process on it, so the program may have got them without `run`. */
-const ofTerminal: ReadonlySet<NodeJS.Signals> = new Set(['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGWINCH']);
+const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGWINCH']);
 /** Signals that keep their default effect on a terminal. For example, Ctrl-Z suspends `run` as well. */
 const defaultOnTerminal: ReadonlySet<NodeJS.Signals> = new Set(['SIGCONT', 'SIGTSTP', 'SIGWINCH']);
-const ending: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGQUIT', 'SIGTERM']);
+const shutdownSignals: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGQUIT', 'SIGTERM']);
 
 export const signalNamed = (name: string): NodeJS.Signals => `SIG${name.toUpperCase().replace(/^SIG/, '')}` as NodeJS.Signals;
 
@@ -48,16 +48,16 @@ export interface SignalOptions {
   readonly terminal: boolean;
   readonly stopSignal: NodeJS.Signals;
   readonly forward: (signal: NodeJS.Signals) => void;
-  readonly toldToEnd: () => void;
+  readonly onShutdown: () => void;
 }
 
 /** Starts to handle signals. @returns a function that stops it */
-export function handleSignals({ terminal, stopSignal, forward, toldToEnd }: SignalOptions): () => void {
+export function handleSignals({ terminal, stopSignal, forward, onShutdown }: SignalOptions): () => void {
   const listened = forwarded.filter((signal) => !terminal || !defaultOnTerminal.has(signal) || signal === stopSignal);
-  const group = terminal ? new GroupSignals(listened.filter((signal) => ofTerminal.has(signal))) : null;
+  const group = terminal ? new GroupSignals(listened.filter((signal) => terminalSignals.has(signal))) : null;
   const handle = (signal: NodeJS.Signals): void => {
-    if (ending.has(signal) || signal === stopSignal) toldToEnd();
-    if (group === null || !ofTerminal.has(signal)) return forward(signal);
+    if (shutdownSignals.has(signal) || signal === stopSignal) onShutdown();
+    if (group === null || !terminalSignals.has(signal)) return forward(signal);
     void group.hasReceived().then((has) => has || forward(signal));
   };
   for (const signal of listened) process.on(signal, handle);

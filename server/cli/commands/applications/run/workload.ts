@@ -5,12 +5,12 @@ import { type Desired, variablesOfDesired } from '../supervision/desired.ts';
 import { changedKeys, readBy } from './plan.ts';
 import { Program, type ProgramOptions } from './program.ts';
 import type { OutputFileOptions } from '../../../output-file.ts';
-import type { Action, Fault, Variables } from '../probes/network.ts';
+import type { Action, ActionFailure, Variables } from '../probes/network.ts';
 import type { Workload } from '../supervision/driver.ts';
 
 export interface WorkloadOptions {
   readonly program: Omit<ProgramOptions, 'onEnd'>;
-  readonly place: OutputFileOptions;
+  readonly fileOptions: OutputFileOptions;
   /** Tells the program that its files have changed, unless it has a `reloadUrl`. */
   readonly signal: NodeJS.Signals;
   readonly stopSignal: NodeJS.Signals;
@@ -19,7 +19,7 @@ export interface WorkloadOptions {
   readonly onNotice: (text: string) => void;
 }
 
-export function programWorkload({ program, place, signal, stopSignal, reloadUrl, reloadMs, onNotice }: WorkloadOptions): Workload {
+export function programWorkload({ program, fileOptions, signal, stopSignal, reloadUrl, reloadMs, onNotice }: WorkloadOptions): Workload {
   let running: { readonly program: Program; readonly started: Desired } | null = null;
   let hasExited = false;
   let isStopping = false;
@@ -39,9 +39,9 @@ export function programWorkload({ program, place, signal, stopSignal, reloadUrl,
     const reloaded = Object.entries(variablesOfDesired(desired)).filter(([name]) => isRead(desired.sources.get(name) ?? ''));
     return { ...program.env, ...started, ...Object.fromEntries(reloaded), ...checksumVariable(desired.rendered) };
   };
-  const write = (desired: Desired): Fault | null => {
+  const write = (desired: Desired): ActionFailure | null => {
     try {
-      writeOutputFiles(changedFiles(desired.rendered.files), place);
+      writeOutputFiles(changedFiles(desired.rendered.files), fileOptions);
       return null;
     } catch (error) {
       return { failure: { source: 'template' }, text: explain(error) };
@@ -52,26 +52,26 @@ export function programWorkload({ program, place, signal, stopSignal, reloadUrl,
     write,
     start: (desired, onEnd) => {
       const env = { ...program.env, ...variablesOfDesired(desired) };
-      const ended: ProgramOptions['onEnd'] = (status, by) => {
+      const ended: ProgramOptions['onEnd'] = (status, cause) => {
         hasExited = true;
         // A wrapper that the signal has killed may leave a server that is still stopping gracefully.
-        if (isStopping && stopSignal !== 'SIGTERM' && by !== stopSignal) send(stopSignal);
-        if (by instanceof Error) onNotice(`${program.command[0] ?? ''} cannot be started: ${by.message}`);
-        onEnd(status, typeof by === 'string' ? { source: 'program', signal: by } : { source: 'program', exitCode: status });
+        if (isStopping && stopSignal !== 'SIGTERM' && cause !== stopSignal) send(stopSignal);
+        if (cause instanceof Error) onNotice(`${program.command[0] ?? ''} cannot be started: ${cause.message}`);
+        onEnd(status, typeof cause === 'string' ? { source: 'program', signal: cause } : { source: 'program', exitCode: status });
       };
       [hasExited, isStopping] = [false, false];
       running = { program: new Program({ ...program, env, onEnd: ended }), started: desired };
     },
     reload: async (desired, superseded) => {
-      const fault = write(desired);
-      if (fault !== null) return fault;
+      const failure = write(desired);
+      if (failure !== null) return failure;
       if (reloadUrl !== null) return reloadUrl({ variables: variables(desired), timeoutMs: reloadMs, signal: superseded });
       running?.program.notify(signal);
       return null;
     },
     signal: send,
     stop: () => send(stopSignal),
-    gone: async () => running?.program.gone(),
+    waitForExit: async () => running?.program.waitForExit(),
     variables,
     usage: (desired) => ({ ...desired, pinned: { settings: (running?.started ?? desired).settings, keys: outdatedKeys(desired) } }),
     uses: (desired, key) => {

@@ -56,7 +56,7 @@ export interface OpenSettings {
   /** Reports the result of a health check, if `settings` have a candidate. */
   readonly setFailing: (settings: readonly Snapshot[], failure: Failure | null) => void;
   /** Declines all candidates among `settings`. The published state follows. */
-  readonly decline: (settings: readonly Snapshot[], why: RejectionReason | 'unaffected' | 'left', failure?: Failure) => void;
+  readonly decline: (settings: readonly Snapshot[], reason: RejectionReason | 'unaffected' | 'left', failure?: Failure) => void;
   /** Takes no further part in rollouts. */
   readonly leave: () => Promise<void>;
   readonly close: () => Promise<void>;
@@ -121,8 +121,10 @@ function openSavedState(
 }
 
 function lastKnownGoodOf(namespaces: readonly string[], views: OpenSettings['views'], maxAgeMs = Infinity): OpenSettings['lastKnownGood'] {
-  const kept = namespaces.flatMap((namespace) => views.get(namespace)?.lastKnownGood ?? []);
-  return kept.length === namespaces.length && kept.every(({ confirmedAtMs }) => Date.now() - confirmedAtMs <= maxAgeMs) ? kept : null;
+  const snapshots = namespaces.flatMap((namespace) => views.get(namespace)?.lastKnownGood ?? []);
+  return snapshots.length === namespaces.length && snapshots.every(({ confirmedAtMs }) => Date.now() - confirmedAtMs <= maxAgeMs)
+    ? snapshots
+    : null;
 }
 
 /** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
@@ -137,7 +139,7 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
   const saved = openSavedState(run, connection, namespaces, options);
   // A read that demands freshness fails as `get` does. Any other waits for the cluster.
   const isStrict = live || !acceptsCached(read) || read.consistency === 'read-your-writes';
-  const patience = { waitMs: waitMs ?? (isStrict ? null : Infinity), onNotice };
+  const timeouts = { waitMs: waitMs ?? (isStrict ? null : Infinity), onNotice };
   const closing = new AbortController();
   const views = new Map<string, View>();
   const latest = new Map<string, Snapshot>();
@@ -145,9 +147,9 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
   let onSettings: OnSettings | null = null;
   let isRecovering = false;
   let lastFailure: Failure | undefined;
-  const decline: OpenSettings['decline'] = (settings, why, failure) => {
+  const decline: OpenSettings['decline'] = (settings, reason, failure) => {
     lastFailure = failure;
-    for (const snapshot of settings) views.get(snapshot.namespace)?.decline(snapshot, why, failure);
+    for (const snapshot of settings) views.get(snapshot.namespace)?.decline(snapshot, reason, failure);
   };
   const leave = async (): Promise<void> => void (await Promise.all([...views.values()].map(async (view) => view.leave())));
   const onReject = (reason: RejectionReason): void => {
@@ -171,7 +173,7 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
   const open = async (namespace: string): Promise<void> => {
     const reading = { ...read, ...skipRestricted(run), inherit: !flagOption(run, 'own'), signal: closing.signal, cache: saved };
     const applying = { maxAgeMs: isStrict ? 0 : maxAgeMs, apply, autoAccept: false };
-    const view = await subscribe(client, namespace, { ...reading, ...applying, ...rolloutOptions }, patience);
+    const view = await subscribe(client, namespace, { ...reading, ...applying, ...rolloutOptions }, timeouts);
     views.set(namespace, view);
     logStatus(view, closing.signal, onNotice);
     if (once) view.close();

@@ -7,7 +7,7 @@ import { LastKnownGood } from '../../../../../lib/client/node/last-known-good.ts
 import { storedSnapshot } from '../../../../../lib/client/view/source.ts';
 import { explain } from '../../../exit.ts';
 import { TrialMarker } from './trial-marker.ts';
-import type { AnswerCache, KeptAnswer } from '../../../../../lib/client/cache.ts';
+import type { ResponseCache, CachedResponse } from '../../../../../lib/client/cache.ts';
 import type { Setting } from './settings.ts';
 
 export interface SavedStateOptions {
@@ -31,7 +31,7 @@ interface Format1 {
   readonly pending: readonly string[];
 }
 
-export class SavedState implements AnswerCache {
+export class SavedState implements ResponseCache {
   readonly trial: TrialMarker;
   readonly #options: SavedStateOptions;
   /** null if there is no place for files. */
@@ -79,13 +79,13 @@ export class SavedState implements AnswerCache {
     }
   }
 
-  async load(path: string): Promise<KeptAnswer | null> {
-    return (await Promise.all(this.#files.map(async (file) => file.load(path)))).find((kept) => kept !== null) ?? null;
+  async load(path: string): Promise<CachedResponse | null> {
+    return (await Promise.all(this.#files.map(async (file) => file.load(path)))).find((cached) => cached !== null) ?? null;
   }
 
-  async store(answer: KeptAnswer): Promise<void> {
+  async store(response: CachedResponse): Promise<void> {
     this.#isDirty = true;
-    await Promise.all(this.#files.map(async (file) => file.store(answer)));
+    await Promise.all(this.#files.map(async (file) => file.store(response)));
   }
 
   async drop(pathPrefix: string): Promise<void> {
@@ -98,12 +98,12 @@ export class SavedState implements AnswerCache {
   }
 
   /** Whether `file` has changed without `command` having succeeded since. */
-  isOwed(file: string, command: string): boolean {
+  isPending(file: string, command: string): boolean {
     return this.#path !== null && [file, null].some((owner) => existsSync(this.#marker(owner, command)));
   }
 
   /** Each pending command has an empty marker file of its own, so no other process overwrites it. @param file null if unknown */
-  setOwed(file: string | null, command: string, owed: boolean): void {
+  setPending(file: string | null, command: string, owed: boolean): void {
     if (this.#path === null) return;
     try {
       if (owed) replaceFile(this.#marker(file, command), '');
@@ -117,12 +117,12 @@ export class SavedState implements AnswerCache {
     return `${this.#path}.${sha256(JSON.stringify([file, command])).slice(0, 16)}.pending`;
   }
 
-  #migrate(text: string): readonly KeptAnswer[] | null {
+  #migrate(text: string): readonly CachedResponse[] | null {
     if (!text.startsWith('{"format":1,')) return null;
     const { scope, sha256: checksum, content } = JSON.parse(text) as Readonly<Record<'scope' | 'sha256' | 'content', string>>;
     if (scope !== sha256(this.#options.scope) || checksum !== sha256(content)) return [];
     const { savedAt, settings, pending } = JSON.parse(content) as Format1;
-    for (const command of pending) this.setOwed(null, command, true);
+    for (const command of pending) this.setPending(null, command, true);
     // The file is rewritten, so that its commands do not become pending a second time.
     this.#isDirty = pending.length > 0;
     const unknown = { revision: 0, version: '0:0', createdAt: savedAt, updatedAt: savedAt, updatedBy: '', message: '' };

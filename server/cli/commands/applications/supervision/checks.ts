@@ -4,7 +4,7 @@ import { HealthMonitor } from '../../../../../lib/client/instance/health-monitor
 import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
 import type { Health } from '../../../../../lib/client/instance/health.ts';
 import type { Failure } from '../../../../../lib/contract/instances.ts';
-import type { Action, Fault, Variables } from '../probes/network.ts';
+import type { Action, ActionFailure, Variables } from '../probes/network.ts';
 
 /** Default interval of the health check, and the time limit of each probe. */
 export const HEALTH_CHECK_MS = REPORT_MS;
@@ -15,10 +15,10 @@ const startingMs = 500;
 export const monotonic: Environment = { ...systemEnvironment, now: () => performance.now() };
 
 /** Returns the failure of the first probe that fails. */
-export async function probe(probes: readonly Action[], variables: Variables, signal: AbortSignal): Promise<Fault | null> {
-  for (const one of probes) {
-    const fault = await one({ variables, timeoutMs: HEALTH_CHECK_MS, signal });
-    if (fault !== null) return fault;
+export async function probe(probes: readonly Action[], variables: Variables, signal: AbortSignal): Promise<ActionFailure | null> {
+  for (const action of probes) {
+    const failure = await action({ variables, timeoutMs: HEALTH_CHECK_MS, signal });
+    if (failure !== null) return failure;
   }
   return null;
 }
@@ -37,7 +37,7 @@ export interface ChecksOptions {
 
 export class Checks {
   readonly #options: ChecksOptions;
-  readonly #monitor: HealthMonitor<Fault>;
+  readonly #monitor: HealthMonitor<ActionFailure>;
   #sinceMs = 0;
   #logged: string | null = null;
 
@@ -69,12 +69,12 @@ export class Checks {
     this.#monitor.stop();
   }
 
-  async once(signal: AbortSignal): Promise<Fault | null> {
+  async once(signal: AbortSignal): Promise<ActionFailure | null> {
     return probe(this.#options.probes, this.#options.variables(), signal);
   }
 
   /** The failures of a normal start are not worth a line. */
-  #log({ verdict, cause }: Health<Fault>): void {
+  #log({ verdict, cause }: Health<ActionFailure>): void {
     if (verdict === 'starting' && performance.now() < this.#sinceMs + HEALTH_CHECK_MS) return;
     const text = cause?.text ?? null;
     if (text !== this.#logged) this.#options.onNotice(text ?? 'the health check passes');

@@ -3,9 +3,9 @@ import { explain } from '../../../exit.ts';
 import type { Failure, FailureSource } from '../../../../../lib/contract/instances.ts';
 import type { Rendered } from '../render/target.ts';
 import type { Usage } from '../subscription/usage.ts';
-import type { Wanted } from '../../../../../lib/client/instance/types.ts';
+import type { ProgramInput } from '../../../../../lib/client/instance/types.ts';
 
-export interface Desired extends Wanted, Usage {
+export interface Desired extends ProgramInput, Usage {
   readonly rendered: Rendered;
   /** Key of each variable. */
   readonly sources: ReadonlyMap<string, string>;
@@ -14,7 +14,7 @@ export interface Desired extends Wanted, Usage {
 /** Turns settings into what a program gets. */
 export interface Plan {
   /** @throws UnusableError if these settings cannot be given to a program */
-  readonly desire: (settings: Usage['settings'], validates?: boolean) => Promise<Desired>;
+  readonly prepare: (settings: Usage['settings'], validates?: boolean) => Promise<Desired>;
   /** Returns the variables and the texts of the files, without validating them. */
   readonly output: (settings: Usage['settings']) => unknown;
   /** Whether a reload would leave a value of the candidate untried. */
@@ -41,7 +41,7 @@ export class UnusableError extends Error {
 }
 
 /** Names the source of whatever `work` throws. */
-export function blaming<T>(source: FailureSource, work: () => T): T {
+export function withFailureSource<T>(source: FailureSource, work: () => T): T {
   try {
     return work();
   } catch (cause) {
@@ -53,7 +53,7 @@ export function failureOf(error: unknown): Failure {
   return error instanceof UnusableError ? error.failure : { source: 'template' };
 }
 
-export function variablesOfDesired({ environment }: Pick<Wanted, 'environment'>): Readonly<Record<string, string>> {
+export function variablesOfDesired({ environment }: Pick<ProgramInput, 'environment'>): Readonly<Record<string, string>> {
   return JSON.parse(environment) as Record<string, string>;
 }
 

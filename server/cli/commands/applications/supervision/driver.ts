@@ -9,7 +9,7 @@ import { begin } from '../../../../../lib/client/instance/machine.ts';
 import { Runner } from '../../../../../lib/client/instance/runner.ts';
 import { same, targetOf } from '../../../../../lib/client/instance/values.ts';
 import type { RejectionReason } from '../../../../../lib/contract/rollouts.ts';
-import type { Fault, Variables } from '../probes/network.ts';
+import type { ActionFailure, Variables } from '../probes/network.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
 import type { Usage } from '../subscription/usage.ts';
 import type { Desired } from './desired.ts';
@@ -56,15 +56,15 @@ export interface Workload {
   /** Gets the settings that the program is to have, whenever they change, which they can without a reload. */
   readonly show?: (desired: Desired) => void;
   /** Writes the files that have changed. */
-  readonly write?: (desired: Desired) => Fault | null;
+  readonly write?: (desired: Desired) => ActionFailure | null;
   readonly start?: (desired: Desired, onEnd: (status: number, failure: Failure) => void) => void;
   /** Writes the files, and tells the program. @param superseded aborts when the result no longer matters */
-  readonly reload: (desired: Desired, superseded: AbortSignal) => Promise<Fault | null>;
+  readonly reload: (desired: Desired, superseded: AbortSignal) => Promise<ActionFailure | null>;
   /** Signals all processes of the program. */
   readonly signal?: (signal: NodeJS.Signals) => void;
   /** Tells all its processes to end. */
   readonly stop?: () => void;
-  readonly gone?: () => Promise<void>;
+  readonly waitForExit?: () => Promise<void>;
   /** The variables for probes. */
   readonly variables: (desired: Desired) => Variables;
   readonly usage: (desired: Desired) => Usage;
@@ -120,38 +120,38 @@ export class Driver {
   /** The rollouts of the settings that were accepted last. */
   #acceptedIds: readonly string[] = [];
 
-  /** @param good the last known good settings */
-  constructor(first: Desired, good: Desired | null, options: DriverOptions) {
+  /** @param lastKnownGood the last known good settings */
+  constructor(first: Desired, lastKnownGood: Desired | null, options: DriverOptions) {
     const { source, workload, fallback, onNotice } = options;
     this.#options = options;
     this.#readiness = new Readiness(options.drainMs ?? 0);
     this.#checks = new Checks({
       ...options,
       dueAtMs: () => this.#readiness.joinsAtMs,
-      variables: () => workload.variables(this.has),
+      variables: () => workload.variables(this.current),
       onResult: (health) => {
         const { verdict, failures, cause } = health;
         const isEarly = verdict === 'starting' && failures < startFailuresMax && cause?.timedOut !== true;
         // Each write beneath an accepted candidate restarts the checks, so frequent ones would hide its failure until the publication.
-        const isBaking = !options.starts && this.has.candidate?.ids.some((id) => this.#acceptedIds.includes(id)) === true;
-        if (!isEarly || isBaking) source.setFailing(this.has.settings, cause);
+        const isBaking = !options.starts && this.current.candidate?.ids.some((id) => this.#acceptedIds.includes(id)) === true;
+        if (!isEarly || isBaking) source.setFailing(this.current.settings, cause);
         this.#readiness.set(cause === null, performance.now());
         this.dispatch({ type: 'checked', health, isJoining: performance.now() < this.#readiness.joinsAtMs });
       },
     });
     // Another instance may have proven the values since they failed.
-    const isNew = good !== null && !same(first, good);
+    const isNew = lastKnownGood !== null && !same(first, lastKnownGood);
     const failure = fallback && isNew ? source.saved.trial.takeFailure(first) : null;
     if (failure !== null)
       onNotice(`the published values did not work at the last start (${failureText(failure)}): using the last known good values`);
-    this.#runner = new Runner(begin(first, good, failure, performance.now()), {
+    this.#runner = new Runner(begin(first, lastKnownGood, failure, performance.now()), {
       environment: monotonic,
       options,
       permits: source.permits,
       snapshots: ({ settings }) => settings,
       uses: (desired, key) => workload.uses(desired, key),
       onStep: ({ current }) => {
-        if (this.has !== current) workload.show?.(this.has);
+        if (this.current !== current) workload.show?.(this.current);
       },
       perform: (effect) => this.#perform(effect),
     });
@@ -172,7 +172,7 @@ export class Driver {
   }
 
   /** The settings that the program has now. */
-  get has(): Desired {
+  get current(): Desired {
     return this.#state.current;
   }
 
@@ -224,10 +224,10 @@ export class Driver {
         this.#endRound();
         if (this.#state.evidence.failed === null) onNotice('values have changed: restarting the program');
         this.#stop();
-        return void this.#waitUntilGone();
+        return void this.#waitForExit();
       case 'await-gone':
         this.#leave();
-        return void this.#waitUntilGone();
+        return void this.#waitForExit();
       case 'kill':
         onNotice('the program has not ended within the time that --grace allows, and is killed');
         return workload.signal?.('SIGKILL');
@@ -249,16 +249,16 @@ export class Driver {
     if (isNew && this.#options.fallback) source.saved.trial.begin(wanted, { source: 'program' });
     if (fallback !== null) source.reportFallback(workload.usage(wanted), fallback);
     if (type === 'reload') return void this.#retry(async () => workload.reload(wanted, signal), 'loaded', signal);
-    const fault = workload.write?.(wanted) ?? null;
+    const error = workload.write?.(wanted) ?? null;
     workload.start?.(wanted, (status, failure) => {
       this.#readiness.reset();
       if (this.#endDrain()) workload.stop?.();
       this.dispatch({ type: 'ended', status, failure });
     });
-    if (fault === null) return this.dispatch({ type: 'loaded' });
+    if (error === null) return this.dispatch({ type: 'loaded' });
     // The program runs with its old files, and is restarted once the new ones are written.
-    const faults = [fault];
-    void this.#retry(async () => faults.pop() ?? workload.write?.(wanted) ?? null, 'outdated', signal);
+    const errors = [error];
+    void this.#retry(async () => errors.pop() ?? workload.write?.(wanted) ?? null, 'outdated', signal);
   }
 
   /** Stops the program once its load balancer sends it no more requests. */
@@ -284,13 +284,13 @@ export class Driver {
     return true;
   }
 
-  async #retry(attempt: () => Promise<Fault | null>, success: 'loaded' | 'outdated', signal: AbortSignal): Promise<void> {
+  async #retry(attempt: () => Promise<ActionFailure | null>, success: 'loaded' | 'outdated', signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted; failures++) {
-      const fault = await attempt();
+      const error = await attempt();
       if (signal.aborted as boolean) return;
-      if (fault === null) return this.dispatch({ type: success });
-      this.#options.onNotice(fault.text);
-      this.dispatch({ type: 'not-loaded', failure: fault.failure });
+      if (error === null) return this.dispatch({ type: success });
+      this.#options.onNotice(error.text);
+      this.dispatch({ type: 'not-loaded', failure: error.failure });
       await pause(monotonic, backoffMs(failures, retryMsMin, retryMsMax), signal).catch(() => undefined);
     }
   }
@@ -321,10 +321,10 @@ export class Driver {
     if (!this.#options.checksLast) return this.dispatch({ type: 'last-check', failure: null });
     this.#delayed = [];
     const signal = this.#endRound();
-    const fault = await this.#checks.once(signal);
+    const error = await this.#checks.once(signal);
     if (signal.aborted) return;
-    if (fault !== null) this.#options.onNotice(fault.text);
-    this.dispatch({ type: 'last-check', failure: fault?.failure ?? null });
+    if (error !== null) this.#options.onNotice(error.text);
+    this.dispatch({ type: 'last-check', failure: error?.failure ?? null });
   }
 
   #leave(): void {
@@ -347,8 +347,8 @@ export class Driver {
     return this.#round.signal;
   }
 
-  async #waitUntilGone(): Promise<void> {
-    await this.#options.workload.gone?.();
+  async #waitForExit(): Promise<void> {
+    await this.#options.workload.waitForExit?.();
     this.dispatch({ type: 'gone' });
   }
 }

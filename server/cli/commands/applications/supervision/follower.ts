@@ -14,7 +14,7 @@ export interface FollowerOptions {
   /** Gets the reason why published values are not used. */
   readonly onUnusable: (text: string) => void;
   readonly onNotice: (text: string) => void;
-  readonly onWanted: (wanted: Desired, urgent: boolean) => void;
+  readonly onDesired: (next: Desired, urgent: boolean) => void;
 }
 
 /** Pauses before a failed validation is retried. */
@@ -65,21 +65,21 @@ export class Follower {
   }
 
   async #prepare(settings: Desired['settings']): Promise<void> {
-    const { source, plan, onNotice, onWanted } = this.#options;
+    const { source, plan, onNotice, onDesired } = this.#options;
     const unused = unusedCandidate(settings, plan.output);
     if (unused !== undefined) return source.decline([unused], 'unaffected');
     await this.#preparePublished(settings);
-    let wanted = this.#published;
+    let next = this.#published;
     if (hasCandidate(settings)) {
       try {
-        const desired = await plan.desire(settings);
+        const desired = await plan.prepare(settings);
         const ids = settings.flatMap(({ rollout }) => rollout?.id ?? []);
-        wanted = {
+        next = {
           ...desired,
           candidate: {
             ids,
-            published: wanted,
-            needsStart: plan.needsStart(desired, wanted),
+            published: next,
+            needsStart: plan.needsStart(desired, next),
             hidesChange: (other) => hidesChange(settings, other.settings),
           },
         };
@@ -93,14 +93,14 @@ export class Follower {
       if (settings !== this.#latest) return;
     }
     if (this.#isStopped) return;
-    onWanted(wanted, this.#urgent);
+    onDesired(next, this.#urgent);
     this.#urgent &&= settings !== this.#latest;
   }
 
   async #preparePublished(settings: Desired['settings']): Promise<void> {
     const { plan, fallback, onUnusable } = this.#options;
     try {
-      this.#published = await plan.desire(published(settings));
+      this.#published = await plan.prepare(published(settings));
       this.#failures = 0;
     } catch (error) {
       if (this.#isStopped) return;

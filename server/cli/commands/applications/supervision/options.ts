@@ -18,11 +18,11 @@ export interface Supervision extends SupervisorOptions {
 
 export function supervisionOf(run: Run, starts: boolean): Supervision {
   const probes = [
-    parsed(run, 'healthTcp', '--health-tcp', tcpProbe),
-    parsed(run, 'healthHttp', '--health-http', (url) =>
+    parsedOption(run, 'healthTcp', '--health-tcp', tcpProbe),
+    parsedOption(run, 'healthHttp', '--health-http', (url) =>
       httpProbe(url, (text) => void run.io.stderr.write(`confman: ${text}\n`).catch(() => undefined)),
     ),
-    parsed(run, 'healthCommand', '--health-command', (command) => commandProbe(command, run.io.cwd)),
+    parsedOption(run, 'healthCommand', '--health-command', (command) => commandProbe(command, run.io.cwd)),
   ].filter((probe) => probe !== null);
   const checked = probes.length > 0;
   const given = (name: string): boolean => textOption(run, name) !== undefined;
@@ -35,7 +35,7 @@ export function supervisionOf(run: Run, starts: boolean): Supervision {
   const drainMs = durationOption(run, 'drain', null);
   if (drainMs !== null && !given('liveness')) throw new UsageError('--drain needs --liveness, on whose address it serves /ready');
   if (drainMs !== null && drainMs > 3_600_000) throw new UsageError('--drain is at most 1h');
-  const reloadUrl = parsed(run, 'reloadUrl', '--reload-url', httpReload);
+  const reloadUrl = parsedOption(run, 'reloadUrl', '--reload-url', httpReload);
   return {
     starts,
     reloads: !starts || reloadUrl !== null || given('signal'),
@@ -55,7 +55,7 @@ export function supervisionOf(run: Run, starts: boolean): Supervision {
   };
 }
 
-export function parsed<T>(run: Run, name: string, flag: string, parse: (text: string) => T): T | null {
+export function parsedOption<T>(run: Run, name: string, flag: string, parse: (text: string) => T): T | null {
   const text = textOption(run, name);
   try {
     return text === undefined ? null : parse(text);

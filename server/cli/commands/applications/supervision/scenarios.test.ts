@@ -58,7 +58,7 @@ async function supervised(fallback: boolean): Promise<Instance> {
   const opening = { consumer: [], service: 'web', once: false, live: false, checked: true, onNotice };
   const source = await openSettings(run, opening, async () => ({ ...(await connect(run)), client: clientOf() }));
   const plan: Plan = {
-    desire: (settings) => Promise.resolve({ ...NOTHING, settings, files: valueOf(settings[0]) }),
+    prepare: (settings) => Promise.resolve({ ...NOTHING, settings, files: valueOf(settings[0]) }),
     output: (settings) => valueOf(settings[0]),
     needsStart: () => false,
   };
@@ -73,11 +73,11 @@ async function supervised(fallback: boolean): Promise<Instance> {
     uses: () => true,
   };
   const probes = [() => Promise.resolve(healthy() ? null : { failure: { source: 'tcp-probe' } as const, text: '' })];
-  const first = await plan.desire(source.first);
+  const first = await plan.prepare(source.first);
   const driver = new Driver(first, null, { ...supervisionOf(run, false), probes, source, workload, checksLast: true, onNotice });
   const onWanted = (wanted: Desired, urgent: boolean): void => driver.dispatch({ type: 'wanted', wanted, random: 0, urgent });
   driver.dispatch({ type: 'begin' });
-  const follower = new Follower(first, { source, plan, fallback, onUnusable: onNotice, onNotice, onWanted });
+  const follower = new Follower(first, { source, plan, fallback, onUnusable: onNotice, onNotice, onDesired: onWanted });
   const leave = (): void => {
     follower.stop();
     driver.dispatch({ type: 'told-to-end' });

@@ -15,29 +15,29 @@ export interface ApplicationsTarget {
 
 interface Started {
   readonly child: ChildProcess;
-  readonly said: () => string;
+  readonly output: () => string;
   readonly status: Promise<number>;
 }
 
-let drawn = 0;
+let namespaceCount = 0;
 
 export function runApplicationsSuite(target: ApplicationsTarget): void {
   const folder = mkdtempSync(join(tmpdir(), 'confman-following-'));
-  const line = new BreakableConnection(() => target.endpoints()[0] ?? '');
+  const connection = new BreakableConnection(() => target.endpoints()[0] ?? '');
   const started: Started[] = [];
   let namespace = '';
 
   beforeAll(async () => {
-    await line.start();
+    await connection.start();
   });
   afterEach(async () => {
     for (const { child } of started) child.kill('SIGTERM');
     await Promise.all(started.map(async ({ status }) => status));
     started.length = 0;
-    line.open = true;
+    connection.open = true;
   });
   afterAll(() => {
-    line.stop();
+    connection.stop();
     rmSync(folder, { recursive: true, force: true });
   });
 
@@ -48,7 +48,7 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
     const all = {
       PATH: process.env['PATH'],
       HOME: folder,
-      CONFMAN_ENDPOINT: line.url,
+      CONFMAN_ENDPOINT: connection.url,
       CONFMAN_KEY: target.adminKey(),
       FOLDER: folder,
       ...env,
@@ -58,38 +58,38 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       env: all as unknown as NodeJS.ProcessEnv,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    const said: Buffer[] = [];
-    child.stdout.on('data', (chunk: Buffer) => said.push(chunk));
-    child.stderr.on('data', (chunk: Buffer) => said.push(chunk));
+    const chunks: Buffer[] = [];
+    child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
+    child.stderr.on('data', (chunk: Buffer) => chunks.push(chunk));
     const status = new Promise<number>((resolve) => {
       child.once('close', (code) => {
         resolve(code ?? -1);
       });
     });
-    const run = { child, said: () => Buffer.concat(said).toString('utf8'), status };
+    const run = { child, output: () => Buffer.concat(chunks).toString('utf8'), status };
     started.push(run);
     return run;
   }
 
-  async function ask(method: 'PUT' | 'DELETE', key: string, value?: string): Promise<void> {
-    const answer = await fetch(`${target.endpoints()[0] ?? ''}${entryPath(namespace, key)}`, {
+  async function send(method: 'PUT' | 'DELETE', key: string, value?: string): Promise<void> {
+    const response = await fetch(`${target.endpoints()[0] ?? ''}${entryPath(namespace, key)}`, {
       method,
       headers: { authorization: `Bearer ${target.adminKey()}`, 'content-type': 'application/json' },
       ...(value === undefined ? {} : { body: JSON.stringify({ value }) }),
     });
-    expect(answer.ok, await answer.text()).toBe(true);
+    expect(response.ok, await response.text()).toBe(true);
   }
 
   const POLL = { interval: 20 };
 
-  async function settings(values: Readonly<Record<string, string>>): Promise<void> {
-    namespace = `following-${process.pid.toString(36)}-${drawn++}`;
-    for (const [key, value] of Object.entries(values)) await ask('PUT', key, value);
+  async function createNamespace(values: Readonly<Record<string, string>>): Promise<void> {
+    namespace = `following-${process.pid.toString(36)}-${namespaceCount++}`;
+    for (const [key, value] of Object.entries(values)) await send('PUT', key, value);
   }
 
   describe('run', () => {
     test('gives programs in any language their settings, and restarts them when these change', async () => {
-      await settings({ greeting: 'hello world' });
+      await createNamespace({ greeting: 'hello world' });
       // Each program runs below a shell. The third one holds a port, which the next program needs.
       writeFileSync(path('shell'), 'echo "$GREETING" >> "$FOLDER/sh.out"; while :; do sleep 0.1; done');
       writeFileSync(
@@ -110,16 +110,16 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       ].map((program) => start(['run', '-n', namespace, '--', ...program]));
       const outputs = ['sh.out', 'py.out', 'node.out'];
       await vi.waitFor(() => {
-        expect(outputs.map(read), runs.map(({ said }) => said()).join('')).toEqual(outputs.map(() => 'hello world\n'));
+        expect(outputs.map(read), runs.map(({ output }) => output()).join('')).toEqual(outputs.map(() => 'hello world\n'));
       }, POLL);
-      await ask('PUT', 'greeting', 'grüße "2"');
+      await send('PUT', 'greeting', 'grüße "2"');
       await vi.waitFor(() => {
-        expect(outputs.map(read), runs.map(({ said }) => said()).join('')).toEqual(outputs.map(() => 'hello world\ngrüße "2"\n'));
+        expect(outputs.map(read), runs.map(({ output }) => output()).join('')).toEqual(outputs.map(() => 'hello world\ngrüße "2"\n'));
       }, POLL);
     });
 
     test('starts with the last settings while the cluster is down, and goes on with the new ones', async () => {
-      await settings({ mode: 'one' });
+      await createNamespace({ mode: 'one' });
       const argv = [
         'run',
         '-n',
@@ -137,23 +137,23 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       }, POLL);
       first.child.kill('SIGTERM');
       expect(await first.status).toBe(0);
-      await ask('PUT', 'mode', 'two');
-      line.open = false;
+      await send('PUT', 'mode', 'two');
+      connection.open = false;
       const second = start(argv);
       await vi.waitFor(() => {
-        expect(read('lkg.out'), second.said()).toBe('one\none\n');
+        expect(read('lkg.out'), second.output()).toBe('one\none\n');
       }, POLL);
-      expect(second.said()).toContain('using the last known good values of ');
-      line.open = true;
+      expect(second.output()).toContain('using the last known good values of ');
+      connection.open = true;
       await vi.waitFor(() => {
-        expect(read('lkg.out'), second.said()).toBe('one\none\ntwo\n');
+        expect(read('lkg.out'), second.output()).toBe('one\none\ntwo\n');
       }, POLL);
       const other = start(['run', '-n', namespace, '-n', 'x', '--wait', '1s', '--', 'true'], { CONFMAN_ENDPOINT: 'http://127.0.0.1:1' });
       expect(await other.status).toBe(125);
     });
 
     test('ends the whole tree of its program with it, and ends as it does', async () => {
-      await settings({ a: '1' });
+      await createNamespace({ a: '1' });
       const tree = start(['run', '-n', namespace, '--', '/bin/sh', '-c', 'sleep 600 & echo $! > "$FOLDER/pid"; wait']);
       await vi.waitFor(() => {
         expect(read('pid')).toMatch(/\d\n/);
@@ -179,58 +179,58 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
     });
 
     test('falls back from values that crash, and after a restart from values that it was stopped for', async () => {
-      await settings({ v: 'good' });
+      await createNamespace({ v: 'good' });
       const script = 'echo "$V" >> fallback.out; test "$V" != crash && exec sleep 600';
       const check = ['--health-command', 'test "$V" = good', '--min-uptime', '0s', '--state', 'fallback.state'];
       const argv = ['run', '-n', namespace, '--fallback', ...check, '--', '/bin/sh', '-c', script];
       const first = start(argv);
-      await vi.waitFor(() => expect(read('fallback.state'), first.said()).toContain('good'), POLL);
-      await ask('PUT', 'v', 'crash');
-      await vi.waitFor(() => expect(read('fallback.out'), first.said()).toBe('good\ncrash\ngood\n'), POLL);
-      await ask('PUT', 'v', 'sick');
-      await vi.waitFor(() => expect(read('fallback.out'), first.said()).toMatch(/sick\n$/), POLL);
+      await vi.waitFor(() => expect(read('fallback.state'), first.output()).toContain('good'), POLL);
+      await send('PUT', 'v', 'crash');
+      await vi.waitFor(() => expect(read('fallback.out'), first.output()).toBe('good\ncrash\ngood\n'), POLL);
+      await send('PUT', 'v', 'sick');
+      await vi.waitFor(() => expect(read('fallback.out'), first.output()).toMatch(/sick\n$/), POLL);
       first.child.kill('SIGTERM');
       await first.status;
       const second = start(argv);
       await vi.waitFor(
-        () => expect(second.said()).toContain('did not work at the last start (the health command exited with code 1)'),
+        () => expect(second.output()).toContain('did not work at the last start (the health command exited with code 1)'),
         POLL,
       );
       await vi.waitFor(() => expect(read('fallback.out')).toBe('good\ncrash\ngood\nsick\ngood\n'), POLL);
-      expect(first.said()).toContain('the program exited with code 1');
+      expect(first.output()).toContain('the program exited with code 1');
     });
 
     test('passes on the selected variables, and nothing else', async () => {
-      await settings({ path: '/evil', 'ld/preload': '/evil.so', 'db/url': 'postgres://', user: 'confman', big: 'x' });
-      const { status, said } = start(
+      await createNamespace({ path: '/evil', 'ld/preload': '/evil.so', 'db/url': 'postgres://', user: 'confman', big: 'x' });
+      const { status, output } = start(
         ['run', '-n', namespace, '--keep', '--prefix', '', '--map', 'DATABASE_URL=db/url', '--only', '*', '--', '/usr/bin/env'],
         { USER: 'me' },
       );
       expect(await status).toBe(0);
-      expect(said()).toContain('DATABASE_URL=postgres://\n');
-      expect(said()).toContain('USER=me\n');
-      expect(said()).toContain('left out, because they change how programs are loaded (override with --allow NAME): LD_PRELOAD, PATH');
-      expect(said()).not.toMatch(/evil|CONFMAN_KEY|DB_URL/);
+      expect(output()).toContain('DATABASE_URL=postgres://\n');
+      expect(output()).toContain('USER=me\n');
+      expect(output()).toContain('left out, because they change how programs are loaded (override with --allow NAME): LD_PRELOAD, PATH');
+      expect(output()).not.toMatch(/evil|CONFMAN_KEY|DB_URL/);
     });
 
     test('renders files for its program, and notifies it by a signal when they change', async () => {
-      await settings({ port: '1' });
+      await createNamespace({ port: '1' });
       writeFileSync(path('run.liquid'), 'port={{ config.port }}');
       const script = `trap 'cat "$FOLDER/run.conf" >> "$FOLDER/hup.out"' HUP; cat "$FOLDER/run.conf" >> "$FOLDER/hup.out"; while :; do sleep 0.05; done`;
       const run = start(['run', '-n', namespace, '--template', 'run.liquid:run.conf', '--signal', 'HUP', '--', '/bin/sh', '-c', script]);
       await vi.waitFor(() => {
-        expect(read('hup.out'), run.said()).toBe('port=1');
+        expect(read('hup.out'), run.output()).toBe('port=1');
       }, POLL);
-      await ask('PUT', 'port', '2');
+      await send('PUT', 'port', '2');
       await vi.waitFor(() => {
-        expect(read('hup.out'), run.said()).toBe('port=1port=2');
+        expect(read('hup.out'), run.output()).toBe('port=1port=2');
       }, POLL);
     });
   });
 
   describe('render', () => {
     test('keeps a file as its template says, runs a command after each change, and leaves the file when the template is wrong', async () => {
-      await settings({ port: '1', name: 'a' });
+      await createNamespace({ port: '1', name: 'a' });
       mkdirSync(path('etc'));
       writeFileSync(path('etc/real.conf'), 'old');
       chmodSync(path('etc/real.conf'), 0o640);
@@ -241,44 +241,44 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       const command = 'test -e "$FOLDER/tried" || { touch "$FOLDER/tried"; exit 1; }; cat etc/app.conf etc/new.conf >> rendered.out';
       const run = start(['render', '-n', namespace, `app.liquid:etc/app.conf:${command}`, `new.liquid:etc/new.conf:${command}`]);
       await vi.waitFor(() => {
-        expect(read('rendered.out'), run.said()).toBe('11');
+        expect(read('rendered.out'), run.output()).toBe('11');
       }, POLL);
       expect([statSync(path('etc/real.conf')).mode & 0o777, statSync(path('etc/new.conf')).mode & 0o777]).toEqual([0o640, 0o600]);
-      await ask('PUT', 'name', 'b');
+      await send('PUT', 'name', 'b');
       await vi.waitFor(() => {
-        expect(run.said()).toMatch(/undefined variable: .*absent.*line:1/);
+        expect(run.output()).toMatch(/undefined variable: .*absent.*line:1/);
       }, POLL);
       expect(read('etc/real.conf')).toBe('1');
-      await ask('DELETE', 'name');
-      await ask('PUT', 'port', '2');
+      await send('DELETE', 'name');
+      await send('PUT', 'port', '2');
       await vi.waitFor(() => {
-        expect(read('rendered.out'), run.said()).toBe('1122');
+        expect(read('rendered.out'), run.output()).toBe('1122');
       }, POLL);
       for (const expected of ['112222', '11222222']) {
         rmSync(path('etc/new.conf'));
         run.child.kill('SIGHUP');
-        await vi.waitFor(() => expect(read('rendered.out'), run.said()).toBe(expected), POLL);
+        await vi.waitFor(() => expect(read('rendered.out'), run.output()).toBe(expected), POLL);
       }
-      await ask('PUT', 'port', '3');
-      await vi.waitFor(() => expect(read('etc/new.conf'), run.said()).toBe('3'), POLL);
+      await send('PUT', 'port', '3');
+      await vi.waitFor(() => expect(read('etc/new.conf'), run.output()).toBe('3'), POLL);
       run.child.kill('SIGTERM');
       expect(await run.status).toBe(0);
     });
 
     test('restores a removed file after a SIGHUP that comes while its command runs', async () => {
-      await settings({ port: '1' });
+      await createNamespace({ port: '1' });
       writeFileSync(path('held.liquid'), '{{ config.port }}');
       // The first run removes the file and sends the signal. It ends once the template has been read again, which a pipe shows.
       const first = `touch held.ran; rm held.conf held.liquid; mkfifo held.liquid; kill -HUP "$(cat held.pid)"; printf '{{ config.port }}' > held.liquid`;
       writeFileSync(path('held.sh'), `test -e held.ran && exit; until test -s held.pid; do sleep 0.05; done; ${first}`);
       const run = start(['render', '-n', namespace, 'held.liquid:held.conf:sh held.sh']);
       writeFileSync(path('held.pid'), String(run.child.pid));
-      await vi.waitFor(() => expect(run.said().match(/wrote .*held\.conf/g), run.said()).toHaveLength(2), POLL);
+      await vi.waitFor(() => expect(run.output().match(/wrote .*held\.conf/g), run.output()).toHaveLength(2), POLL);
       expect(read('held.conf')).toBe('1');
     });
 
     test('restores it as well if a key that no template uses changes before that command ends', async () => {
-      await settings({ port: '1' });
+      await createNamespace({ port: '1' });
       writeFileSync(path('late.liquid'), '{{ config.port }}');
       const [pipe, serve] = ['rm late.liquid; mkfifo late.liquid', `printf '{{ config.port }}' > late.liquid`];
       const first = `touch late.ran; rm late.conf; ${pipe}; kill -HUP "$(cat late.pid)"; ${serve}; ${pipe}; echo yes > late.read; ${serve}`;
@@ -286,16 +286,16 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       const run = start(['render', '-n', namespace, 'late.liquid:late.conf:sh late.sh']);
       writeFileSync(path('late.pid'), String(run.child.pid));
       await vi.waitFor(() => expect(read('late.read')).toBe('yes\n'), POLL);
-      await ask('PUT', 'unused', '1');
-      await vi.waitFor(() => expect(run.said().match(/wrote .*late\.conf/g), run.said()).toHaveLength(2), POLL);
+      await send('PUT', 'unused', '1');
+      await vi.waitFor(() => expect(run.output().match(/wrote .*late\.conf/g), run.output()).toHaveLength(2), POLL);
     });
 
     test('shows what it would change, writes once, and reruns a command that did not succeed in the last run', async () => {
-      await settings({ port: '1' });
+      await createNamespace({ port: '1' });
       writeFileSync(path('once.liquid'), 'port {{ config.port }}\n');
       const check = start(['render', '-n', namespace, '--check', 'once.liquid:once.conf']);
       expect(await check.status).toBe(1);
-      expect(check.said()).toContain('+port 1');
+      expect(check.output()).toContain('+port 1');
       expect(existsSync(path('once.conf'))).toBe(false);
       const rendered = 'once.liquid:once.conf:test -e go && echo done >> cut.out';
       expect(await start(['render', '-n', namespace, '--once', rendered]).status).toBe(1);

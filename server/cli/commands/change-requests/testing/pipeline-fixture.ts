@@ -1,17 +1,17 @@
 /** A repository, a pipeline with the API key `ci`, and the reviewers `bob` and `cat`, on a new cluster for each test. */
 import { rmSync } from 'node:fs';
 import { vi } from 'vitest';
-import type { Asked } from '../../../../../lib/client/testing/scripted-server.ts';
+import type { RecordedRequest } from '../../../../../lib/client/testing/scripted-server.ts';
 import type { ChangeRequest, RequestSummary } from '../../../../../lib/contract/schemas/change-requests.ts';
 import { groupRule, signInUser } from '../../../../features/identity/testing/test-users.ts';
 import { CliFixture } from '../../../testing/cli-fixture.ts';
-import type { Ended, TestProcess } from '../../../testing/test-io.ts';
+import type { CliResult, TestProcess } from '../../../testing/test-io.ts';
 import { apiKey } from '../../../testing/test-node.ts';
 
 /** Contents of the files in `config`, by name. */
 export type Files = Readonly<Record<string, string>>;
 
-class PipelineBed {
+class PipelineFixture {
   readonly SOURCE = 'config --documents --prefix shop --prune';
   readonly cli = new CliFixture({ runsJobs: true });
   readonly stored = this.cli.stored;
@@ -38,12 +38,12 @@ class PipelineBed {
     this.cli.write(Object.fromEntries(Object.entries(files).map(([name, text]) => [`config/${name}`, text])));
   }
 
-  async run(who: string, line: string, process: TestProcess = {}): Promise<Ended> {
-    return this.cli.confman(line, { ...process, env: { ...process.env, CONFMAN_KEY: this.#keys.get(who) ?? '' } });
+  async run(user: string, line: string, process: TestProcess = {}): Promise<CliResult> {
+    return this.cli.confman(line, { ...process, env: { ...process.env, CONFMAN_KEY: this.#keys.get(user) ?? '' } });
   }
 
-  async ok(who: string, line: string, process: TestProcess = {}): Promise<string> {
-    const { code, stdout, stderr } = await this.run(who, line, process);
+  async ok(user: string, line: string, process: TestProcess = {}): Promise<string> {
+    const { code, stdout, stderr } = await this.run(user, line, process);
     if (code !== 0) throw new Error(`${line} exits with ${code}: ${stderr}`);
     return stdout;
   }
@@ -68,8 +68,8 @@ class PipelineBed {
   }
 
   /** Posts to the requests of a namespace, and returns the response even if it is an error. */
-  async post(who: string, namespace: string, path: string, body: object): Promise<unknown> {
-    return this.#send(who, 'POST', `/namespaces/${encodeURIComponent(namespace)}/change-requests${path}`, body);
+  async post(user: string, namespace: string, path: string, body: object): Promise<unknown> {
+    return this.#send(user, 'POST', `/namespaces/${encodeURIComponent(namespace)}/change-requests${path}`, body);
   }
 
   async approve({ namespace, number, iteration }: RequestSummary): Promise<void> {
@@ -84,20 +84,20 @@ class PipelineBed {
 
   /** Waits until no open request is like this. */
   async untilNone(matches: (request: RequestSummary) => boolean): Promise<void> {
-    const look = async (): Promise<void> => {
+    const check = async (): Promise<void> => {
       const left = (await this.open()).find(matches);
       if (left !== undefined) throw new Error(`${left.namespace} #${left.number} is still open. ${left.status}`);
     };
-    await vi.waitFor(look, { timeout: 60_000, interval: 20 });
+    await vi.waitFor(check, { timeout: 60_000, interval: 20 });
   }
 
   /** Holds the next matching HTTP request back until `action` is done. */
-  before(matches: (asked: Asked) => boolean, action: () => Promise<void>): void {
+  before(matches: (request: RecordedRequest) => boolean, action: () => Promise<void>): void {
     const { api } = this.cli;
-    api.intercept = (asked) => {
-      if (!matches(asked)) return null;
+    api.intercept = (request) => {
+      if (!matches(request)) return null;
       api.intercept = () => null;
-      return { handle: (response) => void action().finally(() => api.pass(asked).handle?.(response)) };
+      return { handle: (response) => void action().finally(() => api.pass(request).handle?.(response)) };
     };
   }
 
@@ -105,14 +105,14 @@ class PipelineBed {
     this.#keys.set('ci', (await this.#send<{ secret: string }>('root', 'POST', '/keys', { name: 'ci', role: 'editor' })).secret);
   }
 
-  async #send<T>(who: string, method: string, path: string, body?: object): Promise<T> {
-    const headers = { authorization: `Bearer ${this.#keys.get(who)}`, 'content-type': 'application/json' };
+  async #send<T>(user: string, method: string, path: string, body?: object): Promise<T> {
+    const headers = { authorization: `Bearer ${this.#keys.get(user)}`, 'content-type': 'application/json' };
     const request = { method, headers, body: body === undefined ? null : JSON.stringify(body) };
     return (await (await fetch(`${this.cli.api.url}/api/v1${path}`, request)).json()) as T;
   }
 }
 
 /** Call at the top of a test file. */
-export function pipelineFixture(): PipelineBed {
-  return new PipelineBed();
+export function pipelineFixture(): PipelineFixture {
+  return new PipelineFixture();
 }

@@ -35,7 +35,7 @@ export async function backup(run: Run, [file = '']: readonly string[]): Promise<
     const { read, output } = connection;
     const client = await streamClient(run, connection);
     if (run.io.stderr.isTerminal) await run.io.stderr.write('confman: waiting for the node to take a snapshot\r');
-    const download = await client.backup(wanted(read));
+    const download = await client.backup(backupReadOptions(read));
     const now = new Date();
     const nameOf = (header: BackupHeader): string => (keep === null ? file : join(file, scheduledName(header, now)));
     const targetOf = (header: BackupHeader): string => resolve(run.io.cwd, nameOf(header));
@@ -96,7 +96,7 @@ async function toOutput({ io, ...run }: Run): Promise<undefined> {
   if (io.stdout.isTerminal) throw new UsageError('a backup is not for a terminal: send it to a file or a program');
   await withClient({ io, ...run }, async (connection) => {
     const client = await streamClient({ io, ...run }, connection);
-    const download = await client.backup(wanted(connection.read));
+    const download = await client.backup(backupReadOptions(connection.read));
     const reader = new BackupReader();
     for await (const chunk of download.chunks) {
       reader.write(chunk);
@@ -112,7 +112,7 @@ async function warnOfKeys(io: Io, { keysAtRisk }: BackupDownload): Promise<void>
 }
 
 /** An `eventual` backup takes what the node has, even if earlier commands have seen more: that may be lost with the other nodes. */
-function wanted(read: ReadOptions): ReadOptions {
+function backupReadOptions(read: ReadOptions): ReadOptions {
   return read.consistency === 'eventual' ? { ...read, session: false } : read;
 }
 
@@ -127,9 +127,9 @@ async function save(
   beside: string,
   targetOf: (header: BackupHeader) => string,
 ): Promise<BackupHeader> {
-  const side = partialPath(beside);
+  const partialFile = partialPath(beside);
   // The backup contains hashes of keys, so only the owner may read it.
-  const fd = openSync(side, 'wx', 0o600);
+  const fd = openSync(partialFile, 'wx', 0o600);
   let target: string | null = null;
   try {
     let progress: Progress | null = null;
@@ -146,7 +146,7 @@ async function save(
     return header;
   } finally {
     closeSync(fd);
-    if (target === null) rmSync(side, { force: true });
-    else renameDurable(side, target);
+    if (target === null) rmSync(partialFile, { force: true });
+    else renameDurable(partialFile, target);
   }
 }

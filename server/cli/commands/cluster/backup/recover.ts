@@ -60,10 +60,10 @@ function warning(dir: string, { node, clusterId, lineageId, members, groups }: F
 function groupLines({ diverged, ...findings }: GroupFindings): readonly string[] {
   const doubt =
     diverged === null ? [] : [`  Group ${findings.group} is in doubt: ${diverged}. Use another survivor or a backup if there is one.`];
-  return [...doubt, ...standing(findings)];
+  return [...doubt, ...positionLines(findings)];
 }
 
-function standing({ group, applied, log, logProblem }: Omit<GroupFindings, 'diverged'>): readonly string[] {
+function positionLines({ group, applied, log, logProblem }: Omit<GroupFindings, 'diverged'>): readonly string[] {
   const line = `  Group ${group}: the state is at ${applied.term}:${applied.index}`;
   if (log === null) return [`${line}; the log after it cannot be used and is left out: ${logProblem ?? ''}.`];
   const known = log.committedIndex - applied.index;

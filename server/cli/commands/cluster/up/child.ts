@@ -93,10 +93,10 @@ export class Child {
     if (this.#exit !== null) return false;
     this.#process.kill('SIGTERM');
     let timer: NodeJS.Timeout | undefined;
-    const patience = new Promise<null>((resolve) => {
+    const timeout = new Promise<null>((resolve) => {
       timer = setTimeout(resolve, graceMs, null);
     });
-    const exit = await Promise.race([this.exited, patience]);
+    const exit = await Promise.race([this.exited, timeout]);
     clearTimeout(timer);
     if (exit !== null) return false;
     this.#process.kill('SIGKILL');

@@ -15,7 +15,7 @@ export interface ClusterShape {
   /** Absolute path of the encryption keys. */
   readonly keyFile?: string | undefined;
   /** Whether the cluster has been started here before. */
-  readonly kept: boolean;
+  readonly exists: boolean;
 }
 
 const shapeDefault = { nodes: 3, port: 6100 };
@@ -28,26 +28,26 @@ const shapeDefault = { nodes: 3, port: 6100 };
  */
 export function resolveShape(
   directory: string,
-  asked: { readonly nodes: number | null; readonly port: number | null; readonly log: readonly string[] },
+  requested: { readonly nodes: number | null; readonly port: number | null; readonly log: readonly string[] },
 ): ClusterShape {
-  const kept = readShape(directory);
+  const stored = readShape(directory);
   const shape = {
-    nodes: asked.nodes ?? kept?.nodes ?? shapeDefault.nodes,
-    port: asked.port ?? kept?.port ?? shapeDefault.port,
+    nodes: requested.nodes ?? stored?.nodes ?? shapeDefault.nodes,
+    port: requested.port ?? stored?.port ?? shapeDefault.port,
     // The store may have moved, so its address can change.
-    log: asked.log.length > 0 ? asked.log : (kept?.log ?? []),
-    keyFile: kept?.keyFile,
-    kept: kept !== null,
+    log: requested.log.length > 0 ? requested.log : (stored?.log ?? []),
+    keyFile: stored?.keyFile,
+    exists: stored !== null,
   };
-  if (kept === null) {
+  if (stored === null) {
     refuseOtherNodes(directory);
     return shape;
   }
-  if (shape.nodes !== kept.nodes)
-    throw new UsageError(`${directory} holds a cluster of ${kept.nodes}: leave --nodes out, or choose another --data for a new cluster`);
-  if (shape.port !== kept.port)
+  if (shape.nodes !== stored.nodes)
+    throw new UsageError(`${directory} holds a cluster of ${stored.nodes}: leave --nodes out, or choose another --data for a new cluster`);
+  if (shape.port !== stored.port)
     throw new UsageError(
-      `${directory} holds a cluster on port ${kept.port}, by which its nodes know each other: leave --port out, or choose another --data for a new cluster`,
+      `${directory} holds a cluster on port ${stored.port}, by which its nodes know each other: leave --port out, or choose another --data for a new cluster`,
     );
   return shape;
 }
@@ -88,7 +88,7 @@ function readShape(directory: string): ClusterShape | null {
     ) {
       const log = 'log' in content && Array.isArray(content.log) ? content.log.map(String) : [];
       const keyFile = 'keyFile' in content ? String(content.keyFile) : undefined;
-      return { nodes: content.nodes.length, port: content.port, log, keyFile, kept: true };
+      return { nodes: content.nodes.length, port: content.port, log, keyFile, exists: true };
     }
   } catch (cause) {
     if (cause instanceof CommandError) throw cause;
@@ -113,7 +113,7 @@ export interface ClusterSecrets {
   /** Whether a given key was ignored, because the cluster was formed with another one. */
   readonly adminKeyIgnored: boolean;
   /** Whether the key has just been generated, so that no cluster knows it yet. */
-  readonly adminKeyDrawn: boolean;
+  readonly adminKeyGenerated: boolean;
 }
 
 /**
@@ -125,10 +125,10 @@ export function ensureSecrets(
   given: { readonly adminKey: string | null; readonly clusterSecret: string | null },
 ): ClusterSecrets {
   if (!existsSync(directory)) makeDirectory(directory, 0o700);
-  const adminKeyDrawn = given.adminKey === null && !existsSync(join(directory, 'admin-key'));
-  const adminKey = settle(join(directory, 'admin-key'), given.adminKey, 'confman_');
-  const clusterSecret = settle(join(directory, 'cluster-secret'), given.clusterSecret, '');
-  return { adminKey, clusterSecret, adminKeyIgnored: given.adminKey !== null && given.adminKey !== adminKey, adminKeyDrawn };
+  const adminKeyGenerated = given.adminKey === null && !existsSync(join(directory, 'admin-key'));
+  const adminKey = ensureSecret(join(directory, 'admin-key'), given.adminKey, 'confman_');
+  const clusterSecret = ensureSecret(join(directory, 'cluster-secret'), given.clusterSecret, '');
+  return { adminKey, clusterSecret, adminKeyIgnored: given.adminKey !== null && given.adminKey !== adminKey, adminKeyGenerated };
 }
 
 /** Removes generated secrets that no cluster uses. */
@@ -136,9 +136,9 @@ export function deleteSecrets(directory: string): void {
   for (const name of ['admin-key', 'cluster-secret']) rmSync(join(directory, name), { force: true });
 }
 
-function settle(file: string, given: string | null, prefix: string): string {
-  const kept = readGeneratedSecret(file);
-  if (kept !== null) return kept;
+function ensureSecret(file: string, given: string | null, prefix: string): string {
+  const stored = readGeneratedSecret(file);
+  if (stored !== null) return stored;
   if (given === null) return generatedSecret(file, prefix);
   replaceFile(file, `${given}\n`);
   return given;

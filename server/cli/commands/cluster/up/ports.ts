@@ -32,10 +32,12 @@ export async function checkPortsAreFree(nodes: readonly LocalNode[], movable: bo
   const free = await Promise.all(ports.map(isFree));
   const taken = ports.filter((_, at) => free[at] === false);
   if (taken.length === 0) return;
-  const way = movable
+  const advice = movable
     ? `stop what listens there, or choose others with --port ${taken.some((port) => port < 7000) ? 7100 : 6100}`
     : 'this cluster may be running already; if not, stop what listens there';
-  throw new CommandError(`${taken.length === 1 ? 'port' : 'ports'} ${taken.join(', ')} ${taken.length === 1 ? 'is' : 'are'} taken: ${way}`);
+  throw new CommandError(
+    `${taken.length === 1 ? 'port' : 'ports'} ${taken.join(', ')} ${taken.length === 1 ? 'is' : 'are'} taken: ${advice}`,
+  );
 }
 
 async function isFree(port: number): Promise<boolean> {

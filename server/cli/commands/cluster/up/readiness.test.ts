@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { type Starting, untilReady } from './readiness.ts';
+import { type StartingNode, untilReady } from './readiness.ts';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -11,10 +11,10 @@ afterEach(() => {
 });
 
 /** Starts a node that reports that it is ready, or why it is not. */
-async function node(id: string, fault: string | null): Promise<Starting> {
+async function node(id: string, unreadyReason: string | null): Promise<StartingNode> {
   const server = createServer((_, response) => {
-    const checks = [{ name: 'replica', ok: fault === null, detail: fault ?? 'ok' }];
-    response.writeHead(fault === null ? 200 : 503).end(JSON.stringify({ checks }));
+    const checks = [{ name: 'replica', ok: unreadyReason === null, detail: unreadyReason ?? 'ok' }];
+    response.writeHead(unreadyReason === null ? 200 : 503).end(JSON.stringify({ checks }));
   });
   servers.push(server);
   server.listen(0, '127.0.0.1');

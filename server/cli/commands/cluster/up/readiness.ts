@@ -5,7 +5,7 @@ import { CommandError, EXIT } from '../../../exit.ts';
 import { type Child, describeExit } from './child.ts';
 
 const pollMs = 100;
-const askMsMax = 5000;
+const requestMsMax = 5000;
 
 export interface ReadyTimes {
   /** How long the first node may take. */
@@ -21,7 +21,7 @@ export interface UnreadyNode {
 }
 
 /** Parts of a child process that this module needs. */
-export type Starting = Pick<Child, 'node' | 'logFile' | 'logTail' | 'exited'>;
+export type StartingNode = Pick<Child, 'node' | 'logFile' | 'logTail' | 'exited'>;
 
 /**
  * Resolves once every node has reported that it is ready, or the others have had their time. Then it returns those that are not ready.
@@ -29,7 +29,7 @@ export type Starting = Pick<Child, 'node' | 'logFile' | 'logTail' | 'exited'>;
  * @throws CommandError if a node ends before that, or none is ready in time
  */
 export async function untilReady(
-  children: readonly Starting[],
+  children: readonly StartingNode[],
   { firstMsMax, othersMsMax }: ReadyTimes,
   interrupted: AbortSignal,
 ): Promise<readonly UnreadyNode[]> {
@@ -45,10 +45,10 @@ export async function untilReady(
   interrupted.addEventListener('abort', onInterrupt);
   if (interrupted.aborted) onInterrupt();
   try {
-    const late = await Promise.all(
+    const unready = await Promise.all(
       children.map(async (child) => Promise.race([pollUntilReady(http, child, stop.signal, onReady), failOnExit(child)])),
     );
-    return late.filter((one) => one !== null);
+    return unready.filter((one) => one !== null);
   } finally {
     stop.abort('done');
     for (const timer of timers) clearTimeout(timer);
@@ -57,7 +57,7 @@ export async function untilReady(
   }
 }
 
-async function failOnExit(child: Starting): Promise<never> {
+async function failOnExit(child: StartingNode): Promise<never> {
   const exit = await child.exited;
   const tail = child.logTail();
   throw new CommandError(
@@ -66,10 +66,10 @@ async function failOnExit(child: Starting): Promise<never> {
 }
 
 /** Resolves with null when the node is ready, or with the reason why it is not once `othersMsMax` has passed. */
-async function pollUntilReady(http: NodeFetch, child: Starting, signal: AbortSignal, onReady: () => void): Promise<UnreadyNode | null> {
+async function pollUntilReady(http: NodeFetch, child: StartingNode, signal: AbortSignal, onReady: () => void): Promise<UnreadyNode | null> {
   let reason = 'it does not respond';
   for (;;) {
-    const state = await ask(http, child.node.url, signal);
+    const state = await fetchReadiness(http, child.node.url, signal);
     if (state === 'ready') {
       onReady();
       return null;
@@ -89,10 +89,10 @@ async function pollUntilReady(http: NodeFetch, child: Starting, signal: AbortSig
 }
 
 /** Returns `ready`, or the reason why the node is not ready. */
-async function ask(http: NodeFetch, url: string, signal: AbortSignal): Promise<string> {
-  const limit = linkedSignal(signal, AbortSignal.timeout(askMsMax));
+async function fetchReadiness(http: NodeFetch, url: string, signal: AbortSignal): Promise<string> {
+  const limit = linkedSignal(signal, AbortSignal.timeout(requestMsMax));
   try {
-    const answer = await http.fetch(`${url}/health/ready`, {
+    const response = await http.fetch(`${url}/health/ready`, {
       method: 'GET',
       headers: {},
       signal: limit.signal,
@@ -100,8 +100,8 @@ async function ask(http: NodeFetch, url: string, signal: AbortSignal): Promise<s
       credentials: 'same-origin',
       cache: 'no-store',
     });
-    const body = await answer.text();
-    return answer.status === 200 ? 'ready' : failingChecks(body);
+    const body = await response.text();
+    return response.status === 200 ? 'ready' : failingChecks(body);
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   } finally {

@@ -5,27 +5,27 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { freeClusterPort } from '../../../../../testing/harness/ports.ts';
 import { hasPostgres, PostgresServer } from '../../../../external-log/testing/postgres-server.ts';
 import { nodeProgram } from './testing/fake-node.ts';
-import { type Ended, TestWorkspace } from '../../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../../testing/test-io.ts';
 
 describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', () => {
   let server: PostgresServer;
-  let bed: TestWorkspace;
+  let workspace: TestWorkspace;
   beforeAll(async () => {
     server = await PostgresServer.start();
   });
   afterAll(() => server.remove());
   beforeEach(() => {
-    bed = new TestWorkspace();
-    writeFileSync(join(bed.programs, 'node.mjs'), nodeProgram);
+    workspace = new TestWorkspace();
+    writeFileSync(join(workspace.programs, 'node.mjs'), nodeProgram);
   });
-  afterEach(() => bed.remove());
+  afterEach(() => workspace.remove());
 
   /** Starts a cluster in a directory, and stops it as soon as it is ready. */
-  async function up(data: string, argv: readonly string[], env: Readonly<Record<string, string>>): Promise<Ended> {
+  async function up(data: string, argv: readonly string[], env: Readonly<Record<string, string>>): Promise<CliResult> {
     const stop = new AbortController();
     const port = String(await freeClusterPort());
-    return bed.run(
-      ['up', '--data', data, '--nodes', '2', ...(existsSync(join(bed.cwd, data, 'cluster.json')) ? [] : ['--port', port]), ...argv],
+    return workspace.run(
+      ['up', '--data', data, '--nodes', '2', ...(existsSync(join(workspace.cwd, data, 'cluster.json')) ? [] : ['--port', port]), ...argv],
       {
         env,
         interrupted: stop.signal,
@@ -40,7 +40,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     expect(await up('data', ['--log', server.url], env)).toMatchObject({ code: 0, stderr: '' });
     expect(logs('first')).toBe('1');
     expect(await up('data', [], env)).toMatchObject({ code: 0, stderr: '' });
-    const started = readFileSync(join(bed.cwd, 'data', 'n2', 'node.log'), 'utf8').split('\n');
+    const started = readFileSync(join(workspace.cwd, 'data', 'n2', 'node.log'), 'utf8').split('\n');
     expect(started.filter((line) => line.includes(`--log ${server.url}`))).toHaveLength(2);
     expect(started.join()).not.toContain('--initial-cluster');
   });
@@ -54,7 +54,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
       expect(refused.stderr).toContain('this log already exists');
       expect(refused.stderr).toContain('CONFMAN_ADMIN_KEY');
     }
-    const key = readFileSync(join(bed.cwd, 'data', 'admin-key'), 'utf8').trim();
+    const key = readFileSync(join(workspace.cwd, 'data', 'admin-key'), 'utf8').trim();
     expect(await up('other', ['--log', server.url], { ...env, CONFMAN_ADMIN_KEY: key })).toMatchObject({ code: 0, stderr: '' });
   });
 

@@ -7,19 +7,19 @@ import { freeClusterPort } from '../../../../../testing/harness/ports.ts';
 import { until } from '../../../../../testing/harness/until.ts';
 import { builtPrograms } from '../../../testing/built-cli.ts';
 import { nodeProgram } from './testing/fake-node.ts';
-import { type Ended, TestWorkspace } from '../../../testing/test-io.ts';
+import { type CliResult, TestWorkspace } from '../../../testing/test-io.ts';
 import { Child } from './child.ts';
 import { resolveShape } from './cluster-file.ts';
 
-let bed: TestWorkspace;
+let workspace: TestWorkspace;
 let port = 0;
 beforeEach(async () => {
-  bed = new TestWorkspace();
-  writeFileSync(join(bed.programs, 'node.mjs'), nodeProgram);
+  workspace = new TestWorkspace();
+  writeFileSync(join(workspace.programs, 'node.mjs'), nodeProgram);
   port = await freeClusterPort();
 });
 afterEach(() => {
-  bed.remove();
+  workspace.remove();
 });
 
 interface Ready {
@@ -34,12 +34,12 @@ interface Ready {
   }[];
 }
 
-const log = (id: string): string => readFileSync(join(bed.cwd, 'data', id, 'node.log'), 'utf8');
+const log = (id: string): string => readFileSync(join(workspace.cwd, 'data', id, 'node.log'), 'utf8');
 
 interface Started {
   /** Output of `up` when every node was ready. */
   readonly ready: Promise<string>;
-  readonly ended: Promise<Ended>;
+  readonly ended: Promise<CliResult>;
   readonly interrupt: () => void;
 }
 
@@ -49,7 +49,7 @@ function up(argv: readonly string[], env: Readonly<Record<string, string>> = {})
   const ready = new Promise<string>((resolve) => {
     onOutput = resolve;
   });
-  const ended = bed.run(['up', '--data', 'data', '--port', String(port), ...argv], { env, interrupted: controller.signal, onOutput });
+  const ended = workspace.run(['up', '--data', 'data', '--port', String(port), ...argv], { env, interrupted: controller.signal, onOutput });
   return {
     ready,
     ended,
@@ -59,7 +59,7 @@ function up(argv: readonly string[], env: Readonly<Record<string, string>> = {})
   };
 }
 
-async function startAndStop(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Ended> {
+async function startAndStop(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<CliResult> {
   const { ready, ended, interrupt } = up(argv, env);
   await Promise.race([ready, ended]);
   interrupt();
@@ -84,9 +84,9 @@ describe('up', () => {
     expect(ready).toBe(true);
     expect(adminKey).toMatch(/^confman_[A-Za-z0-9_-]{43}$/);
     expect(nodes.map(({ id, url, peer, data }) => [id, url, peer, data])).toEqual([
-      ['n1', `http://127.0.0.1:${port}`, `127.0.0.1:${port + 1}`, join(bed.cwd, 'data', 'n1')],
-      ['n2', `http://127.0.0.1:${port + 100}`, `127.0.0.1:${port + 101}`, join(bed.cwd, 'data', 'n2')],
-      ['n3', `http://127.0.0.1:${port + 200}`, `127.0.0.1:${port + 201}`, join(bed.cwd, 'data', 'n3')],
+      ['n1', `http://127.0.0.1:${port}`, `127.0.0.1:${port + 1}`, join(workspace.cwd, 'data', 'n1')],
+      ['n2', `http://127.0.0.1:${port + 100}`, `127.0.0.1:${port + 101}`, join(workspace.cwd, 'data', 'n2')],
+      ['n3', `http://127.0.0.1:${port + 200}`, `127.0.0.1:${port + 201}`, join(workspace.cwd, 'data', 'n3')],
     ]);
     expect(new Set(nodes.map(({ pid }) => pid)).size).toBe(3);
     for (const { id, pid } of nodes) {
@@ -94,15 +94,15 @@ describe('up', () => {
       expect(log(id)).toContain('stop signal');
       expect(log(id)).toContain(`--initial-cluster n1=127.0.0.1:${port + 1},n2=127.0.0.1:${port + 101},n3=127.0.0.1:${port + 201}`);
     }
-    expect(statSync(join(bed.cwd, 'data', 'admin-key')).mode & 0o777).toBe(0o600);
-    expect(statSync(join(bed.cwd, 'data', 'cluster-secret')).mode & 0o777).toBe(0o600);
-    expect(log('n1')).toContain(readFileSync(join(bed.cwd, 'data', 'cluster-secret'), 'utf8').trim());
+    expect(statSync(join(workspace.cwd, 'data', 'admin-key')).mode & 0o777).toBe(0o600);
+    expect(statSync(join(workspace.cwd, 'data', 'cluster-secret')).mode & 0o777).toBe(0o600);
+    expect(log('n1')).toContain(readFileSync(join(workspace.cwd, 'data', 'cluster-secret'), 'utf8').trim());
   });
 
   test('keeps its key, and prints it with the addresses at every start', async () => {
     const first = await startAndStop(['--nodes', '1']);
     const second = await startAndStop([]);
-    const key = readFileSync(join(bed.cwd, 'data', 'admin-key'), 'utf8').trim();
+    const key = readFileSync(join(workspace.cwd, 'data', 'admin-key'), 'utf8').trim();
     for (const { stdout } of [first, second]) {
       expect(stdout).toContain(key);
       expect(stdout).toContain('/sign-in#link=once');
@@ -122,24 +122,24 @@ describe('up', () => {
     const ended = await up([]).ended;
     expect(ended.code).toBe(1);
     expect(ended.stderr).toContain(`port ${port + 101} is taken`);
-    expect(existsSync(join(bed.cwd, 'data'))).toBe(false);
+    expect(existsSync(join(workspace.cwd, 'data'))).toBe(false);
     await new Promise((resolve) => holder.close(resolve));
   });
 
   test('passes its settings file on to the nodes', async () => {
-    const file = join(bed.cwd, 'up.yaml');
+    const file = join(workspace.cwd, 'up.yaml');
     writeFileSync(file, 'nodes: 1\nmax-value-bytes: 2MiB\n');
     expect((await startAndStop(['--config', file], { CONFMAN_CONFIG: 'other.yaml' })).stdout).toContain('1 node,');
     expect(log('n1')).toContain(`settings ${file}`);
   });
 
   test('leaves the data of a node alone that was started by itself', async () => {
-    mkdirSync(join(bed.cwd, 'data', 'n1'), { recursive: true });
-    writeFileSync(join(bed.cwd, 'data', 'n1', 'identity.json'), '{}');
+    mkdirSync(join(workspace.cwd, 'data', 'n1'), { recursive: true });
+    writeFileSync(join(workspace.cwd, 'data', 'n1', 'identity.json'), '{}');
     const ended = await up([]).ended;
     expect(ended.code).toBe(2);
     expect(ended.stderr).toContain('n1 is the data of a node that');
-    expect(readdirSync(join(bed.cwd, 'data'))).toEqual(['n1']);
+    expect(readdirSync(join(workspace.cwd, 'data'))).toEqual(['n1']);
   });
 
   test('says which node could not start, with the end of its log, and stops the others', async () => {
@@ -160,13 +160,13 @@ describe('up', () => {
   });
 
   test('never leaves a node behind, even when it is killed itself', async () => {
-    const program = join(bed.programs, 'cli.mjs');
+    const program = join(workspace.programs, 'cli.mjs');
     // The shipped program is copied beside the node of this test, because it looks for nodes in its own directory.
     copyFileSync(join(builtPrograms, 'cli.mjs'), program);
     for (const chunk of readdirSync(builtPrograms).filter((name) => /^chunk-.*\.mjs$/.test(name)))
-      symlinkSync(join(builtPrograms, chunk), join(bed.programs, chunk));
-    const parent = spawn(process.execPath, [program, 'up', '--data', join(bed.cwd, 'data'), '--port', String(port), '--json'], {
-      cwd: bed.cwd,
+      symlinkSync(join(builtPrograms, chunk), join(workspace.programs, chunk));
+    const parent = spawn(process.execPath, [program, 'up', '--data', join(workspace.cwd, 'data'), '--port', String(port), '--json'], {
+      cwd: workspace.cwd,
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const { nodes } = JSON.parse(await firstLine(parent)) as Ready;
@@ -177,13 +177,13 @@ describe('up', () => {
   });
 
   test('forces a node that does not stop', async () => {
-    const node = { id: 'n1', port, peerPort: port + 1, url: `http://127.0.0.1:${port}`, peer: '', data: join(bed.cwd, 'n1') };
+    const node = { id: 'n1', port, peerPort: port + 1, url: `http://127.0.0.1:${port}`, peer: '', data: join(workspace.cwd, 'n1') };
     const child = Child.start({
       node,
-      program: join(bed.programs, 'node.mjs'),
+      program: join(workspace.programs, 'node.mjs'),
       args: ['--id', 'n1', '--listen', `127.0.0.1:${port}`],
       env: { ...process.env, TEST_STUBBORN: 'n1' },
-      cwd: bed.cwd,
+      cwd: workspace.cwd,
     });
     await until('the node has logged its start', () => child.logTail().includes('up '), { timeoutMs: Infinity, intervalMs: 10 });
     expect(await child.stop(50)).toBe(true);
@@ -195,15 +195,15 @@ describe('up', () => {
 describe('the shape of an existing cluster', () => {
   test('does not change by a flag', () => {
     const nothing = { nodes: null, port: null, log: [] };
-    const directory = join(bed.cwd, 'kept');
+    const directory = join(workspace.cwd, 'kept');
     mkdirSync(directory);
     writeFileSync(join(directory, 'cluster.json'), JSON.stringify({ port: 7100, nodes: [{ id: 'n1', url: 'http://127.0.0.1:7100' }] }));
-    expect(resolveShape(directory, nothing)).toEqual({ nodes: 1, port: 7100, log: [], kept: true });
+    expect(resolveShape(directory, nothing)).toEqual({ nodes: 1, port: 7100, log: [], exists: true });
     expect(() => resolveShape(directory, { ...nothing, nodes: 3 })).toThrow('holds a cluster of 1');
     expect(() => resolveShape(directory, { ...nothing, port: 6100 })).toThrow('on port 7100');
     writeFileSync(join(directory, 'cluster.json'), JSON.stringify({ format: 2, port: 7100, nodes: [] }));
     expect(() => resolveShape(directory, nothing)).toThrow(/has format 2, .* knows 1: start the version that wrote it$/);
-    expect(resolveShape(join(bed.cwd, 'absent'), nothing)).toEqual({ nodes: 3, port: 6100, log: [], kept: false });
+    expect(resolveShape(join(workspace.cwd, 'absent'), nothing)).toEqual({ nodes: 3, port: 6100, log: [], exists: false });
   });
 });
 

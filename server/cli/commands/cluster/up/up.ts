@@ -47,7 +47,7 @@ export async function up(run: Run): Promise<number> {
   const directory = resolvePath(io.cwd, values.data);
   const shape = resolveShape(directory, values);
   const nodes = layOut(shape.nodes, shape.port, (id) => join(directory, id));
-  await checkPortsAreFree(nodes, !shape.kept);
+  await checkPortsAreFree(nodes, !shape.exists);
   const keyFile = values['encryption-key-file'] === null ? shape.keyFile : resolvePath(io.cwd, values['encryption-key-file']);
   const keyId = keyFile === undefined ? null : await ensureKeyFile(io, keyFile, directory, shape.keyFile !== undefined);
   const secrets = ensureSecrets(directory, { adminKey: values['admin-key'], clusterSecret: values['cluster-secret'] });
@@ -55,9 +55,9 @@ export async function up(run: Run): Promise<number> {
     await io.stderr.write(
       `confman: this cluster was formed with the key in ${join(directory, 'admin-key')}; the one given now is not used\n`,
     );
-  if (shape.log.length > 0 && !shape.kept) {
+  if (shape.log.length > 0 && !shape.exists) {
     const found = await ensureLog(io, shape.log, values['log-password']);
-    if (found === 'exists' && secrets.adminKeyDrawn) {
+    if (found === 'exists' && secrets.adminKeyGenerated) {
       deleteSecrets(directory);
       throw new CommandError(
         `this log already exists, and its cluster accepts no new key: give the key and the secret that it has (${variableName('admin-key')}, ${variableName('cluster-secret')}), or create another log with a name of its own (${variableName('cluster-name')})`,
@@ -69,13 +69,13 @@ export async function up(run: Run): Promise<number> {
 
   const file = run.flags['config'];
   const env = file === undefined ? io.env : { ...io.env, [variableName('config')]: file };
-  const settled = { ...values, log: shape.log, 'encryption-key-file': keyFile ?? null };
-  const children = nodes.map((node) => startNode(node, nodes, settled, secrets, { ...io, env }));
+  const resolved = { ...values, log: shape.log, 'encryption-key-file': keyFile ?? null };
+  const children = nodes.map((node) => startNode(node, nodes, resolved, secrets, { ...io, env }));
   const ending = new AbortController();
   try {
     // Scripts rely on all nodes.
     const times = { firstMsMax: readyMsMax, othersMsMax: values.json ? null : othersMsMax };
-    const late = await untilReady(children, times, io.interrupted);
+    const unready = await untilReady(children, times, io.interrupted);
     const access = { endpoints: nodes.map(({ url }) => url), key: secrets.adminKey, source: 'cli' } as const;
     const client = createClient(access);
     if (keyId !== null) {
@@ -97,8 +97,10 @@ export async function up(run: Run): Promise<number> {
         io.stderr.write(`confman: the demo's instances are not running: ${error instanceof Error ? error.message : String(error)}\n`),
       );
     }
-    await io.stdout.write(values.json ? readyLine(children, secrets) : await welcome(children, late, secrets, directory, values.web, io));
-    for (const { reason } of late) await io.stderr.write(`confman: ${reason}\n`);
+    await io.stdout.write(
+      values.json ? readyLine(children, secrets) : await welcome(children, unready, secrets, directory, values.web, io),
+    );
+    for (const { reason } of unready) await io.stderr.write(`confman: ${reason}\n`);
     return await superviseUntilInterrupted(children, io);
   } catch (error) {
     if (error instanceof CommandError && io.interrupted.aborted) return EXIT.ok;
@@ -168,9 +170,9 @@ function startNode(node: LocalNode, all: readonly LocalNode[], values: UpValues,
  * with this cluster.
  */
 function childEnvironment(env: Io['env'], secrets: ClusterSecrets): Record<string, string | undefined> {
-  const kept = { ...env };
-  for (const name of ['join', 'admin-key-file', 'cluster-secret-file', 'log-password-file']) delete kept[variableName(name)];
-  return { ...kept, [variableName('admin-key')]: secrets.adminKey, [variableName('cluster-secret')]: secrets.clusterSecret };
+  const inherited = { ...env };
+  for (const name of ['join', 'admin-key-file', 'cluster-secret-file', 'log-password-file']) delete inherited[variableName(name)];
+  return { ...inherited, [variableName('admin-key')]: secrets.adminKey, [variableName('cluster-secret')]: secrets.clusterSecret };
 }
 
 function readyLine(children: readonly Child[], { adminKey }: ClusterSecrets): string {
@@ -180,15 +182,15 @@ function readyLine(children: readonly Child[], { adminKey }: ClusterSecrets): st
 
 async function welcome(
   children: readonly Child[],
-  late: readonly UnreadyNode[],
+  unready: readonly UnreadyNode[],
   { adminKey }: ClusterSecrets,
   directory: string,
   web: boolean,
   io: Io,
 ): Promise<string> {
-  const ready = children.filter(({ node }) => late.every(({ id }) => id !== node.id));
+  const ready = children.filter(({ node }) => unready.every(({ id }) => id !== node.id));
   const first = ready[0]?.node.url ?? '';
-  const count = late.length === 0 ? String(children.length) : `${ready.length} of ${children.length}`;
+  const count = unready.length === 0 ? String(children.length) : `${ready.length} of ${children.length}`;
   const lines = [`Confman is ready: ${count} ${children.length === 1 ? 'node' : 'nodes'}, data in ${directory}`, ''];
   for (const { node, pid } of children) lines.push(`  ${node.id}  ${node.url}  peers ${node.peer}  pid ${pid}`);
   const link = web ? await signInLink(first, adminKey) : null;
@@ -201,8 +203,8 @@ async function welcome(
     '',
   );
   // Commands find a cluster in the default directory by themselves. For any other one, they need the endpoint and the key.
-  const told = directory === join(io.cwd, '.confman') ? '' : `CONFMAN_ENDPOINT=${first} CONFMAN_KEY=${adminKey} `;
-  lines.push(`Try it: ${told}${COMMAND} put demo greeting hello`, 'Ctrl-C stops the cluster; its data stays.', '');
+  const envPrefix = directory === join(io.cwd, '.confman') ? '' : `CONFMAN_ENDPOINT=${first} CONFMAN_KEY=${adminKey} `;
+  lines.push(`Try it: ${envPrefix}${COMMAND} put demo greeting hello`, 'Ctrl-C stops the cluster; its data stays.', '');
   return lines.join('\n');
 }
 

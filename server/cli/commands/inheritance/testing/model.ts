@@ -17,11 +17,11 @@ const GROUPS = ['default', 'g'];
 const ALL = { prefix: '', values: true, after: null, asOf: null, rowsMax: 100, bytesMax: 1024 } as const;
 
 /** What each reader has got. */
-type Sightings = [reader: string, values: Values | null][];
+type Observations = [reader: string, values: Values | null][];
 
 class Run {
-  readonly faults: string[] = [];
-  readonly #bed: ShardsFixture;
+  readonly violations: string[] = [];
+  readonly #fixture: ShardsFixture;
   readonly #workspace = new TestWorkspace();
   readonly #world: World;
   readonly #groups = new Map<string, string>();
@@ -29,14 +29,14 @@ class Run {
   readonly #followers: Record<string, Reader> = {};
   /** The states of the leader since the step began. */
   #states: Reference[] = [];
-  #sightings: Sightings = [];
+  #observations: Observations = [];
   #step = 'start';
   #wasRestricted = false;
 
-  constructor(bed: ShardsFixture, seed: number) {
-    const { urls, apis } = bed;
+  constructor(fixture: ShardsFixture, seed: number) {
+    const { urls, apis } = fixture;
     const env = { CONFMAN_ENDPOINT: urls[0] ?? '', CONFMAN_KEY: apis.adminKey };
-    this.#bed = bed;
+    this.#fixture = fixture;
     this.#readers = newReaders(this.#workspace, urls[2] ?? '', apis.adminKey);
     this.#world = {
       random: new SeededRandom(seed),
@@ -44,19 +44,19 @@ class Run {
       cwd: this.#workspace.cwd,
       cli: async (...words) => this.#workspace.run(words, { env }),
       model: new Reference(),
-      check: (what, actual, expected) => void (isDeepStrictEqual(actual, expected) || this.#fault(what, actual, expected)),
+      check: (what, actual, expected) => void (isDeepStrictEqual(actual, expected) || this.#recordViolation(what, actual, expected)),
     };
     onTestFinished(() => this.#workspace.remove());
   }
 
   async start(): Promise<void> {
     const { random, client, model, cwd } = this.#world;
-    const { apis, urls } = this.#bed;
+    const { apis, urls } = this.#fixture;
     apis.cluster.raiseLevel();
-    await this.#bed.group('g');
+    await this.#fixture.group('g');
     for (const namespace of NAMESPACES) {
       this.#groups.set(namespace, random.pick(GROUPS));
-      if (this.#groups.get(namespace) === 'g') await this.#bed.routed(namespace, 'g');
+      if (this.#groups.get(namespace) === 'g') await this.#fixture.routed(namespace, 'g');
       await client.namespaces.put(namespace, {});
       for (const key of KEYS.filter(() => random.below(2) === 0)) {
         model.set(namespace, key, `v${random.below(100)}`);
@@ -67,7 +67,7 @@ class Run {
     for (const group of GROUPS) apis.cluster.engine('n1').onApplied(group, () => this.#states.push(this.#stored()));
 
     const view = await clientAt(urls[2] ?? '', apis.adminKey).subscribe(PROD, { restricted: 'omit' });
-    view.onChange(() => this.#sightings.push(['a running view', allKeys(valuesOf(view.snapshot()))]));
+    view.onChange(() => this.#observations.push(['a running view', allKeys(valuesOf(view.snapshot()))]));
     const env = { CONFMAN_ENDPOINT: urls[2] ?? '', CONFMAN_KEY: apis.adminKey };
     const agent = await startAgent(cwd, env, ['-n', PROD, '--skip-restricted', '--no-state']);
     this.#followers['the agent'] = resolvedAt(agent.url, apis.adminKey);
@@ -84,7 +84,7 @@ class Run {
   async step(number: number): Promise<void> {
     const { random, model, check } = this.#world;
     const before = model.copy();
-    [this.#states, this.#sightings] = [[before], []];
+    [this.#states, this.#observations] = [[before], []];
     const [name, operate] = random.pick(OPERATIONS)(this.#world);
     const disturbance = random.pick([...GROUPS, 'race']);
     this.#step = `step ${number} (${name}; ${disturbance})`;
@@ -96,7 +96,7 @@ class Run {
     // Later steps can find further violations.
     model.entries = stored.entries;
     if (name.startsWith('apply')) this.#checkOrder(before);
-    const during = this.#sightings;
+    const during = this.#observations;
     const settled = await this.#readAll({ token: await this.#token() }, number % 4 === 0);
     for (const [reader, values] of during) this.#compare(`rule 1: ${reader}`, values ?? {}, [...this.#states, model]);
     for (const [reader, values] of settled) this.#compare(reader, values ?? { failed: 'to read' }, [model]);
@@ -104,36 +104,36 @@ class Run {
 
   /** Reads while a group of the lagging node has none of the operation. */
   async #lag(group: string, operate: () => Promise<unknown>): Promise<void> {
-    const late = this.#bed.apis.cluster.engine('n3');
-    late.holdApply(true, group);
+    const lagging = this.#fixture.apis.cluster.engine('n3');
+    lagging.pauseApply(true, group);
     await operate();
-    this.#sightings.push(...(await this.#readAll({ maxWaitMs: 20 }, false)));
-    late.holdApply(false, group);
+    this.#observations.push(...(await this.#readAll({ maxWaitMs: 20 }, false)));
+    lagging.pauseApply(false, group);
   }
 
   /** Carries out the whole operation after one of the first lists of a reader. */
   async #race(operate: () => Promise<unknown>): Promise<void> {
     const { random } = this.#world;
-    const late = this.#bed.apis.cluster.engine('n3');
-    const [[name, reader], scan] = [random.pick(Object.entries(this.#readers)), late.scan.bind(late)];
+    const lagging = this.#fixture.apis.cluster.engine('n3');
+    const [[name, reader], scan] = [random.pick(Object.entries(this.#readers)), lagging.scan.bind(lagging)];
     let lists = 1 + random.below(2);
     // A write clears the lists in the read cache.
     for (const namespace of NAMESPACES) await this.#world.client.namespaces.put(namespace, {});
     let operated: Promise<unknown> | undefined;
-    late.scan = async (group, query) => {
+    lagging.scan = async (group, query) => {
       const result = await scan(group, query);
       if (query.type === 'entries' && --lists === 0) await (operated = operate());
       return result;
     };
     const values = await reader({});
-    late.scan = scan;
+    lagging.scan = scan;
     await (operated ?? operate());
-    this.#sightings.push([name, values]);
+    this.#observations.push([name, values]);
   }
 
-  async #readAll(demand: Parameters<Reader>[0], withRun: boolean): Promise<Sightings> {
+  async #readAll(requirement: Parameters<Reader>[0], withRun: boolean): Promise<Observations> {
     const readers = Object.entries({ ...this.#readers, ...this.#followers }).filter(([name]) => withRun || name !== 'run');
-    return Promise.all(readers.map(async ([name, reader]) => [name, await reader(demand)]));
+    return Promise.all(readers.map(async ([name, reader]) => [name, await reader(requirement)]));
   }
 
   /** Each key has to have the value that it has in one of the states. */
@@ -142,7 +142,7 @@ class Run {
       // A reader learns of a restriction, and of its end, only with the next write.
       const isLenient = key === SECRET && this.#wasRestricted && (states.length > 1 || Object.hasOwn(this.#followers, reader));
       const allowed = isLenient ? [undefined, ...states.map((one) => one.resolved()[key])] : states.map((one) => one.visible()[key]);
-      if (!allowed.includes(value)) this.#fault(`${reader} has ${key}`, value, allowed);
+      if (!allowed.includes(value)) this.#recordViolation(`${reader} has ${key}`, value, allowed);
     }
   }
 
@@ -152,13 +152,14 @@ class Run {
       for (const key of KEYS) {
         const ends = [before, this.#world.model].map((one) => one.resolved(consumer)[key]);
         const between = this.#states.map((one) => one.resolved(consumer)[key]).filter((value) => !ends.includes(value));
-        if (!ends.includes(undefined) && between.length > 0) this.#fault(`rule 1: during apply, ${consumer} has ${key}`, between, ends);
+        if (!ends.includes(undefined) && between.length > 0)
+          this.#recordViolation(`rule 1: during apply, ${consumer} has ${key}`, between, ends);
       }
     }
   }
 
   #stored(): Reference {
-    const leader = this.#bed.apis.cluster.engine('n1');
+    const leader = this.#fixture.apis.cluster.engine('n1');
     const state = Object.assign(this.#world.model.copy(), { entries: new Map<string, string>() });
     for (const [namespace, group] of this.#groups)
       for (const { key, value } of leader.read(group, { type: 'entries', namespace, ...ALL }).data.rows) state.set(namespace, key, value);
@@ -170,16 +171,16 @@ class Run {
     return (await this.#world.client.namespaces.list({ consistency: 'linearizable' }).page()).meta.token ?? '';
   }
 
-  #fault(what: string, actual: unknown, expected: unknown): void {
-    const [is, due] = [actual, expected].map((one) => JSON.stringify(one instanceof Map ? [...one] : (one ?? null)));
-    this.faults.push(`${what}: ${is} instead of ${due}, in ${this.#step}`);
+  #recordViolation(what: string, actual: unknown, expected: unknown): void {
+    const [actualText, expectedText] = [actual, expected].map((one) => JSON.stringify(one instanceof Map ? [...one] : (one ?? null)));
+    this.violations.push(`${what}: ${actualText} instead of ${expectedText}, in ${this.#step}`);
   }
 }
 
 /** @returns the violations that were found */
-export async function runModel(bed: ShardsFixture, seed: number, steps: number): Promise<readonly string[]> {
-  const run = new Run(bed, seed);
+export async function runModel(fixture: ShardsFixture, seed: number, steps: number): Promise<readonly string[]> {
+  const run = new Run(fixture, seed);
   await run.start();
   for (let number = 1; number <= steps; number++) await run.step(number);
-  return run.faults;
+  return run.violations;
 }

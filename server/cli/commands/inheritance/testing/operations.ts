@@ -5,7 +5,7 @@ import type { SeededRandom } from '../../../../../e2e/cluster/seeded-random.ts';
 import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../../../lib/client/errors.ts';
 import type { RequestReceipt } from '../../../../../lib/contract/schemas/change-requests.ts';
-import type { Ended } from '../../../testing/test-io.ts';
+import type { CliResult } from '../../../testing/test-io.ts';
 import { BASE, KEYS, NAMESPACES, PROD, type Reference, SECRET, SHARED, STAGING } from './reference.ts';
 
 const FILES = ['config', '--documents', '--prefix', 'm', '--prune', '-o', 'json'];
@@ -14,7 +14,7 @@ export interface World {
   readonly random: SeededRandom;
   readonly client: ConfmanClient;
   readonly cwd: string;
-  readonly cli: (...words: string[]) => Promise<Ended>;
+  readonly cli: (...words: string[]) => Promise<CliResult>;
   /** Becomes the expected state. */
   readonly model: Reference;
   /** Records a violation unless the values are equal. */

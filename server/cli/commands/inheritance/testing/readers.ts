@@ -6,17 +6,17 @@ import { isConfmanError } from '../../../../../lib/client/errors.ts';
 import { namespacePath } from '../../../../../lib/contract/api-paths.ts';
 import { valuesOf } from '../../../../features/inheritance/testing/acceptance.ts';
 import { EXIT } from '../../../exit.ts';
-import type { Ended, TestWorkspace } from '../../../testing/test-io.ts';
+import type { CliResult, TestWorkspace } from '../../../testing/test-io.ts';
 import { KEYS, PROD, SECRET, type Values } from './reference.ts';
 
-export interface Demand {
+export interface ReadRequirement {
   readonly token?: string | undefined;
   /** With this, a read may fail instead of waiting. */
   readonly maxWaitMs?: number | undefined;
 }
 
 /** @returns the keys that it has read, undefined for an absent one; null if the node could not serve it in time */
-export type Reader = (demand: Demand) => Promise<Values | null>;
+export type Reader = (requirement: ReadRequirement) => Promise<Values | null>;
 
 export const allKeys = (values: Values): Values => Object.fromEntries(KEYS.map((key) => [key, values[key]]));
 
@@ -39,7 +39,7 @@ export function resolvedAt(url: string, key: string): Reader {
 /** Readers that start anew each time, and know no earlier token. */
 export function newReaders(workspace: TestWorkspace, url: string, key: string): Readonly<Record<string, Reader>> {
   let runs = 0;
-  const cli = async ([command = '', ...words]: readonly string[], { token, maxWaitMs = 30_000 }: Demand): Promise<Ended> => {
+  const cli = async ([command = '', ...words]: readonly string[], { token, maxWaitMs = 30_000 }: ReadRequirement): Promise<CliResult> => {
     const env = {
       CONFMAN_ENDPOINT: url,
       CONFMAN_KEY: key,
@@ -53,17 +53,17 @@ export function newReaders(workspace: TestWorkspace, url: string, key: string): 
   };
   return {
     resolved: resolvedAt(url, key),
-    get: async (demand) => {
+    get: async (requirement) => {
       const values: Record<string, string | undefined> = {};
       // It cannot skip a restricted value.
       for (const name of KEYS.filter((one) => one !== SECRET)) {
-        const { code, stdout } = await cli(['get', PROD, name], demand);
+        const { code, stdout } = await cli(['get', PROD, name], requirement);
         if (code !== EXIT.unavailable) values[name] = code === EXIT.ok ? stdout : undefined;
       }
       return values;
     },
-    ls: async (demand) => {
-      const { code, stdout } = await cli(['ls', PROD, '--values', '-o', 'json'], demand);
+    ls: async (requirement) => {
+      const { code, stdout } = await cli(['ls', PROD, '--values', '-o', 'json'], requirement);
       if (code === EXIT.unavailable) return null;
       return allKeys(
         Object.fromEntries((JSON.parse(stdout) as { key: string; value?: string }[]).map((entry) => [entry.key, entry.value])),
@@ -79,10 +79,10 @@ export function newReaders(workspace: TestWorkspace, url: string, key: string): 
         throw error;
       }
     },
-    run: async (demand) => {
+    run: async (requirement) => {
       // It would wait for the node to catch up.
-      if (demand.maxWaitMs !== undefined) return null;
-      await cli(['run', '-n', PROD, '--skip-restricted', '--no-state', '--', 'sh', '-c', 'env > environment'], demand);
+      if (requirement.maxWaitMs !== undefined) return null;
+      await cli(['run', '-n', PROD, '--skip-restricted', '--no-state', '--', 'sh', '-c', 'env > environment'], requirement);
       const lines = readFileSync(join(workspace.cwd, 'environment'), 'utf8').split('\n');
       return allKeys(Object.fromEntries(lines.map((line) => line.split('=') as [string, string])));
     },
