@@ -6,7 +6,7 @@ import { ConsoleProvider } from '@/components/shell/console-provider.tsx';
 import { LiveProvider } from '@/components/shell/live/live-provider.tsx';
 import { firstStatus } from '../_server/first-status.ts';
 import { nodeHandle } from '../_server/node-handle.ts';
-import { serverApi } from '../_server/reader.ts';
+import { serverApi } from '../_server/server-api.ts';
 import { signedIn } from '../_server/signed-in.ts';
 import { ConsoleFrame } from '@/components/console-frame.tsx';
 import { LiveUpdates } from '@/components/live-updates.tsx';

@@ -1,6 +1,6 @@
 import { cache } from 'react';
 import type { ClusterStatus } from '@/lib/contract/cluster.ts';
-import { serverApi } from './reader.ts';
+import { serverApi } from './server-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Time limit for the status. If it takes longer because nodes do not respond, the event stream brings it later. */

@@ -1,7 +1,7 @@
 import { cache } from 'react';
 import { ConfmanError } from '@/lib/client/errors.ts';
 import type { Session } from '@/lib/contract/schemas/access.ts';
-import { serverApi } from './reader.ts';
+import { serverApi } from './server-api.ts';
 
 export type SignedIn =
   | { readonly kind: 'signed-in'; readonly session: Session }

@@ -3,7 +3,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { AuditList } from '../../lib/contract/schemas/audit.ts';
 import type { AuditFilter } from './filter.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 
 const PAGE = 100;

@@ -5,7 +5,7 @@ import { type ReactElement, useEffect } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { hasCaughtUp } from '../shell/live/cluster-summary.ts';
 import { useLive } from '../shell/live/live-provider.tsx';
-import { LATEST } from '../shell/queries/reader.ts';
+import { LATEST } from '../shell/queries/console-api.ts';
 import { setNodeBehind } from '../shell/reads/node-behind.ts';
 import { Button } from '../ui/button.tsx';
 import { toast } from '../ui/toast.ts';

@@ -3,7 +3,7 @@ import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 const POLL_MS = 30_000;

@@ -12,7 +12,7 @@ import { Table, Td, Th } from '../ui/table.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys as queryKeys } from '../shell/queries/keys.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 const ENCRYPTION_POLL_MS = 3000;

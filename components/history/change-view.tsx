@@ -20,7 +20,7 @@ import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
 import { type PastChange, currentEntries, pastChangeQuery } from '../entries/queries/change.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { changedSinceText, DELETED_SINCE, revertMessage } from '../entries/review/edit-messages.ts';
 import { changeTitle } from './changes.ts';
 

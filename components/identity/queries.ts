@@ -2,7 +2,7 @@ import { infiniteQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { ApiKeyList } from '../../lib/contract/schemas/access.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Largest page that the API allows, so that all keys fit in one. */

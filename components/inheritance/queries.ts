@@ -2,7 +2,7 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { InheritedList } from '../../lib/contract/schemas/entries.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 
 /** Inherited values are polled, because a user who can read a consumer may get no events from its sources. */

@@ -6,7 +6,7 @@ import type { LabRequest, LabState } from '../../lib/contract/schemas/cluster.ts
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 
 /** Time limit for one node, so that a dead one does not delay the others' responses. */
 const NODE_TIMEOUT_MS = 1500;

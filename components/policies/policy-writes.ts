@@ -1,7 +1,7 @@
 /** Changes policies without overwriting concurrent changes. */
 import type { PolicyWriteOptions } from '../../lib/client/resources/policies.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
-import { LATEST, type ConsoleApi } from '../shell/queries/reader.ts';
+import { LATEST, type ConsoleApi } from '../shell/queries/console-api.ts';
 
 export async function updatePolicy(
   { client }: ConsoleApi,

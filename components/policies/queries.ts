@@ -1,6 +1,6 @@
 import { queryOptions } from '@tanstack/react-query';
 import { keys } from '../shell/queries/keys.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 
 /** Query for the policies of all paths: labels, colours, protection, and masked values. */
 export function policiesQuery(api: ConsoleApi) {

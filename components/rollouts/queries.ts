@@ -1,7 +1,7 @@
 import type { UseQueryOptions } from '@tanstack/react-query';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../lib/client/types.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { keys } from '../shell/queries/keys.ts';

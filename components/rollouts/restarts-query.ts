@@ -2,7 +2,7 @@
 import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
 
 export const BUSY_MS = 2000;

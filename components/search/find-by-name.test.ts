@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ReadOptions } from '../../lib/client/types.ts';
 import { findQuery, searchedWord } from './find-by-name.ts';
 import { createQueryClient } from '../shell/queries/query-client.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 
 const stored = [
   ['payments/prod', 'features/new'],

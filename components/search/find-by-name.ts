@@ -1,7 +1,7 @@
 import { queryOptions } from '@tanstack/react-query';
 import type { Entry } from '../../lib/contract/model.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 
 const PAGE_SIZE = 200;

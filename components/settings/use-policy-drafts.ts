@@ -6,7 +6,7 @@ import type { Policy } from '../../lib/contract/schemas/policies.ts';
 import { usePolicies } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
-import { LATEST } from '../shell/queries/reader.ts';
+import { LATEST } from '../shell/queries/console-api.ts';
 import { useStoredDraft } from '../shell/use-stored-draft.ts';
 import { type FieldName, FIELDS, type Merged, merge, ON, type PolicyDraft, withPlan } from './policy-fields.ts';
 

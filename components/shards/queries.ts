@@ -2,7 +2,7 @@ import { queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import { keys } from '../shell/queries/keys.ts';
-import type { ConsoleApi } from '../shell/queries/reader.ts';
+import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 
 /** Interval between reads while a move is under way, in case the event stream is lost. */

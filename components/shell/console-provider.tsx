@@ -8,7 +8,7 @@ import { Session } from '../../lib/client/session.ts';
 import type { Notice } from '../../lib/client/types.ts';
 import type { Session as SignedIn } from '../../lib/contract/schemas/access.ts';
 import { forwardingReads } from './reads/leader-reads.ts';
-import type { ConsoleApi } from './queries/reader.ts';
+import type { ConsoleApi } from './queries/console-api.ts';
 import { type ReadingChoice, encodeReadingCookie, readingCookieName } from './reads/token-cookie.ts';
 import { nodeBehind, setNodeBehind } from './reads/node-behind.ts';
 import { sharingWaits } from './reads/shared-wait.ts';

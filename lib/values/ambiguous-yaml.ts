@@ -1,6 +1,6 @@
 /** Finds unquoted values that YAML 1.1 reads differently. Schemas see YAML 1.2, but PyYAML, SnakeYAML and Ruby implement 1.1. */
 import { visit } from 'yaml';
-import { violationAt, isViolation, type ValueViolation } from './fault.ts';
+import { violationAt, isViolation, type ValueViolation } from './violation.ts';
 import { composeYaml } from './yaml.ts';
 
 /** What YAML 1.1 makes of each form. */

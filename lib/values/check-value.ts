@@ -1,6 +1,6 @@
 import type { EntryType } from '../contract/model.ts';
-import type { ValueViolation } from './fault.ts';
-import { plainViolation } from './plain-fault.ts';
+import type { ValueViolation } from './violation.ts';
+import { plainViolation } from './plain-violation.ts';
 
 /** Checks a value by the same rules as the node. The YAML parser is loaded only when it is needed. */
 export async function checkValue(type: EntryType, value: string): Promise<ValueViolation | null> {

@@ -1,6 +1,6 @@
 /** Determines the type of a file that becomes one entry. */
 import type { EntryType } from '../contract/model.ts';
-import type { ValueViolation } from './fault.ts';
+import type { ValueViolation } from './violation.ts';
 
 /** Files and folders that tools and systems create and that are never configuration. */
 const IGNORED_NAMES: ReadonlySet<string> = new Set(

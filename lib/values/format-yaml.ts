@@ -1,6 +1,6 @@
 /** Formats YAML: only indentation and the spaces between tokens and at line ends change. */
 import { type CST, isScalar, visit } from 'yaml';
-import { isViolation } from './fault.ts';
+import { isViolation } from './violation.ts';
 import { composeYaml, parseYaml } from './yaml.ts';
 
 const STEP = 2;

@@ -1,6 +1,6 @@
 /** Reads the entries of a JSON object, with their values as they are written in it. */
 import { KEY_CHARS_MAX } from '../contract/names.ts';
-import { lineFinder } from './fault.ts';
+import { lineFinder } from './violation.ts';
 import { type JsonMember, formatJson, jsonChildren, jsonMembers } from './format-json.ts';
 import { type Shape, childKey, flattens } from './shape.ts';
 import type { ParsedEntry } from './entry.ts';

@@ -2,7 +2,7 @@
  * Parses JSON (RFC 8259) by its source text, to find the position of an error and the tokens. `JSON.parse` gives neither, and rounds
  * numbers.
  */
-import type { TextViolation } from './fault.ts';
+import type { TextViolation } from './violation.ts';
 
 export type JsonTokenKind = '{' | '}' | '[' | ']' | ',' | ':' | 'name' | 'string' | 'literal';
 

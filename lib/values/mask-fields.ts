@@ -2,7 +2,7 @@
 import { isAlias, isMap, isNode, isScalar, isSeq } from 'yaml';
 import type { EntryType } from '../contract/model.ts';
 import { hasCredential, hasSecretName, secretFinder } from '../contract/secrets.ts';
-import { isViolation } from './fault.ts';
+import { isViolation } from './violation.ts';
 import { composeYaml } from './yaml.ts';
 
 const MASK = '********';

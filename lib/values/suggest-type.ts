@@ -1,5 +1,5 @@
 import type { EntryType } from '../contract/model.ts';
-import { JSON_NUMBER, plainViolation } from './plain-fault.ts';
+import { JSON_NUMBER, plainViolation } from './plain-violation.ts';
 
 /** Suggests a type for an untyped value. Digits that a program would not read back unchanged (`1.10`, `007`, long ids) stay text. */
 export function suggestType(value: string): EntryType {

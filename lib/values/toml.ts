@@ -1,8 +1,8 @@
 /** Reads the entries of a TOML document. Numbers and dates keep their digits; tables and arrays become JSON. */
 import { type AST, ParseError, getStaticTOMLValue, parseTOML } from 'toml-eslint-parser';
-import { violationAt } from './fault.ts';
+import { violationAt } from './violation.ts';
 import { jsonValue } from './json-entries.ts';
-import { JSON_NUMBER } from './plain-fault.ts';
+import { JSON_NUMBER } from './plain-violation.ts';
 import { type Shape, childKey, flattens } from './shape.ts';
 import type { ParsedEntry } from './entry.ts';
 

@@ -1,5 +1,5 @@
 /** Recognises texts that are not a single list of names and values, and says why no entries can be taken from them. */
-import { violationAt } from './fault.ts';
+import { violationAt } from './violation.ts';
 
 const ADVICE = 'import it as a file, which stays as it is';
 const SECTION = /^\s*\[{1,2}[A-Za-z_][^\]\n=,"']*\]{1,2}\s*(?:[#;].*)?$/;

@@ -1,8 +1,8 @@
 /** Reads the entries of a YAML document, with their values as they are written in it. */
 import { type Node, type Pair, type Scalar, type YAMLMap, type YAMLSeq, isAlias, isCollection, isMap, isScalar, isSeq, visit } from 'yaml';
 import type { ParsedEntry } from './entry.ts';
-import { type ValueViolation, violationAt, isViolation, lineFinder } from './fault.ts';
-import { JSON_NUMBER } from './plain-fault.ts';
+import { type ValueViolation, violationAt, isViolation, lineFinder } from './violation.ts';
+import { JSON_NUMBER } from './plain-violation.ts';
 import { type Shape, childKey, flattens } from './shape.ts';
 import { multiDocumentError } from './whole-file.ts';
 import { YAML_LEVELS_MAX, type YamlDocument, composeYaml } from './yaml.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { isViolation } from './fault.ts';
+import { isViolation } from './violation.ts';
 import { formatYaml } from './format-yaml.ts';
 import { yamlEntries } from './yaml-entries.ts';
 import { yamlString } from './yaml-text.ts';

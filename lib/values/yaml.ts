@@ -1,6 +1,6 @@
 /** Parses YAML 1.2 by its source, to check it and to keep scalars as they are written. */
 import { type CST, Composer, type Document, Lexer, type Node, Parser, isAlias, isNode, isScalar, visit } from 'yaml';
-import { type ValueViolation, violationAt, isViolation } from './fault.ts';
+import { type ValueViolation, violationAt, isViolation } from './violation.ts';
 
 /** Deepest nesting that is accepted: far more than people write, and safe for the stack of every parser. */
 export const YAML_LEVELS_MAX = 100;

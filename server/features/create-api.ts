@@ -27,7 +27,7 @@ import { clusterIdOf } from './identity/session.ts';
 import { startJobs } from './jobs.ts';
 import { PathWaits } from '../services/streams/path-waits.ts';
 import { Dispatcher } from '../services/streams/dispatcher.ts';
-import { Subscribers } from '../services/streams/readers.ts';
+import { Subscribers } from '../services/streams/subscribers.ts';
 import { StatusFeed } from '../services/streams/status-feed.ts';
 import { SignInAudit } from './identity/sign-in-audit.ts';
 import { recordKeyUsage } from './identity/record-key-usage.ts';

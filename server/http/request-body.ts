@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import type * as z from 'zod';
 import type { ProblemDetailError } from '../../lib/contract/schemas/problem.ts';
 import { ServiceError } from '../services/errors.ts';
-import { violationAt } from '../../lib/values/fault.ts';
+import { violationAt } from '../../lib/values/violation.ts';
 import { readJson } from '../../lib/values/json.ts';
 
 const ERRORS_MAX = 20;

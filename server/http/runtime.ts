@@ -8,7 +8,7 @@ import type { ApiMetrics } from '../libraries/metrics/api-metrics.ts';
 import type { ServiceSettings } from '../services/settings.ts';
 import type { Services } from '../services/context.ts';
 import type { PathWaits } from '../services/streams/path-waits.ts';
-import type { Subscribers } from '../services/streams/readers.ts';
+import type { Subscribers } from '../services/streams/subscribers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
 import type { VersionHeaders } from './version-headers.ts';
 import type { RelayResponse, RelayRequest } from '../engine/types.ts';

@@ -4,7 +4,7 @@ import { policiesQuery } from '@/components/policies/queries.ts';
 import { namespacesQuery } from '@/components/shell/queries/namespaces.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { TreeLayout } from '@/components/entries/tree/tree-layout.tsx';
 
 /** Layout of the configuration, with the tree of namespaces beside the page. */

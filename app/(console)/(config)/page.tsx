@@ -3,7 +3,7 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { latestQuery } from '@/components/entries/queries/latest-changes.ts';
 import { Attention, ServiceActivity } from '@/components/change-requests/attention.tsx';
 import { FirstAccount } from '@/components/identity/first-account.tsx';

@@ -5,7 +5,7 @@ import { administers } from '@/components/shell/administers.ts';
 import { apiKeysQuery } from '@/components/identity/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { signedIn } from '@/app/_server/signed-in.ts';
 import { ApiKeysPage, NoAccess } from '@/components/identity/api-keys-page.tsx';
 import { redirect } from 'next/navigation';

@@ -7,7 +7,7 @@ import { policiesQuery } from '@/components/policies/queries.ts';
 import { PoliciesProvider } from '@/components/policies/policies-provider.tsx';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { AuditPage } from '@/components/audit/audit-page.tsx';
 
 export const metadata: Metadata = { title: 'Audit' };

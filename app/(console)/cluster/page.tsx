@@ -6,7 +6,7 @@ import { clusterAuditQuery, journalQuery } from '@/components/cluster/queries.ts
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { firstStatus } from '@/app/_server/first-status.ts';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { ClusterPage } from '@/components/cluster/cluster-page.tsx';
 
 export const metadata: Metadata = { title: 'Cluster' };

@@ -6,7 +6,7 @@ import { moveTimesQuery, registryQuery } from '@/components/shards/queries.ts';
 import { placementQuery } from '@/components/shell/queries/placement.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { ShardsPage } from '@/components/shards/shards-page.tsx';
 
 export const metadata: Metadata = { title: 'Shards' };

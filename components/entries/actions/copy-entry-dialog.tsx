@@ -19,7 +19,7 @@ import { isOwnKey, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './action-messages.ts';
-import { LATEST } from '../../shell/queries/reader.ts';
+import { LATEST } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 
 export interface CopyEntryProps {

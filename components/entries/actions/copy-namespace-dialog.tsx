@@ -21,7 +21,7 @@ import { unlessMissing } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { NAMESPACE_EXISTS, UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './action-messages.ts';
 import { reachText } from '../../../lib/contract/reach-text.ts';
-import { LATEST, type ConsoleApi } from '../../shell/queries/reader.ts';
+import { LATEST, type ConsoleApi } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import type { AnswerMeta } from '../../../lib/client/types.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';

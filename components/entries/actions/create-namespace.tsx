@@ -7,7 +7,7 @@ import { isNotFound } from '../../../lib/client/errors.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { LATEST } from '../../shell/queries/reader.ts';
+import { LATEST } from '../../shell/queries/console-api.ts';
 import { NAMESPACE_EXISTS } from './action-messages.ts';
 
 export interface CreateNamespaceProps {

@@ -18,7 +18,7 @@ import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { namespaceError } from '../../../lib/contract/names.ts';
 import { importEdits } from '../../../lib/changes/import-edits.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import { LATEST } from '../../shell/queries/reader.ts';
+import { LATEST } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 
 /** Creates the environments of a service, optionally from a file, and continues to the Connect dialog. */

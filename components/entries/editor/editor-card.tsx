@@ -2,7 +2,7 @@
 
 import { Check, TriangleAlert, WandSparkles } from 'lucide-react';
 import { type ReactElement, useEffect, useRef, useState } from 'react';
-import type { ValueViolation } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/violation.ts';
 import { problemAtLine } from '../review/edit-messages.ts';
 import { TYPE_LABELS } from '../labels.ts';
 import { AllowedSelect } from './allowed-values.tsx';

@@ -4,7 +4,7 @@ import { type ReactElement, useState } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { Button } from '../../ui/button.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
-import type { ValueViolation } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/violation.ts';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
 import { problemAtLine } from '../review/edit-messages.ts';

@@ -5,7 +5,7 @@ import type { Content } from '../../../lib/changes/edit.ts';
 import { useSchemas } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
-import type { ValueViolation } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/violation.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 
 /** Pause in typing before a value is validated. */

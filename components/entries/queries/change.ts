@@ -3,7 +3,7 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import { isConfmanError, isNotFound } from '../../../lib/client/errors.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent, Entry, Revision } from '../../../lib/contract/model.ts';
-import { LATEST, type ConsoleApi } from '../../shell/queries/reader.ts';
+import { LATEST, type ConsoleApi } from '../../shell/queries/console-api.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 import { type Withheld, withheldOf } from '../../../lib/contract/restricted.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';

@@ -3,7 +3,7 @@ import type { ListEntriesOptions } from '../../../lib/client/resources/config.ts
 import type { Answer } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { ConsoleApi } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 
 const PAGE = 1000;

@@ -4,7 +4,7 @@ import type { Entry } from '../../../lib/contract/model.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
 import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { ConsoleApi } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 
 /**

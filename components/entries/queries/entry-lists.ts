@@ -2,7 +2,7 @@ import type { QueryClient } from '@tanstack/react-query';
 import { listed } from './entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { type EntryPages, withEntry } from './patch-entries.ts';
-import type { ConsoleApi } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 
 /** Maximum number of keys that are read one by one. If more have changed, the whole list is read again. */
 const KEYS_MAX = 16;

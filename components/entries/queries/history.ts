@@ -3,7 +3,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditList } from '../../../lib/contract/schemas/audit.ts';
 import type { DeletedList, History } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { ConsoleApi } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 
 /** Revisions per page. There are few, because each includes its value. */

@@ -2,7 +2,7 @@ import { queryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { ConsoleApi } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 import { SHARING_HEADLINE } from '../../../lib/contract/policy-text.ts';
 

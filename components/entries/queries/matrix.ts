@@ -1,7 +1,7 @@
 import type { QueryClient, UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { Comparison } from '../../../lib/contract/schemas/compare.ts';
-import type { ConsoleApi } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 import { keys } from '../../shell/queries/keys.ts';
 

@@ -12,7 +12,7 @@ import { matrixQuery } from './matrix.ts';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { onlyNewer } from '../../shell/queries/newest.ts';
 import { showWrite } from './own-writes.ts';
-import type { ConsoleApi } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { searchQuery } from './search.ts';
 
 const apis = startTestApis();

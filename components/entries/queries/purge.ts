@@ -1,6 +1,6 @@
 /** Removes purged values from the query cache. */
 import type { Query, QueryClient } from '@tanstack/react-query';
-import type { ConsoleApi } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { fullClient } from '../../../lib/client/create-client.ts';
 
 const POLL_MS = 1000;

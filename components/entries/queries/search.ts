@@ -2,7 +2,7 @@ import { infiniteQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { SearchPage } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { ConsoleApi } from '../../shell/queries/reader.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 
 export const SEARCH_PAGE = 50;

@@ -2,7 +2,7 @@ import { type Edit, storedOf } from '../../../lib/changes/edit.ts';
 import type { PolicyInForce } from '../../../lib/contract/policy.ts';
 import { isSameValue } from '../../../lib/contract/resolution.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
-import { LATEST, type ConsoleApi } from '../../shell/queries/reader.ts';
+import { LATEST, type ConsoleApi } from '../../shell/queries/console-api.ts';
 import { currentEntries } from '../queries/change.ts';
 import type { Proposal } from '../review/proposal.ts';
 

@@ -13,7 +13,7 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
 import { currentEntries } from '../queries/change.ts';
 import { checkValue } from '../../../lib/values/check-value.ts';
-import type { ValueViolation } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/violation.ts';
 
 export interface ValueDialogProps {
   readonly cell: CellValue;

@@ -2,7 +2,7 @@ import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { NamespaceList } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from './keys.ts';
-import type { ConsoleApi } from './reader.ts';
+import type { ConsoleApi } from './console-api.ts';
 import { failuresOf } from './retry.ts';
 
 /** Largest page that the API allows, since the tree shows all namespaces. */

@@ -2,7 +2,7 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { ShardPlacement } from '../../../lib/contract/schemas/shards.ts';
 import { keys } from './keys.ts';
-import type { ConsoleApi } from './reader.ts';
+import type { ConsoleApi } from './console-api.ts';
 
 /** Query for the group of a namespace, and the reason. */
 export function placementQuery(api: ConsoleApi, namespace: string): UseQueryOptions<Answer<ShardPlacement>> {

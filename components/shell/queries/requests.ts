@@ -3,7 +3,7 @@ import type { RequestName } from '../../../lib/client/resources/change-requests.
 import type { Answer } from '../../../lib/client/types.ts';
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
-import type { ConsoleApi } from './reader.ts';
+import type { ConsoleApi } from './console-api.ts';
 import { keys } from './keys.ts';
 
 export type RequestFilter = 'waiting' | RequestState;

@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, useId } from 'react';
 import { Notice } from '../../ui/notice.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
-import type { ConsoleApi } from './reader.ts';
+import type { ConsoleApi } from './console-api.ts';
 import { useConsole } from '../console-provider.tsx';
 import { keys } from './keys.ts';
 

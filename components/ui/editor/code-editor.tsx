@@ -3,7 +3,7 @@
 import { type ReactElement, useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { reportMissing } from '../missing-parts.ts';
-import type { ValueViolation } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/violation.ts';
 import { useNonce } from '../nonce.tsx';
 import type * as CodeMirror from './codemirror.ts';
 

@@ -14,7 +14,7 @@ import { Compartment, EditorState, type Extension, type Transaction } from '@cod
 import { drawSelection, EditorView, highlightActiveLine, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import type { EntryType } from '../../../lib/contract/model.ts';
-import type { ValueViolation } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/violation.ts';
 import { checkValue } from './check-value.ts';
 
 const theme = EditorView.theme({

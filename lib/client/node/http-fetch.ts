@@ -1,7 +1,7 @@
 /** `Fetch` with node:http, which loads quickly. For commands that make a few requests and end. */
 import { Agent as HttpAgent, type IncomingMessage, request as requestHttp } from 'node:http';
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
-import { toFetchAnswer } from './answer.ts';
+import { toFetchAnswer } from './response.ts';
 import { type Authorities, trustOf } from './certificate-authorities.ts';
 import { untilAborted } from './until-aborted.ts';
 import type { SecureContext } from 'node:tls';

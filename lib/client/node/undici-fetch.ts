@@ -1,6 +1,6 @@
 /** `Fetch` with undici agents. For services that make requests all the time. */
 import { Agent } from 'undici';
-import { toFetchAnswer } from './answer.ts';
+import { toFetchAnswer } from './response.ts';
 import { trustOf } from './certificate-authorities.ts';
 import { untilAborted } from './until-aborted.ts';
 import type { SecureContext } from 'node:tls';

@@ -1,7 +1,7 @@
 /** Reads the JSON or YAML output of other systems' command lines and APIs. */
-import { plainViolation } from '../plain-fault.ts';
+import { plainViolation } from '../plain-violation.ts';
 import { decodeText } from '../decode-text.ts';
-import { isViolation } from '../fault.ts';
+import { isViolation } from '../violation.ts';
 import { formatJson, jsonMembers } from '../format-json.ts';
 import { yamlTexts } from '../yaml-entries.ts';
 import { type FoundSettings, type FoundSetting, type Remark, SourceError } from './types.ts';

@@ -2,7 +2,7 @@
 import { unzipSync } from 'fflate';
 import { decodeText } from '../decode-text.ts';
 import { readProperties } from '../properties.ts';
-import { valueViolation } from '../value-fault.ts';
+import { valueViolation } from '../value-violation.ts';
 import { yamlData } from '../yaml-entries.ts';
 import { type FoundSettings, type FoundSetting, type Remark, SourceError, type SourceFile } from './types.ts';
 

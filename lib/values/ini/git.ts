@@ -1,5 +1,5 @@
 /** INI as `git config` reads it. Names keep their case, and includes are not followed. */
-import { lineFinder } from '../fault.ts';
+import { lineFinder } from '../violation.ts';
 import { type Dialect, type Setting, aroundSubsection, assignment, inQuotes, invalidLine, outsideSection } from './dialect.ts';
 
 /** Matches white space, a comment, a section header, or a name with its equals sign. */

@@ -1,5 +1,5 @@
 /** INI as PHP reads `php.ini`. Constants, expressions and variables are not evaluated. */
-import { lineFinder } from '../fault.ts';
+import { lineFinder } from '../violation.ts';
 import { type Dialect, type Setting, afterSection, assignment, inQuotes, invalidLine } from './dialect.ts';
 
 /** Matches white space, a comment, a section header, or a name with its equals sign. */

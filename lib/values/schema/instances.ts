@@ -1,7 +1,7 @@
 /** Parses the value of an entry into the data that schemas validate. */
 import { isCollection, isNode, isPair, isScalar, visit } from 'yaml';
 import type { EntryType } from '../../contract/model.ts';
-import { isViolation } from '../fault.ts';
+import { isViolation } from '../violation.ts';
 import { readJson } from '../json.ts';
 import { composeYaml, type YamlDocument } from '../yaml.ts';
 

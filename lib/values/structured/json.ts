@@ -1,8 +1,8 @@
 /** Writes entries as JSON, with the content of JSON and YAML entries as data. */
 import { isNode, isScalar, visit } from 'yaml';
-import { isViolation } from '../fault.ts';
+import { isViolation } from '../violation.ts';
 import { formatJson } from '../format-json.ts';
-import { JSON_NUMBER } from '../plain-fault.ts';
+import { JSON_NUMBER } from '../plain-violation.ts';
 import { composeYaml, YAML_LEVELS_MAX } from '../yaml.ts';
 import type { ParsedEntry } from '../entry.ts';
 import type { Members, Tree } from './tree.ts';

@@ -1,6 +1,6 @@
 /** Writes entries as YAML, with the source of JSON and YAML entries in their places. */
 import { isCollection } from 'yaml';
-import { isViolation } from '../fault.ts';
+import { isViolation } from '../violation.ts';
 import { formatJson } from '../format-json.ts';
 import { composeYaml } from '../yaml.ts';
 import { yamlString } from '../yaml-text.ts';

@@ -3,7 +3,7 @@ import { isConfmanError } from '../../../lib/client/errors.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
 import { type PlanOptions as TypeOptions, type Typed, planEntry } from '../../../lib/changes/plan-import.ts';
-import { valueViolation } from '../../../lib/values/value-fault.ts';
+import { valueViolation } from '../../../lib/values/value-violation.ts';
 import { unreadableFile, unreadableOver } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
 import { COMMAND } from '../../libraries/config/command-name.ts';

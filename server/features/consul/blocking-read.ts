@@ -7,7 +7,7 @@ import { type Token, formatVersion, parseToken } from '../../../lib/contract/tok
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import type { ReadFacts } from '../../services/errors.ts';
-import type { PollTracker } from '../../services/streams/readers.ts';
+import type { PollTracker } from '../../services/streams/subscribers.ts';
 import type { PathWaits } from '../../services/streams/path-waits.ts';
 import { type PathFound, type PathQuery, readPaths } from './read-paths.ts';
 

@@ -1,5 +1,5 @@
 /** Routes of namespaces. */
-import { withSourcesHeader } from './tell-sources.ts';
+import { withSourcesHeader } from './sources-header.ts';
 import * as entries from '../../../lib/contract/schemas/entries.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { deleteNamespace } from './delete-namespace.ts';

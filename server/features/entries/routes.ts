@@ -10,7 +10,7 @@ import { type EntryRead, getEntry, getRevision } from './get-entry.ts';
 import { listDeleted } from './list-deleted.ts';
 import { listEntries } from './list-entries.ts';
 import { dryRunPut, putEntry } from './put-entry.ts';
-import { withSourcesHeader } from './tell-sources.ts';
+import { withSourcesHeader } from './sources-header.ts';
 import { restoreEntry } from './restore-entry.ts';
 import { searchEntries } from './search-entries.ts';
 import { dryRunBatch, writeBatch } from './write-batch.ts';

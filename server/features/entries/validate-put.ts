@@ -5,7 +5,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import type { ValueViolation } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/violation.ts';
 
 /** A put as the caller sent it. Its value has not been validated yet. */
 export interface PutInput extends Precondition {

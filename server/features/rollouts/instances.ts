@@ -7,7 +7,7 @@ import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine, RelayResponse } from '../../engine/types.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
-import type { Subscribers } from '../../services/streams/readers.ts';
+import type { Subscribers } from '../../services/streams/subscribers.ts';
 import { withConditions } from './conditions.ts';
 import type { Condition, ConnectedInstance, Observation, Report, Timers } from './observation.ts';
 

@@ -21,7 +21,7 @@ import { disambiguateActors } from '../audit/disambiguate-actors.ts';
 import { MovesFollower, PROGRESS_MS } from '../shards/move-events.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
 import { READERS_MS, ReadersFollower } from './reader-events.ts';
-import type { Subscribers } from '../../services/streams/readers.ts';
+import type { Subscribers } from '../../services/streams/subscribers.ts';
 import type { StatusFeed } from '../../services/streams/status-feed.ts';
 import { Alarm, type EventSink, type EventStream, type StreamEvent, framesOf } from '../../services/streams/stream-event.ts';
 import { type WatchInput, sinceToken, streamStart } from './watch.ts';

@@ -12,7 +12,7 @@ import { getEntry } from '../entries/get-entry.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { toEntry } from '../../services/rows.ts';
-import { type KnownSubscriber, type Subscribers, mergeSubscribers } from '../../services/streams/readers.ts';
+import { type KnownSubscriber, type Subscribers, mergeSubscribers } from '../../services/streams/subscribers.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
 /** Longest time that another node may take to respond. Nodes that take longer are named in the result. */

@@ -3,7 +3,7 @@ import type { ReadersEvent } from '../../../lib/contract/schemas/readers.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { listReaders } from './list-readers.ts';
-import type { Subscribers } from '../../services/streams/readers.ts';
+import type { Subscribers } from '../../services/streams/subscribers.ts';
 import type { Alarm, StreamEvent } from '../../services/streams/stream-event.ts';
 
 /** Shortest interval between two polls of all nodes, and between two events. */

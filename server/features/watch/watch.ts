@@ -12,7 +12,7 @@ import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
 import { type NeededGroups, groupsOfNamespace } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
-import type { Subscribers } from '../../services/streams/readers.ts';
+import type { Subscribers } from '../../services/streams/subscribers.ts';
 import type { EventSink, EventStream } from '../../services/streams/stream-event.ts';
 import { StreamOutdated, Subscription } from '../../services/streams/subscription.ts';
 import { throughLink } from '../../services/rules/links.ts';

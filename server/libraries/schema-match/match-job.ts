@@ -1,7 +1,7 @@
 /** Validates values against schemas within time limits. Runs on a value thread. */
 import { createContext, Script } from 'node:vm';
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { violationAt, type ValueViolation } from '../../../lib/values/fault.ts';
+import { violationAt, type ValueViolation } from '../../../lib/values/violation.ts';
 import { type CompiledSchema, compileSchema } from '../../../lib/values/schema/compile.ts';
 import { type Instance, instancesOf } from '../../../lib/values/schema/instances.ts';
 import { type Mismatch, MISMATCHES_MAX, mismatchesOf } from '../../../lib/values/schema/mismatches.ts';

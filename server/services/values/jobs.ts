@@ -1,8 +1,8 @@
 /** The work of the value threads. Arguments and results are plain data. */
 import type { EntryType } from '../../../lib/contract/model.ts';
-import type { ValueViolation } from '../../../lib/values/fault.ts';
+import type { ValueViolation } from '../../../lib/values/violation.ts';
 import type { SchemaLint } from '../../../lib/values/schema/compile.ts';
-import { valueViolation } from '../../../lib/values/value-fault.ts';
+import { valueViolation } from '../../../lib/values/value-violation.ts';
 import type { MatchJob, MatchResult } from '../../libraries/schema-match/match-job.ts';
 
 export type Job =

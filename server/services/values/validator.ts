@@ -1,7 +1,7 @@
 /** Validates values: the types of small ones on the calling thread, large ones and all schemas on other threads and within bounds. */
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { valueViolation } from '../../../lib/values/value-fault.ts';
-import type { ValueViolation } from '../../../lib/values/fault.ts';
+import { valueViolation } from '../../../lib/values/value-violation.ts';
+import type { ValueViolation } from '../../../lib/values/violation.ts';
 import type { SchemaLint } from '../../../lib/values/schema/compile.ts';
 import { ServiceError } from '../errors.ts';
 import type { MatchJob, MatchResult } from '../../libraries/schema-match/match-job.ts';

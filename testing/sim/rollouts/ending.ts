@@ -2,7 +2,7 @@
 import { REPORT_MS, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
 import type { Operator } from './operator.ts';
 import type { Program } from './program.ts';
-import type { Fleet, Guarantees } from './promises.ts';
+import type { Fleet, Guarantees } from './guarantees.ts';
 import { KEYS, SOURCE, describe, namespacesOf } from './scenario.ts';
 import { kernel } from './system/kernel.ts';
 

@@ -9,7 +9,7 @@ import { History } from './history.ts';
 import type { Instance, InstanceListener } from './instance.ts';
 import { Network, RECOVERY_MS } from './network.ts';
 import { Operator } from './operator.ts';
-import { type Fleet, Guarantees } from './promises.ts';
+import { type Fleet, Guarantees } from './guarantees.ts';
 import { checkRead, readAll } from './reads.ts';
 import { type Action, SETTLE_MS, type Scenario, type Target, describe } from './scenario.ts';
 import { Kernel, kernel } from './system/kernel.ts';

@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import { type SearchScope, searchQuery } from '@/components/entries/queries/search.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { SearchPage } from '@/components/search/search-page.tsx';
 
 interface Props {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isMap, isNode, isScalar, isSeq, visit } from 'yaml';
-import { isViolation, lineFinder } from '../../../../lib/values/fault.ts';
+import { isViolation, lineFinder } from '../../../../lib/values/violation.ts';
 import { withoutComments } from '../../../../lib/values/json.ts';
 import { composeYaml } from '../../../../lib/values/yaml.ts';
 import type { Change } from '../../plan/plan.ts';

@@ -5,7 +5,7 @@ import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { deletedQuery } from '@/components/entries/queries/history.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { DeletedPage } from '@/components/history/deleted-page.tsx';
 
 interface Props {

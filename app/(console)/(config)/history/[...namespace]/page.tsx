@@ -3,7 +3,7 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { changesQuery, historyQuery } from '@/components/entries/queries/history.ts';

@@ -4,7 +4,7 @@ import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/reader.ts';
+import { serverApi } from '@/app/_server/server-api.ts';
 import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
 import { entriesQuery } from '@/components/entries/queries/entries.ts';
 import { namespaceQuery } from '@/components/shell/queries/namespaces.ts';

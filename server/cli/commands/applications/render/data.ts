@@ -1,7 +1,7 @@
 /** Converts values for templates. JSON and YAML become data, and numbers keep their original digits. */
 import { type Comparable, Drop } from 'liquidjs';
 import { type Scalar, parseAllDocuments, visit } from 'yaml';
-import { JSON_NUMBER } from '../../../../../lib/values/plain-fault.ts';
+import { JSON_NUMBER } from '../../../../../lib/values/plain-violation.ts';
 import { yamlString } from '../../../../../lib/values/yaml-text.ts';
 import { stringify } from '../../../yaml.ts';
 import type { Setting } from '../subscription/settings.ts';

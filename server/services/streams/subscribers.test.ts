@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatToken } from '../../../lib/contract/token.ts';
-import { Subscribers } from './readers.ts';
+import { Subscribers } from './subscribers.ts';
 
 test('a subscriber is counted once, by what its furthest stream was sent, and forgotten some time after it has disconnected', () => {
   let now = 0;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { EntryType } from '../contract/model.ts';
-import { valueViolation } from './value-fault.ts';
+import { valueViolation } from './value-violation.ts';
 
 const positionOf = (type: EntryType, value: string): string => {
   const violation = valueViolation(type, value);

@@ -1,6 +1,6 @@
 import type { EntryType } from '../contract/model.ts';
-import type { ValueViolation } from './fault.ts';
-import { plainViolation } from './plain-fault.ts';
+import type { ValueViolation } from './violation.ts';
+import { plainViolation } from './plain-violation.ts';
 import { yamlViolation } from './yaml.ts';
 
 /** Returns what is wrong with a value for its type; null for a valid one. Shared by nodes, command line and console. */

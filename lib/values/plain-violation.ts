@@ -1,6 +1,6 @@
 /** Checks values of every type but YAML, whose parser is too large for the console's first load. */
 import type { EntryType } from '../contract/model.ts';
-import { type ValueViolation, violationAt } from './fault.ts';
+import { type ValueViolation, violationAt } from './violation.ts';
 import { readJson } from './json.ts';
 
 export const JSON_NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;

@@ -12,7 +12,7 @@ import {
   readingCookieName,
   tokenCookieName,
 } from '@/components/shell/reads/token-cookie.ts';
-import type { ConsoleApi } from '@/components/shell/queries/reader.ts';
+import type { ConsoleApi } from '@/components/shell/queries/console-api.ts';
 import { apiFetch } from './api-fetch.ts';
 import { nodeHandle } from './node-handle.ts';
 
