@@ -240,11 +240,11 @@ export class Permits {
   }
 
   /** Whether a candidate was withdrawn between the permit and the switch. The permit must not cover other values, which may be held. */
-  #isObsolete({ from, to, failing }: Switch): boolean {
+  #isObsolete({ from, to, uses, failing }: Switch): boolean {
     if (this.#permit === null || failing === true) return false;
     const { origin, target } = this.#permit;
-    const parts = pacedParts({ from, to });
-    const offered = parts.map(({ candidate }) => candidate);
+    const parts = pacedParts({ from, to, uses });
+    const offered = pacedParts({ from, to }).map(({ candidate }) => candidate);
     const isNewReturn = parts.some(({ leaves }) => leaves !== undefined && target.namespaces.every((part) => part.leaves !== leaves));
     const isUnused = from.every((snapshot, at) => snapshot === origin[at]);
     return isUnused && (isNewReturn || target.namespaces.some(({ candidate }) => candidate !== undefined && !offered.includes(candidate)));
