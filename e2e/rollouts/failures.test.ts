@@ -22,6 +22,9 @@ beforeAll(async () => {
 });
 afterAll(async () => store.remove());
 
+/** Less of the bake than this remains when a fault begins, so more shows that it has started over. */
+const PART_MS = (BAKE_S - 15) * 1000;
+
 /** Each fault resolves with whether the bake has to start over. */
 const FAULTS: Readonly<Record<string, (cluster: RealCluster) => Promise<boolean>>> = {
   'the death of the leader': async (cluster) => {
@@ -50,7 +53,7 @@ const FAULTS: Readonly<Record<string, (cluster: RealCluster) => Promise<boolean>
 };
 
 test.concurrent.for(Object.entries(FAULTS))(
-  '%s causes no rollback, and an interrupted bake goes on afterwards',
+  '%s causes no rollback, and an interrupted bake starts over',
   async ([name, fault], { expect, onTestFinished }) => {
     const cluster = await RealCluster.start({
       proxied: name.includes('partition'),
@@ -61,10 +64,9 @@ test.concurrent.for(Object.entries(FAULTS))(
     fleet.run(2);
     await fleet.connected();
     await fleet.start('better', { stages: [100], bake: `${BAKE_S}s` });
-    await fleet.until(({ bakeRemainingMs }) => bakeRemainingMs !== null);
+    await fleet.until(({ bakeRemainingMs }) => (bakeRemainingMs ?? Infinity) < PART_MS);
     const startsOver = await fault(cluster);
-    // Both outages outlast the bake, so none of it would remain if they counted.
-    const resumed = startsOver ? await fleet.until(({ bakeRemainingMs }) => (bakeRemainingMs ?? 0) > 0) : null;
+    const resumed = startsOver ? await fleet.until(({ bakeRemainingMs }) => (bakeRemainingMs ?? 0) > PART_MS) : null;
     const { status } = await fleet.until();
     expect({ bakesAgain: resumed?.state === 'running', status, starts: fleet.starts }).toEqual({
       bakesAgain: startsOver,

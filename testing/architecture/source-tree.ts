@@ -28,7 +28,7 @@ export function isTest(path: string): boolean {
   return (
     /\.test\.tsx?$|-suite\.ts$|\/testing\.ts$|\/(?:testing|fixtures|testdata)\//.test(path) ||
     path.startsWith('e2e/') ||
-    path.startsWith('testing/sim/')
+    /^testing\/(?:sim|harness)\//.test(path)
   );
 }
 
