@@ -17,7 +17,7 @@ import { NodeVersion, StatusBars, StatusButton } from './cluster/live-status.tsx
 const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
 const RestoredNotice = optionalPart(async () => (await import('./shell/reads/restored-notice.tsx')).RestoredNotice);
 
-/** Frame of every page: the bar, the strip and important notices. */
+/** Frame of every page: the top bar, the status bars and important notices. */
 export function ConsoleFrame({ children }: { readonly children: ReactNode }): ReactElement {
   const { dropped, dismissDropped, api } = useConsole();
   const [paletteOpen, setPaletteOpen] = useState(false);

@@ -32,7 +32,7 @@ const vitest = (name, title, needs, minutesMax) => ({
 });
 
 /**
- * The build that the stages which start nodes depend on. The stages between it and the first of those run while it is made.
+ * The build, needed by the stages that start nodes. The stages between it and the first of those run while it is made.
  * @type {Stage}
  */
 export const BUILD = {

@@ -111,10 +111,7 @@ function OperationView({ operation, document }: { readonly operation: Operation;
 
 const subscribeToNothing = (): (() => void) => () => undefined;
 
-/**
- * Returns the address of this console. The server does not know under which address it is reached, so its render contains the name of a
- * variable instead.
- */
+/** Returns the address of this console. The server does not know under which address it is reached, so its render uses an empty origin. */
 function useOrigin(): string {
   return useSyncExternalStore(
     subscribeToNothing,

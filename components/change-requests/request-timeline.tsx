@@ -33,7 +33,7 @@ export function Comment({ step: { actor, time, text } }: { readonly step: Step }
   );
 }
 
-/** Everything that has happened to a change request, oldest first. Comments on its present changes stand beside those. */
+/** Everything that has happened to a change request, oldest first. Comments on its present changes are shown next to those changes. */
 export function RequestTimeline({ request: { steps, changes, plan, iteration } }: { readonly request: ChangeRequest }): ReactElement {
   const planned = plan === undefined ? undefined : steps.findLast(({ kind }) => kind === 'auto-publish');
   const startsRollout = ({ step }: Step): boolean =>

@@ -98,7 +98,7 @@ function ResolvedChanges({ request }: Pick<RequestProps, 'request'>): ReactEleme
   );
 }
 
-/** An error about a missing leader ends with the outage. */
+/** Shows the error of a step. An error about a missing leader disappears when the outage ends. */
 export function StepError({ error }: Pick<StepState, 'error'>): ReactElement | null {
   const isDown = useLive().status?.cluster.verdict === 'unavailable';
   const [ofOutage, setOfOutage] = useState<Error | null>(null);

@@ -17,7 +17,7 @@ import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { editOf } from './change-edits.ts';
 
-/** Most related requests that are read and listed. */
+/** Maximum number of related requests that are read and listed. */
 const RELATED_MAX = 20;
 
 const isSame = (a: RequestName, b: RequestName): boolean => a.namespace === b.namespace && a.number === b.number;
@@ -51,7 +51,7 @@ interface Relations {
   readonly resolution: Resolution;
   /** Links to the related requests. */
   readonly notices: ReactElement;
-  /** Without the lines that the links replace. */
+  /** The request's description, without the lines that the links replace. */
   readonly description: string;
 }
 

@@ -46,7 +46,7 @@ export function LagBar({ node, isFromLeader }: { readonly node: string; readonly
       </section>
     );
   return (
-    // The notice of a read that waits makes the same offer.
+    // Hidden while a waiting read shows its notice, which also offers to read from the leader.
     <section aria-label="Outdated pages" className={`${BAR} [body:has([data-waiting])_&]:hidden`}>
       <output>{node} is behind, so its pages may be outdated.</output>
       <Button size="sm" disabled={!hydrated} onClick={() => switchToLeader.mutate()}>

@@ -112,7 +112,7 @@ function minutesAgoLabel(minutes: number): string {
   return minutes === 0 ? 'now' : `−${formatNumber(minutes)} min`;
 }
 
-/** Beside an axis, where there is no room for many digits. */
+/** Formats an axis label, which has no room for many digits. */
 function tickLabel(n: number, unit: string): string {
   return unit !== '' ? latencyText(n) : n < 1000 ? `${n}` : `${n / 1000} k`;
 }

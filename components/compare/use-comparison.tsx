@@ -34,7 +34,7 @@ interface Side extends Pick<ReadNoticesProps, 'state' | 'queryKey'> {
   readonly error: Error | null;
 }
 
-/** Reads what programs get, all layers at once. A restore concerns own entries only. */
+/** Reads one side with its inherited values, as clients get it. For a restore, it reads only the namespace's own entries. */
 function useSide(namespace: string, at: string | null, times: boolean): Side {
   const { api } = useConsole();
   const [sources = [], mayRead] = [usePolicies().get(namespace)?.inherits, useMayRead()];

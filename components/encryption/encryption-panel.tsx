@@ -53,7 +53,7 @@ const SCRUB_STATE_LABELS = {
 const KEY_TONES = { active: 'ok', 'in-use': 'warn', unused: 'neutral' } as const;
 const SCRUB_TONES = { done: 'ok', queued: 'neutral', copying: 'accent', 'cleaning-log': 'accent', blocked: 'bad' } as const;
 
-/** Keys, and the progress of rewrites, purges and scrubs. An unencrypted cluster has the last two as well. */
+/** Keys, and the progress of rewrites, purges and scrubs. An unencrypted cluster has purges and scrubs as well. */
 export function EncryptionPanel(): ReactElement {
   const { data: status, error } = useQuery(encryptionQuery(useConsole().api));
   if (status === undefined || error !== null)

@@ -35,7 +35,7 @@ const SERVICE_TABS: readonly Tab[] = ['Keys', 'History', 'Clients', 'Settings'];
 interface PathHeaderProps {
   readonly path: string;
   readonly current: Tab;
-  /** Those of a service; undefined for a namespace. */
+  /** Environments of a service; undefined for a namespace. */
   readonly environments?: readonly string[] | undefined;
 }
 

@@ -16,7 +16,7 @@ import type { Pair } from './restore-plan.ts';
 import { PurgedNotice } from '../restricted/purged.tsx';
 import { RestrictedValue } from '../restricted/restricted-value.tsx';
 
-/** One side of a comparison; null for the time before the first revision. */
+/** One side of a comparison; `nothing` for the time before the first revision. */
 export type Side =
   | { readonly kind: 'revision'; readonly revision: Revision }
   | { readonly kind: 'nothing' }
@@ -35,7 +35,7 @@ export interface ComparisonProps {
   readonly onPair: (change: Partial<Pair>) => void;
   /** Restores the revision on the right; null if it cannot be restored, or the user may not do this. */
   readonly onRestore: (() => void) | null;
-  /** Likewise for a purge. */
+  /** Purges the revision on the right; null if it cannot be purged, or the user may not do this. */
   readonly onPurge: (() => void) | null;
 }
 

@@ -50,7 +50,7 @@ export function sortKeys(all: readonly ApiKey[], nowMs: number): readonly ApiKey
   return all.toSorted((a, b) => Number(isInForce(b, nowMs)) - Number(isInForce(a, nowMs)) || byName(a.name, b.name));
 }
 
-/** Reads namespaces from a text, separated by white space or commas. Each is returned once. */
+/** Reads names of namespaces or groups from a text, separated by white space or commas. Each is returned once. */
 export function scopeOf(text: string): readonly string[] {
   return [...new Set(text.match(/[^\s,]+/g))];
 }

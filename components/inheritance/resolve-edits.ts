@@ -7,7 +7,7 @@ import { type LinkedEntry, ResolvedMasking } from '../../lib/contract/resolved-m
 
 /** An edit as a review shows it. A side without an own entry has the inherited value, so it must never be written. */
 export interface ShownEdit extends Edit {
-  /** Names the source of that value. */
+  /** Names the source of the inherited value. */
   readonly origin?: string | undefined;
 }
 

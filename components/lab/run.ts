@@ -94,7 +94,7 @@ export function groupOf(version: string): string {
   return parseToken(ownVersion(version))[0]?.group ?? DEFAULT_GROUP;
 }
 
-/** Returns a version without its history, in the form that people compare. */
+/** Returns the log index of a version. */
 export function indexOf(version: string): number {
   const own = ownVersion(version);
   return Number(own.slice(own.lastIndexOf(':') + 1));

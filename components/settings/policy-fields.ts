@@ -193,7 +193,7 @@ export interface Merged {
   readonly policy: Policy;
   /** Fields whose text differs from the stored one. */
   readonly changed: readonly FieldName[];
-  /** Those of them that somebody else has changed too. */
+  /** The changed fields that somebody else has changed too. */
   readonly conflicts: readonly FieldName[];
   readonly errors: Readonly<Partial<Record<FieldName, string>>>;
 }

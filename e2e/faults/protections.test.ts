@@ -11,7 +11,7 @@ import { until } from '../../testing/harness/until.ts';
 
 /** Too large for the schema. It is the first revision of `db/pin`, and what each entry point tries to write. */
 const PIN = '7654321';
-/** More keys than a protected namespace allows to delete at once. */
+/** More keys than may be deleted at once in a protected namespace. */
 const OTHERS = Array.from({ length: 11 }, (_, at) => `n${at}`);
 
 const PROTECTIONS = {

@@ -29,7 +29,7 @@ export async function expectUsable(page: Page, { inLight }: (typeof SCREENS)[num
 }
 
 /**
- * Checks a page, or at a part of it, in all of `SCREENS`. What a page shows follows the width of its window, so it is loaded only once.
+ * Checks a page, or a part of it, in all of `SCREENS`. What a page shows follows the width of its window, so it is loaded only once.
  * Afterwards the window has the size of the phone.
  *
  * @param comparison of two texts, which is drawn again in other columns when the width changes

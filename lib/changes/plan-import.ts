@@ -28,7 +28,7 @@ export interface PlanOptions {
   readonly inferTypes?: boolean | undefined;
   /** Chooses the types of existing entries as if they were new. */
   readonly retype?: boolean | undefined;
-  /** The same for these keys only. */
+  /** Like `retype`, but only for the listed keys. */
   readonly retypeKeys?: readonly string[] | undefined;
 }
 

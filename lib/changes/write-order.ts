@@ -16,7 +16,7 @@ export interface Precedence {
 export interface WriteOrder {
   /** By namespace, those that have to be written before it. */
   readonly after: ReadonlyMap<string, ReadonlySet<string>>;
-  /** What contradicts that order. */
+  /** The precedences that contradict `after`. */
   readonly unmet: readonly Precedence[];
 }
 

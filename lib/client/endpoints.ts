@@ -6,7 +6,7 @@ const coolDownMs = 5000;
 /** Shortest time between two checks of the first endpoint. Jitter adds as much, so that clients do not return together. */
 const recheckMs = 15_000;
 
-/** How often that time doubles while returns fail. */
+/** How often `recheckMs` doubles while returns to the first endpoint fail. */
 const doublingsMax = 6;
 
 export class Endpoints {

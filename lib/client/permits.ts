@@ -80,7 +80,7 @@ export class Permits {
   #released: { readonly target: Target; readonly atMs: number } | null = null;
   /** The switch that `fail` has reported, until the next one. */
   #failed: Target | null = null;
-  /** Its digest, which outlasts later switches, because those values may still be held. */
+  /** The digest of the failed switch. It outlasts later switches, because those values may still be held. */
   #failedDigest: string | undefined;
   #delay: Delay | null = null;
   #pending: readonly PendingWrite[] = [];

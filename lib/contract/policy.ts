@@ -89,7 +89,7 @@ export interface PolicyInForce {
   readonly colour: InForce<PolicyColour> | null;
   /** Paths whose policies protect the namespace; empty if it is not protected. */
   readonly protectedBy: readonly string[];
-  /** Patterns of own keys, those of the nearest policy first. */
+  /** Patterns of environment-specific keys, those of the nearest policy first. */
   readonly own: readonly InForce<string>[];
   readonly secret: readonly InForce<string>[];
   /** Absent if no policy restricts keys. */

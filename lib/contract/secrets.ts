@@ -46,7 +46,7 @@ interface Maskable {
   readonly secret?: boolean | undefined;
 }
 
-/** Whether enough of a value does not consist of words, as in hexadecimal and Base64 text. */
+/** Whether enough of a value is made of non-words, as in hexadecimal and Base64 text. */
 function looksRandom(value: string): boolean {
   const parts = value.slice(0, 256).split(/[-_./:,"{}[\]\s]+/);
   return parts.filter((part) => part.length > 2 && !WORDS.test(part)).join('').length >= RANDOM_CHARS_MIN;

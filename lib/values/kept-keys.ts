@@ -7,7 +7,7 @@ export interface KeptPattern {
   readonly line?: number | undefined;
 }
 
-/** It has the form of a commented-out assignment, so it never becomes a description. */
+/** The comment has the form of a commented-out assignment, so it never becomes a description. */
 const COMMENT = /^\ufeff?[ \t]*(?:[#;!]|\/\/)[ \t]*confman-keep[ \t]*=(.*)$/;
 
 /** Adds keys to an exported document; null for plain JSON, which has no place for them that other programs accept. */

@@ -5,7 +5,7 @@ import type { Shape } from './shape.ts';
 /** The form of Spring's own property names, in which `a.b: 1` and `a: {b: 1}` are the same. */
 export const SPRING_SHAPE: Shape = { separator: '.', lists: 'brackets' };
 
-/** These match canonical names. `spring.profiles` is the condition of versions before 2.4. */
+/** The next three constants match canonical names. `spring.profiles` is the condition of versions before 2.4. */
 const ON_PROFILE = /^spring\.(?:config\.activate\.onprofile|profiles)(?:\[\d+\])?$/;
 const ON_PLATFORM = 'spring.config.activate.oncloudplatform';
 const ADDS_PROFILES = /^spring\.profiles\.(?:include|group\.([^[]+))(?:\[\d+\])?$/;

@@ -18,7 +18,8 @@ export function unreadableFile(text: string): string | null {
 }
 
 /**
- * The same for a file that is imported over an entry. One that holds an encrypted file already does so on purpose, and so may a new one.
+ * Like `unreadableReason`, for a file that is imported over an entry. An entry that holds an encrypted file already does so on purpose, and
+ * so may a new one.
  *
  * @param isStrict whether an encrypted file is refused for a new entry too, as a pointer always is
  */

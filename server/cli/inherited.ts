@@ -41,7 +41,10 @@ export async function readLayers(client: ConfmanClient, namespace: string, optio
   return { sources: [...new Set(entries[1].map((entry) => entry.namespace))], entries: entries.toReversed().flat() };
 }
 
-/** @param meta of a list of its entries. Another group than `default` may respond before its node knows of a link */
+/**
+ * Whether a namespace inherits from others.
+ * @param meta from a list of its entries. A group other than `default` may respond before its node knows of a link
+ */
 export async function hasSources(client: ConfmanClient, namespace: string, meta: AnswerMeta, read: ReadOptions): Promise<boolean> {
   if (meta.inherits !== undefined || meta.replicas[0]?.group === DEFAULT_GROUP) return meta.inherits !== undefined;
   return (await readLayers(client, namespace, { ...read, key: '_', restricted: 'omit' })).sources.length > 0;
@@ -56,7 +59,7 @@ async function ownEntry(client: ConfmanClient, namespace: string, key: string, r
   }
 }
 
-/** Whether the node is later than version 0.4.0, which has shared values but not this. */
+/** Whether the node is later than version 0.4.0, which has shared values but cannot list layers. */
 export async function listsLayers(client: ConfmanClient, namespace: string, read: ReadOptions): Promise<boolean> {
   try {
     return (await client.inheritance.list(namespace, { ...read, key: '_', values: false, layers: true })).data.sources !== undefined;
@@ -91,7 +94,7 @@ export async function failWithSource(
   throw key === undefined ? error : withHint(error, `${namespace} inherits ${printable(key)} from ${origins.get(key)}`);
 }
 
-/** The sources that have some keys, for the message after a write. That has succeeded, so this never fails. */
+/** The sources that have some keys, for the message after a write. The write has succeeded, so this never fails. */
 export async function inheritedOrigins(
   { client, read, output }: Connection,
   namespace: string,

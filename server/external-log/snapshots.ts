@@ -174,7 +174,7 @@ export class Snapshots implements ScrubbedLog {
 /**
  * Puts a copy of a state into the store, in parts. The descriptor is written last, and makes the snapshot valid.
  *
- * @param draw random text that distinguishes copies of the same position
+ * @param suffix random text that distinguishes copies of the same position
  * @returns null if the store has another history by now
  */
 export async function putSnapshot(

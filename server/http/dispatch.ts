@@ -100,7 +100,7 @@ function callOf(request: ApiRequest, reply: ApiReply, caller: Caller | null, rou
   return {
     principal: caller?.principal ?? NOBODY,
     requestId: request.id,
-    // These requests depend on no earlier write, and a token could make them wait for a newer registry.
+    // Requests that fall back to remote reads depend on no earlier write, and a token could make them wait for a newer registry.
     consistency: fallback?.action === 'read-remotely' ? { ...consistency, token: [] } : consistency,
     fallback,
     disconnectSignal: disconnectSignal(reply),

@@ -1,7 +1,8 @@
 import type { PageApi } from './handle.ts';
 
 /**
- * Returns an API that is loaded by its first request. Most nodes are never asked for a page, and it takes as long to load as all pages.
+ * Returns an API that is loaded by its first request. Most nodes are never asked for a page, and the API takes as long to load as all
+ * pages.
  *
  * @param onFailed called once if it cannot be loaded. Every request then fails, until the thread is started again.
  */

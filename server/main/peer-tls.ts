@@ -46,7 +46,7 @@ export interface PeerCertificatesOptions {
 /** Loads renewed certificates while the node runs. */
 export class PeerCertificates {
   readonly #options: PeerCertificatesOptions;
-  /** Certificates in force, if other nodes accept that of this one. */
+  /** Certificates in force, if other nodes accept this node's certificate. */
   #validTls: PeerTls | null = null;
   #work: Promise<void>;
   #retryTimer: NodeJS.Timeout | undefined;

@@ -27,7 +27,10 @@ function isApiPath(url: string): boolean {
   return url.startsWith('/api/') || url === '/api' || url.startsWith('/v1/') || /^\/(health|metrics)([/?]|$)/.test(url);
 }
 
-/** Whether Next can read a target. To any other it answers 500 before one of our routes sees it, so the API answers instead. */
+/**
+ * Whether Next can decode a request target. If it cannot, it responds with 500 before our routes see the request, so the API responds
+ * instead.
+ */
 function isReadable(url: string): boolean {
   if (url === '*') return false;
   try {

@@ -12,7 +12,9 @@ import { readKeyFile } from '../libraries/encryption/key-file.ts';
 
 export interface ThreadsOptions {
   readonly settings: NodeSettings;
-  /** It outlives a restart within the process, because it may hold the last copy of a key. If it is empty, the key file is loaded. */
+  /**
+   * The keyring outlives a restart within the process, because it may hold the last copy of a key. If it is empty, the key file is loaded.
+   */
   readonly keyring: Keyring;
   readonly secret: string;
   readonly seedKeyHash: string;

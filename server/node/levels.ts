@@ -12,13 +12,13 @@ export class ProgramTooOldError extends Error {
   override readonly name = 'ProgramTooOldError';
 }
 
-/** Levels to name in a handshake. A program that does not know the cluster's level is refused. */
+/** Command levels to name in a handshake. A program that does not know the cluster's level is refused. */
 export function advertisedLevels(clusterLevel: number | null): Pick<Hello, 'levelMin' | 'levelMax'> {
   return { levelMin: Math.max(COMMAND_LEVEL_MIN, clusterLevel ?? COMMAND_LEVEL_MIN), levelMax: COMMAND_LEVEL_MAX };
 }
 
 /**
- * The highest level that all members know.
+ * The highest command level that all members know.
  *
  * @returns null while a member is away, because it may come back with another program
  */

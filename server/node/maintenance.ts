@@ -19,7 +19,7 @@ export interface MaintenanceOptions {
   readonly seedKeyHash: string | null;
   readonly encryption?: EncryptionReporter | undefined;
   readonly retention: { readonly revisionsPerKey: number; readonly revisionsMs: number; readonly auditMs: number };
-  /** Returns the highest level that all members know; null while that is unknown. */
+  /** Returns the highest command level that all members know; null while that is unknown. */
   readonly commonLevel: () => number | null;
   readonly logger: Logger;
 }
@@ -102,7 +102,7 @@ export class Maintenance {
     });
   }
 
-  /** Raises the level once every member runs a program that knows the next one. */
+  /** Raises the command level once every member runs a program that knows the next one. */
   #raiseLevel(): void {
     const { groups, group, runtime, commonLevel, logger } = this.#options;
     if (this.#raising || this.#seeding || runtime.monotonicMs() < this.#nextRaiseMs || !this.#leads()) return;

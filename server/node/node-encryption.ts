@@ -7,7 +7,7 @@ import type { EncryptionState } from '../state/types.ts';
 /** Returns undefined while the node has no key and has never had to scrub. */
 export type EncryptionReporter = () => NodeEncryption | undefined;
 
-/** @param state that of `default`; undefined if this node has no replica of it in service */
+/** @param state the encryption state of `default`; undefined if this node has no replica of it in service */
 export function encryptionReasons(node: string, report: NodeEncryption | undefined, state: EncryptionState | undefined): readonly Reason[] {
   const loaded = report?.keyIds ?? [];
   const reasons = (state === undefined ? [] : missingKeyIds(state, loaded)).map((id) => ({

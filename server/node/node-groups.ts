@@ -3,7 +3,7 @@ import type { StateMachine } from '../state/types.ts';
 import type { ReplicaView } from './node-services.ts';
 import type { Proposal } from './proposal-queue.ts';
 
-/** Reason why applying is paused: fault injection, the rest of a checkpoint is being copied, or disk space is short. */
+/** Reason why applying is paused: a fault is injected, the rest of a checkpoint is being copied, or disk space is short. */
 export type PauseReason = 'lab' | 'checkpoint' | 'disk';
 
 /** Control over applying the committed entries of one group. */

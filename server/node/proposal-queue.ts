@@ -17,7 +17,7 @@ export interface Proposal {
   readonly frees: boolean;
   /** Whether the proposal came from another node. It is not forwarded again then. */
   readonly forwarded: boolean;
-  /** Whether the command raises the cluster to its own level, which the leader has found that all members know. */
+  /** Whether the command raises the cluster to the command level that it carries, which the leader has found that all members know. */
   readonly raisesLevel?: boolean | undefined;
   settle(outcome: ProposeOutcome | { readonly kind: 'not-leader'; readonly leader: null }): void;
 }

@@ -141,7 +141,7 @@ function keyHolders(nodes: readonly NodeRow[], reasons: readonly Reason[]): numb
   return nodes.filter(({ id, state }) => state === 'live' && !keyless.has(id) && !unaware.has(id)).length;
 }
 
-/** It only informs, because enabling encryption passes through this state during a rolling restart. */
+/** This reason only informs, because enabling encryption passes through this state during a rolling restart. */
 function unusedKeyReasons(input: StatusInput, groups: readonly GroupStatus[]): readonly Reason[] {
   const reports = freshReports(input);
   const known = new Set(reports.map(({ isEncrypted }) => isEncrypted));

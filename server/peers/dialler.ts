@@ -43,7 +43,7 @@ export class Dialler {
     this.#timer = null;
   }
 
-  /** Tries again after a connection was lost. If it had lasted for a while, the pauses start with the shortest again. */
+  /** Resets the backoff if the lost connection had lasted for a while. */
   lost(lastedMs: number): void {
     if (lastedMs >= this.#options.limits.reconnectMsMax) this.#attempts = 1;
   }

@@ -77,7 +77,7 @@ export function decodeHello(bytes: Uint8Array): WireHello {
   };
 }
 
-/** The highest level that both nodes speak; null if there is none. */
+/** The highest command level that both nodes speak; null if there is none. */
 export function commonLevel(ours: Hello, theirs: Hello): number | null {
   const level = Math.min(ours.levelMax, theirs.levelMax);
   return level >= Math.max(ours.levelMin, theirs.levelMin) ? level : null;

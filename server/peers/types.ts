@@ -73,7 +73,7 @@ export interface RemotePeer {
   readonly name: string;
   /** Hello of the peer when it connected. Later changes show after the next handshake (`reconnect`). */
   readonly hello: Hello;
-  /** Highest level that both sides speak. */
+  /** Highest command level that both sides speak. */
   readonly level: number;
 }
 

@@ -45,7 +45,7 @@ export function requireMayGrant(services: Services, principal: Principal, how: s
   const limitMs = expiryOf(services, principal);
   if (limitMs === null) return;
   if (vouched !== undefined) {
-    // No rule can have `manageRules` before this level, so a pipeline keeps working until it can be allowed to.
+    // No rule can have `manageRules` before this command level, so a pipeline keeps working until it can be allowed to.
     if (services.engine.view(CLUSTER_GROUP).level < IDENTITY_LEVEL) return;
     if (services.accessRules.inForce().some((rule) => rule.manageRules === true && matchesRule(rule, vouched.issuer, vouched.claims)))
       return;

@@ -39,7 +39,7 @@ export class LateCredentials {
   readonly #authenticator: Authenticator;
   /** Number of unknown API keys that wait, by the source of their requests. */
   readonly #waiting = new Map<string, number>();
-  /** Their outcomes by hash, which parallel requests of one client share. */
+  /** Outcomes of the waiting API keys by hash, which parallel requests of one client share. */
   readonly #keys = new Map<string, Outcome>();
 
   constructor(routing: Pick<Routing, 'engine' | 'lag' | 'rules'>, authenticator: Authenticator) {
@@ -114,7 +114,7 @@ export class LateCredentials {
       : found;
   }
 
-  /** The leader's side. */
+  /** Authenticates a claim that another node has sent to this one, its leader. */
   respond(body: RelayRequest['body']): RelayResponse {
     const { engine, rules } = this.#routing;
     const { claim, index } = JSON.parse(Buffer.from(body ?? []).toString()) as { readonly claim: Claim; readonly index: number };

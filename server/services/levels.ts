@@ -4,7 +4,7 @@ import type { WaitOptions, WaitOutcome } from '../engine/types.ts';
 import type { Call } from './call.ts';
 import type { Sources } from './settings.ts';
 
-/** The parts of `Services` that show whether a level is about to rise. */
+/** The parts of `Services` that show whether a command level is about to rise. */
 export interface LevelSources {
   readonly engine: {
     view(group: string): { readonly level: number; readonly appliedIndex: number };
@@ -22,8 +22,8 @@ async function runsOtherVersion(engine: LevelSources['engine'], version: string)
 }
 
 /**
- * Waits for a group of this node to reach a level, unless a member is known to run another version: once all are connected and run this one,
- * the leader raises the level within a second. A new cluster has to rise as well.
+ * Waits for a group of this node to reach a command level, unless a member is known to run another version: once all are connected and run
+ * this one, the leader raises the level within a second. A new cluster has to rise as well.
  *
  * @returns whether the group has the level
  */

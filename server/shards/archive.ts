@@ -19,7 +19,7 @@ export interface ArchivedEvent {
   readonly count: number | null;
   readonly message: string;
   readonly requestId: string;
-  /** Id of the person, key or workload; null if unknown, and below level 3. */
+  /** Id of the person, key or workload; null if unknown, and below command level 3. */
   readonly actorId: string | null;
   /** Revision that the event is about; null if there is none or it has expired. A deletion has neither hash nor value. */
   readonly revision: {
@@ -27,7 +27,7 @@ export interface ArchivedEvent {
     readonly deleted: boolean;
     readonly hash: number | null;
     readonly value: string | null;
-    /** The encrypted value in base64, in place of `value`. From level 5 on. */
+    /** The encrypted value in base64, in place of `value`. From command level 5 on. */
     readonly envelope?: string | undefined;
   } | null;
 }

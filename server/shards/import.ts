@@ -24,9 +24,11 @@ export interface RevisionImport {
   readonly message: string;
   readonly hash: number | null;
   readonly value: string | null;
-  /** The encrypted value in base64, in place of `value`. From level 5 on. */
+  /** The encrypted value in base64, in place of `value`. From command level 5 on. */
   readonly envelope?: string | undefined;
-  /** Numbers of the changes that created the entry and last changed it. Only its newest revision has them, and only from level 3 on. */
+  /**
+   * Numbers of the changes that created the entry and last changed it. Only its newest revision has them, and only from command level 3 on.
+   */
   readonly changes: { readonly created: number; readonly last: number } | null;
 }
 
@@ -41,7 +43,7 @@ export interface NamespaceImport {
     readonly updatedAtMs: number;
     readonly origin: Origin;
     readonly entries: number;
-    /** Number of the last change of an entry; null if unknown, and below level 3. */
+    /** Number of the last change of an entry; null if unknown, and below command level 3. */
     readonly lastChange: number | null;
     readonly changedMs: number | null;
   } | null;
@@ -52,7 +54,7 @@ export interface RecordImport {
   readonly kind: 'record';
   readonly scope: string;
   readonly request: string;
-  /** Namespace that the request was about; null if the record does not say. */
+  /** Namespace that the request was about; null if the record does not name one. */
   readonly namespace: string | null;
   readonly origin: Origin;
   readonly stampMs: number;
@@ -62,7 +64,7 @@ export interface RecordImport {
 
 export type Cell = string | number | null | { readonly base64: string };
 
-/** A row of any table that is declared to move with its namespace. From level 4 on. */
+/** A row of any table that is declared to move with its namespace. From command level 4 on. */
 export interface TableRowImport {
   readonly kind: 'row';
   readonly table: string;

@@ -31,7 +31,7 @@ export const meta = sqliteTable('meta', {
    * key. In `default` it is the epoch itself. 0 if there is none.
    */
   guard: integer('guard').notNull(),
-  /** Number of the last change of entries; 0 below level 3. */
+  /** Number of the last change of entries; 0 below command level 3. */
   lastChange: integer('last_change').notNull(),
   /** Number that every entry's last change has at least. The first command of level 3 sets it, and every restore. */
   changeFloor: integer('change_floor').notNull(),
@@ -77,7 +77,7 @@ export const audit = sqliteTable(
   {
     id: integer('id').primaryKey(),
     ...auditEvent,
-    /** Id of the key, person or workload; empty for the system, null from before level 3. */
+    /** Id of the key, person or workload; empty for the system, null from before command level 3. */
     actorId: text('actor_id'),
   },
   (t) => [index('audit_by_hlc').on(t.hlc)],

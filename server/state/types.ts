@@ -87,8 +87,8 @@ export interface Command {
    */
   readonly idempotency: { readonly scope: string; readonly request: string } | null;
   /**
-   * Rules epoch under which the proposer validated the command; 0 by default, and below level 3. A group that has received a later one
-   * refuses the command.
+   * Rules epoch under which the proposer validated the command; 0 by default, and below command level 3. A group that has received a later
+   * one refuses the command.
    */
   readonly epoch?: number | undefined;
   readonly body: CommandBody;
@@ -364,7 +364,7 @@ export interface StateReader {
   termAt(index: number): number | 'below-floor' | 'not-applied';
   /** Indexes up to `rows` more rows of each kind, if there is an index beside the state, and begins no other row once `shouldStop` says so. */
   advanceIndex?(rows: number, shouldStop: () => boolean): IndexProgress;
-  /** Called instead while disk space is low. Removes the index if deleted values still take space in it. */
+  /** Called instead of `advanceIndex` while disk space is low. Removes the index if deleted values still take space in it. */
   pauseIndex?(): void;
   close(): void;
 }

@@ -6,8 +6,7 @@
  * They only leave out orders for which there is another one that is as good (README, "Why nothing is missed"):
  *
  * 1. If an observation is possible now and tells nothing new, it takes effect now, and nothing else is tried.
- * 2. An operation without a response takes effect only if the next operation would be impossible without it, or would lead to another
- * state.
+ * 2. An operation without a response takes effect only if the next operation would otherwise be impossible, or lead to another state.
  * 3. Of several equal requests without a response, the one that was called first takes effect first.
  */
 import { must } from '../../lib/kernel/assert.ts';

@@ -144,7 +144,10 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   );
 }
 
-/** A refused link must not leave an empty namespace. With `strict-namespaces`, that the target is absent is the last objection. */
+/**
+ * Validates the links with a dry run, so that a refused link leaves no empty namespace. With `strict-namespaces`, the missing target is
+ * checked last, so that error is ignored.
+ */
 async function validateLinks(api: ConsoleApi, target: string, update: (policy: Policy) => Policy): Promise<void> {
   await updatePolicy(api, target, update, { dryRun: true }).catch((error: unknown) => {
     if (!isConfmanError(error, 'link-conflict')) throw error;

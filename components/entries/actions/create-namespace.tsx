@@ -11,7 +11,7 @@ import { LATEST } from '../../shell/queries/console-api.ts';
 import { NAMESPACE_EXISTS } from './action-messages.ts';
 
 export interface CreateNamespaceProps {
-  /** Path below which it is created, unless the user changes that. */
+  /** Path below which the namespace is created, unless the user changes that. */
   readonly parent?: string | undefined;
   readonly noun?: 'namespace' | 'environment';
   readonly onClose: () => void;

@@ -16,7 +16,7 @@ import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
 const ReviewDialog = lazyPart(async () => (await import('../review/review-dialog.tsx')).ReviewDialog);
 const ConflictDialog = lazyPart(async () => (await import('./conflict-dialog.tsx')).ConflictDialog);
 
-/** The open dialog. A merge stays with the version of its start, because a newer one would discard what was typed in it. */
+/** The open dialog. A merge keeps the version with which it started, because a newer one would discard what was typed in it. */
 export type OpenDialog = 'review' | { readonly mergeWith: Entry | null } | null;
 
 export interface Props {

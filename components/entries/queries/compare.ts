@@ -7,7 +7,7 @@ import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 
 const PAGE = 1000;
-/** Most changed keys that are read one by one. If there are more, the whole namespace is read again. */
+/** Maximum number of changed keys that are read one by one. If there are more, the whole namespace is read again. */
 const KEYS_MAX = 16;
 
 /**

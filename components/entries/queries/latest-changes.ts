@@ -6,10 +6,10 @@ import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 import { SHARING_HEADLINE } from '../../../lib/contract/policy-text.ts';
 
-/** Most namespaces in the list. The tree shows all of them. */
+/** Maximum number of namespaces in the list. The tree shows all of them. */
 const NAMESPACES = 8;
 const PAGE = 200;
-/** Most pages of events that are read, because an import of ten thousand entries causes as many events. */
+/** Maximum number of pages of events that are read, because an import of ten thousand entries causes as many events. */
 const PAGES_MAX = 5;
 
 /** Reveals and purges name a key, but do not change it. */

@@ -13,7 +13,7 @@ import { type ShownMeta, ownWritesOf, reaches } from '../../shell/queries/newest
 import { type EntryPages, withEntry } from './patch-entries.ts';
 import { withCell } from './patch-matrix.ts';
 
-/** A saved revision. Without `description`, the key keeps its own. */
+/** A saved revision. Without `description`, the key keeps its current description. */
 export type SavedRevision = Revision & Pick<Entry, 'description'>;
 
 export interface OwnWrite {

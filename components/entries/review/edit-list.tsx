@@ -27,7 +27,7 @@ const KIND_LABELS = { added: 'Added', changed: 'Changed', deleted: 'Deleted', sa
 const PAGE = 100;
 /** Length from which a value also gets a line-by-line diff. */
 const LINE_CHARS = 60;
-/** Most edits whose line-by-line diffs start expanded. */
+/** Maximum number of edits whose line-by-line diffs start expanded. */
 const FEW = 3;
 const TONES = { added: 'ok', changed: 'neutral', deleted: 'warn', same: 'neutral' } as const;
 

@@ -7,7 +7,7 @@ export interface Excerpt {
 
 const CONTEXT_CHARS = 24;
 const CHANGED_CHARS = 120;
-/** Most characters by which a difference is widened to a whole word. */
+/** Maximum number of characters by which a difference is widened to a whole word. */
 const WORD_CHARS = 12;
 /** Surrogates count as letters, so that a pair stays together. */
 const WORD = /[\w\ud800-\udfff]/;

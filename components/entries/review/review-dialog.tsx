@@ -238,7 +238,10 @@ function useSteps({ split, locked, edits, ready }: ReviewDialogProps, form: RefO
 }
 
 interface ProposalNoteProps extends Pick<SaveOrder, 'namespaces' | 'waiting'> {
-  /** null if it cannot be a draft, which stores no plan, and whose opening starts another iteration than others wait for. */
+  /**
+   * null if the request cannot be a draft. A draft stores no rollout plan, and opening it starts a new iteration, which is not the one that
+   * dependent requests wait for.
+   */
   readonly draft: boolean | null;
   readonly onDraft: (draft: boolean) => void;
 }

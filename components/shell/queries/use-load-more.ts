@@ -1,7 +1,7 @@
 import { type FetchNextPageOptions, type QueryKey, hashKey } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 
-/** The parts of an infinite query that this needs. */
+/** The parts of an infinite query that `useLoadMore` needs. */
 interface Pages {
   readonly data: { readonly pages: readonly unknown[] } | undefined;
   readonly hasNextPage: boolean;

@@ -60,7 +60,7 @@ export function retreat<W extends ProgramInput>(state: Supervisor<W>): Superviso
   return hasEnded && !same(current, offered) ? { ...state, origin: { ...origin, isReturning: true } } : state;
 }
 
-/** The same if the rollback comes while the program is being stopped for the candidate. */
+/** Like `retreat`, if the rollback comes while the program is being stopped for the candidate. */
 export function retreatBeforeStart<W extends ProgramInput>(state: Supervisor<W>, options: SupervisorOptions): Supervisor<W> {
   const wanted = state.permit?.wanted;
   if (wanted?.candidate === undefined || !hasUsedPermit(state)) return state;

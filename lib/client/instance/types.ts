@@ -118,11 +118,14 @@ export type SupervisorEvent<W extends ProgramInput> =
   | { readonly type: 'time' }
   /** The permit of the latest `ask` was granted. */
   | { readonly type: 'permitted' }
-  /** It was not: other instances come first, or one has failed with these values. */
+  /** The permit was not granted: other instances come first, or one has failed with these values. */
   | { readonly type: 'delayed'; readonly isHeld: boolean }
   /** The program has got the values of the latest `start` or `reload`. */
   | { readonly type: 'loaded' }
-  /** It has not, because a file could not be written or the reload has failed. A retry may still lead to `loaded` or `outdated`. */
+  /**
+   * The program has not got its values, because a file could not be written or the reload has failed. A retry may still lead to `loaded` or
+   * `outdated`.
+   */
   | { readonly type: 'not-loaded'; readonly failure: Failure }
   /** The program has never read its values, and does not take those of its candidate either. It may not have been started. */
   | { readonly type: 'absent'; readonly failure: Failure }

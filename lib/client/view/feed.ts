@@ -178,7 +178,7 @@ export class Feed {
   }
 
   async #relist(links: Links | undefined): Promise<void> {
-    // The list demands the session's token, which includes these.
+    // The list demands the session's token, which includes the missed writes.
     const included = [...this.#missedWrites];
     const loaded = await this.#dependencies.source.relist(this.#dependencies.closed, links);
     const { snapshot, error } = loaded;

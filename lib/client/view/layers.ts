@@ -39,7 +39,7 @@ interface Barrier {
 }
 
 interface Tokens {
-  /** The tokens from which they are computed. */
+  /** The tokens from which `complete` and `token` are computed. */
   readonly of: string;
   readonly complete: string | null;
   readonly token: string | null;

@@ -21,11 +21,7 @@ type Origins = ReadonlyMap<string, string>;
 const rankOf = (layers: readonly Snapshot[], namespace: string | undefined): number =>
   layers.findIndex((layer) => layer.namespace === namespace);
 
-/**
- * Checks that the separate lists of a view's layers have missed no key.
- *
- * Whether all layers were read at the same position of one log.
- */
+/** Whether all layers were read at the same position of one log, so that their separate lists have missed no key. */
 function isOneState(layers: readonly Snapshot[]): boolean {
   const [token = null, ...others] = new Set(layers.map((layer) => layer.token));
   return token !== null && others.length === 0 && parseToken(token).length === 1;
@@ -86,7 +82,7 @@ export function storedSnapshot({ namespace, token, entries, confirmedAtMs }: Sna
   return { path: snapshotPath(namespace, options), body, token, version: null, etag: null, atMs: confirmedAtMs };
 }
 
-/** It is no path of the API, so neither reads nor writes replace a snapshot. */
+/** The cache key of a snapshot. It is no path of the API, so neither reads nor writes replace a snapshot. */
 function snapshotPath(namespace: string, { prefix, restricted, inherit }: SourceOptions): string {
   return `snapshot:${namespace}${query({ prefix, restricted, own: inherit === false || undefined })}`;
 }

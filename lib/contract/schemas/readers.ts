@@ -86,7 +86,7 @@ export const ReportReaderRequest = z
   .meta({ id: 'ReportReaderRequest' });
 export type ReportReaderRequest = z.infer<typeof ReportReaderRequest>;
 
-/** Clients recognise it by having no other field. */
+/** Clients recognise this response by its having no other field. */
 export const ReportReaderAnswer = z.object({ name: z.string() }).meta({ id: 'ReportReaderAnswer' });
 export type ReportReaderAnswer = z.infer<typeof ReportReaderAnswer>;
 

@@ -148,7 +148,7 @@ export function previewOf(linked: Linked, written: readonly Written[]): Preview 
 interface Pending {
   readonly namespace: string;
   readonly operations: readonly Written['operation'][];
-  /** Changes in other namespaces that belong to them. */
+  /** Changes in other namespaces that belong with these operations. */
   readonly others?: readonly Written[] | undefined;
 }
 

@@ -61,7 +61,7 @@ export class EtcdLog implements ExternalLog {
   readonly #wallMs: () => WallMs;
   /** Head of the last record that this process has appended. */
   #last: RecordHead | null = null;
-  /** Why etcd refused the last renewal of this node's descriptor. An idle node learns of a full quota or a lost permission by that. */
+  /** Why etcd refused the last renewal of this node's descriptor. An idle node learns of a full quota or a lost permission this way. */
   #refusal: string | undefined;
 
   constructor({ name, wallMs, ...options }: EtcdLogOptions) {

@@ -27,7 +27,7 @@ export interface ApprovalStatus {
   readonly counted: readonly string[];
   /** What keeps the request from being approved, as clauses of a sentence. */
   readonly missing: readonly string[];
-  /** The same as short sentences, without the policies. */
+  /** The contents of `missing` as short sentences, without the policies. */
   readonly needs: readonly string[];
 }
 

@@ -30,7 +30,10 @@ const RETAINING_STEPS: ReadonlySet<StepKind> = new Set(['approve', 'request-chan
 
 export type FoundRequest = NonNullable<QueryResult<'changeRequest'>>;
 
-/** The rules, as fresh as the call requires. @throws ServiceError `forbidden` if the caller sees no requests of the namespace */
+/**
+ * The approval rules. Reading their epoch first makes them as fresh as the call requires. @throws ServiceError `forbidden` if the caller
+ * sees no requests of the namespace
+ */
 export async function approvalsFor(services: Services, call: Call, namespace: string | null): Promise<Approvals> {
   if (namespace === null) requireRight(call.principal, 'read');
   else requireNamespace(call.principal, 'read', namespace);

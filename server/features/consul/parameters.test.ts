@@ -45,7 +45,7 @@ describe('parameters of a read', () => {
 });
 
 describe('parameters of a write', () => {
-  test('accept flags without meaning', () => {
+  test('accept flags that carry no information', () => {
     expect(write('flags=0&cas=0')).toEqual({ cas: 0, recurse: false });
     expect(write('flags=3304740253564472344')).toEqual({ cas: null, recurse: false });
   });

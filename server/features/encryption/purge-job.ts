@@ -25,7 +25,7 @@ async function purgeGroup(groupClient: GroupClient, group: string, { id, oldestI
 
 /**
  * @param groups those of its groups that have yet to erase the values. If all of them do, the purge is recorded as finished
- * @param purged called for each group that has
+ * @param purged called for each group that has erased them
  */
 export async function drivePurge(
   groupClient: GroupClient,

@@ -54,7 +54,7 @@ interface Layer {
 interface Side {
   readonly read: ReadResult<unknown>;
   readonly entries: ReadonlyMap<string, Fingerprint>;
-  /** What the sources offer, if that counts. */
+  /** The entries of the sources; empty unless inherited values are compared. */
   readonly inherited: ReadonlyMap<string, InheritedFingerprint>;
   /** Keys of long values, by the hash of the value. */
   readonly keysOf: ReadonlyMap<string, readonly string[]>;

@@ -92,7 +92,7 @@ export async function issueInvitation(
   requireLocalUsers(services);
   requireMayIssue(services, call.principal, null);
   const [person, token] = [localUserId(username), mintSecret(services.sources.randomBytes, '')];
-  // Below this level no removal is stored, so a new user would inherit from a removed one.
+  // Below this command level no removal is stored, so a new user would inherit from a removed one.
   if (!reset && (await wasRemoved(services, call, person))) await requireDocuments(services, call, IDENTITY_LEVEL);
   const fields = { person, username, name: name ?? null, groups: groups ?? null, tokenHash: hashSecret(token), reset };
   const written = await write(services, call, { type: 'invite-user', ...fields }, reset);

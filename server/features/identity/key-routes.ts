@@ -49,7 +49,7 @@ async function attemptSignIn(api: IdentityRuntime, secret: string, request: Late
   }
 }
 
-/** The principal that signs out; null if the cookie belongs to nobody. It is removed in either case. */
+/** The principal that signs out; null if the cookie belongs to nobody. The cookie is removed in either case. */
 function whoSignsOut(api: IdentityRuntime, { headers }: ApiRequest): Principal | null {
   try {
     const found = api.authenticator.authenticate({ authorization: undefined, apiKey: undefined, cookie: headers.cookie });

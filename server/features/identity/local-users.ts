@@ -31,7 +31,7 @@ export function grantsOfUser({ accessRules }: Services, user: Member): readonly 
   return accessRules.grants(LOCAL_ISSUER, claimsOf(user));
 }
 
-/** Like `grantsOfUser`, by the rules at an index that this node may not have applied. If no node can tell, they are its own. */
+/** Like `grantsOfUser`, by the rules at an index that this node may not have applied. If no node can tell, this node's rules apply. */
 export async function grantsOfUserAt(services: Services, call: Call, user: Member, index: number): Promise<readonly Grant[]> {
   return (await services.lateCredentials.grantsAt(LOCAL_ISSUER, claimsOf(user), index, call)) ?? grantsOfUser(services, user);
 }

@@ -59,7 +59,9 @@ export class PasswordSignIn {
   readonly #byAddress = new SignInLimit();
   readonly #byAccount = new SignInLimit();
   readonly #delays = new PasswordBackoff();
-  /** Unknown names are delayed alike, so as not to give away which exist, but apart, so that they cannot evict those. */
+  /**
+   * Unknown usernames are delayed too, to hide which accounts exist. They are tracked separately, so that they cannot evict real accounts.
+   */
   readonly #unknownUserDelays = new PasswordBackoff();
 
   constructor(services: Services) {

@@ -1,4 +1,4 @@
-/** An override that states no type gets that of the inherited entry, as a put keeps the type of an own one. */
+/** An override that states no type gets the type of the inherited entry, just as a put keeps the type of an existing entry. */
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { overriddenBy } from '../../services/rules/resolve-write.ts';

@@ -108,7 +108,7 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
   const [oldSources = [], newSources = []] = [before.inherits, after.inherits];
   if (!needsValidation(edit)) return { warnings: [] };
   const added = newSources.filter((source) => !oldSources.includes(source));
-  // This may take seconds, in which the values could change.
+  // Listing the clients may take seconds, in which the values could change.
   const clients = added.length === 0 ? [] : await clientWarnings(services, caller, path);
   const layers = new Map<string, Layer>();
   for (const namespace of new Set([path, ...oldSources, ...newSources]))

@@ -122,7 +122,7 @@ class SharedReads {
       if (cached !== undefined && (await this.#isValidAt(cached, call, namespace, applied))) return cached;
       const running = this.#loading.get(cacheKey);
       if (running === undefined && this.#copies.get(cacheKey) === cached) break;
-      // Its failure may be that of its caller alone.
+      // Another request's load may fail for a reason that concerns only that request.
       await running?.catch(() => undefined);
     }
     const loading = this.#load(cacheKey, call, head, namespace, filter).finally(() => this.#loading.delete(cacheKey));

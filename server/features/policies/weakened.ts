@@ -9,7 +9,7 @@ import { weakenedSchemas } from '../schemas/policy-schemas.ts';
 
 const LIST = new Intl.ListFormat('en-GB');
 
-/** A change of the policy of a path. No policy is an empty one. */
+/** A change of the policy of a path. A missing policy counts as an empty one. */
 export interface PolicyEdit {
   readonly path: string;
   readonly before: PolicyContent;

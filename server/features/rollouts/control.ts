@@ -41,9 +41,9 @@ const OVERDUE_MS = REPORT_MS * 1.5;
 type Verdict = Omit<Extract<RolloutStep, { kind: 'rollout-report' }>, 'kind' | 'id' | 'instance'>;
 
 /**
- * Judges an instance that shuts down with a candidate by its last report. Leaving is no evidence that the candidate works.
+ * Evaluates an instance that shuts down with a candidate by its last report. Leaving is no evidence that the candidate works.
  *
- * @param isComplete whether every node has told its reports
+ * @param isComplete whether every node has sent its reports
  */
 function evaluateDeparture({ checked }: InstanceRow, last: Report | undefined, nowMs: MonotonicMs, isComplete: boolean): Verdict {
   const rejected = { status: 'rejected', reason: 'unhealthy', healthy: false } as const;
@@ -56,7 +56,7 @@ function evaluateDeparture({ checked }: InstanceRow, last: Report | undefined, n
 
 export function stagedPublisher(services: RolloutServices): StagedPublisher {
   return {
-    // The level may have risen while the request waited for its approvals.
+    // The command level may have risen while the request waited for its approvals.
     startBody: async (call, name, iteration, plan) =>
       startBody(services, call, name, iteration, await enforceablePlan(services, call, name.namespace, plan)),
     start: async (...args) => startRollout(services, ...args),
@@ -72,8 +72,8 @@ async function enforceablePlan(services: RolloutServices, call: WriteCall, names
 }
 
 /**
- * Returns the command that starts a rollout now. @throws ServiceError if it could not be published, or instances or the health URL could
- * not verify it
+ * Returns the command that starts a rollout now.
+ * @throws ServiceError if the request could not be published, required instances are missing, or the health URL already fails
  */
 async function startBody(services: RolloutServices, call: WriteCall, name: RequestName, iteration: number, plan: Plan): Promise<StepBody> {
   const { namespace } = name;
@@ -153,7 +153,7 @@ export async function controlRollout(
   requireNamespace(call.principal, right, name.namespace);
   const read = async () => (await findRequest(services, linearizable(call), name, 'head')).data;
   const { iteration, rollout } = await read();
-  // No other rollback is paced, so it needs no flag.
+  // A rollout without services never paces its rollback, so it needs no flag.
   const isForced = immediate && rollout !== undefined && hasServices(rollout.plan);
   const step = {
     kind: 'rollout-control',

@@ -2,8 +2,7 @@
  * Forms a cluster: all nodes of `--initial-cluster`, all with empty disks and equal lists.
  *
  * 1. Every empty node keeps asking all others in the list how far they have come.
- * 2. Once all have answered and none is formed, the node with the lowest name generates the ids and makes the first configuration durable
- * as a
+ * 2. Once all have answered and none is formed, the lowest-named node generates the ids and makes the first configuration durable as a
  *    *draft*. Then all others do the same (`form-draft`).
  * 3. When all have the draft, the first node is formed and tells the others (`form-done`). A node with a draft that meets a formed node of
  *    the same cluster is formed as well, because no node is formed before all have the draft.

@@ -70,7 +70,7 @@ export class MemberChanges {
     this.#options = options;
   }
 
-  // ------------------------------------------------------------------------------------------------------- asked for
+  // ------------------------------------------------------------------------------------------------------- requested changes
 
   /**
    * Makes a change in a group that this node leads, or says why it cannot. Returns by `deadlineMs` (monotonic).
@@ -179,7 +179,7 @@ export class MemberChanges {
     };
   }
 
-  // ------------------------------------------------------------------------------------------------------- by itself
+  // ------------------------------------------------------------------------------------------------------- automatic promotion
 
   /** Called at every tick of the node. */
   tick(): void {

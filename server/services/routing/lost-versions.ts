@@ -56,7 +56,7 @@ export class LostVersions {
     return [...forks, ...lineages.flatMap(({ forkIndex }) => (forkIndex === null ? [] : this.#forkAt(id, forkIndex)))];
   }
 
-  /** Whether an element is of a lost group, whose name one that was created later has. */
+  /** Whether an element belongs to a lost group whose name was reused for a later one. */
   #isOfNamesake(element: TokenElement, { id, createdIndex, losses }: RegistryGroup, ancestry: Ancestry): boolean {
     const refusal = checkHistory({ ...element, index: BigInt(createdIndex) }, ancestry);
     if (refusal !== null && refusal.code !== 'version-lost-in-restore') throw refusalError(element, refusal);

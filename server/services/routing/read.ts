@@ -102,7 +102,7 @@ export class Reads {
       : { ...call, consistency: { ...call.consistency, maxWaitMs: Math.max(1, this.#dependencies.waits.remainingMs(deadlineMs)) } };
   }
 
-  /** Reads a whole group. The caller has waited for the registry with `PlacementResolver.ready`. */
+  /** Reads a whole group. The caller has waited for the registry with `PlacementResolver.waitForGroups`. */
   async ofGroup<N extends QueryName>(group: string, query: Query<N>, call: Call): Promise<ReadResult<QueryResult<N>>> {
     return this.#readAt(this.#dependencies.placements.ofGroup(group, tokenOfRead(call)), 'scan', query, call);
   }

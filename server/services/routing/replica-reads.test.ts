@@ -332,7 +332,7 @@ async function beforeWrite(request: Call, deadlineMs: number): Promise<void> {
   await access.replicas.beforeWrite(await placementOfWrite(access, null, request, deadlineMs), request, deadlineMs);
 }
 
-describe('beforeWrite', () => {
+describe('waitBeforeWrite', () => {
   test('lets a write pass once the leader has committed the version, applied here or not', async () => {
     follower.pauseApply(true);
     const version = write('two');

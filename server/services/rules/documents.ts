@@ -17,7 +17,7 @@ import { broadcastEpoch } from './propagate-epoch.ts';
 /** Most attempts at a change that changes of other documents keep overtaking. */
 const ATTEMPTS_MAX = 8;
 
-/** @throws ServiceError `level-too-low` while a member runs a program without documents */
+/** @throws ServiceError `level-too-low` while the group is below the needed command level */
 export async function requireDocuments(
   services: Services,
   call: Call,

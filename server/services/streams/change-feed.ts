@@ -310,7 +310,7 @@ export function startPositions(
   const positions = new Map<string, StartPosition>();
   const epoch = since.reduce((max, { group, index }) => (group === REGISTRY_GROUP && index > max ? index : max), 0n);
   const everything = since.some(({ group, index }) => group === DEFAULT_GROUP && index === 0n);
-  // A retired group has no position `now`: it gets no new changes.
+  // A retired group has no current position: it gets no new changes.
   const ended = map.archived.map(({ id }) => ({ group: id, applied: null }));
   for (const { group, applied } of [...now, ...ended]) {
     const named = since.filter((element) => element.group === group);

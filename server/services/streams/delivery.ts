@@ -17,7 +17,7 @@ export interface Dispatched {
   readonly command: WatchCommand;
   /** Position of the dispatcher after the command. */
   readonly after: StreamPosition;
-  /** The command with all its values, unchecked, if somebody wants them and they could be read. `guard` is that of their read. */
+  /** The command with all its values, unchecked, if somebody wants them and they could be read. `rulesEpoch` is that of their read. */
   values?: { readonly command: WatchCommand; readonly rulesEpoch: number };
 }
 
@@ -72,7 +72,7 @@ export class Delivery {
     return frames;
   }
 
-  /** Whether those events withdraw a candidate. */
+  /** Whether the events of `framesFor` withdraw a candidate. */
   withdraws(ahead: ChangeFeed | null): boolean {
     return this.#rollbacks.some(({ group, command }) => ahead === null || ahead.unseen(group, command) !== null);
   }

@@ -101,7 +101,7 @@ export async function writeCommand(
     }
     const isRetried = data.kind === 'refused' && (data.code === 'rules-changed' || data.code === 'type-changed');
     if (!isRetried) markProposed(call, data.kind.endsWith('refused') ? null : { idempotencyKey: key });
-    // An engine may send a command twice. With a key of its own, this request is still the first one.
+    // An engine may send a command twice. If this node generated the idempotency key, that is no replay for the caller.
     return written.replayed && call.write.idempotencyKey === null ? { ...written, replayed: false } : written;
   }
 }
@@ -182,9 +182,7 @@ function idempotencyScope(call: WriteCall, key: string): string {
   return `${time}${digest.slice(time.length)}`;
 }
 
-/**
- * The result of an applied command. Its stamp shows whether the caller's clock value was followed, whichever node would not take it over.
- */
+/** The result of an applied command. If its stamp is not after the caller's clock value, some node has ignored that value. */
 function writtenOf(group: string, applied: Applied, after: ClockValue | null, deadlineMs: number): Written {
   const data = must(applied.result, 'a proposed command has a result');
   const clock = applied.stamp === null ? null : formatClock(applied.stamp, applied.stamp.node);

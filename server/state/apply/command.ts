@@ -60,7 +60,7 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
     }
   }
   const { guard: rulesEpoch } = context.progress;
-  // From level 4 on, a command for the whole cluster is guarded too, if it carries an epoch.
+  // From command level 4 on, a command for the whole cluster is guarded too, if it carries an epoch.
   if ((namespace !== null || (epoch > 0 && command.level >= REVIEW_LEVEL)) && epoch < rulesEpoch) {
     return { result: { kind: 'refused', code: 'rules-changed', epoch: rulesEpoch }, replayed: false, resultPosition: position };
   }
@@ -70,8 +70,8 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
   if (idempotency !== null && isFinal(result)) {
     const { scope, request } = idempotency;
     const { term, index } = position;
-    // At level 1 the record stays without a namespace. A program that does not know level 2 applies the same bytes, and must get the same
-    // content.
+    // At command level 1 the record stays without a namespace. A program that does not know level 2 applies the same bytes, and must get
+    // the same content.
     const subject = command.level >= SUBJECTS_LEVEL ? (namespace ?? '') : null;
     statements.insertRecorded.run({ scope, request, term, index, timeMs, namespace: subject, result: JSON.stringify(result) });
   }

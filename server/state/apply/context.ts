@@ -20,7 +20,7 @@ import { cellOf } from '../tables/namespace-rows.ts';
 /** Changes of a namespace that are not written to its row yet. */
 interface PendingCounts {
   entries: number;
-  /** Number of the last change of an entry; null below level 3. */
+  /** Number of the last change of an entry; null below command level 3. */
   change: number | null;
   changedMs: number | null;
 }
@@ -50,8 +50,8 @@ export const SYSTEM_ACTOR: Actor = { keyId: '', name: 'system' };
 const NO_STAMP: Stamp = { ms: 0, counter: 0, node: 'none' };
 
 /**
- * Most entries that the deletion of a namespace deletes in one step, because other writes wait for it. The number is part of level 3:
- * replicas must agree on it.
+ * Most entries that the deletion of a namespace deletes in one step, because other writes wait for it. The number is part of command level
+ * 3: replicas must agree on it.
  */
 const DELETED_AT_ONCE_MAX = 500;
 
@@ -177,12 +177,12 @@ export class ApplyContext {
     this.#change = null;
   }
 
-  /** Whether the state numbers its changes, as it does from level 3 on. By then, every node runs a release that does so. */
+  /** Whether the state numbers its changes, as it does from command level 3 on. By then, every node runs a release that does so. */
   get isNumbered(): boolean {
     return this.progress.level >= PEOPLE_LEVEL;
   }
 
-  /** Number of the change that the present entry makes, whatever it changes; null below level 3. */
+  /** Number of the change that the present entry makes, whatever it changes; null below command level 3. */
   changeNumber(): number | null {
     if (!this.isNumbered) return null;
     this.#change ??= this.progress.lastChange += 1;

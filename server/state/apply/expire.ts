@@ -120,7 +120,9 @@ function expireIdempotency(context: ApplyContext, body: ExpireBody, budget: Budg
   return changes;
 }
 
-/** Finds the time of each namespace's last change in revisions from before level 3. The newest come first, and each is read once. */
+/**
+ * Finds the time of each namespace's last change in revisions from before command level 3. The newest come first, and each is read once.
+ */
 function dateNamespaces({ statements, progress }: ApplyContext, budget: Budget): void {
   while (progress.undatedRevisionId > 0 && budget.rows > 0) {
     const rows = statements.revisionsUpTo.all({ id: progress.undatedRevisionId, rows: Math.min(budget.rows, PAGE_ROWS) });

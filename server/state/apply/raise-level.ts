@@ -1,4 +1,4 @@
-/** Raises the level at which leaders may propose. It never falls. */
+/** Raises the command level at which leaders may propose. It never falls. */
 import { COMMAND_LEVEL_MAX, IDENTITY_LEVEL, PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { UnknownCommandError } from '../errors.ts';
 import { FIRST_CHANGE } from '../genesis.ts';
@@ -15,7 +15,7 @@ export function applyRaiseLevel(context: ApplyContext, body: Extract<CommandBody
   const { progress, position, statements } = context;
   if (body.level > progress.level) {
     if (progress.level < PEOPLE_LEVEL && body.level >= PEOPLE_LEVEL) {
-      // Entries that were written below level 3 have no numbers of changes.
+      // Entries that were written below command level 3 have no numbers of changes.
       progress.lastChange = Math.max(progress.lastChange, position.index, FIRST_CHANGE);
       progress.changeFloor = progress.lastChange;
       progress.undatedRevisionId = statements.lastRevisionId.get()?.id ?? 0;

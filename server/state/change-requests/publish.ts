@@ -44,7 +44,7 @@ export function outdatedKeys(context: ApplyContext, head: RequestHead): readonly
   return changes.filter(({ key, revision }) => liveRevision(context, head.namespace, key) !== revision).map(({ key }) => key);
 }
 
-/** @param approvals those that the node has counted; null in an emergency */
+/** @param approvals the approvals that the node has counted; null in an emergency */
 export function checkPublishable(context: ApplyContext, head: RequestHead, approvals: readonly string[] | null): RequestRefusal | null {
   if (head.state !== 'open') return wrongState(head);
   const awaited = awaitedPart(head, context.statements.requests);

@@ -10,7 +10,7 @@ import { inProgress, isRolling } from '../rollouts/record.ts';
 import { plaintextBytes } from '../../libraries/encryption/envelope.ts';
 import { storedOf, valueCells } from '../stored-value.ts';
 
-// These limits are part of level 4, because replicas must agree on them.
+// These limits are part of command level 4, because replicas must agree on them.
 const ITERATIONS_MAX = 50;
 const COMMENTS_MAX = 500;
 const STEPS_MAX = 2000;

@@ -1,4 +1,4 @@
-/** Commands, results and queries of change requests, from level 4 on. They are part of the contract in `../types.ts`. */
+/** Commands, results and queries of change requests, from command level 4 on. They are part of the contract in `../types.ts`. */
 import { REQUEST_ORIGINS, type RequestOrigin, type RequestState, type StepKind } from '../../../lib/contract/change-requests.ts';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import type { Origin } from '../../shards/import.ts';
@@ -144,7 +144,7 @@ export type RequestResult =
 export interface Participant {
   readonly id: string;
   readonly name: string;
-  /** From level 6 on, the epoch of the rules by which they acted. It shows whether that was before a removal of the user. */
+  /** From command level 6 on, the epoch of the rules by which they acted. It shows whether that was before a removal of the user. */
   readonly epoch?: number | undefined;
 }
 

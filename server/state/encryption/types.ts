@@ -1,4 +1,4 @@
-/** Commands and queries of encryption at rest and of scrubs, from level 5 on. They are part of the contract in `../types.ts`. */
+/** Commands and queries of encryption at rest and of scrubs, from command level 5 on. They are part of the contract in `../types.ts`. */
 import { type Infer, type InferShape, bytes, count, list, nullable, object, oneOf, text } from '../commands/fields.ts';
 
 /** Tables with values, in the order of a rewrite. Publications copy values into `revisions`, so their source comes first. */

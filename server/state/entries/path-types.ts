@@ -8,7 +8,7 @@ export type PathLookup =
   | { readonly prefix: string; readonly values: boolean };
 
 export interface PathRow extends EntryRow {
-  /** Numbers of the changes that created the entry and last changed it; 0 below level 3. */
+  /** Numbers of the changes that created the entry and last changed it; 0 below command level 3. */
   readonly changes: { readonly created: number; readonly last: number };
 }
 

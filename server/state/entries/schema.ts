@@ -19,7 +19,7 @@ export const namespaces = sqliteTable(
     entries: integer('entries').notNull(),
     /** Group in whose log the position is; null for this one. */
     origin: text('origin'),
-    /** Number and time of the last change of an entry, deletions included; null if there was none since level 3. */
+    /** Number and time of the last change of an entry, deletions included; null if there was none since command level 3. */
     lastChange: integer('last_change'),
     changedMs: integer('changed_ms'),
   },
@@ -67,7 +67,7 @@ export const entries = sqliteTable(
     ...position,
     /** Group in whose log the position is; null for this one. */
     origin: text('origin'),
-    /** Numbers of the changes that created the entry and last changed it; null from before level 3 (`meta.change_floor`). */
+    /** Numbers of the changes that created the entry and last changed it; null from before command level 3 (`meta.change_floor`). */
     createdChange: integer('created_change'),
     lastChange: integer('last_change'),
   },

@@ -20,7 +20,7 @@ export interface PutOperation extends Precondition {
   readonly op: 'put';
   readonly key: string;
   readonly value: string;
-  /** The encrypted value in base64, in place of `value`. From level 5 on. */
+  /** The encrypted value in base64, in place of `value`. From command level 5 on. */
   readonly envelope?: string | undefined;
   /** New type of the entry; null keeps its type, and means `text` for a new entry. */
   readonly type: EntryType | null;
@@ -29,7 +29,7 @@ export interface PutOperation extends Precondition {
    * `apply` never parses a value.
    */
   readonly validFor: readonly EntryType[];
-  /** New description of the key. If value and type stay the same, such a put is a `describe`. From level 4 on. */
+  /** New description of the key. If value and type stay the same, such a put is a `describe`. From command level 4 on. */
   readonly description?: string | undefined;
 }
 
@@ -38,13 +38,13 @@ export interface DeleteOperation extends Precondition {
   readonly key: string;
 }
 
-/** Changes nothing, but makes the whole write depend on a precondition for another key. From level 3 on. */
+/** Changes nothing, but makes the whole write depend on a precondition for another key. From command level 3 on. */
 export interface CheckOperation extends Precondition {
   readonly op: 'check';
   readonly key: string;
 }
 
-/** Sets the description of a live entry, without a new revision. From level 4 on. */
+/** Sets the description of a live entry, without a new revision. From command level 4 on. */
 export interface DescribeOperation extends Precondition {
   readonly op: 'describe';
   readonly key: string;
@@ -61,7 +61,7 @@ export type EntryCommandBody =
       readonly operations: readonly Operation[];
       readonly message: string;
       readonly createNamespace: boolean;
-      /** Keys whose puts make a revision even if the value is unchanged. From level 4 on. */
+      /** Keys whose puts make a revision even if the value is unchanged. From command level 4 on. */
       readonly blind?: readonly string[] | undefined;
       readonly unchanged?: PublishBody['unchanged'];
     }

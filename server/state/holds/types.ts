@@ -1,4 +1,4 @@
-/** Holds of restarts, from level 7 on. They are part of the contract in `../types.ts`. */
+/** Holds of restarts, from command level 7 on. They are part of the contract in `../types.ts`. */
 import { HOLD_CAUSES, HOLD_KINDS } from '../../../lib/contract/restarts.ts';
 import { type Infer, type InferShape, count, nullable, object, oneOf, text } from '../commands/fields.ts';
 import { FAILURE } from '../rollouts/types.ts';

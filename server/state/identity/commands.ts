@@ -12,7 +12,7 @@ import { added, checked, count, flag, list, named, nullable, object, oneOf, orEl
 import { AUDIT_READS_FIELDS } from '../restricted/types.ts';
 import { applyAuditReads } from '../restricted/commands.ts';
 
-/** Owner of a personal key. Dropping it below level 3 would make the key independent of its owner, so that is an error. */
+/** Owner of a personal key. Dropping it below command level 3 would make the key independent of its owner, so that is an error. */
 const person = checked(since(3, orElse(text, null), undefined), (id, coding) => {
   if (id !== undefined) coding.needs(3);
 });

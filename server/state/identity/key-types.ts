@@ -22,7 +22,7 @@ export type KeyCommandBody =
       readonly keyId: string;
       readonly name: string;
       readonly secretHash: string;
-      /** Key that encrypts from the first write on. The cluster rises to level 5 with it. */
+      /** Key that encrypts from the first write on. The cluster rises to command level 5 with it. */
       readonly encryptionKeyId?: string | undefined;
     };
 

@@ -44,7 +44,7 @@ export function peopleStatements(db: BetterSQLite3Database) {
         .select({ count: sql<number>`count(*)` })
         .from(people)
         .prepare(),
-    /** Removes people who have not signed in since `before`. */
+    /** Removes people who have not signed in since `beforeMs`. */
     dropPeople: () =>
       db
         .delete(people)

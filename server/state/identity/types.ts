@@ -1,5 +1,5 @@
 /**
- * Commands, results and queries about people and the rules for them. They exist from level 3 on, and are part of the contract in
+ * Commands, results and queries about people and the rules for them. They exist from command level 3 on, and are part of the contract in
  * `../types.ts`.
  */
 import type { LogPosition } from '../../../lib/contract/model.ts';
@@ -24,7 +24,7 @@ export type PeopleCommandBody =
       readonly message: string;
       /** Whether the new content demands less than the old one, which the audit event says. */
       readonly weakens: boolean;
-      /** Whether the document restricts values. From level 4 on. */
+      /** Whether the document restricts values. From command level 4 on. */
       readonly restricts?: boolean | undefined;
     }
   /** Writes a person as the provider describes them. `id` is derived from issuer and subject. */

@@ -24,7 +24,7 @@ function mayHaveCarried(result: CommandResult, { key, revisions }: PurgeTarget, 
 
 function prepareScans(db: BetterSQLite3Database) {
   const { rowId, namespace, key, newRevision } = archivedEvents;
-  // Records of level 1 do not name their namespace.
+  // Records of command level 1 do not name their namespace.
   const isAbout = sql`coalesce(${idempotency.namespace} = ${p('namespace')}, 1) AND ${idempotency.request} <> ''`;
   return {
     events: db

@@ -1,4 +1,4 @@
-/** Commands and queries of purges, from level 5 on. They are part of the contract in `../types.ts`. */
+/** Commands and queries of purges, from command level 5 on. They are part of the contract in `../types.ts`. */
 import { type Infer, type InferShape, checked, count, flag, list, object, oneOf, text } from '../commands/fields.ts';
 import type { RedactBody, RedactionQueries } from '../redaction/types.ts';
 

@@ -21,7 +21,7 @@ export interface ReadPoint {
   /** The rules epoch, and the latest one with restricted values (`meta.guard`, `meta.readGuard`). */
   readonly guard: number;
   readonly readGuard: number;
-  /** Number that every entry's last change has at least; 0 below level 3. */
+  /** Number that every entry's last change has at least; 0 below command level 3. */
   readonly changeFloor: number;
   /** Namespaces that the group owns. */
   readonly ownership: Ownership;

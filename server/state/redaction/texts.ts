@@ -22,7 +22,7 @@ export const TEXT_COLUMNS: Readonly<Record<TextTable, TextColumn>> = {
   archived_events: { name: 'message' },
 };
 
-/** Properties of stored JSON that hold users' texts. Like the mask, they are part of level 6. */
+/** Properties of stored JSON that hold users' texts. Like the mask, they are part of command level 6. */
 const JSON_TEXTS: ReadonlySet<string> = new Set(['message', 'title', 'description', 'emergency', 'text']);
 
 function mapTexts(table: TextTable, content: string, change: (text: string, field: number) => string): string {
@@ -54,7 +54,7 @@ export function masked(table: TextTable, content: string, spans: readonly TextSp
   });
 }
 
-/** Part of level 6. It has only 16 bits, because commands carry it, and a full hash would confirm a guess of the text. */
+/** Part of command level 6. It has only 16 bits, because commands carry it, and a full hash would confirm a guess of the text. */
 export function checksumOf(content: string): number {
   return crc32c(content) % 0x1_00_00;
 }

@@ -1,4 +1,7 @@
-/** The command and the query by which a text is erased from messages, from level 6 on. The command says where the text is, never what. */
+/**
+ * The command and the query by which a text is erased from messages, from command level 6 on. The command says where the text is, never
+ * what.
+ */
 import { type Infer, type InferShape, count, list, object, oneOf, text } from '../commands/fields.ts';
 
 /** Tables with users' texts, in the order of a search. Idempotency records come first, because they are found by the texts of others. */

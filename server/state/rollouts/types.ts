@@ -1,4 +1,4 @@
-/** Steps, records and queries of rollouts, from level 4 on. They are part of the contract in `../types.ts`. */
+/** Steps, records and queries of rollouts, from command level 4 on. They are part of the contract in `../types.ts`. */
 import {
   FINAL_STATUSES,
   type FinalStatus,

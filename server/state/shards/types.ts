@@ -7,8 +7,8 @@ import type { Registry, RegistryMove } from '../../shards/registry.ts';
 import type { PlannedMove, PrefixRoute, ShardRange } from '../../shards/types.ts';
 
 /**
- * Changes of the registry, in `default` only and from level 2 on. Each raises the epoch by one. A change by an operator is refused if the
- * epoch is not the one that it was made from. A change by the driver of moves can be repeated.
+ * Changes of the registry, in `default` only and from command level 2 on. Each raises the epoch by one. A change by an operator is refused
+ * if the epoch is not the one that it was made from. A change by the driver of moves can be repeated.
  */
 export type RegistryCommandBody =
   | { readonly type: 'create-group'; readonly expectedEpoch: number; readonly id: string; readonly members: readonly string[] | null }
@@ -29,8 +29,8 @@ export type RegistryCommandBody =
   | { readonly type: 'abort-move'; readonly move: string };
 
 /**
- * Steps of a move in the logs of its two groups, from level 2 on. Each can be repeated: the first one decides, and every result has the
- * group's record of the move.
+ * Steps of a move in the logs of its two groups, from command level 2 on. Each can be repeated: the first one decides, and every result has
+ * the group's record of the move.
  */
 export type RangeCommandBody =
   /** Fences the range in the source group, which then no longer owns it. */
@@ -52,7 +52,7 @@ export type RangeCommandBody =
       readonly move: string;
       readonly cursor: MoveCursor;
       readonly fromFinalIndex: number;
-      /** Epoch of the rules in the source group, so that a move never brings older rules back; 0 below level 3. */
+      /** Epoch of the rules in the source group, so that a move never brings older rules back; 0 below command level 3. */
       readonly guard: number;
       readonly restricts?: boolean | undefined;
     }
@@ -61,7 +61,7 @@ export type RangeCommandBody =
   /** Drops at most `rowsMax` rows of a range that the group has given away, or has received for a voided move. */
   | { readonly type: 'release-range'; readonly move: string; readonly rowsMax: number };
 
-/** Steps that end a group, from level 2 on. Each can be repeated. */
+/** Steps that end a group, from command level 2 on. Each can be repeated. */
 export type ArchiveCommandBody =
   /** Seals a retiring group. From then on its log writes no events. */
   | { readonly type: 'seal-group' }

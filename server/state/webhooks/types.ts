@@ -1,4 +1,4 @@
-/** The commands and queries that deliver and encrypt webhooks, from level 4 on. */
+/** The commands and queries that deliver and encrypt webhooks, from command level 4 on. */
 import { type InferShape, count, list, object, text, value } from '../commands/fields.ts';
 import type { audit } from '../schema.ts';
 

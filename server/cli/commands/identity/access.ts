@@ -62,7 +62,7 @@ function merged(name: string, before: AccessRule | undefined, settings: Partial<
   const { issuer, when, role, ...rest } = { ...before, ...settings };
   if (issuer === undefined || when === undefined || role === undefined)
     throw new UsageError(`there is no access rule ${name}, and a new one needs --issuer, --when and --role`);
-  // The permission belongs to the role of a cluster administrator, and goes with it.
+  // `manageRules` is only for cluster administrators, so it is removed together with that role.
   const isDemoted = !('manageRules' in settings) && (role !== 'admin' || rest.namespaces !== undefined);
   return { issuer, when, role, ...rest, ...(isDemoted ? { manageRules: undefined } : {}) };
 }

@@ -42,7 +42,7 @@ const PLANNING_OPTIONS = [
   'pruneRestricted',
 ];
 
-/** Most plans of one run. It plans again whenever a request of an earlier run is published in the meantime. */
+/** Maximum number of plans in one run. `apply` plans again whenever a request of an earlier run is published in the meantime. */
 const PLANS_MAX = 20;
 
 interface Planner {

@@ -9,7 +9,7 @@ import { readPolicies } from '../../read-policies.ts';
 
 const NAMED_MAX = 5;
 
-/** Says on standard error how many inherited values an export lacks. The export needs no source, so it does not fail with one. */
+/** Reports on standard error how many inherited values an export lacks. The export still succeeds if a source namespace cannot be read. */
 export async function noteInherited({ io }: Run, connection: Connection, namespaces: readonly string[]): Promise<void> {
   const what = await leftOut(connection, namespaces).catch((error: unknown) => {
     if (!isConfmanError(error)) throw error;

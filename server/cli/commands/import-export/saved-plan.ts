@@ -113,7 +113,7 @@ export async function savePlan(connection: Connection, plan: CoveringPlan, open:
     cluster: await clusterOf(connection),
     unchanged: plan.equal,
     namespaces,
-    // Earlier versions can still apply a plan without it.
+    // Earlier versions can still apply a plan without this field.
     resolved: resolved.length === 0 ? undefined : resolved,
     coverage: plan.coverage.saved,
     requests,

@@ -9,7 +9,7 @@ import { printable } from '../../text-table.ts';
 
 export const UNKNOWN_COVERAGE = 'the readers could not be counted, so it is unknown which of them are not covered';
 
-/** Null if the cluster does not respond with one, which is no reason to fail a rollout. */
+/** Fetches the preview of a rollout. Null if the request fails, which is no reason to fail the rollout. */
 export async function previewOf({ client, write }: Connection, namespace: string): Promise<RolloutPreview | null> {
   try {
     return (await client.changeRequests.previewRollout(namespace, write)).data;

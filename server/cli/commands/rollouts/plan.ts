@@ -13,7 +13,7 @@ const ERRORS: Readonly<Record<string, string>> = {
   minInstances: '--min-instances is a number from 1 to 10000',
 };
 
-/** Other text is left to the schema. */
+/** Converts digits to a number. Any other text is left for the schema to validate. */
 function numberOr(text: string | undefined): number | string | undefined {
   return text !== undefined && /^\d+$/.test(text) ? Number(text) : text;
 }

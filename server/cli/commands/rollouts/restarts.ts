@@ -25,7 +25,7 @@ import { withClient } from '../../with-client.ts';
 
 const HOLDS_SHOWN_MAX = 10;
 const NAMED_MAX = 3;
-/** The status of a cluster is needed most when it responds slowly. */
+/** A short timeout, because the status of a cluster is needed most when it responds slowly. */
 const STATUS_MS = 3000;
 const STATE_LABELS = { has: 'up to date', told: 'unconfirmed', behind: 'behind' } as const;
 

@@ -20,7 +20,7 @@ import { holdLines, printNotes, restartLines, restartsOf, sourceLines } from './
 import { afterStart, watchRollout } from './wait.ts';
 
 const LATEST = { consistency: 'linearizable' } as const;
-/** The status is needed most when the cluster does not confirm it. */
+/** A short timeout, because the status is needed most when no leader confirms it. */
 const CONFIRM_MS = 2000;
 const NO_QUORUM = 'without a quorum, rollouts stand still and instances keep their values: see confman status';
 
@@ -59,7 +59,10 @@ async function onlyOpenRequest({ client, write }: Connection, namespace: string)
   return only.number;
 }
 
-/** Unless the namespace has a rollout under way, its user may mean that of a source. @param action the command to suggest there */
+/**
+ * Finds the rollout that the arguments name. If none is under way, the user may mean a rollout of a source namespace. @param action the
+ * command to suggest there
+ */
 async function nameOf(run: Run, connection: Connection, args: readonly string[], action: string): Promise<RequestName> {
   const [namespace, given] = argumentsOf(args);
   if (given !== undefined) return { namespace, number: given };

@@ -18,7 +18,7 @@ import { Progress, fetchAdvice, returnLines } from './progress.ts';
 const POLL_MS = 500;
 const APPROVAL_POLL_MS = 2000;
 
-/** Repeats `check` until it returns something. The rollout outlasts an outage, and so does this. */
+/** Repeats `check` until it returns something. The rollout outlasts an outage, so polling continues after retryable errors. */
 async function poll<T>({ io }: Run, progress: Progress, intervalMs: number, check: () => Promise<T | null>): Promise<T> {
   for (;;) {
     try {

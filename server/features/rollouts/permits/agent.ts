@@ -186,7 +186,7 @@ export class PermitAgent {
     }
     if (response === null) return false;
     this.#epoch = response.epoch;
-    // A coordinator up to 0.4.0 has no verdicts for these.
+    // A coordinator up to 0.4.0 has no verdicts for reports of availability.
     for (const [id] of availabilities) this.#pending.get(id)?.settle('none');
     for (const [id, state, isAtLimit] of response.verdicts) {
       const pending = this.#pending.get(id);

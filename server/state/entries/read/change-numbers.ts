@@ -12,7 +12,7 @@ interface Numbered {
  * Numbers of the changes that created an entry and last changed it.
  *
  * @param floor lowest number in the state that the row was read from
- * @returns null below level 3, where changes have no numbers
+ * @returns null below command level 3, where changes have no numbers
  */
 export function changesOf(
   { createdChange, lastChange }: Numbered,

@@ -33,7 +33,7 @@ export function keyLabel(key: Pick<ApiKey, 'name' | 'role' | 'scope'>): string {
   return `${key.name} (${key.role}, ${key.scope === null ? 'all namespaces' : key.scope.join(', ')})`;
 }
 
-/** Like `keyLabel`, but from level 4 on it names personal and backup-only keys, whose stored role is not what they may do. */
+/** Like `keyLabel`, but from command level 4 on it names personal and backup-only keys, whose stored role is not what they may do. */
 export function auditedKey(
   { progress, statements }: ApplyContext,
   key: Pick<ApiKey, 'name' | 'role' | 'scope'>,

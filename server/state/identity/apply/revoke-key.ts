@@ -15,7 +15,9 @@ function isUsableAdmin(row: ApiKeyRecord, timeMs: number): boolean {
   );
 }
 
-/** Whether nobody could administer the cluster with a key any more: now, or, from level 3 on, once the remaining keys have expired. */
+/**
+ * Whether nobody could administer the cluster with a key any more: now, or, from command level 3 on, once the remaining keys have expired.
+ */
 function isLastAdmin({ statements, timeMs, isNumbered }: ApplyContext, row: ApiKeyRecord): boolean {
   if (!isUsableAdmin(row, timeMs)) return false;
   const endsAfterMs = isNumbered && row.expiresAtMs === null ? Number.MAX_SAFE_INTEGER : timeMs;

@@ -1,4 +1,7 @@
-/** When the level rises to 6, recovers from the audit log what earlier levels did not store: removals of users, and who issued credentials. */
+/**
+ * When the command level rises to 6, recovers from the audit log what earlier levels did not store: removals of users, and who issued
+ * credentials.
+ */
 import { LOCAL_ISSUER, usernameError } from '../../../../lib/contract/users.ts';
 import { parseClock } from '../../../clock/hlc.ts';
 import type { ApplyContext } from '../../apply/context.ts';

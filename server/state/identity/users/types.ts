@@ -1,4 +1,4 @@
-/** Commands and queries about local users, and the removal of any user. They exist from level 4 on, in `default` only. */
+/** Commands and queries about local users, and the removal of any user. They exist from command level 4 on, in `default` only. */
 import { type InferShape, added, count, flag, list, nullable, text } from '../../commands/fields.ts';
 import type { localUsers } from './schema.ts';
 

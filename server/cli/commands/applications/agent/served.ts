@@ -39,7 +39,7 @@ export interface State {
 interface Table {
   /** In the order of their keys' bytes, as nodes list them. */
   readonly entries: readonly FullEntry[];
-  /** Of the keys, types and values. */
+  /** Hash of the keys, types and values. */
   readonly digest: string;
 }
 

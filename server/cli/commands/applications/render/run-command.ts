@@ -40,7 +40,7 @@ export function commandRunner(run: Run, signal: () => AbortSignal, output: Comma
     runCommand(command, source, { cwd: run.io.cwd, variables: childEnvironment(run), timeoutMs, signal: signal(), output });
 }
 
-/** Its standard output is discarded, because it runs for as long as the program does. */
+/** The command's standard output is discarded, because the probe runs for as long as the program does. */
 export function commandProbe(command: string, cwd: string): Action {
   return async (context) => {
     const failure = await runCommand(command, 'health-command', { ...context, cwd, output: 'ignore' });

@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 
 interface Witness {
-  /** Ends it. @returns whether it had received a signal */
+  /** Ends the idle shell. @returns whether it had received a signal */
   readonly end: () => Promise<boolean>;
 }
 

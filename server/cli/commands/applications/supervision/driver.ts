@@ -275,7 +275,7 @@ export class Driver {
     });
   }
 
-  /** @returns whether there was one */
+  /** @returns whether a drain was in progress */
   #endDrain(): boolean {
     if (this.#cancelDrain === null) return false;
     this.#cancelDrain();

@@ -10,7 +10,7 @@ import { addKey, KEEP_A_COPY } from '../../encryption/keygen.ts';
 import { UsageError } from '../../../exit.ts';
 import type { Io } from '../../../io.ts';
 
-/** A cluster of the previous version first has to raise its level. */
+/** A cluster of the previous version first has to raise its command level. */
 const UPGRADE_MS = 30_000;
 
 /** Validates the key file and returns the id of its first key. A missing file is created, unless the cluster has had one. */
