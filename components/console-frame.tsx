@@ -22,14 +22,14 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
   const { dropped, dismissDropped, api } = useConsole();
   const [paletteOpen, setPaletteOpen] = useState(false);
   const [addingTo, setAddingTo] = useState<readonly string[] | null>(null);
-  const [typed, setTyped] = useState('');
+  const [paletteQuery, setPaletteQuery] = useState('');
   const close = (): void => {
     setPaletteOpen(false);
     setAddingTo(null);
-    setTyped('');
+    setPaletteQuery('');
   };
 
-  useTypeAhead({ active: paletteOpen && addingTo === null, onType: setTyped, onClose: close });
+  useTypeAhead({ active: paletteOpen && addingTo === null, onType: setPaletteQuery, onClose: close });
 
   const signOut = async (atProvider = false): Promise<void> => {
     let next = paths.signIn();
@@ -70,8 +70,8 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
       {paletteOpen ? (
         <Suspense fallback={<div aria-hidden className="fixed inset-0 z-40 bg-black/45" />}>
           <Palette
-            query={typed}
-            onQuery={setTyped}
+            query={paletteQuery}
+            onQuery={setPaletteQuery}
             addingTo={addingTo}
             onNewKey={setAddingTo}
             onClose={close}

@@ -21,7 +21,7 @@ export function LiveUpdates(): null {
   const { api } = useConsole();
   const queries = useQueryClient();
   const router = useRouter();
-  const [purges] = useState(() => new Set<string>());
+  const [handledPurges] = useState(() => new Set<string>());
   const [lists] = useState(() => new EntryLists(queries, api));
 
   useSavesOfOtherTabs();
@@ -42,8 +42,8 @@ export function LiveUpdates(): null {
 
   function invalidateForAudit({ action, namespace, version }: AuditEvent): void {
     // A purge has an event for each revision. The router keeps the data of visited pages too.
-    if (action === 'config.purged' && !purges.has(version)) {
-      purges.add(version);
+    if (action === 'config.purged' && !handledPurges.has(version)) {
+      handledPurges.add(version);
       void loadQuietly(async () => import('./entries/queries/purge.ts'))
         .then(async ({ followPurge }) => followPurge(queries, api))
         .then(() => router.refresh());
@@ -68,14 +68,16 @@ export function LiveUpdates(): null {
       if (policy?.inherits?.some((source) => namespaces.has(source) || namespaces.has(path)) === true)
         void queries.invalidateQueries({ queryKey: [...keys.inherited(), path] });
     for (const namespace of namespaces) {
-      const here = changes.filter((change) => change.namespace === namespace);
-      const changed = here.some(({ key }) => key === null) ? null : here.flatMap(({ key }) => (key === null ? [] : [key]));
-      lists.changed(namespace, changed);
+      const namespaceChanges = changes.filter((change) => change.namespace === namespace);
+      const changedKeys = namespaceChanges.some(({ key }) => key === null)
+        ? null
+        : namespaceChanges.flatMap(({ key }) => (key === null ? [] : [key]));
+      lists.refresh(namespace, changedKeys);
       void queries.invalidateQueries({ queryKey: keys.everyRequest(namespace) });
       invalidateMatrices(queries, namespace);
       if (queries.getQueryData(keys.whole(namespace)) !== undefined)
         void loadQuietly(async () => import('./entries/queries/compare.ts')).then(async ({ refreshWhole }) =>
-          refreshWhole(queries, api, namespace, changed),
+          refreshWhole(queries, api, namespace, changedKeys),
         );
       void queries.invalidateQueries({ queryKey: keys.namespace(namespace) });
       void queries.invalidateQueries({ queryKey: keys.deleted(namespace) });

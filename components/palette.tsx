@@ -37,7 +37,7 @@ import { searchQuery } from './entries/queries/search.ts';
 import { useConsole } from './shell/console-provider.tsx';
 import { focusValueAt } from './entries/editor/focus-value.ts';
 import { useLive } from './shell/live/live-provider.tsx';
-import { useMayIn } from './shell/permissions.ts';
+import { useRoleCheck } from './shell/permissions.ts';
 import { environmentsOf, serviceOf } from '../lib/changes/stages.ts';
 import { CLUSTER_TABS, morePages } from './shell/navigation/more-pages.ts';
 import { lazyPart } from './ui/lazy-part.ts';
@@ -69,7 +69,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
   const namespaces = useInfiniteQuery(namespacesQuery(api));
   const searching = search.length >= SEARCH_CHARS_MIN;
   const names = namespaces.data?.pages.flatMap(({ data }) => data.items) ?? [];
-  const found = useQuery({
+  const keyMatches = useQuery({
     ...findQuery(
       api,
       search,
@@ -96,10 +96,10 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
     router.push(address);
   };
 
-  const entries = searching ? (found.data ?? []) : [];
+  const entries = searching ? (keyMatches.data ?? []) : [];
   const values = searching ? (valueMatches.data?.pages[0]?.data.items ?? []) : [];
   const groups: readonly CommandGroup[] = [
-    { label: 'Pages', items: pages.filter(matching(search)) },
+    { label: 'Pages', items: pages.filter(commandFilter(search)) },
     {
       label: 'Services',
       items: [...new Set(names.map(({ namespace }) => serviceOf(namespace)))]
@@ -143,7 +143,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
           run: () => openEntry(namespace, key),
         })),
     },
-    { label: 'Actions', items: actions.filter(matching(search)) },
+    { label: 'Actions', items: actions.filter(commandFilter(search)) },
     {
       // Matches in values come last, because a matching name is more likely to be what the user wants.
       label: 'Search',
@@ -158,7 +158,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
       groups={groups.filter(({ items }) => items.length > 0)}
       query={query}
       onQuery={onQuery}
-      isSearching={found.isFetching || valueMatches.isFetching}
+      isSearching={keyMatches.isFetching || valueMatches.isFetching}
       onClose={onClose}
     />
   );
@@ -185,7 +185,7 @@ function lineOf(value: string, search: string): string {
 }
 
 /** Returns a filter for commands that contain every word of a text. */
-function matching(search: string): (command: Command) => boolean {
+function commandFilter(search: string): (command: Command) => boolean {
   const words = search.toLowerCase().split(/\s+/);
   return ({ label }) => words.every((word) => label.toLowerCase().includes(word));
 }
@@ -207,10 +207,10 @@ function useActions(onSignOut: () => void, onNewKey: (environments: readonly str
   const { choose } = useZoneChoice();
   const { status } = useLive();
   const namespace = namespaceOfPath(usePathname());
-  const [may, names] = [useMayIn(), useNamespaceNames()];
-  const below = namespace === null || names === undefined || names.includes(namespace) ? [] : environmentsOf(namespace, names);
+  const [may, names] = [useRoleCheck(), useNamespaceNames()];
+  const children = namespace === null || names === undefined || names.includes(namespace) ? [] : environmentsOf(namespace, names);
   // Only the names tell a service from a namespace.
-  const writable = (below.length > 0 || namespace === null || names === undefined ? below : [namespace]).filter((one) =>
+  const writable = (children.length > 0 || namespace === null || names === undefined ? children : [namespace]).filter((one) =>
     may('editor', one),
   );
   const themes = { light: Sun, dark: Moon, system: SunMoon } as const;

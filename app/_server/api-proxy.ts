@@ -25,7 +25,7 @@ function requestHeaders(request: Request): Record<string, string> {
 }
 
 /** Returns the address of the caller, so that limits for each address also work here. */
-function remoteOf(request: Request): { readonly remoteAddress?: string } {
+function remoteAddressOf(request: Request): { readonly remoteAddress?: string } {
   const { remoteHeader } = nodeHandle();
   const address = remoteHeader === null ? null : request.headers.get(remoteHeader);
   return address === null || address === '' ? {} : { remoteAddress: address };
@@ -45,7 +45,7 @@ function responseHeaders(response: InjectResponse): Headers {
  * Returns the body of a request as a stream for the API. The stream is not destroyed at its end, because destroying it later tells the API
  * that the client has disconnected.
  */
-function uploadOf(request: Request): PassThrough {
+function requestBodyStream(request: Request): PassThrough {
   const upload = new PassThrough({ autoDestroy: false });
   if (request.body === null) return upload.end();
   const body = Readable.fromWeb(request.body as NodeReadableStream<Uint8Array>);
@@ -81,7 +81,7 @@ function responseBody(source: Readable, disconnect: () => void): ReadableStream<
  * `Content-Length`.
  */
 export async function serveThroughApi(request: Request): Promise<Response> {
-  const upload = uploadOf(request);
+  const upload = requestBodyStream(request);
   let disconnected = false;
   const disconnect = (): void => {
     disconnected = true;
@@ -97,7 +97,7 @@ export async function serveThroughApi(request: Request): Promise<Response> {
       method: request.method,
       url: rawTarget(request),
       headers: requestHeaders(request),
-      ...remoteOf(request),
+      ...remoteAddressOf(request),
       payload: upload,
       payloadAsStream: true,
     });

@@ -3,7 +3,7 @@ import { ConfmanError } from '@/lib/client/errors.ts';
 import type { FirstFailure } from '@/components/shell/reads/read-state.ts';
 
 /** Returns the query cache of one render. Every query is sent only once, and the browser gets the results that it needs. */
-export function renderQueries(): QueryClient {
+export function createRenderQueryClient(): QueryClient {
   return new QueryClient({ defaultOptions: { queries: { retry: false } } });
 }
 

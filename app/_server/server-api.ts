@@ -17,9 +17,9 @@ import { apiFetch } from './api-fetch.ts';
 import { nodeHandle } from './node-handle.ts';
 
 /** Time that a first render waits for the node to catch up. Afterwards the browser continues to wait. */
-const WAIT_MS = 300;
+const CATCH_UP_WAIT_MS = 300;
 /** Time limit for a read in the first render. */
-const READ_MS = 1500;
+const READ_TIMEOUT_MS = 1500;
 
 export interface ServerApi extends ConsoleApi {
   readonly choice: ReadingChoice;
@@ -44,7 +44,7 @@ export const serverApi = cache(async (): Promise<ServerApi> => {
     // No rendered page contains a restricted value.
     headers: { 'x-confman-restricted': 'omit' },
     fetch: forwardingReads(apiFetch(requestHeaders.get('cookie')), () => fromLeader),
-    timeouts: { totalMs: READ_MS, attemptMs: READ_MS },
+    timeouts: { totalMs: READ_TIMEOUT_MS, attemptMs: READ_TIMEOUT_MS },
     retry: { attemptsMax: 1 },
     onNotice: (notice) => {
       if (notice.type === 'version-dropped') dropped.push(notice);
@@ -55,9 +55,9 @@ export const serverApi = cache(async (): Promise<ServerApi> => {
     choice,
     dropped,
     options: (failures) => ({
-      timeoutMs: READ_MS,
+      timeoutMs: READ_TIMEOUT_MS,
       ...(choice.mode === 'session' ? {} : { consistency: choice.mode }),
-      ...(fromLeader || failures === null ? {} : { maxWaitMs: WAIT_MS, node: choice.node ?? undefined }),
+      ...(fromLeader || failures === null ? {} : { maxWaitMs: CATCH_UP_WAIT_MS, node: choice.node ?? undefined }),
     }),
   };
 });

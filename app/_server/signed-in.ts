@@ -3,14 +3,14 @@ import { ConfmanError } from '@/lib/client/errors.ts';
 import type { Session } from '@/lib/contract/schemas/access.ts';
 import { serverApi } from './server-api.ts';
 
-export type SignedIn =
+export type SignInState =
   | { readonly kind: 'signed-in'; readonly session: Session }
   | { readonly kind: 'signed-out' }
   /** The node cannot tell now who has sent the request. */
   | { readonly kind: 'unknown'; readonly error: ConfmanError };
 
 /** Returns who has requested this page. The node is asked once per request. */
-export const signedIn = cache(async (): Promise<SignedIn> => {
+export const getSignInState = cache(async (): Promise<SignInState> => {
   const { client } = await serverApi();
   try {
     const { data } = await client.signIn.whoAmI({ session: false });

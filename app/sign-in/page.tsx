@@ -3,7 +3,7 @@ import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { safeNext } from '@/components/shell/paths.ts';
 import { nodeHandle } from '../_server/node-handle.ts';
-import { signedIn } from '../_server/signed-in.ts';
+import { getSignInState } from '../_server/signed-in.ts';
 import { SignIn } from '@/components/shell/sign-in/sign-in-page.tsx';
 import { Card } from '@/components/shell/sign-in/sign-in-card.tsx';
 
@@ -22,7 +22,7 @@ export default async function SignInPage({
 }): Promise<ReactElement> {
   const { next, problem } = await searchParams;
   const target = safeNext(textOf(next));
-  if ((await signedIn()).kind === 'signed-in') redirect(target);
+  if ((await getSignInState()).kind === 'signed-in') redirect(target);
   const { clusterName, signIn } = nodeHandle().settings;
   return (
     <Card title="Sign in" lead={`to the cluster ${clusterName}`}>

@@ -55,13 +55,13 @@ export class ResumingWatch {
     socket.on('timeout', () => socket.destroy()).on('error', () => undefined);
     socket.on('close', () => {
       this.#events.onStatus(true);
-      this.#endpoints.failed(endpoint, Math.random());
+      this.#endpoints.recordFailure(endpoint, Math.random());
       setTimeout(() => this.#connect(), pauseBefore(this.#failures++, defaultRetry, retryAfterMs, Math.random));
     });
   }
 
   #follow(socket: Socket, endpoint: string, first: string): void {
-    this.#endpoints.succeeded(endpoint);
+    this.#endpoints.recordSuccess(endpoint);
     let [rest, count] = ['', 0];
     const take = (chunk: string): void => {
       const events = (rest + chunk).split('\n\n');

@@ -22,11 +22,11 @@ import { cx } from '../ui/cx.ts';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
 
-const colours: Readonly<Record<string, string>> = { GET: 'text-ink-soft', DELETE: 'text-bad', PUT: 'text-warn', POST: 'text-ok' };
+const methodColours: Readonly<Record<string, string>> = { GET: 'text-ink-soft', DELETE: 'text-bad', PUT: 'text-warn', POST: 'text-ok' };
 
 /** Name of an HTTP method, with a colour that shows whether it changes or deletes something. */
 function Method({ method }: { readonly method: string }): ReactElement {
-  return <span className={cx('w-12 shrink-0 font-mono text-2xs font-semibold', colours[method] ?? 'text-ink-soft')}>{method}</span>;
+  return <span className={cx('w-12 shrink-0 font-mono text-2xs font-semibold', methodColours[method] ?? 'text-ink-soft')}>{method}</span>;
 }
 
 const GROUP_LABELS = {
@@ -129,7 +129,7 @@ interface OperationListProps {
 /** List of all operations by group. On a narrow screen it is a single select field. */
 function OperationList({ operations, current, onChoose }: OperationListProps): ReactElement {
   const [filter, setFilter] = useState('');
-  const shown = findOperations(operations, filter);
+  const matches = findOperations(operations, filter);
   const choose = (event: MouseEvent, id: string): void => {
     // The browser opens the link in a new tab if the user asks for one.
     if (event.ctrlKey || event.metaKey || event.shiftKey || event.button !== 0) return;
@@ -164,9 +164,9 @@ function OperationList({ operations, current, onChoose }: OperationListProps): R
           />
         </div>
         <nav aria-label="Operations" className="scroll-thin min-h-0 flex-1 overflow-auto px-2 pb-3">
-          {shown.length === 0 ? <p className="px-2 py-3 text-sm text-ink-soft">No operation matches “{filter.trim()}”.</p> : null}
+          {matches.length === 0 ? <p className="px-2 py-3 text-sm text-ink-soft">No operation matches “{filter.trim()}”.</p> : null}
           {GROUPS.map((group) => {
-            const inGroup = shown.filter((operation) => operation.group === group);
+            const inGroup = matches.filter((operation) => operation.group === group);
             return inGroup.length === 0 ? null : (
               <div key={group} className="pt-2">
                 <h2 className="px-2 py-1 text-xs font-medium text-ink-soft">{GROUP_LABELS[group]}</h2>

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Operation, findOperations, readDocument } from './openapi.ts';
-import { type RequestDraft, curlOf, prepare, readable, requestOf } from './request.ts';
+import { type RequestDraft, curlOf, prepareRequest, formatBody, requestOf } from './request.ts';
 import { exampleOf, schemaRows, typeText } from './schema-rows.ts';
 
 const document = readDocument({
@@ -108,9 +108,9 @@ describe('a request', () => {
   });
 
   test('is not ready without what it needs', () => {
-    expect(prepare(put, draft).kind).toBe('ready');
-    expect(prepare(put, { ...draft, values: { 'path:namespace': 'a' } })).toEqual({ kind: 'missing', name: 'key' });
-    expect(prepare(put, { ...draft, body: '{' })).toEqual({ kind: 'bad-body' });
+    expect(prepareRequest(put, draft).kind).toBe('ready');
+    expect(prepareRequest(put, { ...draft, values: { 'path:namespace': 'a' } })).toEqual({ kind: 'missing', name: 'key' });
+    expect(prepareRequest(put, { ...draft, body: '{' })).toEqual({ kind: 'bad-body' });
   });
 
   test('is formatted for a shell with a variable in place of a key, and quoted', () => {
@@ -129,8 +129,8 @@ describe('a request', () => {
   });
 
   test('has a response that is pretty-printed if it is JSON', () => {
-    expect(readable('{"a":1}', 'application/problem+json; charset=utf-8')).toBe('{\n  "a": 1\n}');
-    expect(readable('{"a":', 'application/json')).toBe('{"a":');
-    expect(readable('data: {}', 'text/event-stream')).toBe('data: {}');
+    expect(formatBody('{"a":1}', 'application/problem+json; charset=utf-8')).toBe('{\n  "a": 1\n}');
+    expect(formatBody('{"a":', 'application/json')).toBe('{"a":');
+    expect(formatBody('data: {}', 'text/event-stream')).toBe('data: {}');
   });
 });

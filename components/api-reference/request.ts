@@ -16,7 +16,7 @@ export interface TriedRequest {
   readonly body: string | null;
 }
 
-export type Prepared =
+export type PrepareResult =
   | { readonly kind: 'ready'; readonly request: TriedRequest }
   /** A required parameter is missing. */
   | { readonly kind: 'missing'; readonly name: string }
@@ -28,23 +28,23 @@ export function draftKey({ in: location, name }: { readonly in: string; readonly
 
 /** Returns the request with all values that were entered. Missing names are shown in braces. */
 export function requestOf(operation: Operation, { values, body }: RequestDraft): TriedRequest {
-  const given = (location: string): readonly (readonly [string, string])[] =>
+  const valuesIn = (location: string): readonly (readonly [string, string])[] =>
     operation.parameters.flatMap((parameter) => {
       const value = parameter.in === location ? (values[draftKey(parameter)] ?? '') : '';
       return value === '' ? [] : [[parameter.name, value] as const];
     });
-  const path = given('path').reduce((whole, [name, value]) => whole.replace(`{${name}}`, encodeURIComponent(value)), operation.path);
-  const query = given('query').map(([name, value]) => `${encodeURIComponent(name)}=${encodeURIComponent(value)}`);
+  const path = valuesIn('path').reduce((whole, [name, value]) => whole.replace(`{${name}}`, encodeURIComponent(value)), operation.path);
+  const query = valuesIn('query').map(([name, value]) => `${encodeURIComponent(name)}=${encodeURIComponent(value)}`);
   return {
     method: operation.method,
     url: query.length === 0 ? path : `${path}?${query.join('&')}`,
-    headers: { ...Object.fromEntries(given('header')), ...(operation.body === null ? {} : { 'Content-Type': 'application/json' }) },
+    headers: { ...Object.fromEntries(valuesIn('header')), ...(operation.body === null ? {} : { 'Content-Type': 'application/json' }) },
     body: operation.body === null ? null : body,
   };
 }
 
 /** Returns the complete request, or what is missing in it. */
-export function prepare(operation: Operation, draft: RequestDraft): Prepared {
+export function prepareRequest(operation: Operation, draft: RequestDraft): PrepareResult {
   const missing = operation.parameters.find((parameter) => parameter.required && (draft.values[draftKey(parameter)] ?? '') === '');
   if (missing !== undefined) return { kind: 'missing', name: missing.name };
   if (operation.body !== null && !isJson(draft.body)) return { kind: 'bad-body' };
@@ -64,22 +64,22 @@ function isJson(text: string): boolean {
 export function curlOf(request: TriedRequest, origin: string, needsKey: boolean): string {
   const { method, url, headers, body } = request;
   // Without -g, curl takes "{namespace}" for a list of one element, and would write into a namespace of that name.
-  const literal = url.includes('{') ? ' -g' : '';
+  const globOffFlag = url.includes('{') ? ' -g' : '';
   const lines = [
-    `curl -i${literal}${method === 'GET' ? '' : ` -X ${method}`} ${quoted(origin + url)}`,
+    `curl -i${globOffFlag}${method === 'GET' ? '' : ` -X ${method}`} ${shellQuote(origin + url)}`,
     ...(needsKey ? ['-H "X-Api-Key: $CONFMAN_KEY"'] : []),
-    ...Object.entries(headers).map(([name, value]) => `-H ${quoted(`${name}: ${value}`)}`),
-    ...(body === null ? [] : [`--data-raw ${quoted(compact(body))}`]),
+    ...Object.entries(headers).map(([name, value]) => `-H ${shellQuote(`${name}: ${value}`)}`),
+    ...(body === null ? [] : [`--data-raw ${shellQuote(compactJson(body))}`]),
   ];
   return lines.join(' \\\n  ');
 }
 
 /** Puts a text in single quotes, in which a shell changes nothing. */
-function quoted(text: string): string {
+function shellQuote(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-function compact(body: string): string {
+function compactJson(body: string): string {
   try {
     return JSON.stringify(JSON.parse(body));
   } catch {
@@ -88,7 +88,7 @@ function compact(body: string): string {
 }
 
 /** Formats a body for people: JSON with line breaks, and everything else unchanged. */
-export function readable(body: string, mediaType: string): string {
+export function formatBody(body: string, mediaType: string): string {
   if (!/[/+]json\b/.test(mediaType)) return body;
   try {
     return JSON.stringify(JSON.parse(body), null, 2);

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Badge } from '../ui/badge.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
-import { readable } from './request.ts';
+import { formatBody } from './request.ts';
 
 /** Number of bytes after which a shown response is truncated, because nobody reads more. */
 export const SHOWN_BYTES_MAX = 200_000;
@@ -77,7 +77,7 @@ function ResponseDetails({ attempt }: { readonly attempt: Extract<Attempt, { kin
           aria-label="Body"
           className="scroll-thin max-h-[28rem] overflow-auto rounded-md border bg-sunken px-3 py-2"
         >
-          <pre className="font-mono text-xs break-all whitespace-pre-wrap">{end === 'whole' ? readable(body, mediaType) : body}</pre>
+          <pre className="font-mono text-xs break-all whitespace-pre-wrap">{end === 'whole' ? formatBody(body, mediaType) : body}</pre>
         </section>
       )}
       {end === 'cut' ? <p className="text-xs text-ink-soft">Only the first {SHOWN_BYTES_MAX / 1000} kB are shown.</p> : null}

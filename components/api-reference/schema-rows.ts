@@ -38,14 +38,14 @@ export function typeText(schema: Schema, schemas: Schemas): string {
     return [...new Set(choices.map((choice) => typeText(choice, schemas))), ...(nullable ? ['null'] : [])].join(' or ');
   if (resolved.const !== undefined) return JSON.stringify(resolved.const);
   if (resolved.enum !== undefined) return resolved.enum.map((value) => JSON.stringify(value)).join(' | ');
-  if (resolved.type === 'array') return `${wrapped(typeText(resolved.items ?? {}, schemas))}[]`;
+  if (resolved.type === 'array') return `${parenthesizeUnion(typeText(resolved.items ?? {}, schemas))}[]`;
   const name = refName(schema);
   if (resolved.type === 'object') return name ?? 'object';
   const type = Array.isArray(resolved.type) ? resolved.type.join(' or ') : String(resolved.type ?? 'any');
   return resolved.format === undefined ? type : `${type}, ${resolved.format}`;
 }
 
-function wrapped(type: string): string {
+function parenthesizeUnion(type: string): string {
   return / (?:or|\|) /.test(type) ? `(${type})` : type;
 }
 
@@ -63,31 +63,31 @@ function boundsText({ minimum, maximum, maxLength, maxItems }: Schema): string {
 /** Returns the fields of a schema and of all schemas within it, from top to bottom. */
 export function schemaRows(schema: Schema, schemas: Schemas): readonly SchemaRow[] {
   const rows: SchemaRow[] = [];
-  const walk = (part: Schema, path: string, depth: number, open: readonly string[]): void => {
+  const walk = (part: Schema, path: string, depth: number, ancestors: readonly string[]): void => {
     const name = refName(part);
     // A schema that contains itself is shown only once.
-    if (depth > DEPTH_MAX || (name !== null && open.includes(name))) return;
-    const inside = name === null ? open : [...open, name];
+    if (depth > DEPTH_MAX || (name !== null && ancestors.includes(name))) return;
+    const visitedRefs = name === null ? ancestors : [...ancestors, name];
     const resolved = resolve(part, schemas);
     if (resolved.type === 'array' && resolved.items !== undefined) {
-      walk(resolved.items, `${path}[]`, depth, inside);
+      walk(resolved.items, `${path}[]`, depth, visitedRefs);
       return;
     }
-    for (const choice of alternatives(resolved).choices) walk(choice, path, depth, inside);
+    for (const choice of alternatives(resolved).choices) walk(choice, path, depth, visitedRefs);
     for (const [field, value] of Object.entries(resolved.properties ?? {})) {
-      const at = path === '' ? field : `${path}.${field}`;
+      const fieldPath = path === '' ? field : `${path}.${field}`;
       // A field that several alternatives have is shown only once.
-      if (rows.some((row) => row.path === at)) continue;
-      const shown = resolve(value, schemas);
+      if (rows.some((row) => row.path === fieldPath)) continue;
+      const fieldSchema = resolve(value, schemas);
       rows.push({
-        path: at,
+        path: fieldPath,
         depth,
         name: field,
         type: typeText(value, schemas),
         required: resolved.required?.includes(field) ?? false,
-        meaning: [shown.description ?? '', boundsText(shown)].filter((text) => text !== '').join('; '),
+        meaning: [fieldSchema.description ?? '', boundsText(fieldSchema)].filter((text) => text !== '').join('; '),
       });
-      walk(value, at, depth + 1, inside);
+      walk(value, fieldPath, depth + 1, visitedRefs);
     }
   };
   walk(schema, '', 0, []);
@@ -104,8 +104,8 @@ export function exampleOf(schema: Schema, schemas: Schemas, depth = 0): unknown 
   if (first !== undefined) return exampleOf(first, schemas, depth);
   if (resolved.type === 'array') return depth > DEPTH_MAX ? [] : [exampleOf(resolved.items ?? {}, schemas, depth + 1)];
   if (resolved.type === 'object') {
-    const needed = (resolved.required ?? []).filter((field) => resolved.properties?.[field] !== undefined);
-    return Object.fromEntries(needed.map((field) => [field, exampleOf(resolved.properties?.[field] ?? {}, schemas, depth + 1)]));
+    const requiredFields = (resolved.required ?? []).filter((field) => resolved.properties?.[field] !== undefined);
+    return Object.fromEntries(requiredFields.map((field) => [field, exampleOf(resolved.properties?.[field] ?? {}, schemas, depth + 1)]));
   }
   if (resolved.type === 'integer' || resolved.type === 'number') return Math.max(1, resolved.minimum ?? 1);
   if (resolved.type === 'boolean') return true;

@@ -10,7 +10,7 @@ import { writeClipboard } from '../ui/copy-text.ts';
 import { toast } from '../ui/toast.ts';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import type { Operation, Parameter, Schema } from './openapi.ts';
-import { type RequestDraft, type TriedRequest, curlOf, draftKey, prepare, requestOf } from './request.ts';
+import { type RequestDraft, type TriedRequest, curlOf, draftKey, prepareRequest, requestOf } from './request.ts';
 import { exampleOf } from './schema-rows.ts';
 
 /** Operations that cannot be tried, because they would end the session of the page. */
@@ -32,29 +32,29 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
     body: operation.body === null ? '' : JSON.stringify(exampleOf(operation.body, schemas), null, 2),
   }));
   const [error, setError] = useState<string | null>(null);
-  const [confirming, setConfirming] = useState<TriedRequest | null>(null);
+  const [requestToConfirm, setRequestToConfirm] = useState<TriedRequest | null>(null);
   const hydrated = useHydrated();
   const curl = curlOf(requestOf(operation, draft), origin, operation.right !== 'open');
   const change = (next: RequestDraft): void => {
     setDraft(next);
     setError(null);
-    setConfirming(null);
+    setRequestToConfirm(null);
   };
   const parametersIn = (where: 'path' | 'query' | 'header'): readonly Parameter[] =>
     operation.parameters.filter((each) => each.in === where);
 
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
-    const prepared = prepare(operation, draft);
+    const prepared = prepareRequest(operation, draft);
     if (prepared.kind !== 'ready') {
       setError(prepared.kind === 'missing' ? `${prepared.name} is missing` : 'The body is not valid JSON.');
       return;
     }
     if (operation.method === 'GET') onSend(prepared.request);
-    else setConfirming(prepared.request);
+    else setRequestToConfirm(prepared.request);
   };
 
-  const inputs = (parameters: readonly Parameter[]): ReactElement[] =>
+  const renderInputs = (parameters: readonly Parameter[]): ReactElement[] =>
     parameters.map((parameter) => (
       <ParameterInput
         key={draftKey(parameter)}
@@ -67,7 +67,7 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
   return (
     <Panel title="Try it">
       <form onSubmit={submit} noValidate className="flex flex-col gap-4">
-        <div className="grid gap-3 empty:hidden sm:grid-cols-2">{inputs([...parametersIn('path'), ...parametersIn('query')])}</div>
+        <div className="grid gap-3 empty:hidden sm:grid-cols-2">{renderInputs([...parametersIn('path'), ...parametersIn('query')])}</div>
         {operation.body === null ? null : (
           <Field label="Body">
             {(control) => (
@@ -85,17 +85,17 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
         {parametersIn('header').length === 0 ? null : (
           <details>
             <summary className="w-fit rounded-sm text-sm text-accent">Headers</summary>
-            <div className="mt-3 grid gap-3 sm:grid-cols-2">{inputs(parametersIn('header'))}</div>
+            <div className="mt-3 grid gap-3 sm:grid-cols-2">{renderInputs(parametersIn('header'))}</div>
           </details>
         )}
         {error === null ? null : <Notice variant="bad" live="assertive" title={error} />}
-        {confirming === null ? null : (
+        {requestToConfirm === null ? null : (
           <Confirm
-            request={confirming}
-            onCancel={() => setConfirming(null)}
+            request={requestToConfirm}
+            onCancel={() => setRequestToConfirm(null)}
             onSend={() => {
-              setConfirming(null);
-              onSend(confirming);
+              setRequestToConfirm(null);
+              onSend(requestToConfirm);
             }}
           />
         )}
@@ -105,7 +105,7 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
           </p>
         ) : (
           <div className="flex flex-wrap items-center gap-2">
-            <Button type="submit" variant="primary" disabled={!hydrated || running || confirming !== null}>
+            <Button type="submit" variant="primary" disabled={!hydrated || running || requestToConfirm !== null}>
               <Play aria-hidden />
               Send
             </Button>

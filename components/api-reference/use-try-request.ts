@@ -20,22 +20,22 @@ export interface TryRequestState {
 export function useTryRequest(): TryRequestState {
   const { api } = useConsole();
   const [attempt, setAttempt] = useState<Attempt>({ kind: 'none' });
-  const running = useRef<AbortController | null>(null);
+  const activeController = useRef<AbortController | null>(null);
   const unmounted = useRef(false);
   useEffect(() => {
     unmounted.current = false;
     return () => {
       unmounted.current = true;
-      running.current?.abort();
+      activeController.current?.abort();
     };
   }, []);
 
   const run = async ({ method, url, headers, body }: TriedRequest): Promise<void> => {
-    running.current?.abort();
+    activeController.current?.abort();
     const controller = new AbortController();
-    running.current = controller;
+    activeController.current = controller;
     const show = (next: Attempt): void => {
-      if (running.current === controller && !unmounted.current) setAttempt(next);
+      if (activeController.current === controller && !unmounted.current) setAttempt(next);
     };
     show({ kind: 'sent' });
     const startedAt = performance.now();
@@ -68,9 +68,9 @@ export function useTryRequest(): TryRequestState {
     running: attempt.kind === 'sent' || (attempt.kind === 'answered' && attempt.end === 'open'),
     send: (request) => void run(request),
     stop: () => {
-      running.current?.abort();
-      setAttempt((now) =>
-        now.kind === 'answered' && now.end === 'open' ? { ...now, end: 'stopped' } : now.kind === 'sent' ? { kind: 'none' } : now,
+      activeController.current?.abort();
+      setAttempt((last) =>
+        last.kind === 'answered' && last.end === 'open' ? { ...last, end: 'stopped' } : last.kind === 'sent' ? { kind: 'none' } : last,
       );
     },
   };

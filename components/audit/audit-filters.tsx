@@ -23,10 +23,10 @@ const WEEK_MS = 7 * 86_400_000;
 
 /** Filters of the audit: a free text, and exact fields behind a button. All of them are part of the address. */
 export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFiltersProps): ReactElement {
-  const exact = Object.keys(filter).filter((field) => field !== 'search').length;
-  const [shown, setShown] = useState(exact > 0);
-  const any = Object.keys(filter).length > 0;
-  const text = (field: 'namespace' | 'key' | 'actor') => (value: string) => onChange({ [field]: value === '' ? undefined : value });
+  const exactCount = Object.keys(filter).filter((field) => field !== 'search').length;
+  const [isOpen, setOpen] = useState(exactCount > 0);
+  const hasFilter = Object.keys(filter).length > 0;
+  const setter = (field: 'namespace' | 'key' | 'actor') => (value: string) => onChange({ [field]: value === '' ? undefined : value });
   return (
     <search className="flex flex-col gap-3">
       <div className="flex flex-wrap items-center gap-2">
@@ -41,20 +41,20 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
           title="Press / to search"
           className="w-72! max-sm:w-full!"
         />
-        <Button onClick={() => setShown(!shown)} aria-expanded={shown} className={cx(exact > 0 && 'border-accent/50 text-accent')}>
+        <Button onClick={() => setOpen(!isOpen)} aria-expanded={isOpen} className={cx(exactCount > 0 && 'border-accent/50 text-accent')}>
           <SlidersHorizontal aria-hidden />
           Filters
-          {exact === 0 ? null : <span className="tnum">{exact}</span>}
+          {exactCount === 0 ? null : <span className="tnum">{exactCount}</span>}
         </Button>
         <Button onClick={() => onChange({ from: new Date(Date.now() - WEEK_MS).toISOString(), to: undefined })}>Last 7 days</Button>
-        {any ? (
+        {hasFilter ? (
           <Button variant="quiet" onClick={onClear}>
             <X aria-hidden />
             Clear all filters
           </Button>
         ) : null}
       </div>
-      {shown ? (
+      {isOpen ? (
         <div className="grid grid-cols-2 gap-3 lg:grid-cols-6">
           <Field label="Action">
             {(control) => (
@@ -80,7 +80,7 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
               <DebouncedInput
                 {...control}
                 value={filter.namespace ?? ''}
-                onCommit={text('namespace')}
+                onCommit={setter('namespace')}
                 placeholder="includes namespaces below"
                 spellCheck={false}
                 autoCapitalize="none"
@@ -89,12 +89,12 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
           </Field>
           <Field label="Key">
             {(control) => (
-              <DebouncedInput {...control} value={filter.key ?? ''} onCommit={text('key')} spellCheck={false} autoCapitalize="none" />
+              <DebouncedInput {...control} value={filter.key ?? ''} onCommit={setter('key')} spellCheck={false} autoCapitalize="none" />
             )}
           </Field>
           <Field label="Actor">
             {(control) => (
-              <DebouncedInput {...control} value={filter.actor ?? ''} onCommit={text('actor')} spellCheck={false} autoCapitalize="none" />
+              <DebouncedInput {...control} value={filter.actor ?? ''} onCommit={setter('actor')} spellCheck={false} autoCapitalize="none" />
             )}
           </Field>
           {(['from', 'to'] as const).map((edge) => (
@@ -129,11 +129,11 @@ function DebouncedInput({
   readonly onCommit: (value: string) => void;
 }): ReactElement {
   const [typed, setTyped] = useState(value);
-  const [shown, setShown] = useState(value);
+  const [lastValue, setLastValue] = useState(value);
   const [timer, setTimer] = useState<ReturnType<typeof setTimeout> | null>(null);
   // The value has changed without typing, for example by a link or by clearing all filters.
-  if (value !== shown) {
-    setShown(value);
+  if (value !== lastValue) {
+    setLastValue(value);
     if (value !== typed.trim()) setTyped(value);
   }
   const commit = (text: string): void => {

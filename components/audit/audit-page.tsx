@@ -4,7 +4,7 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { Download, Eraser, Radio } from 'lucide-react';
 import { type ReactElement, Suspense, useMemo, useRef, useState } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
-import { administers } from '../shell/administers.ts';
+import { isClusterAdmin } from '../shell/administers.ts';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { AuditFilters } from './audit-filters.tsx';
 import { AuditTable } from './audit-table.tsx';
@@ -42,24 +42,24 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
   const options = auditQuery(api, filter);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
-  const read = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const loadedEvents = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
   const tail = useAuditTail(filter, following);
-  const events = useMemo(() => mergeEvents(tail.shown, read), [tail.shown, read]);
-  const [open, setOpen] = useState<string | null>(null);
+  const events = useMemo(() => mergeEvents(tail.shown, loadedEvents), [tail.shown, loadedEvents]);
+  const [openId, setOpenId] = useState<string | null>(null);
   const exporting = useExport(filter);
   const search = useSearchShortcut();
   const { choice } = useZoneChoice();
   const state = readState(list, failure);
-  const groups = useLive().status?.groups.length ?? 1;
+  const groupCount = useLive().status?.groups.length ?? 1;
 
   // The address is read here because it may already contain a selection that is not rendered yet.
-  const navigate = (next: (now: AuditFilter) => AuditFilter, live?: boolean): void => {
-    const now = new URLSearchParams(window.location.search);
-    const filtered = next(auditFilterFrom((name) => now.get(name)));
-    write(addressOf(filtered, live ?? now.get('live') !== 'off'));
+  const navigate = (next: (current: AuditFilter) => AuditFilter, live?: boolean): void => {
+    const current = new URLSearchParams(window.location.search);
+    const nextFilter = next(auditFilterFrom((name) => current.get(name)));
+    write(addressOf(nextFilter, live ?? current.get('live') !== 'off'));
   };
   const change = (part: AuditFilter): void =>
-    navigate((now) => auditFilterFrom((name) => ({ ...now, ...part })[name as keyof AuditFilter]));
+    navigate((current) => auditFilterFrom((name) => ({ ...current, ...part })[name as keyof AuditFilter]));
   const clear = (): void => navigate(() => ({}));
 
   return (
@@ -67,15 +67,15 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
       fit="full"
       title="Audit"
       lead={
-        groups > 1
-          ? `Every change to this cluster, newest first, across all ${formatNumber(groups)} groups.`
+        groupCount > 1
+          ? `Every change to this cluster, newest first, across all ${formatNumber(groupCount)} groups.`
           : 'Every change to this cluster, newest first.'
       }
       read={list.data?.pages[0]?.meta}
       actions={
         <>
-          <LiveSwitch on={following} onChange={(on) => navigate((now) => now, on)} />
-          <Redact />
+          <LiveSwitch on={following} onChange={(on) => navigate((current) => current, on)} />
+          <RedactButton />
           <Button onClick={exporting.start} disabled={exporting.running} title="Export all matching events as NDJSON, one per line">
             <Download aria-hidden />
             Export
@@ -98,9 +98,9 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
           <>
             <AuditTable
               events={events}
-              grouped={groups > 1}
-              open={open}
-              onOpen={setOpen}
+              grouped={groupCount > 1}
+              open={openId}
+              onOpen={setOpenId}
               renderDetail={(event) => <EventDetail event={event} filter={filter} onFilter={change} />}
             />
             <ListFooter
@@ -117,9 +117,9 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
   );
 }
 
-function Redact(): ReactElement | null {
+function RedactButton(): ReactElement | null {
   const [isOpen, setOpen] = useState(false);
-  if (!administers(useConsole().session)) return null;
+  if (!isClusterAdmin(useConsole().session)) return null;
   return (
     <>
       <Button variant="quiet" onClick={() => setOpen(true)}>
@@ -224,7 +224,7 @@ function NoEvents({ filter, onClear, onFilter }: NoEventsProps): ReactElement {
   );
 }
 
-const SUGGESTED = 5;
+const SUGGESTIONS_MAX = 5;
 
 /** Similar names for a field in which only a complete name matches. */
 function Suggestions({
@@ -238,7 +238,7 @@ function Suggestions({
 }): ReactElement | null {
   const { api } = useConsole();
   const { data } = useInfiniteQuery(auditQuery(api, { search: text }));
-  const names = namesLike(data?.pages.flatMap((page) => page.data.items) ?? [], field, text).slice(0, SUGGESTED);
+  const names = namesLike(data?.pages.flatMap((page) => page.data.items) ?? [], field, text).slice(0, SUGGESTIONS_MAX);
   if (names.length === 0) return null;
   return (
     <div className="flex flex-wrap items-center justify-center gap-2 text-sm text-ink-soft">

@@ -26,14 +26,14 @@ const head = cx('sticky top-0 z-10 h-8 text-left whitespace-nowrap', tableStyle.
 const cell = cx('h-9 truncate', tableStyle.cell, edges);
 
 /** Returns the number of columns that the classes of the cells leave visible. A cell that spans more would add empty columns. */
-function useColumns(grouped: boolean): number {
+function useColumnCount(grouped: boolean): number {
   const [sm, md, lg] = [useMinWidth('40rem'), useMinWidth('48rem'), useMinWidth('64rem')];
   return lg ? 6 + Number(grouped) : 2 + Number(sm) + Number(md);
 }
 
 /** Table of audit events. Each row can be opened. Enter opens and closes it, and arrows, Home and End move between rows. */
 export function AuditTable({ events, grouped, open, onOpen, renderDetail }: AuditTableProps): ReactElement {
-  const shownColumns = useColumns(grouped);
+  const shownColumns = useColumnCount(grouped);
   const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
     if (event.ctrlKey || event.metaKey || event.altKey || !(event.target as HTMLElement).matches('[data-event]')) return;
     const buttons = [...event.currentTarget.querySelectorAll<HTMLElement>('[data-event]')];
@@ -104,7 +104,7 @@ function Row({
 }): ReactElement {
   const action = eventText(event);
   const target = targetText(event);
-  const described = useId();
+  const messageId = useId();
   return (
     <tr className={cx('relative focus-within:bg-ink/5', open ? 'bg-accent-wash' : tableStyle.row)}>
       <td className={cell}>
@@ -115,7 +115,7 @@ function Row({
           onClick={onToggle}
           aria-expanded={open}
           aria-label={`${action} ${target}, ${event.time}`}
-          aria-describedby={described}
+          aria-describedby={messageId}
           className="-ml-1 inline-flex items-center gap-1 text-left align-middle after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
         >
           <ChevronRight className={cx('size-3.5 shrink-0 text-ink-faint transition-transform', open && 'rotate-90')} aria-hidden />
@@ -140,7 +140,7 @@ function Row({
       <td className={cx(cell, 'tnum text-right text-ink-soft max-lg:hidden')}>
         {event.newRevision === null ? '' : event.oldRevision === null ? event.newRevision : `${event.oldRevision} → ${event.newRevision}`}
       </td>
-      <td id={described} className={cx(cell, 'text-ink-soft max-lg:hidden')} title={messageText(event)}>
+      <td id={messageId} className={cx(cell, 'text-ink-soft max-lg:hidden')} title={messageText(event)}>
         {messageText(event)}
       </td>
     </tr>

@@ -112,10 +112,10 @@ export function targetText({ namespace, key, action, message }: AuditEvent): str
   if (namespace !== null) return key === null ? namespace : `${namespace} ${key}`;
   if (key !== null) return action.startsWith('key.') ? `API key ${key}` : key;
   // The messages of these events begin with the name of the target.
-  const [named = ''] = message.split(' ');
-  if (action.startsWith('group.')) return `group ${named}`;
-  if (/^(?:move|range)\./.test(action)) return `move ${named}`;
-  if (action.startsWith('access-rule.')) return `access rule ${named.replace(/:$/, '')}`;
+  const [targetName = ''] = message.split(' ');
+  if (action.startsWith('group.')) return `group ${targetName}`;
+  if (/^(?:move|range)\./.test(action)) return `move ${targetName}`;
+  if (action.startsWith('access-rule.')) return `access rule ${targetName.replace(/:$/, '')}`;
   if (/^(?:person|user)\./.test(action)) return `user ${message.replace(/: groups .*/, '')}`;
   if (action === 'key.created' || action === 'key.revoked') return `API key ${message.replace(/ \(.*/, '')}`;
   return 'the cluster';
@@ -153,8 +153,8 @@ export function namesLike(events: readonly AuditEvent[], field: NamedField, text
 function compareEvents(a: AuditEvent, b: AuditEvent): number {
   if (a.hlc !== b.hlc) return a.hlc > b.hlc ? -1 : 1;
   if (a.group !== b.group) return a.group > b.group ? -1 : 1;
-  const [[atA = 0, nthA = 0], [atB = 0, nthB = 0]] = [positionOf(a), positionOf(b)];
-  return atB - atA || nthB - nthA;
+  const [[indexA = 0, ordinalA = 0], [indexB = 0, ordinalB = 0]] = [positionOf(a), positionOf(b)];
+  return indexB - indexA || ordinalB - ordinalA;
 }
 
 /** Returns the index of an event's log entry in its group, and the position of the event within that entry. */
@@ -166,10 +166,10 @@ function positionOf({ id }: AuditEvent): readonly number[] {
  * Merges events from the stream with those that were read, each once and the newest first. Events of different groups may arrive in any
  * order.
  */
-export function mergeEvents(live: readonly AuditEvent[], read: readonly AuditEvent[]): readonly AuditEvent[] {
-  const known = new Set(read.map(({ id }) => id));
-  const fresh = live.filter(({ id }) => !known.has(id));
-  return fresh.length === 0 ? read : [...fresh, ...read].toSorted(compareEvents);
+export function mergeEvents(live: readonly AuditEvent[], loaded: readonly AuditEvent[]): readonly AuditEvent[] {
+  const loadedIds = new Set(loaded.map(({ id }) => id));
+  const newEvents = live.filter(({ id }) => !loadedIds.has(id));
+  return newEvents.length === 0 ? loaded : [...newEvents, ...loaded].toSorted(compareEvents);
 }
 
 /** Converts an instant to the value of a field for date and time, in UTC or local time; empty if there is none. */

@@ -41,14 +41,14 @@ export function auditFilterFrom(get: (name: string) => string | null | undefined
     namespace: text('namespace'),
     key: text('key'),
     actor: text('actor'),
-    from: instant(text('from')),
-    to: instant(text('to')),
+    from: parseInstant(text('from')),
+    to: parseInstant(text('to')),
   };
   for (const field of AUDIT_FIELDS) if (filter[field] === undefined) delete filter[field];
   return filter;
 }
 
-function instant(text: string | undefined): string | undefined {
+function parseInstant(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   const ms = Date.parse(text);
   return Number.isNaN(ms) ? undefined : new Date(ms).toISOString();

@@ -4,9 +4,9 @@ import type { AuditList } from '../../lib/contract/schemas/audit.ts';
 import type { AuditFilter } from './filter.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
-import { failuresOf } from '../shell/queries/retry.ts';
+import { failureCount } from '../shell/queries/retry.ts';
 
-const PAGE = 100;
+const PAGE_SIZE = 100;
 
 /**
  * Query for the audit events, newest first. All pages show the same state. They are never read again automatically, because new events
@@ -18,7 +18,7 @@ export function auditQuery(api: ConsoleApi, filter: AuditFilter) {
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<AuditList>> =>
       api.client
-        .audit({ ...api.options(failuresOf(client, queryKey)), ...filter, subtree: true, limit: PAGE, cursor: pageParam, signal })
+        .audit({ ...api.options(failureCount(client, queryKey)), ...filter, subtree: true, limit: PAGE_SIZE, cursor: pageParam, signal })
         .page(),
     getNextPageParam: (last: Answer<AuditList>) => last.data.nextCursor ?? undefined,
     refetchOnWindowFocus: false,
@@ -30,7 +30,7 @@ export function revisionQuery(api: ConsoleApi, namespace: string, key: string, r
   return queryOptions({
     queryKey: keys.revision(namespace, key, revision),
     queryFn: ({ client, queryKey, signal }) =>
-      api.client.config.getRevision(namespace, key, revision, { ...api.options(failuresOf(client, queryKey)), signal }),
+      api.client.config.getRevision(namespace, key, revision, { ...api.options(failureCount(client, queryKey)), signal }),
     staleTime: Number.POSITIVE_INFINITY,
   });
 }

@@ -26,14 +26,14 @@ export interface AuditTail {
   readonly show: () => void;
 }
 
-function empty(filter: AuditFilter): Tail {
+function emptyTail(filter: AuditFilter): Tail {
   return { filter, waiting: [], shown: [], capped: false };
 }
 
 /** Collects new events that match the filter until the user asks for them. A different filter starts with an empty list. */
 export function useAuditTail(filter: AuditFilter, following: boolean): AuditTail {
-  const [tail, setTail] = useState(() => empty(filter));
-  if (tail.filter !== filter) setTail(empty(filter));
+  const [tail, setTail] = useState(() => emptyTail(filter));
+  if (tail.filter !== filter) setTail(emptyTail(filter));
 
   useLiveEvents((kind, data) => {
     if (kind !== 'audit' || !following) return;

@@ -21,8 +21,8 @@ export type Change =
 
 /** Returns the values before and after an event. */
 export function useEventChange(event: AuditEvent): Change {
-  const ofEntry = useEntryChange(event);
-  return useDocumentChange(event) ?? ofEntry;
+  const entryChange = useEntryChange(event);
+  return useDocumentChange(event) ?? entryChange;
 }
 
 /** Returns an access rule or a policy before and after an event; null for other events. */

@@ -13,7 +13,7 @@ type Progress =
   | { readonly kind: 'running'; readonly bytes: number }
   | { readonly kind: 'failed'; readonly message: string };
 
-export interface Exporting {
+export interface ExportState {
   readonly running: boolean;
   readonly start: () => void;
   /** Progress with a button that stops the export, or the reason why it failed; null if there is neither. */
@@ -21,15 +21,15 @@ export interface Exporting {
 }
 
 /** Loads all events that match the filter page by page, and saves them as a file. An incomplete file is never saved. */
-export function useExport(filter: AuditFilter): Exporting {
+export function useExport(filter: AuditFilter): ExportState {
   const { api } = useConsole();
   const [progress, setProgress] = useState<Progress>({ kind: 'idle' });
-  const running = useRef<AbortController | null>(null);
-  useEffect(() => () => running.current?.abort(), []);
+  const activeController = useRef<AbortController | null>(null);
+  useEffect(() => () => activeController.current?.abort(), []);
 
   const run = async (): Promise<void> => {
     const controller = new AbortController();
-    running.current = controller;
+    activeController.current = controller;
     const pieces: Uint8Array<ArrayBuffer>[] = [];
     let bytes = 0;
     setProgress({ kind: 'running', bytes });
@@ -66,7 +66,7 @@ export function useExport(filter: AuditFilter): Exporting {
               live="polite"
               title={`Exporting, ${formatSize(progress.bytes)}`}
               actions={
-                <Button size="sm" onClick={() => running.current?.abort()}>
+                <Button size="sm" onClick={() => activeController.current?.abort()}>
                   Stop
                 </Button>
               }

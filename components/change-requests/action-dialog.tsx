@@ -16,7 +16,7 @@ import { ConfirmName, RequiredField, StepDialog, type StepDialogProps } from './
 import { useCommentDraft } from './use-comment-draft.ts';
 import type { RequestProps } from './use-request-step.ts';
 
-const ROLLS_BACK = 'This rolls back the rollout in progress: its instances return to the published values.';
+const ROLLBACK_WARNING = 'This rolls back the rollout in progress: its instances return to the published values.';
 
 interface ActionDialogProps extends RequestProps, Pick<Situation, 'preview'> {
   readonly action: RequestAction;
@@ -30,7 +30,7 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
   const { action, request, iteration, preview } = props;
   const comment = useCommentDraft(request);
   const step = { ...props, title: ACTION_LABELS[action] };
-  const lead = isActive(request.rollout?.state) ? ROLLS_BACK : undefined;
+  const lead = isActive(request.rollout?.state) ? ROLLBACK_WARNING : undefined;
   switch (action) {
     case 'rollOut':
     case 'approveAndRollOut':
@@ -40,7 +40,7 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
     case 'close':
       return (
         <StepDialog {...step} submit="Roll back and close" call={async (requests) => requests.close(request, { iteration })}>
-          {ROLLS_BACK}
+          {ROLLBACK_WARNING}
         </StepDialog>
       );
     case 'advance':
@@ -88,7 +88,7 @@ function StartRolloutDialog({
   ...props
 }: ActionDialogProps & { readonly preview: RolloutPreview }): ReactElement {
   const { request, iteration } = props;
-  const approves = action === 'approveAndRollOut';
+  const shouldApprove = action === 'approveAndRollOut';
   const comment = useCommentDraft(request);
   const [input, setInput] = useState<PlanInput | null>(null);
   const call: StepDialogProps['call'] = async (requests, form) => {
@@ -97,7 +97,7 @@ function StartRolloutDialog({
     const confirm = guarded ? fieldText(form, 'name') : undefined;
     // The plan comes first. Otherwise the approval would stand although the plan was refused.
     const receipt = await requests.publish(request, { iteration, whenApproved: true, rollout }, { confirm });
-    if (!approves) return receipt;
+    if (!shouldApprove) return receipt;
     const approval = requests.review(request, { iteration, verdict: 'approve', text: comment.text });
     const reviewed = await afterSteps('The plan is saved. Your approval:', approval);
     comment.clear();
@@ -106,7 +106,7 @@ function StartRolloutDialog({
   const lead = request.approved ? undefined : 'The rollout starts once the request has all its approvals.';
   return (
     <StepDialog {...props} publishes title={ACTION_LABELS[action]} lead={lead} call={call}>
-      {approves && comment.text !== '' ? <p className="text-sm break-words">With your comment: “{comment.text}”</p> : null}
+      {shouldApprove && comment.text !== '' ? <p className="text-sm break-words">With your comment: “{comment.text}”</p> : null}
       <PlanChoice preview={preview} input={input} onChange={setInput} />
       {guarded ? <ConfirmName request={request} /> : null}
     </StepDialog>
@@ -143,11 +143,11 @@ function ProposeAgainDialog(props: ActionDialogProps & Pick<StepDialogProps, 'le
 function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): ReactElement {
   const { request, iteration } = props;
   const wasRolledBack = useKeepsRolledBackValue(request);
-  const urgent = how === 'publishEmergency';
+  const isEmergency = how === 'publishEmergency';
   const call: StepDialogProps['call'] = async (requests, form) =>
     requests.publish(
       request,
-      { iteration, whenApproved: how === 'whenApproved', emergency: urgent ? fieldText(form, 'reason') : undefined },
+      { iteration, whenApproved: how === 'whenApproved', emergency: isEmergency ? fieldText(form, 'reason') : undefined },
       { confirm: guarded ? fieldText(form, 'name') : undefined },
     );
   return (
@@ -155,7 +155,7 @@ function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): R
       {...props}
       publishes
       title={ACTION_LABELS[how]}
-      lead={urgent ? 'Publishes without approvals. The request stays flagged until an approver acknowledges it.' : undefined}
+      lead={isEmergency ? 'Publishes without approvals. The request stays flagged until an approver acknowledges it.' : undefined}
       call={call}
     >
       {wasRolledBack ? (
@@ -164,7 +164,7 @@ function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): R
           title="A value in this request was rolled back. Publishing sends it to every client at once, with no automatic rollback."
         />
       ) : null}
-      {urgent ? <RequiredField label="Reason" name="reason" /> : null}
+      {isEmergency ? <RequiredField label="Reason" name="reason" /> : null}
       {guarded ? <ConfirmName request={request} /> : null}
     </StepDialog>
   );

@@ -22,7 +22,7 @@ const SHOWN_MAX = 8;
 const ROW = 'flex flex-wrap items-center gap-x-3 gap-y-0.5 px-4 py-2.5 text-sm -outline-offset-2 hover:bg-ink/4';
 
 /** Returns, by namespace, the names of the instances that have failed with its published values. */
-function useFailing(): ReadonlyMap<string, ReadonlySet<string>> {
+function useFailingInstances(): ReadonlyMap<string, ReadonlySet<string>> {
   const restarts: Restarts | undefined = useQuery(restartsQuery(useConsole().api, undefined)).data?.data;
   const failing = new Map<string, Set<string>>();
   const add = (namespace: string, name: string): unknown => failing.set(namespace, (failing.get(namespace) ?? new Set<string>()).add(name));
@@ -52,7 +52,7 @@ function RequestRow({ request }: { readonly request: RequestSummary }): ReactEle
 export function Attention(): ReactElement | null {
   const waiting = useInfiniteQuery(requestsQuery(useConsole().api, 'waiting')).data?.pages[0]?.data.items ?? [];
   const rollouts = useOpenRequests().filter((request) => isActive(request.rollout?.state) || isRolledBack(request));
-  const failing = [...useFailing()];
+  const failing = [...useFailingInstances()];
   const requests = [...new Map([...waiting, ...rollouts].map((request) => [paths.request(request), request])).values()];
   if (!useHydrated() || requests.length + failing.length === 0) return null;
   return (
@@ -84,10 +84,10 @@ export function Attention(): ReactElement | null {
 
 /** Counts the open requests, rollouts and failing instances of a service. */
 export function ServiceActivity({ service }: { readonly service: string }): ReactElement {
-  const isHere = (namespace: string): boolean => (serviceOf(namespace) || namespace) === service;
-  const requests = useOpenRequests().filter(({ namespace }) => isHere(namespace));
+  const isInService = (namespace: string): boolean => (serviceOf(namespace) || namespace) === service;
+  const requests = useOpenRequests().filter(({ namespace }) => isInService(namespace));
   const rollouts = requests.filter(({ rollout }) => isActive(rollout?.state)).length;
-  const failing = new Set([...useFailing()].flatMap(([namespace, names]) => (isHere(namespace) ? [...names] : []))).size;
+  const failing = new Set([...useFailingInstances()].flatMap(([namespace, names]) => (isInService(namespace) ? [...names] : []))).size;
   return (
     <div className="flex flex-wrap gap-1.5 empty:hidden">
       {requests.length === 0 ? null : <Badge>{pluralize(requests.length, 'open request', 'open requests')}</Badge>}

@@ -32,19 +32,19 @@ export function operationFor({ op, key, revision, value, type, description }: Ch
 }
 
 /** Returns what differs between the proposals of two iterations. Restricted values cannot be compared, so they are always listed. */
-export function editsBetween(earlier: ChangeRequest, now: ChangeRequest): readonly Edit[] {
+export function editsBetween(earlier: ChangeRequest, latest: ChangeRequest): readonly Edit[] {
   const byKey = (request: ChangeRequest): ReadonlyMap<string, Edit> =>
     new Map(request.changes.map((one) => [one.key, editOf(request, one)]));
-  const [old, current] = [byKey(earlier), byKey(now)];
+  const [old, current] = [byKey(earlier), byKey(latest)];
   const fingerprint = (side: Content | null): string => JSON.stringify([side?.value, side?.type]);
   return [...new Map([...old, ...current]).values()].flatMap(({ namespace, key, before: stored, description }) => {
-    const [was, is] = [old.get(key), current.get(key)];
-    const [before, after] = [was === undefined ? stored : was.after, is === undefined ? stored : is.after];
+    const [oldEdit, newEdit] = [old.get(key), current.get(key)];
+    const [before, after] = [oldEdit === undefined ? stored : oldEdit.after, newEdit === undefined ? stored : newEdit.after];
     const isWithheld = before?.restricted === true || after?.restricted === true;
-    const isRebased = was !== undefined && is !== undefined && fingerprint(was.before) !== fingerprint(is.before);
-    if (fingerprint(before) === fingerprint(after) && was?.description === is?.description && !isWithheld && !isRebased) return [];
+    const isRebased = oldEdit !== undefined && newEdit !== undefined && fingerprint(oldEdit.before) !== fingerprint(newEdit.before);
+    if (fingerprint(before) === fingerprint(after) && oldEdit?.description === newEdit?.description && !isWithheld && !isRebased) return [];
     const notes = [
-      was === undefined ? 'Added to the request.' : is === undefined ? 'Removed from the request.' : [],
+      oldEdit === undefined ? 'Added to the request.' : newEdit === undefined ? 'Removed from the request.' : [],
       isRebased ? 'It now replaces another value.' : [],
       isWithheld ? 'Restricted values are not compared.' : [],
       description ?? [],

@@ -51,9 +51,11 @@ export function ChangesSinceReview({ request }: Props): ReactElement | null {
 export function useKeepsRolledBackValue(request: ChangeRequest): boolean {
   const start = request.steps.findLast(({ kind }) => kind === 'rollout-start');
   const enabled = request.rollout?.outdated === true;
-  const tried = useQuery({ ...requestQuery(useConsole().api, request, start?.iteration), enabled }).data?.data.changes;
-  if (!enabled || tried === undefined) return request.rollout?.state === 'rolled-back';
-  return tried.some(({ key, op, value }) => request.changes.some((now) => now.key === key && now.op === op && now.value === value));
+  const triedChanges = useQuery({ ...requestQuery(useConsole().api, request, start?.iteration), enabled }).data?.data.changes;
+  if (!enabled || triedChanges === undefined) return request.rollout?.state === 'rolled-back';
+  return triedChanges.some(({ key, op, value }) =>
+    request.changes.some((change) => change.key === key && change.op === op && change.value === value),
+  );
 }
 
 /** The rollouts that no longer matter, newest first. */
@@ -75,7 +77,7 @@ function EarlierRollout({
   const [isOpen, setIsOpen] = useState(false);
   const end = request.steps.find(({ kind, step }) => kind === 'rollout-rollback' && step > start.step);
   const { data, error } = useQuery({ ...requestQuery(useConsole().api, request, start.iteration), enabled: isOpen });
-  const tried = data?.data;
+  const triedRequest = data?.data;
   return (
     <details className="rounded-lg border bg-surface shadow-card" onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
       <summary className="cursor-pointer px-4 py-3 text-sm break-words">
@@ -85,8 +87,11 @@ function EarlierRollout({
       {isOpen ? (
         <div className="flex flex-col gap-3 px-4 pb-4">
           <StepError error={error} />
-          {tried === undefined ? null : (
-            <EditList namespace={request.namespace} edits={tried.changes.map((change) => editOf({ ...tried, outOfDate: [] }, change))} />
+          {triedRequest === undefined ? null : (
+            <EditList
+              namespace={request.namespace}
+              edits={triedRequest.changes.map((change) => editOf({ ...triedRequest, outOfDate: [] }, change))}
+            />
           )}
           {isLatest ? <RequestRollout {...props} /> : null}
         </div>

@@ -28,10 +28,10 @@ const FILTERS = ['waiting', 'open', 'draft', 'published', 'closed'] as const;
 /** The inbox of change requests. */
 export function InboxPage(): ReactElement {
   const { api } = useConsole();
-  const requested = useSearchParams().get('show');
-  const waiting = useInfiniteQuery(requestsQuery(api, 'waiting')).data?.pages[0]?.data.items.length;
+  const requestedFilter = useSearchParams().get('show');
+  const waitingCount = useInfiniteQuery(requestsQuery(api, 'waiting')).data?.pages[0]?.data.items.length;
   const hydrated = useHydrated();
-  const filter = FILTERS.find((each) => each === requested) ?? (hydrated && waiting === 0 ? 'open' : 'waiting');
+  const filter = FILTERS.find((each) => each === requestedFilter) ?? (hydrated && waitingCount === 0 ? 'open' : 'waiting');
   const options = requestsQuery(api, filter);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);

@@ -33,7 +33,16 @@ export function labelOf(action: RequestAction, { plan }: ChangeRequest): string 
 }
 
 /** The actions that may have a button beside the next one, most common first. */
-const COMMON = ['publish', 'approve', 'requestChanges', 'rollOut', 'whenApproved', 'cancelAutoPublish', 'revert', 'reopen'] as const;
+const COMMON_ACTIONS = [
+  'publish',
+  'approve',
+  'requestChanges',
+  'rollOut',
+  'whenApproved',
+  'cancelAutoPublish',
+  'revert',
+  'reopen',
+] as const;
 
 export interface Situation {
   readonly request: ChangeRequest;
@@ -49,9 +58,9 @@ export function isBlocked({ state, outOfDate, schemaErrors }: ChangeRequest): bo
   return state === 'open' && outOfDate.length + schemaErrors.length > 0;
 }
 
-/** Whether too few users could approve, if `fewer` more of them edited the request. */
-export function lacksApprovers({ requirements }: ChangeRequest, fewer = 0): boolean {
-  return requirements.some(({ eligible = Infinity, required }) => eligible - fewer < required);
+/** Whether too few users could approve, if `extraEditors` more of them edited the request. */
+export function lacksApprovers({ requirements }: ChangeRequest, extraEditors = 0): boolean {
+  return requirements.some(({ eligible = Infinity, required }) => eligible - extraEditors < required);
 }
 
 function waysToPublish({ request, preview, hadInstances }: Situation): Partial<Record<RequestAction, boolean>> {
@@ -72,9 +81,9 @@ function helpsToProposeAgain(request: ChangeRequest): boolean {
   const writers = new Set(
     request.steps.flatMap(({ kind, actor }) => ((kind === 'create' || kind === 'edit') && actor.kind === 'person' ? [actor.id] : [])),
   );
-  const isWhole = request.part === undefined && request.changes.every(({ restricted, purged }) => restricted !== true && purged !== true);
-  const helps = lacksApprovers(request) && !lacksApprovers(request, 1 - writers.size);
-  return request.allowed.includes('edit') && helps && isWhole && !isBlocked(request);
+  const canCopy = request.part === undefined && request.changes.every(({ restricted, purged }) => restricted !== true && purged !== true);
+  const wouldHelp = lacksApprovers(request) && !lacksApprovers(request, 1 - writers.size);
+  return request.allowed.includes('edit') && wouldHelp && canCopy && !isBlocked(request);
 }
 
 /** Whether advancing would cut short a bake time that a policy requires. */
@@ -109,9 +118,9 @@ interface Actions {
 export function actionsOf(situation: Situation): Actions {
   const { request, userId, isReverted } = situation;
   const { state, allowed, approved, changes } = request;
-  const mine = request.reviews.find(({ reviewer }) => reviewer.id === userId)?.verdict;
+  const ownVerdict = request.reviews.find(({ reviewer }) => reviewer.id === userId)?.verdict;
   const ways = waysToPublish(situation);
-  const approve = allowed.includes('review') && mine !== 'approve';
+  const approve = allowed.includes('review') && ownVerdict !== 'approve';
   const approveAndRollOut = approve && !approved && ways.rollOut === true;
   const offered: Partial<Record<RequestAction, boolean>> = {
     ...ways,
@@ -121,7 +130,7 @@ export function actionsOf(situation: Situation): Actions {
     proposeAgain: helpsToProposeAgain(request),
     approveAndRollOut,
     approve,
-    requestChanges: allowed.includes('review') && mine !== 'request-changes',
+    requestChanges: allowed.includes('review') && ownVerdict !== 'request-changes',
     rollOut: ways.rollOut === true && !approveAndRollOut,
     cancelAutoPublish: allowed.includes('publish') && request.whenApproved !== null,
     revert: allowed.includes('revert') && !isReverted && !changes.some(({ op, basePurged }) => op !== 'describe' && basePurged === true),
@@ -130,7 +139,7 @@ export function actionsOf(situation: Situation): Actions {
   };
   const isOffered = (action: RequestAction | undefined): action is RequestAction => action !== undefined && offered[action] === true;
   const next = waysForward(situation).find(isOffered);
-  const common = COMMON.filter((action) => action !== 'requestChanges' || (!approved && approve));
+  const common = COMMON_ACTIONS.filter((action) => action !== 'requestChanges' || (!approved && approve));
   const isRolling = isActive(request.rollout?.state);
   const preferred = isRolling ? ([next, 'pause', 'rollback'] as const) : [next, ...common];
   const buttons = [...new Set<RequestAction | undefined>(preferred)].filter(isOffered).slice(0, isRolling ? 3 : 2);

@@ -159,14 +159,14 @@ function PlannedPublication({
 function ApprovalHint({ request }: Pick<RequestProps, 'request'>): ReactElement | null {
   const { actor } = useConsole().session;
   if (request.state !== 'open' || request.approved || request.requirements.length === 0) return null;
-  const wrote = request.steps.some((step) => (step.kind === 'create' || step.kind === 'edit') && step.actor.id === actor.id);
+  const isWriter = request.steps.some((step) => (step.kind === 'create' || step.kind === 'edit') && step.actor.id === actor.id);
   if (lacksApprovers(request))
     return (
       <p className="font-medium text-warn">
         Too few users can approve it: writers of a request cannot, and no more approvers have signed in yet.
       </p>
     );
-  if (wrote) return <p>You wrote or edited this request, so another user has to approve it.</p>;
+  if (isWriter) return <p>You wrote or edited this request, so another user has to approve it.</p>;
   return actor.kind === 'person' ? null : <p>API keys cannot approve. Sign in as a user to review.</p>;
 }
 

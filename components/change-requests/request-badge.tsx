@@ -33,7 +33,7 @@ export function hasCurrentRollout(request: RequestSummary): boolean {
   return request.rollout !== undefined && (request.rollout.state !== 'rolled-back' || isRolledBack(request));
 }
 
-function stateOf(request: RequestSummary): readonly [label: string, tone: Tone] {
+function labelAndToneOf(request: RequestSummary): readonly [label: string, tone: Tone] {
   const { state, approved, reviews, outOfDate, emergency, rollout } = request;
   if (state === 'draft') return ['Draft', 'neutral'];
   if (state === 'closed') return ['Closed', 'neutral'];
@@ -50,6 +50,6 @@ function stateOf(request: RequestSummary): readonly [label: string, tone: Tone] 
 
 /** The one state of a change request that matters most. */
 export function RequestBadge({ request }: { readonly request: RequestSummary }): ReactElement {
-  const [label, tone] = stateOf(request);
+  const [label, tone] = labelAndToneOf(request);
   return <Badge tone={tone}>{label}</Badge>;
 }

@@ -9,7 +9,7 @@ import { useSnapshot } from '../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { mayReveal } from '../../lib/contract/restricted.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
-import { type Edit, storedOf } from '../../lib/changes/edit.ts';
+import { type Edit, storedContentOf } from '../../lib/changes/edit.ts';
 import { Secret } from '../policies/secret.tsx';
 import { CodeEditor } from '../ui/editor/code-editor.tsx';
 import { ConflictDialog } from '../entries/editor/conflict-dialog.tsx';
@@ -42,41 +42,41 @@ interface OpenDialog {
 /** The diff of a change request, where single changes are commented on, edited, merged or removed. */
 export function RequestChanges({ resolution, ...props }: RequestProps & { readonly resolution: Resolution }): ReactElement {
   const { request, iteration } = props;
-  const [open, setOpen] = useState<OpenDialog | null>(null);
-  const reveals = mayReveal(useConsole().session.grants, request.namespace);
-  const edits = request.allowed.includes('edit');
+  const [dialog, setDialog] = useState<OpenDialog | null>(null);
+  const canReveal = mayReveal(useConsole().session.grants, request.namespace);
+  const canEdit = request.allowed.includes('edit');
   const rollback = request.steps.findLast(({ kind }) => kind === 'rollout-rollback');
   const hasFailed = isRolledBack(request) && rollback !== undefined && !isByUser(rollback);
-  const onClose = (): void => setOpen(null);
+  const onClose = (): void => setDialog(null);
   const renderActions = ({ key }: Edit): ReactNode => {
     const change = request.changes.find((each) => each.key === key);
     if (change === undefined) return null;
     const parts: MenuPart[] = [
-      { kind: 'action', label: 'Comment', Icon: MessageSquare, onChoose: () => setOpen({ kind: 'comment', change }) },
+      { kind: 'action', label: 'Comment', Icon: MessageSquare, onChoose: () => setDialog({ kind: 'comment', change }) },
     ];
-    if (reveals && change.restricted === true)
-      parts.push({ kind: 'action', label: 'Reveal', Icon: Eye, onChoose: () => setOpen({ kind: 'reveal', change }) });
-    if (edits && change.op === 'put')
-      parts.push({ kind: 'action', label: 'Edit value', Icon: Pencil, onChoose: () => setOpen({ kind: 'edit', change }) });
-    if (edits && request.changes.length > 1)
-      parts.push({ kind: 'action', label: 'Remove from request', Icon: X, onChoose: () => setOpen({ kind: 'drop', change }) });
+    if (canReveal && change.restricted === true)
+      parts.push({ kind: 'action', label: 'Reveal', Icon: Eye, onChoose: () => setDialog({ kind: 'reveal', change }) });
+    if (canEdit && change.op === 'put')
+      parts.push({ kind: 'action', label: 'Edit value', Icon: Pencil, onChoose: () => setDialog({ kind: 'edit', change }) });
+    if (canEdit && request.changes.length > 1)
+      parts.push({ kind: 'action', label: 'Remove from request', Icon: X, onChoose: () => setDialog({ kind: 'drop', change }) });
     return (
       <span className="-my-1 ml-auto flex gap-1 self-center">
-        {edits && request.outOfDate.includes(key) ? (
+        {canEdit && request.outOfDate.includes(key) ? (
           <Button
             size="sm"
             variant={key === request.outOfDate[0] ? 'primary' : 'plain'}
             aria-label={`Resolve ${key}`}
-            onClick={() => setOpen({ kind: 'resolve', change })}
+            onClick={() => setDialog({ kind: 'resolve', change })}
           >
             Resolve
           </Button>
-        ) : edits && hasFailed && change.op === 'put' ? (
+        ) : canEdit && hasFailed && change.op === 'put' ? (
           <Button
             size="sm"
             variant={request.changes.length === 1 ? 'primary' : 'plain'}
             aria-label={`Edit value of ${key}`}
-            onClick={() => setOpen({ kind: 'edit', change })}
+            onClick={() => setDialog({ kind: 'edit', change })}
           >
             Edit value
           </Button>
@@ -106,22 +106,22 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
           }
         />
       )}
-      {open?.kind === 'comment' ? (
+      {dialog?.kind === 'comment' ? (
         <StepDialog
           {...props}
-          title={`Comment on ${open.change.key}`}
+          title={`Comment on ${dialog.change.key}`}
           submit="Comment"
           onClose={onClose}
-          call={async (requests, form) => requests.comment(request, { iteration, key: open.change.key, text: fieldText(form, 'text') })}
+          call={async (requests, form) => requests.comment(request, { iteration, key: dialog.change.key, text: fieldText(form, 'text') })}
         >
           <TextArea required name="text" aria-label="Comment" rows={4} maxLength={COMMENT_CHARS_MAX} />
         </StepDialog>
       ) : null}
-      {open?.kind === 'reveal' ? <RevealedChanges request={request} onClose={onClose} /> : null}
-      {open?.kind === 'drop' ? <DropChange {...props} change={open.change} onClose={onClose} /> : null}
-      {open?.kind === 'edit' ? <EditChange {...props} change={open.change} onClose={onClose} /> : null}
-      {open?.kind === 'resolve' ? (
-        <ResolveChange {...props} change={open.change} onClose={onClose} onDrop={() => setOpen({ ...open, kind: 'drop' })} />
+      {dialog?.kind === 'reveal' ? <RevealedChanges request={request} onClose={onClose} /> : null}
+      {dialog?.kind === 'drop' ? <DropChange {...props} change={dialog.change} onClose={onClose} /> : null}
+      {dialog?.kind === 'edit' ? <EditChange {...props} change={dialog.change} onClose={onClose} /> : null}
+      {dialog?.kind === 'resolve' ? (
+        <ResolveChange {...props} change={dialog.change} onClose={onClose} onDrop={() => setDialog({ ...dialog, kind: 'drop' })} />
       ) : null}
     </>
   );
@@ -135,15 +135,15 @@ interface ChangeProps extends RequestProps {
 function DropChange({ change, ...props }: ChangeProps): ReactElement {
   const { request, iteration } = props;
   // A request cannot be empty.
-  const closes = request.changes.length === 1;
+  const isOnlyChange = request.changes.length === 1;
   return (
     <StepDialog
       {...props}
       title={`Remove ${change.key} from the request`}
-      lead={closes ? 'This is its only change, so the request is closed.' : editWarning(request)}
-      submit={closes ? 'Close request' : 'Remove from request'}
+      lead={isOnlyChange ? 'This is its only change, so the request is closed.' : editWarning(request)}
+      submit={isOnlyChange ? 'Close request' : 'Remove from request'}
       call={async (requests) =>
-        closes
+        isOnlyChange
           ? requests.close(request, { iteration })
           : requests.edit(request, { iteration, operations: [{ op: 'drop', key: change.key }] })
       }
@@ -209,7 +209,7 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
   if (theirs === undefined) return notice;
   // The merged text stays editable if it could not be saved.
   if (merged !== null && !pending) return <EditChange {...props} change={merged} error={error} />;
-  const rebased: Change = { ...change, revision: theirs?.revision ?? 0, base: theirs && storedOf(theirs) };
+  const rebased: Change = { ...change, revision: theirs?.revision ?? 0, base: theirs && storedContentOf(theirs) };
   const { before, after } = editOf(request, change);
   if (change.op !== 'put' || after === null) {
     const operation: Operation = theirs === null ? { op: 'drop', key } : operationFor(rebased);

@@ -20,7 +20,7 @@ export function RequestDetails(props: RequestProps): ReactElement {
   const { request, iteration } = props;
   const { namespace, reviews, requirements, state } = request;
   const clients = useClients(namespace, undefined, request.publishedVersion ?? undefined).data?.data;
-  const [dismissed, setDismissed] = useState<ChangeRequest['author'] | null>(null);
+  const [reviewerToDismiss, setReviewerToDismiss] = useState<ChangeRequest['author'] | null>(null);
   return (
     <div className="flex gap-4 text-sm break-words empty:hidden max-sm:flex-col sm:*:flex-1">
       {reviews.length === 0 && requirements.length < 2 ? null : (
@@ -31,7 +31,7 @@ export function RequestDetails(props: RequestProps): ReactElement {
                 <span className="mr-auto font-medium">{reviewer.name}</span>
                 <Badge tone={verdict === 'approve' ? 'ok' : 'warn'}>{STEP_LABELS[verdict]}</Badge>
                 {verdict === 'request-changes' && request.allowed.includes('dismiss') ? (
-                  <Button size="sm" aria-label={`Dismiss the review of ${reviewer.name}`} onClick={() => setDismissed(reviewer)}>
+                  <Button size="sm" aria-label={`Dismiss the review of ${reviewer.name}`} onClick={() => setReviewerToDismiss(reviewer)}>
                     Dismiss
                   </Button>
                 ) : null}
@@ -52,14 +52,14 @@ export function RequestDetails(props: RequestProps): ReactElement {
           </Link>
         </Panel>
       )}
-      {dismissed === null ? null : (
+      {reviewerToDismiss === null ? null : (
         <StepDialog
           {...props}
-          title={`Dismiss the review of ${dismissed.name}`}
+          title={`Dismiss the review of ${reviewerToDismiss.name}`}
           submit="Dismiss"
-          onClose={() => setDismissed(null)}
+          onClose={() => setReviewerToDismiss(null)}
           call={async (requests, form) =>
-            requests.dismiss(request, { iteration, reviewer: dismissed.id, reason: fieldText(form, 'reason') })
+            requests.dismiss(request, { iteration, reviewer: reviewerToDismiss.id, reason: fieldText(form, 'reason') })
           }
         >
           <RequiredField label="Reason" name="reason" />

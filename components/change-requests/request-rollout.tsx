@@ -6,8 +6,8 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
 import { RolloutInstances, RolloutServices, RolloutStages } from '../rollouts/rollout-progress.tsx';
 import { RestartsBar } from '../rollouts/restarts-bar.tsx';
-import { BUSY_MS, restartsQuery } from '../rollouts/restarts-query.ts';
-import { useMay } from '../shell/permissions.ts';
+import { BUSY_POLL_MS, restartsQuery } from '../rollouts/restarts-query.ts';
+import { useHasRole } from '../shell/permissions.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
@@ -60,10 +60,10 @@ export function PacedRollback({
   ...props
 }: RequestProps & { readonly rollout: Rollout }): ReactElement | null {
   // Instances ask for their permits a moment after the rollback, and the button is urgent.
-  const { data } = useQuery({ ...restartsQuery(useConsole().api, namespace), refetchInterval: BUSY_MS });
+  const { data } = useQuery({ ...restartsQuery(useConsole().api, namespace), refetchInterval: BUSY_POLL_MS });
   const returning = data?.data.returning ?? 0;
   const isLatest = useRolloutPreviews([namespace]).get(namespace)?.latest?.id === id;
-  const mayForce = useMay('editor', namespace);
+  const mayForce = useHasRole('editor', namespace);
   const { pending, error, run } = useRequestStep(props);
   if (returning === 0 || !isLatest) return null;
   const force = (): void => run(async (requests) => requests.controlRollout(props.request, { id, action: 'rollback', immediate: true }));

@@ -35,11 +35,11 @@ export function Comment({ step: { actor, time, text } }: { readonly step: Step }
 
 /** Everything that has happened to a change request, oldest first. Comments on its present changes are shown next to those changes. */
 export function RequestTimeline({ request: { steps, changes, plan, iteration } }: { readonly request: ChangeRequest }): ReactElement {
-  const planned = plan === undefined ? undefined : steps.findLast(({ kind }) => kind === 'auto-publish');
+  const planStep = plan === undefined ? undefined : steps.findLast(({ kind }) => kind === 'auto-publish');
   const startsRollout = ({ step }: Step): boolean =>
     steps.find((later) => later.step > step && /^(?:edit|publish|close|(?:cancel-)?auto-publish|rollout-start)$/.test(later.kind))?.kind ===
     'rollout-start';
-  const isBeside = ({ kind, subject }: Step): boolean => kind === 'comment' && changes.some(({ key }) => key === subject);
+  const isInlineComment = ({ kind, subject }: Step): boolean => kind === 'comment' && changes.some(({ key }) => key === subject);
   return (
     <ol aria-label="Activity" className="flex flex-col gap-3 text-sm">
       {steps.map((step) => (
@@ -55,7 +55,7 @@ export function RequestTimeline({ request: { steps, changes, plan, iteration } }
               ) : (
                 <>
                   <span className="font-medium text-ink">{step.actor.name}</span>{' '}
-                  {step === planned || (step.kind === 'auto-publish' && startsRollout(step))
+                  {step === planStep || (step.kind === 'auto-publish' && startsRollout(step))
                     ? 'set it to roll out after approval'
                     : STEP_LABELS[step.kind]}
                 </>
@@ -69,7 +69,7 @@ export function RequestTimeline({ request: { steps, changes, plan, iteration } }
               )}{' '}
               · <Ago time={step.time} />
             </p>
-            {step.text === '' || step.kind === 'rollout-stage' || isBeside(step) ? null : (
+            {step.text === '' || step.kind === 'rollout-stage' || isInlineComment(step) ? null : (
               <p className="mt-1 rounded-md border bg-ground px-3 py-2 whitespace-pre-wrap">
                 <LinkedText text={step.text} />
               </p>

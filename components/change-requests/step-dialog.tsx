@@ -101,9 +101,9 @@ function ResolvedChanges({ request }: Pick<RequestProps, 'request'>): ReactEleme
 /** Shows the error of a step. An error about a missing leader disappears when the outage ends. */
 export function StepError({ error }: Pick<StepState, 'error'>): ReactElement | null {
   const isDown = useLive().status?.cluster.verdict === 'unavailable';
-  const [ofOutage, setOfOutage] = useState<Error | null>(null);
-  if (isDown && error !== ofOutage) setOfOutage(error);
-  if (error === null || (!isDown && error === ofOutage && lacksLeader(error))) return null;
+  const [outageError, setOutageError] = useState<Error | null>(null);
+  if (isDown && error !== outageError) setOutageError(error);
+  if (error === null || (!isDown && error === outageError && lacksLeader(error))) return null;
   return <Notice variant="bad" live="assertive" title={messageOf(error)} />;
 }
 

@@ -21,6 +21,6 @@ export function useCommentDraft(request: RequestName): CommentDraft {
     typed,
     text: typed.trim(),
     set: (next) => change(() => next || null),
-    clear: () => change((now) => (now === draft ? null : now)),
+    clear: () => change((current) => (current === draft ? null : current)),
   };
 }

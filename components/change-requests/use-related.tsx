@@ -31,7 +31,7 @@ function combine(results: readonly UseQueryResult<Answer<ChangeRequest>>[]): {
 const editsOf = (requests: readonly ChangeRequest[]): readonly Edit[] =>
   requests.flatMap((one) => one.changes.map((change) => editOf(one, change)));
 
-function Related({ title, requests }: { readonly title: string; readonly requests: readonly RequestName[] }): ReactElement | null {
+function RelatedNotice({ title, requests }: { readonly title: string; readonly requests: readonly RequestName[] }): ReactElement | null {
   if (requests.length === 0) return null;
   return (
     <Notice variant="info" title={title}>
@@ -60,21 +60,24 @@ export function useRelated(request: ChangeRequest): Relations {
   const { api } = useConsole();
   const { state, waitsFor = [] } = request;
   const isPending = state === 'open' || state === 'draft';
-  const open = useOpenRequests();
-  const waiting = isPending ? open.filter((one) => one.waitsFor?.some((first) => isSame(first, request))) : [];
-  const awaited = open.filter((one) => waitsFor.some((first) => isSame(first, one)));
-  const names = [awaited, waiting].flatMap((some) => some.slice(0, RELATED_MAX));
+  const openRequests = useOpenRequests();
+  const dependents = isPending ? openRequests.filter((one) => one.waitsFor?.some((first) => isSame(first, request))) : [];
+  const dependencies = openRequests.filter((one) => waitsFor.some((first) => isSame(first, one)));
+  const names = [dependencies, dependents].flatMap((some) => some.slice(0, RELATED_MAX));
   const { related, isLoading } = useQueries({ queries: names.map((name) => requestQuery(api, name)), combine });
-  const all = useMemo(() => editsOf([request]), [request]);
-  const others = useMemo(() => editsOf(related.map((one) => ({ ...one, changes: [...assumedChanges(request, one)] }))), [request, related]);
-  const resolution = useResolution(all, others, isPending);
+  const ownEdits = useMemo(() => editsOf([request]), [request]);
+  const relatedEdits = useMemo(
+    () => editsOf(related.map((one) => ({ ...one, changes: [...assumedChanges(request, one)] }))),
+    [request, related],
+  );
+  const resolution = useResolution(ownEdits, relatedEdits, isPending);
   return {
     resolution: { ...resolution, isLoading: resolution.isLoading || isLoading },
     description: waitsFor.reduce((text, one) => text.replace(dependencyLine(one), ''), request.description).trim(),
     notices: (
       <>
-        <Related title={`It waits for ${pluralize(waitsFor.length, 'request', 'requests')}`} requests={waitsFor} />
-        <Related title={`${pluralize(waiting.length, 'request waits', 'requests wait')} for it`} requests={waiting} />
+        <RelatedNotice title={`It waits for ${pluralize(waitsFor.length, 'request', 'requests')}`} requests={waitsFor} />
+        <RelatedNotice title={`${pluralize(dependents.length, 'request waits', 'requests wait')} for it`} requests={dependents} />
       </>
     ),
   };

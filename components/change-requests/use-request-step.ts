@@ -34,7 +34,7 @@ export interface StepState {
  */
 export function useRequestStep({ request }: RequestProps): StepState {
   const { api } = useConsole();
-  const wrote = useOwnWrite();
+  const recordWrite = useOwnWrite();
   const queries = useQueryClient();
   const router = useRouter();
   const { namespace, number } = request;
@@ -46,10 +46,10 @@ export function useRequestStep({ request }: RequestProps): StepState {
       const { data, meta } = await call(api.client.changeRequests).finally(() => refreshAfterWrite(queries, [namespace]));
       onDone?.();
       if (data.number !== number) router.push(paths.request(data));
-      if (data.state === 'published' && request.state === 'open') wrote(meta, { namespace, revisions: null });
+      if (data.state === 'published' && request.state === 'open') recordWrite(meta, { namespace, revisions: null });
       // Previews ask every node, so the actions do not wait for them.
-      const shown = ['one', 'rollout', 'list', 'revert'].map(async (kind) => showAcknowledged(queries, keys.requestsOfKind(kind)));
-      await Promise.all(shown);
+      const refreshes = ['one', 'rollout', 'list', 'revert'].map(async (kind) => showAcknowledged(queries, keys.requestsOfKind(kind)));
+      await Promise.all(refreshes);
     },
   });
   return { pending, error, run: (call, onDone) => (pending ? undefined : mutate({ call, onDone })) };

@@ -2,7 +2,7 @@
 
 import { useMutation } from '@tanstack/react-query';
 import { type ReactElement, useState } from 'react';
-import { nodeFailures } from '../../lib/contract/cluster-health.ts';
+import { nodeFailuresText } from '../../lib/contract/cluster-health.ts';
 import { JoinProgress } from './join-progress.tsx';
 import { joiningOf, removalEffect, STANDBY_HINT, joiningTitle } from './joining.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
@@ -27,9 +27,9 @@ export interface AddDialogProps {
 /** Dialog that adds a node. It then shows the command that starts the node, and its progress. */
 export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactElement {
   const { api, command } = useConsole();
-  const old = status.nodes.find(({ id }) => id === replaces) ?? null;
-  const alive = old?.state === 'live';
-  const [disk, setDisk] = useState(old !== null && !alive);
+  const oldNode = status.nodes.find(({ id }) => id === replaces) ?? null;
+  const alive = oldNode?.state === 'live';
+  const [replacesDisk, setReplacesDisk] = useState(oldNode !== null && !alive);
   const [readReplica, setReadReplica] = useState(false);
   const [errors, setErrors] = useState<Readonly<Record<string, string | null>>>({});
   const add = useMutation({
@@ -39,12 +39,12 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
 
   const submit = (form: FormData): void => {
     const body =
-      disk && old?.peer !== undefined
-        ? { id: old.id, peer: old.peer, url: old.url }
+      replacesDisk && oldNode?.peer !== undefined
+        ? { id: oldNode.id, peer: oldNode.peer, url: oldNode.url }
         : { id: fieldText(form, 'id'), peer: fieldText(form, 'peer'), url: fieldText(form, 'url').replace(/\/$/, '') };
-    const found = disk ? {} : errorsOf(body, status);
-    setErrors(found);
-    if (Object.values(found).every((error) => error === null))
+    const fieldErrors = replacesDisk ? {} : errorsOf(body, status);
+    setErrors(fieldErrors);
+    if (Object.values(fieldErrors).every((error) => error === null))
       add.mutate({ ...body, ...(replaces === null ? { readReplica: readReplica || undefined } : { replaces }) });
   };
 
@@ -90,8 +90,8 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
       onSubmit={submit}
       onClose={onClose}
     >
-      {old === null ? null : <Choice node={old.id} alive={alive} disk={disk} onChange={setDisk} />}
-      {disk ? null : <Fields errors={errors} />}
+      {oldNode === null ? null : <ReplacementChoice node={oldNode.id} alive={alive} disk={replacesDisk} onChange={setReplacesDisk} />}
+      {replacesDisk ? null : <Fields errors={errors} />}
       {replaces === null ? (
         <>
           <CheckField checked={readReplica} onChange={setReadReplica}>
@@ -100,7 +100,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
           <p className="text-sm text-ink-soft">
             {readReplica
               ? 'It serves reads and forwards writes. It never votes, and delays no write.'
-              : `It gets a vote once it has caught up. ${effect(status)}`}
+              : `It gets a vote once it has caught up. ${addedVoterText(status)}`}
           </p>
         </>
       ) : null}
@@ -117,31 +117,31 @@ function errorsOf({ id, peer, url }: AddMemberRequest, { nodes }: ClusterStatus)
 }
 
 /** Describes how one more voter changes the majority. */
-function effect(status: ClusterStatus): string {
+function addedVoterText(status: ClusterStatus): string {
   const { left: voters, spare } = removalEffect(status, '');
   return majorityText(voters + 1, Math.max(0, Math.ceil((voters + 1) / 2) - 1), spare);
 }
 
 function Fields({ errors }: { readonly errors: Readonly<Record<string, string | null>> }): ReactElement {
-  const plain = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
+  const inputProps = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
   return (
     <>
       <Field label="Name" hint="The value of its id setting." error={errors['id']}>
-        {(control) => <TextInput {...control} {...plain} name="id" maxLength={63} />}
+        {(control) => <TextInput {...control} {...inputProps} name="id" maxLength={63} />}
       </Field>
       <Field
         label="Peer address"
         hint="Host and port where the other nodes can reach it, such as node4.example.com:8444."
         error={errors['peer']}
       >
-        {(control) => <TextInput {...control} {...plain} name="peer" maxLength={300} />}
+        {(control) => <TextInput {...control} {...inputProps} name="peer" maxLength={300} />}
       </Field>
       <Field
         label="Public address"
         hint="Base URL where clients can reach it, such as https://node4.example.com:8443."
         error={errors['url']}
       >
-        {(control) => <TextInput {...control} {...plain} name="url" maxLength={500} inputMode="url" />}
+        {(control) => <TextInput {...control} {...inputProps} name="url" maxLength={500} inputMode="url" />}
       </Field>
     </>
   );
@@ -152,7 +152,7 @@ const REPLACEMENTS = [
   ['node', 'Another node', 'to move to another machine'],
 ] as const;
 
-function Choice({
+function ReplacementChoice({
   node,
   alive,
   disk,
@@ -186,6 +186,6 @@ function Choice({
 
 function majorityText(voters: number, spare: number, spareNow: number): string {
   return spare > spareNow
-    ? `There will be ${voters} voting nodes. That tolerates ${nodeFailures(spare)}.`
+    ? `There will be ${voters} voting nodes. That tolerates ${nodeFailuresText(spare)}.`
     : `There will be ${voters} voting nodes. That tolerates no more failures than now: three or five are best.`;
 }

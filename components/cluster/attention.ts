@@ -16,7 +16,7 @@ export function needsAttention({ status, samples, nowMs }: Health): boolean {
   if (status === null) return false;
   if (status.cluster.verdict !== 'healthy') return true;
   // A page that was loaded while a node was behind has never seen it up to date.
-  const since = samples.findLast(({ lag }) => lag === 0 || lag === null) ?? samples[0];
-  const behind = samples.at(-1)?.lag ?? 0;
-  return behind > 0 && since !== undefined && nowMs - since.atMs > BEHIND_MS;
+  const lastCaughtUp = samples.findLast(({ lag }) => lag === 0 || lag === null) ?? samples[0];
+  const currentLag = samples.at(-1)?.lag ?? 0;
+  return currentLag > 0 && lastCaughtUp !== undefined && nowMs - lastCaughtUp.atMs > BEHIND_MS;
 }

@@ -6,7 +6,7 @@ import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { keysAtRiskText } from '../../lib/contract/encryption-warnings.ts';
 import { Notice } from '../ui/notice.tsx';
-import { type BackingUp, useBackup } from './use-backup.ts';
+import { type BackupControls, useBackup } from './use-backup.ts';
 
 const NO_QUORUM = 'No majority of the nodes responds. You can back up what one node has, but it may lack the newest changes.';
 
@@ -49,7 +49,7 @@ export function BackupDialog({ onClose }: { readonly onClose: () => void }): Rea
   );
 }
 
-function State({ state }: { readonly state: BackingUp['state'] }): ReactElement | null {
+function State({ state }: { readonly state: BackupControls['state'] }): ReactElement | null {
   switch (state.kind) {
     case 'idle':
       return null;

@@ -25,7 +25,7 @@ import { isSilent } from '../shell/live/staleness.ts';
 import { useVisible } from '../ui/use-visible.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { EncryptionPanel } from '../encryption/encryption-panel.tsx';
-import { useMayAct } from '../shell/permissions.ts';
+import { useIsClusterAdmin } from '../shell/permissions.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { keys } from '../shell/queries/keys.ts';
@@ -42,20 +42,21 @@ type MemberAction = { readonly kind: 'add' } | { readonly kind: NodeAction; read
 /** Time for which the picture shows that an entry was committed. */
 const BUSY_MS = 2_000;
 /** Interval at which the leader's status is polled. */
-const LEADER_MS = 1_000;
+const LEADER_POLL_MS = 1_000;
 
 /** A node lists the members that it has applied. While it is behind, the leader's status replaces its own. */
-function useCurrentStatus(own: ClusterStatus | null): ClusterStatus | null {
+function useCurrentStatus(localStatus: ClusterStatus | null): ClusterStatus | null {
   const { client } = useConsole().api;
-  const leader = own !== null && isStalled(own, own.node) ? (firstGroup(own)?.leader ?? undefined) : undefined;
+  const leader =
+    localStatus !== null && isStalled(localStatus, localStatus.node) ? (firstGroup(localStatus)?.leader ?? undefined) : undefined;
   const { data, isError } = useQuery({
     queryKey: keys.status(leader),
     queryFn: async ({ signal }) => (await fullClient(client).cluster.status({ node: leader, session: false, retry: false, signal })).data,
     enabled: leader !== undefined,
-    refetchInterval: LEADER_MS,
+    refetchInterval: LEADER_POLL_MS,
     gcTime: 0,
   });
-  return own === null || data === undefined || isError ? own : { ...data, node: own.node };
+  return localStatus === null || data === undefined || isError ? localStatus : { ...data, node: localStatus.node };
 }
 
 /** Page with the state of the cluster, its history, and actions on it. */
@@ -65,7 +66,7 @@ export function ClusterPage(): ReactElement {
   const nowMs = Math.max(now, live.statusAtMs ?? 0);
   const [groupId, setGroupId] = useState('default');
   const [backingUp, setBackingUp] = useState(false);
-  const mayAct = useMayAct();
+  const mayAct = useIsClusterAdmin();
   const status = useCurrentStatus(live.status);
   const group = status === null ? undefined : (status.groups.find(({ id }) => id === groupId) ?? firstGroup(status));
   const ageMs = live.statusAtMs === null ? null : nowMs - live.statusAtMs;
@@ -89,7 +90,7 @@ export function ClusterPage(): ReactElement {
             You see the status from {ageText(ageMs ?? 0)}. The page keeps trying to reconnect.
           </Notice>
         ) : null}
-        {status === null ? <Unknown /> : isLost ? null : <HealthCard status={status} />}
+        {status === null ? <StatusPlaceholder /> : isLost ? null : <HealthCard status={status} />}
         {status === null || status.groups.length < 2 || group === undefined ? null : (
           <Panel title="Raft groups" flush>
             <GroupsOverview status={status} chosen={group.id} onChoose={setGroupId} />
@@ -111,7 +112,7 @@ export function ClusterPage(): ReactElement {
   );
 }
 
-function Unknown(): ReactElement {
+function StatusPlaceholder(): ReactElement {
   return (
     <Panel title="The status is not available yet">
       <p className="mb-4 text-sm text-ink-soft">It will appear here as soon as the node reports it.</p>
@@ -133,18 +134,18 @@ function GroupView({
 }): ReactElement {
   const visible = useVisible();
   const busy = useBusy(group, nowMs);
-  const [charted, setCharted] = useState(false);
+  const [isChartOpen, setChartOpen] = useState(false);
   const seenIndex = useSeenIndex(group.id);
   const nodes = status.nodes.map(({ id }) => id);
   return (
     <>
       <Panel title="Leader and followers">
         <ReplicationDiagram status={status} group={group} seenIndex={seenIndex} busy={busy} />
-        <Button size="sm" className="mt-3" aria-expanded={charted} onClick={() => setCharted(!charted)}>
+        <Button size="sm" className="mt-3" aria-expanded={isChartOpen} onClick={() => setChartOpen(!isChartOpen)}>
           Lag over time
         </Button>
       </Panel>
-      {charted ? <LagCharts samples={live.samples} group={group.id} nodes={nodes} nowMs={nowMs} visible={visible} /> : null}
+      {isChartOpen ? <LagCharts samples={live.samples} group={group.id} nodes={nodes} nowMs={nowMs} visible={visible} /> : null}
       <Members status={status} group={group} />
       <EncryptionPanel />
       <TimelinePanel status={status} group={group} />
@@ -154,7 +155,7 @@ function GroupView({
 
 /** The nodes, the progress of newly added ones, and actions for administrators. */
 function Members({ status, group }: { readonly status: ClusterStatus; readonly group: GroupStatus }): ReactElement {
-  const mayAct = useMayAct();
+  const mayAct = useIsClusterAdmin();
   const [detailed, setDetailed] = useState(false);
   const { command } = useConsole();
   const [action, setAction] = useState<MemberAction | null>(null);

@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react';
 import type { ClusterStatus, LogStore, Verdict } from '../../lib/contract/cluster.ts';
-import { keylessNodes, nodeFailures } from '../../lib/contract/cluster-health.ts';
+import { keylessNodes, nodeFailuresText } from '../../lib/contract/cluster-health.ts';
 import { cx } from '../ui/cx.ts';
 import { HealthDot, VERDICT_LABELS } from './health-dot.tsx';
 import { outageText } from '../shell/writes/outage-text.ts';
 
-const washes: Readonly<Record<Verdict, string>> = {
+const verdictStyles: Readonly<Record<Verdict, string>> = {
   healthy: 'border-ok/30 bg-ok-wash',
   degraded: 'border-warn/40 bg-warn-wash',
   unavailable: 'border-bad/40 bg-bad-wash',
@@ -15,14 +15,14 @@ const washes: Readonly<Record<Verdict, string>> = {
 export function HealthCard({ status }: { readonly status: ClusterStatus }): ReactElement {
   const { verdict, reasons, canLose } = status.cluster;
   return (
-    <section aria-label={VERDICT_LABELS[verdict]} className={cx('rounded-lg border px-4 py-3 shadow-card', washes[verdict])}>
+    <section aria-label={VERDICT_LABELS[verdict]} className={cx('rounded-lg border px-4 py-3 shadow-card', verdictStyles[verdict])}>
       <div className="flex flex-wrap items-center justify-between gap-x-8">
         <p className="flex items-center gap-2.5 text-base font-semibold">
           <HealthDot verdict={verdict} />
           {outageText(status) ?? VERDICT_LABELS[verdict]}
         </p>
         <p className="text-sm text-ink-soft">
-          {verdict === 'unavailable' ? null : `Tolerates ${nodeFailures(canLose)}. `}
+          {verdict === 'unavailable' ? null : `Tolerates ${nodeFailuresText(canLose)}. `}
           {toleranceText(status)}
         </p>
       </div>

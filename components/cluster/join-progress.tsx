@@ -12,7 +12,7 @@ import { Step } from '../ui/step.tsx';
 import type { Joining } from './joining.ts';
 
 /** Number of the current step. All steps before it are done. */
-const reached: Readonly<Record<Joining['step'], number>> = { awaited: 1, silent: 2, copying: 2, votes: 4 };
+const stepNumbers: Readonly<Record<Joining['step'], number>> = { awaited: 1, silent: 2, copying: 2, votes: 4 };
 
 export interface JoinProgressProps {
   readonly joining: Joining;
@@ -26,13 +26,13 @@ export interface JoinProgressProps {
 /** Shows the progress of a newly added node step by step. Until it has started, it also shows the command that starts it. */
 export function JoinProgress({ joining, joinUrl, program, status }: JoinProgressProps): ReactElement {
   const { node, step, behind, peer, url } = joining;
-  const at = reached[step];
+  const currentStep = stepNumbers[step];
   const lines = [
     'Added to the cluster',
-    at > 1 ? 'Started and connected' : 'Start the node with an empty data directory and the same cluster secret as the others',
+    currentStep > 1 ? 'Started and connected' : 'Start the node with an empty data directory and the same cluster secret as the others',
     step === 'silent'
       ? 'It was connected, but no longer responds: check its log'
-      : at > 2
+      : currentStep > 2
         ? 'Up to date'
         : copyingText(step === 'copying' ? behind : null),
     joining.readReplica === true ? 'Serving as a read replica' : 'Voting: it counts towards majorities',
@@ -41,7 +41,7 @@ export function JoinProgress({ joining, joinUrl, program, status }: JoinProgress
     <div className="flex flex-col gap-3">
       <ol aria-label={`Progress of ${node}`} aria-live="polite" className="flex flex-col gap-1.5 text-sm">
         {lines.map((line, index) => (
-          <Step key={index} state={index < at ? 'done' : index === at ? (step === 'silent' ? 'stuck' : 'now') : 'later'}>
+          <Step key={index} state={index < currentStep ? 'done' : index === currentStep ? (step === 'silent' ? 'stuck' : 'now') : 'later'}>
             {line}
           </Step>
         ))}
@@ -56,30 +56,30 @@ export function JoinProgress({ joining, joinUrl, program, status }: JoinProgress
 /** Shows a command that can be copied with a button or by hand. */
 function Command({ command }: { readonly command: string }): ReactElement {
   const code = useRef<HTMLElement>(null);
-  const title = useId();
-  const [copying, setCopying] = useState<'no' | 'copied' | 'failed'>('no');
+  const titleId = useId();
+  const [copyState, setCopyState] = useState<'no' | 'copied' | 'failed'>('no');
   const copy = async (): Promise<void> => {
     const isCopied = await writeClipboard(command);
     if (!isCopied && code.current !== null) getSelection()?.selectAllChildren(code.current);
-    setCopying(isCopied ? 'copied' : 'failed');
+    setCopyState(isCopied ? 'copied' : 'failed');
   };
   return (
     <div>
       <div className="flex min-h-7 items-center justify-between gap-2">
-        <p id={title} className="text-sm font-medium">
+        <p id={titleId} className="text-sm font-medium">
           Command to run on the new machine
         </p>
         <div className="flex items-center gap-2">
-          <output className="text-xs text-ink-faint">{copying === 'failed' ? 'Select the command and copy it' : null}</output>
+          <output className="text-xs text-ink-faint">{copyState === 'failed' ? 'Select the command and copy it' : null}</output>
           <Button size="sm" onClick={() => void copy()}>
-            {copying === 'copied' ? <Check aria-hidden /> : <Copy aria-hidden />}
-            {copying === 'copied' ? 'Copied' : 'Copy'}
+            {copyState === 'copied' ? <Check aria-hidden /> : <Copy aria-hidden />}
+            {copyState === 'copied' ? 'Copied' : 'Copy'}
           </Button>
         </div>
       </div>
       <code
         ref={code}
-        aria-labelledby={title}
+        aria-labelledby={titleId}
         className="mt-1 block rounded-md border bg-sunken px-3 py-2 font-mono text-xs break-words whitespace-pre-wrap select-all"
       >
         {command}

@@ -1,6 +1,6 @@
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { firstGroup, isFresh } from '../shell/live/cluster-summary.ts';
-import { nodeFailures } from '../../lib/contract/cluster-health.ts';
+import { nodeFailuresText } from '../../lib/contract/cluster-health.ts';
 import { pluralize } from '../ui/format.ts';
 
 export const STANDBY_HINT = 'If the cluster already has the maximum number of voting nodes, the new one remains a standby without a vote.';
@@ -30,9 +30,9 @@ function votesIn({ members }: GroupStatus, id: string): boolean {
  * Returns the groups to which every node of the cluster belongs: those of which all other voters have a replica. Other groups may be on
  * selected nodes only.
  */
-function groupsOfAll(status: Pick<ClusterStatus, 'groups'>, id: string): readonly GroupStatus[] {
-  const others = firstGroup(status)?.members.filter(({ node, voter }) => voter && node !== id) ?? [];
-  return status.groups.filter(({ members }) => others.every(({ node }) => members.some((member) => member.node === node)));
+function clusterWideGroups(status: Pick<ClusterStatus, 'groups'>, id: string): readonly GroupStatus[] {
+  const otherVoters = firstGroup(status)?.members.filter(({ node, voter }) => voter && node !== id) ?? [];
+  return status.groups.filter(({ members }) => otherVoters.every(({ node }) => members.some((member) => member.node === node)));
 }
 
 /**
@@ -44,8 +44,8 @@ export function joiningOf({ nodes, groups }: ClusterStatus, id: string, incarnat
   const node = nodes.find((row) => row.id === id);
   if (node === undefined || (incarnation !== undefined && node.incarnation !== incarnation)) return null;
   const replicas = groups.flatMap(({ members }) => members.filter((member) => member.node === id));
-  const votes =
-    replicas.length > 0 && replicas.every(({ voter }) => voter) && groupsOfAll({ groups }, id).every((group) => votesIn(group, id));
+  const isVoter =
+    replicas.length > 0 && replicas.every(({ voter }) => voter) && clusterWideGroups({ groups }, id).every((group) => votesIn(group, id));
   const fresh = isFresh(node, Math.max(node.ageMs, ...replicas.map(({ ageMs }) => ageMs)));
   // A node that has not started yet is joining and does not respond. Everything known under its name then belongs to the previous member.
   const hasStarted = node.state !== 'joining' || (node.version !== null && fresh);
@@ -54,7 +54,8 @@ export function joiningOf({ nodes, groups }: ClusterStatus, id: string, incarnat
     node: id,
     peer: node.peer ?? null,
     url: node.url,
-    step: votes || (node.readReplica === true && node.state === 'live') ? 'votes' : !hasStarted ? 'awaited' : fresh ? 'copying' : 'silent',
+    step:
+      isVoter || (node.readReplica === true && node.state === 'live') ? 'votes' : !hasStarted ? 'awaited' : fresh ? 'copying' : 'silent',
     behind: !fresh || lags.length === 0 || lags.includes(null) ? null : Math.max(...lags.map((lag) => lag ?? 0)),
     replaces: node.replaces ?? null,
     readReplica: node.readReplica,
@@ -65,10 +66,10 @@ export function joiningOf({ nodes, groups }: ClusterStatus, id: string, incarnat
 export function joiningNodes(status: ClusterStatus): readonly Joining[] {
   return status.nodes.flatMap(({ id, state }) => {
     const joining = joiningOf(status, id);
-    const learns = status.groups.some(({ members }) =>
+    const isLearner = status.groups.some(({ members }) =>
       members.some(({ node, role, voter }) => node === id && role === 'learner' && !voter),
     );
-    return joining !== null && joining.step !== 'votes' && (state === 'joining' || learns) ? [joining] : [];
+    return joining !== null && joining.step !== 'votes' && (state === 'joining' || isLearner) ? [joining] : [];
   });
 }
 
@@ -85,10 +86,10 @@ export interface RemovalEffect {
 /** Returns how a removal affects the majority. It considers the groups in which the node votes, or the first group if it votes in none. */
 export function removalEffect(status: ClusterStatus, id: string): RemovalEffect {
   const { groups } = status;
-  const own = groups.filter((group) => votesIn(group, id));
+  const votingGroups = groups.filter((group) => votesIn(group, id));
   const first = firstGroup(status);
-  const concerned = own.length > 0 || first === undefined ? own : [first];
-  const voters = concerned.map((group) => group.members.filter(({ voter }) => voter).map(({ node }) => node));
+  const affectedGroups = votingGroups.length > 0 || first === undefined ? votingGroups : [first];
+  const voters = affectedGroups.map((group) => group.members.filter(({ voter }) => voter).map(({ node }) => node));
   const left = Math.min(...voters.map((names) => names.filter((name) => name !== id).length), Number.MAX_SAFE_INTEGER);
   return {
     votes: voters.some((names) => names.includes(id)),
@@ -107,5 +108,5 @@ export function remainingVotersText(voters: number, spare: number): string {
     ? 'It is the only voting node: without it, there is no cluster.'
     : spare === 0
       ? `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates no node failures: if one stops, so does saving.`
-      : `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates ${nodeFailures(spare)}.`;
+      : `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates ${nodeFailuresText(spare)}.`;
 }

@@ -34,9 +34,9 @@ export function LagCharts({ samples, group, nodes, nowMs, visible }: LagChartsPr
   const live = { samples, nowMs };
   const shown = paused ?? live;
   // While the page is hidden, the charts keep their last state.
-  const [seen, setSeen] = useState(live);
-  const current = paused === null && !visible ? seen : shown;
-  if (visible && paused === null && (seen.samples !== samples || seen.nowMs !== nowMs)) setSeen(live);
+  const [lastVisible, setLastVisible] = useState(live);
+  const current = paused === null && !visible ? lastVisible : shown;
+  if (visible && paused === null && (lastVisible.samples !== samples || lastVisible.nowMs !== nowMs)) setLastVisible(live);
 
   const entries = useMemo(() => seriesOf(current.samples, group, nodes, 'entries'), [current.samples, group, nodes]);
   const ms = useMemo(() => seriesOf(current.samples, group, nodes, 'ms'), [current.samples, group, nodes]);
@@ -83,8 +83,8 @@ function Lines({
   readonly endS: number;
 }): ReactElement {
   const rows = lagRows(series);
-  const value = (n: number | null): string => (n === null ? '–' : unit === '' ? formatNumber(n) : latencyText(n));
-  const summary = rows.map(({ node, now }) => `${node} ${value(now)}`).join(', ');
+  const formatLag = (n: number | null): string => (n === null ? '–' : unit === '' ? formatNumber(n) : latencyText(n));
+  const summary = rows.map(({ node, now }) => `${node} ${formatLag(now)}`).join(', ');
   return (
     <div className="min-w-0">
       <h3 className="mb-1 text-sm font-medium">{title}</h3>
@@ -105,7 +105,7 @@ function Lines({
                   <Td className="font-mono font-medium">{node}</Td>
                   {[now, lastMinute, all].map((n, at) => (
                     <Td key={at} className="tnum text-right font-mono text-xs">
-                      {value(n)}
+                      {formatLag(n)}
                     </Td>
                   ))}
                 </tr>

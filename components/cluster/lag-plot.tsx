@@ -28,7 +28,7 @@ export function LagPlot({ label, series, unit, endS, spanS }: LagPlotProps): Rea
   const plot = useRef<uPlot | null>(null);
   const nodes = [...series.values.keys()].join(' ');
 
-  const make = useEffectEvent((element: HTMLElement, names: readonly string[]): uPlot => {
+  const createPlot = useEffectEvent((element: HTMLElement, names: readonly string[]): uPlot => {
     const style = getComputedStyle(element);
     const colour = (name: string): string => style.getPropertyValue(name).trim();
     const axis = {
@@ -48,7 +48,7 @@ export function LagPlot({ label, series, unit, endS, spanS }: LagPlotProps): Rea
           {
             ...axis,
             size: 28,
-            splits: () => minutesOf(spanS),
+            splits: () => minuteTicks(spanS),
             values: (_plot, ticks) => ticks.map((tick) => minutesAgoLabel(-tick / 60)),
           },
           { ...axis, size: 52, values: (_plot, ticks) => ticks.map((tick) => tickLabel(tick, unit)) },
@@ -73,18 +73,18 @@ export function LagPlot({ label, series, unit, endS, spanS }: LagPlotProps): Rea
   useEffect(() => {
     const element = box.current;
     if (element === null) return;
-    const renew = (): void => {
+    const recreatePlot = (): void => {
       plot.current?.destroy();
-      plot.current = make(element, nodes.split(' '));
+      plot.current = createPlot(element, nodes.split(' '));
     };
-    renew();
-    const themed = new MutationObserver(renew);
-    themed.observe(document.documentElement, { attributes: true, attributeFilter: ['class'] });
-    const resized = new ResizeObserver(() => plot.current?.setSize({ width: element.clientWidth, height: HEIGHT_PX }));
-    resized.observe(element);
+    recreatePlot();
+    const themeObserver = new MutationObserver(recreatePlot);
+    themeObserver.observe(document.documentElement, { attributes: true, attributeFilter: ['class'] });
+    const resizeObserver = new ResizeObserver(() => plot.current?.setSize({ width: element.clientWidth, height: HEIGHT_PX }));
+    resizeObserver.observe(element);
     return () => {
-      themed.disconnect();
-      resized.disconnect();
+      themeObserver.disconnect();
+      resizeObserver.disconnect();
       plot.current?.destroy();
       plot.current = null;
     };
@@ -100,7 +100,7 @@ export function LagPlot({ label, series, unit, endS, spanS }: LagPlotProps): Rea
 }
 
 /** Returns every full minute of the span, in seconds before now. */
-function minutesOf(spanS: number): number[] {
+function minuteTicks(spanS: number): number[] {
   return Array.from({ length: Math.floor(spanS / 60) + 1 }, (_, at) => -spanS + at * 60);
 }
 

@@ -28,7 +28,7 @@ export function StatusBars(): ReactElement {
   const nowMs = Math.max(useNow(1000), live.statusAtMs ?? 0);
   const bypassedNode = useNodeBehind(useConsole().clusterId);
   const stale = stalenessOf(live, nowMs);
-  const behind = bypassedNode ?? (stale?.cause === 'is behind' ? stale.node : null);
+  const laggingNode = bypassedNode ?? (stale?.cause === 'is behind' ? stale.node : null);
   const showsStrip = path === paths.lab || (path !== paths.cluster && needsAttention({ ...live, nowMs }));
   return (
     <>
@@ -38,7 +38,7 @@ export function StatusBars(): ReactElement {
           <ClusterStrip status={live.status} samples={live.samples} nowMs={nowMs} />
         </Suspense>
       ) : null}
-      <Suspense>{behind === null ? null : <LagBar node={behind} isFromLeader={bypassedNode !== null} />}</Suspense>
+      <Suspense>{laggingNode === null ? null : <LagBar node={laggingNode} isFromLeader={bypassedNode !== null} />}</Suspense>
     </>
   );
 }

@@ -26,7 +26,7 @@ export interface NodeTableProps {
 const COLUMNS = ['Address', 'Version', 'Uptime', 'Disk free'] as const;
 const DETAILED_COLUMNS = [...COLUMNS, 'Data', 'Last contact', 'Term', 'Log from', 'Last', 'Committed', 'Applied'] as const;
 
-const known = (value: number | null | undefined, format = formatNumber): string =>
+const formatOrDash = (value: number | null | undefined, format = formatNumber): string =>
   value === null || value === undefined ? '–' : format(value);
 
 /** Table of all nodes with their replicas of a group. A row that is not current says so, and shows its age. */
@@ -64,19 +64,19 @@ function Row({ status, group, detailed, onAction, node }: NodeTableProps & { rea
   const replica = group.members.find((member) => member.node === node.id);
   const ageMs = Math.max(node.ageMs, replica?.ageMs ?? 0);
   const fresh = isFresh(node, ageMs);
-  const current = fresh ? replica : undefined;
+  const freshReplica = fresh ? replica : undefined;
   // With an external log nobody votes, and any node may lead.
-  const votes = status.cluster.store === undefined;
-  const mayLead = group.leader !== null && current?.role === 'follower' && (current.voter || !votes);
+  const hasVoting = status.cluster.store === undefined;
+  const mayLead = group.leader !== null && freshReplica?.role === 'follower' && (freshReplica.voter || !hasVoting);
   const cells = cellsOf(status, node, replica, fresh);
   return (
     <tr className={fresh ? undefined : 'bg-sunken text-ink-faint'}>
       <Td className="font-mono font-medium">{node.id}</Td>
-      <Td className={cx(current?.role === 'quarantined' && 'text-bad')}>
-        {roleText(node, current, votes)}
+      <Td className={cx(freshReplica?.role === 'quarantined' && 'text-bad')}>
+        {roleText(node, freshReplica, hasVoting)}
         {fresh ? null : `, as of ${ageText(ageMs)}`}
       </Td>
-      <LagCell replica={current} />
+      <LagCell replica={freshReplica} />
       {(detailed ? DETAILED_COLUMNS : COLUMNS).map((name) => (
         <Td key={name} className={cx('tnum text-xs whitespace-nowrap', !detailed && 'max-md:hidden')}>
           {cells[name]}
@@ -88,7 +88,7 @@ function Row({ status, group, detailed, onAction, node }: NodeTableProps & { rea
             name={node.id}
             actions={[
               mayLead && { label: 'Make leader', Icon: Crown, onChoose: () => onAction('lead', node.id) },
-              votes && {
+              hasVoting && {
                 label: node.readReplica === true ? 'Promote' : 'Demote',
                 Icon: ArrowDownUp,
                 onChoose: () => onAction('role', node.id),
@@ -108,7 +108,7 @@ function LagCell({ replica }: { readonly replica: ReplicaRow | undefined }): Rea
   const isBehind = lagEntries !== null && lagEntries > 0;
   return (
     <Td className={cx('tnum', isBehind && 'font-medium text-warn')}>
-      {known(lagEntries, lagText)}
+      {formatOrDash(lagEntries, lagText)}
       {isBehind && lagMs !== null ? ` for ${latencyText(lagMs)}` : null}
     </Td>
   );
@@ -120,19 +120,19 @@ function cellsOf({ nodes }: ClusterStatus, node: NodeRow, replica: ReplicaRow | 
   return {
     Address: node.url,
     Version: `${node.version ?? '–'}${isMixed && node.build !== undefined ? ` (${node.build})` : ''}`,
-    Uptime: known(fresh ? node.uptimeMs : null, durationText),
-    'Disk free': known(node.diskFreeBytes, bytesText),
-    Data: known(node.dataBytes, bytesText),
-    'Last contact': known((fresh ? (replica ?? node) : node).lastContactMs, latencyText),
-    Term: known(replica?.term),
-    'Log from': known(replica && replica.snapshotIndex + 1),
-    Last: known(replica?.lastIndex),
-    Committed: known(replica?.commitIndex),
-    Applied: known(replica?.appliedIndex),
+    Uptime: formatOrDash(fresh ? node.uptimeMs : null, durationText),
+    'Disk free': formatOrDash(node.diskFreeBytes, bytesText),
+    Data: formatOrDash(node.dataBytes, bytesText),
+    'Last contact': formatOrDash((fresh ? (replica ?? node) : node).lastContactMs, latencyText),
+    Term: formatOrDash(replica?.term),
+    'Log from': formatOrDash(replica && replica.snapshotIndex + 1),
+    Last: formatOrDash(replica?.lastIndex),
+    Committed: formatOrDash(replica?.commitIndex),
+    Applied: formatOrDash(replica?.appliedIndex),
   };
 }
 
-function roleText(node: NodeRow, replica: ReplicaRow | undefined, votes: boolean): string {
+function roleText(node: NodeRow, replica: ReplicaRow | undefined, hasVoting: boolean): string {
   if (replica === undefined) return `${node.readReplica === true ? 'read replica, ' : ''}${NODE_STATE_LABELS[node.state]}`;
-  return `${REPLICA_ROLE_LABELS[replica.role]}${replica.voter || !votes || replica.role === 'read-replica' ? '' : ' (no vote)'}`;
+  return `${REPLICA_ROLE_LABELS[replica.role]}${replica.voter || !hasVoting || replica.role === 'read-replica' ? '' : ' (no vote)'}`;
 }

@@ -1,7 +1,7 @@
 import { type UseQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
-import { failuresOf } from '../shell/queries/retry.ts';
+import { failureCount } from '../shell/queries/retry.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
@@ -37,7 +37,7 @@ export function clusterAuditQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.clusterAudit(),
     queryFn: async ({ client, queryKey, signal }): Promise<readonly AuditEvent[]> => {
-      const options = { ...api.options(failuresOf(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
+      const options = { ...api.options(failureCount(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
       const pages = await Promise.all(ACTIONS.map((action) => api.client.audit({ ...options, action }).page()));
       return pages.flatMap(({ data }) => data.items);
     },

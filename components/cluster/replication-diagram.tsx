@@ -73,7 +73,7 @@ function Drawing({ status, group, seenIndex, busy, picture, geometry, className 
       aria-label={pictureLabel(
         group.id,
         group.leader,
-        lanes.map((lane) => `${lane.node.id} is ${roleWord(lane)}, ${lagWord(lane)}`),
+        lanes.map((lane) => `${lane.node.id} is ${roleText(lane)}, ${laneLagText(lane)}`),
       )}
       className={cx('h-auto w-full overflow-visible', className)}
     >
@@ -200,13 +200,13 @@ function Chip({ lane, here }: { readonly lane: Lane; readonly here: boolean }): 
         </text>
       ) : null}
       <text x={x + 40} y={y + 43} className={cx('text-xs', leads ? 'fill-accent' : 'fill-ink-soft')}>
-        {fresh ? roleWord(lane) : NODE_STATE_LABELS[node.state]}
+        {fresh ? roleText(lane) : NODE_STATE_LABELS[node.state]}
       </text>
       <text x={WIDE.cellsX + WIDE.cells * WIDE.pitch + 8} y={y + 24} className={cx('tnum text-[13px] font-medium', lagColour(lane))}>
-        {lagWord(lane)}
+        {laneLagText(lane)}
       </text>
       <text x={WIDE.cellsX + WIDE.cells * WIDE.pitch + 8} y={y + 41} className="tnum fill-ink-faint text-[11px]">
-        {sinceWord(lane)}
+        {lagDurationText(lane)}
       </text>
     </g>
   );
@@ -221,11 +221,11 @@ function NarrowHead({ lane, geometry, here }: { readonly lane: Lane; readonly ge
       <text x={x + 22} y={y + 16} className={cx('text-[14px] font-semibold', fresh ? 'fill-ink' : 'fill-ink-faint')}>
         {node.id}
         <tspan className={cx('text-xs font-normal', leads ? 'fill-accent' : 'fill-ink-soft')} dx="7">
-          {here ? `${roleWord(lane)} · serves you` : roleWord(lane)}
+          {here ? `${roleText(lane)} · serves you` : roleText(lane)}
         </tspan>
       </text>
       <text x={geometry.width - 9} y={y + 16} textAnchor="end" className={cx('tnum text-[12px] font-medium', lagColour(lane))}>
-        {lagWord(lane)}
+        {laneLagText(lane)}
       </text>
     </g>
   );
@@ -302,13 +302,13 @@ function Explanation({
   readonly votes: boolean;
   readonly seenIndex: number | null;
 }): ReactElement {
-  const voters = group.members.filter(({ voter }) => voter).length;
-  const silent = lanes.filter(({ fresh }) => !fresh).map(({ node }) => node.id);
-  const behind = lanes.filter(({ fresh, replica }) => fresh && (replica?.lagEntries ?? 0) > 0);
+  const voterCount = group.members.filter(({ voter }) => voter).length;
+  const silentNodes = lanes.filter(({ fresh }) => !fresh).map(({ node }) => node.id);
+  const laggingLanes = lanes.filter(({ fresh, replica }) => fresh && (replica?.lagEntries ?? 0) > 0);
   return (
     <div className="mt-3 flex max-w-[52rem] flex-col gap-1 text-sm text-ink-soft">
       {votes ? (
-        <p>{group.leader === null ? NO_LEADER : leaderText(group.leader, Math.floor(voters / 2) + 1, voters)}</p>
+        <p>{group.leader === null ? NO_LEADER : leaderText(group.leader, Math.floor(voterCount / 2) + 1, voterCount)}</p>
       ) : (
         <p>
           {group.leader === null
@@ -316,18 +316,18 @@ function Explanation({
             : `${group.leader} writes: it puts every change into the log that the database keeps, and all nodes read it from there. If ${group.leader} stops, another node goes on.`}
         </p>
       )}
-      {behind.map(({ node, replica }) => (
+      {laggingLanes.map(({ node, replica }) => (
         <p key={node.id} className="text-ink">
           {node.id} is {pluralize(replica?.lagEntries ?? 0, 'change', 'changes')} behind. Reads there that carry your version token wait for
           square {formatNumber(Math.min(seenIndex ?? group.commitIndex, group.commitIndex))}. Reads without it return older values.
         </p>
       ))}
-      {silent.length === 0 ? null : <p>{formatList(silent)} cannot be reached. The picture shows the last known state.</p>}
+      {silentNodes.length === 0 ? null : <p>{formatList(silentNodes)} cannot be reached. The picture shows the last known state.</p>}
     </div>
   );
 }
 
-function roleWord({ node, replica, fresh, ageMs }: Lane): string {
+function roleText({ node, replica, fresh, ageMs }: Lane): string {
   if (!fresh)
     return replica === null && node.lastContactMs === null
       ? 'no contact yet'
@@ -335,11 +335,11 @@ function roleWord({ node, replica, fresh, ageMs }: Lane): string {
   return replica === null ? NODE_STATE_LABELS[node.state] : REPLICA_ROLE_LABELS[replica.role];
 }
 
-function lagWord({ replica, fresh }: Lane): string {
+function laneLagText({ replica, fresh }: Lane): string {
   return lagText(fresh ? (replica?.lagEntries ?? null) : null);
 }
 
-function sinceWord({ node, replica, fresh, ageMs }: Lane): string {
+function lagDurationText({ node, replica, fresh, ageMs }: Lane): string {
   if (!fresh) return node.lastContactMs === null ? '' : `last contact ${ageText(Math.max(ageMs, node.lastContactMs))}`;
   if (replica === null || replica.lagMs === null || !(replica.lagEntries ?? 0)) return '';
   return `for ${latencyText(replica.lagMs)}`;

@@ -54,25 +54,25 @@ export function ClusterStrip({ status, samples, nowMs }: StripProps): ReactEleme
 }
 
 function NodeCell({ node, groups }: { readonly node: NodeSummary; readonly groups: number }): ReactElement {
-  const role = roleOf(node, groups);
+  const role = roleText(node, groups);
   const lag = node.fresh ? lagText(node.lag) : `${NODE_STATE_LABELS[node.state]}, as of ${ageText(node.ageMs)}`;
-  const behind = node.fresh && node.lag !== null && node.lag > 0;
+  const isBehind = node.fresh && node.lag !== null && node.lag > 0;
   // In a cluster with one group, a leader is never behind. With several groups, it may be behind in one that it does not lead.
-  const leads = node.leads > 0 && node.fresh && !behind;
+  const isLeader = node.leads > 0 && node.fresh && !isBehind;
   return (
     <li
       aria-label={`${node.id}, ${role}, ${lag}`}
       title={`${node.id} · ${role} · ${lag}`}
       className={cx(
         'tnum flex h-6 items-center gap-1.5 rounded-sm border px-1.5',
-        behind ? 'border-warn/40 bg-warn-wash' : 'border-line bg-surface',
+        isBehind ? 'border-warn/40 bg-warn-wash' : 'border-line bg-surface',
         !node.fresh && 'border-dashed',
       )}
     >
       <span className={cx('font-mono font-medium', !node.fresh && 'text-ink-faint')}>{node.id}</span>
-      {leads ? <span className="text-ink-soft">{groups > 1 ? role : 'leader'}</span> : null}
-      {leads ? null : (
-        <span className={behind ? 'font-medium text-warn' : 'text-ink-faint'}>
+      {isLeader ? <span className="text-ink-soft">{groups > 1 ? role : 'leader'}</span> : null}
+      {isLeader ? null : (
+        <span className={isBehind ? 'font-medium text-warn' : 'text-ink-faint'}>
           {node.fresh ? (node.lag === null ? '?' : node.lag === 0 ? '0' : `−${formatNumber(node.lag)}`) : NODE_STATE_LABELS[node.state]}
         </span>
       )}
@@ -81,7 +81,7 @@ function NodeCell({ node, groups }: { readonly node: NodeSummary; readonly group
 }
 
 /** Returns a node's role, or the number of groups that it leads if there are several. */
-function roleOf({ role, state, leads }: NodeSummary, groups: number): string {
+function roleText({ role, state, leads }: NodeSummary, groups: number): string {
   if (groups > 1 && role !== null) return leadershipText(leads, groups);
   return role === null ? NODE_STATE_LABELS[state] : REPLICA_ROLE_LABELS[role];
 }

@@ -55,7 +55,7 @@ export function TimelinePanel({ status, group }: { readonly status: ClusterStatu
   }, [handledKey, statusKey, queries, group.id]);
 
   // A read can also fail on its way to the page's own node, which says nothing about the others.
-  const silent = status.nodes
+  const silentNodes = status.nodes
     .filter(({ state }, at) => state === 'unreachable' || isConfmanError(reads[at]?.error, 'node-unreachable'))
     .map(({ id }) => id);
   return (
@@ -67,7 +67,7 @@ export function TimelinePanel({ status, group }: { readonly status: ClusterStatu
       )}
       <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
         Elections and restarts since each node last started, and membership changes from the audit log.{' '}
-        {silent.length === 0 ? null : `No response from ${formatList(silent)}.`}
+        {silentNodes.length === 0 ? null : `No response from ${formatList(silentNodes)}.`}
       </p>
     </Panel>
   );

@@ -26,7 +26,7 @@ export function timelineOf(journals: readonly NodeJournal[], audit: readonly Aud
    * Adds an event with the time of the node that it is about. Its events are then in the right order, however long other nodes took to
    * respond.
    */
-  const addOwn = (item: TimelineItem): void => {
+  const addSelfReported = (item: TimelineItem): void => {
     items.set(item.id, item);
   };
   for (const { node, journal, receivedAtMs } of journals)
@@ -47,7 +47,7 @@ export function timelineOf(journals: readonly NodeJournal[], audit: readonly Aud
   for (const { node, journal, receivedAtMs } of journals)
     for (const { role, kind, term, ageMs } of journal.events)
       if (kind === 'role' && role === 'leader')
-        addOwn({ id: `leader/${term}/${node}`, atMs: Math.round(receivedAtMs - ageMs), node, kind: 'leader', term });
+        addSelfReported({ id: `leader/${term}/${node}`, atMs: Math.round(receivedAtMs - ageMs), node, kind: 'leader', term });
   for (const { id, time, action, actor, message } of audit)
     add({ id: `audit/${id}`, atMs: Date.parse(time), node: null, kind: 'audit', action, actor, message });
   return [...items.values()].toSorted((a, b) => b.atMs - a.atMs || (a.id < b.id ? 1 : -1)).slice(0, ITEMS_MAX);

@@ -10,7 +10,7 @@ import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Time limit for a transfer of leadership. It is longer than any transfer may take. */
-const TRANSFER_MS = 15_000;
+const TRANSFER_TIMEOUT_MS = 15_000;
 
 export interface TransferDialogProps {
   readonly group: string;
@@ -23,7 +23,7 @@ export interface TransferDialogProps {
 export function TransferDialog({ group, from, to, onClose }: TransferDialogProps): ReactElement {
   const { api } = useConsole();
   const transfer = useMutation({
-    mutationFn: () => fullClient(api.client).cluster.transferLeader(group, to, { timeoutMs: TRANSFER_MS }),
+    mutationFn: () => fullClient(api.client).cluster.transferLeader(group, to, { timeoutMs: TRANSFER_TIMEOUT_MS }),
     onSuccess: () => {
       toast({ title: `${to} is now the leader.`, variant: 'ok' });
       onClose();

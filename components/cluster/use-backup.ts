@@ -3,7 +3,7 @@
 import { useEffect, useRef, useState } from 'react';
 import type { Problem as ProblemBody } from '../../lib/contract/schemas/problem.ts';
 
-export type Backup =
+export type BackupState =
   | { readonly kind: 'idle' }
   | { readonly kind: 'running'; readonly bytes: number; readonly ofBytes: number | null }
   | {
@@ -17,27 +17,27 @@ export type Backup =
   /** No majority of the nodes responds. One node can still back up what it has. */
   | { readonly kind: 'no-quorum' };
 
-export interface BackingUp {
-  readonly state: Backup;
+export interface BackupControls {
+  readonly state: BackupState;
   /** @param mode `eventual` takes what the answering node has, without a quorum */
   readonly start: (mode: 'linearizable' | 'eventual') => void;
   readonly cancel: () => void;
 }
 
 /** Downloads a backup of the cluster. It is saved as a file only when it is complete, because a partial file would look like a backup. */
-export function useBackup(): BackingUp {
-  const [state, setState] = useState<Backup>({ kind: 'idle' });
-  const running = useRef<AbortController | null>(null);
-  useEffect(() => () => running.current?.abort(), []);
+export function useBackup(): BackupControls {
+  const [state, setState] = useState<BackupState>({ kind: 'idle' });
+  const activeController = useRef<AbortController | null>(null);
+  useEffect(() => () => activeController.current?.abort(), []);
 
-  const fetchAll = async (mode: string, signal: AbortSignal): Promise<Backup> => {
+  const downloadBackup = async (mode: string, signal: AbortSignal): Promise<BackupState> => {
     const headers = { accept: 'application/octet-stream', 'x-confman-consistency': mode };
     const response = await fetch('/api/v1/backup', { method: 'POST', headers, signal });
     if (!response.ok || response.body === null) return failureOf(response);
     const length = response.headers.get('content-length');
     const ofBytes = length === null ? null : Number(length);
     let bytes = 0;
-    const counted = response.body.pipeThrough(
+    const countedBody = response.body.pipeThrough(
       new TransformStream<Uint8Array, Uint8Array>({
         transform(chunk, controller) {
           bytes += chunk.byteLength;
@@ -46,7 +46,7 @@ export function useBackup(): BackingUp {
         },
       }),
     );
-    const blob = await new Response(counted).blob();
+    const blob = await new Response(countedBody).blob();
     if (ofBytes !== null && blob.size !== ofBytes) return { kind: 'failed', message: `${blob.size} of ${ofBytes} bytes came` };
     const name = /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? 'cluster.confman-backup';
     save(blob, name);
@@ -57,11 +57,11 @@ export function useBackup(): BackingUp {
   return {
     state,
     start: (mode) => {
-      if (running.current !== null) return;
+      if (activeController.current !== null) return;
       const controller = new AbortController();
-      running.current = controller;
+      activeController.current = controller;
       setState({ kind: 'running', bytes: 0, ofBytes: null });
-      fetchAll(mode, controller.signal)
+      downloadBackup(mode, controller.signal)
         .then(setState, (error: unknown) =>
           setState(
             controller.signal.aborted
@@ -70,14 +70,14 @@ export function useBackup(): BackingUp {
           ),
         )
         .finally(() => {
-          running.current = null;
+          activeController.current = null;
         });
     },
-    cancel: () => running.current?.abort(),
+    cancel: () => activeController.current?.abort(),
   };
 }
 
-async function failureOf(response: Response): Promise<Backup> {
+async function failureOf(response: Response): Promise<BackupState> {
   try {
     const { code, title, detail } = (await response.json()) as Partial<ProblemBody>;
     if (code === 'read-index-timeout') return { kind: 'no-quorum' };

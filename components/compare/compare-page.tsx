@@ -15,11 +15,11 @@ import { Comparison, type ComparisonView } from './comparison.tsx';
 /** Page that compares two namespaces, and copies values from one to the other. */
 export function ComparePage(): ReactElement {
   const { query, write } = useAddress();
-  const address = compareFrom(query);
+  const address = parseCompareAddress(query);
   const { from, to } = address;
   const navigate = (part: Partial<CompareAddress>): void => {
-    const now = compareFrom(new URLSearchParams(window.location.search));
-    write(compareAddress({ ...now, ...part }));
+    const current = parseCompareAddress(new URLSearchParams(window.location.search));
+    write(formatCompareAddress({ ...current, ...part }));
   };
   return (
     <>
@@ -28,7 +28,7 @@ export function ComparePage(): ReactElement {
           <h1 className="text-lg font-semibold">Compare</h1>
           <p className="text-sm text-ink-soft">See what differs between two namespaces, and promote changes.</p>
         </div>
-        <Choices from={from} to={to} onChange={navigate} />
+        <NamespaceSelectors from={from} to={to} onChange={navigate} />
       </div>
       {from === null || to === null || from === to ? (
         <EmptyState title="Choose two namespaces" lead="For example staging and production of the same service." />
@@ -39,16 +39,16 @@ export function ComparePage(): ReactElement {
   );
 }
 
-interface ChoicesProps {
+interface NamespaceSelectorsProps {
   readonly from: string | null;
   readonly to: string | null;
   readonly onChange: (part: Partial<CompareAddress>) => void;
 }
 
 /** Fields that select the two namespaces. */
-function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
+function NamespaceSelectors({ from, to, onChange }: NamespaceSelectorsProps): ReactElement {
   const names = useNamespaceNames();
-  const choice = (side: 'from' | 'to', value: string | null): ReactElement => (
+  const renderSelect = (side: 'from' | 'to', value: string | null): ReactElement => (
     <label className={cx('flex min-w-0 flex-1 items-center gap-2 text-sm sm:max-w-sm', side === 'from' && 'basis-full sm:basis-0')}>
       <span className="w-10 shrink-0 text-ink-soft sm:w-auto">{side === 'from' ? 'From' : 'To'}</span>
       <NativeSelect value={value ?? ''} onChange={(event) => onChange({ [side]: event.target.value, key: null })} className="font-mono">
@@ -66,7 +66,7 @@ function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
   );
   return (
     <div className="flex flex-wrap items-center gap-2">
-      {choice('from', from)}
+      {renderSelect('from', from)}
       <Button
         size="icon"
         variant="quiet"
@@ -78,7 +78,7 @@ function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
       >
         <ArrowLeftRight aria-hidden />
       </Button>
-      {choice('to', to)}
+      {renderSelect('to', to)}
     </div>
   );
 }
@@ -89,18 +89,18 @@ interface CompareAddress extends ComparisonView {
   readonly to: string | null;
 }
 
-function compareFrom(address: Pick<URLSearchParams, 'get'>): CompareAddress {
-  const named = (name: string): string | null => (address.get(name) === '' ? null : address.get(name));
+function parseCompareAddress(address: Pick<URLSearchParams, 'get'>): CompareAddress {
+  const parameter = (name: string): string | null => (address.get(name) === '' ? null : address.get(name));
   return {
-    from: named('from'),
-    to: named('to'),
+    from: parameter('from'),
+    to: parameter('to'),
     filter: address.get('filter') ?? '',
     all: address.get('show') === 'all',
-    key: named('key'),
+    key: parameter('key'),
   };
 }
 
-function compareAddress({ from, to, filter, all, key }: CompareAddress): string {
+function formatCompareAddress({ from, to, filter, all, key }: CompareAddress): string {
   const fields = new URLSearchParams();
   if (from !== null) fields.set('from', from);
   if (to !== null) fields.set('to', to);

@@ -1,7 +1,7 @@
 'use client';
 
 import { type ReactElement, useRef } from 'react';
-import type { Compared } from '../../lib/changes/compare.ts';
+import type { ComparedSide } from '../../lib/changes/compare.ts';
 import { EnvironmentBadge } from '../policies/environment.tsx';
 import { PlainValue } from '../entries/plain-value.tsx';
 import { MASK } from '../policies/secret-masking.tsx';
@@ -40,9 +40,9 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
   const choose = (index: number, on: boolean, range: boolean): void => {
     const start = range && anchor.current !== null ? anchor.current : index;
     anchor.current = index;
-    const between = rows.slice(Math.min(start, index), Math.max(start, index) + 1);
+    const rowsInRange = rows.slice(Math.min(start, index), Math.max(start, index) + 1);
     onChoose(
-      between.filter(isPromotable).map(({ key }) => key),
+      rowsInRange.filter(isPromotable).map(({ key }) => key),
       on,
     );
   };
@@ -123,19 +123,19 @@ function ChooseAll({
   readonly chosen: ReadonlySet<string>;
   readonly onChoose: (keys: readonly string[], on: boolean) => void;
 }): ReactElement {
-  const all = rows.filter((row) => isInSelectAll(row, sides)).map(({ key }) => key);
-  const every = all.length > 0 && all.every((key) => chosen.has(key));
+  const selectableKeys = rows.filter((row) => isInSelectAll(row, sides)).map(({ key }) => key);
+  const isAllChosen = selectableKeys.length > 0 && selectableKeys.every((key) => chosen.has(key));
   return (
     <th scope="col" className={cx(head, 'w-10')}>
       <input
         type="checkbox"
         aria-label="Select all differences shown"
-        checked={every}
-        disabled={all.length === 0}
+        checked={isAllChosen}
+        disabled={selectableKeys.length === 0}
         ref={(box) => {
-          if (box !== null) box.indeterminate = chosen.size > 0 && !every;
+          if (box !== null) box.indeterminate = chosen.size > 0 && !isAllChosen;
         }}
-        onChange={() => onChoose(every ? [...chosen] : all, !every)}
+        onChange={() => onChoose(isAllChosen ? [...chosen] : selectableKeys, !isAllChosen)}
         className="block accent-accent"
       />
     </th>
@@ -201,7 +201,7 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
   );
 }
 
-function Value({ side, secret }: { readonly side: Compared | null; readonly secret: boolean }): ReactElement {
+function Value({ side, secret }: { readonly side: ComparedSide | null; readonly secret: boolean }): ReactElement {
   if (side === null) return <span className="text-xs text-ink-faint">missing</span>;
   if (side.restricted === true) return <RestrictedTag />;
   return secret ? <span className="text-xs text-ink-faint">{MASK}</span> : <PlainValue value={side.value} type={side.type} />;

@@ -4,7 +4,7 @@ import { type ReactElement, Suspense, useDeferredValue, useMemo, useState } from
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { openReview } from '../entries/review/proposal.ts';
 import { useDebouncedAddress } from '../shell/navigation/use-debounced-address.ts';
-import { useMay } from '../shell/permissions.ts';
+import { useHasRole } from '../shell/permissions.ts';
 import { CompareTable } from './compare-table.tsx';
 import { type ComparedRow, countStates, isDifference, isPromotable, skipReason } from '../../lib/changes/promotion.ts';
 import { type Sides, promotionOf, promoteLabel } from './sides.ts';
@@ -44,7 +44,7 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
   const { to } = sides;
   const { rows, notices, failed, read } = useComparison(sides, at);
   const isLinked = usePolicies().get(to)?.inherits !== undefined;
-  const writes = useMay('editor', to);
+  const canWrite = useHasRole('editor', to);
   const [filter, setFilter] = useState(view.filter);
   const needle = useDeferredValue(filter.trim().toLowerCase());
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
@@ -55,9 +55,9 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
     () => (rows ?? []).filter((row) => (view.all || row.state !== 'same') && row.key.toLowerCase().includes(needle)),
     [rows, view.all, needle],
   );
-  const times = sides.kind === 'times';
+  const isRestore = sides.kind === 'times';
   // An earlier state of a namespace is restored completely, unless the user selects some keys.
-  const isAll = times && chosen.size === 0;
+  const isAll = isRestore && chosen.size === 0;
   const picked = useMemo(() => (rows ?? []).filter((row) => (isAll || chosen.has(row.key)) && isPromotable(row)), [rows, chosen, isAll]);
   const choose = (keys: readonly string[], on: boolean): void =>
     setChosen((before) => {
@@ -92,21 +92,21 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
             </option>
           ))}
         </NativeSelect>
-        {rows === null ? null : <Summary rows={rows} chosen={times ? null : chosen} />}
-        {writes ? (
+        {rows === null ? null : <Summary rows={rows} chosen={isRestore ? null : chosen} />}
+        {canWrite ? (
           <Button variant="primary" className="ml-auto max-sm:w-full" disabled={picked.length === 0} onClick={() => promote(picked)}>
-            {times ? restoreLabel(picked.length, isAll) : promoteLabel(picked.length, sides.names.to)}
+            {isRestore ? restoreLabel(picked.length, isAll) : promoteLabel(picked.length, sides.names.to)}
           </Button>
         ) : (
           <p className="ml-auto text-sm text-ink-soft">
-            {times
+            {isRestore
               ? 'You can look back, but you do not have permission to change this namespace.'
               : `You can compare, but you do not have permission to change ${to}.`}
           </p>
         )}
       </div>
       {notices}
-      {times && isLinked ? (
+      {isRestore && isLinked ? (
         <p className="border-b px-4 py-1.5 text-xs text-ink-soft">
           Only the values set here are compared and restored. Inherited ones have their history in their sources.
         </p>
@@ -116,13 +116,15 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
           <SkeletonLines lines={10} className="p-4" />
         )
       ) : shown.length > 0 ? (
-        <CompareTable sides={sides} rows={shown} chosen={writes ? chosen : null} onChoose={choose} onOpen={(key) => onView({ key })} />
+        <CompareTable sides={sides} rows={shown} chosen={canWrite ? chosen : null} onChoose={choose} onOpen={(key) => onView({ key })} />
       ) : (
         <EmptyState
-          title={needle === '' ? (times ? 'Nothing has changed since' : 'Both are the same') : `No difference matches “${filter.trim()}”`}
+          title={
+            needle === '' ? (isRestore ? 'Nothing has changed since' : 'Both are the same') : `No difference matches “${filter.trim()}”`
+          }
           lead={
             needle === ''
-              ? times
+              ? isRestore
                 ? 'Every key has the same value and type as it had then.'
                 : 'Every key has the same value and type in both namespaces.'
               : ''
@@ -131,25 +133,25 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
           {view.all ? null : <Button onClick={() => onView({ all: true })}>Show all keys</Button>}
         </EmptyState>
       )}
-      <OpenKey
+      <KeyDetails
         sides={sides}
         row={rows?.find(({ key }) => key === view.key)}
-        onPromote={writes ? promote : null}
+        onPromote={canWrite ? promote : null}
         onClose={() => onView({ key: null })}
       />
-      {times ? null : <VersionLine read={read} namespaces={[to]} />}
+      {isRestore ? null : <VersionLine read={read} namespaces={[to]} />}
     </>
   );
 }
 
-interface OpenKeyProps {
+interface KeyDetailsProps {
   readonly sides: Sides;
   readonly row: ComparedRow | undefined;
   readonly onPromote: ((rows: readonly ComparedRow[]) => void) | null;
   readonly onClose: () => void;
 }
 
-function OpenKey({ sides, row, onPromote, onClose }: OpenKeyProps): ReactElement | null {
+function KeyDetails({ sides, row, onPromote, onClose }: KeyDetailsProps): ReactElement | null {
   if (row === undefined) return null;
   const promote = (): void => {
     onClose();
@@ -169,7 +171,7 @@ function OpenKey({ sides, row, onPromote, onClose }: OpenKeyProps): ReactElement
 }
 
 function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; readonly chosen: ReadonlySet<string> | null }): ReactElement {
-  const secrets = rows.filter((row) => row.secret && isDifference(row) && chosen?.has(row.key) === false).length;
+  const skippedSecrets = rows.filter((row) => row.secret && isDifference(row) && chosen?.has(row.key) === false).length;
   const inherited = rows.filter((row) => skipReason(row) === 'inherited' && !row.secret && chosen?.has(row.key) === false).length;
   const { own } = countStates(rows);
   return (
@@ -180,11 +182,11 @@ function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; read
       {inherited === 0 ? null : (
         <span title="Select all skips values that either side inherits.">{` · ${formatNumber(inherited)} inherited, not selected`}</span>
       )}
-      {secrets === 0 ? null : (
+      {skippedSecrets === 0 ? null : (
         <span
           className="font-medium text-warn"
           title="Select all skips secrets. Select each one that you want to promote."
-        >{` · ${pluralize(secrets, 'secret', 'secrets')} not selected`}</span>
+        >{` · ${pluralize(skippedSecrets, 'secret', 'secrets')} not selected`}</span>
       )}
     </output>
   );

@@ -1,7 +1,7 @@
 'use client';
 
 import { type ReactElement, type ReactNode, useState } from 'react';
-import type { Compared } from '../../lib/changes/compare.ts';
+import type { ComparedSide } from '../../lib/changes/compare.ts';
 import { InlineDiff } from '../entries/review/edit-list.tsx';
 import { EnvironmentBadge } from '../policies/environment.tsx';
 import { MaskedDiff } from '../policies/masked-diff.tsx';
@@ -29,15 +29,17 @@ export interface DetailDialogProps {
 
 /** Dialog that compares one key on both sides: what differs, and who changed it when. */
 export function DetailDialog({ sides, row, renderMissing, onPromote, onClose }: DetailDialogProps): ReactElement {
-  const [shown, setShown] = useState(!row.secret);
+  const [isRevealed, setRevealed] = useState(!row.secret);
   const { key, left, right } = row;
   const { from, to, names } = sides;
-  const times = sides.kind === 'times';
-  const [fromName, toName] = times ? [names.from, names.to] : [from, to];
-  const [deletes, writes] = times ? ['Delete this key', 'Restore this value'] : [`Delete in ${names.to}`, `Promote to ${names.to}`];
+  const isRestore = sides.kind === 'times';
+  const [fromName, toName] = isRestore ? [names.from, names.to] : [from, to];
+  const [deleteLabel, writeLabel] = isRestore
+    ? ['Delete this key', 'Restore this value']
+    : [`Delete in ${names.to}`, `Promote to ${names.to}`];
   const action = onPromote && (
     <Button variant={left === null ? 'danger' : 'primary'} onClick={onPromote}>
-      {left === null ? deletes : writes}
+      {left === null ? deleteLabel : writeLabel}
     </Button>
   );
   return (
@@ -50,7 +52,7 @@ export function DetailDialog({ sides, row, renderMissing, onPromote, onClose }: 
       ) : null}
       {left?.restricted === true || right?.restricted === true ? (
         <RestrictedTag />
-      ) : shown ? (
+      ) : isRevealed ? (
         <>
           <InlineDiff before={right} after={left} />
           <DiffView
@@ -64,12 +66,12 @@ export function DetailDialog({ sides, row, renderMissing, onPromote, onClose }: 
       ) : (
         <>
           {row.byFields ? <MaskedDiff namespace={to} entryKey={key} before={right} after={left} /> : null}
-          <Button onClick={() => setShown(true)}>Show the value of {key}</Button>
+          <Button onClick={() => setRevealed(true)}>Show the value of {key}</Button>
         </>
       )}
       <div className="grid gap-3 sm:grid-cols-2">
         <Side name={toName} namespace={to} entryKey={key} side={right} missing={renderMissing(to)} />
-        <Side name={fromName} namespace={from} entryKey={key} side={left} missing={times ? 'missing' : renderMissing(from)} />
+        <Side name={fromName} namespace={from} entryKey={key} side={left} missing={isRestore ? 'missing' : renderMissing(from)} />
       </div>
     </InfoDialog>
   );
@@ -85,7 +87,7 @@ function Side({
   readonly name: string;
   readonly namespace: string;
   readonly entryKey: string;
-  readonly side: Compared | null;
+  readonly side: ComparedSide | null;
   readonly missing: ReactNode;
 }): ReactElement {
   return (

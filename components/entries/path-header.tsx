@@ -5,10 +5,10 @@ import { ArrowRight, ChevronDown, Ellipsis, GitCompareArrows, Plug } from 'lucid
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
-import { useMayIn } from '../shell/permissions.ts';
+import { useRoleCheck } from '../shell/permissions.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
 import { EnvironmentBadge } from '../policies/environment.tsx';
-import { leafOf, partnersOf, serviceOf } from '../../lib/changes/stages.ts';
+import { leafOf, defaultPromotion, serviceOf } from '../../lib/changes/stages.ts';
 import { paths } from '../shell/paths.ts';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { chosenTabStyle, otherTabStyle, tabStyle } from '../ui/link-tabs.tsx';
@@ -43,13 +43,13 @@ interface PathHeaderProps {
 export function PathHeader(props: PathHeaderProps): ReactElement {
   const { path, environments } = props;
   const { api } = useConsole();
-  const may = useMayIn();
+  const may = useRoleCheck();
   const namespaces = environments ?? [path];
   // A service has no record of its own, so its last environment describes it.
   const main = namespaces.at(-1);
   const about = useQuery({ ...namespaceQuery(api, main ?? path), enabled: main !== undefined }).data?.data;
   const [open, dialog] = useActionDialog(path);
-  const partners = partnersOf(main ?? path, useNamespaceNames() ?? []);
+  const partners = defaultPromotion(main ?? path, useNamespaceNames() ?? []);
   const parent = serviceOf(path);
   const summary = [about?.description, about?.owner && `Owner: ${about.owner}`].filter(Boolean).join(' · ');
   const hasMenu = environments === undefined || may('admin', path) || environments.some((one) => may('editor', one));
@@ -111,7 +111,7 @@ export function PathHeader(props: PathHeaderProps): ReactElement {
 
 /** History and clients belong to one environment, so these tabs of a service ask for it. */
 function Tabs({ path, current, environments }: PathHeaderProps): ReactElement {
-  const [may, router] = [useMayIn(), useRouter()];
+  const [may, router] = [useRoleCheck(), useRouter()];
   const isService = environments !== undefined;
   const render = (tab: Tab): ReactElement | null => {
     const className = cx(tabStyle, '-outline-offset-2', tab === current ? chosenTabStyle : otherTabStyle);

@@ -4,7 +4,7 @@ import { Copy, Download, type LucideIcon, Pencil, PencilLine, Plus, Trash2, Uplo
 import type { ReactElement } from 'react';
 import { leafOf } from '../../lib/changes/stages.ts';
 import type { Namespace } from '../../lib/contract/model.ts';
-import { useMayIn } from '../shell/permissions.ts';
+import { useRoleCheck } from '../shell/permissions.ts';
 import { Popup as MenuPopup } from '../ui/menu-popup.tsx';
 import type { MenuPart } from '../ui/menu.tsx';
 import type { PopupProps } from '../ui/on-demand.tsx';
@@ -22,7 +22,7 @@ interface PathMenuProps extends PopupProps {
 
 /** Actions on a service or namespace as a whole. */
 export function Popup({ trigger, path, environments, about, open }: PathMenuProps): ReactElement {
-  const may = useMayIn();
+  const may = useRoleCheck();
   const parts: MenuPart[] = [];
   const add = (label: string, Icon: LucideIcon, action: EntryAction): void =>
     void parts.push({ kind: 'action', label, Icon, onChoose: () => open(action) });

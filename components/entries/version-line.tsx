@@ -22,15 +22,17 @@ export interface VersionLineProps {
 /** Status bar at the bottom of a page. It says whether the page includes the user's last change. */
 export function VersionLine({ read, namespaces, children }: VersionLineProps): ReactElement {
   const { clusterId } = useConsole();
-  const [only] = namespaces;
+  const [namespace] = namespaces;
   const layers = useLayers(namespaces);
-  const isWhole = useInherited().unknown.length === 0;
-  const saves = useHydrated() && isWhole ? lastSaves(clusterId, layers) : [];
+  const isFullyLoaded = useInherited().unknown.length === 0;
+  const saves = useHydrated() && isFullyLoaded ? lastSaves(clusterId, layers) : [];
   return (
     <div className="mt-auto flex min-h-8 shrink-0 flex-wrap items-center justify-between gap-x-4 border-t bg-surface pr-4 pl-2.5">
       {read === undefined ? <span /> : <FreshnessBadge read={read} own={ownChange(read.token, saves)} />}
       {children ??
-        (only === undefined || namespaces.length > 1 ? null : <ClientsLink namespace={only} version={read?.token ?? undefined} />)}
+        (namespace === undefined || namespaces.length > 1 ? null : (
+          <ClientsLink namespace={namespace} version={read?.token ?? undefined} />
+        ))}
     </div>
   );
 }

@@ -5,7 +5,7 @@ import type { ReactElement } from 'react';
 import type { AuditEvent } from '../../lib/contract/model.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
-import { useMay } from '../shell/permissions.ts';
+import { useHasRole } from '../shell/permissions.ts';
 import { Link } from '../ui/link.tsx';
 import { keys } from '../shell/queries/keys.ts';
 
@@ -20,12 +20,12 @@ const REQUESTS_MAX = 200;
  */
 export function useOrigins(namespace: string, events: readonly AuditEvent[]): (version: string) => ReactElement | null {
   const { api } = useConsole();
-  const seesRequests = useMay('editor', namespace);
+  const canSeeRequests = useHasRole('editor', namespace);
   const publications = events.filter(({ action }) => action === 'request.published' || action === 'request.emergency');
   const newest = publications[0]?.version;
   const { data } = useQuery({
     queryKey: keys.publishedRequests(namespace, newest),
-    enabled: seesRequests && newest !== undefined,
+    enabled: canSeeRequests && newest !== undefined,
     queryFn: async ({ signal }) =>
       (await api.client.changeRequests.list({ ...api.options(null), namespace, state: 'published', limit: REQUESTS_MAX, signal }).page())
         .data.items,
@@ -36,11 +36,11 @@ export function useOrigins(namespace: string, events: readonly AuditEvent[]): (v
     const number = Number.parseInt(event.message.slice(1), 10);
     const request = data?.find((one) => one.namespace === namespace && one.number === number);
     const approvers = request?.reviews.flatMap(({ reviewer, verdict }) => (verdict === 'approve' ? [reviewer.name] : [])) ?? [];
-    const audit = `${paths.audit}?${new URLSearchParams({ namespace, search: `#${number}` })}`;
+    const auditHref = `${paths.audit}?${new URLSearchParams({ namespace, search: `#${number}` })}`;
     return (
       <p className="text-xs text-ink-soft">
-        <Link href={seesRequests ? paths.request({ namespace, number }) : audit} className={LINK}>
-          {seesRequests ? 'Request' : 'Who proposed and approved'} #{number}
+        <Link href={canSeeRequests ? paths.request({ namespace, number }) : auditHref} className={LINK}>
+          {canSeeRequests ? 'Request' : 'Who proposed and approved'} #{number}
         </Link>
         {request &&
           ` · proposed by ${request.author.name} · ${approvers.length === 0 ? 'no approval' : `approved by ${approvers.join(', ')}`}`}

@@ -8,9 +8,9 @@ import { openReview } from '../entries/review/proposal.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
-import { useMay } from '../shell/permissions.ts';
+import { useHasRole } from '../shell/permissions.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
-import { type Edit, changesNothing, storedOf } from '../../lib/changes/edit.ts';
+import { type Edit, changesNothing, storedContentOf } from '../../lib/changes/edit.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { paths } from '../shell/paths.ts';
 import { Ago } from '../ui/time.tsx';
@@ -39,7 +39,7 @@ export interface ChangeViewProps {
 /** One change: its author, message and diff. Reverting it leaves later changes of other keys alone. */
 export function ChangeView({ namespace, version, time, origin, isLatest, onRestore }: ChangeViewProps): ReactElement {
   const { api } = useConsole();
-  const writes = useMay('editor', namespace);
+  const canWrite = useHasRole('editor', namespace);
   const options = pastChangeQuery(api, namespace, version, time);
   const query = useQuery(options);
   const revert = useMutation({ mutationFn: async (change: PastChange) => reviewRevert(api, change) });
@@ -54,7 +54,7 @@ export function ChangeView({ namespace, version, time, origin, isLatest, onResto
       </div>
     );
   const { event, edits, expired } = change;
-  const purged = edits.filter(({ before }) => before?.purged === true).map(({ key }) => key);
+  const purgedKeys = edits.filter(({ before }) => before?.purged === true).map(({ key }) => key);
   return (
     <section aria-label="Change" className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground p-4">
       <div className="flex flex-wrap items-start gap-2">
@@ -71,9 +71,9 @@ export function ChangeView({ namespace, version, time, origin, isLatest, onResto
         {event.action === 'namespace.deleted' ? (
           <Button onClick={() => onRestore(new Date(Date.parse(event.time) - 1).toISOString())}>Show the keys before the deletion</Button>
         ) : isLatest ? null : (
-          <Button onClick={() => onRestore(version)}>{writes ? 'Restore to this point' : 'Compare with now'}</Button>
+          <Button onClick={() => onRestore(version)}>{canWrite ? 'Restore to this point' : 'Compare with now'}</Button>
         )}
-        {writes && edits.length > purged.length ? (
+        {canWrite && edits.length > purgedKeys.length ? (
           <Button variant="primary" disabled={revert.isPending} onClick={() => revert.mutate(change)}>
             <Undo2 aria-hidden />
             Revert
@@ -84,8 +84,8 @@ export function ChangeView({ namespace, version, time, origin, isLatest, onResto
       {expired.length === 0 ? null : (
         <Notice variant="warn" title={`Past the history retention, and neither shown nor reverted: ${expired.join(', ')}`} />
       )}
-      {purged.length === 0 ? null : (
-        <Notice variant="info" title={`The previous value was purged, so these keys cannot be reverted: ${purged.join(', ')}`} />
+      {purgedKeys.length === 0 ? null : (
+        <Notice variant="info" title={`The previous value was purged, so these keys cannot be reverted: ${purgedKeys.join(', ')}`} />
       )}
       {edits.length === 0 ? null : <EditList namespace={namespace} edits={edits} />}
     </section>
@@ -97,7 +97,7 @@ async function reviewRevert(api: ConsoleApi, change: PastChange): Promise<void> 
   const edits = change.edits
     .map(({ namespace, key, before, after }, at): Edit => {
       const entry = entries[at] ?? null;
-      const current = entry && storedOf(entry);
+      const current = entry && storedContentOf(entry);
       const warning = changesNothing({ before: current, after })
         ? undefined
         : entry === null

@@ -5,7 +5,7 @@ import { type ReactElement, useMemo, useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
-import { useMay } from '../shell/permissions.ts';
+import { useHasRole } from '../shell/permissions.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { formatNumber, pluralize } from '../ui/format.ts';
@@ -32,7 +32,7 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
   const more = useLoadMore(list, options.queryKey);
   const [filter, setFilter] = useState('');
   const [restoring, setRestoring] = useState<Revision | null>(null);
-  const writes = useMay('editor', namespace);
+  const canWrite = useHasRole('editor', namespace);
   const loaded = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
   const needle = filter.trim().toLowerCase();
   const shown = needle === '' ? loaded : loaded.filter(({ key }) => key.toLowerCase().includes(needle));
@@ -66,7 +66,7 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
           {shown.length === 0 && needle !== '' ? (
             <p className="p-4 text-sm text-ink-soft">No deleted key matches “{filter.trim()}”.</p>
           ) : (
-            <DeletedTable namespace={namespace} deletions={shown} onRestore={writes ? setRestoring : null} />
+            <DeletedTable namespace={namespace} deletions={shown} onRestore={canWrite ? setRestoring : null} />
           )}
           {more.load === null ? null : (
             <div className="p-3">
@@ -83,10 +83,10 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
   );
 }
 
-function countText(shown: number, all: number, more: boolean): string {
-  return shown === all
-    ? `${pluralize(all, 'deleted key', 'deleted keys')}${more ? ' so far' : ''}`
-    : `${formatNumber(shown)} of ${pluralize(all, 'deleted key', 'deleted keys')}`;
+function countText(shown: number, total: number, hasMore: boolean): string {
+  return shown === total
+    ? `${pluralize(total, 'deleted key', 'deleted keys')}${hasMore ? ' so far' : ''}`
+    : `${formatNumber(shown)} of ${pluralize(total, 'deleted key', 'deleted keys')}`;
 }
 
 interface DeletedTableProps {

@@ -11,10 +11,10 @@ export interface EarlierHistoryProps {
 
 /** Link to the history under a former name, which the message of a rename records. */
 export function EarlierHistory({ namespace, entryKey, messages }: EarlierHistoryProps): ReactElement | null {
-  const between = (start: string, end: string): string =>
+  const textBetween = (start: string, end: string): string =>
     messages.find((message) => message.startsWith(start) && message.endsWith(end))?.slice(start.length, -end.length) ?? '';
-  const path = between('Renamed namespace ', ` to ${namespace}`);
-  const key = entryKey === undefined ? '' : between('Renamed ', ` to ${entryKey}`);
+  const path = textBetween('Renamed namespace ', ` to ${namespace}`);
+  const key = entryKey === undefined ? '' : textBetween('Renamed ', ` to ${entryKey}`);
   if (!isNamespace(path) && !isKey(key)) return null;
   const [name, href] = isNamespace(path)
     ? [path, entryKey === undefined ? paths.changes(path) : paths.history(path, entryKey)]

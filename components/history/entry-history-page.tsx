@@ -8,12 +8,12 @@ import { useAddress } from '../shell/navigation/use-address.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
-import { useMay } from '../shell/permissions.ts';
+import { useHasRole } from '../shell/permissions.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { Comparison, type Side } from './revision-comparison.tsx';
 import { EarlierHistory } from './earlier-history.tsx';
-import { type Pair, pairFrom, planRestore, sourceOf } from './restore-plan.ts';
+import { type RevisionPair, pairFrom, planRestore, sourceOf } from './restore-plan.ts';
 import { RevisionHeading, Timeline } from './timeline.tsx';
 import { paths } from '../shell/paths.ts';
 import { Notice } from '../ui/notice.tsx';
@@ -88,26 +88,26 @@ interface HistoryProps {
 }
 
 function History({ namespace, entryKey, revisions, newest, oldestKept, notices, onOlder, loading }: HistoryProps): ReactElement {
-  const pairOf = (address: Pick<URLSearchParams, 'get'>): Pair =>
+  const pairOf = (address: Pick<URLSearchParams, 'get'>): RevisionPair =>
     pairFrom({ from: address.get('from'), to: address.get('to') }, newest.revision, oldestKept);
   const { query, write } = useAddress();
   const pair = pairOf(query);
   const before = useSide(namespace, entryKey, pair.from, revisions);
   const after = useSide(namespace, entryKey, pair.to, revisions);
-  const sources = useSources(namespace, entryKey, newest.version);
+  const sources = useWriteSources(namespace, entryKey, newest.version);
   const [restoring, setRestoring] = useState(false);
-  const [purging, setPurging] = useState<number | null>(null);
-  const administers = useMay('admin', namespace);
+  const [revisionToPurge, setRevisionToPurge] = useState<number | null>(null);
+  const isAdmin = useHasRole('admin', namespace);
 
   const chosen = after.kind === 'revision' ? after.revision : null;
   const plan = chosen === null ? null : planRestore(newest, chosen);
-  const writes = useMay('editor', namespace);
-  const restorable = writes && plan !== null && (newest.deleted || pair.to !== newest.revision);
+  const canWrite = useHasRole('editor', namespace);
+  const restorable = canWrite && plan !== null && (newest.deleted || pair.to !== newest.revision);
 
-  const show = (change: Partial<Pair>): void => {
+  const show = (change: Partial<RevisionPair>): void => {
     // The address is read here because it may already contain a selection that is not rendered yet.
-    const now = pairOf(new URLSearchParams(window.location.search));
-    write(paths.history(namespace, entryKey, { ...now, ...change }));
+    const currentPair = pairOf(new URLSearchParams(window.location.search));
+    write(paths.history(namespace, entryKey, { ...currentPair, ...change }));
   };
   const selected = revisions.find(({ revision }) => revision === pair.to);
   const hrefOf = (revision: number): string => paths.history(namespace, entryKey, { to: revision });
@@ -135,23 +135,23 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
         {selected && <RevisionHeading revision={selected} source={sources.get(selected.version)} />}
         {newest.deleted ? (
           <Notice variant="info" title={`This key was deleted by ${newest.author}`}>
-            {writes ? 'To bring the key back, choose a revision and restore it.' : null}
+            {canWrite ? 'To bring the key back, choose a revision and restore it.' : null}
           </Notice>
         ) : null}
-        {writes ? null : <Notice variant="info" title="As a viewer, you can compare revisions but not restore them." />}
+        {canWrite ? null : <Notice variant="info" title="As a viewer, you can compare revisions but not restore them." />}
         <Comparison
           pair={pair}
           before={before}
           after={after}
           choices={revisions.map(({ revision }) => revision)}
           onPair={show}
-          onPurge={administers && chosen?.deleted === false ? () => setPurging(chosen.revision) : null}
+          onPurge={isAdmin && chosen?.deleted === false ? () => setRevisionToPurge(chosen.revision) : null}
           onRestore={restorable ? () => setRestoring(true) : null}
         />
       </div>
-      {purging === null ? null : (
+      {revisionToPurge === null ? null : (
         <Suspense>
-          <PurgeDialog newest={newest} revision={purging} onClose={() => setPurging(null)} />
+          <PurgeDialog newest={newest} revision={revisionToPurge} onClose={() => setRevisionToPurge(null)} />
         </Suspense>
       )}
       {restoring && chosen !== null ? (
@@ -169,17 +169,17 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
 /** Returns one side of the comparison, from the loaded list if it contains the revision, and otherwise with a separate request. */
 function useSide(namespace: string, key: string, revision: number, loaded: readonly Revision[]): Side {
   const { api } = useConsole();
-  const known = loaded.find((each) => each.revision === revision);
-  const query = useQuery({ ...revisionQuery(api, namespace, key, revision), enabled: revision > 0 && known === undefined });
+  const cached = loaded.find((each) => each.revision === revision);
+  const query = useQuery({ ...revisionQuery(api, namespace, key, revision), enabled: revision > 0 && cached === undefined });
   if (revision === 0) return { kind: 'nothing' };
-  const found = known ?? query.data?.data;
+  const found = cached ?? query.data?.data;
   if (found?.purged === true || isConfmanError(query.error, 'revision-purged')) return { kind: 'purged' };
   if (found !== undefined) return { kind: 'revision', revision: found };
   return query.error === null ? { kind: 'loading' } : { kind: 'gone' };
 }
 
 /** Returns the program that has written each version. The audit knows it for as many changes as fit on one of its pages. */
-function useSources(namespace: string, key: string, newest: string): ReadonlyMap<string, ReturnType<typeof sourceOf>> {
+function useWriteSources(namespace: string, key: string, newest: string): ReadonlyMap<string, ReturnType<typeof sourceOf>> {
   const { api } = useConsole();
   const { data, isFetching, refetch } = useInfiniteQuery(auditQuery(api, { namespace, key }));
   const [fetchedFor, setFetchedFor] = useState(newest);

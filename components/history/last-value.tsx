@@ -21,8 +21,8 @@ const InfoDialog = lazyPart(async () => (await import('../ui/info-dialog.tsx')).
 export function LastValue({ deletion }: { readonly deletion: Revision }): ReactElement {
   const { namespace, key } = deletion;
   const element = useRef<HTMLSpanElement>(null);
-  const isSeen = useSeen(element);
-  const { data, error } = useLast(deletion, isSeen);
+  const isSeen = useHasBeenVisible(element);
+  const { data, error } = useLastRevision(deletion, isSeen);
   const isSecret = isSecretKey(useEnvironment(namespace), key, data?.data.value);
   const last = data?.data;
   const value = last === undefined ? null : <PlainValue value={last.value ?? ''} type={last.type} />;
@@ -40,7 +40,7 @@ export function LastValue({ deletion }: { readonly deletion: Revision }): ReactE
 
 /** Restores a deleted key with its last value. */
 export function RestoreLast({ deletion, onClose }: { readonly deletion: Revision; readonly onClose: () => void }): ReactElement | null {
-  const { data, error } = useLast(deletion, true);
+  const { data, error } = useLastRevision(deletion, true);
   if (error !== null)
     return (
       <Suspense>
@@ -52,13 +52,13 @@ export function RestoreLast({ deletion, onClose }: { readonly deletion: Revision
   return data === undefined ? null : <Restore newest={deletion} chosen={data.data} onClose={onClose} onRestored={() => undefined} />;
 }
 
-function useLast({ namespace, key, revision }: Revision, enabled: boolean) {
+function useLastRevision({ namespace, key, revision }: Revision, enabled: boolean) {
   const { api } = useConsole();
   return useQuery({ ...revisionQuery(api, namespace, key, revision - 1), enabled: enabled && revision > 1 });
 }
 
 /** Returns whether an element has ever been visible. */
-function useSeen(element: { readonly current: Element | null }): boolean {
+function useHasBeenVisible(element: { readonly current: Element | null }): boolean {
   const [isSeen, setSeen] = useState(false);
   useEffect(() => {
     if (element.current === null) return;

@@ -25,7 +25,7 @@ import { HistoryItem, HistoryList, type Paging } from './history-list.tsx';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
 
 /** Maximum number of keys that are named. All others are only counted. */
-const NAMED = 3;
+const NAMED_KEYS_MAX = 3;
 
 interface ChangesListProps extends Paging {
   /** Changes, the newest first. */
@@ -51,7 +51,7 @@ function ChangesList({ changes, chosen, hrefOf, onChoose, ...paging }: ChangesLi
           href={hrefOf(version)}
           onChoose={() => onChoose(version)}
         >
-          <span className="font-mono">{joinTruncated(keys, NAMED)}</span>
+          <span className="font-mono">{joinTruncated(keys, NAMED_KEYS_MAX)}</span>
         </HistoryItem>
       ))}
     </HistoryList>
@@ -77,11 +77,11 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
   const state = readState(list, failure);
   const read = list.data?.pages[0]?.meta;
   const { query, write } = useAddress();
-  const view = pastFrom(query);
+  const view = parsePastAddress(query);
   const { at } = view;
   const navigate = (part: Partial<PastAddress>): void => {
-    const now = pastFrom(new URLSearchParams(window.location.search));
-    write(pastAddress(namespace, { ...now, ...part }));
+    const current = parsePastAddress(new URLSearchParams(window.location.search));
+    write(formatPastAddress(namespace, { ...current, ...part }));
   };
   const selected = at ?? query.get('change') ?? changes[0]?.version ?? null;
   // A version is described by its time if the list contains it.
@@ -152,12 +152,12 @@ interface PastAddress extends ComparisonView {
 /**
  * Reads the state and the view from an address. The open key is not called `key` there, because that name stands for the history of a key.
  */
-function pastFrom(address: Pick<URLSearchParams, 'get'>): PastAddress {
-  const named = (name: string): string | null => (address.get(name) === '' ? null : address.get(name));
-  return { at: named('at'), filter: address.get('filter') ?? '', all: address.get('show') === 'all', key: named('open') };
+function parsePastAddress(address: Pick<URLSearchParams, 'get'>): PastAddress {
+  const param = (name: string): string | null => (address.get(name) === '' ? null : address.get(name));
+  return { at: param('at'), filter: address.get('filter') ?? '', all: address.get('show') === 'all', key: param('open') };
 }
 
-function pastAddress(namespace: string, { at, filter, all, key }: PastAddress): string {
+function formatPastAddress(namespace: string, { at, filter, all, key }: PastAddress): string {
   const fields = new URLSearchParams();
   if (at !== null) fields.set('at', at);
   if (filter !== '') fields.set('filter', filter);

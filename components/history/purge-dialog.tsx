@@ -59,14 +59,14 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
   const { config } = useConsole().api.client;
   const queries = useQueryClient();
   const { data: plan, notice } = useSnapshot(async () => (await config.dryRunPurge(namespace, key, { revisions: [revision] })).data);
-  const [addsEqual, setAddsEqual] = useState(false);
+  const [withDuplicates, setWithDuplicates] = useState(false);
   const [discardDrafts, setDiscardDrafts] = useState(false);
   const [message, setMessage] = useState('');
-  const [typed, setTyped] = useState('');
-  const equal = plan?.sameValue?.filter((each) => each !== newest.revision) ?? [];
+  const [typedName, setTypedName] = useState('');
+  const duplicates = plan?.sameValue?.filter((each) => each !== newest.revision) ?? [];
   const drafts = plan?.drafts ?? [];
-  const addable = equal.slice(0, PURGED_REVISIONS_MAX - 1);
-  const revisions = [revision, ...(addsEqual ? addable : [])];
+  const addable = duplicates.slice(0, PURGED_REVISIONS_MAX - 1);
+  const revisions = [revision, ...(withDuplicates ? addable : [])];
   const purge = useMutation({
     mutationFn: async () =>
       (await config.purge(namespace, key, { revisions, message, discardDrafts: discardDrafts || undefined }, { confirm: namespace })).data,
@@ -96,7 +96,7 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
       submit={`Purge ${pluralize(revisions.length, 'revision', 'revisions')}`}
       submitting="Purging…"
       pending={purge.isPending}
-      disabled={plan === undefined || typed.trim() !== namespace}
+      disabled={plan === undefined || typedName.trim() !== namespace}
       error={purge.error && { title: 'The purge was not confirmed', body: purge.error.message }}
       onSubmit={() => purge.mutate()}
       onClose={onClose}
@@ -116,14 +116,14 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
             {plan.sameValue?.includes(newest.revision) === true ? (
               <Notice variant="warn" title="The current revision has the same value, and keeps it." />
             ) : null}
-            {equal.length === 0 ? null : (
-              <CheckField checked={addsEqual} onChange={setAddsEqual}>
+            {duplicates.length === 0 ? null : (
+              <CheckField checked={withDuplicates} onChange={setWithDuplicates}>
                 Also purge the same value in {addable.length === 1 ? 'revision' : 'revisions'} {addable.join(', ')}
               </CheckField>
             )}
-            {equal.length > addable.length ? (
+            {duplicates.length > addable.length ? (
               <p>
-                That is the limit of one purge. It leaves {pluralize(equal.length - addable.length, 'revision', 'revisions')} with this
+                That is the limit of one purge. It leaves {pluralize(duplicates.length - addable.length, 'revision', 'revisions')} with this
                 value.
               </p>
             ) : null}
@@ -140,7 +140,7 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
             )}
             {requestLinks('Closed and published change requests lose all their values of this key:', namespace, plan.finishedRequests)}
             <MessageField value={message} onChange={setMessage} />
-            <TypedName label={`Type ${namespace} to confirm`} value={typed} onChange={setTyped} />
+            <TypedName label={`Type ${namespace} to confirm`} value={typedName} onChange={setTypedName} />
           </>
         )}
       </div>

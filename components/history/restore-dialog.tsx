@@ -1,7 +1,7 @@
 'use client';
 
 import { type ReactElement, Suspense, useState } from 'react';
-import { type Edit, storedOf } from '../../lib/changes/edit.ts';
+import { type Edit, storedContentOf } from '../../lib/changes/edit.ts';
 import { formatNumber } from '../ui/format.ts';
 import { TYPE_LABELS } from '../entries/labels.ts';
 import { planRestore } from './restore-plan.ts';
@@ -29,8 +29,8 @@ export function Restore({ newest, chosen, onClose, onRestored }: RestoreProps): 
   const edit: Edit = {
     namespace,
     key,
-    before: current.deleted ? null : storedOf(current),
-    after: storedOf(chosen),
+    before: current.deleted ? null : storedContentOf(current),
+    after: storedContentOf(chosen),
     restores: plan.revision,
   };
   return (

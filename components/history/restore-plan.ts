@@ -37,7 +37,7 @@ export function planRestore(newest: Revision, chosen: Revision): RestorePlan | n
 }
 
 /** Two revisions that are compared. `from` is 0 for the time before the first revision. */
-export interface Pair {
+export interface RevisionPair {
   readonly from: number;
   readonly to: number;
 }
@@ -52,24 +52,24 @@ export function pairFrom(
   requested: { readonly from: string | null; readonly to: string | null },
   newest: number,
   oldest: number | null,
-): Pair {
-  const to = revisionIn(requested.to, newest) ?? newest;
+): RevisionPair {
+  const to = parseRevision(requested.to, newest) ?? newest;
   const before = to - 1;
-  const from = requested.from === '0' ? 0 : revisionIn(requested.from, newest);
+  const from = requested.from === '0' ? 0 : parseRevision(requested.from, newest);
   // The revision before the oldest existing one is not available for a comparison.
   return { from: from ?? (oldest !== null && before < oldest ? 0 : before), to };
 }
 
-function revisionIn(text: string | null, newest: number): number | null {
+function parseRevision(text: string | null, newest: number): number | null {
   if (text === null || !/^[1-9][0-9]{0,9}$/.test(text)) return null;
   const revision = Number(text);
   return revision <= newest ? revision : null;
 }
 
-export type Source = 'console' | 'cli' | 'sdk' | 'api';
+export type WriteSource = 'console' | 'cli' | 'sdk' | 'api';
 
 /** Returns the program that has made a change. The console, the command line and the client identify themselves in the request id. */
-export function sourceOf(requestId: string): Source {
+export function sourceOf(requestId: string): WriteSource {
   const name = /^(console|cli|sdk)-/.exec(requestId)?.[1];
   return name === 'console' || name === 'cli' || name === 'sdk' ? name : 'api';
 }

@@ -12,7 +12,7 @@ import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { TYPE_LABELS } from '../entries/labels.ts';
-import type { Pair } from './restore-plan.ts';
+import type { RevisionPair } from './restore-plan.ts';
 import { PurgedNotice } from '../restricted/purged.tsx';
 import { RestrictedValue } from '../restricted/restricted-value.tsx';
 
@@ -26,13 +26,13 @@ export type Side =
   | { readonly kind: 'gone' };
 
 export interface ComparisonProps {
-  readonly pair: Pair;
+  readonly pair: RevisionPair;
   readonly before: Side;
   readonly after: Side;
   /** Revisions that can be selected, the newest first. */
   readonly choices: readonly number[];
   /** Called when the user selects the revision of one side. The other side does not change. */
-  readonly onPair: (change: Partial<Pair>) => void;
+  readonly onPair: (change: Partial<RevisionPair>) => void;
   /** Restores the revision on the right; null if it cannot be restored, or the user may not do this. */
   readonly onRestore: (() => void) | null;
   /** Purges the revision on the right; null if it cannot be purged, or the user may not do this. */

@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import type { Revision } from '../../lib/contract/model.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Ago } from '../ui/time.tsx';
-import type { Pair, Source } from './restore-plan.ts';
+import type { RevisionPair, WriteSource } from './restore-plan.ts';
 import { RevisionValue } from '../entries/revision-value.tsx';
 import { HistoryItem, HistoryList, type Paging } from './history-list.tsx';
 import { TYPE_LABELS } from '../entries/labels.ts';
@@ -15,7 +15,7 @@ export interface TimelineProps extends Paging {
   /** Revisions, the newest first. */
   readonly revisions: readonly Revision[];
   readonly newest: number;
-  readonly pair: Pair;
+  readonly pair: RevisionPair;
   readonly hrefOf: (revision: number) => string;
   readonly onChoose: (revision: number) => void;
   /** The oldest revision that still exists. */
@@ -51,7 +51,13 @@ function titleOf({ message, deleted, revision }: Revision): string {
 }
 
 /** The whole message and the origin of the selected revision. @param source the program that wrote it, if the audit log still says so */
-export function RevisionHeading({ revision, source }: { readonly revision: Revision; readonly source: Source | undefined }): ReactElement {
+export function RevisionHeading({
+  revision,
+  source,
+}: {
+  readonly revision: Revision;
+  readonly source: WriteSource | undefined;
+}): ReactElement {
   return (
     <div>
       <h2 className="text-base font-semibold break-words">{titleOf(revision)}</h2>

@@ -28,22 +28,22 @@ const DELETED_REVISION = 0;
 export function AccessRulesPage(): ReactElement {
   const { api } = useConsole();
   const list = useQuery({ queryKey: keys.accessRules(), queryFn: ({ signal }) => fullClient(api.client).accessRules.list({ signal }) });
-  const [changing, setChanging] = useState<AccessRuleDocument | 'new' | null>(null);
-  const [removing, setRemoving] = useState<AccessRuleDocument | null>(null);
-  const [trying, setTrying] = useState(false);
+  const [editedRule, setEditedRule] = useState<AccessRuleDocument | 'new' | null>(null);
+  const [ruleToDelete, setRuleToDelete] = useState<AccessRuleDocument | null>(null);
+  const [isTesting, setTesting] = useState(false);
   const change = useChangeRule(
     () => {
-      setChanging(null);
-      setRemoving(null);
+      setEditedRule(null);
+      setRuleToDelete(null);
     },
     (current) => {
       // The open dialog keeps what was typed. Another attempt replaces the version that the user was warned about, or creates the rule
       // anew.
-      setChanging((open) => (open === null || open === 'new' ? open : (current ?? { ...open, revision: DELETED_REVISION })));
-      setRemoving((open) => (open === null ? null : current));
+      setEditedRule((open) => (open === null || open === 'new' ? open : (current ?? { ...open, revision: DELETED_REVISION })));
+      setRuleToDelete((open) => (open === null ? null : current));
     },
   );
-  const attempt = useMutation({ mutationFn: async (body: TryAccessRequest) => fullClient(api.client).accessRules.try(body) });
+  const ruleTest = useMutation({ mutationFn: async (body: TryAccessRequest) => fullClient(api.client).accessRules.try(body) });
   const rules = list.data?.data.items;
   return (
     <ConsolePage
@@ -52,8 +52,8 @@ export function AccessRulesPage(): ReactElement {
       read={list.data?.meta}
       actions={
         <>
-          <Button onClick={() => (attempt.reset(), setTrying(true))}>Test rules</Button>
-          <Button variant="primary" disabled={rules === undefined} onClick={() => (change.reset(), setChanging('new'))}>
+          <Button onClick={() => (ruleTest.reset(), setTesting(true))}>Test rules</Button>
+          <Button variant="primary" disabled={rules === undefined} onClick={() => (change.reset(), setEditedRule('new'))}>
             <Plus aria-hidden />
             New access rule
           </Button>
@@ -71,13 +71,13 @@ export function AccessRulesPage(): ReactElement {
         <p className="text-ink-soft">No access rules yet: everybody uses an API key.</p>
       ) : (
         <Panel flush>
-          <RulesTable rules={rules} onChange={(rule) => (change.reset(), setChanging(rule))} />
+          <RulesTable rules={rules} onChange={(rule) => (change.reset(), setEditedRule(rule))} />
         </Panel>
       )}
       <Suspense>
-        {changing === null ? null : (
+        {editedRule === null ? null : (
           <RuleDialog
-            stored={changing === 'new' ? null : changing}
+            stored={editedRule === 'new' ? null : editedRule}
             issuers={list.data?.data.issuers ?? []}
             pending={change.pending}
             error={change.error}
@@ -87,40 +87,40 @@ export function AccessRulesPage(): ReactElement {
                 name,
                 rule,
                 confirm,
-                revision: changing === 'new' || changing.revision === DELETED_REVISION ? null : changing.revision,
+                revision: editedRule === 'new' || editedRule.revision === DELETED_REVISION ? null : editedRule.revision,
               })
             }
             onRemove={() => {
               change.reset();
-              setRemoving(changing === 'new' ? null : changing);
-              setChanging(null);
+              setRuleToDelete(editedRule === 'new' ? null : editedRule);
+              setEditedRule(null);
             }}
-            onClose={() => setChanging(null)}
+            onClose={() => setEditedRule(null)}
           />
         )}
-        {removing === null ? null : (
+        {ruleToDelete === null ? null : (
           <ConfirmDialog
-            title={`Delete the access rule ${removing.name}?`}
+            title={`Delete the access rule ${ruleToDelete.name}?`}
             submit={change.needsConfirmation ? 'Delete anyway' : 'Delete rule'}
             submitting="Deleting"
             danger
             pending={change.pending}
             error={change.error}
             onSubmit={() =>
-              change.submit({ name: removing.name, rule: null, revision: removing.revision, confirm: change.needsConfirmation })
+              change.submit({ name: ruleToDelete.name, rule: null, revision: ruleToDelete.revision, confirm: change.needsConfirmation })
             }
-            onClose={() => setRemoving(null)}
+            onClose={() => setRuleToDelete(null)}
           >
             <p>Whoever has access only through this rule loses it immediately.</p>
           </ConfirmDialog>
         )}
-        {trying ? (
+        {isTesting ? (
           <TestAccessDialog
-            pending={attempt.isPending}
-            error={attempt.error?.message ?? null}
-            result={attempt.data?.data ?? null}
-            onSubmit={(body) => attempt.mutate(body)}
-            onClose={() => setTrying(false)}
+            pending={ruleTest.isPending}
+            error={ruleTest.error?.message ?? null}
+            result={ruleTest.data?.data ?? null}
+            onSubmit={(body) => ruleTest.mutate(body)}
+            onClose={() => setTesting(false)}
           />
         ) : null}
       </Suspense>

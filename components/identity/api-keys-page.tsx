@@ -29,20 +29,20 @@ const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).
 const RevokeDialog = lazyPart(async () => (await import('./revoke-dialog.tsx')).RevokeDialog);
 
 /** Interval at which the ages of keys are updated. */
-const NOW_MS = 60_000;
+const AGE_REFRESH_MS = 60_000;
 
 /** Page with the API keys of the cluster. */
 export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
   const { api, session } = useConsole();
   const options = apiKeysQuery(api);
   const list = useInfiniteQuery(options);
-  const nowMs = useNow(NOW_MS);
+  const nowMs = useNow(AGE_REFRESH_MS);
   const [showInactive, setShowInactive] = useState(false);
   const [creating, setCreating] = useState(false);
-  const [revoking, setRevoking] = useState<ApiKey | null>(null);
+  const [keyToRevoke, setKeyToRevoke] = useState<ApiKey | null>(null);
   const create = useCreateKey(() => setCreating(false));
   const revoke = useRevokeKey((id) => {
-    setRevoking(null);
+    setKeyToRevoke(null);
     if (id === session.key.id) location.assign(paths.signIn());
   });
   const state = readState(list, failure);
@@ -52,9 +52,9 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
     if (hasNextPage && !isFetching) void fetchNextPage();
   }, [hasNextPage, isFetching, fetchNextPage]);
 
-  const all = sortKeys(list.data?.pages.flatMap(({ data }) => data.items) ?? [], nowMs);
-  const active = all.filter((key) => isInForce(key, nowMs));
-  const inactiveCount = all.length - active.length;
+  const allKeys = sortKeys(list.data?.pages.flatMap(({ data }) => data.items) ?? [], nowMs);
+  const activeKeys = allKeys.filter((key) => isInForce(key, nowMs));
+  const inactiveCount = allKeys.length - activeKeys.length;
   return (
     <ConsolePage
       title="API keys"
@@ -77,7 +77,7 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
       ) : (
         <Panel
           flush
-          title={pluralize(active.length, 'active key', 'active keys')}
+          title={pluralize(activeKeys.length, 'active key', 'active keys')}
           actions={
             inactiveCount === 0 ? null : (
               <Button size="sm" variant="quiet" aria-pressed={showInactive} onClick={() => setShowInactive(!showInactive)}>
@@ -89,12 +89,12 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
           }
         >
           <KeysTable
-            keys={showInactive ? all : active}
-            own={session.key.id}
+            keys={showInactive ? allKeys : activeKeys}
+            ownKeyId={session.key.id}
             nowMs={nowMs}
             onRevoke={(key) => {
               revoke.reset();
-              setRevoking(key);
+              setKeyToRevoke(key);
             }}
           />
         </Panel>
@@ -104,15 +104,15 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
           <NewKeyDialog pending={create.pending} error={create.error} onSubmit={create.submit} onClose={() => setCreating(false)} />
         ) : null}
         {create.created === null ? null : <SecretDialog name={create.created.name} secret={create.created.secret} onDone={create.forget} />}
-        {revoking === null ? null : (
+        {keyToRevoke === null ? null : (
           <RevokeDialog
-            apiKey={revoking}
-            own={revoking.id === session.key.id}
-            lastAdmin={isLastAdmin(revoking, all, nowMs)}
+            apiKey={keyToRevoke}
+            own={keyToRevoke.id === session.key.id}
+            lastAdmin={isLastAdmin(keyToRevoke, allKeys, nowMs)}
             pending={revoke.pending}
             error={revoke.error}
-            onRevoke={() => revoke.submit(revoking.id)}
-            onClose={() => setRevoking(null)}
+            onRevoke={() => revoke.submit(keyToRevoke.id)}
+            onClose={() => setKeyToRevoke(null)}
           />
         )}
       </Suspense>

@@ -2,7 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, Suspense, useState } from 'react';
-import { administers } from '../shell/administers.ts';
+import { isClusterAdmin } from '../shell/administers.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
 import { Button } from '../ui/button.tsx';
@@ -15,7 +15,7 @@ const FirstAccountDialog = lazyPart(async () => (await import('./first-account-d
 export function FirstAccount(): ReactElement | null {
   const { api, session } = useConsole();
   const [isOpen, setIsOpen] = useState(false);
-  const enabled = session.actor.kind === 'key' && administers(session);
+  const enabled = session.actor.kind === 'key' && isClusterAdmin(session);
   const { data: isFirst } = useQuery({
     queryKey: [...keys.people(), 'first'],
     enabled,

@@ -9,7 +9,7 @@ import { RevealField } from '../restricted/reveal-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
-import { scopeOf } from './key-state.ts';
+import { parseNames } from './key-state.ts';
 import { GROUPS_HINT } from './groups-hint.ts';
 import { ScopeField } from './scope-field.tsx';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
@@ -27,10 +27,10 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
   const [fieldErrors, setFieldErrors] = useState<Record<'username' | 'scope', string | null>>({ username: null, scope: null });
   const submit = (form: FormData): void => {
     const [username, name] = [fieldText(form, 'username'), fieldText(form, 'name')];
-    const [namespaces, groups] = [[...scopeOf(fieldText(form, 'scope'))], [...scopeOf(fieldText(form, 'groups'))]];
-    const found = { username: usernameError(username), scope: namespaces.map(scopeError).find((message) => message !== null) ?? null };
-    setFieldErrors(found);
-    if (found.username !== null || found.scope !== null) return;
+    const [namespaces, groups] = [[...parseNames(fieldText(form, 'scope'))], [...parseNames(fieldText(form, 'groups'))]];
+    const errors = { username: usernameError(username), scope: namespaces.map(scopeError).find((message) => message !== null) ?? null };
+    setFieldErrors(errors);
+    if (errors.username !== null || errors.scope !== null) return;
     onSubmit({
       username,
       groups,

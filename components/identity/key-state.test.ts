@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApiKey } from '../../lib/contract/model.ts';
-import { expiryOf, isLastAdmin, keyState, scopeOf, sortKeys } from './key-state.ts';
+import { expiryOf, isLastAdmin, keyState, parseNames, sortKeys } from './key-state.ts';
 
 const NOW = Date.parse('2026-03-01T12:00:00.000Z');
 
@@ -55,5 +55,5 @@ test('shows keys in force first, in order of name', () => {
 });
 
 test('reads namespaces line by line', () => {
-  expect(scopeOf(' teams/a \n\nteams/b c, teams/a,')).toEqual(['teams/a', 'teams/b', 'c']);
+  expect(parseNames(' teams/a \n\nteams/b c, teams/a,')).toEqual(['teams/a', 'teams/b', 'c']);
 });

@@ -2,14 +2,14 @@ import type { ApiKey } from '../../lib/contract/model.ts';
 
 export type KeyState = 'active' | 'soon' | 'expired' | 'revoked';
 
-const SOON_MS = 7 * 86_400_000;
+const EXPIRES_SOON_MS = 7 * 86_400_000;
 
 /** State of a key: whether it is in force, and for how much longer. */
 export function keyState({ expiresAt, revokedAt }: Pick<ApiKey, 'expiresAt' | 'revokedAt'>, nowMs: number): KeyState {
   if (revokedAt !== null) return 'revoked';
   if (expiresAt === null) return 'active';
   const leftMs = Date.parse(expiresAt) - nowMs;
-  return leftMs <= 0 ? 'expired' : leftMs <= SOON_MS ? 'soon' : 'active';
+  return leftMs <= 0 ? 'expired' : leftMs <= EXPIRES_SOON_MS ? 'soon' : 'active';
 }
 
 export function isInForce(key: Pick<ApiKey, 'expiresAt' | 'revokedAt'>, nowMs: number): boolean {
@@ -18,10 +18,10 @@ export function isInForce(key: Pick<ApiKey, 'expiresAt' | 'revokedAt'>, nowMs: n
 }
 
 /** Whether a key is the only one in force with which the whole cluster can be managed. The node checks this again. */
-export function isLastAdmin(key: ApiKey, all: readonly ApiKey[], nowMs: number): boolean {
-  const manages = (each: ApiKey): boolean =>
+export function isLastAdmin(key: ApiKey, keys: readonly ApiKey[], nowMs: number): boolean {
+  const isClusterAdmin = (each: ApiKey): boolean =>
     each.owner === undefined && each.role === 'admin' && each.scope === null && isInForce(each, nowMs);
-  return manages(key) && all.filter(manages).length === 1;
+  return isClusterAdmin(key) && keys.filter(isClusterAdmin).length === 1;
 }
 
 export type Lifetime = 'never' | 'week' | 'month' | 'quarter' | 'year' | 'date';
@@ -45,12 +45,12 @@ export function expiryOf(lifetime: Lifetime, day: string, nowMs: number): string
 }
 
 /** Sorts keys: those in force first, then by name, and revoked keys last. */
-export function sortKeys(all: readonly ApiKey[], nowMs: number): readonly ApiKey[] {
+export function sortKeys(keys: readonly ApiKey[], nowMs: number): readonly ApiKey[] {
   const byName = new Intl.Collator('en', { numeric: true }).compare;
-  return all.toSorted((a, b) => Number(isInForce(b, nowMs)) - Number(isInForce(a, nowMs)) || byName(a.name, b.name));
+  return keys.toSorted((a, b) => Number(isInForce(b, nowMs)) - Number(isInForce(a, nowMs)) || byName(a.name, b.name));
 }
 
 /** Reads names of namespaces or groups from a text, separated by white space or commas. Each is returned once. */
-export function scopeOf(text: string): readonly string[] {
+export function parseNames(text: string): readonly string[] {
   return [...new Set(text.match(/[^\s,]+/g))];
 }

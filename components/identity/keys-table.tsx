@@ -15,13 +15,13 @@ const KEY_STATE_LABELS = { active: 'active', expired: 'expired', revoked: 'revok
 export interface KeysTableProps {
   readonly keys: readonly ApiKey[];
   /** Id of the key with which the user is signed in. */
-  readonly own: string;
+  readonly ownKeyId: string;
   readonly nowMs: number;
   readonly onRevoke: (key: ApiKey) => void;
 }
 
 /** Table of API keys, with their roles, namespaces and expiry. */
-export function KeysTable({ keys, own, nowMs, onRevoke }: KeysTableProps): ReactElement {
+export function KeysTable({ keys, ownKeyId, nowMs, onRevoke }: KeysTableProps): ReactElement {
   return (
     <Table label="API keys" className="table-fixed [&_tbody>tr:last-child>td]:border-b-0">
       <thead>
@@ -44,7 +44,7 @@ export function KeysTable({ keys, own, nowMs, onRevoke }: KeysTableProps): React
           <Row
             key={key.id}
             apiKey={key}
-            own={key.id === own}
+            isOwn={key.id === ownKeyId}
             state={keyState(key, nowMs)}
             inForce={isInForce(key, nowMs)}
             onRevoke={onRevoke}
@@ -57,15 +57,15 @@ export function KeysTable({ keys, own, nowMs, onRevoke }: KeysTableProps): React
 
 interface RowProps {
   readonly apiKey: ApiKey;
-  readonly own: boolean;
+  readonly isOwn: boolean;
   readonly state: KeyState;
   readonly inForce: boolean;
   readonly onRevoke: (key: ApiKey) => void;
 }
 
-function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement {
+function Row({ apiKey, isOwn, state, inForce, onRevoke }: RowProps): ReactElement {
   const { name, role, scope, lastUsedAt, expiresAt, createdAt, createdBy, revokedAt, owner, grants, backupOnly } = apiKey;
-  const effective = grants === undefined || grants.length === 1 ? null : grantLines(grants).join('; ');
+  const grantsText = grants === undefined || grants.length === 1 ? null : grantLines(grants).join('; ');
   return (
     <tr className={cx(tableStyle.row, !inForce && 'text-ink-faint')}>
       <Td>
@@ -73,14 +73,14 @@ function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement 
           <span className={cx('min-w-0 truncate', inForce && 'font-medium')} title={name}>
             {name}
           </span>
-          {own ? (
+          {isOwn ? (
             <span title="You are signed in with this key">
               <Badge tone="accent">you</Badge>
             </span>
           ) : null}
           {scope === null ? null : (
             <span className="w-full truncate font-mono text-2xs text-ink-soft md:hidden" title={scope.join('\n')}>
-              {effective ?? scope.join(', ')}
+              {grantsText ?? scope.join(', ')}
             </span>
           )}
           {state === 'active' ? null : <Badge tone={state === 'soon' ? 'warn' : 'neutral'}>{KEY_STATE_LABELS[state]}</Badge>}
@@ -88,11 +88,11 @@ function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement 
         {owner === undefined ? null : <p className="truncate text-xs text-ink-faint">Personal access token of {owner.name}</p>}
       </Td>
       <Td>
-        {backupOnly === true ? 'Backup' : effective === null ? ROLE_LABELS[role] : '–'}
+        {backupOnly === true ? 'Backup' : grantsText === null ? ROLE_LABELS[role] : '–'}
         {apiKey.reveal === true ? ', may reveal' : null}
       </Td>
-      <Td className="truncate text-ink-soft max-md:hidden" title={effective ?? scope?.join('\n')}>
-        {effective ??
+      <Td className="truncate text-ink-soft max-md:hidden" title={grantsText ?? scope?.join('\n')}>
+        {grantsText ??
           (scope === null || backupOnly === true ? 'all' : <span className="font-mono text-[0.8125rem]">{scope.join(', ')}</span>)}
       </Td>
       <Td className="tnum text-ink-soft max-md:hidden">{lastUsedAt === null ? 'never' : <Ago time={lastUsedAt} />}</Td>

@@ -19,7 +19,7 @@ export interface LeftoversDialogProps {
 /** Lists what a removed user has left behind, with a button to revoke each. */
 export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: LeftoversDialogProps): ReactElement {
   const [outcomes, setOutcomes] = useState<ReadonlyMap<Leftover, 'pending' | 'done' | Error>>(new Map());
-  const isOpen = (item: Leftover): boolean => item.revocable && typeof outcomes.get(item) !== 'string';
+  const canRevoke = (item: Leftover): boolean => item.revocable && typeof outcomes.get(item) !== 'string';
   const revoke = async (items: readonly Leftover[]): Promise<void> => {
     setOutcomes((before) => new Map([...before, ...items.map((item) => [item, 'pending'] as const)]));
     for (const item of items) {
@@ -34,7 +34,7 @@ export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: Leftover
     <InfoDialog
       onClose={onClose}
       actions={
-        <Button variant="danger" disabled={!leftovers.items.some(isOpen)} onClick={() => void revoke(leftovers.items.filter(isOpen))}>
+        <Button variant="danger" disabled={!leftovers.items.some(canRevoke)} onClick={() => void revoke(leftovers.items.filter(canRevoke))}>
           Revoke all
         </Button>
       }
@@ -57,7 +57,7 @@ export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: Leftover
               {outcome === 'done' ? (
                 <Badge tone="ok">{done}</Badge>
               ) : item.revocable ? (
-                <Button size="sm" disabled={!isOpen(item)} aria-label={`${verb} ${item.text}`} onClick={() => void revoke([item])}>
+                <Button size="sm" disabled={!canRevoke(item)} aria-label={`${verb} ${item.text}`} onClick={() => void revoke([item])}>
                   {verb}
                 </Button>
               ) : null}

@@ -6,7 +6,7 @@ import { scopeError } from '../../lib/contract/names.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
-import { type Lifetime, expiryOf, scopeOf } from './key-state.ts';
+import { type Lifetime, expiryOf, parseNames } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
@@ -21,7 +21,7 @@ const LIFETIME_LABELS = {
   date: 'on a date',
 } as const;
 
-type Choice = Role | 'backup';
+type KeyRole = Role | 'backup';
 
 export interface NewKeyDialogProps {
   /** Highest role of the user, if the key is their personal access token. */
@@ -34,23 +34,23 @@ export interface NewKeyDialogProps {
 
 /** Dialog for a new API key: its name, role, namespaces and expiry. */
 export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: NewKeyDialogProps): ReactElement {
-  const choices: readonly Choice[] = ownerRole === undefined ? [...ROLES, 'backup'] : ROLES.slice(0, ROLES.indexOf(ownerRole) + 1);
-  const [role, setRole] = useState<Choice>(ownerRole ?? 'viewer');
+  const choices: readonly KeyRole[] = ownerRole === undefined ? [...ROLES, 'backup'] : ROLES.slice(0, ROLES.indexOf(ownerRole) + 1);
+  const [role, setRole] = useState<KeyRole>(ownerRole ?? 'viewer');
   const [lifetime, setLifetime] = useState<Lifetime>(ownerRole === undefined ? 'never' : 'quarter');
   const [fieldErrors, setFieldErrors] = useState<{ readonly name?: string; readonly scope?: string; readonly day?: string }>({});
 
   const submit = (form: FormData): void => {
     const name = fieldText(form, 'name');
-    const scope = scopeOf(fieldText(form, 'scope'));
+    const scope = parseNames(fieldText(form, 'scope'));
     const invalid = scope.map((namespace) => ({ namespace, message: scopeError(namespace) })).find(({ message }) => message !== null);
     const expiresAt = expiryOf(lifetime, fieldText(form, 'day'), Date.now());
-    const found = {
+    const errors = {
       ...(name === '' ? { name: 'Enter a name.' } : {}),
       ...(invalid === undefined ? {} : { scope: `${invalid.namespace}: ${invalid.message ?? ''}` }),
       ...(expiresAt === undefined ? { day: 'Choose a day in the future.' } : {}),
     };
-    setFieldErrors(found);
-    if (Object.keys(found).length > 0 || expiresAt === undefined) return;
+    setFieldErrors(errors);
+    if (Object.keys(errors).length > 0 || expiresAt === undefined) return;
     onSubmit({
       name,
       ...(role === 'backup' ? { role: 'viewer', backupOnly: true } : { role }),

@@ -27,13 +27,13 @@ const LEAD =
 const NewKeyDialog = lazyPart(async () => (await import('./new-key-dialog.tsx')).NewKeyDialog);
 const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);
 const RevokeDialog = lazyPart(async () => (await import('./revoke-dialog.tsx')).RevokeDialog);
-const NOW_MS = 60_000;
+const AGE_REFRESH_MS = 60_000;
 
 /** Page with the personal access tokens of the signed-in user. */
 export function OwnKeysPage(): ReactElement {
   const { api, session } = useConsole();
   const queries = useQueryClient();
-  const nowMs = useNow(NOW_MS);
+  const nowMs = useNow(AGE_REFRESH_MS);
   const isPerson = session.issuer !== undefined;
   const [creating, setCreating] = useState(false);
   const list = useQuery({
@@ -55,12 +55,12 @@ export function OwnKeysPage(): ReactElement {
   const revoke = useMutation({
     mutationFn: async (id: string) => fullClient(api.client).ownKeys.revoke(id),
     onSuccess: () => {
-      setRevoking(null);
+      setKeyToRevoke(null);
       void showAcknowledged(queries, keys.ownKeys());
     },
   });
-  const [revoking, setRevoking] = useState<ApiKey | null>(null);
-  const active = list.data?.data.items.filter((key) => isInForce(key, nowMs)) ?? [];
+  const [keyToRevoke, setKeyToRevoke] = useState<ApiKey | null>(null);
+  const activeKeys = list.data?.data.items.filter((key) => isInForce(key, nowMs)) ?? [];
   if (!isPerson) {
     return (
       <ConsolePage title="Personal access tokens" lead={LEAD}>
@@ -81,11 +81,11 @@ export function OwnKeysPage(): ReactElement {
     >
       <div className="flex flex-col gap-4">
         <ReadNotices state={readState(list, null)} queryKey={keys.ownKeys()} data={list.data} />
-        {list.data === undefined ? null : active.length === 0 ? (
+        {list.data === undefined ? null : activeKeys.length === 0 ? (
           <p className="text-ink-soft">You have no personal access tokens.</p>
         ) : (
           <Panel flush>
-            <KeysTable keys={active} own="" nowMs={nowMs} onRevoke={(key) => (revoke.reset(), setRevoking(key))} />
+            <KeysTable keys={activeKeys} ownKeyId="" nowMs={nowMs} onRevoke={(key) => (revoke.reset(), setKeyToRevoke(key))} />
           </Panel>
         )}
       </div>
@@ -102,15 +102,15 @@ export function OwnKeysPage(): ReactElement {
         {create.data === undefined ? null : (
           <SecretDialog name={create.data.data.name} secret={create.data.data.secret} onDone={() => create.reset()} />
         )}
-        {revoking === null ? null : (
+        {keyToRevoke === null ? null : (
           <RevokeDialog
-            apiKey={revoking}
+            apiKey={keyToRevoke}
             own={false}
             lastAdmin={false}
             pending={revoke.isPending}
             error={writeFailure(revoke.error)}
-            onRevoke={() => revoke.mutate(revoking.id)}
-            onClose={() => setRevoking(null)}
+            onRevoke={() => revoke.mutate(keyToRevoke.id)}
+            onClose={() => setKeyToRevoke(null)}
           />
         )}
       </Suspense>

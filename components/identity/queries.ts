@@ -6,7 +6,7 @@ import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Largest page that the API allows, so that all keys fit in one. */
-const PAGE = 1000;
+const PAGE_SIZE = 1000;
 
 /** Query for the API keys, including revoked ones. For administrators whose key is not limited to namespaces. */
 export function apiKeysQuery(api: ConsoleApi) {
@@ -15,7 +15,7 @@ export function apiKeysQuery(api: ConsoleApi) {
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<ApiKeyList>> =>
       fullClient(api.client)
-        .keys.list({ ...api.options(null), limit: PAGE, cursor: pageParam, signal })
+        .keys.list({ ...api.options(null), limit: PAGE_SIZE, cursor: pageParam, signal })
         .page(),
     getNextPageParam: (last: Answer<ApiKeyList>) => last.data.nextCursor ?? undefined,
   });

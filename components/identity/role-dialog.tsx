@@ -25,20 +25,20 @@ export function RoleDialog({ username, onClose }: { readonly username: string; r
   const [chosen, setChosen] = useState<Role | ''>('');
   const name = `user-${username}`;
   const stored = list.data?.data.items.find((one) => one.name === name);
-  const isOwn =
+  const isUserRule =
     stored?.rule.issuer === LOCAL_ISSUER && JSON.stringify(stored.rule.when) === JSON.stringify([{ claim: 'sub', is: username }]);
   // Saving the rule of a removed namesake would pass its permissions on.
-  const own = isOwn && stored.removedUser === undefined ? stored : undefined;
-  const role = chosen || own?.rule.role;
+  const userRule = isUserRule && stored.removedUser === undefined ? stored : undefined;
+  const role = chosen || userRule?.rule.role;
   const submit = (): void => {
-    if (own !== undefined && role !== undefined)
-      change.submit({ name, rule: { ...own.rule, role }, revision: own.revision, confirm: change.needsConfirmation });
+    if (userRule !== undefined && role !== undefined)
+      change.submit({ name, rule: { ...userRule.rule, role }, revision: userRule.revision, confirm: change.needsConfirmation });
   };
   return (
     <FormDialog
       title={`Change the role of ${username}`}
       submit={change.needsConfirmation ? 'Save anyway' : 'Save role'}
-      disabled={own === undefined}
+      disabled={userRule === undefined}
       notices={<OutageNotice />}
       pending={change.pending}
       error={change.error ?? list.error?.message ?? null}
@@ -48,7 +48,7 @@ export function RoleDialog({ username, onClose }: { readonly username: string; r
     >
       {list.data === undefined ? (
         <SkeletonLines lines={2} />
-      ) : own === undefined ? (
+      ) : userRule === undefined ? (
         <p className="text-sm">
           {username} has no access rule of their own. Change their groups, or the rules that match them under Access rules.
         </p>
@@ -56,8 +56,9 @@ export function RoleDialog({ username, onClose }: { readonly username: string; r
         <>
           <RoleChoice roles={ROLES} value={role ?? ''} onChange={setChosen} />
           <p className="text-sm break-words text-ink-soft">
-            It applies in {own.rule.namespaces?.join(', ') ?? 'all namespaces'}
-            {own.rule.reveal === true ? ', with the reveal permission' : ''}, by the access rule {name}. Other access rules can grant more.
+            It applies in {userRule.rule.namespaces?.join(', ') ?? 'all namespaces'}
+            {userRule.rule.reveal === true ? ', with the reveal permission' : ''}, by the access rule {name}. Other access rules can grant
+            more.
           </p>
         </>
       )}

@@ -10,7 +10,7 @@ import { Field, fieldText, TextArea, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
-import { scopeOf } from './key-state.ts';
+import { parseNames } from './key-state.ts';
 import { LOCAL_ISSUER, ruleNameError } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
@@ -39,7 +39,7 @@ interface FieldErrors {
 
 /** The rule in the form. Conditions that cannot be read are left out. */
 function ruleOf(form: FormData): PutAccessRuleRequest {
-  const [parsed, scope] = [readConditions(fieldText(form, 'when')), scopeOf(fieldText(form, 'scope'))];
+  const [parsed, scope] = [readConditions(fieldText(form, 'when')), parseNames(fieldText(form, 'scope'))];
   return {
     issuer: fieldText(form, 'issuer'),
     when: 'fault' in parsed ? [] : [...parsed.conditions],
@@ -62,33 +62,33 @@ export function RuleDialog({
   onClose,
 }: RuleDialogProps): ReactElement {
   const [fieldErrors, setFieldErrors] = useState<FieldErrors>({});
-  const [typed, setTyped] = useState(stored?.rule);
-  const widens = stored === null || typed === undefined || typed.when.length === 0 ? [] : widenings(stored, typed);
+  const [draft, setDraft] = useState(stored?.rule);
+  const addedAccess = stored === null || draft === undefined || draft.when.length === 0 ? [] : widenings(stored, draft);
   const submit = (form: FormData): void => {
     const name = stored?.name ?? fieldText(form, 'name');
     const parsed = readConditions(fieldText(form, 'when'));
-    const scope = scopeOf(fieldText(form, 'scope'));
+    const scope = parseNames(fieldText(form, 'scope'));
     const invalidScope = scope.map((namespace) => scopeError(namespace)).find((message) => message !== null);
     const nameError = name === '' ? 'Enter a name.' : ruleNameError(name);
-    const found = {
+    const errors = {
       ...(nameError === null ? {} : { name: nameError }),
       ...('fault' in parsed ? { when: `This line is not a condition: ${parsed.fault}` } : {}),
       ...(invalidScope === undefined || invalidScope === null ? {} : { scope: invalidScope }),
     };
-    setFieldErrors(found);
-    if (Object.keys(found).length > 0 || 'fault' in parsed) return;
+    setFieldErrors(errors);
+    if (Object.keys(errors).length > 0 || 'fault' in parsed) return;
     onSubmit(name, ruleOf(form), needsConfirmation);
   };
   return (
     <FormDialog
       title={stored === null ? 'New access rule' : `Access rule ${stored.name}`}
       notices={
-        widens.length === 0 ? (
+        addedAccess.length === 0 ? (
           <OutageNotice />
         ) : (
           <Notice variant="warn" live="polite" title="This change widens access">
             <ul>
-              {widens.map((one) => (
+              {addedAccess.map((one) => (
                 <li key={one} className="break-words first-letter:uppercase">
                   {one}
                 </li>
@@ -104,11 +104,11 @@ export function RuleDialog({
           </Button>
         )
       }
-      submit={needsConfirmation ? 'Save anyway' : widens.length > 0 ? 'Widen access' : 'Save rule'}
+      submit={needsConfirmation ? 'Save anyway' : addedAccess.length > 0 ? 'Widen access' : 'Save rule'}
       submitting="Saving"
       pending={pending}
       error={error && needsConfirmation ? { ...error, title: 'The rule was not saved', variant: 'warn' } : error}
-      onChange={(form) => setTyped(ruleOf(form))}
+      onChange={(form) => setDraft(ruleOf(form))}
       onSubmit={submit}
       onClose={onClose}
     >
@@ -125,7 +125,7 @@ function RuleFields({ stored, issuers, fieldErrors }: RuleFieldsProps): ReactEle
   const rule = stored?.rule;
   const [issuer, setIssuer] = useState(rule?.issuer ?? issuers[0] ?? '');
   const [role, setRole] = useState(rule?.role ?? 'viewer');
-  const list = useId();
+  const listId = useId();
   return (
     <>
       {stored === null ? (
@@ -133,7 +133,7 @@ function RuleFields({ stored, issuers, fieldErrors }: RuleFieldsProps): ReactEle
           {(control) => <TextInput {...control} name="name" maxLength={63} spellCheck={false} autoCapitalize="none" />}
         </Field>
       ) : null}
-      <datalist id={list}>
+      <datalist id={listId}>
         {issuers.map((one) => (
           <option key={one}>{one}</option>
         ))}
@@ -150,7 +150,7 @@ function RuleFields({ stored, issuers, fieldErrors }: RuleFieldsProps): ReactEle
           <TextInput
             {...control}
             name="issuer"
-            list={list}
+            list={listId}
             value={issuer}
             onChange={(event) => setIssuer(event.target.value)}
             spellCheck={false}

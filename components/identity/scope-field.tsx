@@ -8,7 +8,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { namespacesQuery } from '../shell/queries/namespaces.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
 import { Field, TextArea } from '../ui/field.tsx';
-import { scopeOf } from './key-state.ts';
+import { parseNames } from './key-state.ts';
 
 const HINT = 'One per line, including all namespaces below. */prod covers prod in every service. Leave empty for all.';
 
@@ -30,11 +30,12 @@ export function ScopeField({ initial = [], limitedHint = HINT, error, disabled =
   const names = useNamespaceNames();
   const unmatched = scope.filter((pattern) => scopeError(pattern) === null && names?.some((name) => covers([pattern], name)) === false);
   const warning = useRef<HTMLParagraphElement>(null);
-  const warns = !disabled && unmatched.length > 0;
+  const hasWarning = !disabled && unmatched.length > 0;
   // The field is often the last visible one of its dialog.
   useEffect(() => {
-    if (warns && warning.current?.previousElementSibling === document.activeElement) warning.current.scrollIntoView({ block: 'nearest' });
-  }, [warns]);
+    if (hasWarning && warning.current?.previousElementSibling === document.activeElement)
+      warning.current.scrollIntoView({ block: 'nearest' });
+  }, [hasWarning]);
   return (
     <Field label="Only in these namespaces (optional)" hint={scope.length === 0 ? HINT : limitedHint} error={error}>
       {(control) => (
@@ -47,10 +48,10 @@ export function ScopeField({ initial = [], limitedHint = HINT, error, disabled =
             spellCheck={false}
             disabled={disabled}
             defaultValue={initial.join('\n')}
-            onChange={(event) => setScope(scopeOf(event.target.value))}
+            onChange={(event) => setScope(parseNames(event.target.value))}
           />
           <p ref={warning} aria-live="polite" className="text-xs break-words text-warn">
-            {!warns ? null : `No namespace matches ${unmatched.join(', ')} yet. Check the spelling.`}
+            {!hasWarning ? null : `No namespace matches ${unmatched.join(', ')} yet. Check the spelling.`}
           </p>
         </>
       )}

@@ -23,14 +23,14 @@ export interface SecretDialogProps {
 /** Shows the secret of a new key once. The dialog closes only when the user confirms that the secret is stored. */
 export function SecretDialog({ name, secret, isInvitation = false, title, onDone }: SecretDialogProps): ReactElement {
   const field = useRef<HTMLInputElement>(null);
-  const done = useRef<HTMLButtonElement>(null);
+  const doneButton = useRef<HTMLButtonElement>(null);
   const [isStored, setIsStored] = useState(secret === null);
-  const [copying, setCopying] = useState<'no' | 'copied' | 'failed'>('no');
+  const [copyState, setCopyState] = useState<'no' | 'copied' | 'failed'>('no');
 
   const copy = async (): Promise<void> => {
     field.current?.select();
     const isCopied = await writeClipboard(secret ?? '');
-    setCopying(isCopied ? 'copied' : 'failed');
+    setCopyState(isCopied ? 'copied' : 'failed');
     if (!isCopied) return;
     setIsStored(true);
     // A lost link can be replaced, which the secret of a key cannot.
@@ -43,7 +43,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
     <Dialog
       open
       onOpenChange={() => (isStored ? onDone() : undefined)}
-      initialFocus={secret === null ? done : field}
+      initialFocus={secret === null ? doneButton : field}
       title={title ?? (isInvitation ? `Invitation for ${name}` : `The key ${name} ${secret === null ? 'cannot be used' : 'is ready'}`)}
       description={
         secret === null
@@ -79,14 +79,14 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
                 )}
               </Field>
               <Button onClick={() => void copy()} variant="primary">
-                {copying === 'copied' ? <Check aria-hidden /> : <Copy aria-hidden />}
+                {copyState === 'copied' ? <Check aria-hidden /> : <Copy aria-hidden />}
                 {isInvitation ? 'Copy link and close' : 'Copy secret'}
               </Button>
             </div>
-            <output className={copying === 'no' ? 'sr-only' : 'text-sm text-ink-soft'}>
-              {copying === 'copied'
+            <output className={copyState === 'no' ? 'sr-only' : 'text-sm text-ink-soft'}>
+              {copyState === 'copied'
                 ? 'Copied to the clipboard'
-                : copying === 'failed'
+                : copyState === 'failed'
                   ? 'Your browser did not allow copying. Select the secret and copy it.'
                   : null}
             </output>
@@ -103,7 +103,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
         )}
       </DialogBody>
       <DialogFooter>
-        <Button ref={done} variant={isStored ? 'primary' : 'plain'} disabled={!isStored} onClick={onDone}>
+        <Button ref={doneButton} variant={isStored ? 'primary' : 'plain'} disabled={!isStored} onClick={onDone}>
           Done
         </Button>
       </DialogFooter>

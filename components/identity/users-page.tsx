@@ -216,7 +216,7 @@ interface UsersTableProps {
 }
 
 function UsersTable({ users, onAction }: UsersTableProps): ReactElement {
-  const own = useConsole().session.actor.id;
+  const ownUserId = useConsole().session.actor.id;
   const item = (action: UserAction, user: UserRow, Icon: LucideIcon) => ({
     label: USER_ACTION_LABELS[action],
     Icon,
@@ -262,7 +262,7 @@ function UsersTable({ users, onAction }: UsersTableProps): ReactElement {
                     'username' in user && item('edit', user, Pencil),
                     'username' in user && item('reset', user, KeyRound),
                     user.signedInAt !== null && item('end', user, LogOut),
-                    user.id !== own && item('remove', user, Trash2),
+                    user.id !== ownUserId && item('remove', user, Trash2),
                   ]}
                 />
               </div>

@@ -4,7 +4,7 @@ import { decodeText } from '../../lib/values/decode-text.ts';
 import type { ParsedEntry } from '../../lib/values/entry.ts';
 import { isIgnoredName, typeOfFile, valueOfFile } from '../../lib/values/file-type.ts';
 import { entryOfPath, MANIFEST_NAME, parseManifest } from '../../lib/values/manifest.ts';
-import { unreadableOver } from '../../lib/values/unreadable-file.ts';
+import { unreadableImportReason } from '../../lib/values/unreadable-file.ts';
 import { checkValue } from '../ui/editor/check-value.ts';
 
 /** A file that was selected or dropped. */
@@ -28,16 +28,16 @@ export async function fileEntries(files: readonly TextFile[]): Promise<readonly 
       entries.push(...(await archiveEntries(path, archive)));
       continue;
     }
-    const listed = manifest?.files.get(path);
-    if ((manifest !== null && path === MANIFEST_NAME) || (listed === undefined && path.split('/').some(isIgnoredName))) continue;
-    const { folder, key: name, type: stated, description } = entryOfPath(path, manifest);
+    const manifestEntry = manifest?.files.get(path);
+    if ((manifest !== null && path === MANIFEST_NAME) || (manifestEntry === undefined && path.split('/').some(isIgnoredName))) continue;
+    const { folder, key: name, type: statedType, description } = entryOfPath(path, manifest);
     const key = (folder === '' ? name : `${folder}/${name}`).normalize('NFC');
     if (text === null || typeof fault === 'string') {
       entries.push({ key, value: '', type: 'text', fault: fault ?? 'it is not UTF-8 text: save it as UTF-8' });
       continue;
     }
-    const type = stated ?? (await typeOfFile(path, text, checkValue)).type;
-    entries.push({ key, value: valueOfFile(type, text), type, explicitType: stated !== null, description });
+    const type = statedType ?? (await typeOfFile(path, text, checkValue)).type;
+    entries.push({ key, value: valueOfFile(type, text), type, explicitType: statedType !== null, description });
   }
   return entries;
 }
@@ -45,15 +45,15 @@ export async function fileEntries(files: readonly TextFile[]): Promise<readonly 
 /** Plans the entries of files, and refuses encrypted files and pointers that would replace a real value. */
 export async function planFiles(
   entries: readonly ParsedEntry[],
-  own: readonly Entry[],
+  ownEntries: readonly Entry[],
   inherited: readonly Entry[] = [],
 ): Promise<readonly ImportRow[]> {
-  const current = new Map([...inherited, ...own].map((entry) => [entry.key, entry]));
+  const current = new Map([...inherited, ...ownEntries].map((entry) => [entry.key, entry]));
   const checked = entries.map((entry) => ({
     ...entry,
-    fault: entry.fault ?? unreadableOver(current.get(entry.key) ?? null, entry.value) ?? undefined,
+    fault: entry.fault ?? unreadableImportReason(current.get(entry.key) ?? null, entry.value) ?? undefined,
   }));
-  return planImport(checked, own, {}, inherited);
+  return planImport(checked, ownEntries, {}, inherited);
 }
 
 /** Converts the settings in an archive to entries, whose keys are their whole paths. */
@@ -62,8 +62,8 @@ async function archiveEntries(path: string, bytes: Uint8Array): Promise<readonly
   try {
     const { settings, refused } = readArchive({ path, bytes });
     const entries: ParsedEntry[] = refused.map(({ at, text: fault }) => ({ key: at, value: '', type: 'text', fault }));
-    for (const { namespace, path: inner, value, type } of settings) {
-      const key = namespace === undefined ? inner : `${namespace}/${inner}`;
+    for (const { namespace, path: innerPath, value, type } of settings) {
+      const key = namespace === undefined ? innerPath : `${namespace}/${innerPath}`;
       entries.push({ key, value, type: type ?? (await typeOfFile(key, value, checkValue)).type, explicitType: type !== null });
     }
     return entries;

@@ -8,7 +8,7 @@ import { Notice } from '../ui/notice.tsx';
 const KIND_LABELS = { added: 'New', changed: 'Changed', equal: 'Unchanged', refused: 'Invalid' } as const;
 
 /** Invalid rows that are listed. The counts cover all rows. */
-const SHOWN = 20;
+const SHOWN_MAX = 20;
 const TONES: Readonly<Record<ImportKind, Tone>> = { added: 'ok', changed: 'warn', equal: 'neutral', refused: 'bad' };
 
 export interface ImportPreviewProps {
@@ -39,25 +39,25 @@ export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPrev
       {notes.length === 0 ? null : (
         <Notice variant="warn" title="Check the document">
           <ul className="break-words">
-            {notes.slice(0, SHOWN).map(({ line, text }, at) => (
+            {notes.slice(0, SHOWN_MAX).map(({ line, text }, at) => (
               <li key={at}>
                 {line === undefined ? null : `Line ${line}: `}
                 {text}
               </li>
             ))}
-            {notes.length > SHOWN ? <li>{formatNumber(notes.length - SHOWN)} more are not listed</li> : null}
+            {notes.length > SHOWN_MAX ? <li>{formatNumber(notes.length - SHOWN_MAX)} more are not listed</li> : null}
           </ul>
         </Notice>
       )}
       {refused.length === 0 ? null : (
         <Notice variant="bad" title="These keys are invalid and will not be imported">
           <ul className="break-words">
-            {refused.slice(0, SHOWN).map(({ key, reason }, at) => (
+            {refused.slice(0, SHOWN_MAX).map(({ key, reason }, at) => (
               <li key={at}>
                 <span className="font-mono text-ink">{key}</span>: {reason}
               </li>
             ))}
-            {refused.length > SHOWN ? <li>{formatNumber(refused.length - SHOWN)} more are not listed</li> : null}
+            {refused.length > SHOWN_MAX ? <li>{formatNumber(refused.length - SHOWN_MAX)} more are not listed</li> : null}
           </ul>
         </Notice>
       )}

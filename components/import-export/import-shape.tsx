@@ -36,7 +36,7 @@ export interface ImportShapeFieldsProps {
 
 /** The choices that apply to a document's format. Spring's profiles bring their own form of keys. */
 export function ImportShapeFields({ source, onChange }: ImportShapeFieldsProps): ReactElement {
-  const nests = ['json', 'yaml', 'toml'].includes(source.format) && shapeOf(source).springProfiles === undefined;
+  const canNest = ['json', 'yaml', 'toml'].includes(source.format) && shapeOf(source).springProfiles === undefined;
   return (
     <>
       {isSpring(source) ? (
@@ -50,12 +50,12 @@ export function ImportShapeFields({ source, onChange }: ImportShapeFieldsProps):
           />
         </label>
       ) : null}
-      {nests ? (
+      {canNest ? (
         <CheckField checked={source.flatten} onChange={(flatten) => onChange({ flatten })}>
           Flatten nested keys
         </CheckField>
       ) : null}
-      {nests && source.flatten ? (
+      {canNest && source.flatten ? (
         <Choice words={LIST_LABELS} choices={LIST_STYLES} value={source.lists} onChange={(lists) => onChange({ lists })} />
       ) : null}
       {source.format === 'ini' ? (

@@ -46,20 +46,20 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
   const folder = useRef<HTMLInputElement>(null);
   const [isDragOver, setDragOver] = useState(false);
 
-  const take = async (chosen: readonly File[]): Promise<void> => {
+  const loadFiles = async (chosen: readonly File[]): Promise<void> => {
     if (chosen.length === 0) return;
     if (chosen.reduce((sum, { size }) => sum + size, 0) > SOURCE_MIB_MAX * 1024 * 1024) {
       onSource({ ...emptySource, tooLarge: true });
       return;
     }
     const files = await Promise.all(
-      chosen.map(async (each) => readTextFile(withoutTop(each.webkitRelativePath) || each.name, await each.arrayBuffer())),
+      chosen.map(async (each) => readTextFile(withoutTopFolder(each.webkitRelativePath) || each.name, await each.arrayBuffer())),
     );
-    const only = files.length === 1 ? files[0] : undefined;
-    const format = only === undefined ? null : formatOfName(only.path);
+    const onlyFile = files.length === 1 ? files[0] : undefined;
+    const format = onlyFile === undefined ? null : formatOfName(onlyFile.path);
     onSource(
-      only?.text !== undefined && only.text !== null && format !== null
-        ? { ...source, kind: 'document', document: only.text, format, dialect: dialectOfName(only.path), files, tooLarge: false }
+      onlyFile?.text !== undefined && onlyFile.text !== null && format !== null
+        ? { ...source, kind: 'document', document: onlyFile.text, format, dialect: dialectOfName(onlyFile.path), files, tooLarge: false }
         : { ...emptySource, kind: 'files', files },
     );
   };
@@ -67,7 +67,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
   const drop = (event: DragEvent): void => {
     event.preventDefault();
     setDragOver(false);
-    void take([...event.dataTransfer.files]);
+    void loadFiles([...event.dataTransfer.files]);
   };
 
   return (
@@ -101,7 +101,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
           multiple
           hidden
           aria-label="Choose a file"
-          onChange={(event) => void take([...(event.target.files ?? [])])}
+          onChange={(event) => void loadFiles([...(event.target.files ?? [])])}
         />
         <input
           ref={folder}
@@ -111,7 +111,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
           // React does not know this attribute, but all supported browsers do.
           {...{ webkitdirectory: '' }}
           aria-label="Choose a folder"
-          onChange={(event) => void take([...(event.target.files ?? [])])}
+          onChange={(event) => void loadFiles([...(event.target.files ?? [])])}
         />
       </div>
       {source.files.length > 0 ? (
@@ -139,9 +139,9 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
 
 function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'source' | 'onSource'>): ReactElement {
   // The format follows from the name of a file until the user selects another one.
-  const [isChosen, setChosen] = useState(false);
+  const [isFormatChosen, setFormatChosen] = useState(false);
   const formatOf = (document: string): ImportFormat =>
-    isChosen || source.files.length > 0 ? source.format : (formatOfText(document) ?? emptySource.format);
+    isFormatChosen || source.files.length > 0 ? source.format : (formatOfText(document) ?? emptySource.format);
   return (
     <>
       <Field label="Document (.env, YAML, JSON, TOML, INI or properties)" hint="A map of keys to values, or a file exported from Confman.">
@@ -163,7 +163,7 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
           <NativeSelect
             value={source.format}
             onChange={(event) => {
-              setChosen(true);
+              setFormatChosen(true);
               onSource({ ...source, format: event.target.value as ImportFormat });
             }}
             className="w-auto"
@@ -185,6 +185,6 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
 }
 
 /** Removes the selected folder from a path, because the namespace replaces it. */
-function withoutTop(path: string): string {
+function withoutTopFolder(path: string): string {
   return path.slice(path.indexOf('/') + 1);
 }

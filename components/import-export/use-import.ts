@@ -44,26 +44,26 @@ export function useImport(namespace: string | null): ImportState {
     setComparing(!isEmpty(next));
   };
 
-  const compare = useEffectEvent(async (from: ImportSource, signal: AbortSignal): Promise<void> => {
+  const compare = useEffectEvent(async (input: ImportSource, signal: AbortSignal): Promise<void> => {
     try {
       const parsed =
-        from.kind === 'files'
-          ? { kind: 'entries' as const, entries: await fileEntries(from.files), notes: [] }
-          : await parseDocument(from.format, from.document, shapeOf(from));
+        input.kind === 'files'
+          ? { kind: 'entries' as const, entries: await fileEntries(input.files), notes: [] }
+          : await parseDocument(input.format, input.document, shapeOf(input));
       if (signal.aborted) return;
-      const unreadable = from.kind === 'files' ? null : documentError(from.document, parsed);
-      if (unreadable !== null) {
-        setResult({ plan: null, fault: `This file cannot be imported: ${unreadable}` });
+      const readError = input.kind === 'files' ? null : documentError(input.document, parsed);
+      if (readError !== null) {
+        setResult({ plan: null, fault: `This file cannot be imported: ${readError}` });
         return;
       }
       if (parsed.kind === 'fault') {
-        setResult({ plan: null, fault: `This is not valid ${IMPORT_FORMAT_LABELS[from.format]}: ${parsed.message}` });
+        setResult({ plan: null, fault: `This is not valid ${IMPORT_FORMAT_LABELS[input.format]}: ${parsed.message}` });
         return;
       }
-      const [own, inherited] = await existing(signal);
-      const plan = await (from.kind === 'files'
+      const [own, inherited] = await loadExistingEntries(signal);
+      const plan = await (input.kind === 'files'
         ? planFiles(parsed.entries, own, inherited)
-        : planImport(parsed.entries, own, { inferTypes: from.inferTypes }, inherited));
+        : planImport(parsed.entries, own, { inferTypes: input.inferTypes }, inherited));
       if (!signal.aborted) setResult({ plan, fault: null, notes: parsed.notes });
     } catch (error) {
       if (signal.aborted) return;
@@ -74,7 +74,7 @@ export function useImport(namespace: string | null): ImportState {
     }
   });
 
-  async function existing(signal: AbortSignal): Promise<readonly [own: readonly Entry[], inherited?: readonly Entry[]]> {
+  async function loadExistingEntries(signal: AbortSignal): Promise<readonly [own: readonly Entry[], inherited?: readonly Entry[]]> {
     if (namespace === null) return [[]];
     const options = { ...api.options(null), signal };
     try {

@@ -22,22 +22,22 @@ export interface Inherited {
   readonly degraded?: (ReadState & { readonly namespace: string; readonly queryKey: QueryKey }) | undefined;
 }
 
-const NONE: Inherited = { entries: new Map(), unknown: [] };
-const Context = createContext(NONE);
+const NOTHING_INHERITED: Inherited = { entries: new Map(), unknown: [] };
+const Context = createContext(NOTHING_INHERITED);
 
 const isDegraded = ({ waiting, failure }: ReadState): boolean => waiting !== null || failure !== null;
 
-type ById = readonly (readonly [string, InheritedEntry])[];
+type EntriesById = readonly (readonly [string, InheritedEntry])[];
 
-function select({ namespace, data }: InheritedRead): ById {
+function select({ namespace, data }: InheritedRead): EntriesById {
   return withSourceSecrecy(data.items).map((entry) => [editId({ namespace, key: entry.key }), entry]);
 }
 
-interface Combined extends Pick<Inherited, 'entries'> {
+interface CombinedReads extends Pick<Inherited, 'entries'> {
   readonly reads: readonly (ReadState & { readonly isLoaded: boolean })[];
 }
 
-function combine(results: readonly UseQueryResult<ById>[]): Combined {
+function combine(results: readonly UseQueryResult<EntriesById>[]): CombinedReads {
   return {
     entries: new Map(results.flatMap(({ data = [] }) => data)),
     reads: results.map((result) => ({ isLoaded: result.data !== undefined, ...readState(result, null) })),
@@ -53,7 +53,7 @@ export function useInheritedIn(namespaces: readonly string[]): Inherited {
     return sources === undefined ? [] : { namespace, ...inheritedQuery(api, namespace, sources, 'offered') };
   });
   const { entries, reads } = useQueries({ queries: linked.map((one) => ({ ...one, refetchInterval: POLL_MS, select })), combine });
-  if (linked.length === 0) return NONE;
+  if (linked.length === 0) return NOTHING_INHERITED;
   const states = linked.map((one, at) => ({ ...one, isLoaded: false, waiting: null, failure: null, ...reads[at] }));
   const unknown = states.filter(({ isLoaded }) => !isLoaded).map(({ namespace }) => namespace);
   return { entries, unknown, degraded: states.find(isDegraded) };

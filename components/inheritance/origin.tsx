@@ -19,11 +19,11 @@ export function useMayRead(): (namespace: string) => boolean {
 
 /** The part of a source's name that its consumer lacks: `shared` for `shop/shared/prod` in `shop/cart/prod`. */
 function shortName(source: string, consumer: string): string {
-  const known = consumer.split('/');
+  const consumerSegments = consumer.split('/');
   return (
     source
       .split('/')
-      .filter((segment) => !known.includes(segment))
+      .filter((segment) => !consumerSegments.includes(segment))
       .join('/') || source
   );
 }

@@ -3,7 +3,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { InheritedList } from '../../lib/contract/schemas/entries.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
-import { failuresOf } from '../shell/queries/retry.ts';
+import { failureCount } from '../shell/queries/retry.ts';
 
 /** Inherited values are polled, because a user who can read a consumer may get no events from its sources. */
 export const POLL_MS = 5000;
@@ -22,7 +22,7 @@ export function inheritedQuery(
   return {
     queryKey: [...keys.inherited(), namespace, kind, sources],
     queryFn: async ({ client, queryKey, signal }) => {
-      const options = api.options(kind === 'review' ? null : failuresOf(client, queryKey));
+      const options = api.options(kind === 'review' ? null : failureCount(client, queryKey));
       return {
         namespace,
         ...(await api.client.inheritance.list(namespace, { ...options, layers: kind !== 'offered' || undefined, signal })),

@@ -87,10 +87,10 @@ export function ReachNotice({ namespace, changes, outcomes }: ReachProps): React
   const text = reachText(reach);
   if (text === null) return null;
   const deleted = changes.filter((change) => ('after' in change ? change.after === null : 'op' in change && change.op === 'delete'));
-  const removes = consumers.some(({ overrides }) => deleted.some(({ key }) => !overrides.includes(key)));
+  const hasLostKeys = consumers.some(({ overrides }) => deleted.some(({ key }) => !overrides.includes(key)));
   return (
-    <Notice variant={removes ? 'warn' : 'info'} live="polite" title={text}>
-      {removes ? <p>They lose the deleted keys, unless another of their sources has them.</p> : null}
+    <Notice variant={hasLostKeys ? 'warn' : 'info'} live="polite" title={text}>
+      {hasLostKeys ? <p>They lose the deleted keys, unless another of their sources has them.</p> : null}
       <Consumers reach={reach} />
     </Notice>
   );

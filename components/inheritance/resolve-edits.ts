@@ -23,55 +23,55 @@ function contentOf({ value, type = 'text' }: LinkedEntry): Content & { readonly 
   return { value: value ?? '', type, version: '', restricted: value === undefined };
 }
 
-/** @param others edits that belong to the same change, and are saved or proposed separately */
+/** @param otherEdits edits that belong to the same change, and are saved or proposed separately */
 export function resolveEdits(
   { links, entries }: Layers<LinkedEntry>,
   policyOf: PolicyOf,
   edits: readonly Edit[],
-  others: readonly Edit[],
+  otherEdits: readonly Edit[],
 ): ResolvedEdits {
-  const changes = [...others, ...edits].map(({ namespace, key, after, secret }) => {
+  const changes = [...otherEdits, ...edits].map(({ namespace, key, after, secret }) => {
     if (after === null) return { op: 'delete' as const, namespace, key };
     const value = after.restricted === true ? undefined : after.value;
     return { op: 'put' as const, entry: { namespace, key, type: after.type, value, secret: secret || undefined } };
   });
-  const keys = new Set([...others, ...edits].map(({ key }) => key));
+  const keys = new Set([...otherEdits, ...edits].map(({ key }) => key));
   const layers = { links, entries: [...entries].filter(({ key }) => keys.has(key)) };
   const outcomes = resolveChanges<LinkedEntry>(layers, changes);
   const masking = new ResolvedMasking(policyOf, [...entries, ...changes.flatMap(({ entry }) => entry ?? [])]);
-  const shown = (edit: Edit, change: ResolvedChange<LinkedEntry> | undefined): ShownEdit => {
+  const toShownEdit = (edit: Edit, change: ResolvedChange<LinkedEntry> | undefined): ShownEdit => {
     const { namespace } = edit;
     const [inheritedBefore, inheritedAfter] = [
       edit.before === null ? change?.before : null,
       edit.after === null ? change?.after : null,
     ].map((entry) => (entry?.namespace === namespace ? null : entry));
     if (change === undefined || (!inheritedBefore && !inheritedAfter)) return edit;
-    const instead = inheritedBefore ? `, instead of ${inheritedBefore.namespace}` : '';
+    const insteadSuffix = inheritedBefore ? `, instead of ${inheritedBefore.namespace}` : '';
     return {
       ...edit,
       before: inheritedBefore ? contentOf(inheritedBefore) : edit.before,
       after: inheritedAfter ? contentOf(inheritedAfter) : edit.after,
       origin: inheritedAfter
-        ? `Then inherited from ${inheritedAfter.namespace}${instead}`
+        ? `Then inherited from ${inheritedAfter.namespace}${insteadSuffix}`
         : `Overrides the value of ${inheritedBefore?.namespace}`,
-      secret: edit.secret === true || masking.in(namespace, change) === 'whole',
+      secret: edit.secret === true || masking.secrecyIn(namespace, change) === 'whole',
       warning: edit.warning ?? masking.warning(namespace, change) ?? undefined,
     };
   };
-  const edited = new Set([...others, ...edits].map(editId));
+  const editedIds = new Set([...otherEdits, ...edits].map(editId));
   const effects = [...outcomes].flatMap(([namespace, outcome]) =>
     outcome.changes().flatMap((change) => {
       const { key, effect, before, after } = change;
       const isMoved =
-        keys.has(key) && effect === 'changed' && before?.namespace !== after?.namespace && !edited.has(editId({ namespace, key }));
-      return isMoved ? shown({ namespace, key, before: null, after: null }, change) : [];
+        keys.has(key) && effect === 'changed' && before?.namespace !== after?.namespace && !editedIds.has(editId({ namespace, key }));
+      return isMoved ? toShownEdit({ namespace, key, before: null, after: null }, change) : [];
     }),
   );
-  const sources = [...new Set([...others, ...edits].map(({ namespace }) => namespace))].filter(
+  const sources = [...new Set([...otherEdits, ...edits].map(({ namespace }) => namespace))].filter(
     (one) => policyOf(one)?.sharedWith !== undefined,
   );
   return {
-    edits: edits.map((edit) => shown(edit, outcomes.get(edit.namespace)?.at(edit.key))),
+    edits: edits.map((edit) => toShownEdit(edit, outcomes.get(edit.namespace)?.at(edit.key))),
     effects,
     outcomes,
     order: writeOrder<LinkedEntry>(layers, changes, sources),

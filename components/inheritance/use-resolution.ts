@@ -42,12 +42,12 @@ function consumersOf(policies: Policies, sources: ReadonlySet<string>): readonly
   return [...policies].flatMap(([path, { inherits }]) => (inherits?.some((source) => sources.has(source)) === true ? path : []));
 }
 
-function useResolved(loaded: Reads['loaded'], edits: readonly Edit[], others: readonly Edit[]): ResolvedEdits {
+function useResolvedEdits(loaded: Reads['loaded'], edits: readonly Edit[], otherEdits: readonly Edit[]): ResolvedEdits {
   const policies = usePolicies();
   return useMemo(() => {
     const links = new Map(loaded.map(({ namespace, data }) => [namespace, data.sources ?? []]));
-    return resolveEdits({ links, entries: loaded.flatMap(({ data }) => data.items) }, (path) => policies.get(path), edits, others);
-  }, [loaded, policies, edits, others]);
+    return resolveEdits({ links, entries: loaded.flatMap(({ data }) => data.items) }, (path) => policies.get(path), edits, otherEdits);
+  }, [loaded, policies, edits, otherEdits]);
 }
 
 /**
@@ -55,12 +55,12 @@ function useResolved(loaded: Reads['loaded'], edits: readonly Edit[], others: re
  *
  * @param enabled false if the present layers do not apply, as to a published request or the rename of a consumer
  */
-export function useResolution(edits: readonly Edit[], others = NO_EDITS, enabled = true): Resolution {
+export function useResolution(edits: readonly Edit[], otherEdits = NO_EDITS, enabled = true): Resolution {
   const { api } = useConsole();
   const policies = usePolicies();
   const mayRead = useMayRead();
   const sourcesOf = (namespace: string): readonly string[] => policies.get(namespace)?.inherits ?? [];
-  const edited = new Set((enabled ? [...others, ...edits] : []).map(({ namespace }) => namespace));
+  const edited = new Set((enabled ? [...otherEdits, ...edits] : []).map(({ namespace }) => namespace));
   const consumers = consumersOf(policies, edited);
   // What a consumer of one source gets is the diff of that source.
   const affected = consumers.filter((one) => sourcesOf(one).length > 1 && !edited.has(one) && mayRead(one));
@@ -73,18 +73,18 @@ export function useResolution(edits: readonly Edit[], others = NO_EDITS, enabled
     })),
     combine,
   });
-  const resolved = useResolved(loaded, edits, others);
+  const resolved = useResolvedEdits(loaded, edits, otherEdits);
   const [unmet] = resolved.order.unmet;
   const unread = isLoading ? [] : toLoad.filter((one) => !resolved.outcomes.has(one));
   const isUnordered = unmet !== undefined || unread.some((one) => edited.has(one) && consumers.includes(one));
-  const lacking = [...unread, ...affected.slice(EFFECTS_MAX)];
+  const unpreviewed = [...unread, ...affected.slice(EFFECTS_MAX)];
   return {
     ...resolved,
     isLoading,
     gap:
-      lacking.length === 0
+      unpreviewed.length === 0
         ? null
-        : `The inherited values of ${joinTruncated(lacking, NAMED_MAX)} are not previewed${failure === undefined ? '' : `: ${failure}`}`,
+        : `The inherited values of ${joinTruncated(unpreviewed, NAMED_MAX)} are not previewed${failure === undefined ? '' : `: ${failure}`}`,
     obstacle: isUnordered
       ? `${unmet?.key ?? 'A key'} could be absent in between. Save in two steps: first only the new keys, then the other changes.`
       : null,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { diagramOf, layoutDiagram, YOU } from './diagram.ts';
-import { type ReadOutcome, type Run, indexOf } from './run.ts';
+import { type ReadOutcome, type Run, logIndexOf } from './run.ts';
 
 const valueOutcome = (kind: 'new' | 'old', change: Partial<Extract<ReadOutcome, { kind: 'new' | 'old' }>> = {}): ReadOutcome => ({
   kind,
@@ -145,5 +145,5 @@ test('rows go down in order, columns lie side by side, and the wait lies between
 });
 
 test('the index is the last part of a version', () => {
-  expect([indexOf('5:42'), indexOf('payments=3:17')]).toEqual([42, 17]);
+  expect([logIndexOf('5:42'), logIndexOf('payments=3:17')]).toEqual([42, 17]);
 });

@@ -42,46 +42,46 @@ export function diagramOf(run: Run, columnsMax = 7): Diagram {
   const actors = [...new Set([plan.writeNode, leader ?? plan.writeNode, plan.readNode])];
   const others = [...run.observations.keys()].filter((node) => !actors.includes(node)).toSorted();
   const columns = [YOU, ...actors, ...others.slice(0, Math.max(0, columnsMax - 1 - actors.length))];
-  const lead = leader ?? plan.writeNode;
+  const leaderId = leader ?? plan.writeNode;
   const items: Item[] = [];
   const add = (item: Omit<Item, 'kind' | 'plusMinusMs' | 'tone'> & Partial<Item>): void => {
     items.push({ kind: item.from === item.to ? 'mark' : 'message', plusMinusMs: 0, tone: 'plain', ...item });
   };
 
   add({ from: YOU, to: plan.writeNode, atMs: write.sentMs, label: 'write' });
-  if (plan.writeNode !== lead) add({ from: plan.writeNode, to: lead, atMs: null, label: 'forwards it' });
-  const timed: Item[] = [];
+  if (plan.writeNode !== leaderId) add({ from: plan.writeNode, to: leaderId, atMs: null, label: 'forwards it' });
+  const timedItems: Item[] = [];
   const addTimed = (item: Omit<Item, 'kind' | 'tone' | 'atMs'> & { readonly atMs: number | null; readonly tone?: Tone }): void => {
-    if (item.atMs !== null) timed.push({ kind: item.from === item.to ? 'mark' : 'message', tone: 'plain', ...item });
+    if (item.atMs !== null) timedItems.push({ kind: item.from === item.to ? 'mark' : 'message', tone: 'plain', ...item });
   };
-  const leaderSteps = stepTimes.get(lead);
+  const leaderSteps = stepTimes.get(leaderId);
   if (leaderSteps !== undefined) {
     const { plusMinusMs } = leaderSteps;
-    addTimed({ from: lead, to: lead, atMs: leaderSteps.received, plusMinusMs, label: 'appends to log' });
-    addTimed({ from: lead, to: lead, atMs: leaderSteps.committed, plusMinusMs, label: 'committed', tone: 'good' });
+    addTimed({ from: leaderId, to: leaderId, atMs: leaderSteps.received, plusMinusMs, label: 'appends to log' });
+    addTimed({ from: leaderId, to: leaderId, atMs: leaderSteps.committed, plusMinusMs, label: 'committed', tone: 'good' });
   }
   for (const node of columns.slice(1)) {
     const steps = stepTimes.get(node);
     if (steps === undefined) continue;
     const { plusMinusMs } = steps;
-    if (node !== lead) addTimed({ from: lead, to: node, atMs: steps.received, plusMinusMs, label: 'replicates' });
+    if (node !== leaderId) addTimed({ from: leaderId, to: node, atMs: steps.received, plusMinusMs, label: 'replicates' });
     addTimed({ from: node, to: node, atMs: steps.durable, plusMinusMs, label: 'on disk' });
     addTimed({ from: node, to: node, atMs: steps.applied, plusMinusMs, label: 'applied', tone: 'good' });
   }
   addTimed({ from: plan.writeNode, to: YOU, atMs: write.respondedMs, plusMinusMs: 0, label: `saved at ${run.version}`, tone: 'good' });
   addTimed({ from: YOU, to: plan.readNode, atMs: read.sentMs, plusMinusMs: 0, label: readLabel(run) });
   addTimed({ from: plan.readNode, to: YOU, atMs: read.respondedMs, plusMinusMs: 0, ...responseOf(run) });
-  for (const item of timed.toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0))) items.push(item);
+  for (const item of timedItems.toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0))) items.push(item);
 
   // The time when this read-index request was sent is not measured. It follows immediately after the request that causes it.
-  if (plan.mode === 'linearizable' && plan.readNode !== lead) {
+  if (plan.mode === 'linearizable' && plan.readNode !== leaderId) {
     const readPosition = items.findIndex(
       (item) => item.from === YOU && item.to === plan.readNode && item.atMs === read.sentMs && item.label === readLabel(run),
     );
     items.splice(readPosition + 1, 0, {
       kind: 'message',
       from: plan.readNode,
-      to: lead,
+      to: leaderId,
       atMs: null,
       plusMinusMs: 0,
       label: 'what is committed?',
@@ -165,11 +165,11 @@ export function layoutDiagram({ columns, items, wait }: Diagram, width: number, 
   const xs = columns.map((id, at) => ({ id, x: timeWidth + (room * (at + 0.5)) / columns.length }));
   const xOf = (id: string): number => xs.find((column) => column.id === id)?.x ?? timeWidth;
   let y = TOP;
-  let before: number | null = null;
+  let previousMs: number | null = null;
   const rows = items.map((item): Row => {
-    const passed = item.atMs === null || before === null ? 0 : Math.max(0, item.atMs - before);
-    y += ROW + Math.min(GAP_MAX, 9 * Math.log2(1 + passed / 4));
-    before = item.atMs ?? before;
+    const elapsedMs = item.atMs === null || previousMs === null ? 0 : Math.max(0, item.atMs - previousMs);
+    y += ROW + Math.min(GAP_MAX, 9 * Math.log2(1 + elapsedMs / 4));
+    previousMs = item.atMs ?? previousMs;
     return { item, y, fromX: xOf(item.from), toX: xOf(item.to) };
   });
   return {
@@ -183,10 +183,10 @@ export function layoutDiagram({ columns, items, wait }: Diagram, width: number, 
 
 /** Returns the height of a moment between the rows whose times are known. */
 function yAt(rows: readonly Row[], atMs: number): number {
-  const known = rows.filter(({ item }) => item.atMs !== null);
-  const next = known.find(({ item }) => (item.atMs ?? 0) >= atMs);
-  if (next === undefined) return known.at(-1)?.y ?? TOP;
-  const before = known[known.indexOf(next) - 1];
+  const timedRows = rows.filter(({ item }) => item.atMs !== null);
+  const next = timedRows.find(({ item }) => (item.atMs ?? 0) >= atMs);
+  if (next === undefined) return timedRows.at(-1)?.y ?? TOP;
+  const before = timedRows[timedRows.indexOf(next) - 1];
   if (before === undefined || next.item.atMs === before.item.atMs) return next.y;
   const [from, to] = [before.item.atMs ?? 0, next.item.atMs ?? 0];
   return before.y + ((next.y - before.y) * (atMs - from)) / (to - from);

@@ -49,7 +49,7 @@ export function FaultTable({ faults }: { readonly faults: Faults }): ReactElemen
                     label={`Applying on ${node.id}`}
                     checked={!node.lab.holdApply}
                     disabled={busy}
-                    onChange={(runs) => faults.setPaused(node.id, !runs)}
+                    onChange={(isRunning) => faults.setPaused(node.id, !isRunning)}
                     warns={node.lab.holdApply}
                     stateText={node.lab.holdApply ? 'paused' : 'running'}
                   />
@@ -91,7 +91,7 @@ function ClockChoice({
   readonly offsetMs: number;
   readonly onClock: (node: string, offsetMs: number) => void;
 }): ReactElement {
-  const known = Object.hasOwn(CLOCK_LABELS, String(offsetMs));
+  const isPreset = Object.hasOwn(CLOCK_LABELS, String(offsetMs));
   return (
     <NativeSelect
       aria-label={`Clock of ${node}`}
@@ -104,7 +104,7 @@ function ClockChoice({
           {CLOCK_LABELS[offset]}
         </option>
       ))}
-      {known ? null : <option value={String(offsetMs)}>{formatNumber(Math.round(offsetMs / 1000))} s off</option>}
+      {isPreset ? null : <option value={String(offsetMs)}>{formatNumber(Math.round(offsetMs / 1000))} s off</option>}
     </NativeSelect>
   );
 }

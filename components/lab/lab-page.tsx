@@ -20,7 +20,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
 import { type ExperimentControls, useExperiment } from './use-experiment.ts';
 import { type Faults, useFaults } from './use-faults.ts';
-import { useMayAct } from '../shell/permissions.ts';
+import { useIsClusterAdmin } from '../shell/permissions.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 
 /** Maximum waiting time of a read. It is long enough to see what the read waits for, and to click the button that ends the wait. */
@@ -33,30 +33,30 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
   const { session } = useConsole();
   const { status } = useLive();
   const group = useLabGroup(status);
-  const mayInject = useMayAct() && lab;
+  const mayInject = useIsClusterAdmin() && lab;
   const nodes = planNodes(status, group);
-  const [chosen, setChosen] = useState<Plan | null>(null);
+  const [chosenPlan, setChosenPlan] = useState<Plan | null>(null);
   // By default, the experiment writes on the leader and reads on a follower.
-  const requested: Plan = chosen ?? {
+  const requestedPlan: Plan = chosenPlan ?? {
     writeNode: group?.leader ?? via,
     readNode: nodes.find(({ id }) => id !== (group?.leader ?? via))?.id ?? via,
     mode: 'read-your-writes',
     onTimeout: 'fail',
     waitMs: WAIT_MS,
   };
-  const plan: Plan = requested.readNode === via ? requested : { ...requested, onTimeout: 'fail' };
+  const plan: Plan = requestedPlan.readNode === via ? requestedPlan : { ...requestedPlan, onTimeout: 'fail' };
   const experiment = useExperiment(
     nodes.map(({ id }) => id),
     via,
     status,
   );
   const faults = useFaults(status, via, mayInject);
-  const refused = denialReason(session.role, session.scope, LAB_NAMESPACE);
+  const denial = denialReason(session.role, session.scope, LAB_NAMESPACE);
   const running = experiment.state.kind === 'writing' || experiment.state.kind === 'reading' || experiment.state.kind === 'looking';
-  const unreachable = [plan.writeNode, plan.readNode].find((id) => nodes.find((node) => node.id === id)?.reachable === false);
+  const downNode = [plan.writeNode, plan.readNode].find((id) => nodes.find((node) => node.id === id)?.reachable === false);
 
   usePageKeys((event) => {
-    if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey) || running || refused !== null) return;
+    if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey) || running || denial !== null) return;
     event.preventDefault();
     experiment.run(plan);
   });
@@ -64,9 +64,9 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
   return (
     <ConsolePage title="Cluster" lead="Write on one node, read on another right away, and see what happens.">
       <div className="flex flex-col gap-4">
-        {refused === null ? null : (
+        {denial === null ? null : (
           <Notice variant="info" title="You can look, but not run experiments">
-            {refused}
+            {denial}
           </Notice>
         )}
         <Panel title="The experiment">
@@ -74,14 +74,12 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
             plan={plan}
             nodes={nodes}
             running={running}
-            disabled={refused !== null}
+            disabled={denial !== null}
             via={via}
             warning={
-              refused === null && unreachable !== undefined
-                ? `${unreachable} cannot be reached right now, so the request would fail.`
-                : null
+              denial === null && downNode !== undefined ? `${downNode} cannot be reached right now, so the request would fail.` : null
             }
-            onChange={setChosen}
+            onChange={setChosenPlan}
             onRun={() => experiment.run(plan)}
           />
         </Panel>
@@ -98,8 +96,8 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
 /** Returns the group that contains the lab's namespace. */
 function useLabGroup(status: ClusterStatus | null): GroupStatus | undefined {
   const { api } = useConsole();
-  const several = status !== null && status.groups.length > 1;
-  const placement = useQuery({ ...placementQuery(api, LAB_NAMESPACE), enabled: several });
+  const isSharded = status !== null && status.groups.length > 1;
+  const placement = useQuery({ ...placementQuery(api, LAB_NAMESPACE), enabled: isSharded });
   if (status === null) return undefined;
   return status.groups.find(({ id }) => id === placement.data?.data.group) ?? firstGroup(status);
 }

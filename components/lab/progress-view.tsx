@@ -4,7 +4,7 @@ import { Hourglass } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { formatNumber } from '../ui/format.ts';
 import { useNow } from '../ui/time.tsx';
-import { indexOf } from './run.ts';
+import { logIndexOf } from './run.ts';
 
 export interface ProgressViewProps {
   readonly label: string;
@@ -23,20 +23,20 @@ const TICK_MS = 100;
 /** Progress of a run. If a read has to wait, it shows for what. */
 export function ProgressView({ label, wait = null, action }: ProgressViewProps): ReactElement {
   const nowMs = useNow(TICK_MS);
-  const sinceMs = wait === null ? 0 : Math.max(0, nowMs - wait.sinceMs);
-  const waits = wait !== null && sinceMs > WAIT_MS;
-  const required = wait === null ? 0 : indexOf(wait.version);
+  const elapsedMs = wait === null ? 0 : Math.max(0, nowMs - wait.sinceMs);
+  const isWaiting = wait !== null && elapsedMs > WAIT_MS;
+  const requiredIndex = wait === null ? 0 : logIndexOf(wait.version);
   const applied = wait?.appliedIndex ?? null;
   return (
     <div className="flex flex-col items-center gap-3 py-6 text-center">
       <output className="flex items-center gap-2 text-sm font-medium">
-        <Hourglass className={waits ? 'size-4 text-warn motion-safe:animate-pulse' : 'size-4 text-ink-faint'} aria-hidden />
-        {waits ? waitingText(wait.node, applied, required) : label}
+        <Hourglass className={isWaiting ? 'size-4 text-warn motion-safe:animate-pulse' : 'size-4 text-ink-faint'} aria-hidden />
+        {isWaiting ? waitingText(wait.node, applied, requiredIndex) : label}
       </output>
-      {waits ? (
+      {isWaiting ? (
         <>
           <p aria-live="off" className="tnum font-mono text-lg text-warn">
-            {(sinceMs / 1000).toFixed(1)} s
+            {(elapsedMs / 1000).toFixed(1)} s
           </p>
           {action}
         </>
@@ -45,8 +45,8 @@ export function ProgressView({ label, wait = null, action }: ProgressViewProps):
   );
 }
 
-function waitingText(node: string, applied: number | null, required: number): string {
+function waitingText(node: string, applied: number | null, requiredIndex: number): string {
   return applied === null
-    ? `${node} has not applied ${formatNumber(required)} yet, so the read waits`
-    : `${node} has applied ${formatNumber(applied)}, so the read waits for ${formatNumber(required)}`;
+    ? `${node} has not applied ${formatNumber(requiredIndex)} yet, so the read waits`
+    : `${node} has applied ${formatNumber(applied)}, so the read waits for ${formatNumber(requiredIndex)}`;
 }

@@ -21,7 +21,7 @@ export function ResultView({ run }: { readonly run: Run }): ReactElement {
   const { read, write, value, plan } = run;
   const { outcome } = read;
   const waited = outcome.kind === 'refused' ? null : outcome.waitedMs;
-  const silent = [...run.observations].filter(([, seen]) => seen.length === 0).map(([node]) => node);
+  const silentNodes = [...run.observations].filter(([, seen]) => seen.length === 0).map(([node]) => node);
   return (
     <div className="flex flex-col gap-4">
       <Notice variant={variants[outcome.kind]} live="polite" title={VERDICT_TITLES[outcome.kind]}>
@@ -55,7 +55,7 @@ export function ResultView({ run }: { readonly run: Run }): ReactElement {
         <ol aria-label="Step by step" className="mt-2 flex flex-col divide-y border-y">
           {diagramOf(run).items.map((item) => (
             <li key={`${item.from}/${item.to}/${item.label}`} className="flex flex-wrap gap-x-4 py-1">
-              <span className="tnum w-32 shrink-0 font-mono text-xs text-ink-faint">{momentOf(item)}</span>
+              <span className="tnum w-32 shrink-0 font-mono text-xs text-ink-faint">{timeText(item)}</span>
               <span>{describeItem(item)}</span>
             </li>
           ))}
@@ -65,9 +65,9 @@ export function ResultView({ run }: { readonly run: Run }): ReactElement {
         Your requests are timed by this browser (all go through {run.via}), and the steps of each node by that node. Nodes report durations,
         so their clocks are never compared. ± is the uncertainty of a node's times on your clock. “between” marks steps whose order is
         known, but not their time.{' '}
-        {silent.length === 0
+        {silentNodes.length === 0
           ? null
-          : `No timings from ${silent.join(', ')}: the node could not be reached, or no longer remembers the entry.`}
+          : `No timings from ${silentNodes.join(', ')}: the node could not be reached, or no longer remembers the entry.`}
       </p>
     </div>
   );
@@ -106,7 +106,7 @@ function explain({ plan, version, read: { outcome } }: Run): string {
   }
 }
 
-function momentOf({ atMs, plusMinusMs }: Item): string {
+function timeText({ atMs, plusMinusMs }: Item): string {
   if (atMs === null) return 'between';
   return plusMinusMs < 0.05 ? formatTime(atMs) : `${formatTime(atMs)} ${formatUncertainty(plusMinusMs)}`;
 }

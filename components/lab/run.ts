@@ -68,10 +68,10 @@ export function stepTimesOf(run: Run): ReadonlyMap<string, StepTimes> {
           applied: { notAfter: write.respondedMs },
         });
   if (leader !== null && leaderSteps !== null) stepTimes.set(leader, leaderSteps);
-  for (const [node, seen] of observations) {
+  for (const [node, reports] of observations) {
     if (node === leader) continue;
     const servedRead = run.read.outcome.kind === 'new' && run.read.outcome.node === node && node === plan.readNode;
-    const steps = estimateStepTimes(seen, {
+    const steps = estimateStepTimes(reports, {
       received: { notBefore: leaderSteps?.received ?? write.sentMs },
       committed: { notBefore: leaderSteps?.committed ?? write.sentMs },
       ...(servedRead ? { applied: { notAfter: read.respondedMs } } : {}),
@@ -82,7 +82,7 @@ export function stepTimesOf(run: Run): ReadonlyMap<string, StepTimes> {
 }
 
 /** Returns the version of the group that has answered, without the registry's part, which only says how the request was routed. */
-export function ownVersion(version: string): string {
+export function groupVersionOf(version: string): string {
   return version
     .split(',')
     .filter((element) => !element.startsWith(`${REGISTRY_GROUP}=`))
@@ -91,11 +91,11 @@ export function ownVersion(version: string): string {
 
 /** Returns the group in which an entry was written. */
 export function groupOf(version: string): string {
-  return parseToken(ownVersion(version))[0]?.group ?? DEFAULT_GROUP;
+  return parseToken(groupVersionOf(version))[0]?.group ?? DEFAULT_GROUP;
 }
 
 /** Returns the log index of a version. */
-export function indexOf(version: string): number {
-  const own = ownVersion(version);
-  return Number(own.slice(own.lastIndexOf(':') + 1));
+export function logIndexOf(version: string): number {
+  const groupVersion = groupVersionOf(version);
+  return Number(groupVersion.slice(groupVersion.lastIndexOf(':') + 1));
 }

@@ -43,22 +43,28 @@ export function estimateStepTimes(observations: readonly Observation[], bounds: 
     if (entry.term !== last.entry.term) return null;
     if (entry.receivedAgoMs !== null) narrow(sentMs - entry.receivedAgoMs, respondedMs - entry.receivedAgoMs);
   }
-  const after = (step: Step): number | null => {
+  const offsetOf = (step: Step): number | null => {
     const ago = agoOf(last.entry, step);
     return ago === null ? null : receivedAgo - ago;
   };
   for (const step of STEPS) {
-    const distance = after(step);
+    const distance = offsetOf(step);
     if (distance === null) continue;
     const { notBefore = Number.NEGATIVE_INFINITY, notAfter = Number.POSITIVE_INFINITY } = bounds[step] ?? {};
     narrow(notBefore - distance, notAfter - distance);
   }
   const received = (low + high) / 2;
-  const at = (step: Step): number | null => {
-    const distance = after(step);
+  const timeOf = (step: Step): number | null => {
+    const distance = offsetOf(step);
     return distance === null ? null : received + distance;
   };
-  return { received, durable: at('durable'), committed: at('committed'), applied: at('applied'), plusMinusMs: (high - low) / 2 };
+  return {
+    received,
+    durable: timeOf('durable'),
+    committed: timeOf('committed'),
+    applied: timeOf('applied'),
+    plusMinusMs: (high - low) / 2,
+  };
 }
 
 function agoOf(entry: EntrySteps, step: Step): number | null {

@@ -2,7 +2,7 @@
 
 import { useEffect, useMemo, useRef, useState } from 'react';
 import type { Observation } from './timing.ts';
-import { LAB_KEY, LAB_NAMESPACE, type Plan, type ReadOutcome, type Run, groupOf, indexOf, ownVersion } from './run.ts';
+import { LAB_KEY, LAB_NAMESPACE, type Plan, type ReadOutcome, type Run, groupOf, logIndexOf, groupVersionOf } from './run.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { ConfmanError, isConfmanError } from '../../lib/client/errors.ts';
@@ -64,7 +64,7 @@ export function useExperiment(nodes: readonly string[], via: string, status: Clu
     const read = await readBack(client, plan, value, written.token, nowMs);
     setState({ kind: 'looking', plan });
     const group = groupOf(written.version);
-    const observations = await pollNodes(client, nodes, { group, index: indexOf(written.version) }, nowMs);
+    const observations = await pollNodes(client, nodes, { group, index: logIndexOf(written.version) }, nowMs);
     setState({
       kind: 'done',
       run: {
@@ -73,7 +73,7 @@ export function useExperiment(nodes: readonly string[], via: string, status: Clu
         leader: latestStatus.current?.groups.find(({ id }) => id === group)?.leader ?? null,
         value,
         version: written.version,
-        index: indexOf(written.version),
+        index: logIndexOf(written.version),
         write: written.sent,
         read,
         observations,
@@ -95,15 +95,15 @@ export function useExperiment(nodes: readonly string[], via: string, status: Clu
   };
 }
 
-interface Written {
+interface WriteResult {
   readonly version: string;
   readonly token: string | null;
   readonly sent: { readonly sentMs: number; readonly respondedMs: number };
 }
 
-async function write(client: ConfmanClient, plan: Plan, value: string, nowMs: () => number): Promise<Written> {
+async function write(client: ConfmanClient, plan: Plan, value: string, nowMs: () => number): Promise<WriteResult> {
   const body = { value, type: 'text', message: 'Consistency lab' } as const;
-  const put = async (): Promise<Written> => {
+  const put = async (): Promise<WriteResult> => {
     const sentMs = nowMs();
     const { data, meta } = await client.config.put(LAB_NAMESPACE, LAB_KEY, body, { node: plan.writeNode });
     return { version: data.version, token: meta.token, sent: { sentMs, respondedMs: nowMs() } };
@@ -120,7 +120,7 @@ async function write(client: ConfmanClient, plan: Plan, value: string, nowMs: ()
 
 async function readBack(client: ConfmanClient, plan: Plan, value: string, token: string | null, nowMs: () => number): Promise<Run['read']> {
   const sentMs = nowMs();
-  const outcome = async (): Promise<ReadOutcome> => {
+  const readOutcome = async (): Promise<ReadOutcome> => {
     try {
       const { data, meta } = await client.config.get(LAB_NAMESPACE, LAB_KEY, {
         node: plan.readNode,
@@ -135,7 +135,7 @@ async function readBack(client: ConfmanClient, plan: Plan, value: string, token:
         kind: data.value === value ? 'new' : 'old',
         value: data.value,
         // This is the version of the state that was read, and not of the entry. It shows how far the node was.
-        version: ownVersion(meta.version ?? data.version),
+        version: groupVersionOf(meta.version ?? data.version),
         node: replica?.node ?? plan.readNode,
         role: replica?.role ?? '',
         waitedMs: replica?.waitedMs ?? null,
@@ -148,7 +148,7 @@ async function readBack(client: ConfmanClient, plan: Plan, value: string, token:
       return { kind: 'refused', code: error.code, message: error.message };
     }
   };
-  const found = await outcome();
+  const found = await readOutcome();
   return { sentMs, respondedMs: nowMs(), outcome: found };
 }
 
@@ -159,7 +159,7 @@ async function pollNodes(
   { group, index }: { readonly group: string; readonly index: number },
   nowMs: () => number,
 ): Promise<ReadonlyMap<string, readonly Observation[]>> {
-  const seen = await Promise.all(
+  const observationsByNode = await Promise.all(
     nodes.map(async (node): Promise<readonly [string, readonly Observation[]]> => {
       const observations: Observation[] = [];
       for (let at = 0; at < POLL_COUNT; at += 1) {
@@ -175,5 +175,5 @@ async function pollNodes(
       return [node, observations];
     }),
   );
-  return new Map(seen);
+  return new Map(observationsByNode);
 }

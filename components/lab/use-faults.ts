@@ -84,11 +84,11 @@ export function useFaults(status: ClusterStatus | null, via: string, enabled: bo
     onSettled: () => queries.invalidateQueries({ queryKey: keys.lab() }),
   });
 
-  const others = (id: string): readonly string[] => ids.filter((other) => other !== id);
+  const peersOf = (id: string): readonly string[] => ids.filter((other) => other !== id);
   const isIsolated = (id: string): boolean =>
-    dropsOf(id).length > 0 && dropsOf(id).length === others(id).length
+    dropsOf(id).length > 0 && dropsOf(id).length === peersOf(id).length
       ? true
-      : others(id).some((other) => other !== id && labOf(other) !== null && dropsOf(other).includes(id));
+      : peersOf(id).some((other) => other !== id && labOf(other) !== null && dropsOf(other).includes(id));
 
   return {
     nodes: ids.map((id) => ({ id, isLeader: leaders.includes(id), lab: labOf(id), isolated: isIsolated(id) })),
@@ -98,8 +98,8 @@ export function useFaults(status: ClusterStatus | null, via: string, enabled: bo
     setPaused: (node, holdApply) => mutation.mutate([{ node, change: { holdApply } }]),
     clock: (node, clockOffsetMs) => mutation.mutate([{ node, change: { clockOffsetMs } }]),
     setIsolated: (node, isolated) => {
-      if (node === via) return mutation.mutate([{ node, change: { dropPeers: isolated ? [...others(node)] : [] } }]);
-      const reachable = others(node).filter((other) => labOf(other) !== null);
+      if (node === via) return mutation.mutate([{ node, change: { dropPeers: isolated ? [...peersOf(node)] : [] } }]);
+      const reachable = peersOf(node).filter((other) => labOf(other) !== null);
       return mutation.mutate(
         reachable.map((other) => {
           const rest = dropsOf(other).filter((id) => id !== node);
@@ -110,7 +110,7 @@ export function useFaults(status: ClusterStatus | null, via: string, enabled: bo
     // The node that serves this page comes first, because the way to all others leads through it.
     reset: () =>
       mutation.mutate(
-        [via, ...others(via).toSorted((a, b) => Number(isIsolated(a)) - Number(isIsolated(b)))].map((node) => ({
+        [via, ...peersOf(via).toSorted((a, b) => Number(isIsolated(a)) - Number(isIsolated(b)))].map((node) => ({
           node,
           change: { holdApply: false, dropPeers: [], clockOffsetMs: 0 },
         })),

@@ -17,12 +17,12 @@ import { cx } from '../ui/cx.ts';
 /** Policies, by their paths. */
 export type Policies = ReadonlyMap<string, PolicyContent>;
 
-const none: Policies = new Map();
-const Context = createContext(none);
-const PolicyOf = createContext((namespace: string): PolicyInForce => policyInForce(namespace, () => undefined));
+const noPolicies: Policies = new Map();
+const Context = createContext(noPolicies);
+const ResolverContext = createContext((namespace: string): PolicyInForce => policyInForce(namespace, () => undefined));
 
 /** Resolves each namespace once, because every cell of a table asks for it. */
-function resolver(policies: Policies): (namespace: string) => PolicyInForce {
+function createPolicyResolver(policies: Policies): (namespace: string) => PolicyInForce {
   const cache = new Map<string, PolicyInForce>();
   return (namespace) => {
     const policy = cache.get(namespace) ?? policyInForce(namespace, (path) => policies.get(path));
@@ -33,10 +33,10 @@ function resolver(policies: Policies): (namespace: string) => PolicyInForce {
 
 /** Provides the policies of all paths to components that show or change parts of a namespace. */
 export function EnvironmentProvider({ policies, children }: { readonly policies: Policies; readonly children: ReactNode }): ReactElement {
-  const policyOf = useMemo(() => resolver(policies), [policies]);
+  const policyOf = useMemo(() => createPolicyResolver(policies), [policies]);
   return (
     <Context value={policies}>
-      <PolicyOf value={policyOf}>{children}</PolicyOf>
+      <ResolverContext value={policyOf}>{children}</ResolverContext>
     </Context>
   );
 }
@@ -52,7 +52,7 @@ export function useEnvironment(namespace: string): PolicyInForce {
 
 /** Like `useEnvironment`, for components that deal with several namespaces. */
 export function usePolicyOf(): (namespace: string) => PolicyInForce {
-  return useContext(PolicyOf);
+  return useContext(ResolverContext);
 }
 
 /** Returns the policies of all paths. */

@@ -2,15 +2,15 @@
 
 import { type ReactElement, useEffect, useMemo, useState } from 'react';
 import { secrecyOf } from '../../lib/contract/secrets.ts';
-import type { maskFields, Version } from '../../lib/values/mask-fields.ts';
+import type { maskFields, EntryVersion } from '../../lib/values/mask-fields.ts';
 import { DiffView } from '../ui/editor/diff-view.tsx';
 import { useMasks } from './secret-masking.tsx';
 
 export interface MaskedDiffProps {
   readonly namespace: string;
   readonly entryKey: string;
-  readonly before: Version;
-  readonly after: Version;
+  readonly before: EntryVersion;
+  readonly after: EntryVersion;
 }
 
 /** Diff of a masked document in which only the secret fields are hidden; nothing if its whole value is secret. */

@@ -17,13 +17,13 @@ interface RevealedSecrets {
   readonly show: (name: string) => void;
 }
 
-const nothing: ReadonlySet<string> = new Set();
-const Context = createContext<RevealedSecrets>({ names: nothing, show: () => undefined });
+const noNames: ReadonlySet<string> = new Set();
+const Context = createContext<RevealedSecrets>({ names: noNames, show: () => undefined });
 
 /** Remembers which secrets the user has revealed, until another page is opened. */
 export function SecretsProvider({ page, children }: { readonly page: string; readonly children: ReactNode }): ReactElement {
-  const [shown, setShown] = useState({ page, names: nothing });
-  const names = shown.page === page ? shown.names : nothing;
+  const [shown, setShown] = useState({ page, names: noNames });
+  const names = shown.page === page ? shown.names : noNames;
   const value = useMemo(() => ({ names, show: (name: string) => setShown({ page, names: new Set([...names, name]) }) }), [page, names]);
   return <Context value={value}>{children}</Context>;
 }
@@ -34,7 +34,7 @@ export interface ListedValue {
   readonly value?: string | undefined;
 }
 
-const Listed = createContext<ReadonlyMap<string, Masks>>(new Map());
+const MasksContext = createContext<ReadonlyMap<string, Masks>>(new Map());
 
 /** Makes its children mask also those values that contain a secret among `entries`. */
 export function SecretsAmong({
@@ -50,19 +50,19 @@ export function SecretsAmong({
   const masks = useMemo(() => {
     const byNamespace = groupBy(secrets, ({ namespace }) => namespace);
     return new Map(
-      Array.from(byNamespace, ([namespace, own]) => [
+      Array.from(byNamespace, ([namespace, values]) => [
         namespace,
-        { ...policyOf(namespace), containsSecret: secretFinder(own.map(({ value = '' }) => value)) },
+        { ...policyOf(namespace), containsSecret: secretFinder(values.map(({ value = '' }) => value)) },
       ]),
     );
   }, [policyOf, secrets]);
-  return <Listed value={masks}>{children}</Listed>;
+  return <MasksContext value={masks}>{children}</MasksContext>;
 }
 
 /** Returns what decides which values of a namespace are masked. */
 export function useMasks(namespace: string): Masks {
   const environment = useEnvironment(namespace);
-  return useContext(Listed).get(namespace) ?? environment;
+  return useContext(MasksContext).get(namespace) ?? environment;
 }
 
 export interface Masking {

@@ -1,5 +1,5 @@
 /** Rewords a message of the API about a policy, which names its JSON fields, with the labels of Settings. */
-export function inSettingsTerms(message: string): string {
+export function withSettingsLabels(message: string): string {
   return message
     .replace('add that to sharedWith', 'add it under “Shared with” in its Settings')
     .replace('remove inherits from its policy', 'clear “Inherits from” in its Settings')

@@ -17,9 +17,9 @@ const LABELS = {
   maxUnavailable: 'Maximum unavailable',
 } as const;
 
-type Name = keyof typeof LABELS;
+type FieldName = keyof typeof LABELS;
 /** A plan as it is typed. `maxUnavailable` is absent while the cluster is being upgraded. */
-export type PlanInput = Readonly<Record<Exclude<Name, 'maxUnavailable'>, string>> & { readonly maxUnavailable?: string | undefined };
+export type PlanInput = Readonly<Record<Exclude<FieldName, 'maxUnavailable'>, string>> & { readonly maxUnavailable?: string | undefined };
 
 export function planInputOf({ plan, coverage }: RolloutPreview): PlanInput {
   const maxUnavailable = coverage === undefined ? undefined : String(plan.maxUnavailable ?? MAX_UNAVAILABLE_DEFAULT);
@@ -29,11 +29,11 @@ export function planInputOf({ plan, coverage }: RolloutPreview): PlanInput {
 const isWithinHours = (text: string, hours: number): boolean => planMs(text.trim()) >= 1000 && planMs(text.trim()) <= hours * 3_600_000;
 
 /** The limits of the API, checked before a review creates its change request. */
-function validatePlan({ stages, bake, timeout, maxUnavailable = '1' }: PlanInput): Partial<Record<Name, string>> {
-  const errors: Partial<Record<Name, string>> = {};
+function validatePlan({ stages, bake, timeout, maxUnavailable = '1' }: PlanInput): Partial<Record<FieldName, string>> {
+  const errors: Partial<Record<FieldName, string>> = {};
   try {
-    const all = parseStages(stages);
-    if (all.length > 10 || all.at(-1) !== 100 || all.some((one, at) => one <= (all[at - 1] ?? 0)))
+    const percents = parseStages(stages);
+    if (percents.length > 10 || percents.at(-1) !== 100 || percents.some((one, at) => one <= (percents[at - 1] ?? 0)))
       errors.stages = 'Enter up to 10 rising percentages that end in 100%';
   } catch (error) {
     errors.stages = (error as Error).message;
@@ -65,7 +65,7 @@ const focusFirst = (fields: HTMLElement | null): void => fields?.querySelector('
 /** What a rollout would do to the connected instances. The fields of its plan are one click away. */
 export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanChoiceProps): ReactElement {
   const plan = input === null ? preview.plan : planOf(input);
-  const names = (Object.keys(LABELS) as Name[]).filter((name) => input?.[name] !== undefined);
+  const names = (Object.keys(LABELS) as FieldName[]).filter((name) => input?.[name] !== undefined);
   return (
     <>
       <RolloutCoverage preview={preview} />

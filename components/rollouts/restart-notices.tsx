@@ -8,7 +8,7 @@ import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
-import { useMay } from '../shell/permissions.ts';
+import { useHasRole } from '../shell/permissions.ts';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { Button } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
@@ -27,7 +27,7 @@ export function RestartNotices({ namespace, restarts }: RestartNoticesProps): Re
   const { holds, counts, unavailable = [] } = restarts;
   // Every restart makes an instance unavailable for a moment, which matters only if others wait for it.
   const isFailing = unavailable.some(({ state }) => state === 'failing');
-  const down = isFailing || counts.waiting > 0 ? unavailableLine(unavailable) : null;
+  const downText = isFailing || counts.waiting > 0 ? unavailableLine(unavailable) : null;
   const lines = (['fallback', 'held', 'waiting'] as const).flatMap((condition) => conditionLine(restarts, condition) ?? []);
   return (
     <section aria-label={`Restarts in ${namespace}`} className="flex flex-col gap-2 break-words empty:hidden">
@@ -51,7 +51,7 @@ export function RestartNotices({ namespace, restarts }: RestartNoticesProps): Re
           {lines.join('. ')}.
         </Notice>
       )}
-      {down === null ? null : <Notice variant={isFailing ? 'warn' : 'wait'} title={`${namespace}: ${down}`} />}
+      {downText === null ? null : <Notice variant={isFailing ? 'warn' : 'wait'} title={`${namespace}: ${downText}`} />}
       {restarts.sources?.map((source) => (
         <SourceNotice key={source.namespace} source={source} />
       ))}
@@ -82,13 +82,13 @@ function HoldNotice({
     onSuccess: async () => showAcknowledged(queries, keys.restarts(namespace)),
     onSettled: () => void queries.invalidateQueries({ queryKey: keys.readers(namespace) }),
   });
-  const release = (
+  const releaseButton = (
     <Button size="sm" aria-disabled={isPending} aria-label={`Release ${service}`} onClick={() => (isPending ? undefined : mutate())}>
       Release
     </Button>
   );
   return (
-    <Notice variant="bad" title={`${namespace}: ${status}`} actions={useMay('editor', namespace) ? release : undefined}>
+    <Notice variant="bad" title={`${namespace}: ${status}`} actions={useHasRole('editor', namespace) ? releaseButton : undefined}>
       Write a fix, or release the hold, so that another instance tries the same values.
       {isBlocked ? ' None does while too many instances are down (Maximum unavailable).' : null}
       <p role="alert" className="font-medium text-bad empty:hidden">

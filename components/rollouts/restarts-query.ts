@@ -5,8 +5,8 @@ import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
 
-export const BUSY_MS = 2000;
-const IDLE_MS = 10_000;
+export const BUSY_POLL_MS = 2000;
+const IDLE_POLL_MS = 10_000;
 
 export function isNotable(restarts: Restarts | undefined): restarts is Restarts {
   if (restarts === undefined) return false;
@@ -23,7 +23,7 @@ export function restartsQuery({ client }: ConsoleApi, namespace: string | undefi
   return {
     queryKey: keys.restarts(namespace),
     staleTime: 0,
-    refetchInterval: ({ state }) => (isNotable(state.data?.data) ? BUSY_MS : IDLE_MS),
+    refetchInterval: ({ state }) => (isNotable(state.data?.data) ? BUSY_POLL_MS : IDLE_POLL_MS),
     queryFn: async ({ signal }) => client.restarts.status({ namespace, signal }),
   };
 }

@@ -10,7 +10,7 @@ import { cx } from '../ui/cx.ts';
 const REASON_LABELS = { invalid: 'invalid value', exited: 'exited', 'command-failed': 'command failed', unhealthy: 'unhealthy' } as const;
 
 const TONES: Partial<Record<string, Tone>> = { applying: 'accent', accepted: 'ok', silent: 'bad', rejected: 'bad', 'timed out': 'bad' };
-const CURRENT = { running: 'bg-accent', paused: 'bg-warn-mark', published: 'bg-ok-mark', 'rolled-back': 'bg-line-strong' } as const;
+const STATE_COLOURS = { running: 'bg-accent', paused: 'bg-warn-mark', published: 'bg-ok-mark', 'rolled-back': 'bg-line-strong' } as const;
 
 /** A bar for each stage that adds an instance, which fills as they accept. */
 export function RolloutStages({ rollout }: { readonly rollout: Rollout }): ReactElement {
@@ -24,7 +24,7 @@ export function RolloutStages({ rollout }: { readonly rollout: Rollout }): React
           </span>
           <span aria-hidden className="h-2 overflow-hidden rounded-full bg-line">
             <span
-              className={cx('block h-full transition-[width]', stage === rollout.stage ? CURRENT[state] : 'bg-ok-mark')}
+              className={cx('block h-full transition-[width]', stage === rollout.stage ? STATE_COLOURS[state] : 'bg-ok-mark')}
               style={{ width: `${isActive(state) ? (100 * accepted) / Math.max(1, selected) : 100}%` }}
             />
           </span>
@@ -54,7 +54,7 @@ export function RolloutServices({ rollout }: { readonly rollout: Rollout }): Rea
 export function RolloutInstances({ rollout }: { readonly rollout: Rollout }): ReactElement {
   const { counts } = rollout;
   const instances = rollout.instances.map((one) => ({ ...one, status: instanceStatus(rollout, one) }));
-  const hidden = Object.values(counts).reduce((sum, count) => sum + count, 0) - instances.length;
+  const hiddenCount = Object.values(counts).reduce((sum, count) => sum + count, 0) - instances.length;
   return (
     <ul aria-label="Instances" className="divide-y border-t text-sm empty:hidden">
       {instances.map(({ id, name, caller, service, status, reason, failure }) => (
@@ -68,7 +68,7 @@ export function RolloutInstances({ rollout }: { readonly rollout: Rollout }): Re
           </Badge>
         </li>
       ))}
-      {hidden > 0 ? <li className="py-1.5 text-xs text-ink-soft">and {hidden} more</li> : null}
+      {hiddenCount > 0 ? <li className="py-1.5 text-xs text-ink-soft">and {hiddenCount} more</li> : null}
     </ul>
   );
 }

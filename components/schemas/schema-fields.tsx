@@ -28,9 +28,9 @@ export interface SchemaFieldsProps {
 
 /** The schemas of a policy, as forms for the common rules or as JSON. */
 export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFieldsProps): ReactElement {
-  const list = useId();
+  const datalistId = useId();
   const [isDeriving, setIsDeriving] = useState(false);
-  const replace = async (at: number, rule: RuleForm): Promise<void> => {
+  const replaceWithDerived = async (at: number, rule: RuleForm): Promise<void> => {
     setIsDeriving(true);
     const derived = await derive(rule);
     setIsDeriving(false);
@@ -38,7 +38,7 @@ export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFie
   };
   return (
     <fieldset disabled={isDeriving} className="flex min-w-0 flex-col gap-2">
-      <datalist id={list}>
+      <datalist id={datalistId}>
         {suggestions.map((key) => (
           <option key={key}>{key}</option>
         ))}
@@ -57,7 +57,7 @@ export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFie
               required
               aria-label="Key or pattern"
               placeholder="Key or pattern"
-              list={list}
+              list={datalistId}
               value={rule.keys}
               onChange={(event) => set({ keys: event.target.value })}
               className="w-44 font-mono"
@@ -85,7 +85,7 @@ export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFie
               variant="quiet"
               className="ml-auto"
               disabled={rule.keys === '' || rule.keys.includes('*')}
-              onClick={() => void replace(at, rule)}
+              onClick={() => void replaceWithDerived(at, rule)}
             >
               Derive from value
             </Button>

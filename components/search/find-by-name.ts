@@ -2,14 +2,14 @@ import { queryOptions } from '@tanstack/react-query';
 import type { Entry } from '../../lib/contract/model.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
-import { failuresOf } from '../shell/queries/retry.ts';
+import { failureCount } from '../shell/queries/retry.ts';
 
 const PAGE_SIZE = 200;
 const PAGES_MAX = 5;
 
 /** Splits typed text into words, in lower case. */
-export function wordsOf(typed: string): readonly string[] {
-  return typed
+export function wordsOf(searchText: string): readonly string[] {
+  return searchText
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
@@ -46,12 +46,12 @@ export function searchedWord(words: readonly string[], namespaces: readonly stri
  *
  * @param namespaces known namespaces, which help to choose the word to search for
  */
-export function findQuery(api: ConsoleApi, typed: string, namespaces: readonly string[], count: number) {
-  const words = wordsOf(typed);
+export function findQuery(api: ConsoleApi, searchText: string, namespaces: readonly string[], count: number) {
+  const words = wordsOf(searchText);
   return queryOptions({
-    queryKey: keys.find(typed, count),
+    queryKey: keys.find(searchText, count),
     queryFn: async ({ client, queryKey, signal }): Promise<readonly Entry[]> => {
-      const options = { ...api.options(failuresOf(client, queryKey)), values: false, limit: PAGE_SIZE, signal };
+      const options = { ...api.options(failureCount(client, queryKey)), values: false, limit: PAGE_SIZE, signal };
       const found: Entry[] = [];
       let cursor: string | undefined;
       for (let page = 0; page < PAGES_MAX; page += 1) {

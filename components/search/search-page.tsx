@@ -33,7 +33,7 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
   useFocusAtStart(field, query === '');
   const { list, queryKey, found, more, unfinished, resume } = useSearch(query, where);
   const state = readState(list, failure);
-  const read = list.data?.pages[0]?.meta;
+  const readMeta = list.data?.pages[0]?.meta;
 
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
@@ -100,7 +100,7 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
           )}
         </div>
       )}
-      <VersionLine read={read} namespaces={[]} />
+      <VersionLine read={readMeta} namespaces={[]} />
     </>
   );
 }

@@ -37,12 +37,12 @@ export function useSearch(query: string, where: SearchScope): Search {
   const count = found?.length ?? 0;
   // A page may be short or empty although there are more matches.
   const { hasNextPage, isFetching, isError, fetchNextPage } = list;
-  const last = list.data?.pages.at(-1)?.data;
+  const lastPage = list.data?.pages.at(-1)?.data;
   const isUnfinished = hasNextPage && !isError && count < targetCount;
-  const due = isUnfinished && !isCancelled && !isFetching ? last : undefined;
+  const pageToContinue = isUnfinished && !isCancelled && !isFetching ? lastPage : undefined;
   useEffect(() => {
-    if (due !== undefined) void fetchNextPage({ cancelRefetch: false });
-  }, [due, fetchNextPage]);
+    if (pageToContinue !== undefined) void fetchNextPage({ cancelRefetch: false });
+  }, [pageToContinue, fetchNextPage]);
   const toggle = (): void => {
     setCancelled(!isCancelled);
     void queries.cancelQueries({ queryKey: options.queryKey });
@@ -53,7 +53,7 @@ export function useSearch(query: string, where: SearchScope): Search {
     queryKey: options.queryKey,
     found,
     more: { load: hasNextPage && !isCancelled && !isError ? () => setTargetCount(count + SEARCH_PAGE) : null, isLoading: isUnfinished },
-    unfinished: isUnfinished ? { progress: last?.progress, isCancelled, onToggle: toggle } : null,
+    unfinished: isUnfinished ? { progress: lastPage?.progress, isCancelled, onToggle: toggle } : null,
     resume: () => setCancelled(false),
   };
 }

@@ -32,7 +32,7 @@ interface RuleProps {
 }
 
 /** Returns the paths above that require approval or a rollout. */
-export function requiredAbove({ path, name, drafts }: RuleProps): readonly string[] {
+export function ancestorsRequiring({ path, name, drafts }: RuleProps): readonly string[] {
   const requires = ({ review, rollout }: PolicyContent): boolean => (name === 'review' ? review !== undefined : rollout?.required === true);
   return inheritedRules(path, drafts.storedOf).flatMap(({ from, value }) => (requires(value) ? from : []));
 }
@@ -49,7 +49,7 @@ export function OwnRuleButton({ path, name, drafts }: RuleProps): ReactElement {
 
 function rowsOf(policy: PolicyContent): readonly (readonly [term: string, lines: readonly string[]])[] {
   const { review, rollout, schemas = [], restricted = [], secret = [], own = [] } = policy;
-  const shortened = (json: string): string => (json.length > SCHEMA_CHARS_MAX ? `${json.slice(0, SCHEMA_CHARS_MAX)}…` : json);
+  const shorten = (json: string): string => (json.length > SCHEMA_CHARS_MAX ? `${json.slice(0, SCHEMA_CHARS_MAX)}…` : json);
   const rows: readonly (readonly [string, readonly string[]])[] = [
     [
       'Approval',
@@ -61,7 +61,7 @@ function rowsOf(policy: PolicyContent): readonly (readonly [term: string, lines:
     ['Rollout', rollout === undefined ? [] : [rollout.required === true ? 'Required' : 'Default plan', planText(completePlan(rollout))]],
     ['Direct writes', rollout?.paceWrites === true ? ['Restart instances in batches'] : []],
     ['Deletions', policy.protected === true ? ['Have to be confirmed'] : []],
-    ['Schemas', schemas.map(({ keys, schema }) => `${keys}: ${shortened(JSON.stringify(schema))}`)],
+    ['Schemas', schemas.map(({ keys, schema }) => `${keys}: ${shorten(JSON.stringify(schema))}`)],
     ['Required keys', policy.required ?? []],
     ['Restricted keys', restricted],
     ['Secret keys', secret],

@@ -22,7 +22,7 @@ export type LabelRule = NonNullable<Policy['labels']>[number];
 export const ON = 'on';
 
 /** Splits at line breaks and commas. A key may contain a comma, so a line that is a stored item stays whole. */
-function listOf(typed: string, stored: readonly string[] = []): string[] | undefined {
+function parseList(typed: string, stored: readonly string[] = []): string[] | undefined {
   const all = typed
     .split('\n')
     .flatMap((line) => (stored.includes(line.trim()) ? [line] : line.split(',')))
@@ -31,11 +31,11 @@ function listOf(typed: string, stored: readonly string[] = []): string[] | undef
   return all.length === 0 ? undefined : [...new Set(all)];
 }
 
-function pathsOf(typed: string, path: string): string[] | undefined {
-  return listOf(typed)?.map((name) => (isWithin(name, path) ? name : `${path}/${name}`));
+function parsePaths(typed: string, path: string): string[] | undefined {
+  return parseList(typed)?.map((name) => (isWithin(name, path) ? name : `${path}/${name}`));
 }
 
-function wholeNumber(text: string): number {
+function parseWholeNumber(text: string): number {
   if (!/^\d{1,9}$/.test(text.trim())) throw new Error('Enter a whole number');
   return Number(text);
 }
@@ -45,7 +45,7 @@ function keyList(name: 'own' | 'secret' | 'restricted' | 'required' | 'inherits'
     label,
     pointer: `/${name}`,
     read: (policy) => policy[name]?.join('\n') ?? '',
-    write: (policy, text) => ({ ...policy, [name]: listOf(text, policy[name]) }),
+    write: (policy, text) => ({ ...policy, [name]: parseList(text, policy[name]) }),
   };
 }
 
@@ -78,12 +78,12 @@ function rolloutField<K extends keyof Rollout>(name: K, label: string, parse: (t
 function schemasOf(rules: readonly RuleForm[], { schemas: stored }: Policy): Policy['schemas'] {
   const schemas = rules.flatMap((rule, at) => {
     const schemaError = (text: string): Error => new Error(`Schema ${at + 1}: ${text}`);
-    const patterns = listOf(
+    const patterns = parseList(
       rule.keys,
       stored?.map(({ keys }) => keys),
     );
     if (patterns === undefined) throw schemaError('enter a key or pattern');
-    if (rule.kind === 'values' && listOf(rule.values) === undefined) throw schemaError('enter the allowed values');
+    if (rule.kind === 'values' && parseList(rule.values) === undefined) throw schemaError('enter the allowed values');
     const round = (text: string, toInteger: (bound: number) => number): number =>
       text === '' ? Number.NaN : rule.integer ? toInteger(Number(text)) : Number(text);
     if (rule.kind === 'range' && round(rule.minimum, Math.ceil) > round(rule.maximum, Math.floor))
@@ -105,10 +105,10 @@ export const FIELDS = {
     read: ({ review }) => (review === undefined ? '' : ON),
     write: (policy, text) => ({ ...policy, review: text === '' ? undefined : (policy.review ?? { approvals: 1 }) }),
   },
-  approvals: reviewField('approvals', 'Approvals', wholeNumber),
-  approvers: reviewField('approvers', 'Approvers', (text) => listOf(text)),
-  trusted: reviewField('trustedProposers', 'Trusted proposers', (text) => listOf(text)),
-  unreviewed: reviewField('except', 'Paths without approval', pathsOf),
+  approvals: reviewField('approvals', 'Approvals', parseWholeNumber),
+  approvers: reviewField('approvers', 'Approvers', (text) => parseList(text)),
+  trusted: reviewField('trustedProposers', 'Trusted proposers', (text) => parseList(text)),
+  unreviewed: reviewField('except', 'Paths without approval', parsePaths),
   emergency: {
     label: 'Administrators may publish in an emergency',
     pointer: '/emergency',
@@ -122,8 +122,8 @@ export const FIELDS = {
   bake: rolloutField('bake', 'Bake time per stage', String),
   timeout: rolloutField('timeout', 'Time to accept', String),
   maxUnavailable: rolloutField('maxUnavailable', 'Maximum unavailable per service', parseLimit),
-  maxSilent: rolloutField('maxSilent', 'Instances that may stop reporting (%)', (text) => wholeNumber(text.replace(/%$/, ''))),
-  minInstances: rolloutField('minInstances', 'Minimum instances', wholeNumber),
+  maxSilent: rolloutField('maxSilent', 'Instances that may stop reporting (%)', (text) => parseWholeNumber(text.replace(/%$/, ''))),
+  minInstances: rolloutField('minInstances', 'Minimum instances', parseWholeNumber),
   healthUrl: rolloutField('healthUrl', 'Health URL', String),
   schemas: {
     label: 'Schemas',
@@ -147,7 +147,7 @@ export const FIELDS = {
     label: 'Exempt paths',
     pointer: '/except',
     read: ({ except = [] }) => except.join(', '),
-    write: (policy, text, path) => ({ ...policy, except: pathsOf(text, path) }),
+    write: (policy, text, path) => ({ ...policy, except: parsePaths(text, path) }),
   },
   label: {
     label: 'Label',
@@ -189,7 +189,7 @@ export function fieldSummary(name: FieldName, text: string): string | null {
 /** Edited fields, each with the text that was stored when the user began to edit it. */
 export type PolicyDraft = Readonly<Partial<Record<FieldName, { readonly base: string; readonly text: string }>>>;
 
-export interface Merged {
+export interface MergeResult {
   readonly policy: Policy;
   /** Fields whose text differs from the stored one. */
   readonly changed: readonly FieldName[];
@@ -199,15 +199,15 @@ export interface Merged {
 }
 
 /** Plans are not merged, so a path's first rollout rule has to start from the plan that it inherits, or it would replace it by the built-in one. */
-export function withPlan(own: Policy, inherited: Rollout | undefined): Policy {
-  return own.rollout !== undefined || inherited === undefined
-    ? own
-    : { ...own, rollout: { ...inherited, required: undefined, paceWrites: undefined } };
+export function withInheritedPlan(ownPolicy: Policy, inheritedPlan: Rollout | undefined): Policy {
+  return ownPolicy.rollout !== undefined || inheritedPlan === undefined
+    ? ownPolicy
+    : { ...ownPolicy, rollout: { ...inheritedPlan, required: undefined, paceWrites: undefined } };
 }
 
-/** Applies a draft to the policy as it is stored now. @param inherited the rollout rule of the nearest path above */
-export function merge(own: Policy, draft: PolicyDraft, path: string, inherited?: Rollout): Merged {
-  const stored = withPlan(own, inherited);
+/** Applies a draft to the policy as it is stored now. @param inheritedPlan the rollout rule of the nearest path above */
+export function merge(ownPolicy: Policy, draft: PolicyDraft, path: string, inheritedPlan?: Rollout): MergeResult {
+  const stored = withInheritedPlan(ownPolicy, inheritedPlan);
   let policy = stored;
   const changed = FIELD_NAMES.filter((name) => draft[name] !== undefined && draft[name].text !== FIELDS[name].read(stored));
   const errors: Partial<Record<FieldName, string>> = {};
@@ -219,6 +219,6 @@ export function merge(own: Policy, draft: PolicyDraft, path: string, inherited?:
       errors[name] = (error as Error).message;
     }
   }
-  if (!changed.some((name) => FIELDS[name].pointer.startsWith('/rollout/'))) policy = { ...policy, rollout: own.rollout };
+  if (!changed.some((name) => FIELDS[name].pointer.startsWith('/rollout/'))) policy = { ...policy, rollout: ownPolicy.rollout };
   return { policy, changed, conflicts: changed.filter((name) => draft[name]?.base !== FIELDS[name].read(stored)), errors };
 }

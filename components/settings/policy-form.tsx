@@ -21,9 +21,9 @@ import type { PolicyDrafts } from './use-policy-drafts.ts';
 import type { Preview } from './use-policy-save.ts';
 import { useSchemaHelp } from './use-schema-help.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
-import { inSettingsTerms } from '../policies/settings-terms.ts';
+import { withSettingsLabels } from '../policies/settings-terms.ts';
 import { focusField, Section } from './section.tsx';
-import { OwnRuleButton, requiredAbove } from './inherited-rules.tsx';
+import { OwnRuleButton, ancestorsRequiring } from './inherited-rules.tsx';
 
 const HINTS: Partial<Record<FieldName, string>> = {
   approvers: 'Access rules, separated by commas. By default, all editors and administrators.',
@@ -46,19 +46,19 @@ const HINTS: Partial<Record<FieldName, string>> = {
   label: 'For example production. Shown wherever something is read or changed here.',
 };
 
-const LINKS = ['inherits', 'sharedWith'] as const;
+const LINK_FIELDS = ['inherits', 'sharedWith'] as const;
 const REVIEW_TEXTS = ['approvals', 'approvers', 'trusted', 'unreviewed'] as const;
 const PLAN_TEXTS = ['stages', 'bake', 'timeout', 'maxUnavailable', 'maxSilent', 'minInstances', 'healthUrl'] as const;
 const PLAN_CHECKS = ['requireHealthCheck', 'paceWrites'] as const;
 const KEY_LISTS = ['required', 'restricted', 'secret', 'own'] as const;
 const LINKED_MAX = 12;
-const PLAN = completePlan({});
+const DEFAULT_PLAN = completePlan({});
 const PLACEHOLDERS: Partial<Record<FieldName, string>> = {
-  stages: `${PLAN.stages.join('%, ')}%`,
-  bake: PLAN.bake,
-  timeout: PLAN.timeout,
+  stages: `${DEFAULT_PLAN.stages.join('%, ')}%`,
+  bake: DEFAULT_PLAN.bake,
+  timeout: DEFAULT_PLAN.timeout,
   maxUnavailable: MAX_UNAVAILABLE_DEFAULT,
-  maxSilent: String(PLAN.maxSilent),
+  maxSilent: String(DEFAULT_PLAN.maxSilent),
   minInstances: '1',
 };
 
@@ -83,7 +83,7 @@ function Matches({ preview, name }: ControlProps): ReactElement {
         .filter(({ field }) => `/${field.replace('.', '/')}` === FIELDS[name].pointer)
         .map((one) => (
           <span key={one.pattern} className={one.count === 0 ? 'text-warn' : 'text-ink-soft'}>
-            <span className="font-mono font-medium">{one.pattern}</span> matches {inSettingsTerms(countText(one, complete))}
+            <span className="font-mono font-medium">{one.pattern}</span> matches {withSettingsLabels(countText(one, complete))}
             {one.count === 0 ? null : `: ${namesText(one)}`}
           </span>
         ))}
@@ -106,19 +106,19 @@ function Text({ lines = false, ...props }: ControlProps & { readonly lines?: boo
 }
 
 function Check({ path, drafts, name, above = [] }: ControlProps & { readonly above?: readonly string[] }): ReactElement {
-  const bound = above.length > 0;
-  const hint = bound ? `Already required by ${above.map((from) => from || 'the cluster').join(' and ')}.` : HINTS[name];
+  const isInherited = above.length > 0;
+  const hint = isInherited ? `Already required by ${above.map((from) => from || 'the cluster').join(' and ')}.` : HINTS[name];
   return (
     <div className="col-span-full">
       <CheckField
-        disabled={bound}
-        checked={bound || drafts.textOf(path, name) === ON}
+        disabled={isInherited}
+        checked={isInherited || drafts.textOf(path, name) === ON}
         onChange={(on) => drafts.set(path, name, on ? ON : '')}
       >
         <span className="font-medium">{FIELDS[name].label}</span>
       </CheckField>
       {hint === undefined ? null : <p className="text-xs text-ink-faint">{hint}</p>}
-      {bound ? <OwnRuleButton path={path} name={name} drafts={drafts} /> : null}
+      {isInherited ? <OwnRuleButton path={path} name={name} drafts={drafts} /> : null}
     </div>
   );
 }
@@ -181,13 +181,13 @@ function SharedValues({ namespaces, ...props }: PolicyFormProps & { readonly nam
       onChange={(text) => drafts.set(namespace, name, text.replaceAll(', ', '\n'))}
     />
   );
-  const links = namespaces.flatMap((namespace) => LINKS.map((name) => [namespace, name] as const));
+  const links = namespaces.flatMap((namespace) => LINK_FIELDS.map((name) => [namespace, name] as const));
   return (
     <Section
       title="Shared values"
-      summary={LINKS.map((name) => fieldSummary(name, namespaces.flatMap((one) => drafts.textOf(one, name) || []).join('\n')))}
-      isEdited={drafts.edited.some(({ changed }) => LINKS.some((name) => changed.includes(name)))}
-      hasError={LINKS.some((name) => errorOf({ ...props, name }) !== null)}
+      summary={LINK_FIELDS.map((name) => fieldSummary(name, namespaces.flatMap((one) => drafts.textOf(one, name) || []).join('\n')))}
+      isEdited={drafts.edited.some(({ changed }) => LINK_FIELDS.some((name) => changed.includes(name)))}
+      hasError={LINK_FIELDS.some((name) => errorOf({ ...props, name }) !== null)}
     >
       <p ref={lead} className="col-span-full text-xs text-ink-soft">
         Inherit from up to four namespaces, such as shared/prod, separated by commas. Values set here take priority, then later namespaces.
@@ -200,7 +200,7 @@ function SharedValues({ namespaces, ...props }: PolicyFormProps & { readonly nam
 
 /** The switches for approval and rollouts of a path without environments, which has no grid. */
 export function RuleSwitches(props: PolicyFormProps): ReactElement {
-  const check = (name: FieldName): ReactElement => <Check {...props} name={name} above={requiredAbove({ ...props, name })} />;
+  const check = (name: FieldName): ReactElement => <Check {...props} name={name} above={ancestorsRequiring({ ...props, name })} />;
   return (
     <Panel>
       <div className="flex flex-wrap gap-x-16 gap-y-3">
@@ -220,16 +220,16 @@ export function PolicyForm({ environments, ...props }: PolicyFormProps & { reado
   const isNamespace = useNamespaceNames()?.includes(path) === true;
   const hasOwnLinks =
     isNamespace || environments.length === 0 || drafts.textOf(path, 'inherits') + drafts.textOf(path, 'sharedWith') !== '';
-  const stateOf = (...names: readonly FieldName[]) => ({
+  const sectionPropsOf = (...names: readonly FieldName[]) => ({
     summary: names.map((name) => fieldSummary(name, drafts.textOf(path, name))),
     isEdited: names.some((name) => drafts.textOf(path, name) !== drafts.storedText(path, name)),
     hasError: names.some((name) => errorOf({ ...props, name }) !== null),
   });
-  const setBelow = (rule: 'review' | 'rollout', what: string): ReactNode => {
-    const own = environments.filter((one) => drafts.policyOf(one)?.[rule] !== undefined);
-    return own.length === 0 ? null : (
+  const overrideHint = (rule: 'review' | 'rollout', what: string): ReactNode => {
+    const overridingPaths = environments.filter((one) => drafts.policyOf(one)?.[rule] !== undefined);
+    return overridingPaths.length === 0 ? null : (
       <p className="col-span-full text-xs text-ink-soft">
-        To change the {what} of {joinTruncated(own.map(leafOf), 10)}, choose the environment in the table above.
+        To change the {what} of {joinTruncated(overridingPaths.map(leafOf), 10)}, choose the environment in the table above.
       </p>
     );
   };
@@ -237,29 +237,29 @@ export function PolicyForm({ environments, ...props }: PolicyFormProps & { reado
   return (
     <Panel flush>
       <SharedValues {...props} namespaces={[...(hasOwnLinks ? [path] : []), ...environments.slice(0, LINKED_MAX)]} />
-      <Section title="Approvers" {...stateOf(...reviewTexts, 'emergency')}>
-        {setBelow('review', 'approvers') ??
+      <Section title="Approvers" {...sectionPropsOf(...reviewTexts, 'emergency')}>
+        {overrideHint('review', 'approvers') ??
           (reviewTexts.length > 0 ? null : (
             <p className="col-span-full text-xs text-ink-soft">Require approval above to choose approvers.</p>
           ))}
         {texts(reviewTexts)}
         {checks(['emergency'])}
       </Section>
-      <Section title="Rollout plan" {...stateOf(...PLAN_TEXTS, ...PLAN_CHECKS)}>
-        {setBelow('rollout', 'separate plan')}
+      <Section title="Rollout plan" {...sectionPropsOf(...PLAN_TEXTS, ...PLAN_CHECKS)}>
+        {overrideHint('rollout', 'separate plan')}
         {texts(PLAN_TEXTS)}
         {checks(PLAN_CHECKS)}
       </Section>
-      <Section title="Schemas" {...stateOf('schemas')}>
+      <Section title="Schemas" {...sectionPropsOf('schemas')}>
         <Schemas {...props} />
       </Section>
-      <Section title="Required and secret keys" {...stateOf(...KEY_LISTS)}>
+      <Section title="Required and secret keys" {...sectionPropsOf(...KEY_LISTS)}>
         <p className="col-span-full text-xs text-ink-soft">
           Separate patterns by lines or commas. * stands for any text without a slash, ** for any text.
         </p>
         {texts(KEY_LISTS, true)}
       </Section>
-      <Section title="Labels and protection" {...stateOf('label', 'colour', 'labels', 'protected', 'except')}>
+      <Section title="Labels and protection" {...sectionPropsOf('label', 'colour', 'labels', 'protected', 'except')}>
         {texts(['label'])}
         <Field label={FIELDS.colour.label}>
           {(control) => (

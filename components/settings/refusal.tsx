@@ -5,21 +5,21 @@ import type { ReactElement } from 'react';
 import { updatePolicy } from '../policies/policy-writes.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
-import { useMayIn } from '../shell/permissions.ts';
+import { useRoleCheck } from '../shell/permissions.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { Button } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
-import { inSettingsTerms } from '../policies/settings-terms.ts';
+import { withSettingsLabels } from '../policies/settings-terms.ts';
 import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 /** Why the policy of a path is refused. If a source has to change first, it offers that step. */
 export function Refusal({ path, message }: { readonly path: string; readonly message: string }): ReactElement {
   const { api } = useConsole();
-  const [queries, may] = [useQueryClient(), useMayIn()];
-  const [, unshared] = /^(\S+) is not shared with /.exec(message) ?? [];
+  const [queries, may] = [useQueryClient(), useRoleCheck()];
+  const [, unsharedSource] = /^(\S+) is not shared with /.exec(message) ?? [];
   const [, consumer, requirement, weakerSource] = /^(.+?) requires (.+), and its source (\S+) would not/.exec(message) ?? [];
   const share = useMutation({
     mutationFn: async (source: string) => {
@@ -29,29 +29,34 @@ export function Refusal({ path, message }: { readonly path: string; readonly mes
       await queries.invalidateQueries({ queryKey: keys.policyPreviews() });
     },
   });
-  if (unshared !== undefined) {
-    const administers = may('admin', unshared);
+  if (unsharedSource !== undefined) {
+    const isSourceAdmin = may('admin', unsharedSource);
     const action = (
       <Button
         size="sm"
         className="h-auto min-h-7 shrink whitespace-normal"
         disabled={share.isPending}
-        onClick={() => share.mutate(unshared)}
+        onClick={() => share.mutate(unsharedSource)}
       >
-        Share {unshared} with {path}
+        Share {unsharedSource} with {path}
       </Button>
     );
     return (
-      <Notice variant="bad" live="polite" title={`${unshared} is not shared with ${path}`} actions={administers ? action : undefined}>
+      <Notice
+        variant="bad"
+        live="polite"
+        title={`${unsharedSource} is not shared with ${path}`}
+        actions={isSourceAdmin ? action : undefined}
+      >
         {share.error?.message ??
-          (administers
+          (isSourceAdmin
             ? `Sharing takes effect at once. Once they are linked, readers of ${path} see its values.`
             : `Check the name, or ask its administrator to add ${path} under “Shared with” in its Settings.`)}
       </Notice>
     );
   }
   if (weakerSource === undefined)
-    return <Notice variant="bad" live="polite" title={inSettingsTerms(message.startsWith(path) ? message : `${path}: ${message}`)} />;
+    return <Notice variant="bad" live="polite" title={withSettingsLabels(message.startsWith(path) ? message : `${path}: ${message}`)} />;
   const step = `${requirement} in ${weakerSource}`;
   const title = isWithin(weakerSource, path) ? (
     `Also require ${step}`

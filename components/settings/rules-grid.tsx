@@ -14,7 +14,7 @@ import { Link } from '../ui/link.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { ON } from './policy-fields.ts';
 import type { PolicyDrafts } from './use-policy-drafts.ts';
-import { OwnRuleButton, requiredAbove } from './inherited-rules.tsx';
+import { OwnRuleButton, ancestorsRequiring } from './inherited-rules.tsx';
 
 const KEYS_SHOWN_MAX = 3;
 
@@ -96,9 +96,9 @@ type CellProps = GridProps & { readonly namespace: string; readonly column: Colu
 function exceptText({ path, column, drafts }: CellProps, source: string): string {
   const prefix = path === '' ? '' : `${path}/`;
   const { except = [], review } = drafts.policyOf(source) ?? {};
-  const named = column === 'Restricted keys' ? [] : [...except, ...((column === 'Approval' && review?.except) || [])];
-  const below = named.flatMap((one) => (one.startsWith(prefix) ? one.slice(prefix.length) : []));
-  return below.length === 0 ? '' : ` except ${joinTruncated(below, KEYS_SHOWN_MAX)}`;
+  const exemptPaths = column === 'Restricted keys' ? [] : [...except, ...((column === 'Approval' && review?.except) || [])];
+  const relativePaths = exemptPaths.flatMap((one) => (one.startsWith(prefix) ? one.slice(prefix.length) : []));
+  return relativePaths.length === 0 ? '' : ` except ${joinTruncated(relativePaths, KEYS_SHOWN_MAX)}`;
 }
 
 function RuleCell(props: CellProps): ReactElement {
@@ -107,7 +107,7 @@ function RuleCell(props: CellProps): ReactElement {
   const isUnsaved = JSON.stringify(rules) !== JSON.stringify(RULES[column](namespace, drafts.storedOf));
   const isSummary = namespace === path && rules.length > 0;
   const name = column === 'Approval' ? 'review' : column === 'Rollout' ? 'rollout' : null;
-  const isBound = isSummary && drafts.isLoaded && name !== null && requiredAbove({ ...props, name }).length > 0;
+  const isInherited = isSummary && drafts.isLoaded && name !== null && ancestorsRequiring({ ...props, name }).length > 0;
   return (
     <Td className="py-1.5">
       <div className="flex items-start gap-2 text-xs leading-6">
@@ -130,7 +130,7 @@ function RuleCell(props: CellProps): ReactElement {
               {isSummary ? exceptText(props, source) : null}
             </p>
           ))}
-          {isBound ? <OwnRuleButton {...props} name={name} /> : null}
+          {isInherited ? <OwnRuleButton {...props} name={name} /> : null}
           {isUnsaved ? <Badge tone="accent">Not saved</Badge> : null}
         </div>
       </div>
@@ -141,7 +141,12 @@ function RuleCell(props: CellProps): ReactElement {
 /** A rule that is inherited is switched at its source, except that the page's own approval rule can exempt an environment. */
 function toggleOf({ path, namespace, column, drafts }: CellProps): ReactNode {
   const { policyOf, set, isLoaded, storedText, textOf } = drafts;
-  const box = (label: string, sources: readonly string[], editable: readonly string[], onChange: (on: boolean) => void): ReactElement => (
+  const checkbox = (
+    label: string,
+    sources: readonly string[],
+    editable: readonly string[],
+    onChange: (on: boolean) => void,
+  ): ReactElement => (
     <input
       type="checkbox"
       aria-label={`${label} in ${namespace === path ? 'all environments' : leafOf(namespace)}`}
@@ -151,25 +156,27 @@ function toggleOf({ path, namespace, column, drafts }: CellProps): ReactNode {
       className="mt-1 size-4 shrink-0 accent-accent"
     />
   );
-  const own = (label: string, name: 'review' | 'rollout'): ReactElement =>
-    box(label, requiredAbove({ path, name, drafts }).concat(textOf(path, name) === ON ? path : []), [path], (on) =>
+  const ownRuleCheckbox = (label: string, name: 'review' | 'rollout'): ReactElement =>
+    checkbox(label, ancestorsRequiring({ path, name, drafts }).concat(textOf(path, name) === ON ? path : []), [path], (on) =>
       set(path, name, on ? ON : ''),
     );
   if (column === 'Rollout') {
-    if (namespace === path && isLoaded) return own('Rollout required', 'rollout');
+    if (namespace === path && isLoaded) return ownRuleCheckbox('Rollout required', 'rollout');
     const { requiredBy } = rolloutInForce(namespace, policyOf);
-    return box('Rollout required', requiredBy === null ? [] : [requiredBy], [namespace], (on) => set(namespace, 'rollout', on ? ON : ''));
+    return checkbox('Rollout required', requiredBy === null ? [] : [requiredBy], [namespace], (on) =>
+      set(namespace, 'rollout', on ? ON : ''),
+    );
   }
   if (column !== 'Approval') return null;
-  if (namespace === path && isLoaded) return own('Approval', 'review');
+  if (namespace === path && isLoaded) return ownRuleCheckbox('Approval', 'review');
   const sources = reviewInForce(namespace, policyOf).review.map(({ from }) => from);
-  const exempt = policyOf(path)?.review?.except ?? [];
-  return box('Approval', sources, [namespace, path], (on) => {
-    if (on && exempt.includes(namespace)) {
+  const exemptPaths = policyOf(path)?.review?.except ?? [];
+  return checkbox('Approval', sources, [namespace, path], (on) => {
+    if (on && exemptPaths.includes(namespace)) {
       set(namespace, 'review', storedText(namespace, 'review'));
-      return set(path, 'unreviewed', exempt.filter((one) => one !== namespace).join(', '));
+      return set(path, 'unreviewed', exemptPaths.filter((one) => one !== namespace).join(', '));
     }
     set(namespace, 'review', on ? ON : '');
-    if (!on && sources.includes(path)) set(path, 'unreviewed', [...exempt, namespace].join(', '));
+    if (!on && sources.includes(path)) set(path, 'unreviewed', [...exemptPaths, namespace].join(', '));
   });
 }

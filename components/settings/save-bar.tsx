@@ -23,11 +23,11 @@ function Conflict({
   readonly name: FieldName;
   readonly drafts: PolicyDrafts;
 }): ReactElement {
-  const theirs = drafts.storedText(path, name);
-  const shown = name === 'schemas' ? JSON.stringify(stored.schemas ?? []) : theirs;
+  const theirText = drafts.storedText(path, name);
+  const shownText = name === 'schemas' ? JSON.stringify(stored.schemas ?? []) : theirText;
   const actions = (
     <>
-      <Button size="sm" onClick={() => drafts.set(path, name, theirs)}>
+      <Button size="sm" onClick={() => drafts.set(path, name, theirText)}>
         Take theirs
       </Button>
       <Button size="sm" onClick={() => drafts.set(path, name, drafts.textOf(path, name), true)}>
@@ -37,7 +37,7 @@ function Conflict({
   );
   return (
     <Notice variant="warn" live="assertive" title={`Somebody else has also changed “${FIELDS[name].label}” in ${path}`} actions={actions}>
-      <span className="break-words">It is now: {shown.slice(0, TEXT_CHARS_MAX) || 'not set'}</span>
+      <span className="break-words">It is now: {shownText.slice(0, TEXT_CHARS_MAX) || 'not set'}</span>
     </Notice>
   );
 }

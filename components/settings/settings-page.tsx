@@ -6,7 +6,7 @@ import { useAddress } from '../shell/navigation/use-address.ts';
 import { environmentsOf } from '../../lib/changes/stages.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
-import { useMay } from '../shell/permissions.ts';
+import { useHasRole } from '../shell/permissions.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
@@ -54,11 +54,11 @@ function useNamesAt(path: string): readonly string[] {
 
 /** The rules in force in the environments of a path, and the path's own policy. */
 export function SettingsPage({ path }: { readonly path: string }): ReactElement {
-  const administers = useMay('admin', path);
-  const read = useQuery(policiesQuery(useConsole().api)).data?.meta;
+  const isAdmin = useHasRole('admin', path);
+  const readMeta = useQuery(policiesQuery(useConsole().api)).data?.meta;
   const names = useNamesAt(path);
   const environments = environmentsOf(path, names);
-  const drafts = usePolicyDrafts(path, administers);
+  const drafts = usePolicyDrafts(path, isAdmin);
   const saving = usePolicySave(drafts);
   useRestrictParameter(path, drafts);
   // The status strip reports a missing leader, and the read is retried.
@@ -69,7 +69,7 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
       <PathHeader path={path} current="Settings" environments={names.includes(path) ? undefined : environments} />
       <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4">
         <fieldset disabled={saving.isPending} className="mx-auto flex max-w-6xl min-w-0 flex-col gap-3">
-          {environments.length === 0 && administers ? (
+          {environments.length === 0 && isAdmin ? (
             drafts.isLoaded && <RuleSwitches {...form} />
           ) : (
             <Panel flush>
@@ -84,19 +84,17 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
           <InheritedRules rules={inheritedRules(path, drafts.storedOf)} />
           {error === null ? null : <Notice variant="bad" live="assertive" title={error.message} />}
           <p className="-mb-1.5 text-xs text-ink-soft">
-            {administers
-              ? `The following applies to ${path} and everything below it.`
-              : `Administrators of ${path} can change these rules.`}
+            {isAdmin ? `The following applies to ${path} and everything below it.` : `Administrators of ${path} can change these rules.`}
           </p>
           {drafts.isLoaded ? (
             <PolicyForm {...form} environments={environments} />
-          ) : administers && error === null ? (
+          ) : isAdmin && error === null ? (
             <output className="text-sm text-ink-soft">Waiting for the current policy from the leader. Unsaved changes are kept.</output>
           ) : null}
         </fieldset>
       </div>
       {drafts.edited.length === 0 ? null : <SaveBar drafts={drafts} saving={saving} />}
-      <VersionLine read={read} namespaces={[]} />
+      <VersionLine read={readMeta} namespaces={[]} />
     </>
   );
 }

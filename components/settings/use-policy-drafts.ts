@@ -8,10 +8,10 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
 import { LATEST } from '../shell/queries/console-api.ts';
 import { useStoredDraft } from '../shell/use-stored-draft.ts';
-import { type FieldName, FIELDS, type Merged, merge, ON, type PolicyDraft, withPlan } from './policy-fields.ts';
+import { type FieldName, FIELDS, type MergeResult, merge, ON, type PolicyDraft, withInheritedPlan } from './policy-fields.ts';
 
 /** A policy with unsaved changes. */
-export interface EditedPolicy extends Merged {
+export interface EditedPolicy extends MergeResult {
   readonly path: string;
   readonly stored: Policy;
   /** Revision of `stored`; null if the path has no policy. */
@@ -38,9 +38,9 @@ export interface PolicyDrafts {
 /** Unsaved changes to the policies of a path and of its environments. They follow concurrent changes, and survive a reload. */
 export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
   const { client } = useConsole().api;
-  const listed = usePolicies();
-  const [saved, change] = useStoredDraft<Readonly<Record<string, PolicyDraft>>>(`settings/${page}`);
-  const drafts = new Map(Object.entries(saved ?? {}));
+  const listedPolicies = usePolicies();
+  const [savedDrafts, updateDrafts] = useStoredDraft<Readonly<Record<string, PolicyDraft>>>(`settings/${page}`);
+  const drafts = new Map(Object.entries(savedDrafts ?? {}));
   const paths = enabled ? [...new Set([page, ...drafts.keys()])] : [];
   // The list omits what a policy says about namespaces that the user may not read, so it must not be the source of an edit.
   const reads = useQueries({
@@ -53,32 +53,33 @@ export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
   const ownPolicies = new Map(paths.map((path, at) => [path, reads[at]?.data]));
   const storedOf = (path: string): Policy => {
     const own = ownPolicies.get(path);
-    return own === undefined ? ((listed.get(path) as Policy | undefined) ?? {}) : (own?.policy ?? {});
+    return own === undefined ? ((listedPolicies.get(path) as Policy | undefined) ?? {}) : (own?.policy ?? {});
   };
   // An environment starts from the plan that the page is about to save.
-  const draftedOf = (path: string): Policy =>
+  const draftedPolicyOf = (path: string): Policy =>
     path === page ? merge(storedOf(page), drafts.get(page) ?? {}, page, planAbove(page)).policy : storedOf(path);
   const planAbove = (path: string): Policy['rollout'] =>
-    bindingPolicies(path, path === page ? storedOf : draftedOf).find(({ from, value }) => from !== path && value.rollout !== undefined)
-      ?.value.rollout;
-  const storedText = (path: string, name: FieldName): string => FIELDS[name].read(withPlan(storedOf(path), planAbove(path)));
+    bindingPolicies(path, path === page ? storedOf : draftedPolicyOf).find(
+      ({ from, value }) => from !== path && value.rollout !== undefined,
+    )?.value.rollout;
+  const storedText = (path: string, name: FieldName): string => FIELDS[name].read(withInheritedPlan(storedOf(path), planAbove(path)));
   const merged = paths.map((path): EditedPolicy => {
     const [own, stored] = [ownPolicies.get(path), storedOf(path)];
     return { ...merge(stored, drafts.get(path) ?? {}, path, planAbove(path)), path, stored, revision: own?.policy ? own.revision : null };
   });
   const update = (path: string, next: (draft: PolicyDraft) => PolicyDraft): void =>
-    change((all) => {
+    updateDrafts((all) => {
       const byPath = new Map(Object.entries(all ?? {}));
       byPath.set(path, next(byPath.get(path) ?? {}));
-      const left = [...byPath].filter(([, draft]) => Object.values(draft).some((field) => field !== undefined));
-      return left.length === 0 ? null : Object.fromEntries(left);
+      const remainingDrafts = [...byPath].filter(([, draft]) => Object.values(draft).some((field) => field !== undefined));
+      return remainingDrafts.length === 0 ? null : Object.fromEntries(remainingDrafts);
     });
   return {
     isLoaded: ownPolicies.get(page) !== undefined,
     isComplete: reads.every(({ data }) => data !== undefined),
     error: reads.find(({ error }) => error !== null)?.error ?? null,
     edited: merged.filter(({ changed }) => changed.length > 0),
-    policyOf: (path) => merged.find((one) => one.path === path)?.policy ?? listed.get(path),
+    policyOf: (path) => merged.find((one) => one.path === path)?.policy ?? listedPolicies.get(path),
     storedOf,
     storedText,
     textOf: (path, name) => drafts.get(path)?.[name]?.text ?? storedText(path, name),

@@ -14,7 +14,7 @@ import { pluralize } from '../ui/format.ts';
 import { toast } from '../ui/toast.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
 import { truncateList } from '../../lib/kernel/truncate.ts';
-import { inSettingsTerms } from '../policies/settings-terms.ts';
+import { withSettingsLabels } from '../policies/settings-terms.ts';
 
 /** Pause in typing before a dry run. */
 const DEBOUNCE_MS = 400;
@@ -47,7 +47,7 @@ function findingsOf({ edited, change }: Preview): readonly string[] {
   const findings = [
     ...weaker.map((what) => (/ (?:is shared with|is unlinked from|no longer gives) /.test(what) ? what : `Weaker: ${what}`)),
     ...warnings,
-  ].map(inSettingsTerms);
+  ].map(withSettingsLabels);
   if (approvers !== undefined && JSON.stringify(edited.policy.review) !== JSON.stringify(edited.stored.review))
     findings.push(`${pluralize(approvers, 'user', 'users')} could approve in ${edited.path}. The author of a request does not count`);
   if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
@@ -124,45 +124,52 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   const [reason, setReason] = useState('');
   const isEmergency = previews.some(({ change }) => change?.links?.emergency === true || change?.unlinked?.emergency === true);
   const emergency = isEmergency ? reason.trim() : undefined;
-  const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
+  const [typedNames, setTypedNames] = useState<ReadonlyMap<string, string>>(new Map());
   const confirmations = previews.flatMap(confirmationOf);
-  const isReady = isValid && emergency !== '' && confirmations.every(({ path }) => typed.get(path) === path);
+  const isReady = isValid && emergency !== '' && confirmations.every(({ path }) => typedNames.get(path) === path);
   const mutation = useMutation({
     mutationFn: async () => {
       // Entries and other policies may have changed since the preview. Counts alone do not matter: scans have a time limit.
-      const kindsOf = (some: readonly Preview[]): readonly string[] => [
-        ...some.flatMap(findingsOf).map((text) => text.replaceAll(/\d+/g, '')),
-        ...some.flatMap(valueChangesOf),
+      const kindsOf = (results: readonly Preview[]): readonly string[] => [
+        ...results.flatMap(findingsOf).map((text) => text.replaceAll(/\d+/g, '')),
+        ...results.flatMap(valueChangesOf),
       ];
-      const shown = new Set(kindsOf(previews));
-      const all = await queries.query({ ...dryRuns, staleTime: 0 });
+      const shownKinds = new Set(kindsOf(previews));
+      const latestPreviews = await queries.query({ ...dryRuns, staleTime: 0 });
       // The previews show every other error themselves.
-      for (const { error } of all) if (error !== undefined && lacksLeader(error)) throw error;
-      if (all.some(({ error }) => error !== undefined)) return;
-      if (!kindsOf(all).every((kind) => shown.has(kind))) return toast({ title: 'Not saved yet: check the new findings first' });
-      const lagging = new Set<string>();
-      const saved: string[] = [];
+      for (const { error } of latestPreviews) if (error !== undefined && lacksLeader(error)) throw error;
+      if (latestPreviews.some(({ error }) => error !== undefined)) return;
+      if (!kindsOf(latestPreviews).every((kind) => shownKinds.has(kind)))
+        return toast({ title: 'Not saved yet: check the new findings first' });
+      const laggingGroups = new Set<string>();
+      const savedPaths: string[] = [];
       // A rule that moves between paths is added before it is removed.
-      for (const { edited: one, change } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
-        const isNamed = confirmations.some(({ path }) => path === one.path);
-        const unlink = (isNamed && change?.unlinked !== undefined) || undefined;
+      for (const { edited: one, change } of latestPreviews.toSorted(
+        (a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0),
+      )) {
+        const isConfirmedByName = confirmations.some(({ path }) => path === one.path);
+        const unlink = (isConfirmedByName && change?.unlinked !== undefined) || undefined;
         const write = policies.put(one.path, one.policy, {
           ...conditionOf(one),
-          confirm: isNamed ? one.path : shown.size > 0,
+          confirm: isConfirmedByName ? one.path : shownKinds.size > 0,
           emergency,
           unlink,
         });
-        const { data: result } = await (saved.length === 0 ? write : afterSteps(`Saved: ${saved.join(', ')}. ${one.path}:`, write));
-        saved.push(one.path);
-        for (const group of result.pending) lagging.add(group);
+        const { data: result } = await (savedPaths.length === 0
+          ? write
+          : afterSteps(`Saved: ${savedPaths.join(', ')}. ${one.path}:`, write));
+        savedPaths.push(one.path);
+        for (const group of result.pending) laggingGroups.add(group);
         await showAcknowledged(queries, keys.policies());
         discard(one.path);
       }
       setReason('');
-      setTyped(new Map());
+      setTypedNames(new Map());
       void showAcknowledged(queries, keys.inherited());
       for (const queryKey of [keys.matrices(), keys.requests()]) void queries.invalidateQueries({ queryKey });
-      toast({ title: lagging.size === 0 ? 'Settings saved' : `Settings saved, but not in force yet in ${[...lagging].join(', ')}` });
+      toast({
+        title: laggingGroups.size === 0 ? 'Settings saved' : `Settings saved, but not in force yet in ${[...laggingGroups].join(', ')}`,
+      });
     },
     onError: () => void reload(),
   });
@@ -175,8 +182,8 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
     confirmations: confirmations.map(({ path, why }) => ({
       why,
       path,
-      typed: typed.get(path) ?? '',
-      set: (name) => setTyped(new Map(typed).set(path, name.trim())),
+      typed: typedNames.get(path) ?? '',
+      set: (name) => setTypedNames(new Map(typedNames).set(path, name.trim())),
     })),
     emergency: isEmergency ? { reason, set: setReason } : null,
     error: isConflict

@@ -56,17 +56,17 @@ export interface ChangeDialogProps {
 /** Dialog for a change of where namespaces are stored. It first shows what would move, and then makes the change. */
 export function ChangeDialog(props: ChangeDialogProps): ReactElement {
   const { title, children, request, onInvalid, plain = false, idle, done, danger = false, confirm, marks, onClose } = props;
-  const [typed, setTyped] = useState('');
+  const [typedName, setTypedName] = useState('');
   const plan = usePlan(props);
   const change = useChange(request, done, onClose);
   const isUnchanged = plan.error instanceof ConfmanError && plan.error.code === 'nothing-to-change';
   const isNoOp = idle !== undefined && (isUnchanged || plan.data?.moves.length === 0);
-  const ready = request !== null && (plain || (plan.data !== null && !isNoOp));
-  const canSubmit = ready && (confirm === undefined || typed.trim() === confirm.name);
-  const needsPlan = !ready && !isNoOp && (onInvalid !== null || plan.error !== null);
+  const isReady = request !== null && (plain || (plan.data !== null && !isNoOp));
+  const canSubmit = isReady && (confirm === undefined || typedName.trim() === confirm.name);
+  const needsPlan = !isReady && !isNoOp && (onInvalid !== null || plan.error !== null);
 
   const submit = (): void => {
-    if (ready) change.mutate();
+    if (isReady) change.mutate();
     else {
       change.reset();
       plan.show();
@@ -83,7 +83,7 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
       danger={danger && !needsPlan}
       disabled={!canSubmit && !needsPlan}
       pending={change.isPending}
-      error={change.error === null ? null : failureOf(change.error, false)}
+      error={change.error === null ? null : formErrorOf(change.error, false)}
       onSubmit={submit}
       onClose={onClose}
     >
@@ -91,7 +91,7 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
       <div aria-live="polite" className="empty:hidden">
         {isNoOp ? <Notice variant="info" title={idle} /> : <PlanPart plan={plan} marks={marks} />}
       </div>
-      {confirm === undefined || !ready ? null : <TypedName label={confirm.label} value={typed} onChange={setTyped} />}
+      {confirm === undefined || !isReady ? null : <TypedName label={confirm.label} value={typedName} onChange={setTypedName} />}
     </FormDialog>
   );
 }
@@ -135,7 +135,7 @@ function usePlan({ request, onInvalid, plain = false, epoch }: ChangeDialogProps
 
 function PlanPart({ plan, marks }: { readonly plan: PlanState; readonly marks: ReadonlyMap<string, Mark> }): ReactElement | null {
   if (plan.data !== null) return <PlanView plan={plan.data} marks={marks} />;
-  if (plan.error !== null) return <ErrorNotice error={failureOf(plan.error, true)} />;
+  if (plan.error !== null) return <ErrorNotice error={formErrorOf(plan.error, true)} />;
   if (!plan.loading) return null;
   return (
     <output aria-label="Calculating what would move" className="block">
@@ -162,17 +162,17 @@ function useChange(request: ShardRequest | null, done: string, onDone: () => voi
   });
 }
 
-function failureOf(error: Error, planning: boolean): FormError {
-  if (!planning && outcomeOf(error).kind === 'unknown')
+function formErrorOf(error: Error, isPlanning: boolean): FormError {
+  if (!isPlanning && outcomeOf(error).kind === 'unknown')
     return {
       variant: 'warn',
       title: 'No response in time',
       body: 'The change may have been made. It is safe to try again: it is never made twice.',
     };
   const problem = error instanceof ConfmanError ? error.problem : null;
-  return { title: problem?.title ?? (planning ? 'The plan could not be made' : 'Nothing was changed'), body: sentence(error.message) };
+  return { title: problem?.title ?? (isPlanning ? 'The plan could not be made' : 'Nothing was changed'), body: toSentence(error.message) };
 }
 
-function sentence(message: string): string {
+function toSentence(message: string): string {
   return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}.`;
 }

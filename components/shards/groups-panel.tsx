@@ -22,8 +22,8 @@ export interface GroupsPanelProps {
 
 /** All groups that have replicas: their leaders, their nodes, and how much is routed to them. */
 export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelProps): ReactElement {
-  const retired = registry.groups.filter(({ state }) => state === 'retired').map(({ id }) => id);
-  const retiring = registry.groups.some(({ state }) => state === 'retiring');
+  const retiredIds = registry.groups.filter(({ state }) => state === 'retired').map(({ id }) => id);
+  const isAnyRetiring = registry.groups.some(({ state }) => state === 'retiring');
   return (
     <Panel title="Groups" flush>
       <Table label="Raft groups" className="[&_tbody>tr:last-child>td]:border-b-0">
@@ -73,10 +73,10 @@ export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelPr
         </tbody>
       </Table>
 
-      {retiring || retired.length > 0 ? (
+      {isAnyRetiring || retiredIds.length > 0 ? (
         <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
-          {retiring ? 'No namespace uses this group any more. It will be removed once its history has been moved to default. ' : null}
-          {retired.length === 0 ? null : `Retired: ${retired.join(', ')}. Their names cannot be reused.`}
+          {isAnyRetiring ? 'No namespace uses this group any more. It will be removed once its history has been moved to default. ' : null}
+          {retiredIds.length === 0 ? null : `Retired: ${retiredIds.join(', ')}. Their names cannot be reused.`}
         </p>
       ) : null}
     </Panel>

@@ -13,7 +13,7 @@ import type { ShardAction } from './shard-dialog.tsx';
 import { GroupMark } from './group-mark.tsx';
 import { partitionsText } from './ranges.ts';
 
-const NOTHING: ReadonlySet<number> = new Set();
+const NO_PARTITIONS: ReadonlySet<number> = new Set();
 
 export interface MapPanelProps {
   readonly registry: Registry;
@@ -28,15 +28,15 @@ export interface MapPanelProps {
 
 /** The partitions as a map and as a list. Some of them can be selected and moved. */
 export function MapPanel({ registry, marks, found, onAction, moving }: MapPanelProps): ReactElement {
-  const [picked, setPicked] = useState(NOTHING);
+  const [picked, setPicked] = useState(NO_PARTITIONS);
   // After a change of the registry, no partition is selected.
   const [epoch, setEpoch] = useState(registry.epoch);
   if (epoch !== registry.epoch) {
     setEpoch(registry.epoch);
-    setPicked(NOTHING);
+    setPicked(NO_PARTITIONS);
   }
   const { partitions, groups } = registry;
-  const shown = groups.filter(({ state, partitions: own }) => state === 'active' || own > 0).map(({ id }) => id);
+  const shownGroups = groups.filter(({ state, partitions: count }) => state === 'active' || count > 0).map(({ id }) => id);
   return (
     <Panel
       title="Hash partitions"
@@ -47,7 +47,7 @@ export function MapPanel({ registry, marks, found, onAction, moving }: MapPanelP
               {picked.size === 0 ? null : `${pluralize(picked.size, 'partition', 'partitions')} selected`}
             </output>
             {picked.size === 0 ? null : (
-              <Button size="sm" variant="quiet" onClick={() => setPicked(NOTHING)}>
+              <Button size="sm" variant="quiet" onClick={() => setPicked(NO_PARTITIONS)}>
                 Clear
               </Button>
             )}
@@ -78,7 +78,7 @@ export function MapPanel({ registry, marks, found, onAction, moving }: MapPanelP
           picking={onAction === null ? null : { picked, onPick: setPicked }}
         />
         <MapLegend
-          groups={shown}
+          groups={shownGroups}
           partitions={partitions}
           marks={marks}
           onPickAll={
@@ -105,20 +105,20 @@ function MapLegend({ groups, partitions, marks, onPickAll }: MapLegendProps): Re
   return (
     <ul aria-label="Groups and their partitions" className="flex flex-col divide-y divide-line/60 text-sm">
       {groups.map((id) => {
-        const own = partitions.flatMap((group, partition) => (group === id ? [partition] : []));
+        const groupPartitions = partitions.flatMap((group, partition) => (group === id ? [partition] : []));
         return (
           <li key={id} className="flex items-start gap-2 py-2 first:pt-0">
             <GroupMark mark={marks.get(id)} />
             <div className="min-w-0 flex-1">
               <div className="flex min-h-5 flex-wrap items-baseline justify-between gap-x-3">
                 <span className="font-mono font-medium">{id}</span>
-                <span className="tnum text-xs text-ink-soft">{formatNumber(own.length)} of 256</span>
+                <span className="tnum text-xs text-ink-soft">{formatNumber(groupPartitions.length)} of 256</span>
               </div>
-              <p className="tnum line-clamp-3 text-xs break-words text-ink-faint" title={partitionsText(own)}>
-                {own.length === 0 ? 'none' : partitionsText(own)}
+              <p className="tnum line-clamp-3 text-xs break-words text-ink-faint" title={partitionsText(groupPartitions)}>
+                {groupPartitions.length === 0 ? 'none' : partitionsText(groupPartitions)}
               </p>
             </div>
-            {onPickAll === null || own.length === 0 ? null : (
+            {onPickAll === null || groupPartitions.length === 0 ? null : (
               <Button size="sm" variant="quiet" aria-label={`Select all partitions of ${id}`} onClick={() => onPickAll(id)}>
                 Select all
               </Button>

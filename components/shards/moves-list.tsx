@@ -9,7 +9,7 @@ import { Step } from '../ui/step.tsx';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
-import { stayRequest, activeMove, waitsFor } from './preconditions.ts';
+import { stayRequest, activeMove, waitReasonOf } from './preconditions.ts';
 import type { ShardAction } from './shard-dialog.tsx';
 
 const STEP_LABELS = {
@@ -61,12 +61,12 @@ function Note({
   readonly registry: Registry;
   readonly status: ClusterStatus | null;
 }): ReactElement {
-  const waits = waitsFor(move, registry, status);
+  const waitReason = waitReasonOf(move, registry, status);
   const lines = [
     ...(move.phase === 'voided' ? [`Nothing was moved. The data is still in ${move.from}. Try again, or leave it there.`] : []),
     ...(move.abort ? ['Cancelling.'] : []),
-    ...(waits === null ? [] : [waits]),
-    ...(move.step === null && waits === null ? ['One of the groups cannot be reached, so the progress is unknown.'] : []),
+    ...(waitReason === null ? [] : [waitReason]),
+    ...(move.step === null && waitReason === null ? ['One of the groups cannot be reached, so the progress is unknown.'] : []),
   ];
   return (
     <output aria-live="polite" className="block text-sm text-warn empty:hidden">
@@ -84,7 +84,7 @@ function Actions({
   readonly registry: Registry;
   readonly onAction: (action: ShardAction) => void;
 }): ReactElement {
-  const moving = activeMove(registry) !== null;
+  const isMoving = activeMove(registry) !== null;
   return (
     <div className="flex flex-wrap gap-1.5 pt-1 empty:hidden">
       {move.phase === 'announced' && !move.abort ? (
@@ -94,11 +94,11 @@ function Actions({
       ) : null}
       {move.phase === 'voided' ? (
         <>
-          <Button size="sm" disabled={moving} onClick={() => onAction({ kind: 'retry' })}>
+          <Button size="sm" disabled={isMoving} onClick={() => onAction({ kind: 'retry' })}>
             Try again
           </Button>
           {stayRequest(move, registry) === null ? null : (
-            <Button size="sm" disabled={moving} onClick={() => onAction({ kind: 'stay', move })}>
+            <Button size="sm" disabled={isMoving} onClick={() => onAction({ kind: 'stay', move })}>
               Keep it in {move.from}
             </Button>
           )}
@@ -108,13 +108,13 @@ function Actions({
   );
 }
 
-const order: readonly Exclude<MoveStep, 'voided'>[] = ['announced', 'copying', 'fenced', 'taken'];
+const STEP_ORDER: readonly Exclude<MoveStep, 'voided'>[] = ['announced', 'copying', 'fenced', 'taken'];
 
 function Progress({ move: { id, step, rows, bytes } }: { readonly move: ShardMove }): ReactElement {
-  const current = step === null || step === 'voided' ? -1 : order.indexOf(step);
+  const current = step === null || step === 'voided' ? -1 : STEP_ORDER.indexOf(step);
   return (
     <ol aria-label={`Progress of the move ${id}`} aria-live="polite" className="flex flex-col gap-1.5 text-sm">
-      {order.map((each, index) => {
+      {STEP_ORDER.map((each, index) => {
         // A move in this list has already been announced, so this step is always done.
         const state = current < 0 ? 'later' : index < current || each === 'announced' ? 'done' : index === current ? 'now' : 'later';
         return (

@@ -37,9 +37,9 @@ export function PlacementPanel({ namespace, marks }: PlacementPanelProps): React
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const typed = fieldText(new FormData(event.currentTarget), 'namespace');
-    const found = namespaceError(typed);
-    setError(found);
-    if (found === null) write(paths.shards(typed));
+    const validationError = namespaceError(typed);
+    setError(validationError);
+    if (validationError === null) write(paths.shards(typed));
   };
   return (
     <Panel title="Find a namespace">
@@ -90,7 +90,7 @@ function Placement({
   readonly marks: PlacementPanelProps['marks'];
 }): ReactElement {
   const { namespace, group, by, prefix, partition, move } = placement;
-  const why =
+  const explanation =
     by === 'prefix' && prefix !== null
       ? `It matches the route ${prefix}.`
       : by === 'move' && move !== null
@@ -104,7 +104,7 @@ function Placement({
       <Link href={paths.namespace(namespace)} className={buttonStyle({ size: 'sm', variant: 'quiet', className: 'ml-auto' })}>
         Open namespace
       </Link>
-      <p className="w-full text-ink-soft">{why}</p>
+      <p className="w-full text-ink-soft">{explanation}</p>
     </div>
   );
 }

@@ -28,8 +28,8 @@ export function activeMove({ moves }: Registry): ShardMove | null {
 export function retireBlocker({ id, state, partitions, routes }: ShardGroup, { moves }: Registry): string | null {
   if (id === FIRST_GROUP) return 'built in';
   if (state !== 'active') return GROUP_STATE_LABELS[state];
-  const moving = moves.filter(({ from, to }) => from === id || to === id).length;
-  return partitions + routes + moving === 0 ? null : inUseText(partitions, routes, moving);
+  const moveCount = moves.filter(({ from, to }) => from === id || to === id).length;
+  return partitions + routes + moveCount === 0 ? null : inUseText(partitions, routes, moveCount);
 }
 
 /**
@@ -44,15 +44,15 @@ export function movingPartitions({ moves }: Registry): ReadonlyMap<number, strin
 }
 
 /** Returns what a move waits for, as far as is known; null if it makes progress. */
-export function waitsFor(move: ShardMove, { moves }: Registry, status: ClusterStatus | null): string | null {
+export function waitReasonOf(move: ShardMove, { moves }: Registry, status: ClusterStatus | null): string | null {
   if (move.phase !== 'announced') return null;
-  const leaderless = (group: string): boolean => status?.groups.find(({ id }) => id === group)?.leader === null;
-  if (leaderless(FIRST_GROUP)) return 'Waiting for a leader of default, which coordinates the move.';
-  if (leaderless(move.from)) return `Waiting for a leader of ${move.from}, the source.`;
-  if (leaderless(move.to)) return `Waiting for a leader of ${move.to}, the target.`;
+  const isLeaderless = (group: string): boolean => status?.groups.find(({ id }) => id === group)?.leader === null;
+  if (isLeaderless(FIRST_GROUP)) return 'Waiting for a leader of default, which coordinates the move.';
+  if (isLeaderless(move.from)) return `Waiting for a leader of ${move.from}, the source.`;
+  if (isLeaderless(move.to)) return `Waiting for a leader of ${move.to}, the target.`;
   // Moves are carried out one after the other, in this order.
-  const before = moves.slice(0, moves.indexOf(move)).find(({ phase }) => phase === 'announced');
-  return move.step === 'announced' && before !== undefined ? `Waiting for ${before.id} to finish.` : null;
+  const earlierMove = moves.slice(0, moves.indexOf(move)).find(({ phase }) => phase === 'announced');
+  return move.step === 'announced' && earlierMove !== undefined ? `Waiting for ${earlierMove.id} to finish.` : null;
 }
 
 /** Returns the request that keeps the data of an undone move in its place; null if one request is not enough. */

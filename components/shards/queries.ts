@@ -3,7 +3,7 @@ import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
-import { failuresOf } from '../shell/queries/retry.ts';
+import { failureCount } from '../shell/queries/retry.ts';
 
 /** Interval between reads while a move is under way, in case the event stream is lost. */
 const BUSY_MS = 2_000;
@@ -40,7 +40,7 @@ export function moveTimesQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.moveTimes(),
     queryFn: async ({ client, queryKey, signal }): Promise<Readonly<Record<string, MoveTimes>>> => {
-      const options = { ...api.options(failuresOf(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
+      const options = { ...api.options(failureCount(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
       const pages = await Promise.all(ACTIONS.map((action) => api.client.audit({ ...options, action }).page()));
       return moveTimesOf(pages.flatMap(({ data }) => data.items));
     },

@@ -17,7 +17,7 @@ export function partitionsText(partitions: readonly number[]): string {
 }
 
 /** Parses partitions that the user has typed. Returns them, or the first part that is invalid. */
-export function partitionsOf(
+export function parsePartitions(
   typed: string,
 ): { readonly partitions: readonly number[]; readonly invalidPart: null } | { readonly partitions: null; readonly invalidPart: string } {
   const found = new Set<number>();
@@ -33,19 +33,19 @@ export function partitionsOf(
 /** Describes a range in words, with a line for each part. */
 export function rangeLines(range: readonly RangePart[]): readonly string[] {
   return range.map(({ prefix, except, partitions }) => {
-    const which = partitions === null ? null : partitionsText(partitions);
-    const what =
-      which === null
+    const listText = partitions === null ? null : partitionsText(partitions);
+    const description =
+      listText === null
         ? prefix === null
           ? 'everything'
           : `${prefix} and below`
         : prefix === null
           ? (partitions?.length ?? 0) === 1
-            ? `partition ${which}`
-            : `${partitions?.length ?? 0} partitions: ${which}`
-          : `${pluralize(partitions?.length ?? 0, 'partition', 'partitions')} (${which}) below ${prefix}`;
+            ? `partition ${listText}`
+            : `${partitions?.length ?? 0} partitions: ${listText}`
+          : `${pluralize(partitions?.length ?? 0, 'partition', 'partitions')} (${listText}) below ${prefix}`;
     // Routed prefixes never belong to a part without a prefix, so they are mentioned only if the part has one.
-    return except.length === 0 || prefix === null ? what : `${what}, except ${except.join(', ')}`;
+    return except.length === 0 || prefix === null ? description : `${description}, except ${except.join(', ')}`;
   });
 }
 

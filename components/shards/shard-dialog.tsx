@@ -3,7 +3,7 @@
 import { type ReactElement, useRef, useState } from 'react';
 import { pluralize } from '../ui/format.ts';
 import type { Mark } from './marks.ts';
-import { partitionsOf, partitionsText } from './ranges.ts';
+import { parsePartitions, partitionsText } from './ranges.ts';
 import { activeGroups, FIRST_GROUP, stayRequest } from './preconditions.ts';
 import { Field, NativeSelect, TextInput } from '../ui/field.tsx';
 import { namespaceError } from '../../lib/contract/names.ts';
@@ -31,7 +31,7 @@ export interface ShardDialogProps {
   readonly onClose: () => void;
 }
 
-const plain = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
+const IDENTIFIER_INPUT = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
 
 /** Dialog for any change. */
 export function ShardDialog(props: ShardDialogProps): ReactElement {
@@ -171,22 +171,23 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
   const [showErrors, setShowErrors] = useState(false);
   const name = id.trim();
   const members = nodes.filter((node) => !excluded.has(node));
-  const taken = registry.groups.some((group) => group.id === name);
+  const isNameTaken = registry.groups.some((group) => group.id === name);
   const errors = {
-    id: taken
+    id: isNameTaken
       ? `The name ${name} is taken, or belonged to a retired group`
       : isGroupId(name)
         ? null
         : 'Start with a lower-case letter, then use up to 31 characters from a-z, 0-9 and -',
     members: members.length === 0 ? 'Select at least one node' : null,
   };
-  const listed = excluded.size === 0 ? null : members;
+  const chosenMembers = excluded.size === 0 ? null : members;
   const request: ShardRequest | null =
     errors.id !== null || errors.members !== null
       ? null
       : {
-          id: `create ${name} ${listed?.join(',') ?? ''}`,
-          send: (shards, options) => shards.createGroup({ id: name, ...(listed === null ? {} : { members: listed }) }, options),
+          id: `create ${name} ${chosenMembers?.join(',') ?? ''}`,
+          send: (shards, options) =>
+            shards.createGroup({ id: name, ...(chosenMembers === null ? {} : { members: chosenMembers }) }, options),
         };
   return (
     <ChangeDialog
@@ -205,10 +206,17 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
       <Field
         label="Name"
         hint="Starts with a lower-case letter, followed by lower-case letters, digits and hyphens. It cannot be changed later."
-        error={showErrors || taken ? errors.id : null}
+        error={showErrors || isNameTaken ? errors.id : null}
       >
         {(control) => (
-          <TextInput {...control} {...plain} ref={field} value={id} maxLength={32} onChange={(event) => setId(event.target.value)} />
+          <TextInput
+            {...control}
+            {...IDENTIFIER_INPUT}
+            ref={field}
+            value={id}
+            maxLength={32}
+            onChange={(event) => setId(event.target.value)}
+          />
         )}
       </Field>
       <fieldset>
@@ -308,7 +316,7 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
           {(control) => (
             <TextInput
               {...control}
-              {...plain}
+              {...IDENTIFIER_INPUT}
               ref={field}
               value={typed}
               maxLength={700}
@@ -332,7 +340,7 @@ function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps
   const [typed, setTyped] = useState(partitionsText(picked));
   const [group, setGroup] = useState('');
   const [showErrors, setShowErrors] = useState(false);
-  const { partitions, invalidPart } = partitionsOf(typed);
+  const { partitions, invalidPart } = parsePartitions(typed);
   const isUnchanged = partitions !== null && partitions.length > 0 && partitions.every((each) => registry.partitions[each] === group);
   const errors = {
     which:
@@ -368,7 +376,9 @@ function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps
         hint="Numbers and ranges from 0 to 255, for example 0-15, 32."
         error={showErrors || invalidPart !== null ? errors.which : null}
       >
-        {(control) => <TextInput {...control} {...plain} ref={field} value={typed} onChange={(event) => setTyped(event.target.value)} />}
+        {(control) => (
+          <TextInput {...control} {...IDENTIFIER_INPUT} ref={field} value={typed} onChange={(event) => setTyped(event.target.value)} />
+        )}
       </Field>
       <GroupSelect registry={registry} value={group} error={showErrors || isUnchanged ? errors.group : null} onChange={setGroup} />
     </ChangeDialog>

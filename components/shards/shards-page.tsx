@@ -28,7 +28,7 @@ import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import type { ShardAction } from './shard-dialog.tsx';
 import { MapPanel } from './map-panel.tsx';
 import { PlacementPanel } from './placement-panel.tsx';
-import { useMayAct } from '../shell/permissions.ts';
+import { useIsClusterAdmin } from '../shell/permissions.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 
 const ShardDialog = lazyPart(async () => (await import('./shard-dialog.tsx')).ShardDialog);
@@ -40,7 +40,7 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
   const { api, session } = useConsole();
   const { status } = useLive();
   const { query: address } = useAddress();
-  const mayAct = useMayAct();
+  const mayAct = useIsClusterAdmin();
   const [action, setAction] = useState<ShardAction | null>(null);
   const options = registryQuery(api);
   const read = useQuery({ ...options, enabled: session.scope === null });
@@ -123,11 +123,11 @@ function Content({ registry, isSingleGroup, marks, namespace, mayAct, onAction }
   const { status } = useLive();
   const times = useQuery(moveTimesQuery(api));
   const placement = useQuery({ ...placementQuery(api, namespace ?? ''), enabled: namespace !== null });
-  const moving = activeMove(registry) !== null;
-  const found = namespace !== null && placement.data?.data.by !== 'prefix' ? (placement.data?.data.partition ?? null) : null;
+  const isMoving = activeMove(registry) !== null;
+  const foundPartition = namespace !== null && placement.data?.data.by !== 'prefix' ? (placement.data?.data.partition ?? null) : null;
   return (
     <>
-      {mayAct && !moving ? null : (
+      {mayAct && !isMoving ? null : (
         <p className="text-sm text-ink-soft">
           {mayAct
             ? 'Data is being moved. Wait until that has finished, or cancel it, before you make another change.'
@@ -149,8 +149,8 @@ function Content({ registry, isSingleGroup, marks, namespace, mayAct, onAction }
       <PlacementPanel namespace={namespace} marks={marks} />
       {isSingleGroup ? null : (
         <>
-          <MapPanel registry={registry} marks={marks} found={found} onAction={mayAct ? onAction : null} moving={moving} />
-          <RoutesPanel registry={registry} marks={marks} moving={moving} onAction={mayAct ? onAction : null} />
+          <MapPanel registry={registry} marks={marks} found={foundPartition} onAction={mayAct ? onAction : null} moving={isMoving} />
+          <RoutesPanel registry={registry} marks={marks} moving={isMoving} onAction={mayAct ? onAction : null} />
         </>
       )}
       {registry.ledger.length === 0 ? null : (

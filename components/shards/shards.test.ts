@@ -4,8 +4,8 @@ import type { Registry, ShardMove } from '../../lib/contract/schemas/shards.ts';
 import { moveTimesOf } from './queries.ts';
 import { statusOf } from '../shell/testing/status-fixture.ts';
 import { marksOf } from './marks.ts';
-import { partitionsOf, partitionsText, rangeLines } from './ranges.ts';
-import { movingPartitions, hasSingleGroup, stayRequest, activeMove, waitsFor, retireBlocker } from './preconditions.ts';
+import { parsePartitions, partitionsText, rangeLines } from './ranges.ts';
+import { movingPartitions, hasSingleGroup, stayRequest, activeMove, waitReasonOf, retireBlocker } from './preconditions.ts';
 
 function move(more: Partial<ShardMove> = {}): ShardMove {
   return {
@@ -43,14 +43,17 @@ describe('partitions as text', () => {
   test('round-trip through formatting and parsing', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 0, max: 255 })), (partitions) => {
-        expect(partitionsOf(partitionsText(partitions))).toEqual({ partitions: partitions.toSorted((a, b) => a - b), invalidPart: null });
+        expect(parsePartitions(partitionsText(partitions))).toEqual({
+          partitions: partitions.toSorted((a, b) => a - b),
+          invalidPart: null,
+        });
       }),
     );
   });
 
   test('report the part that is invalid', () => {
-    expect(partitionsOf('0-3, 32 7')).toEqual({ partitions: [0, 1, 2, 3, 7, 32], invalidPart: null });
-    expect(['256', '5-2', 'x', '1-', '-1'].map((typed) => partitionsOf(typed).invalidPart)).toEqual(['256', '5-2', 'x', '1-', '-1']);
+    expect(parsePartitions('0-3, 32 7')).toEqual({ partitions: [0, 1, 2, 3, 7, 32], invalidPart: null });
+    expect(['256', '5-2', 'x', '1-', '-1'].map((typed) => parsePartitions(typed).invalidPart)).toEqual(['256', '5-2', 'x', '1-', '-1']);
   });
 
   test('are described together with prefixes in a range', () => {
@@ -108,10 +111,10 @@ test('a move reports what it waits for', () => {
   if (first === undefined) throw new Error('there is a group');
   const stopped = { ...status, groups: [first, { ...first, id: 'g1', leader: null }] };
   const moves = [move(), move({ id: 'm3-2', step: 'announced' })];
-  expect(waitsFor(move(), registry({ moves: [move()] }), status)).toBeNull();
-  expect(waitsFor(move(), registry({ moves: [move()] }), stopped)).toContain('a leader of g1');
-  expect(waitsFor(move(), registry(), { ...status, groups: [{ ...first, leader: null }] })).toContain('a leader of default');
-  expect(moves.map((one) => waitsFor(one, registry({ moves }), status))).toEqual([null, 'Waiting for m3-1 to finish.']);
+  expect(waitReasonOf(move(), registry({ moves: [move()] }), status)).toBeNull();
+  expect(waitReasonOf(move(), registry({ moves: [move()] }), stopped)).toContain('a leader of g1');
+  expect(waitReasonOf(move(), registry(), { ...status, groups: [{ ...first, leader: null }] })).toContain('a leader of default');
+  expect(moves.map((one) => waitReasonOf(one, registry({ moves }), status))).toEqual([null, 'Waiting for m3-1 to finish.']);
 });
 
 test('derives from the audit when a move was done and for how long its range was fenced', () => {

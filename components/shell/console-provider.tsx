@@ -22,7 +22,7 @@ const WAIT_MS = 1500;
 /** Maximum waiting time of a linearizable read, which needs a response from a quorum. */
 const QUORUM_WAIT_MS = 5000;
 
-export type Dropped = Extract<Notice, { type: 'version-dropped' }>;
+export type DroppedVersion = Extract<Notice, { type: 'version-dropped' }>;
 
 export interface Console {
   readonly clusterId: string;
@@ -36,10 +36,10 @@ export interface Console {
   readonly choice: ReadingChoice;
   readonly setChoice: (choice: ReadingChoice) => void;
   /** Versions that this cluster has refused. The user has not been notified yet. */
-  readonly dropped: readonly Dropped[];
+  readonly dropped: readonly DroppedVersion[];
   readonly dismissDropped: () => void;
   /** Adds versions that the server's render has dropped. */
-  readonly addDropped: (dropped: readonly Dropped[]) => void;
+  readonly addDropped: (dropped: readonly DroppedVersion[]) => void;
 }
 
 const Context = createContext<Console | null>(null);
@@ -69,7 +69,7 @@ export function ConsoleProvider({
   children,
 }: ConsoleProviderProps): ReactElement {
   const queries = useQueryClient();
-  const [dropped, setDropped] = useState<readonly Dropped[]>([]);
+  const [dropped, setDropped] = useState<readonly DroppedVersion[]>([]);
   const [choice, setChoice] = useState(initialChoice);
   const latestChoice = useRef(choice);
   const [hasEnded, setEnded] = useState(false);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { currentAddress, namespaceOfPath, paths, safeNext } from './paths.ts';
+import { legacyRedirectTarget, namespaceOfPath, paths, safeNext } from './paths.ts';
 
 const odd = ['100%', 'db/url', 'a b&c=d#e?f', '%2F', 'ключ', 'back\\slash;', '+1'];
 
@@ -27,7 +27,7 @@ describe('addresses', () => {
     ['/ns/shop/entry/100%', '/entry/shop?key=100%25'],
     ['/ns/', '/'],
   ])('of the first version are redirected: %s', (old, now) => {
-    expect(currentAddress(old)).toBe(now);
+    expect(legacyRedirectTarget(old)).toBe(now);
   });
 
   test('lead to no other site', () => {

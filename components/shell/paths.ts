@@ -84,7 +84,7 @@ export function namespaceOfPath(path: string): string | null {
  *
  * @param address path and query, exactly as requested
  */
-export function currentAddress(address: string): string {
+export function legacyRedirectTarget(address: string): string {
   const { pathname, searchParams } = new URL(address, 'http://localhost');
   const [namespace = '', view, key, part] = pathname.split('/').slice(2).map(decoded);
   const numberOf = (name: string): number | undefined => {

@@ -3,20 +3,20 @@
 import { ROLES, type Role } from '../../lib/contract/model.ts';
 import { covers } from '../../lib/contract/scope.ts';
 import { useConsole } from './console-provider.tsx';
-import { administers } from './administers.ts';
+import { isClusterAdmin } from './administers.ts';
 
 /** Returns whether the user has a role, or a higher one, in a namespace. */
-export function useMay(role: Exclude<Role, 'viewer'>, namespace: string): boolean {
-  return useMayIn()(role, namespace);
+export function useHasRole(role: Exclude<Role, 'viewer'>, namespace: string): boolean {
+  return useRoleCheck()(role, namespace);
 }
 
-/** Like `useMay`, for components that deal with several namespaces. */
-export function useMayIn(): (role: Exclude<Role, 'viewer'>, namespace: string) => boolean {
+/** Like `useHasRole`, for components that deal with several namespaces. */
+export function useRoleCheck(): (role: Exclude<Role, 'viewer'>, namespace: string) => boolean {
   const { grants } = useConsole().session;
   return (role, namespace) => grants.some((grant) => ROLES.indexOf(grant.role) >= ROLES.indexOf(role) && covers(grant.scope, namespace));
 }
 
 /** Returns whether the user may act on the cluster. Only administrators whose access is not limited to some namespaces may do so. */
-export function useMayAct(): boolean {
-  return administers(useConsole().session);
+export function useIsClusterAdmin(): boolean {
+  return isClusterAdmin(useConsole().session);
 }

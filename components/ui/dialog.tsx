@@ -49,24 +49,24 @@ export function Dialog({
   const nested = useContext(NestedDialogContext);
   const onOpen = nested?.onOpen;
   useEffect(() => (open ? onOpen?.() : undefined), [open, onOpen]);
-  const [typed, setTyped] = useState(false);
+  const [hasInput, setHasInput] = useState(false);
   const [confirming, setConfirming] = useState(false);
-  const isGuarded = open && losesInput && typed;
-  useLeaveGuard(isGuarded || (open && keepsInput && typed), () => (isGuarded ? setConfirming(true) : onOpenChange(false)));
+  const isGuarded = open && losesInput && hasInput;
+  useLeaveGuard(isGuarded || (open && keepsInput && hasInput), () => (isGuarded ? setConfirming(true) : onOpenChange(false)));
   return (
     <CSPProvider nonce={useNonce()}>
       <Base.Root
         open={open}
         onOpenChange={(next) => (isGuarded && !next ? setConfirming(!confirming) : onOpenChange(next))}
-        onOpenChangeComplete={(opened) => (opened ? undefined : setTyped(false))}
-        disablePointerDismissal={typed}
+        onOpenChangeComplete={(opened) => (opened ? undefined : setHasInput(false))}
+        disablePointerDismissal={hasInput}
       >
         <Base.Portal>
           <Base.Backdrop className="fixed inset-0 z-40 bg-black/45 transition-opacity duration-150 data-ending-style:opacity-0 data-starting-style:opacity-0" />
           <Base.Popup
             initialFocus={initialFocus}
             onInput={() => {
-              setTyped(true);
+              setHasInput(true);
               setConfirming(false);
             }}
             className={cx(
@@ -138,8 +138,8 @@ function useLeaveGuard(isActive: boolean, onTraverse: () => void): void {
   const traverse = useEffectEvent(onTraverse);
   useEffect(() => {
     if (!isActive) return;
-    const ending = new AbortController();
-    const options = { signal: ending.signal, capture: true };
+    const controller = new AbortController();
+    const options = { signal: controller.signal, capture: true };
     const onNavigate = (event: Event): void => {
       if (!event.cancelable || !('navigationType' in event) || event.navigationType !== 'traverse') return;
       event.preventDefault();
@@ -149,6 +149,6 @@ function useLeaveGuard(isActive: boolean, onTraverse: () => void): void {
     addEventListener('beforeunload', (event) => event.preventDefault(), options);
     addEventListener('click', onClick, options);
     (globalThis as { readonly navigation?: EventTarget }).navigation?.addEventListener('navigate', onNavigate, options);
-    return () => ending.abort();
+    return () => controller.abort();
   }, [isActive]);
 }

@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { decodeZone, defaultZone, encodeZone, timeIn } from './time-zone.ts';
+import { decodeZone, defaultZone, encodeZone, formatTimeIn } from './time-zone.ts';
 
 describe('times', () => {
   test('are written in the zone that was chosen', () => {
-    expect(timeIn('UTC', '2026-03-01T00:05:09.007Z')).toEqual({ short: '2026-03-01 00:05:09', exact: '2026-03-01 00:05:09.007 UTC' });
-    expect(timeIn('Europe/Berlin', '2026-07-01T23:05:09.000Z')).toEqual({
+    expect(formatTimeIn('UTC', '2026-03-01T00:05:09.007Z')).toEqual({ short: '2026-03-01 00:05:09', exact: '2026-03-01 00:05:09.007 UTC' });
+    expect(formatTimeIn('Europe/Berlin', '2026-07-01T23:05:09.000Z')).toEqual({
       short: '2026-07-02 01:05:09',
       exact: '2026-07-02 01:05:09.000 GMT+2',
     });
   });
 
   test('are returned unchanged if they cannot be parsed', () => {
-    expect(timeIn('UTC', 'soon')).toEqual({ short: 'soon', exact: 'soon' });
+    expect(formatTimeIn('UTC', 'soon')).toEqual({ short: 'soon', exact: 'soon' });
   });
 });
 

@@ -59,7 +59,7 @@ function formatFor(zone: string): Intl.DateTimeFormat {
  *
  * @param time in RFC 3339
  */
-export function timeIn(zone: string, time: string): { readonly short: string; readonly exact: string } {
+export function formatTimeIn(zone: string, time: string): { readonly short: string; readonly exact: string } {
   const at = Date.parse(time);
   if (Number.isNaN(at)) return { short: time, exact: time };
   const parts = new Map(

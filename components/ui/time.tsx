@@ -12,12 +12,12 @@ import {
   useState,
 } from 'react';
 import { listenToClock } from './clock.ts';
-import { type TimeZone, ZONE_COOKIE, type ZoneChoice, encodeZone, timeIn } from './time-zone.ts';
+import { type TimeZone, ZONE_COOKIE, type ZoneChoice, encodeZone, formatTimeIn } from './time-zone.ts';
 
-const Rendered = createContext(0);
-const Coarse = createContext(0);
-const Zone = createContext('UTC');
-const Choice = createContext<{ readonly choice: ZoneChoice; readonly choose: (choice: ZoneChoice) => void }>({
+const RenderTimeContext = createContext(0);
+const CoarseTimeContext = createContext(0);
+const ZoneContext = createContext('UTC');
+const ZoneChoiceContext = createContext<{ readonly choice: ZoneChoice; readonly choose: (choice: ZoneChoice) => void }>({
   choice: 'local',
   choose: () => undefined,
 });
@@ -35,8 +35,8 @@ export interface TimeProviderProps {
  * Provides the time and the zone of the server's render, so that the first render in the browser is the same. A single timer updates all
  * ages.
  */
-export function TimeProvider({ renderedAt, zone: first, children }: TimeProviderProps): ReactElement {
-  const [{ choice, zone }, setZone] = useState(first);
+export function TimeProvider({ renderedAt, zone: initialZone, children }: TimeProviderProps): ReactElement {
+  const [{ choice, zone }, setZone] = useState(initialZone);
   const choose = useCallback((next: ZoneChoice): void => {
     const chosen = { choice: next, zone: next === 'utc' ? 'UTC' : Intl.DateTimeFormat().resolvedOptions().timeZone };
     document.cookie = `${ZONE_COOKIE}=${encodeZone(chosen)}; path=/; max-age=${COOKIE_SECONDS}; samesite=lax`;
@@ -47,33 +47,33 @@ export function TimeProvider({ renderedAt, zone: first, children }: TimeProvider
     if (choice === 'local' && Intl.DateTimeFormat().resolvedOptions().timeZone !== zone) choose('local');
   });
   useEffect(() => {
-    const soon = setTimeout(syncZone);
-    return () => clearTimeout(soon);
+    const timer = setTimeout(syncZone);
+    return () => clearTimeout(timer);
   }, []);
   const chosen = useMemo(() => ({ choice, choose }), [choice, choose]);
   return (
-    <Rendered value={renderedAt}>
-      <Zone value={zone}>
-        <Choice value={chosen}>
+    <RenderTimeContext value={renderedAt}>
+      <ZoneContext value={zone}>
+        <ZoneChoiceContext value={chosen}>
           <CoarseClock>{children}</CoarseClock>
-        </Choice>
-      </Zone>
-    </Rendered>
+        </ZoneChoiceContext>
+      </ZoneContext>
+    </RenderTimeContext>
   );
 }
 
 /** Returns whether times are local or in UTC, with a function that changes this. */
 export function useZoneChoice(): { readonly choice: ZoneChoice; readonly choose: (choice: ZoneChoice) => void } {
-  return useContext(Choice);
+  return useContext(ZoneChoiceContext);
 }
 
 function CoarseClock({ children }: { readonly children: ReactNode }): ReactElement {
-  return <Coarse value={useNow(COARSE_MS)}>{children}</Coarse>;
+  return <CoarseTimeContext value={useNow(COARSE_MS)}>{children}</CoarseTimeContext>;
 }
 
 /** Returns the current time in milliseconds since 1970. It is updated every `everyMs`. */
 export function useNow(everyMs: number): number {
-  const renderedAt = useContext(Rendered);
+  const renderedAt = useContext(RenderTimeContext);
   const [now, setNow] = useState(renderedAt);
   useEffect(() => listenToClock(everyMs, setNow), [everyMs]);
   return now;
@@ -90,8 +90,8 @@ export function ageText(ageMs: number): string {
 
 /** Shows how long ago a time was. The exact time appears on hover. */
 export function Ago({ time }: { readonly time: string }): ReactElement {
-  const now = useContext(Coarse);
-  const { exact } = timeIn(useContext(Zone), time);
+  const now = useContext(CoarseTimeContext);
+  const { exact } = formatTimeIn(useContext(ZoneContext), time);
   return (
     <time dateTime={time} title={exact} className="whitespace-nowrap">
       {ageText(now - Date.parse(time))}
@@ -101,7 +101,7 @@ export function Ago({ time }: { readonly time: string }): ReactElement {
 
 /** Shows a time, local or in UTC as the user has chosen. The exact time appears on hover. */
 export function Moment({ time }: { readonly time: string }): ReactElement {
-  const { short, exact } = timeIn(useContext(Zone), time);
+  const { short, exact } = formatTimeIn(useContext(ZoneContext), time);
   return (
     <time dateTime={time} title={exact} className="tnum whitespace-nowrap">
       {short}
@@ -110,7 +110,7 @@ export function Moment({ time }: { readonly time: string }): ReactElement {
 }
 
 /** Returns a function that formats times like `Moment`, for places that can contain only text. */
-export function useMomentText(): (time: string) => ReturnType<typeof timeIn> {
-  const zone = useContext(Zone);
-  return (time) => timeIn(zone, time);
+export function useMomentText(): (time: string) => ReturnType<typeof formatTimeIn> {
+  const zone = useContext(ZoneContext);
+  return (time) => formatTimeIn(zone, time);
 }

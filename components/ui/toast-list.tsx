@@ -14,9 +14,9 @@ const WITH_ACTION_MS = 15_000;
 /** Shows each toast once. */
 export function ToastList({ toasts }: { readonly toasts: readonly Toast[] }): ReactElement {
   const [manager] = useState(() => Base.createToastManager());
-  const shown = useRef(0);
+  const shownCount = useRef(0);
   const show = useEffectEvent((all: readonly Toast[]) => {
-    for (const { title, detail, variant, action } of all.slice(shown.current)) {
+    for (const { title, detail, variant, action } of all.slice(shownCount.current)) {
       const id: string = manager.add({
         title,
         description: detail,
@@ -34,7 +34,7 @@ export function ToastList({ toasts }: { readonly toasts: readonly Toast[] }): Re
         priority: variant === 'bad' ? 'high' : 'low',
       });
     }
-    shown.current = all.length;
+    shownCount.current = all.length;
   });
   useEffect(() => show(toasts), [toasts]);
   return (

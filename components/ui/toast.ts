@@ -9,19 +9,19 @@ export interface Toast {
 
 type Listener = (toast: Toast) => void;
 
-const waiting: Toast[] = [];
+const queuedToasts: Toast[] = [];
 let listener: Listener | null = null;
 
 /** Shows a toast for a few seconds, and announces it to screen readers. */
 export function toast(message: Toast): void {
-  if (listener === null) waiting.push(message);
+  if (listener === null) queuedToasts.push(message);
   else listener(message);
 }
 
 /** Passes all toasts to a listener, including those from before it started to listen. Only the single host of a page uses this. */
 export function listenToToasts(next: Listener): () => void {
   listener = next;
-  for (const message of waiting.splice(0)) next(message);
+  for (const message of queuedToasts.splice(0)) next(message);
   return () => {
     if (listener === next) listener = null;
   };

@@ -1,12 +1,12 @@
 import { useSyncExternalStore } from 'react';
 
-function onResize(changed: () => void): () => void {
-  addEventListener('resize', changed);
-  return () => removeEventListener('resize', changed);
+function subscribe(onChange: () => void): () => void {
+  addEventListener('resize', onChange);
+  return () => removeEventListener('resize', onChange);
 }
 
 /** Whether the window has at least this CSS width. The server assumes so. */
 export function useMinWidth(width: string): boolean {
   const matches = (): boolean => matchMedia(`(min-width: ${width})`).matches;
-  return useSyncExternalStore(onResize, matches, () => true);
+  return useSyncExternalStore(subscribe, matches, () => true);
 }

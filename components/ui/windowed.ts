@@ -30,14 +30,15 @@ interface Range {
 }
 
 /** Returns the range of visible rows and a few more. It changes in steps, so that most scroll events change nothing. */
-function visibleRange(element: HTMLElement, rowPx: number, before: Range | null): Range {
+function visibleRange(element: HTMLElement, rowPx: number, previous: Range | null): Range {
   const from = Math.floor(element.scrollTop / rowPx);
-  const shown = Math.ceil(element.clientHeight / rowPx);
+  const visibleCount = Math.ceil(element.clientHeight / rowPx);
   // Dragging the scrollbar replaces all rows in every frame, so rows out of sight would be wasted.
-  if (before !== null && (from >= before.end || from + shown <= before.first)) return { first: Math.max(0, from), end: from + shown + 1 };
+  if (previous !== null && (from >= previous.end || from + visibleCount <= previous.first))
+    return { first: Math.max(0, from), end: from + visibleCount + 1 };
   const first = Math.max(0, Math.floor((from - MARGIN_ROWS) / MARGIN_ROWS) * MARGIN_ROWS);
-  const end = Math.ceil((from + shown + MARGIN_ROWS) / MARGIN_ROWS) * MARGIN_ROWS;
-  return before?.first === first && before.end === end ? before : { first, end };
+  const end = Math.ceil((from + visibleCount + MARGIN_ROWS) / MARGIN_ROWS) * MARGIN_ROWS;
+  return previous?.first === first && previous.end === end ? previous : { first, end };
 }
 
 /**
@@ -52,39 +53,39 @@ export function useWindowedRows(count: number, rowPx: number, scroller: RefObjec
   useEffect(() => {
     const element = scroller.current;
     if (element === null) return;
-    const measure = (): void => setRange((before) => visibleRange(element, rowPx, before));
+    const measure = (): void => setRange((previous) => visibleRange(element, rowPx, previous));
     measure();
-    const resized = new ResizeObserver(measure);
-    resized.observe(element);
+    const observer = new ResizeObserver(measure);
+    observer.observe(element);
     element.addEventListener('scroll', measure, { passive: true });
     return () => {
-      resized.disconnect();
+      observer.disconnect();
       element.removeEventListener('scroll', measure);
     };
   }, [scroller, rowPx]);
 
   const pendingRow = useRef<number | null>(null);
-  const measured = range !== null;
+  const isMeasured = range !== null;
   const scrollTo = useCallback(
     (index: number): void => {
       const element = scroller.current;
       // Before the first measurement, the list has no height for the other rows, so it cannot scroll to them.
-      if (element === null || !measured) {
+      if (element === null || !isMeasured) {
         pendingRow.current = index;
         return;
       }
       const top = index * rowPx;
       if (top < element.scrollTop) element.scrollTo({ top });
-      const below = top + rowPx + headPx - element.clientHeight;
-      if (below > element.scrollTop) element.scrollTo({ top: below });
+      const minScrollTop = top + rowPx + headPx - element.clientHeight;
+      if (minScrollTop > element.scrollTop) element.scrollTo({ top: minScrollTop });
     },
-    [scroller, rowPx, headPx, measured],
+    [scroller, rowPx, headPx, isMeasured],
   );
   useLayoutEffect(() => {
-    if (!measured || pendingRow.current === null) return;
+    if (!isMeasured || pendingRow.current === null) return;
     scrollTo(pendingRow.current);
     pendingRow.current = null;
-  }, [measured, scrollTo]);
+  }, [isMeasured, scrollTo]);
 
   const focus = useCallback(
     (index: number): void => {
@@ -93,7 +94,7 @@ export function useWindowedRows(count: number, rowPx: number, scroller: RefObjec
       scrollTo(index);
       // The scroll event arrives only with the next frame. Without this update, a key that is pressed before it would still go to the
       // previous row.
-      flushSync(() => setRange((before) => visibleRange(element, rowPx, before)));
+      flushSync(() => setRange((previous) => visibleRange(element, rowPx, previous)));
       element.querySelector<HTMLElement>(`[data-row="${index}"] [data-main]`)?.focus();
     },
     [scroller, rowPx, scrollTo],

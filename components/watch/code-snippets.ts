@@ -21,12 +21,12 @@ export function snippetsOf({
   key,
   skipsRestricted,
 }: Connection): Readonly<Record<'credentials' | 'run' | 'render' | 'agent' | 'curl' | 'client', string>> {
-  const reading = `-n ${namespace}${skipsRestricted ? ' --skip-restricted' : ''}`;
+  const readFlags = `-n ${namespace}${skipsRestricted ? ' --skip-restricted' : ''}`;
   return {
     credentials: `export CONFMAN_ENDPOINT=${shellQuoted(endpoint)}${key === '' ? '' : `\nexport CONFMAN_KEY=${shellQuoted(key)}`}`,
-    run: `${command} run ${reading} -- env`,
-    render: `${command} render ${reading} app.liquid:app.conf`,
-    agent: `${command} agent ${reading}`,
+    run: `${command} run ${readFlags} -- env`,
+    render: `${command} render ${readFlags} app.liquid:app.conf`,
+    agent: `${command} agent ${readFlags}`,
     curl: `curl -H "Authorization: Bearer $CONFMAN_KEY"${skipsRestricted ? ' -H "X-Confman-Restricted: omit"' : ''} \\\n  "$CONFMAN_ENDPOINT${withNamesInQuery(`${namespacePath(namespace)}/resolved`)}"`,
     client: `import { createNodeClient } from '@confman/client';
 

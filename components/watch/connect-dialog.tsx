@@ -21,7 +21,7 @@ import { Notice } from '../ui/notice.tsx';
 import { Tabs } from '../ui/tabs.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import { keyPrefixBelow } from '../../lib/contract/coverage.ts';
-import { useMayAct } from '../shell/permissions.ts';
+import { useIsClusterAdmin } from '../shell/permissions.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 const TAB_LABELS = {
@@ -54,7 +54,7 @@ export function ConnectDialog({
     command,
     session,
   } = useConsole();
-  const administers = useMayAct();
+  const isAdmin = useIsClusterAdmin();
   const queries = useQueryClient();
   const field = useRef<HTMLInputElement>(null);
   const [namespace, setNamespace] = useState(environments[0] ?? '');
@@ -87,7 +87,7 @@ export function ConnectDialog({
     command,
     namespace,
     key,
-    skipsRestricted: administers && reveals === false,
+    skipsRestricted: isAdmin && reveals === false,
   });
   return (
     <Dialog open onOpenChange={onClose} initialFocus={field} size="medium" title="Connect an application">
@@ -113,7 +113,7 @@ export function ConnectDialog({
             onChange={(event) => setKey(event.target.value.trim())}
             className="min-w-48 flex-1"
           />
-          {administers ? (
+          {isAdmin ? (
             <Button variant="primary" disabled={create.isPending || key !== ''} onClick={() => create.mutate()}>
               Create read-only key
             </Button>
@@ -128,7 +128,7 @@ export function ConnectDialog({
             patterns={restricted}
             reveals={reveals}
             locked={create.isPending || create.data === key}
-            onChange={administers ? setReveals : null}
+            onChange={isAdmin ? setReveals : null}
           />
         )}
         {create.error === null ? null : <Notice variant="bad" live="assertive" title={create.error.message} />}
@@ -154,11 +154,11 @@ function useReveal(namespace: string): Reveal {
     const prefix = keyPrefixBelow(path, namespace);
     return prefix === null ? [] : (policy.restricted ?? []).map((pattern) => prefix + pattern);
   });
-  const [chosen, setChosen] = useState<ReadonlyMap<string, boolean>>(new Map());
+  const [revealChoices, setRevealChoices] = useState<ReadonlyMap<string, boolean>>(new Map());
   return {
     restricted: [...new Set(patterns)],
-    reveals: patterns.length === 0 ? null : chosen.get(namespace) === true,
-    setReveals: (reveals) => setChosen((before) => new Map(before).set(namespace, reveals)),
+    reveals: patterns.length === 0 ? null : revealChoices.get(namespace) === true,
+    setReveals: (reveals) => setRevealChoices((before) => new Map(before).set(namespace, reveals)),
   };
 }
 

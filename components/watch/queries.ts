@@ -2,7 +2,7 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { ReaderList } from '../../lib/contract/schemas/readers.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
-import { failuresOf } from '../shell/queries/retry.ts';
+import { failureCount } from '../shell/queries/retry.ts';
 import { keys } from '../shell/queries/keys.ts';
 
 /** Interval between reads, in case the event stream is lost. */
@@ -25,7 +25,7 @@ export function readersQuery(
     queryKey: keys.readersOf(namespace, key, minVersion),
     queryFn: ({ client, queryKey, signal }) =>
       api.client.readers.list(namespace, {
-        ...api.options(failuresOf(client, queryKey)),
+        ...api.options(failureCount(client, queryKey)),
         consistency: 'read-your-writes',
         key,
         minVersion,

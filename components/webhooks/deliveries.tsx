@@ -13,7 +13,7 @@ import { keys } from '../shell/queries/keys.ts';
 
 const InfoDialog = lazyPart(async () => (await import('../ui/info-dialog.tsx')).InfoDialog);
 
-export function resultOf({ status, error }: WebhookDelivery): string {
+export function resultText({ status, error }: WebhookDelivery): string {
   return error ?? `HTTP ${status}`;
 }
 
@@ -29,7 +29,7 @@ function Payload({ name, id }: { readonly name: string; readonly id: string }): 
 
 /** The recent deliveries of a webhook. They are unfolded if the last one failed. */
 export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webhook }): ReactElement {
-  const [shown, setShown] = useState<string | null>(null);
+  const [shownId, setShownId] = useState<string | null>(null);
   if (deliveries.length === 0) return <p className="text-sm text-ink-soft">No deliveries yet.</p>;
   return (
     <details open={deliveries[0]?.ok === false}>
@@ -53,8 +53,8 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
                 <span className="block text-xs break-all text-ink-soft">{[one.namespace, one.key].filter(Boolean).join(' · ')}</span>
               </Td>
               <Td>
-                <span className={`mr-2 ${one.ok ? 'text-ok' : 'text-bad'}`}>{resultOf(one)}</span>{' '}
-                <Button size="sm" onClick={() => setShown(one.id)}>
+                <span className={`mr-2 ${one.ok ? 'text-ok' : 'text-bad'}`}>{resultText(one)}</span>{' '}
+                <Button size="sm" onClick={() => setShownId(one.id)}>
                   Payload
                 </Button>
               </Td>
@@ -62,11 +62,11 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
           ))}
         </tbody>
       </Table>
-      {shown === null ? null : (
+      {shownId === null ? null : (
         <Suspense>
-          <InfoDialog title={`Payload of ${shown}`} onClose={() => setShown(null)}>
+          <InfoDialog title={`Payload of ${shownId}`} onClose={() => setShownId(null)}>
             <p className="text-xs text-ink-soft">Rebuilt from the audit log. Its links may name another node than those that were sent.</p>
-            <Payload name={name} id={shown} />
+            <Payload name={name} id={shownId} />
           </InfoDialog>
         </Suspense>
       )}

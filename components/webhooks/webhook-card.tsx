@@ -8,7 +8,7 @@ import { Button } from '../ui/button.tsx';
 import { Panel } from '../ui/page.tsx';
 import { Moment } from '../ui/time.tsx';
 import { toast } from '../ui/toast.ts';
-import { Deliveries, resultOf } from './deliveries.tsx';
+import { Deliveries, resultText } from './deliveries.tsx';
 import type { Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ActionsMenu } from '../shell/actions-menu.tsx';
@@ -106,7 +106,7 @@ export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): Reac
         </p>
       ) : null}
       <output className={`my-2 block text-sm ${test.data?.ok === false ? 'text-bad' : 'text-ok'}`}>
-        {test.data === undefined ? null : `Test ${test.data.ok ? 'delivered' : 'failed'}: ${resultOf(test.data)}`}
+        {test.data === undefined ? null : `Test ${test.data.ok ? 'delivered' : 'failed'}: ${resultText(test.data)}`}
       </output>
       <Deliveries hook={hook} />
     </Panel>

@@ -6,7 +6,7 @@ import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contr
 import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
-import { scopeOf } from '../identity/key-state.ts';
+import { parseNames } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { TOPIC_LABELS, FORMAT_LABELS } from './webhook-card.tsx';
@@ -25,7 +25,7 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
   const [batch, setBatch] = useState(hook?.batch ?? false);
   const submit = (form: FormData): void => {
     const url = fieldText(form, 'url');
-    const namespaces = [...scopeOf(fieldText(form, 'scope'))];
+    const namespaces = [...parseNames(fieldText(form, 'scope'))];
     const format = fieldText(form, 'format') as Webhook['format'];
     // Only a change is sent, because a node of the previous release refuses the field.
     const batching = batch === (hook?.batch ?? false) ? {} : { batch };

@@ -39,7 +39,7 @@ const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.t
 const QUERY_KEY = keys.webhooks();
 const REFRESH_MS = 2_500;
 
-type Open =
+type OpenDialog =
   | { readonly kind: 'edit'; readonly hook: Webhook | null }
   | { readonly kind: 'rotate' | 'delete'; readonly hook: Webhook }
   | { readonly kind: 'secret'; readonly change: WebhookChange };
@@ -47,7 +47,7 @@ type Open =
 export function WebhooksPage(): ReactElement {
   const { webhooks } = fullClient(useConsole().api.client);
   const list = useQuery({ queryKey: QUERY_KEY, queryFn: ({ signal }) => webhooks.list({ signal }), refetchInterval: REFRESH_MS });
-  const [open, setOpen] = useState<Open | null>(null);
+  const [open, setOpen] = useState<OpenDialog | null>(null);
   const queries = useQueryClient();
   const idempotent = useIdempotent();
   const onChanged = async (): Promise<void> => showAcknowledged(queries, QUERY_KEY);
@@ -59,7 +59,7 @@ export function WebhooksPage(): ReactElement {
       void onChanged();
     },
   });
-  const show = (next: Open | null): void => {
+  const show = (next: OpenDialog | null): void => {
     change.reset();
     setOpen(next);
   };

@@ -1,6 +1,6 @@
 /** Every route of the agent, while it lacks the latest value: no response may contradict its token, its consistency mode or its stale mark. */
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { includes } from '../../lib/client/view/freshness.ts';
+import { includesVersion } from '../../lib/client/view/freshness.ts';
 import { AGENT_ROUTES, type AgentRoute, routeOf } from '../../server/cli/commands/applications/agent/routes.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { confman } from '../cluster/cli.ts';
@@ -88,7 +88,7 @@ async function expectRoutes(url: string, namespace: string, { token, state, serv
       expect([path, confirmed.status, valueIn(confirmed)]).toEqual(state === 'current' ? [path, 200, served] : [path, 500, undefined]);
       return;
     }
-    if (state !== 'current') expect([path, includes(plain.token, token)]).toEqual([path, false]);
+    if (state !== 'current') expect([path, includesVersion(plain.token, token)]).toEqual([path, false]);
     for (const demand of [{ 'x-confman-min-version': token }, { 'x-confman-consistency': 'linearizable' }]) {
       const read = await send({ ...demand, 'x-confman-max-wait': required === null ? '1s' : '30s' });
       const seen = read.status === 200 ? { value: valueIn(read), isStale: isStale(read) } : read.status;

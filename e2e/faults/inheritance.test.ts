@@ -7,7 +7,7 @@ import { type ConfmanClient, createClient } from '../../lib/client/create-client
 import { startAgent } from '../../server/cli/commands/applications/agent/testing/test-agent.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import type { View } from '../../lib/client/view/view.ts';
-import { inUse } from '../../server/cli/commands/applications/subscription/usage.ts';
+import { usedStateAndReport } from '../../server/cli/commands/applications/subscription/usage.ts';
 import { compareWithModel, linkMany, routesExposing } from '../../server/features/inheritance/testing/acceptance.ts';
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
@@ -221,7 +221,9 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
         apply: (snapshot) => {
           started ??= snapshot;
           if (snapshot !== started)
-            view.accept(...inUse(snapshot, { settings: [snapshot], keys: ['*'], pinned: { settings: [started], keys: ['port'] } }));
+            view.accept(
+              ...usedStateAndReport(snapshot, { settings: [snapshot], keys: ['*'], pinned: { settings: [started], keys: ['port'] } }),
+            );
         },
       });
       onTestFinished(() => view.close());

@@ -56,8 +56,8 @@ export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
   {
     name: 'a watch that goes on one command too late',
     file: 'server/features/watch/watch.ts',
-    find: 'watch(services, readers, call, own, positions, sink)',
-    put: 'watch(services, readers, call, own, new Map([...positions].map(([of, at]) => [of, { ...at, index: at.index + 1 }])), sink)',
+    find: 'watch(services, readers, call, directInput, positions, sink)',
+    put: 'watch(services, readers, call, directInput, new Map([...positions].map(([of, at]) => [of, { ...at, index: at.index + 1 }])), sink)',
     kinds: ['reset', 'transfer'],
     found: ['watch'],
     runsMax: 6,
@@ -65,8 +65,8 @@ export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
   {
     name: 'a watch that repeats the command that it goes on behind',
     file: 'server/features/watch/watch.ts',
-    find: 'watch(services, readers, call, own, positions, sink)',
-    put: 'watch(services, readers, call, own, new Map([...positions].map(([of, at]) => [of, { ...at, index: Math.max(0, at.index - 1) }])), sink)',
+    find: 'watch(services, readers, call, directInput, positions, sink)',
+    put: 'watch(services, readers, call, directInput, new Map([...positions].map(([of, at]) => [of, { ...at, index: Math.max(0, at.index - 1) }])), sink)',
     kinds: ['reset', 'transfer'],
     found: ['watch'],
     runsMax: 6,

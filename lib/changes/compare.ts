@@ -3,7 +3,7 @@ import type { Entry, EntryType } from '../contract/model.ts';
 import { type Withheld, haveSameSource, withheldOf } from '../contract/restricted.ts';
 
 /** The entry of a key in one of the two namespaces. */
-export interface Compared extends Withheld {
+export interface ComparedSide extends Withheld {
   readonly value: string;
   readonly type: EntryType;
   readonly version: string;
@@ -18,7 +18,7 @@ export interface Compared extends Withheld {
 }
 
 /** An own entry, or a resolved one. */
-export type ComparedEntry = Entry & Pick<Compared, 'origin' | 'secret'>;
+export type ComparedEntry = Entry & Pick<ComparedSide, 'origin' | 'secret'>;
 
 /**
  * Result of comparing a key. `only-left`, `only-right`: the other side has no such key. `type`: the values are equal and their types
@@ -29,8 +29,8 @@ export type ComparedState = 'same' | 'unknown' | 'value' | 'type' | 'only-left' 
 export interface ComparedKey {
   readonly key: string;
   readonly state: ComparedState;
-  readonly left: Compared | null;
-  readonly right: Compared | null;
+  readonly left: ComparedSide | null;
+  readonly right: ComparedSide | null;
   /** Key with the same value that exists only on the other side. It may be the same entry with another name. */
   readonly renamed: string | null;
 }
@@ -38,12 +38,12 @@ export interface ComparedKey {
 /** Length from which equal values are unlikely to be a coincidence. */
 const DISTINCTIVE_CHARS = 12;
 
-function comparedOf(entry: ComparedEntry): Compared {
+function sideOf(entry: ComparedEntry): ComparedSide {
   const { value = '', type, version, revision, updatedAt, updatedBy, description, origin, secret } = entry;
   return { value, type, version, revision, updatedAt, updatedBy, description, origin, secret, ...withheldOf(entry) };
 }
 
-function stateOf(left: Compared | null, right: Compared | null): ComparedState {
+function stateOf(left: ComparedSide | null, right: ComparedSide | null): ComparedState {
   if (left === null) return 'only-right';
   if (right === null) return 'only-left';
   if ((left.restricted === true || right.restricted === true) && !haveSameSource(left, right))
@@ -64,25 +64,25 @@ function byDistinctiveValue(keys: readonly ComparedKey[], state: ComparedState):
 
 /** Compares every key of both namespaces, in the order of the keys. The entries must have their values. */
 export function compareEntries(left: readonly ComparedEntry[], right: readonly ComparedEntry[]): readonly ComparedKey[] {
-  const others = new Map(right.map((entry) => [entry.key, entry]));
+  const unmatchedRight = new Map(right.map((entry) => [entry.key, entry]));
   const keys: ComparedKey[] = [];
   const add = (key: string, one: ComparedEntry | undefined, other: ComparedEntry | undefined): void => {
-    const [a, b] = [one === undefined ? null : comparedOf(one), other === undefined ? null : comparedOf(other)];
+    const [a, b] = [one === undefined ? null : sideOf(one), other === undefined ? null : sideOf(other)];
     keys.push({ key, state: stateOf(a, b), left: a, right: b, renamed: null });
   };
   for (const entry of left) {
-    add(entry.key, entry, others.get(entry.key));
-    others.delete(entry.key);
+    add(entry.key, entry, unmatchedRight.get(entry.key));
+    unmatchedRight.delete(entry.key);
   }
-  for (const entry of others.values()) add(entry.key, undefined, entry);
+  for (const entry of unmatchedRight.values()) add(entry.key, undefined, entry);
   const [onlyLeft, onlyRight] = [byDistinctiveValue(keys, 'only-left'), byDistinctiveValue(keys, 'only-right')];
   return keys
     .map((compared) => {
       if (compared.state !== 'only-left' && compared.state !== 'only-right') return compared;
       const value = (compared.left ?? compared.right)?.value ?? '';
       const twin = (compared.state === 'only-left' ? onlyRight : onlyLeft).get(value);
-      const alone = (compared.state === 'only-left' ? onlyLeft : onlyRight).get(value) === compared.key;
-      return twin === undefined || twin === null || !alone ? compared : { ...compared, renamed: twin };
+      const isUnique = (compared.state === 'only-left' ? onlyLeft : onlyRight).get(value) === compared.key;
+      return twin === undefined || twin === null || !isUnique ? compared : { ...compared, renamed: twin };
     })
     .toSorted((a, b) => (a.key < b.key ? -1 : 1));
 }

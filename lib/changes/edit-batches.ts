@@ -7,17 +7,17 @@ import { byStage } from './stages.ts';
 /**
  * Groups edits by namespace, production last, so that a failure stops before production changes.
  *
- * @param last namespace that comes after all others, such as the source of a rename
+ * @param lastNamespace namespace that comes after all others, such as the source of a rename
  */
-export function byNamespace(edits: readonly Edit[], last?: string): readonly EditBatch[] {
+export function byNamespace(edits: readonly Edit[], lastNamespace?: string): readonly EditBatch[] {
   return [...new Set(edits.map(({ namespace }) => namespace))]
-    .toSorted((a, b) => Number(a === last) - Number(b === last) || byStage(a, b))
+    .toSorted((a, b) => Number(a === lastNamespace) - Number(b === lastNamespace) || byStage(a, b))
     .map((namespace) => ({ namespace, edits: edits.filter((edit) => edit.namespace === namespace) }));
 }
 
 /** Splits edits into one batch per namespace, or more where the API's limits require it. */
-export function batchesOf(all: readonly Edit[], last?: string): readonly EditBatch[] {
-  return byNamespace(all, last).flatMap(({ namespace, edits }) => {
+export function batchesOf(all: readonly Edit[], lastNamespace?: string): readonly EditBatch[] {
+  return byNamespace(all, lastNamespace).flatMap(({ namespace, edits }) => {
     let end = 0;
     // Only sizes matter here, so a value that is not revealed yet counts as its placeholder.
     const sized = edits.map(({ after, ...edit }) => operationOf({ ...edit, after: after && { value: after.value, type: after.type } }));

@@ -52,7 +52,7 @@ export function editId({ namespace, key }: Pick<Edit, 'namespace' | 'key'>): str
   return `${namespace} ${key}`;
 }
 
-export function storedOf(entry: Entry | Revision): StoredContent {
+export function storedContentOf(entry: Entry | Revision): StoredContent {
   return { value: entry.value ?? '', type: entry.type, version: entry.version, ...withheldOf(entry) };
 }
 

@@ -1,7 +1,7 @@
 import { type PolicyContent, policyInForce, type PolicyOf, schemasOfKey } from '../contract/policy.ts';
 import { keysExpandingSecrets, masksAmong, secrecyOf } from '../contract/secrets.ts';
 import type { Shape } from '../values/shape.ts';
-import { type Edit, storedOf } from './edit.ts';
+import { type Edit, storedContentOf } from './edit.ts';
 import type { ImportRow } from './plan-import.ts';
 
 export interface ImportEditOptions extends Pick<Shape, 'separator'> {
@@ -19,28 +19,28 @@ export function importEdits(
   const policyOf: PolicyOf = (path) => policies.get(path);
   const entries = (plan ?? []).map(({ desired }) => desired);
   const masks = masksAmong(policyInForce(namespace, policyOf), entries);
-  const expanding = keysExpandingSecrets(masks, entries);
+  const expandingKeys = keysExpandingSecrets(masks, entries);
   return (plan ?? [])
     .filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite))
     .map(({ key, current, desired }) => ({
       namespace,
       key,
-      before: current && storedOf(current),
+      before: current && storedContentOf(current),
       after: desired,
       description: desired.description,
-      secret: expanding.has(key) || secrecyOf(masks, key, desired.value) === 'whole',
+      secret: expandingKeys.has(key) || secrecyOf(masks, key, desired.value) === 'whole',
       warning: desired.note ?? (typeof separator === 'string' ? flatteningWarning(namespace, policyOf, key, separator) : undefined),
     }));
 }
 
 /** Warns if the document that a key was flattened from has a schema that the key itself has not. */
 function flatteningWarning(namespace: string, policyOf: PolicyOf, key: string, separator: string): string | undefined {
-  const own = schemasOfKey(namespace, policyOf, key).map(({ value }) => value);
+  const keySchemas = schemasOfKey(namespace, policyOf, key).map(({ value }) => value);
   const parents = key
     .split(separator)
     .map((_, at, steps) => steps.slice(0, at).join(separator))
     .slice(1);
-  const parent = parents.find((one) => schemasOfKey(namespace, policyOf, one).some(({ value }) => !own.includes(value)));
+  const parent = parents.find((one) => schemasOfKey(namespace, policyOf, one).some(({ value }) => !keySchemas.includes(value)));
   return parent === undefined
     ? undefined
     : `The schema for ${parent} does not cover flattened keys, so this value is not validated against it.`;

@@ -32,13 +32,13 @@ export interface PlanOptions {
   readonly retypeKeys?: readonly string[] | undefined;
 }
 
-export type Typed = Pick<Entry, 'type' | 'value'>;
+export type TypedValue = Pick<Entry, 'type' | 'value'>;
 
-const NULL = /^(?:|~|null|Null|NULL)\n?$/;
+const NULL_PATTERN = /^(?:|~|null|Null|NULL)\n?$/;
 /** Matches what YAML does not read as text in a single line. */
 const YAML_SYNTAX = /^(?:[-?:] |[#'"&*!|>[{])|\s#|: /;
-const AS_SOURCE = 'the entry has the type yaml, so this string is stored as YAML source';
-const NULL_AS_TEXT = 'null is stored as an empty value, because the entry is text';
+const YAML_SOURCE_NOTE = 'the entry has the type yaml, so this string is stored as YAML source';
+const NULL_AS_TEXT_NOTE = 'null is stored as an empty value, because the entry is text';
 
 /**
  * Compares imported entries with the existing ones. If a key occurs twice, the last one counts, as in programs that read such files.
@@ -51,14 +51,14 @@ export async function planImport(
   options: PlanOptions = {},
   inherited: readonly Entry[] = [],
 ): Promise<readonly ImportRow[]> {
-  const offered = new Map(inherited.map((entry) => [entry.key, entry]));
-  const known = new Map(existing.map((entry) => [entry.key, entry]));
-  const last = new Map(imported.map((entry) => [entry.key, entry]));
+  const inheritedByKey = new Map(inherited.map((entry) => [entry.key, entry]));
+  const existingByKey = new Map(existing.map((entry) => [entry.key, entry]));
+  const lastByKey = new Map(imported.map((entry) => [entry.key, entry]));
   const rows: ImportRow[] = [];
   for (const entry of imported) {
-    const counted = last.get(entry.key) === entry ? entry : { ...entry, fault: 'it occurs more than once: the last one counts' };
-    const replaced = offered.get(entry.key) ?? null;
-    const row = await planEntry(counted, known.get(entry.key) ?? null, options, replaced);
+    const counted = lastByKey.get(entry.key) === entry ? entry : { ...entry, fault: 'it occurs more than once: the last one counts' };
+    const replaced = inheritedByKey.get(entry.key) ?? null;
+    const row = await planEntry(counted, existingByKey.get(entry.key) ?? null, options, replaced);
     const isEqual = replaced?.value === row.desired.value && replaced.type === row.desired.type;
     rows.push(replaced !== null && row.kind === 'added' ? { ...row, kind: isEqual ? 'equal' : 'changed' } : row);
   }
@@ -74,10 +74,10 @@ export async function planEntry(
   entry: ParsedEntry,
   current: Entry | null,
   options: PlanOptions,
-  replaced: Typed | null = null,
+  replaced: TypedValue | null = null,
 ): Promise<ImportRow> {
-  const known = current ?? replaced;
-  const type = typeOf(entry, known, options);
+  const baseEntry = current ?? replaced;
+  const type = typeOf(entry, baseEntry, options);
   const value = valueOf(entry, type);
   const description = entry.description === (current?.description ?? '') ? undefined : entry.description;
   const desired = { ...entry, type, value, description, note: noteOf(entry, type) ?? entry.note };
@@ -88,12 +88,12 @@ export async function planEntry(
   if (error === null) return { ...row, kind: current === null ? 'added' : 'changed' };
   const conflict = conflictLine(value);
   if (conflict !== null) return { ...row, kind: 'refused', reason: CONFLICT, valueLine: conflict };
-  const remedy = known?.type === type && entry.explicitType !== true && type !== entry.type ? `; ${retypeAdvice(entry)}` : '';
-  const invalid = known?.type === type ? `not valid for the entry's type, ${type}` : `not valid ${type}`;
+  const remedy = baseEntry?.type === type && entry.explicitType !== true && type !== entry.type ? `; ${retypeAdvice(entry)}` : '';
+  const invalid = baseEntry?.type === type ? `not valid for the entry's type, ${type}` : `not valid ${type}`;
   return { ...row, kind: 'refused', reason: `${invalid}: line ${error.line}: ${error.detail}${remedy}`, valueLine: error.line };
 }
 
-function typeOf(entry: ParsedEntry, current: Typed | null, { inferTypes, retype, retypeKeys }: PlanOptions): EntryType {
+function typeOf(entry: ParsedEntry, current: TypedValue | null, { inferTypes, retype, retypeKeys }: PlanOptions): EntryType {
   const { key, type, explicitType, value } = entry;
   if (explicitType === true) return type;
   if (current !== null && retype !== true && retypeKeys?.includes(key) !== true && !replacesNull(entry, current)) return current.type;
@@ -101,8 +101,9 @@ function typeOf(entry: ParsedEntry, current: Typed | null, { inferTypes, retype,
 }
 
 /** Whether a document gives a value to an entry that holds null, whose type only tells the format that it came from. */
-function replacesNull({ line, value, isNull }: ParsedEntry, current: Typed): boolean {
-  const holdsNull = (current.type === 'json' || current.type === 'yaml') && typeof current.value === 'string' && NULL.test(current.value);
+function replacesNull({ line, value, isNull }: ParsedEntry, current: TypedValue): boolean {
+  const holdsNull =
+    (current.type === 'json' || current.type === 'yaml') && typeof current.value === 'string' && NULL_PATTERN.test(current.value);
   return holdsNull && line !== undefined && isNull !== true && value !== current.value;
 }
 
@@ -113,9 +114,9 @@ function valueOf({ value, isNull }: ParsedEntry, type: EntryType): string {
 
 function noteOf(entry: ParsedEntry, type: EntryType): string | undefined {
   if (entry.explicitType === true || entry.line === undefined) return undefined;
-  if (entry.isNull === true) return type === 'text' ? NULL_AS_TEXT : undefined;
+  if (entry.isNull === true) return type === 'text' ? NULL_AS_TEXT_NOTE : undefined;
   const isMisread = type === 'yaml' && entry.type === 'text' && !entry.value.includes('\n') && YAML_SYNTAX.test(entry.value);
-  return isMisread ? `${AS_SOURCE}; ${retypeAdvice(entry)}` : undefined;
+  return isMisread ? `${YAML_SOURCE_NOTE}; ${retypeAdvice(entry)}` : undefined;
 }
 
 function retypeAdvice({ type, line }: ParsedEntry): string {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { compareEntries } from './compare.ts';
 import { operationOf } from './operation.ts';
 import { storedEntry as entry } from './testing/entries.ts';
-import { partnersOf } from './stages.ts';
+import { defaultPromotion } from './stages.ts';
 import { countStates, comparedRows, promotionEdits, skipReason } from './promotion.ts';
 
 const staging = [entry('api/token', 'a'), entry('db/url', 'staging'), entry('new', 'x'), entry('pool', '40'), entry('same', '1')];
@@ -79,5 +79,5 @@ test.each([
   ['shop/dev', { from: 'shop/dev', to: 'shop/staging' }],
   ['web', null],
 ])('%s is compared with its neighbour', (namespace, partners) => {
-  expect(partnersOf(namespace, ['shop/dev', 'shop/prod', 'shop/prod/eu', 'shop/staging', 'web'])).toEqual(partners);
+  expect(defaultPromotion(namespace, ['shop/dev', 'shop/prod', 'shop/prod/eu', 'shop/staging', 'web'])).toEqual(partners);
 });

@@ -58,7 +58,7 @@ export async function openChangeRequest(
 /** While the cluster is being upgraded it may know neither origins nor parts, and then the request has none. */
 async function create(client: CoreClient, proposal: RequestProposal, options: WriteOptions): Promise<OpenedRequest> {
   const { namespace, operations, draft, origin, part } = proposal;
-  const body = { ...textsOf(proposal), draft, operations: [...operations] };
+  const body = { ...titleAndDescription(proposal), draft, operations: [...operations] };
   const send = async (request: NewChangeRequest, unordered: boolean): Promise<OpenedRequest> => {
     const { data, meta } = await client.changeRequests.create(namespace, request, options);
     return { receipt: data, replayed: meta.replayed, unordered };
@@ -82,13 +82,20 @@ function refusesPart(error: unknown): boolean {
 }
 
 /** A message that does not fit in the title becomes the description. */
-function textsOf({ message, operations, part, dependsOn = [] }: RequestProposal): Pick<NewChangeRequest, 'title' | 'description'> {
-  const whole = message || defaultTitle(operations);
+function titleAndDescription({
+  message,
+  operations,
+  part,
+  dependsOn = [],
+}: RequestProposal): Pick<NewChangeRequest, 'title' | 'description'> {
+  const fullText = message || defaultTitle(operations);
   const label = part === undefined ? '' : ` (part ${part.index} of ${part.count})`;
-  const title = Array.from(whole.split(/\r?\n/)[0] ?? '')
+  const title = Array.from(fullText.split(/\r?\n/)[0] ?? '')
     .slice(0, TITLE_CHARS_MAX - label.length)
     .join('');
-  const description = [title === whole ? '' : whole, dependsOn.map(dependencyLine).join('\n')].filter((text) => text !== '').join('\n\n');
+  const description = [title === fullText ? '' : fullText, dependsOn.map(dependencyLine).join('\n')]
+    .filter((text) => text !== '')
+    .join('\n\n');
   return { title: title + label, ...(description === '' ? {} : { description }) };
 }
 

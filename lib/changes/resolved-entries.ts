@@ -9,11 +9,11 @@ export function resolvedEntries(
   namespace: string,
   { sources, entries }: { readonly sources: readonly string[]; readonly entries: readonly InheritedEntry[] },
 ): readonly ComparedEntry[] {
-  const own = entries.filter((entry) => entry.namespace === namespace).map((entry) => ({ ...entry, secret: undefined }));
-  const offered = withSourceSecrecy(entries.filter((entry) => entry.namespace !== namespace));
+  const ownEntries = entries.filter((entry) => entry.namespace === namespace).map((entry) => ({ ...entry, secret: undefined }));
+  const sourceEntries = withSourceSecrecy(entries.filter((entry) => entry.namespace !== namespace));
   return resolveIn<ComparedEntry>(namespace, {
     sources,
-    entries: [...offered.map((entry) => ({ ...entry, origin: entry.namespace })), ...own],
+    entries: [...sourceEntries.map((entry) => ({ ...entry, origin: entry.namespace })), ...ownEntries],
   })
     .all()
     .flatMap(({ before }) => before ?? []);

@@ -60,10 +60,10 @@ export function finalCoverage(start: RolloutPreview, end: RolloutPreview): Rollo
   return { ...end, coverage: { ...end.coverage, disconnected: Math.max(end.coverage.disconnected, stillMissing) } };
 }
 
-/** Each service rounds its share up. The instances of services that are not `listed` count as one service. */
-function reachOf(percent: number, listed: readonly number[], total: number): number {
-  const others = Math.max(0, total - listed.reduce((sum, size) => sum + size, 0));
-  return [...listed, others].reduce((sum, size) => sum + Math.ceil((percent * size) / 100), 0);
+/** Each service rounds its share up. The instances of services that are not `listedSizes` count as one service. */
+function instancesReached(percent: number, listedSizes: readonly number[], total: number): number {
+  const others = Math.max(0, total - listedSizes.reduce((sum, size) => sum + size, 0));
+  return [...listedSizes, others].reduce((sum, size) => sum + Math.ceil((percent * size) / 100), 0);
 }
 
 type EffectiveStage = Rollout['stages'][number] & { readonly stage: number; readonly reach: number };
@@ -75,7 +75,7 @@ export function effectiveStages({ stages, stage, state, total, services = [] }: 
   return stages.flatMap((one, at) => {
     const before = reach;
     selected += one.selected;
-    reach = Math.max(selected, isActive(state) && at + 1 >= stage ? reachOf(one.percent, sizes, total) : 0);
+    reach = Math.max(selected, isActive(state) && at + 1 >= stage ? instancesReached(one.percent, sizes, total) : 0);
     return reach > before || one.selected > 0 ? { ...one, stage: at + 1, reach } : [];
   });
 }
@@ -83,8 +83,8 @@ export function effectiveStages({ stages, stage, state, total, services = [] }: 
 /** A plan in instances and minutes. A stage that adds no instance is skipped. */
 export function planEffect({ stages, bake }: Pick<Plan, 'stages' | 'bake'>, { coverage, instances }: RolloutPreview): string {
   if (instances === 0) return 'No instance is connected.';
-  const listed = coverage?.services.map((service) => service.instances) ?? [];
-  const reached = [...new Set(stages.map((percent) => reachOf(percent, listed, instances)))];
+  const listedSizes = coverage?.services.map((service) => service.instances) ?? [];
+  const reached = [...new Set(stages.map((percent) => instancesReached(percent, listedSizes, instances)))];
   const steps = reached.map((count) => (count === instances && count > 1 ? `all ${count}` : String(count))).join(', then ');
   const seconds = (reached.length * planMs(bake)) / 1000;
   const time =

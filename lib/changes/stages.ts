@@ -39,7 +39,7 @@ export function environmentsOf(service: string, names: readonly string[]): reado
 }
 
 /** Returns the default promotion: to the next environment or, for the last one and for production, from the previous one. */
-export function partnersOf(namespace: string, names: readonly string[]): { readonly from: string; readonly to: string } | null {
+export function defaultPromotion(namespace: string, names: readonly string[]): { readonly from: string; readonly to: string } | null {
   const others = environmentsOf(serviceOf(namespace), names).filter((name) => name !== namespace);
   const next = isProduction(namespace) ? undefined : others.find((name) => byStage(namespace, name) < 0);
   if (next !== undefined) return { from: namespace, to: next };

@@ -22,7 +22,7 @@ export async function validateOperations(
 ): Promise<Refusals> {
   const refusals: (readonly [string, ConfmanError])[] = [];
   for (const batch of inBatches(operations))
-    refusals.push(...(await sendAccepted(batch, (part) => sendBatch(client, namespace, part, { ...options, dryRun: true }))));
+    refusals.push(...(await sendSkippingRefused(batch, (part) => sendBatch(client, namespace, part, { ...options, dryRun: true }))));
   return new Map(refusals);
 }
 
@@ -41,7 +41,7 @@ export async function sendBatch(
 }
 
 /** Sends a batch, and retries without each operation that is refused. */
-export async function sendAccepted(
+export async function sendSkippingRefused(
   batch: readonly BatchOperation[],
   send: (operations: readonly BatchOperation[]) => Promise<void>,
 ): Promise<Refusals> {
@@ -52,11 +52,14 @@ export async function sendAccepted(
     if (!isRefusal(error)) throw error;
     const culprit = failedOperationOf(error, batch);
     const rest = batch.filter((operation) => operation !== culprit);
-    if (culprit !== undefined) return new Map([[culprit.key, error], ...(await sendAccepted(rest, send))]);
+    if (culprit !== undefined) return new Map([[culprit.key, error], ...(await sendSkippingRefused(rest, send))]);
     // Only errors about values are bisected: smaller batches would bypass the confirmation of mass deletions.
     if (batch.length === 1 || (error.status !== 413 && error.status !== 422)) return new Map(batch.map(({ key }) => [key, error]));
     const middle = batch.length >> 1;
-    return new Map([...(await sendAccepted(batch.slice(0, middle), send)), ...(await sendAccepted(batch.slice(middle), send))]);
+    return new Map([
+      ...(await sendSkippingRefused(batch.slice(0, middle), send)),
+      ...(await sendSkippingRefused(batch.slice(middle), send)),
+    ]);
   }
 }
 
@@ -67,6 +70,6 @@ export function isRefusal(error: unknown): error is ConfmanError {
 
 /** Returns the operation that an error names. */
 export function failedOperationOf({ problem }: ConfmanError, batch: readonly BatchOperation[]): BatchOperation | undefined {
-  const pointed = /^\/operations\/(\d+)(?:\/|$)/.exec(problem?.errors?.[0]?.pointer ?? '')?.[1];
-  return batch[problem?.operation ?? Number(pointed)];
+  const pointerIndex = /^\/operations\/(\d+)(?:\/|$)/.exec(problem?.errors?.[0]?.pointer ?? '')?.[1];
+  return batch[problem?.operation ?? Number(pointerIndex)];
 }

@@ -32,9 +32,11 @@ function precedencesOf<E extends LayerEntry>(
   const { before, after } = resolveIn(consumer, layers, changes).at(key);
   const subsets = Array.from({ length: 2 ** changes.length }, (_, bits) => changes.filter((__, at) => ((bits >> at) & 1) === 1));
   const isSafe = subsets.every((done) => {
-    const now = resolveIn(consumer, layers, done).at(key).after;
+    const interim = resolveIn(consumer, layers, done).at(key).after;
     // The origin tells apart values that are not known.
-    return [before, after].some((end) => isSameValue(now, end) || (now?.value === undefined && now?.namespace === end?.namespace));
+    return [before, after].some(
+      (end) => isSameValue(interim, end) || (interim?.value === undefined && interim?.namespace === end?.namespace),
+    );
   });
   if (isSafe) return [];
   // The highest layer hides the changes of all others: its new entry comes first, and its deletion last.
@@ -64,18 +66,20 @@ export function writeOrder<E extends LayerEntry>(
   changes: readonly EntryChange<E>[],
   unseen: readonly string[] = [],
 ): WriteOrder {
-  const shared = [...groupBy(changes, (change) => targetOf(change).key)].filter(([, { length }]) => length > 1);
+  const multiLayerChanges = [...groupBy(changes, (change) => targetOf(change).key)].filter(([, { length }]) => length > 1);
   const stored = groupBy([...entries], ({ key }) => key);
-  const precedences = shared.flatMap(([key, all]) => {
+  const precedences = multiLayerChanges.flatMap(([key, all]) => {
     const changeIn = new Map(all.map((change) => [targetOf(change).namespace, change]));
     const entryIn = new Map(stored.get(key)?.map((entry) => [entry.namespace, entry]));
-    const among = <T>(table: ReadonlyMap<string, T>, layers: readonly string[]): T[] =>
+    const pick = <T>(table: ReadonlyMap<string, T>, layers: readonly string[]): T[] =>
       layers.map((layer) => table.get(layer)).filter((one) => one !== undefined);
-    const known = [...links].flatMap(([consumer, sources]) => {
-      const own = among(changeIn, [...sources, consumer]);
-      return own.length < 2 ? [] : precedencesOf(consumer, { sources, entries: among(entryIn, [...sources, consumer]) }, key, own);
+    const linkPrecedences = [...links].flatMap(([consumer, sources]) => {
+      const layerChanges = pick(changeIn, [...sources, consumer]);
+      return layerChanges.length < 2
+        ? []
+        : precedencesOf(consumer, { sources, entries: pick(entryIn, [...sources, consumer]) }, key, layerChanges);
     });
-    return [...known, ...additionsFirst(key, among(changeIn, unseen))];
+    return [...linkPrecedences, ...additionsFirst(key, pick(changeIn, unseen))];
   });
   const after = new Map<string, Set<string>>();
   const unmet: Precedence[] = [];
@@ -90,9 +94,9 @@ export function writeOrder<E extends LayerEntry>(
 /** Divides namespaces into waves, each of which needs only the earlier ones. Within a wave they keep their order. */
 export function inWaves(namespaces: readonly string[], after: WriteOrder['after'] = new Map()): readonly (readonly string[])[] {
   const waves: string[][] = [];
-  for (const left = new Set(namespaces); left.size > 0;) {
-    const wave = [...left].filter((one) => ![...(after.get(one) ?? [])].some((earlier) => left.has(earlier)));
-    for (const one of wave) left.delete(one);
+  for (const remaining = new Set(namespaces); remaining.size > 0;) {
+    const wave = [...remaining].filter((one) => ![...(after.get(one) ?? [])].some((earlier) => remaining.has(earlier)));
+    for (const one of wave) remaining.delete(one);
     waves.push(wave);
   }
   return waves;

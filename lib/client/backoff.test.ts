@@ -60,27 +60,27 @@ describe('endpoints', () => {
     const endpoints = new Endpoints(['a/', 'b', 'c', 'b'], { now: () => now, random: () => 0 }, async () => false);
     expect(endpoints.count).toBe(3);
     expect(endpoints.current()).toBe('a');
-    endpoints.failed('a');
+    endpoints.recordFailure('a');
     expect(endpoints.current()).toBe('b');
     // This call was sent to the old endpoint, so its late failure does not change the current one.
-    endpoints.failed('a');
+    endpoints.recordFailure('a');
     expect(endpoints.current()).toBe('b');
     now = 10;
-    endpoints.failed('b');
+    endpoints.recordFailure('b');
     now = 20;
-    endpoints.failed('c');
+    endpoints.recordFailure('c');
     // All endpoints have failed recently, so the one with the oldest failure is used.
     expect(endpoints.current()).toBe('a');
     now = 6000;
-    endpoints.failed('a');
+    endpoints.recordFailure('a');
     expect(endpoints.current()).toBe('b');
   });
 
   test('picks evenly among those that have not failed lately', () => {
     const picked = [0, 0.49, 0.5, 0.99].map((pick) => {
       const endpoints = new Endpoints(['a', 'b', 'c', 'd'], { now: () => 0, random: () => 0 }, async () => false);
-      endpoints.failed('c');
-      endpoints.failed('a', pick);
+      endpoints.recordFailure('c');
+      endpoints.recordFailure('a', pick);
       return endpoints.current();
     });
     expect(picked).toEqual(['b', 'b', 'd', 'd']);
@@ -88,7 +88,7 @@ describe('endpoints', () => {
 
   test('has nowhere to go with a single endpoint', () => {
     const endpoints = new Endpoints(['a'], { now: () => 0, random: () => 0 }, async () => false);
-    endpoints.failed('a');
+    endpoints.recordFailure('a');
     expect(endpoints.current()).toBe('a');
   });
 });

@@ -22,10 +22,10 @@ export interface ResponseCache {
    */
   store(response: CachedResponse): Promise<void>;
   /**
-   * Removes the responses whose path starts with `pathPrefix`, because a write may have changed them. Those for which `only` is false may
+   * Removes the responses whose path starts with `pathPrefix`, because a write may have changed them. Those for which `shouldDrop` is false may
    * stay. Never rejects.
    */
-  drop(pathPrefix: string, only?: (path: string) => boolean): Promise<void>;
+  drop(pathPrefix: string, shouldDrop?: (path: string) => boolean): Promise<void>;
 }
 
 /** Path under which the 404 of `path` is cached. */
@@ -39,13 +39,13 @@ export function absencePath(path: string): string {
  */
 export async function dropWritten(cache: ResponseCache, { namespace, keys }: WriteScope, acknowledged: boolean): Promise<void> {
   const base = namespacePath(namespace);
-  const written = new Set(keys?.map((key) => entryPath(namespace, key)));
+  const writtenPaths = new Set(keys?.map((key) => entryPath(namespace, key)));
   const lists = acknowledged ? [base, `${base}/config`] : [];
   // Without keys, the write concerns the namespace itself.
-  const root = written.size === 0 ? '/api/v1/namespaces' : base;
+  const root = writtenPaths.size === 0 ? '/api/v1/namespaces' : base;
   await cache.drop(root, (path) => {
     const resource = path.replace(/[?#].*/, '');
     if (keys === undefined && `${resource}/`.startsWith(`${base}/`)) return true;
-    return written.has(resource) || lists.includes(resource) || (acknowledged && resource === root);
+    return writtenPaths.has(resource) || lists.includes(resource) || (acknowledged && resource === root);
   });
 }

@@ -6,7 +6,7 @@ import type { Exchange } from './exchange.ts';
 import type { RawResponse } from './http.ts';
 import type { Answer, AnswerMeta } from './types.ts';
 
-interface CachedRead {
+interface CachedReadDependencies {
   readonly exchange: Exchange;
   readonly cache: ResponseCache;
   readonly path: string;
@@ -16,12 +16,12 @@ interface CachedRead {
   readonly writes: () => number;
 }
 
-export async function cachedRead(dependencies: CachedRead, deadline: Deadline): Promise<Answer<unknown>> {
+export async function cachedRead(dependencies: CachedReadDependencies, deadline: Deadline): Promise<Answer<unknown>> {
   const { exchange, cache, path } = dependencies;
   const { environment, timeouts } = exchange;
-  const first = startDeadline(environment, Math.min(timeouts.beforeCacheMs, deadline.remainingMs()), deadline.signal);
+  const firstDeadline = startDeadline(environment, Math.min(timeouts.beforeCacheMs, deadline.remainingMs()), deadline.signal);
   try {
-    return await readAndCache(dependencies, first);
+    return await readAndCache(dependencies, firstDeadline);
   } catch (error) {
     if (!(error instanceof ConfmanError) || !error.retryable) throw deadline.signal.aborted ? deadline.error(error) : error;
     const cached = (await cache.load(path)) ?? (await cache.load(absencePath(path)));
@@ -31,12 +31,12 @@ export async function cachedRead(dependencies: CachedRead, deadline: Deadline): 
     if (cached.path === absencePath(path)) throw errorOfResponse(404, cached.body, {});
     return { data: JSON.parse(cached.body), meta };
   } finally {
-    first.close();
+    firstDeadline.close();
   }
 }
 
 async function readAndCache(
-  { exchange: { environment }, cache, path, read, writes }: CachedRead,
+  { exchange: { environment }, cache, path, read, writes }: CachedReadDependencies,
   deadline: Deadline,
 ): Promise<RawResponse> {
   const writesBefore = writes();

@@ -14,7 +14,7 @@ export interface Deadline {
 }
 
 /** @param timeoutMs `Infinity` if only the caller ends the call */
-export function startDeadline(environment: Environment, timeoutMs: number, outer: AbortSignal | undefined): Deadline {
+export function startDeadline(environment: Environment, timeoutMs: number, callerSignal: AbortSignal | undefined): Deadline {
   const controller = new AbortController();
   const endsAtMs = environment.now() + timeoutMs;
   let expired = false;
@@ -24,7 +24,7 @@ export function startDeadline(environment: Environment, timeoutMs: number, outer
         controller.abort(new ConfmanError('deadline', `no response within ${latencyText(timeoutMs)}`, { retryable: true }));
       })
     : (): void => undefined;
-  const release = outer === undefined ? null : onAbort(outer, () => controller.abort(outer.reason));
+  const release = callerSignal === undefined ? null : onAbort(callerSignal, () => controller.abort(callerSignal.reason));
   return {
     signal: controller.signal,
     remainingMs: () => endsAtMs - environment.now(),

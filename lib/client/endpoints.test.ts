@@ -59,12 +59,12 @@ test('returns less often to an endpoint that is ready, but fails at once', async
   let nowMs = 0;
   const returns: number[] = [];
   const endpoints = new Endpoints(['http://a', 'http://b'], { now: () => nowMs, random: () => 0 }, async () => true);
-  for (endpoints.failed('http://a'); returns.length < 3; nowMs += 1000) {
+  for (endpoints.recordFailure('http://a'); returns.length < 3; nowMs += 1000) {
     endpoints.recheck();
     await new Promise(setImmediate);
     if (endpoints.current() !== 'http://a') continue;
     returns.push(nowMs / 1000);
-    endpoints.failed('http://a');
+    endpoints.recordFailure('http://a');
   }
   expect(returns).toEqual([15, 45, 105]);
 });

@@ -15,11 +15,11 @@ export class Endpoints {
   readonly #now: () => number;
   readonly #random: () => number;
   readonly #isReady: (url: string) => Promise<boolean>;
-  #current = 0;
+  #currentIndex = 0;
   /** When the first endpoint is checked next; null until that is drawn. */
   #recheckAtMs: number | null = null;
   /** When the client last returned to the first endpoint, and how many returns in a row have failed soon. */
-  #returned = { atMs: -Infinity, failures: 0 };
+  #lastReturn = { atMs: -Infinity, failures: 0 };
 
   /**
    * @param urls base URLs, at least one, with or without a trailing slash
@@ -37,7 +37,7 @@ export class Endpoints {
   }
 
   current(): string {
-    return this.#urls[this.#current] ?? '';
+    return this.#urls[this.#currentIndex] ?? '';
   }
 
   /**
@@ -46,27 +46,28 @@ export class Endpoints {
    * @param pick from 0 to below 1, chooses among those without a recent failure; 0 is the next in the list. Streams pass a random number,
    *   so that the subscribers of a failed node spread over all others
    */
-  failed(url: string, pick = 0): void {
+  recordFailure(url: string, pick = 0): void {
     const now = this.#now();
     this.#failedAtMs.set(url, now);
-    if (url === this.#urls[0]) this.#failedFirst(now);
+    if (url === this.#urls[0]) this.#onFirstEndpointFailed(now);
     // Another call may have chosen the next endpoint already.
     if (url !== this.current()) return;
-    const order = this.#urls.map((_, step) => (this.#current + 1 + step) % this.#urls.length);
+    const order = this.#urls.map((_, step) => (this.#currentIndex + 1 + step) % this.#urls.length);
     const healthy = order.filter((at) => this.#failedAt(at) <= now - coolDownMs);
-    this.#current =
+    this.#currentIndex =
       healthy[Math.floor(pick * healthy.length)] ??
-      order.reduce((best, at) => (this.#failedAt(at) < this.#failedAt(best) ? at : best), this.#current);
+      order.reduce((best, at) => (this.#failedAt(at) < this.#failedAt(best) ? at : best), this.#currentIndex);
   }
 
   /** A node can be ready and still refuse this client, as when it has no room for a stream. */
-  #failedFirst(now: number): void {
-    const { atMs, failures } = this.#returned;
+  #onFirstEndpointFailed(now: number): void {
+    const { atMs, failures } = this.#lastReturn;
     this.#recheckAtMs = null;
-    if (atMs > -Infinity) this.#returned = { atMs: -Infinity, failures: now - atMs < recheckMs ? Math.min(failures + 1, doublingsMax) : 0 };
+    if (atMs > -Infinity)
+      this.#lastReturn = { atMs: -Infinity, failures: now - atMs < recheckMs ? Math.min(failures + 1, doublingsMax) : 0 };
   }
 
-  succeeded(url: string): void {
+  recordSuccess(url: string): void {
     this.#failedAtMs.delete(url);
   }
 
@@ -74,8 +75,8 @@ export class Endpoints {
   recheck(): void {
     const [first = '', now] = [this.#urls[0], this.#now()];
     const failedAtMs = this.#failedAt(0);
-    if ((this.#current === 0 && failedAtMs === -Infinity) || this.count === 1 || now < failedAtMs + recheckMs) return;
-    this.#recheckAtMs ??= failedAtMs + recheckMs * 2 ** this.#returned.failures * (1 + this.#random());
+    if ((this.#currentIndex === 0 && failedAtMs === -Infinity) || this.count === 1 || now < failedAtMs + recheckMs) return;
+    this.#recheckAtMs ??= failedAtMs + recheckMs * 2 ** this.#lastReturn.failures * (1 + this.#random());
     if (now < this.#recheckAtMs) return;
     this.#recheckAtMs = now + recheckMs * (1 + this.#random());
     void this.#returnTo(first);
@@ -83,13 +84,13 @@ export class Endpoints {
 
   async #returnTo(first: string): Promise<void> {
     if (!(await this.#isReady(first))) return;
-    [this.#current, this.#returned.atMs] = [0, this.#now()];
-    this.succeeded(first);
+    [this.#currentIndex, this.#lastReturn.atMs] = [0, this.#now()];
+    this.recordSuccess(first);
   }
 
   /** Whether a stream at this endpoint should move to the first one, which works again. */
   shouldLeave(url: string): boolean {
-    return url !== this.#urls[0] && this.#current === 0 && this.#failedAt(0) === -Infinity;
+    return url !== this.#urls[0] && this.#currentIndex === 0 && this.#failedAt(0) === -Infinity;
   }
 
   #failedAt(at: number): number {

@@ -45,9 +45,9 @@ export class Exchange {
   readonly #endpoints: Endpoints;
   readonly #dependencies: HttpDependencies;
   /** Endpoints that accept names only in the path. */
-  readonly #namesInPath = new Set<string>();
+  readonly #pathOnlyEndpoints = new Set<string>();
   /** Sum of the writes that have begun and those that have ended. It changes whenever a write begins or ends. */
-  #writes = 0;
+  #writeEvents = 0;
 
   constructor(options: ClientOptions, subscriptions: Set<Subscription> = new Set()) {
     this.subscriptions = subscriptions;
@@ -110,11 +110,11 @@ export class Exchange {
    * @throws ConfmanError when the stream cannot be opened
    */
   async stream(request: ReadRequest, deadline: Deadline): Promise<OpenStream & { readonly endpoint: string }> {
-    const attempt = this.#attempt(request, null, deadline, 1);
+    const attempt = this.#buildAttempt(request, null, deadline, 1);
     const { endpoint } = attempt;
     try {
       const opened = await openStream(this.#dependencies, attempt);
-      this.#endpoints.succeeded(endpoint);
+      this.#endpoints.recordSuccess(endpoint);
       return { ...opened, endpoint };
     } catch (error) {
       if (error instanceof ConfmanError && blamesEndpoint(error)) this.streamFailed(endpoint);
@@ -124,7 +124,7 @@ export class Exchange {
 
   /** Records that a stream broke, so that the next one is opened at another endpoint, chosen at random. */
   streamFailed(endpoint: string): void {
-    this.#endpoints.failed(endpoint, this.environment.random());
+    this.#endpoints.recordFailure(endpoint, this.environment.random());
   }
 
   /** Called at each bookmark of a stream, and at its end. @returns whether it should reconnect, because the first endpoint has recovered */
@@ -156,25 +156,25 @@ export class Exchange {
 
   async #write(request: WriteRequest & Expecting, deadline: Deadline): Promise<RawResponse> {
     const { changes } = request;
-    if (changes !== undefined) this.#writes++;
+    if (changes !== undefined) this.#writeEvents++;
     const requestId = request.options.requestId ?? `${this.#options.source ?? 'sdk'}-${this.environment.uniqueId()}`;
     let response: RawResponse | null = null;
     const mayChange = !deadline.signal.aborted && !/[?&]dryRun=true/.test(request.path);
-    let unknown: ConfmanError | undefined;
+    let ambiguousError: ConfmanError | undefined;
     try {
-      response = await this.#attemptsOf(
+      response = await this.#sendWithRetries(
         { ...request, options: { ...request.options, requestId } },
         deadline,
         this.#sender(request),
         (error) => {
-          if (mayChange && mayHaveTakenEffect(error)) unknown = error;
+          if (mayChange && mayHaveTakenEffect(error)) ambiguousError = error;
           return false;
         },
       );
     } catch (error) {
-      throw error instanceof ConfmanError && unknown !== undefined ? withUnknownOutcome(error, unknown) : error;
+      throw error instanceof ConfmanError && ambiguousError !== undefined ? withUnknownOutcome(error, ambiguousError) : error;
     } finally {
-      if (changes !== undefined) this.#writes++;
+      if (changes !== undefined) this.#writeEvents++;
       // The cached responses are removed even after a failure, because the write may have taken effect.
       if (changes !== undefined && this.cache !== null)
         await (await import('./cache.ts')).dropWritten(this.cache, changes, response !== null);
@@ -187,10 +187,10 @@ export class Exchange {
 
   async #read(request: ReadRequest & Expecting, deadline: Deadline): Promise<Answer<unknown>> {
     const cache = request.cacheable === true && acceptsCached(request.options) ? this.#options.cache : undefined;
-    if (cache === undefined) return this.#attempts(request, deadline);
+    if (cache === undefined) return this.#readWithRetries(request, deadline);
     const { cachedRead } = await import('./cached-read.ts');
-    const read = async (limit: Deadline): Promise<RawResponse> => this.#attempts(request, limit);
-    return cachedRead({ exchange: this, cache, path: request.path, read, writes: () => this.#writes }, deadline);
+    const read = async (limit: Deadline): Promise<RawResponse> => this.#readWithRetries(request, limit);
+    return cachedRead({ exchange: this, cache, path: request.path, read, writes: () => this.#writeEvents }, deadline);
   }
 
   /**
@@ -201,16 +201,16 @@ export class Exchange {
    */
   async download(request: ReadRequest, deadline: Deadline): Promise<OpenStream & { readonly endpoint: string }> {
     const { openDownload } = await import('./open-download.ts');
-    const failed = new Set<string>();
+    const failedEndpoints = new Set<string>();
     let noQuorum = false;
-    return this.#attemptsOf(
+    return this.#sendWithRetries(
       request,
       deadline,
       async (attempt) => openDownload(this.#dependencies, attempt, this.timeouts.attemptMs),
       (error, { endpoint }) => {
-        failed.add(endpoint);
+        failedEndpoints.add(endpoint);
         noQuorum ||= error.code === 'read-index-timeout';
-        return noQuorum && failed.size >= this.#endpoints.count;
+        return noQuorum && failedEndpoints.size >= this.#endpoints.count;
       },
     );
   }
@@ -219,16 +219,16 @@ export class Exchange {
     return async (attempt) => attemptOnce(this.#dependencies, attempt, expects);
   }
 
-  async #attempts(request: ReadRequest & Expecting, deadline: Deadline): Promise<RawResponse> {
-    const response = await this.#attemptsOf(request, deadline, this.#sender(request));
-    const behind = response.meta.replicas.find(({ role, stale }) => stale && role === 'read-replica');
-    if (behind !== undefined)
-      this.notify({ type: 'stale-replica', message: `the read replica ${behind.node} is stale: what it returns may be out of date` });
+  async #readWithRetries(request: ReadRequest & Expecting, deadline: Deadline): Promise<RawResponse> {
+    const response = await this.#sendWithRetries(request, deadline, this.#sender(request));
+    const staleReplica = response.meta.replicas.find(({ role, stale }) => stale && role === 'read-replica');
+    if (staleReplica !== undefined)
+      this.notify({ type: 'stale-replica', message: `the read replica ${staleReplica.node} is stale: what it returns may be out of date` });
     return response;
   }
 
   /** @param isLast whether no attempt is made after this failure, whatever its reason */
-  async #attemptsOf<T>(
+  async #sendWithRetries<T>(
     request: Request,
     deadline: Deadline,
     send: (attempt: Attempt) => Promise<T>,
@@ -242,17 +242,17 @@ export class Exchange {
     let earlier: ConfmanError | null = null;
     let isLeaderless = false;
     for (let number = 1; ; number++) {
-      const attempt = this.#attempt(request, idempotencyKey, deadline, number);
+      const attempt = this.#buildAttempt(request, idempotencyKey, deadline, number);
       try {
         const response = await send(attempt);
-        this.#endpoints.succeeded(attempt.endpoint);
+        this.#endpoints.recordSuccess(attempt.endpoint);
         return response;
       } catch (error) {
         if (!(error instanceof ConfmanError)) throw error;
         if (error.problem !== null) isLeaderless = error.code === 'no-leader';
         const last = isLeaderless ? withNoLeader(error) : error;
         const reason: ConfmanError = earlier !== null && request.kind === 'read' && explainsLess(error, earlier) ? earlier : last;
-        if (blamesEndpoint(error)) this.#endpoints.failed(attempt.endpoint);
+        if (blamesEndpoint(error)) this.#endpoints.recordFailure(attempt.endpoint);
         if (this.#dropRefused(request, attempt, error) || this.#fallBackToPathNames(request, attempt, error)) continue;
         earlier = reason;
         if (isLast(error, attempt)) throw reason;
@@ -270,11 +270,11 @@ export class Exchange {
 
   #idempotencyKey(request: Request): string | null {
     if (request.kind === 'read' || request.repeatable !== 'key') return null;
-    const given = request.options.idempotencyKey;
-    return given === undefined ? this.environment.uniqueId() : given;
+    const callerKey = request.options.idempotencyKey;
+    return callerKey === undefined ? this.environment.uniqueId() : callerKey;
   }
 
-  #key(): string | undefined {
+  #apiKey(): string | undefined {
     const { key } = this.#options;
     if (typeof key !== 'function') return key === undefined ? undefined : checkedKey(key);
     try {
@@ -287,15 +287,15 @@ export class Exchange {
     }
   }
 
-  #attempt(request: Request, idempotencyKey: string | null, deadline: Deadline, number: number): Attempt {
+  #buildAttempt(request: Request, idempotencyKey: string | null, deadline: Deadline, number: number): Attempt {
     const { headers } = this.#options;
-    const key = this.#key();
+    const key = this.#apiKey();
     this.#endpoints.recheck();
     const endpoint = this.#endpoints.current();
     return {
       method: request.method,
       endpoint,
-      path: this.#namesInPath.has(endpoint) ? request.path : withNamesInQuery(request.path),
+      path: this.#pathOnlyEndpoints.has(endpoint) ? request.path : withNamesInQuery(request.path),
       headers: {
         ...headers,
         ...(key === undefined ? {} : { authorization: `Bearer ${key}` }),
@@ -317,7 +317,7 @@ export class Exchange {
   #fallBackToPathNames(request: Request, { endpoint, path }: Attempt, error: ConfmanError): boolean {
     // Several requests may find this out at the same time.
     if (error.code !== 'invalid-name' || path === request.path) return false;
-    this.#namesInPath.add(endpoint);
+    this.#pathOnlyEndpoints.add(endpoint);
     return true;
   }
 

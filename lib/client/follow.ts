@@ -31,9 +31,9 @@ export async function* follow(exchange: Exchange, namespace: string, options: Fo
   const { prefix, restricted, signal } = options;
   const { environment, subscriptions } = exchange;
   const source = new SnapshotSource(exchange, namespace, { prefix, restricted, inherit: false });
-  const saving = new Throttle(environment);
+  const saveThrottle = new Throttle(environment);
   const close = (): void => {
-    saving.flush();
+    saveThrottle.flush();
     source.refresh(0);
   };
   const subscription = { namespace, close };
@@ -42,7 +42,7 @@ export async function* follow(exchange: Exchange, namespace: string, options: Fo
     for (let { snapshot } = await source.first(options); ; { snapshot } = await source.list({ signal })) {
       const { token, fromCache } = snapshot;
       const state = source.isPersistent ? new NamespaceState(snapshot) : null;
-      saving.flush();
+      saveThrottle.flush();
       if (state !== null) source.save(state.snapshot());
       yield { type: 'snapshot', entries: [...snapshot.entries.values()], token, fromCache };
       for await (const item of watchLive(exchange, { namespace, prefix, restricted, since: token ?? undefined, signal })) {
@@ -53,7 +53,7 @@ export async function* follow(exchange: Exchange, namespace: string, options: Fo
         if (item.type !== 'change') continue;
         if (state !== null) {
           state.apply(item.change, item.token, environment.now());
-          saving.schedule(state.entries.size, () => source.save(state.snapshot()));
+          saveThrottle.schedule(state.entries.size, () => source.save(state.snapshot()));
         }
         yield { type: 'change', change: item.change, token: item.token };
       }

@@ -45,7 +45,7 @@ export interface HttpDependencies {
 export async function attemptOnce(dependencies: HttpDependencies, attempt: Attempt, expects: string): Promise<RawResponse> {
   const limit = startDeadline(dependencies.environment, attempt.timeoutMs, attempt.deadline.signal);
   try {
-    const response = await fetchFollowing(dependencies, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
+    const response = await fetchWithRedirects(dependencies, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
     const body = await response.text();
     observe(dependencies, response);
     const data = response.status < 300 ? parseObject(body) : null;
@@ -79,34 +79,34 @@ export interface OpenStream {
  * @throws ConfmanError if the stream is refused
  */
 export async function openStream(dependencies: HttpDependencies, attempt: Attempt): Promise<OpenStream> {
-  const outer = attempt.deadline.signal;
-  const opening = startDeadline(dependencies.environment, attempt.timeoutMs, outer);
+  const callSignal = attempt.deadline.signal;
+  const openDeadline = startDeadline(dependencies.environment, attempt.timeoutMs, callSignal);
   const lifetime = new AbortController();
   const abort = (): void => {
-    lifetime.abort(opening.signal.aborted ? opening.signal.reason : outer.reason);
+    lifetime.abort(openDeadline.signal.aborted ? openDeadline.signal.reason : callSignal.reason);
   };
-  opening.signal.addEventListener('abort', abort);
+  openDeadline.signal.addEventListener('abort', abort);
   // If the signal was aborted before, it does not call the listener.
-  if (opening.signal.aborted) abort();
+  if (openDeadline.signal.aborted) abort();
   const close = (): void => {
-    outer.removeEventListener('abort', abort);
+    callSignal.removeEventListener('abort', abort);
     lifetime.abort();
   };
   try {
-    const response = await fetchFollowing(dependencies, attempt, lifetime.signal, { lasting: true });
+    const response = await fetchWithRedirects(dependencies, attempt, lifetime.signal, { lasting: true });
     observe(dependencies, response);
     if (response.status !== 200) throw errorOfResponse(response.status, await response.text(), detailsOf(dependencies, response, attempt));
     if (!hasToken(response) && response.headers.get('content-type')?.split(';')[0] !== attempt.headers['accept']) {
       await response.body?.getReader().cancel();
       throw foreignResponse(response.status, detailsOf(dependencies, response, attempt));
     }
-    outer.addEventListener('abort', abort);
+    callSignal.addEventListener('abort', abort);
     return { answer: response, close };
   } catch (error) {
-    throw toConfmanError(error, attempt, opening);
+    throw toConfmanError(error, attempt, openDeadline);
   } finally {
-    opening.signal.removeEventListener('abort', abort);
-    opening.close();
+    openDeadline.signal.removeEventListener('abort', abort);
+    openDeadline.close();
   }
 }
 
@@ -115,11 +115,11 @@ function hasToken({ headers }: FetchAnswer): boolean {
   return headers.get('x-confman-token') !== null;
 }
 
-async function fetchFollowing(
+async function fetchWithRedirects(
   dependencies: HttpDependencies,
   attempt: Attempt,
   signal: AbortSignal,
-  more: Pick<FetchInit, 'lasting'>,
+  extraInit: Pick<FetchInit, 'lasting'>,
 ): Promise<FetchAnswer> {
   const init: FetchInit = {
     method: attempt.method,
@@ -128,7 +128,7 @@ async function fetchFollowing(
     redirect: 'manual',
     credentials: 'same-origin',
     cache: 'no-store',
-    ...more,
+    ...extraInit,
     ...(attempt.body === null ? {} : { body: attempt.body }),
   };
   let url = `${attempt.endpoint}${attempt.path}`;

@@ -34,21 +34,21 @@ export function parseReplicas(header: string): readonly ReplicaReport[] {
   for (const member of header.split(',')) {
     const [node = '', ...parameters] = member.split(';').map((part) => part.trim());
     if (node === '') continue;
-    const given = new Map<string, string>();
+    const fields = new Map<string, string>();
     for (const parameter of parameters) {
       const at = parameter.indexOf('=');
       // A parameter without a value is true (RFC 9651).
-      if (at < 0) given.set(parameter, '?1');
-      else given.set(parameter.slice(0, at), unquote(parameter.slice(at + 1)));
+      if (at < 0) fields.set(parameter, '?1');
+      else fields.set(parameter.slice(0, at), unquote(parameter.slice(at + 1)));
     }
     reports.push({
       node: unquote(node),
-      role: given.get('role') ?? 'unknown',
-      group: given.get('group') ?? 'default',
-      lag: count(given.get('lag')),
-      contactMs: count(given.get('contact-ms')),
-      waitedMs: count(given.get('waited-ms')),
-      stale: given.get('stale') === '?1',
+      role: fields.get('role') ?? 'unknown',
+      group: fields.get('group') ?? 'default',
+      lag: parseCount(fields.get('lag')),
+      contactMs: parseCount(fields.get('contact-ms')),
+      waitedMs: parseCount(fields.get('waited-ms')),
+      stale: fields.get('stale') === '?1',
     });
   }
   return reports;
@@ -58,7 +58,7 @@ function unquote(text: string): string {
   return /^".*"$/.test(text) ? text.slice(1, -1) : text;
 }
 
-function count(text: string | undefined): number | null {
+function parseCount(text: string | undefined): number | null {
   const number = text === undefined || text === '' ? Number.NaN : Number(text);
   return Number.isFinite(number) && number >= 0 ? number : null;
 }

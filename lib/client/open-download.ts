@@ -16,9 +16,9 @@ export async function openDownload(
   const { environment } = dependencies;
   const { endpoint } = attempt;
   const [frozen, opened] = [new AbortController(), new AbortController()];
-  const probing = startDeadline(environment, Number.POSITIVE_INFINITY, opened.signal);
-  const probe = { ...attempt, method: 'GET', path: '/health', headers: {}, body: null, timeoutMs: probeMs, deadline: probing };
-  const watch = async (): Promise<void> => {
+  const probeDeadline = startDeadline(environment, Number.POSITIVE_INFINITY, opened.signal);
+  const probe = { ...attempt, method: 'GET', path: '/health', headers: {}, body: null, timeoutMs: probeMs, deadline: probeDeadline };
+  const pollLiveness = async (): Promise<void> => {
     while (!frozen.signal.aborted) {
       await pause(environment, probeMs / 2, opened.signal);
       // Only silence counts: a proxy may refuse this path, and a broken connection ends the download by itself.
@@ -26,7 +26,7 @@ export async function openDownload(
     }
   };
   // The pause rejects once the file is open.
-  watch().catch(() => undefined);
+  pollLiveness().catch(() => undefined);
   try {
     const deadline = { ...attempt.deadline, signal: AbortSignal.any([attempt.deadline.signal, frozen.signal]) };
     return { ...(await openStream(dependencies, { ...attempt, deadline })), endpoint };
@@ -39,6 +39,6 @@ export async function openDownload(
     });
   } finally {
     opened.abort();
-    probing.close();
+    probeDeadline.close();
   }
 }

@@ -19,9 +19,9 @@ export function contains(snapshots: readonly Snapshot[], { changes }: Pick<Pendi
 /**
  * Adds the published values of a switch, and drops those that were run or written over. The oldest are the likeliest to be held.
  *
- * @param failed the digest of values that have been run, but have failed
+ * @param failedDigest the digest of values that have been run, but have failed
  */
-export function pendingWrites(before: readonly PendingWrite[], { from, to, uses }: Switch, failed?: string): readonly PendingWrite[] {
+export function pendingWrites(before: readonly PendingWrite[], { from, to, uses }: Switch, failedDigest?: string): readonly PendingWrite[] {
   const published = to.map(publishedOf);
   const changes = published.flatMap((after) => {
     const { namespace, entries } = after;
@@ -30,7 +30,9 @@ export function pendingWrites(before: readonly PendingWrite[], { from, to, uses 
   });
   const digest = digestOf({ to: published, uses });
   const hasCandidate = from.some(({ rollout }) => rollout !== undefined);
-  const remaining = before.filter((one) => contains(published, one) && (hasCandidate || one.digest === failed || !contains(from, one)));
+  const remaining = before.filter(
+    (one) => contains(published, one) && (hasCandidate || one.digest === failedDigest || !contains(from, one)),
+  );
   return changes.length === 0 || remaining.some((one) => one.digest === digest)
     ? remaining
     : [...remaining.slice(0, CONTAINS_MAX - 1), { digest, changes }];
@@ -55,24 +57,26 @@ export function afterHold(before: readonly PendingWrite[], change: Switch): read
 /**
  * Adds the keys of pending writes that a candidate has overridden. The return from it tries them for the first time.
  *
- * @param forced the digest of a failed write to which the program returns without waiting. As a trial, one passed check would end its hold
+ * @param forcedDigest the digest of a failed write to which the program returns without waiting. As a trial, one passed check would end its hold
  */
 export function withUncoveredKeys(
   parts: readonly NamespaceSwitch[],
   pending: readonly PendingWrite[],
   { from, to }: Switch,
-  forced?: string,
+  forcedDigest?: string,
 ): readonly NamespaceSwitch[] {
   const contained = pending.filter((one) => contains(to, one));
-  const failed = new Set(contained.find(({ digest }) => digest === forced)?.changes.map(({ namespace, key }) => `${namespace} ${key}`));
+  const failedKeys = new Set(
+    contained.find(({ digest }) => digest === forcedDigest)?.changes.map(({ namespace, key }) => `${namespace} ${key}`),
+  );
   const uncovered = contained
-    .filter((one) => !contains(from, one) && one.changes.some(({ namespace, key }) => !failed.has(`${namespace} ${key}`)))
+    .filter((one) => !contains(from, one) && one.changes.some(({ namespace, key }) => !failedKeys.has(`${namespace} ${key}`)))
     .flatMap(({ changes }) => changes);
   if (uncovered.length === 0 || parts.every(({ leaves }) => leaves === undefined)) return parts;
-  const all = [...new Set(uncovered.map(({ key }) => key))];
-  const keys = all.length > SWITCH_KEYS_MAX ? [] : all;
+  const uncoveredKeys = [...new Set(uncovered.map(({ key }) => key))];
+  const keys = uncoveredKeys.length > SWITCH_KEYS_MAX ? [] : uncoveredKeys;
   // The hold of an inherited write may be in its source alone.
-  const sources = new Set(to.flatMap(({ entries }) => all.flatMap((key) => entries.get(key)?.namespace ?? [])));
+  const sources = new Set(to.flatMap(({ entries }) => uncoveredKeys.flatMap((key) => entries.get(key)?.namespace ?? [])));
   for (const { namespace } of parts) sources.delete(namespace);
   return [
     ...parts.map((part) => (part.leaves === undefined ? part : { keys, ...part })),

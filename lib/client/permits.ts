@@ -77,13 +77,13 @@ export class Permits {
   #failedSequence = 0;
   /** `origin` is what the program ran before it began to switch. */
   #permit: { readonly target: Target; readonly origin: Switch['from']; readonly stop: () => void } | null = null;
-  #released: { readonly target: Target; readonly atMs: number } | null = null;
+  #lastRelease: { readonly target: Target; readonly atMs: number } | null = null;
   /** The switch that `fail` has reported, until the next one. */
-  #failed: Target | null = null;
+  #failedTarget: Target | null = null;
   /** The digest of the failed switch. It outlasts later switches, because those values may still be held. */
   #failedDigest: string | undefined;
   #delay: Delay | null = null;
-  #pending: readonly PendingWrite[] = [];
+  #pendingWrites: readonly PendingWrite[] = [];
   /** The reports of the latest availability. `isKnown` once the cluster may count the instance as down. */
   #availability: { readonly status: Availability; readonly stop: () => void; isKnown: boolean } | null = null;
 
@@ -103,12 +103,12 @@ export class Permits {
   async acquire(change: Switch, signal?: AbortSignal, onDelay?: OnDelay): Promise<void> {
     if (this.#isObsolete(change)) this.cancel();
     const permit = this.#permit;
-    this.#failed = null;
-    const earlier = permit === null ? [] : pacedParts({ ...change, from: permit.origin });
-    const parts = new Map(earlier.map((part) => [part.namespace, part]));
+    this.#failedTarget = null;
+    const earlierParts = permit === null ? [] : pacedParts({ ...change, from: permit.origin });
+    const parts = new Map(earlierParts.map((part) => [part.namespace, part]));
     for (const part of pacedParts(change)) parts.set(part.namespace, { ...part, ...parts.get(part.namespace) });
     if (parts.size === 0) {
-      if (this.#released !== null && this.#released.target.values !== digestOf(change)) this.#released = null;
+      if (this.#lastRelease !== null && this.#lastRelease.target.values !== digestOf(change)) this.#lastRelease = null;
       return;
     }
     const target = this.#targetOf(change, parts);
@@ -121,13 +121,13 @@ export class Permits {
         if (reason === 'held') this.#noteHeld(change, target, delay);
         onDelay?.(reason);
       });
-      this.#released = null;
+      this.#lastRelease = null;
       if (state === 'none') return;
       // The coordinator has to know that the switch has begun, in case the values kill this process.
       await this.#startRenewing(target, change.from);
       waiting.signal.throwIfAborted();
     } catch (cause) {
-      if (this.#permit?.target === target) this.#end('cancelled');
+      if (this.#permit?.target === target) this.#endPermit('cancelled');
       throw waiting.signal.aborted ? new ConfmanError('aborted', 'the caller ended the call', { cause }) : cause;
     } finally {
       waiting.release();
@@ -137,30 +137,30 @@ export class Permits {
 
   /** Returns the permit, because the program works with its new values. */
   release(): void {
-    if (this.#permit !== null) this.#released = { target: this.#permit.target, atMs: this.#exchange.environment.now() };
+    if (this.#permit !== null) this.#lastRelease = { target: this.#permit.target, atMs: this.#exchange.environment.now() };
     // Published values have worked, so they are the fix of those that have failed.
     if (this.#permit?.target.namespaces.every(({ candidate, leaves }) => (candidate ?? leaves) === undefined) === true)
       this.#failedDigest = undefined;
-    this.#end('healthy');
+    this.#endPermit('healthy');
   }
 
   /** Reports that the program has failed during its switch, or soon after. Resolves when that is stored, or after a few seconds. */
   async fail(failure?: Failure): Promise<void> {
-    const released = this.#released;
-    const recent = released !== null && this.#exchange.environment.now() - released.atMs < blameMs ? released.target : null;
-    this.#released = null;
-    this.#failed = this.#permit?.target ?? recent ?? this.#failed;
-    this.#failedDigest = this.#failed?.values ?? this.#failedDigest;
-    if (this.#permit !== null) this.#end('failed', failure);
-    else if (recent !== null) this.#report(recent, 'failed', failure);
-    await this.#delivered();
+    const released = this.#lastRelease;
+    const recentTarget = released !== null && this.#exchange.environment.now() - released.atMs < blameMs ? released.target : null;
+    this.#lastRelease = null;
+    this.#failedTarget = this.#permit?.target ?? recentTarget ?? this.#failedTarget;
+    this.#failedDigest = this.#failedTarget?.values ?? this.#failedDigest;
+    if (this.#permit !== null) this.#endPermit('failed', failure);
+    else if (recentTarget !== null) this.#report(recentTarget, 'failed', failure);
+    await this.#awaitReports();
   }
 
   /** Reports that the program works after all with the values that it has failed with. This ends the hold that the failure has caused. */
   recover(): void {
-    const target = this.#failed;
+    const target = this.#failedTarget;
     if (target === null) return;
-    [this.#failed, this.#failedDigest, this.#released] = [null, undefined, { target, atMs: this.#exchange.environment.now() }];
+    [this.#failedTarget, this.#failedDigest, this.#lastRelease] = [null, undefined, { target, atMs: this.#exchange.environment.now() }];
     this.#report(target, 'healthy', undefined);
   }
 
@@ -181,13 +181,13 @@ export class Permits {
 
   /** Returns the permit without a verdict, because the program has not switched. */
   cancel(): void {
-    this.#end('cancelled');
+    this.#endPermit('cancelled');
   }
 
   /** Returns the permit without a verdict on the values, and ends all requests. */
   async close(): Promise<void> {
     this.cancel();
-    if (this.#reports.size > 0) await this.#delivered();
+    if (this.#reports.size > 0) await this.#awaitReports();
     this.#closed.abort();
   }
 
@@ -232,10 +232,10 @@ export class Permits {
     const values = digestOf(change);
     // A return to what ran before a candidate must not forget the writes that it leaves out.
     if ([...parts.values()].some(({ keys, candidate }) => (keys ?? candidate) !== undefined))
-      this.#pending = pendingWrites(this.#pending, change, this.#failedDigest);
-    const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
-    const forced = change.failing === true || this.#permit !== null ? this.#failedDigest : undefined;
-    const namespaces = withUncoveredKeys([...parts.values()], this.#pending, change, forced).slice(0, SWITCH_NAMESPACES_MAX);
+      this.#pendingWrites = pendingWrites(this.#pendingWrites, change, this.#failedDigest);
+    const contained = this.#pendingWrites.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
+    const forcedDigest = change.failing === true || this.#permit !== null ? this.#failedDigest : undefined;
+    const namespaces = withUncoveredKeys([...parts.values()], this.#pendingWrites, change, forcedDigest).slice(0, SWITCH_NAMESPACES_MAX);
     return { values, namespaces, contained, wasHeld: (this.#delay ?? this.#permit?.target)?.wasHeld === true };
   }
 
@@ -252,7 +252,7 @@ export class Permits {
 
   #noteHeld(change: Switch, target: Target, delay: Delay): void {
     target.wasHeld = delay.wasHeld = true;
-    this.#pending = afterHold(this.#pending, change);
+    this.#pendingWrites = afterHold(this.#pendingWrites, change);
   }
 
   #track(delivery: Promise<void>): void {
@@ -318,7 +318,7 @@ export class Permits {
     const { signal } = renewing;
     this.#permit?.stop();
     this.#permit = { target, origin, stop: () => renewing.abort() };
-    this.#released = null;
+    this.#lastRelease = null;
     const renew = async (failures: number): Promise<void> => {
       const state = await this.#send({ ...target, status: 'switching', sequence: ++this.#sequence }, signal);
       pause(environment, state === null ? this.#backoffMs(failures) : REPORT_MS, signal).then(
@@ -329,7 +329,7 @@ export class Permits {
     await renew(0);
   }
 
-  #end(status: SwitchStatus, failure?: Failure): void {
+  #endPermit(status: SwitchStatus, failure?: Failure): void {
     const permit = this.#permit;
     this.#permit = null;
     permit?.stop();
@@ -343,15 +343,15 @@ export class Permits {
     const request = { ...target, status, failure, sequence: ++this.#sequence };
     const endMs = environment.now() + blameMs;
     if (status === 'failed') this.#failedSequence = request.sequence;
-    const isTrue = (): boolean => status !== 'healthy' || request.sequence > this.#failedSequence;
+    const isStillValid = (): boolean => status !== 'healthy' || request.sequence > this.#failedSequence;
     const deliver = async (): Promise<void> => {
-      for (let failures = 0; isTrue() && (await this.#send(request, signal)) === null && environment.now() < endMs; failures++)
+      for (let failures = 0; isStillValid() && (await this.#send(request, signal)) === null && environment.now() < endMs; failures++)
         await pause(environment, this.#backoffMs(failures), signal);
     };
     this.#track(deliver());
   }
 
-  async #delivered(): Promise<void> {
+  async #awaitReports(): Promise<void> {
     await new Promise<void>((resolve) => {
       const cancel = this.#exchange.environment.after(requestMs, resolve);
       void Promise.all(this.#reports).then(cancel).then(resolve);

@@ -57,8 +57,8 @@ export interface Expecting<T = Record<string, unknown>> {
 
 /** Returns the query string of the parameters that have a value, with its `?`; empty if none has. */
 export function query(parameters: Readonly<Record<string, string | number | boolean | undefined>>): string {
-  const given = Object.entries(parameters).filter(([, value]) => value !== undefined);
-  return given.length === 0 ? '' : `?${new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString()}`;
+  const pairs = Object.entries(parameters).filter(([, value]) => value !== undefined);
+  return pairs.length === 0 ? '' : `?${new URLSearchParams(pairs.map(([name, value]) => [name, String(value)])).toString()}`;
 }
 
 /** Whether a read makes no demand that a cached response would break. */

@@ -39,7 +39,7 @@ export class Session {
   #token: Token;
   #text: string;
   /** Tokens that contradict a held one. They take its place when its history is dropped. */
-  #conflicting: Token = [];
+  #conflictingToken: Token = [];
   #clock: string | null;
 
   constructor(state: SessionState | null = null, storage: SessionStorage | null = null) {
@@ -81,7 +81,7 @@ export class Session {
    */
   import(state: SessionState | string): void {
     const { token, clock } = typeof state === 'string' ? { token: state, clock: null } : state;
-    this.#replace(this.#merged(readToken(token)));
+    this.#replace(this.#mergeWith(readToken(token)));
     this.observeClock(clock);
   }
 
@@ -94,18 +94,18 @@ export class Session {
 
   /** Merges the token of a response. */
   observe(text: string): Observation {
-    let seen: Token;
+    let seenToken: Token;
     try {
-      seen = readToken(text);
+      seenToken = readToken(text);
     } catch (error) {
       return { kind: 'malformed', message: messageOf(error) };
     }
     try {
-      this.#replace(this.#merged(seen));
+      this.#replace(this.#mergeWith(seenToken));
       return { kind: 'kept' };
     } catch (error) {
       if (!(error instanceof TokenError)) throw error;
-      this.#conflicting = seen;
+      this.#conflictingToken = seenToken;
       return { kind: 'conflict', message: error.message };
     }
   }
@@ -125,20 +125,20 @@ export class Session {
   drop(history: string | null): string | null {
     const dropped = keepHistory(this.#token, history);
     if (dropped.length === 0) return null;
-    this.#replace([...dropHistory(this.#token, history), ...keepHistory(this.#conflicting, history)]);
-    this.#conflicting = [];
+    this.#replace([...dropHistory(this.#token, history), ...keepHistory(this.#conflictingToken, history)]);
+    this.#conflictingToken = [];
     return formatBareToken(dropped);
   }
 
-  #merged(seen: Token): Token {
-    const all = [...this.#token, ...seen];
+  #mergeWith(seenToken: Token): Token {
+    const all = [...this.#token, ...seenToken];
     const logs = new Set(all.map(({ history, group }) => `${history ?? ''}/${group}`));
-    if (logs.size <= TOKEN_ELEMENTS_MAX) return mergeTokens(this.#token, seen);
+    if (logs.size <= TOKEN_ELEMENTS_MAX) return mergeTokens(this.#token, seenToken);
     // The number of histories in a token is limited, so those that no recent response names are removed first.
-    const current = new Set(seen.map(({ history }) => history));
+    const current = new Set(seenToken.map(({ history }) => history));
     return mergeTokens(
       this.#token.filter(({ history }) => current.has(history)),
-      seen,
+      seenToken,
     );
   }
 

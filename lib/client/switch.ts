@@ -39,15 +39,15 @@ function switchOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): Namespace
   const publication = publicationSince(before, after);
   if (from === to || (isSameRollout && !mayBePaced && publication === undefined)) return null;
   const changed = changedKeys(from, to, uses);
-  const written = mayBePaced ? changed.filter((key) => differs(before, after, key)) : [];
+  const writtenKeys = mayBePaced ? changed.filter((key) => differs(before, after, key)) : [];
   const dropsCandidate = !isSameRollout && changed.some((key) => differs(from, before, key));
   // A program that has missed a rollout takes the published value within the limit of that rollout.
-  const missed = written.length === 0 && !dropsCandidate ? publication : undefined;
-  const candidate = changed.length === 0 ? undefined : ((isSameRollout ? undefined : to.rollout?.id) ?? missed);
-  if (written.length === 0 && !dropsCandidate && candidate === undefined) return null;
+  const missedRollout = writtenKeys.length === 0 && !dropsCandidate ? publication : undefined;
+  const candidate = changed.length === 0 ? undefined : ((isSameRollout ? undefined : to.rollout?.id) ?? missedRollout);
+  if (writtenKeys.length === 0 && !dropsCandidate && candidate === undefined) return null;
   return {
     namespace,
-    ...(written.length === 0 ? {} : { keys: written.length > SWITCH_KEYS_MAX ? [] : written }),
+    ...(writtenKeys.length === 0 ? {} : { keys: writtenKeys.length > SWITCH_KEYS_MAX ? [] : writtenKeys }),
     ...(candidate === undefined ? {} : { candidate }),
     ...(dropsCandidate ? { leaves: from.rollout?.id } : {}),
   };
@@ -56,7 +56,7 @@ function switchOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): Namespace
 /** Each layer is paced by its own namespace, as far as its changes show. A paced write to a source and a change of the links also count as writes to the consumer, whose own limit then holds. */
 function switchesOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): readonly NamespaceSwitch[] {
   if (from.layers === undefined && to.layers === undefined) return [switchOf(from, to, uses) ?? []].flat();
-  const shows = (_: string, key: string): boolean => differs(from, to, key) && (uses?.(to.namespace, key) ?? true);
+  const isVisibleChange = (_: string, key: string): boolean => differs(from, to, key) && (uses?.(to.namespace, key) ?? true);
   const layersOf = (snapshot: Snapshot): readonly Snapshot[] => snapshot.layers ?? [snapshot];
   const namesOf = (snapshot: Snapshot): string =>
     layersOf(snapshot)
@@ -65,15 +65,15 @@ function switchesOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): readonl
   const relinked =
     namesOf(from) === namesOf(to) ? null : switchOf({ ...publishedOf(from), pacedChanges: undefined }, publishedOf(to), uses);
   const parts = layersOf(to).map((layer) =>
-    switchOf(layersOf(from).find(({ namespace }) => namespace === layer.namespace) ?? publishedOf(layer), layer, shows),
+    switchOf(layersOf(from).find(({ namespace }) => namespace === layer.namespace) ?? publishedOf(layer), layer, isVisibleChange),
   );
-  const found = [relinked, ...parts].flatMap((part) => part ?? []);
-  const written = found.flatMap(({ keys }) => (keys === undefined ? [] : [keys]));
-  if (written.length === 0) return found;
-  const keys = [...new Set(written.flat())];
-  const isAny = keys.length > SWITCH_KEYS_MAX || written.some(({ length }) => length === 0);
+  const switches = [relinked, ...parts].flatMap((part) => part ?? []);
+  const writtenKeys = switches.flatMap(({ keys }) => (keys === undefined ? [] : [keys]));
+  if (writtenKeys.length === 0) return switches;
+  const keys = [...new Set(writtenKeys.flat())];
+  const coversAllKeys = keys.length > SWITCH_KEYS_MAX || writtenKeys.some(({ length }) => length === 0);
   const { namespace } = to;
-  return [...found, { ...found.findLast((part) => part.namespace === namespace), namespace, keys: isAny ? [] : keys }];
+  return [...switches, { ...switches.findLast((part) => part.namespace === namespace), namespace, keys: coversAllKeys ? [] : keys }];
 }
 
 /** The namespaces in which the switch may need a permit. */

@@ -40,7 +40,7 @@ type Parsers = Pick<TypedValueOptions<unknown>, 'parseYaml' | 'parseNumber' | 'p
 export type Conversion = Parsers & { readonly schema?: ValueSchema<unknown> | undefined };
 
 /** Accepts every value. */
-const anything: ValueSchema<unknown> = { safeParse: (data) => ({ success: true, data }) };
+const anySchema: ValueSchema<unknown> = { safeParse: (data) => ({ success: true, data }) };
 
 /** @throws ConfmanError of the read, or `invalid-value` when the value does not fit the schema */
 export async function typedValue(
@@ -59,7 +59,7 @@ export async function typedValue(
 
 /** @throws ConfmanError `invalid-value` when the value does not fit the schema */
 export function convertValue(entry: FullEntry, options: Conversion): unknown {
-  const parsed = (options.schema ?? anything).safeParse(plainValue(entry, options));
+  const parsed = (options.schema ?? anySchema).safeParse(plainValue(entry, options));
   if (parsed.success) return parsed.data;
   throw new ConfmanError(
     'invalid-value',
@@ -102,14 +102,14 @@ class InexactNumber extends Error {
  */
 function exactNumber(text: string): number {
   const number = Number(text);
-  const whole = /^\s*([+-]?\d+)(?:\.\d*)?\s*$/.exec(text)?.[1];
-  const isNear = Number.isFinite(number) && (number !== 0 || !/^[^e]*[1-9]/i.test(text));
-  const isExact = isNear && (whole === undefined || isSameWhole(whole, number));
+  const integerPart = /^\s*([+-]?\d+)(?:\.\d*)?\s*$/.exec(text)?.[1];
+  const isInRange = Number.isFinite(number) && (number !== 0 || !/^[^e]*[1-9]/i.test(text));
+  const isExact = isInRange && (integerPart === undefined || isSameInteger(integerPart, number));
   if (!isExact) throw new InexactNumber('JavaScript cannot hold one of its numbers; parseNumber and parseJson can read it another way');
   return number;
 }
 
-function isSameWhole(digits: string, number: number): boolean {
+function isSameInteger(digits: string, number: number): boolean {
   return Math.abs(number) <= Number.MAX_SAFE_INTEGER || BigInt(digits) === BigInt(number);
 }
 

@@ -64,23 +64,23 @@ export type LiveItem =
  * @throws ConfmanError if the watch is refused (rights, names) or aborted, but never because a node is down
  */
 export async function* watch(exchange: Exchange, options: WatchOptions): AsyncGenerator<WatchItem, void, undefined> {
-  for await (const item of reconnecting(exchange, options, false))
+  for await (const item of watchWithRetries(exchange, options, false))
     if (item.type === 'change' || item.type === 'bookmark' || item.type === 'compacted') yield item;
 }
 
 /** Like `watch` with values. It yields heartbeats in place of bookmarks, reports lost connections, and leaves a stale node. */
 export function watchLive(exchange: Exchange, options: LiveOptions): AsyncGenerator<LiveItem, void, undefined> {
-  return reconnecting(exchange, { ...options, values: true }, true);
+  return watchWithRetries(exchange, { ...options, values: true }, true);
 }
 
-async function* reconnecting(exchange: Exchange, options: LiveOptions, live: boolean): AsyncGenerator<LiveItem, void, undefined> {
+async function* watchWithRetries(exchange: Exchange, options: LiveOptions, isLive: boolean): AsyncGenerator<LiveItem, void, undefined> {
   const lifetime = startDeadline(exchange.environment, Number.POSITIVE_INFINITY, options.signal);
   const position = new Position(options.since);
   let failures = 0;
   try {
     for (;;) {
       try {
-        for await (const item of watchOnce(exchange, options, position, lifetime, live)) {
+        for await (const item of watchOnce(exchange, options, position, lifetime, isLive)) {
           failures = item.type === 'rollout' || (item.type === 'heartbeat' && item.stale) ? failures : 0;
           yield item;
         }
@@ -139,29 +139,33 @@ async function* watchOnce(
   options: LiveOptions,
   position: Position,
   lifetime: Deadline,
-  live: boolean,
+  isLive: boolean,
 ): AsyncGenerator<LiveItem, void, undefined> {
   const resume = position.resumeText();
   const since = resume === null ? options.since : undefined;
   const headers = { accept: 'text/event-stream', ...options.headers, ...(resume === null ? {} : { 'last-event-id': resume }) };
   const { namespace, prefix, values, via, consistency, minVersion, maxWaitMs } = options;
-  const read = { session: false, consistency, restricted: options.restricted, minVersion, maxWaitMs };
+  const readOptions = { session: false, consistency, restricted: options.restricted, minVersion, maxWaitMs };
   const {
     answer: response,
     close,
     endpoint,
   } = await withSubtreeFallback(options, async (subtree) => {
     const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since, via })}`;
-    return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: read }, lifetime);
+    return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: readOptions }, lifetime);
   });
   // This token is the start of the watch. Without it, changes would be lost if the connection broke before the first event.
   const start = response.headers.get('x-confman-token');
-  if (position.isOpen() && start !== null) position.advance(start);
+  if (position.isEmpty() && start !== null) position.advance(start);
   let events = 0;
   try {
-    for await (const event of untilReturn(exchange, endpoint, readEvents(response, exchange.timeouts.streamIdleMs, exchange.environment))) {
+    for await (const event of untilFailback(
+      exchange,
+      endpoint,
+      readEvents(response, exchange.timeouts.streamIdleMs, exchange.environment),
+    )) {
       events++;
-      if (live && event.event === 'bookmark') {
+      if (isLive && event.event === 'bookmark') {
         // The first bookmark precedes the changes that the consumer has missed, so it proves nothing.
         if (events === 1) continue;
         const { version, stale = false } = parseData(event) as WatchBookmark;
@@ -199,7 +203,7 @@ async function* watchOnce(
 }
 
 /** Ends a stream that has caught up once the client's first endpoint has recovered. */
-async function* untilReturn(exchange: Exchange, endpoint: string, events: AsyncIterable<ServerEvent>): AsyncGenerator<ServerEvent> {
+async function* untilFailback(exchange: Exchange, endpoint: string, events: AsyncIterable<ServerEvent>): AsyncGenerator<ServerEvent> {
   let bookmarks = 0;
   for await (const event of events) {
     yield event;
@@ -257,14 +261,14 @@ function parseData(event: ServerEvent): unknown {
 class Position {
   #token: Token;
   /** Whether the watch has gone beyond the caller's `since`. */
-  #moved = false;
+  #hasMoved = false;
 
   constructor(since: string | undefined) {
     this.#token = since === undefined ? [] : parseSince(since);
   }
 
   /** Whether there is no resume point yet. */
-  isOpen(): boolean {
+  isEmpty(): boolean {
     return this.#token.length === 0;
   }
 
@@ -274,7 +278,7 @@ class Position {
 
   /** Token after which the next connection resumes; null as long as the caller's `since` is current. */
   resumeText(): string | null {
-    return this.#moved ? this.text() : null;
+    return this.#hasMoved ? this.text() : null;
   }
 
   /**
@@ -287,11 +291,11 @@ class Position {
     const seen = parseToken(text);
     const groups = new Map(seen.map(({ group, history }) => [group, history]));
     // After a restore the log continues in a new lineage, and the old one gets no more events.
-    const known = this.#token.filter(({ group, history }) => !groups.has(group) || groups.get(group) === history);
-    const next = mergeTokens(known, seen);
+    const retainedToken = this.#token.filter(({ group, history }) => !groups.has(group) || groups.get(group) === history);
+    const next = mergeTokens(retainedToken, seen);
     if (formatToken(next) === this.text()) return false;
     this.#token = next;
-    this.#moved = true;
+    this.#hasMoved = true;
     return true;
   }
 }

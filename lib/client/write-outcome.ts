@@ -31,11 +31,11 @@ export function mayHaveTakenEffect({ problem, code, status, cause }: ConfmanErro
  * Returns the error of a write of which an attempt may have taken effect. A temporary refusal of a later attempt says nothing about that
  * one, and a final one may be its consequence: the revision of a policy is compared before the idempotency key.
  */
-export function withUnknownOutcome(last: ConfmanError, unknown: ConfmanError): ConfmanError {
-  const isRefusal = last.problem !== null && !mayHaveTakenEffect(last);
+export function withUnknownOutcome(lastError: ConfmanError, ambiguousError: ConfmanError): ConfmanError {
+  const isRefusal = lastError.problem !== null && !mayHaveTakenEffect(lastError);
   // The conflict of an entry comes from the log, which would have replayed a success.
-  if (last.problem?.current !== undefined) return last;
-  const error = isRefusal && last.retryable ? unknown : last;
+  if (lastError.problem?.current !== undefined) return lastError;
+  const error = isRefusal && lastError.retryable ? ambiguousError : lastError;
   // The advice to retry with the problem's key is for callers without this client.
   const cause = error.message.replace(/: (?:repeat the request|retry it) with.*/, '');
   const message = cause.startsWith('the change was ') ? cause : `${cause}; the change may have been made. Check whether it was saved`;

@@ -19,7 +19,7 @@ export function fullNodes(reasons: readonly Reason[]): ReadonlySet<string> {
 }
 
 /** The number of failures that a cluster tolerates, in words: "1 node failure". */
-export function nodeFailures(count: number): string {
+export function nodeFailuresText(count: number): string {
   return count === 1 ? '1 node failure' : `${count === 0 ? 'no' : count} node failures`;
 }
 

@@ -6,18 +6,18 @@ const STARTS_WITH = ' starts with ';
 const OTHER_OPERATOR = /^[!<>~^*$+:]=|=[=~>]/;
 
 /** Removes surrounding spaces, and then one pair of quotes. */
-function unquoted(text: string): string {
+function unquote(text: string): string {
   return text.trim().replace(/^(["'])(.*)\1$/, '$2');
 }
 
 /** Quotes a value that would otherwise be read differently. */
-function quoted(value: string): string {
-  return unquoted(value) === value ? value : `"${value}"`;
+function quoteIfNeeded(value: string): string {
+  return unquote(value) === value ? value : `"${value}"`;
 }
 
 export function conditionText(condition: AccessCondition): string {
   return 'is' in condition
-    ? `${condition.claim} = ${quoted(String(condition.is))}`
+    ? `${condition.claim} = ${quoteIfNeeded(String(condition.is))}`
     : `${condition.claim}${STARTS_WITH}${condition.startsWith}`;
 }
 
@@ -26,13 +26,13 @@ export function readConditions(text: string): { readonly conditions: readonly Ac
   const conditions: AccessCondition[] = [];
   for (const line of text.split('\n').map((each) => each.trim())) {
     if (line === '') continue;
-    const starts = line.indexOf(STARTS_WITH);
-    const equals = line.indexOf('=');
+    const startsWithAt = line.indexOf(STARTS_WITH);
+    const equalsAt = line.indexOf('=');
     // The first separator counts, because the value may contain the other one.
-    if (starts > 0 && (equals === -1 || starts < equals))
-      conditions.push({ claim: line.slice(0, starts).trim(), startsWith: unquoted(line.slice(starts + STARTS_WITH.length)) });
-    else if (equals > 0 && !OTHER_OPERATOR.test(line.slice(equals - 1, equals + 2)))
-      conditions.push({ claim: line.slice(0, equals).trim(), is: unquoted(line.slice(equals + 1)) });
+    if (startsWithAt > 0 && (equalsAt === -1 || startsWithAt < equalsAt))
+      conditions.push({ claim: line.slice(0, startsWithAt).trim(), startsWith: unquote(line.slice(startsWithAt + STARTS_WITH.length)) });
+    else if (equalsAt > 0 && !OTHER_OPERATOR.test(line.slice(equalsAt - 1, equalsAt + 2)))
+      conditions.push({ claim: line.slice(0, equalsAt).trim(), is: unquote(line.slice(equalsAt + 1)) });
     else return { fault: line };
   }
   return { conditions };

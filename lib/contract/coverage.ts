@@ -45,6 +45,6 @@ export function matchesEntry(
   const prefix = keyPrefixBelow(path, namespace);
   if (prefix === null || !key.startsWith(prefix)) return false;
   if (!pattern.includes('/')) return matches(pattern, key.slice(prefix.length));
-  const below = prefix === '' ? `${namespace}/${key}`.slice(path === '' ? 0 : path.length + 1) : key.slice(prefix.length);
-  return matches(pattern, below) || matches(`**/${pattern}`, below);
+  const relativePath = prefix === '' ? `${namespace}/${key}`.slice(path === '' ? 0 : path.length + 1) : key.slice(prefix.length);
+  return matches(pattern, relativePath) || matches(`**/${pattern}`, relativePath);
 }

@@ -45,7 +45,7 @@ export interface Failure {
 }
 
 /** These texts are stored in audit events, and are part of command level 7. */
-const SOURCES: Readonly<Record<Exclude<FailureSource, keyof typeof SENTENCES>, string>> = {
+const SOURCE_LABELS: Readonly<Record<Exclude<FailureSource, keyof typeof SENTENCES>, string>> = {
   program: 'the program',
   apply: 'apply',
   variables: 'setting the variables',
@@ -63,7 +63,7 @@ const SENTENCES = {
   application: 'the application rejected the values',
 } as const;
 
-function outcomeOf({ exitCode, signal, status, timedOut }: Failure): string {
+function outcomeText({ exitCode, signal, status, timedOut }: Failure): string {
   if (timedOut === true) return 'timed out';
   if (signal !== undefined) return `was killed by ${signal}`;
   if (exitCode !== undefined) return `exited with code ${exitCode}`;
@@ -73,7 +73,7 @@ function outcomeOf({ exitCode, signal, status, timedOut }: Failure): string {
 /** Such as "the HTTP probe returned status 500". */
 export function failureText(failure: Failure): string {
   const { source } = failure;
-  return source === 'fetch' || source === 'application' ? SENTENCES[source] : `${SOURCES[source]} ${outcomeOf(failure)}`;
+  return source === 'fetch' || source === 'application' ? SENTENCES[source] : `${SOURCE_LABELS[source]} ${outcomeText(failure)}`;
 }
 
 /** A number of instances, or a percentage of a service such as `25%`. */

@@ -64,7 +64,7 @@ export function keyError(name: string): NameViolation {
   if (name.length === 0) return 'a key may not be empty';
   const bad = UNPRINTABLE.exec(name);
   if (bad !== null) return `a key may only have printable characters; ${codePointName(bad[0])} at position ${bad.index + 1} is not`;
-  const length = codePoints(name);
+  const length = codePointCount(name);
   if (length > KEY_CHARS_MAX) return `a key has at most ${KEY_CHARS_MAX} characters, this one has ${length}`;
   if (name !== name.normalize('NFC')) return 'a key must be in Unicode normalization form C (NFC)';
   if (name.startsWith(' ') || name.endsWith(' ')) return 'a key may not start or end with a space';
@@ -97,7 +97,7 @@ export function baseUrlError(text: string): NameViolation {
 
 /** Checks a short text that is shown in lists, such as the name of a key or an owner. */
 export function labelError(text: string, charsMax: number): NameViolation {
-  if (text.length > 2 * charsMax || codePoints(text) > charsMax) return `it may have at most ${charsMax} characters`;
+  if (text.length > 2 * charsMax || codePointCount(text) > charsMax) return `it may have at most ${charsMax} characters`;
   const bad = UNPRINTABLE.exec(text);
   return bad === null ? null : `it may only have printable characters; ${codePointName(bad[0])} at position ${bad.index + 1} is not`;
 }
@@ -115,7 +115,7 @@ export function isKey(name: string): boolean {
   return keyError(name) === null;
 }
 
-function codePoints(text: string): number {
+function codePointCount(text: string): number {
   let count = 0;
   for (const _ of text) count++;
   return count;

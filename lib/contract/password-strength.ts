@@ -7,7 +7,8 @@ import { PASSWORD_CHARS_MIN } from './users.ts';
 const PARTS_MAX = 4;
 /** Longer texts are not split into parts, which takes quadratic time. */
 const SPLIT_CHARS_MAX = 64;
-const COMMON = `password passwort passwd passphrase pass word secret confman config admin administrator root user login guest test default
+const COMMON_WORDS =
+  `password passwort passwd passphrase pass word secret confman config admin administrator root user login guest test default
   master letmein welcome changeme change access hello world iloveyou love you forever trustno1 whatever nothing secure security super
   strong long new old very this is my the and not me it please monkey dragon shadow sunshine princess football baseball basketball soccer
   hockey superman batman spiderman starwars pokemon minecraft computer internet freedom flower cookie cheese chocolate michael jennifer
@@ -39,10 +40,10 @@ const fold = (text: string): string =>
     .normalize('NFKC')
     .toLowerCase()
     .replaceAll(/[\s._-]/g, '');
-const lettersOf = (text: string): string => text.replaceAll(/[@431!0$57]/g, (one) => LOOKALIKES[one] ?? one);
+const replaceLookalikes = (text: string): string => text.replaceAll(/[@431!0$57]/g, (one) => LOOKALIKES[one] ?? one);
 
 function isPart(part: string, words: ReadonlySet<string>): boolean {
-  if (words.has(lettersOf(part)) || /^(?:\d{1,4}|[!@#$%^&*?+]+)$/.test(part)) return true;
+  if (words.has(replaceLookalikes(part)) || /^(?:\d{1,4}|[!@#$%^&*?+]+)$/.test(part)) return true;
   return part.length >= 3 && SEQUENCES.some((sequence) => sequence.includes(part));
 }
 
@@ -66,7 +67,9 @@ function isGuessable(text: string, words: ReadonlySet<string>): boolean {
  */
 export function passwordError(password: string, names: readonly string[]): string | null {
   if (Array.from(password).length < PASSWORD_CHARS_MIN) return `a password has at least ${PASSWORD_CHARS_MIN} characters`;
-  const words = new Set([...COMMON, ...names, ...names.flatMap((name) => name.split(/[\s._-]+/))].map((word) => lettersOf(fold(word))));
+  const words = new Set(
+    [...COMMON_WORDS, ...names, ...names.flatMap((name) => name.split(/[\s._-]+/))].map((word) => replaceLookalikes(fold(word))),
+  );
   const text = fold(password);
   // A repeated text is as guessable as one copy of it.
   const unit = /^(.+?)\1+$/su.exec(text)?.[1] ?? text;

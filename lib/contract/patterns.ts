@@ -28,23 +28,23 @@ export function matchesPattern(pattern: string, text: string): boolean {
   if (!text.startsWith(pattern.slice(0, pattern.indexOf('*'))) || !text.endsWith(pattern.slice(pattern.lastIndexOf('*') + 1))) return false;
   const tokens = tokensOf(pattern);
   // Positions after wildcards are added as well, because a wildcard may match an empty text.
-  const skip = (reached: Set<number>, at: number): void => {
-    for (let next = at; !reached.has(next); next += 1) {
-      reached.add(next);
+  const addPosition = (positions: Set<number>, at: number): void => {
+    for (let next = at; !positions.has(next); next += 1) {
+      positions.add(next);
       if (typeof tokens[next] !== 'object') return;
     }
   };
-  let reached = new Set<number>();
-  skip(reached, 0);
+  let positions = new Set<number>();
+  addPosition(positions, 0);
   for (const character of text) {
-    const after = new Set<number>();
-    for (const at of reached) {
+    const nextPositions = new Set<number>();
+    for (const at of positions) {
       const token = tokens[at];
-      if (token === character) skip(after, at + 1);
-      else if (typeof token === 'object' && (token.matchesSlash || character !== '/')) skip(after, at);
+      if (token === character) addPosition(nextPositions, at + 1);
+      else if (typeof token === 'object' && (token.matchesSlash || character !== '/')) addPosition(nextPositions, at);
     }
-    if (after.size === 0) return false;
-    reached = after;
+    if (nextPositions.size === 0) return false;
+    positions = nextPositions;
   }
-  return reached.has(tokens.length);
+  return positions.has(tokens.length);
 }

@@ -5,13 +5,13 @@ import type { PatternMatch, PolicyChange } from './schemas/policies.ts';
 /** Starts the message of a `policy.weakened` event that only shares a namespace. */
 export const SHARING_HEADLINE = 'Shared with ';
 
-type Matched = Pick<PatternMatch, 'count' | 'items'>;
+type MatchedEntries = Pick<PatternMatch, 'count' | 'items'>;
 
-export function countText({ count }: Matched, complete: boolean): string {
+export function countText({ count }: MatchedEntries, complete: boolean): string {
   return `${complete ? '' : 'at least '}${count} ${count === 1 ? 'entry' : 'entries'}`;
 }
 
-export function namesText({ count, items }: Matched): string {
+export function namesText({ count, items }: MatchedEntries): string {
   const names = items.map(({ namespace, key }) => `${namespace} ${key}`);
   return joinTruncated(names, names.length, count);
 }

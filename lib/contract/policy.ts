@@ -155,12 +155,12 @@ export interface ReviewInForce {
 
 /** Returns what a change of the keys needs. Without keys, what applies to the namespace as a whole. */
 export function reviewInForce(namespace: string, policyOf: PolicyOf, keys?: readonly string[]): ReviewInForce {
-  const ofReview: PolicyOf = (path) => {
+  const reviewPolicyOf: PolicyOf = (path) => {
     const policy = policyOf(path);
     return policy?.review?.except === undefined ? policy : { ...policy, except: [...(policy.except ?? []), ...policy.review.except] };
   };
   return {
-    review: policiesOfKeys(namespace, ofReview, keys).flatMap(({ value: { review }, from }) =>
+    review: policiesOfKeys(namespace, reviewPolicyOf, keys).flatMap(({ value: { review }, from }) =>
       review === undefined ? [] : [{ value: review, from }],
     ),
     emergency: policiesOfKeys(namespace, policyOf, keys).every(({ value }) => value.emergency !== false),
@@ -174,12 +174,12 @@ export type Patterns = Partial<Pick<PolicyInForce, PatternField | 'origin'>>;
 /** Returns the patterns of a field that match a key, those of the nearest policy first. Exemptions from `secret` keep their `!`. */
 export function patternsOfKey(policy: Patterns, field: PatternField, key: string): readonly InForce<string>[] {
   const matches = field === 'restricted' ? matchesRestricted : matchesPattern;
-  const bare = (pattern: string): string => (field === 'secret' ? pattern.replace(/^!/, '') : pattern);
-  if (policy.origin === undefined) return (policy[field] ?? []).filter(({ value }) => matches(bare(value), key));
+  const withoutNegation = (pattern: string): string => (field === 'secret' ? pattern.replace(/^!/, '') : pattern);
+  if (policy.origin === undefined) return (policy[field] ?? []).filter(({ value }) => matches(withoutNegation(value), key));
   const { namespace, policyOf } = policy.origin;
   return policyPaths(namespace, key).flatMap((from) =>
     (policyOf(from)?.[field] ?? [])
-      .filter((one) => matchesEntry(bare(one), from, namespace, key, matches))
+      .filter((one) => matchesEntry(withoutNegation(one), from, namespace, key, matches))
       .map((value) => ({ value, from })),
   );
 }

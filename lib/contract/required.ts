@@ -32,8 +32,8 @@ export function requiredInConsumerText(consumer: string, source: string, key: st
 function keyOf(name: string, path: string, namespace: string): string {
   const prefix = keyPrefixBelow(path, namespace) ?? '';
   const segments = name.split('/');
-  const ends = prefix === '' ? segments.map((_, at) => segments.slice(at).join('/')) : [];
-  return ends.findLast((end) => matchesEntry(name, path, namespace, end)) ?? prefix + name;
+  const suffixes = prefix === '' ? segments.map((_, at) => segments.slice(at).join('/')) : [];
+  return suffixes.findLast((suffix) => matchesEntry(name, path, namespace, suffix)) ?? prefix + name;
 }
 
 /** Returns the required keys that a namespace with these keys lacks, each with the nearest policy that requires it. */

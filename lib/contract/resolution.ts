@@ -87,7 +87,7 @@ export function resolveChanges<E extends LayerEntry>(
         oldLayers.flatMap((layer) => stored.get(layer)?.get(key) ?? []),
         newLayers.flatMap((layer) => (written.get(layer)?.has(key) === true ? written : stored).get(layer)?.get(key) ?? []),
       );
-    const keysIn = (...tables: readonly Tables<unknown>[]): readonly ResolvedChange<E>[] => {
+    const changesIn = (...tables: readonly Tables<unknown>[]): readonly ResolvedChange<E>[] => {
       const keys = [...new Set([...oldLayers, ...newLayers])].flatMap((layer) =>
         tables.flatMap((table) => [...(table.get(layer)?.keys() ?? [])]),
       );
@@ -96,8 +96,8 @@ export function resolveChanges<E extends LayerEntry>(
     return {
       at,
       changes: () =>
-        (oldLayers.join() === newLayers.join() ? keysIn(written) : keysIn(stored, written)).filter(({ isReplaced }) => isReplaced),
-      all: () => keysIn(stored, written).filter(({ before, after }) => before !== null || after !== null),
+        (oldLayers.join() === newLayers.join() ? changesIn(written) : changesIn(stored, written)).filter(({ isReplaced }) => isReplaced),
+      all: () => changesIn(stored, written).filter(({ before, after }) => before !== null || after !== null),
     };
   };
   return new Map(Array.from(linksAfter, ([namespace, sources]) => [namespace, outcomeOf(namespace, sources)]));

@@ -29,44 +29,44 @@ export class ResolvedMasking {
   /** Returns the masks that the patterns of `namespace` yield for the entries of `layer`. */
   #masksFor(namespace: string, layer: string): Masks {
     const entries = this.#entries.get(layer) ?? [];
-    const name = `${namespace} ${layer}`;
+    const cacheKey = `${namespace} ${layer}`;
     const policy = policyInForce(namespace, this.#policyOf);
     const masks =
-      this.#masks.get(name) ??
+      this.#masks.get(cacheKey) ??
       masksAmong(policy, namespace === layer ? entries : entries.filter(({ key }) => isMarked(policy, key) === true));
-    this.#masks.set(name, masks);
+    this.#masks.set(cacheKey, masks);
     return masks;
   }
 
-  atOrigin({ namespace, key, value, version, secret }: LinkedEntry): Secrecy {
+  secrecyAtOrigin({ namespace, key, value, version, secret }: LinkedEntry): Secrecy {
     if (secret !== undefined) return secret ? 'whole' : 'none';
-    const name = `${namespace} ${version} ${key}`;
-    const secrecy = this.#secrecyCache.get(name) ?? secrecyOf(this.#masksFor(namespace, namespace), key, value);
-    this.#secrecyCache.set(name, secrecy);
+    const cacheKey = `${namespace} ${version} ${key}`;
+    const secrecy = this.#secrecyCache.get(cacheKey) ?? secrecyOf(this.#masksFor(namespace, namespace), key, value);
+    this.#secrecyCache.set(cacheKey, secrecy);
     return secrecy;
   }
 
-  in(consumer: string, { key, before, after }: Pick<ResolvedChange<LinkedEntry>, 'key' | 'before' | 'after'>): Secrecy {
-    const found = [before, after].flatMap((entry) => {
+  secrecyIn(consumer: string, { key, before, after }: Pick<ResolvedChange<LinkedEntry>, 'key' | 'before' | 'after'>): Secrecy {
+    const secrecies = [before, after].flatMap((entry) => {
       if (entry === null) return [];
       const masks = this.#masksFor(consumer, entry.namespace);
       const isMaskedHere = isMarked(masks, key) ?? masks.containsSecret?.(entry.value ?? '') === true;
-      return isMaskedHere || entry.value === undefined ? 'whole' : this.atOrigin(entry);
+      return isMaskedHere || entry.value === undefined ? 'whole' : this.secrecyAtOrigin(entry);
     });
-    return SECRECIES.find((secrecy) => found.includes(secrecy)) ?? 'none';
+    return SECRECIES.find((secrecy) => secrecies.includes(secrecy)) ?? 'none';
   }
 
   /** Warns of an override, or of a move into a source, that shows a value to more readers than before; null for any other change. */
   warning(consumer: string, { key, before, after }: ResolvedChange<LinkedEntry>): string | null {
     if (before === null || after === null || (before.namespace === consumer) === (after.namespace === consumer)) return null;
-    const isExposed = this.atOrigin(before) !== 'none' && this.atOrigin({ ...after, secret: undefined }) === 'none';
+    const isExposed = this.secrecyAtOrigin(before) !== 'none' && this.secrecyAtOrigin({ ...after, secret: undefined }) === 'none';
     if (after.namespace === consumer)
       return isExposed ? `${key} overrides a secret of ${before.namespace}, but is not marked as secret here` : null;
     const isMoved = after.version === undefined && (before.value ?? after.value) === after.value;
     const restricts = (namespace: string): boolean => isRestrictedKey(policyInForce(namespace, this.#policyOf), key);
-    const lost = restricts(consumer) && !restricts(after.namespace) ? 'restricted' : isExposed ? 'secret' : null;
-    return isMoved && lost !== null
-      ? `${key} is ${lost} in ${consumer}, but not in ${after.namespace}, whose readers and other consumers would see it: mark it there first`
+    const lostProtection = restricts(consumer) && !restricts(after.namespace) ? 'restricted' : isExposed ? 'secret' : null;
+    return isMoved && lostProtection !== null
+      ? `${key} is ${lostProtection} in ${consumer}, but not in ${after.namespace}, whose readers and other consumers would see it: mark it there first`
       : null;
   }
 }

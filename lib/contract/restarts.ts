@@ -49,7 +49,7 @@ export const PERMIT_POLL_MS = 20_000;
 export const SWITCH_KEYS_MAX = 64;
 export const SWITCH_NAMESPACES_MAX = 64;
 
-interface HoldFacts {
+interface HoldSummary {
   readonly service: string;
   readonly name: string;
   readonly kind: HoldKind;
@@ -65,6 +65,6 @@ const CAUSES: Readonly<Record<HoldCause, string>> = {
 };
 const KINDS: Readonly<Record<HoldKind, string>> = { write: 'the new values', rollback: 'the published values' };
 
-export function holdText({ service, name, kind, cause, failure }: HoldFacts): string {
+export function holdText({ service, name, kind, cause, failure }: HoldSummary): string {
   return `${service} is held back: ${name} ${CAUSES[cause]} with ${KINDS[kind]}${failure === null ? '' : ` (${failureText(failure)})`}`;
 }

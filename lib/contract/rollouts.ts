@@ -76,8 +76,8 @@ export function planMs(text: string): number {
   return match === null ? Infinity : ((Number(match[1] ?? 0) * 60 + Number(match[2] ?? 0)) * 60 + Number(match[3] ?? 0)) * 1000;
 }
 
-export function completePlan(given: { readonly [K in keyof Plan]?: Plan[K] | undefined }, base: Plan = DEFAULT_PLAN): Plan {
-  const fields = PLAN_FIELDS.map((field) => [field, given[field] ?? base[field]] as const);
+export function completePlan(overrides: { readonly [K in keyof Plan]?: Plan[K] | undefined }, base: Plan = DEFAULT_PLAN): Plan {
+  const fields = PLAN_FIELDS.map((field) => [field, overrides[field] ?? base[field]] as const);
   return { ...base, ...Object.fromEntries(fields.filter(([, value]) => value !== undefined)) };
 }
 

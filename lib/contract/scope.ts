@@ -18,13 +18,13 @@ export function covers(scope: readonly string[] | null, namespace: string): bool
 /** The pattern for the namespaces that both patterns cover; null if there are none. */
 export function overlap(a: string, b: string): string | null {
   const [left, right] = [a.split('/'), b.split('/')];
-  const both: string[] = [];
+  const segments: string[] = [];
   for (let at = 0; at < Math.max(left.length, right.length); at += 1) {
     const [one, other] = [left[at] ?? '*', right[at] ?? '*'];
     if (one !== other && one !== '*' && other !== '*') return null;
-    both.push(one === '*' ? other : one);
+    segments.push(one === '*' ? other : one);
   }
-  return both.join('/');
+  return segments.join('/');
 }
 
 /** The smallest scope without wildcards that contains this one. A scan of it has to filter with `covers`. */

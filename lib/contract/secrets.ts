@@ -9,7 +9,7 @@ const KEY_NAME = /(?:(?:^|[-_./])(?:key|KEY)|Key)[sS]?(?:[-_]?\d{1,2})?$/;
 const PUBLIC_NAME = /public|publishable/i;
 /** Names of settings that are about a secret, such as `TOKEN_URL`. */
 const METADATA_NAME = /(?:url|uri|endpoint|host|path|file|dir|name|id|header|type|prefix|issuer|audience|backend|ttl)$/i;
-const SETTING = /^(?:true|false|yes|no|on|off|none|null|\d{0,7})$/i;
+const TRIVIAL_VALUE = /^(?:true|false|yes|no|on|off|none|null|\d{0,7})$/i;
 /** A short word, a number, or words in camel case. */
 const WORDS = /^(?:(?:[A-Z]?[a-z]{2,14}|[A-Z]{2,14})(?:[A-Z][a-z]{2,14}){0,8}(?:Id|ID|At|By)?[vV]?\d{0,4}|\d{1,8})$/;
 const RANDOM_CHARS_MIN = 12;
@@ -55,7 +55,7 @@ function looksRandom(value: string): boolean {
 /** Whether the name of a key or field, together with its value, suggests a secret. */
 export function hasSecretName(name: string, value = ''): boolean {
   if (SECRET_NAME.test(name)) return true;
-  if (SALT_NAME.test(name)) return !SETTING.test(value.trim());
+  if (SALT_NAME.test(name)) return !TRIVIAL_VALUE.test(value.trim());
   return KEY_NAME.test(name) && !PUBLIC_NAME.test(name) && looksRandom(value);
 }
 
@@ -102,13 +102,13 @@ export function keysExpandingSecrets(
   policy: Masks,
   entries: readonly { readonly key: string; readonly value?: string | undefined; readonly expands?: readonly string[] | undefined }[],
 ): ReadonlySet<string> {
-  const [values, found] = [new Map(entries.map(({ key, value }) => [key, value])), new Set<string>()];
+  const [values, expandingKeys] = [new Map(entries.map(({ key, value }) => [key, value])), new Set<string>()];
   const secrets = new Set(
     [...new Set(entries.flatMap(({ expands = [] }) => expands))].filter((key) => isSecretKey(policy, key, values.get(key))),
   );
   for (const { key, expands = [] } of entries)
-    if (expands.some((other) => found.has(other) || secrets.has(other)) && isMarked(policy, key) !== false) found.add(key);
-  return found;
+    if (expands.some((other) => expandingKeys.has(other) || secrets.has(other)) && isMarked(policy, key) !== false) expandingKeys.add(key);
+  return expandingKeys;
 }
 
 /** Returns a value if it is a secret itself, as opposed to a text with one inside, or a setting about one. */
@@ -121,18 +121,20 @@ export function secretsOf(policy: Masks, { key, value, secret }: Maskable): read
 /** Returns a test of whether a value contains one of the secrets, as an expanded `${DB_PASSWORD}` does. It reads each value once. */
 export function secretFinder(secrets: readonly string[]): (value: string) => boolean {
   // A single lower-case word, such as the password `postgres`, is usually also the name of something.
-  const known = new Set(
-    secrets.map((one) => one.trim()).filter((one) => one.length >= EMBEDDED_CHARS_MIN && !SETTING.test(one) && !/^[a-z]{1,11}$/.test(one)),
+  const candidates = new Set(
+    secrets
+      .map((one) => one.trim())
+      .filter((one) => one.length >= EMBEDDED_CHARS_MIN && !TRIVIAL_VALUE.test(one) && !/^[a-z]{1,11}$/.test(one)),
   );
   const lengths = new Map<string, Set<number>>();
-  for (const secret of known) {
+  for (const secret of candidates) {
     const start = secret.slice(0, EMBEDDED_CHARS_MIN);
     lengths.set(start, (lengths.get(start) ?? new Set<number>()).add(secret.length));
   }
   return (value) => {
-    for (let at = 0; known.size > 0 && at + EMBEDDED_CHARS_MIN <= value.length; at += 1)
+    for (let at = 0; candidates.size > 0 && at + EMBEDDED_CHARS_MIN <= value.length; at += 1)
       for (const length of lengths.get(value.slice(at, at + EMBEDDED_CHARS_MIN)) ?? [])
-        if (known.has(value.slice(at, at + length))) return true;
+        if (candidates.has(value.slice(at, at + length))) return true;
     return false;
   };
 }

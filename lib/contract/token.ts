@@ -97,50 +97,56 @@ export function parseToken(text: string): Token {
 }
 
 function parseElement(text: string, from: number, to: number, element: number): TokenElement {
-  const fail = (offset: number, message: string): TokenError =>
+  const malformedError = (offset: number, message: string): TokenError =>
     new TokenError('malformed', `element ${element + 1} at offset ${offset}: ${message}`, element, offset);
-  if (from >= to) throw fail(from, 'it is empty; write {term}:{index}, for example 5:42');
+  if (from >= to) throw malformedError(from, 'it is empty; write {term}:{index}, for example 5:42');
 
   let at = from;
   let history: string | null = null;
   const slash = text.indexOf('/', from);
   if (slash !== -1 && slash < to) {
     history = text.slice(from, slash);
-    if (!HISTORY.test(history)) throw fail(from, 'a history is 8 lower-case hex digits, ".", 8 lower-case hex digits');
+    if (!HISTORY.test(history)) throw malformedError(from, 'a history is 8 lower-case hex digits, ".", 8 lower-case hex digits');
     at = slash + 1;
   }
   let group = DEFAULT_GROUP;
   const equals = text.indexOf('=', at);
   if (equals !== -1 && equals < to) {
     group = text.slice(at, equals);
-    if (!GROUP.test(group)) throw fail(at, 'a group is a lower-case letter, then at most 31 of a-z, 0-9 and "-"');
+    if (!GROUP.test(group)) throw malformedError(at, 'a group is a lower-case letter, then at most 31 of a-z, 0-9 and "-"');
     at = equals + 1;
   }
   const colon = text.indexOf(':', at);
-  if (colon === -1 || colon >= to) throw fail(at, 'there is no ":" between term and index');
-  const term = parseNumber(text, at, colon, 'term', fail);
-  const index = parseNumber(text, colon + 1, to, 'index', fail);
+  if (colon === -1 || colon >= to) throw malformedError(at, 'there is no ":" between term and index');
+  const term = parseNumber(text, at, colon, 'term', malformedError);
+  const index = parseNumber(text, colon + 1, to, 'index', malformedError);
   if (group === REGISTRY_GROUP) {
-    if (term !== 0n) throw fail(at, 'the term of a registry element is 0');
+    if (term !== 0n) throw malformedError(at, 'the term of a registry element is 0');
   } else if (term === 0n && index !== 0n) {
-    throw fail(at, `0:${index} names no entry: terms start at 1, and only 0:0 means "no constraint"`);
+    throw malformedError(at, `0:${index} names no entry: terms start at 1, and only 0:0 means "no constraint"`);
   } else if (term !== 0n && index === 0n) {
-    throw fail(colon + 1, `${term}:0 names no entry: indexes start at 1, and only 0:0 means "no constraint"`);
+    throw malformedError(colon + 1, `${term}:0 names no entry: indexes start at 1, and only 0:0 means "no constraint"`);
   }
   return { history, group, term, index };
 }
 
-function parseNumber(text: string, from: number, to: number, what: string, fail: (offset: number, message: string) => TokenError): bigint {
+function parseNumber(
+  text: string,
+  from: number,
+  to: number,
+  partName: string,
+  malformedError: (offset: number, message: string) => TokenError,
+): bigint {
   const digits = text.slice(from, to);
   if (!NUMBER.test(digits)) {
-    if (digits.length === 0) throw fail(from, `the ${what} is missing`);
+    if (digits.length === 0) throw malformedError(from, `the ${partName} is missing`);
     const nonDigit = /[^0-9]/.exec(digits);
-    if (nonDigit !== null) throw fail(from + nonDigit.index, `the ${what} may only have digits`);
-    if (digits.startsWith('0')) throw fail(from, `the ${what} may not start with 0`);
-    throw fail(from, `the ${what} has more than 19 digits`);
+    if (nonDigit !== null) throw malformedError(from + nonDigit.index, `the ${partName} may only have digits`);
+    if (digits.startsWith('0')) throw malformedError(from, `the ${partName} may not start with 0`);
+    throw malformedError(from, `the ${partName} has more than 19 digits`);
   }
   const value = BigInt(digits);
-  if (value > NUMBER_MAX) throw fail(from, `the ${what} is larger than ${NUMBER_MAX}`);
+  if (value > NUMBER_MAX) throw malformedError(from, `the ${partName} is larger than ${NUMBER_MAX}`);
   return value;
 }
 
@@ -199,8 +205,8 @@ export function mergeTokens(...tokens: readonly Token[]): Token {
   for (const token of tokens) {
     for (const element of token) {
       const log = `${element.history ?? ''}/${element.group}`;
-      const known = byLog.get(log);
-      byLog.set(log, known === undefined ? element : later(known, element));
+      const previous = byLog.get(log);
+      byLog.set(log, previous === undefined ? element : laterElement(previous, element));
     }
   }
   if (byLog.size > TOKEN_ELEMENTS_MAX) {
@@ -214,7 +220,7 @@ export function mergeTokens(...tokens: readonly Token[]): Token {
   return [...byLog.values()].toSorted(compareElements);
 }
 
-function later(a: TokenElement, b: TokenElement): TokenElement {
+function laterElement(a: TokenElement, b: TokenElement): TokenElement {
   const [low, high] = a.index <= b.index ? [a, b] : [b, a];
   // Terms never decrease along a log, and an index has only one term.
   const contradicts = low.index === high.index ? low.term !== high.term : low.term > high.term;

@@ -3,13 +3,13 @@
  * returns the same array as before if none of them matches.
  */
 export function incrementalFilter<Item>(matches: (item: Item) => boolean): (items: readonly Item[]) => readonly Item[] {
-  let seen: readonly Item[] = [];
-  let found: readonly Item[] = [];
+  let testedItems: readonly Item[] = [];
+  let matchingItems: readonly Item[] = [];
   return (items) => {
-    if (seen.some((item, at) => item !== items[at])) [seen, found] = [[], []];
-    const added = items.slice(seen.length).filter(matches);
-    seen = items;
-    if (added.length > 0) found = found.concat(added);
-    return found;
+    if (testedItems.some((item, at) => item !== items[at])) [testedItems, matchingItems] = [[], []];
+    const added = items.slice(testedItems.length).filter(matches);
+    testedItems = items;
+    if (added.length > 0) matchingItems = matchingItems.concat(added);
+    return matchingItems;
   };
 }

@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
-import { linkedSignal, listenersOf, onAbort } from './on-abort.ts';
+import { linkedSignal, listenerCount, onAbort } from './on-abort.ts';
 
 test('calls every callback that is still registered, through one listener', () => {
   const controller = new AbortController();
@@ -26,11 +26,11 @@ test('links signals for the time of a call, and leaves nothing behind', () => {
     else call.abort();
     if (call.signal.aborted !== (at % 2 === 1)) throw new Error(`call ${at} ended wrongly`);
   }
-  expect([listenersOf(life.signal), listenersOf(other.signal)]).toEqual([0, 0]);
+  expect([listenerCount(life.signal), listenerCount(other.signal)]).toEqual([0, 0]);
   expect(getEventListeners(life.signal, 'abort')).toHaveLength(1);
   const call = linkedSignal(life.signal, other.signal);
   other.abort();
-  expect([call.signal.aborted, listenersOf(life.signal)]).toEqual([true, 0]);
+  expect([call.signal.aborted, listenerCount(life.signal)]).toEqual([true, 0]);
   expect(linkedSignal(life.signal, other.signal).signal.aborted).toBe(true);
-  expect(listenersOf(life.signal)).toBe(0);
+  expect(listenerCount(life.signal)).toBe(0);
 });

@@ -17,14 +17,14 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   }
   let waiting = callbacks.get(signal);
   if (waiting === undefined) {
-    const all = new Set<() => void>();
-    waiting = all;
-    callbacks.set(signal, all);
+    const listeners = new Set<() => void>();
+    waiting = listeners;
+    callbacks.set(signal, listeners);
     signal.addEventListener(
       'abort',
       () => {
-        for (const waiter of all) waiter();
-        all.clear();
+        for (const waiter of listeners) waiter();
+        listeners.clear();
       },
       { once: true },
     );
@@ -32,10 +32,10 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   const wrapper = (): void => {
     callback();
   };
-  const all = waiting;
-  all.add(wrapper);
+  const listeners = waiting;
+  listeners.add(wrapper);
   return () => {
-    all.delete(wrapper);
+    listeners.delete(wrapper);
   };
 }
 
@@ -44,7 +44,7 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
  *
  * @internal for tests of leaks
  */
-export function listenersOf(signal: AbortSignal): number {
+export function listenerCount(signal: AbortSignal): number {
   return callbacks.get(signal)?.size ?? 0;
 }
 

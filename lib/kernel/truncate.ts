@@ -2,7 +2,7 @@
 
 /** Returns the first `shownMax` texts, followed by `and N more` if there are others. */
 export function truncateList(texts: readonly string[], shownMax: number, total = texts.length): readonly string[] {
-  return [...texts.slice(0, shownMax), ...rest(total - shownMax)];
+  return [...texts.slice(0, shownMax), ...moreSuffix(total - shownMax)];
 }
 
 /**
@@ -11,9 +11,9 @@ export function truncateList(texts: readonly string[], shownMax: number, total =
  * @param total number of all texts, if only the first ones are passed
  */
 export function joinTruncated(texts: readonly string[], shownMax: number, total = texts.length): string {
-  return [texts.slice(0, shownMax).join(', '), ...rest(total - shownMax)].join(' ');
+  return [texts.slice(0, shownMax).join(', '), ...moreSuffix(total - shownMax)].join(' ');
 }
 
-function rest(count: number): readonly string[] {
+function moreSuffix(count: number): readonly string[] {
   return count > 0 ? [`and ${count} more`] : [];
 }

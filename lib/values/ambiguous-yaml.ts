@@ -17,14 +17,14 @@ const SCALAR_CHARS_MAX = 64;
 /** Returns the first such value of a YAML text, without quoting it; null if there is none. */
 export function ambiguousScalar(text: string): ValueViolation | null {
   const documents = composeYaml(text);
-  let found: ValueViolation | null = null;
+  let violation: ValueViolation | null = null;
   for (const document of isViolation(documents) ? [] : documents) {
     visit(document, {
       Scalar(role, { type, tag, source = '', range }) {
-        if (found !== null || role === 'key' || type !== 'PLAIN' || tag !== undefined || source.length > SCALAR_CHARS_MAX) return;
+        if (violation !== null || role === 'key' || type !== 'PLAIN' || tag !== undefined || source.length > SCALAR_CHARS_MAX) return;
         const reading = FORMS.find(([form]) => form.test(source))?.[1];
         if (reading !== undefined)
-          found = violationAt(
+          violation = violationAt(
             text,
             range?.[0] ?? 0,
             `YAML 1.1 parsers such as PyYAML read this value as ${reading}, unlike its schema: quote or rewrite it`,
@@ -32,5 +32,5 @@ export function ambiguousScalar(text: string): ValueViolation | null {
       },
     });
   }
-  return found;
+  return violation;
 }

@@ -6,15 +6,15 @@ import type { OnNote, ParsedEntry } from './entry.ts';
 
 const ANNOTATION_PREFIX = '# confman: ';
 /** Start of an export's warning about a value. */
-export const WARNING = '# The next value is read otherwise by ';
+export const WARNING_PREFIX = '# The next value is read otherwise by ';
 /** The same as in `lib/contract/schemas/common.ts`, which browsers do not load. */
 const DESCRIPTION_CHARS_MAX = 2000;
 /** Matches a commented-out assignment or a shebang. */
 const CODE = /^(?:export\s+)?[\w./-]+\s*=|^!/;
 
 const ANY_ANNOTATION = /^\s*(?:#|;|\/\/) confman: (?=\{)/;
-const INVALID = `this annotation is ignored: it must be a JSON object, and its type one of ${ENTRY_TYPES.join(', ')}`;
-const MISPLACED = 'this annotation is ignored, because the line below it does not set its key: move, correct or delete it';
+const INVALID_NOTE = `this annotation is ignored: it must be a JSON object, and its type one of ${ENTRY_TYPES.join(', ')}`;
+const MISPLACED_NOTE = 'this annotation is ignored, because the line below it does not set its key: move, correct or delete it';
 
 /** A comment about the line below it. It contains the value only if the line alone would not reproduce it. */
 export interface Annotation {
@@ -34,12 +34,12 @@ export function writeComments(key: string, fields: Annotation, description = '')
   const lines = description.split('\n').map((line) => `# ${line}`);
   const isPlain = !description.includes('\r') && readComments(lines).description === description;
   const content = isPlain || description === '' ? fields : { ...fields, description };
-  const annotation = Object.keys(content).length === 0 ? [] : [ANNOTATION_PREFIX + inAscii(JSON.stringify({ key, ...content }))];
+  const annotation = Object.keys(content).length === 0 ? [] : [ANNOTATION_PREFIX + escapeNonAscii(JSON.stringify({ key, ...content }))];
   return [...(isPlain ? lines : []), ...annotation].map((line) => `${line}\n`).join('');
 }
 
 /** Escapes what a properties file cannot hold in every encoding. */
-function inAscii(json: string): string {
+function escapeNonAscii(json: string): string {
   return json.replaceAll(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
@@ -52,20 +52,20 @@ interface NextLine {
 }
 
 /** Reads the comments and blank lines before an entry. The prose directly above it is its description. */
-export function readComments(lines: readonly string[], below?: NextLine): Annotation {
+export function readComments(lines: readonly string[], nextLine?: NextLine): Annotation {
   let annotation: Annotation = {};
   let prose: string[] = [];
   for (const [at, line] of lines.entries()) {
     const text = line.replace(/^\s*(?:#+|!)/, '').trim();
     if (line.startsWith(ANNOTATION_PREFIX)) {
       const found = readAnnotation(line.slice(ANNOTATION_PREFIX.length));
-      if (found !== null && (found.key === undefined || below?.sets(found.key, found) === true)) annotation = found;
+      if (found !== null && (found.key === undefined || nextLine?.sets(found.key, found) === true)) annotation = found;
       else {
-        below?.onNote?.({ line: below.line - lines.length + at, text: found === null ? INVALID : MISPLACED });
+        nextLine?.onNote?.({ line: nextLine.line - lines.length + at, text: found === null ? INVALID_NOTE : MISPLACED_NOTE });
         if (found !== null) prose = [];
       }
     } else if (line.trim() === '' || CODE.test(text)) prose = [];
-    else if (/[\p{L}\p{N}]/u.test(text) && !line.startsWith(WARNING)) prose.push(text);
+    else if (/[\p{L}\p{N}]/u.test(text) && !line.startsWith(WARNING_PREFIX)) prose.push(text);
   }
   const description = prose.join('\n');
   // Descriptions are never masked, so a comment with a credential must not become one.
@@ -80,11 +80,11 @@ export function withAnnotatedTypes(entries: readonly ParsedEntry[], text: string
   const lines = text.split('\n');
   return entries.map((entry) => {
     const line = (entry.line ?? 0) - 1;
-    const above = lines[line - 1] ?? '';
-    if (!ANY_ANNOTATION.test(above)) return entry;
-    const { type, key = entry.key } = readAnnotation(above.replace(ANY_ANNOTATION, '')) ?? {};
+    const lineAbove = lines[line - 1] ?? '';
+    if (!ANY_ANNOTATION.test(lineAbove)) return entry;
+    const { type, key = entry.key } = readAnnotation(lineAbove.replace(ANY_ANNOTATION, '')) ?? {};
     if (type !== undefined && key === entry.key) return { ...entry, type, explicitType: true };
-    onNote({ line, text: type === undefined ? INVALID : MISPLACED });
+    onNote({ line, text: type === undefined ? INVALID_NOTE : MISPLACED_NOTE });
     return entry;
   });
 }
@@ -118,10 +118,10 @@ export function annotatedEntry(
 ): ParsedEntry {
   const { key, type = 'text', value } = annotation;
   // An edited line takes precedence over the value in the comment.
-  const untouched = value !== undefined && formatValue(value).replaceAll('\r\n', '\n') === line.source;
+  const isUnedited = value !== undefined && formatValue(value).replaceAll('\r\n', '\n') === line.source;
   return {
     key: key ?? line.key,
-    value: untouched ? value : line.value,
+    value: isUnedited ? value : line.value,
     type,
     description: annotation.description,
     explicitType: annotation.type !== undefined,

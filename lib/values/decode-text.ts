@@ -1,6 +1,6 @@
 /** Decodes the bytes of files. No other place deals with encodings. */
 
-export interface Decoded {
+export interface DecodedText {
   /** The decoded text; null when the encoding is uncertain. */
   readonly text: string | null;
   /**
@@ -22,7 +22,7 @@ const MAGIC_NUMBERS: Readonly<Record<string, string>> = {
 };
 
 /** Decodes a file. UTF-8 comes back unchanged, with its byte order mark. UTF-16 is recognised by its mark only. */
-export function decodeText(bytes: Uint8Array): Decoded {
+export function decodeText(bytes: Uint8Array): DecodedText {
   const [first, second, third, fourth] = bytes;
   if (first === 0xff && second === 0xfe) {
     if (bytes.length >= 4 && third === 0 && fourth === 0) return failure(`it is UTF-32: ${UTF8_ADVICE}`);
@@ -37,11 +37,11 @@ export function decodeText(bytes: Uint8Array): Decoded {
   }
 }
 
-function failure(detail: string): Decoded {
+function failure(detail: string): DecodedText {
   return { text: null, fault: detail };
 }
 
-function decodeUtf16(encoding: 'utf-16le' | 'utf-16be', bytes: Uint8Array): Decoded {
+function decodeUtf16(encoding: 'utf-16le' | 'utf-16be', bytes: Uint8Array): DecodedText {
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
     return { text, fault: `it is UTF-16, as Windows PowerShell writes it: ${UTF8_ADVICE}` };
@@ -52,18 +52,18 @@ function decodeUtf16(encoding: 'utf-16le' | 'utf-16be', bytes: Uint8Array): Deco
 
 /** Whether every other byte is zero, as in Latin text in UTF-16. */
 function looksLikeUtf16(bytes: Uint8Array): boolean {
-  const checked = Math.min(bytes.length, 4096) & ~1;
-  if (checked < 8 || bytes.length % 2 === 1) return false;
+  const sampleLength = Math.min(bytes.length, 4096) & ~1;
+  if (sampleLength < 8 || bytes.length % 2 === 1) return false;
   const zeros = [0, 0];
-  for (let at = 0; at < checked; at += 1) if (bytes[at] === 0) zeros[at % 2] = (zeros[at % 2] ?? 0) + 1;
+  for (let at = 0; at < sampleLength; at += 1) if (bytes[at] === 0) zeros[at % 2] = (zeros[at % 2] ?? 0) + 1;
   const [even = 0, odd = 0] = zeros;
-  return Math.max(even, odd) > 0.4 * checked && Math.min(even, odd) === 0;
+  return Math.max(even, odd) > 0.4 * sampleLength && Math.min(even, odd) === 0;
 }
 
 function whyNotUtf8(bytes: Uint8Array): string {
   const start = hex(bytes.subarray(0, 4));
-  const known = Object.entries(MAGIC_NUMBERS).find(([mark]) => start.startsWith(mark));
-  if (known !== undefined) return `it is ${known[1]}, not text: encode it first, for example as base64`;
+  const fileKind = Object.entries(MAGIC_NUMBERS).find(([mark]) => start.startsWith(mark));
+  if (fileKind !== undefined) return `it is ${fileKind[1]}, not text: encode it first, for example as base64`;
   const head = bytes.subarray(0, 4096);
   // Control characters do not occur in text.
   if (head.some((byte) => byte < 0x20 && !(byte >= 0x09 && byte <= 0x0d) && byte !== 0x1b))

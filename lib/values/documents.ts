@@ -13,7 +13,7 @@ import { plainViolation } from './plain-violation.ts';
 import { propertiesDocuments, readProperties, writeProperties } from './properties.ts';
 import type { Shape } from './shape.ts';
 import { mergeProfiles, SPRING_SHAPE } from './spring.ts';
-import { unreadableFile } from './unreadable-file.ts';
+import { unreadableReason } from './unreadable-file.ts';
 import { CONFLICT, conflictLine, isSection } from './whole-file.ts';
 import { yamlString } from './yaml-text.ts';
 
@@ -23,7 +23,7 @@ export type TransferFormat = (typeof TRANSFER_FORMATS)[number];
 export const IMPORT_FORMATS = [...TRANSFER_FORMATS, 'toml', 'ini'] as const;
 export type ImportFormat = (typeof IMPORT_FORMATS)[number];
 
-export type Parsed =
+export type ParseResult =
   | {
       readonly kind: 'entries';
       readonly entries: readonly ParsedEntry[];
@@ -40,9 +40,9 @@ const DOCUMENT_MARK = 'confman';
 const FORMAT_VERSION = 1;
 
 const OLD_LINE_BREAK = 'parsers of YAML 1.1 read U+0085, U+2028 and U+2029 as line breaks: write them as escapes in double quotes';
-const AS_CONSUL =
+const CONSUL_NOTE =
   'this list is read as an export of Consul, so its values are decoded from base64: if they are plain, write a map of keys to values';
-const NO_MAP: Parsed = { kind: 'fault', message: 'it must be a map of keys to values, or what an export has written' };
+const NO_MAP: ParseResult = { kind: 'fault', message: 'it must be a map of keys to values, or what an export has written' };
 
 /** Returns the format that a file name suggests; null if it suggests none. */
 export function formatOfName(name: string): ImportFormat | null {
@@ -62,13 +62,13 @@ const IN_QUOTES = /=[ \t]*["']/;
 export function formatOfText(text: string): TransferFormat | null {
   // JSON with comments may begin with one.
   const content = /^\s*\//.test(text) ? withoutComments(text) : text;
-  const first = content.split(/[\r\n]+/).find((line) => !/^\s*(?:[#!;]|$)/.test(line)) ?? '';
-  if (isSection(first)) return 'properties';
-  if (/^\s*[{[]/.test(first)) return 'json';
+  const firstLine = content.split(/[\r\n]+/).find((line) => !/^\s*(?:[#!;]|$)/.test(line)) ?? '';
+  if (isSection(firstLine)) return 'properties';
+  if (/^\s*[{[]/.test(firstLine)) return 'json';
   // A quoted value rules out Java properties, which have no quotes. Variables of Terraform begin in this way.
-  if (/^\s*(?:export\s+)?[A-Za-z_]\w*(?:=|\s*=\s*["'])/.test(first))
+  if (/^\s*(?:export\s+)?[A-Za-z_]\w*(?:=|\s*=\s*["'])/.test(firstLine))
     return DOTTED_NAME.test(text) && !IN_QUOTES.test(text) ? 'properties' : 'env';
-  return /^\s*[\w./-]+\s*=/.test(first) ? 'properties' : null;
+  return /^\s*[\w./-]+\s*=/.test(firstLine) ? 'properties' : null;
 }
 
 /** Returns the format of a document that an export has written, by its beginning; null for any other text. */
@@ -78,10 +78,10 @@ export function formatOfExport(text: string): 'json' | 'yaml' | null {
 }
 
 /** Returns why a document must not be imported, even if it parses; null if it may be. An export may hold encrypted files as values. */
-export function documentError(source: string, parsed: Parsed): string | null {
-  const error = unreadableFile(source);
+export function documentError(source: string, parsed: ParseResult): string | null {
+  const error = unreadableReason(source);
   if (error === null || parsed.kind === 'fault') return error;
-  return parsed.entries.some(({ key, value }) => key !== 'sops' && unreadableFile(value) !== null) ? null : error;
+  return parsed.entries.some(({ key, value }) => key !== 'sops' && unreadableReason(value) !== null) ? null : error;
 }
 
 /**
@@ -89,9 +89,13 @@ export function documentError(source: string, parsed: Parsed): string | null {
  *
  * @param shapeOrSeparator the shape, or only its separator
  */
-export async function parseDocument(format: ImportFormat, source: string, shapeOrSeparator: Shape | string | null = null): Promise<Parsed> {
+export async function parseDocument(
+  format: ImportFormat,
+  source: string,
+  shapeOrSeparator: Shape | string | null = null,
+): Promise<ParseResult> {
   const shape = shapeOrSeparator === null || typeof shapeOrSeparator === 'string' ? { separator: shapeOrSeparator } : shapeOrSeparator;
-  const text = withPlainLines(source.replace(/^\ufeff/, ''));
+  const text = normalizeLineEnds(source.replace(/^\ufeff/, ''));
   const notes: DocumentNote[] = [];
   const onNote: OnNote = (note) => void notes.push(note);
   const parsed = await parseText(format, text, shape, onNote);
@@ -108,7 +112,7 @@ export async function parseDocument(format: ImportFormat, source: string, shapeO
 }
 
 /** Finds two different settings to which flattening has given the same key. */
-function collisionOf(entries: readonly ParsedEntry[]): Parsed | null {
+function collisionOf(entries: readonly ParsedEntry[]): ParseResult | null {
   const lines = new Map<string, number | undefined>();
   for (const { key, line } of entries) {
     const other = lines.get(key);
@@ -118,14 +122,14 @@ function collisionOf(entries: readonly ParsedEntry[]): Parsed | null {
   return null;
 }
 
-async function parseText(format: ImportFormat, text: string, shape: Shape, onNote: OnNote): Promise<Parsed> {
+async function parseText(format: ImportFormat, text: string, shape: Shape, onNote: OnNote): Promise<ParseResult> {
   if (text.trim() === '' && (format === 'json' || format === 'yaml')) return { kind: 'fault', message: 'there is nothing in it' };
   const { springProfiles: profiles } = shape;
   switch (format) {
     case 'env':
-      return attempt(() => readEnv(text, onNote));
+      return tryParse(() => readEnv(text, onNote));
     case 'properties':
-      return attempt(() =>
+      return tryParse(() =>
         profiles === undefined ? readProperties(text, onNote) : mergeProfiles(propertiesDocuments(text, onNote), profiles, onNote),
       );
     case 'json':
@@ -136,29 +140,29 @@ async function parseText(format: ImportFormat, text: string, shape: Shape, onNot
       if (profiles === undefined) return parseYaml(text, shape, onNote);
       const documents = (await import('./yaml-entries.ts')).yamlDocuments(text, { ...SPRING_SHAPE, springProfiles: profiles });
       if (documents === null) return NO_MAP;
-      return isViolation(documents) ? failureOf(documents) : attempt(() => mergeProfiles(documents, profiles, onNote));
+      return isViolation(documents) ? failureOf(documents) : tryParse(() => mergeProfiles(documents, profiles, onNote));
     }
     case 'ini': {
       const { readIni } = await import('./ini/ini.ts');
-      return attempt(() => readIni(text, shape, onNote));
+      return tryParse(() => readIni(text, shape, onNote));
     }
     case 'toml': {
       const { readToml } = await import('./toml.ts');
-      return attempt(() => readToml(text, shape));
+      return tryParse(() => readToml(text, shape));
     }
   }
 }
 
 /** Replaces the line ends of Windows and of old Macs. */
-function withPlainLines(text: string): string {
+function normalizeLineEnds(text: string): string {
   return text.includes('\n') ? text.replaceAll('\r\n', '\n') : text.replaceAll('\r', '\n');
 }
 
-function failureOf({ line, column, detail }: ValueViolation): Parsed {
+function failureOf({ line, column, detail }: ValueViolation): ParseResult {
   return { kind: 'fault', message: `line ${line}, column ${column}: ${detail}` };
 }
 
-function attempt(read: () => readonly ParsedEntry[]): Parsed {
+function tryParse(read: () => readonly ParsedEntry[]): ParseResult {
   try {
     return { kind: 'entries', entries: read() };
   } catch (error) {
@@ -166,25 +170,25 @@ function attempt(read: () => readonly ParsedEntry[]): Parsed {
   }
 }
 
-async function parseJson(source: string, shape: Shape, onNote: OnNote): Promise<Parsed> {
+async function parseJson(source: string, shape: Shape, onNote: OnNote): Promise<ParseResult> {
   const text = plainViolation('json', source) === null ? source : withoutComments(source);
   const error = plainViolation('json', text);
   if (error !== null) return failureOf(error);
   const content: unknown = JSON.parse(text);
-  const known = fromExport(content) ?? (await fromApiOutput(content, text, onNote));
-  if (known !== null) return known;
+  const recognized = fromExport(content) ?? (await fromApiOutput(content, text, onNote));
+  if (recognized !== null) return recognized;
   const entries = jsonEntries(text, shape);
   return entries === null ? NO_MAP : { kind: 'entries', entries };
 }
 
-async function parseYaml(text: string, shape: Shape, onNote: OnNote): Promise<Parsed> {
+async function parseYaml(text: string, shape: Shape, onNote: OnNote): Promise<ParseResult> {
   const { yamlData, yamlEntries } = await import('./yaml-entries.ts');
   const entries = yamlEntries(text, shape);
   if (entries === null) return NO_MAP;
   if (isViolation(entries) && /^kind: *(?:ConfigMap|Secret)\b/m.test(text)) {
     // Manifests often have several documents, which other maps may not have.
     const { readKubernetes } = await import('./importers/api-output.ts');
-    const found = readFound(() => readKubernetes(text));
+    const found = tryRead(() => readKubernetes(text));
     if (found !== null) return entriesOf(found);
   }
   if (isViolation(entries)) return failureOf(entries);
@@ -194,18 +198,18 @@ async function parseYaml(text: string, shape: Shape, onNote: OnNote): Promise<Pa
 }
 
 /** Parses the API output of another system, each setting with its path; null if the content is not one. */
-async function fromApiOutput(content: unknown, text: string, onNote: OnNote): Promise<Parsed | null> {
+async function fromApiOutput(content: unknown, text: string, onNote: OnNote): Promise<ParseResult | null> {
   if (typeof content !== 'object' || content === null) return null;
   const { readApiOutput: readAnswer } = await import('./importers/api-output.ts');
   const output = readAnswer(content, text);
   if (output === null) return null;
   // Secret managers export lists of the same shape, with plain values.
-  if (output.system === 'Consul') onNote({ text: AS_CONSUL });
+  if (output.system === 'Consul') onNote({ text: CONSUL_NOTE });
   return entriesOf(output.found);
 }
 
 /** Returns what a reader finds; null if it cannot read the text. */
-function readFound(read: () => FoundSettings): FoundSettings | null {
+function tryRead(read: () => FoundSettings): FoundSettings | null {
   try {
     return read();
   } catch {
@@ -213,7 +217,7 @@ function readFound(read: () => FoundSettings): FoundSettings | null {
   }
 }
 
-async function entriesOf({ settings, refused }: FoundSettings): Promise<Parsed> {
+async function entriesOf({ settings, refused }: FoundSettings): Promise<ParseResult> {
   const entries: ParsedEntry[] = refused.map(({ at, text: fault }) => ({ key: at, value: '', type: 'text', fault }));
   for (const { path, value, type } of settings)
     entries.push({ key: path, value, type: type ?? (await typeOfFile(path, value, checkValue)).type, explicitType: type !== null });
@@ -221,7 +225,7 @@ async function entriesOf({ settings, refused }: FoundSettings): Promise<Parsed> 
 }
 
 /** Parses the document of an export; null if no export has written it. */
-function fromExport(content: unknown): Parsed | null {
+function fromExport(content: unknown): ParseResult | null {
   if (typeof content !== 'object' || content === null || !(DOCUMENT_MARK in content)) return null;
   if (!('entries' in content) || !Array.isArray(content.entries)) return null;
   const entries: ParsedEntry[] = [];

@@ -8,7 +8,7 @@ const TOKEN = /\\([^])|\$([A-Za-z_]\w*)|\$\{([A-Za-z_]\w*)(\}|:?[-+=?])|\$[-$\d@
 /** Matches the operators whose word becomes the value. */
 const HAS_WORD = /[-+=]$/;
 
-export interface Expanded {
+export interface Expansion {
   readonly text: string;
   /** Whether the text still contains a reference, a special parameter or a command substitution. */
   readonly unresolved: boolean;
@@ -28,49 +28,51 @@ interface Frame {
 /**
  * Expands references to `variables`. Other references stay as they are written.
  *
- * @param escapes whether backslash escapes apply, as between double quotes; otherwise only `\$` is one
+ * @param hasEscapes whether backslash escapes apply, as between double quotes; otherwise only `\$` is one
  * @throws Error if the result is larger than any value may be
  */
-export function expandReferences(source: string, variables: Map<string, string>, escapes: boolean): Expanded {
+export function expandReferences(source: string, variables: Map<string, string>, hasEscapes: boolean): Expansion {
   const root: Frame = { opening: '', name: '', operator: '', text: '', unresolved: false };
-  const open: Frame[] = [];
+  const openFrames: Frame[] = [];
   const add = (text: string, unresolved = false): void => {
-    const frame = open.at(-1) ?? root;
+    const frame = openFrames.at(-1) ?? root;
     frame.text += text;
     frame.unresolved ||= unresolved;
     if (frame.text.length > Math.max(EXPANDED_CHARS_MAX, source.length)) throw new Error('a variable expands to more than 8 MiB');
   };
   /** A quote opens only if another one and a brace follow it. */
-  const lastQuotes = new Map(['"', ...(escapes ? [] : ["'"])].map((quote) => [quote, source.lastIndexOf(quote, source.lastIndexOf('}'))]));
+  const lastQuotes = new Map(
+    ['"', ...(hasEscapes ? [] : ["'"])].map((quote) => [quote, source.lastIndexOf(quote, source.lastIndexOf('}'))]),
+  );
   let at = 0;
   for (const match of source.matchAll(TOKEN)) {
     const [token, letter, plain, braced, operator = ''] = match;
     const name = plain ?? braced ?? '';
     add(source.slice(at, match.index));
     at = match.index + token.length;
-    const frame = open.at(-1) ?? root;
+    const frame = openFrames.at(-1) ?? root;
     if (token === frame.quote) frame.quote = undefined;
     else if (frame.quote === "'" || (frame.quote !== undefined && /^[{}']$/.test(token))) add(token);
     else if (HAS_WORD.test(frame.operator) && match.index < (lastQuotes.get(token) ?? 0)) frame.quote = token;
     else if (token === '}' && frame !== root) {
-      open.pop();
+      openFrames.pop();
       const { text, unresolved } = resolve(frame, variables);
       add(text, unresolved);
-    } else if (letter !== undefined) add(unescaped(letter, escapes));
+    } else if (letter !== undefined) add(unescaped(letter, hasEscapes));
     else if (plain !== undefined || operator === '}') add(variables.get(name) ?? token, !variables.has(name));
-    else if (token.includes('{')) open.push({ opening: token, name, operator, text: '', unresolved: token === '${' });
+    else if (token.includes('{')) openFrames.push({ opening: token, name, operator, text: '', unresolved: token === '${' });
     else add(token, token.startsWith('$'));
   }
   add(source.slice(at));
-  for (const frame of open.splice(0)) add(frame.opening + frame.text, frame.unresolved || frame.name !== '');
+  for (const frame of openFrames.splice(0)) add(frame.opening + frame.text, frame.unresolved || frame.name !== '');
   return root;
 }
 
-function unescaped(letter: string, escapes: boolean): string {
-  return letter === '$' || (escapes && /[\\"`nr]/.test(letter)) ? (ESCAPED[letter] ?? letter) : `\\${letter}`;
+function unescaped(letter: string, hasEscapes: boolean): string {
+  return letter === '$' || (hasEscapes && /[\\"`nr]/.test(letter)) ? (ESCAPED[letter] ?? letter) : `\\${letter}`;
 }
 
-function resolve(word: Frame, variables: Map<string, string>): Expanded {
+function resolve(word: Frame, variables: Map<string, string>): Expansion {
   const { opening, name, operator } = word;
   const literal = `${opening}${word.text}}`;
   if (name === '') return { text: literal, unresolved: word.unresolved };

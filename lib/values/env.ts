@@ -1,7 +1,7 @@
 /** Reads and writes `.env` files as shells, Node.js, dotenv and Compose do. Where these disagree, a value is never cut or executed. */
 import type { OnNote, ParsedEntry } from './entry.ts';
-import { type Expanded, expandReferences } from './env-references.ts';
-import { type Annotation, WARNING, annotatedEntry, readComments, writeComments } from './annotations.ts';
+import { type Expansion, expandReferences } from './env-references.ts';
+import { type Annotation, WARNING_PREFIX, annotatedEntry, readComments, writeComments } from './annotations.ts';
 import { isSection, sectionError } from './whole-file.ts';
 
 const NAME = /[^\S\n]*(?:export[^\S\n]+)?(\w[\w.\-/]*)[^\S\n]*=/y;
@@ -30,20 +30,20 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
   let line = 1;
   for (let at = 0; at < text.length;) {
     let end = endOfLine(text, at);
-    const first = text.slice(at, end);
-    if (/^\s*(?:#|$)/.test(first)) comments.push(first);
+    const firstLine = text.slice(at, end);
+    if (/^\s*(?:#|$)/.test(firstLine)) comments.push(firstLine);
     // An empty comment keeps the distance between an annotation and its line.
-    else if (EXPORT.test(first)) comments.push('#');
+    else if (EXPORT.test(firstLine)) comments.push('#');
     else {
-      const name = lengthOf(NAME, text, at);
-      if (name === 0) throw new Error(isSection(first) ? sectionError(line) : `line ${line} is not NAME=value`);
-      const found = readValue(text, at + name, line);
-      end = endOfLine(text, found.end);
-      const key = /\w[\w.\-/]*(?=[^\S\n]*=$)/.exec(text.slice(at, at + name))?.[0] ?? '';
-      const pieces = found.pieces.map((piece) => expand(piece, variables));
+      const nameLength = matchLength(NAME, text, at);
+      if (nameLength === 0) throw new Error(isSection(firstLine) ? sectionError(line) : `line ${line} is not NAME=value`);
+      const scanned = readValue(text, at + nameLength, line);
+      end = endOfLine(text, scanned.end);
+      const key = /\w[\w.\-/]*(?=[^\S\n]*=$)/.exec(text.slice(at, at + nameLength))?.[0] ?? '';
+      const pieces = scanned.pieces.map((piece) => expand(piece, variables));
       const value = pieces.map((piece) => piece.text).join('');
-      const isDetached = value !== '' && /\S=\s$/.test(text.slice(at, at + name + 1));
-      const differs = isDetached || found.isLoose === true || found.pieces.some(shellDiffers);
+      const isDetached = value !== '' && /\S=\s$/.test(text.slice(at, at + nameLength + 1));
+      const differs = isDetached || scanned.isLoose === true || scanned.pieces.some(shellDiffers);
       const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : differs ? SHELL_DIFFERS : undefined;
       const annotation = readComments(comments, {
         line,
@@ -51,8 +51,8 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
         sets: (annotatedKey, each) => exportsAs(annotatedKey, each, key, variables),
       });
       variables.set(key, value);
-      const entry = annotatedEntry({ key, value, source: text.slice(at + name, found.end) }, annotation, quoted);
-      const expands = found.pieces.flatMap(referencesIn).flatMap((used) => keys.get(used) ?? []);
+      const entry = annotatedEntry({ key, value, source: text.slice(at + nameLength, scanned.end) }, annotation, quoteValue);
+      const expands = scanned.pieces.flatMap(referencesIn).flatMap((used) => keys.get(used) ?? []);
       keys.set(key, entry.key);
       entries.push({ ...entry, line, note, ...(expands.length === 0 ? {} : { expands }) });
       comments = [];
@@ -68,11 +68,11 @@ function referencesIn({ quote, text }: Piece): readonly string[] {
 }
 
 /** Whether an export writes a key as the variable `name`. */
-function exportsAs(key: string, annotation: Annotation, name: string, above: ReadonlyMap<string, string>): boolean {
+function exportsAs(key: string, annotation: Annotation, name: string, earlierVariables: ReadonlyMap<string, string>): boolean {
   if (annotation.name !== undefined) return annotation.name === name;
   const plain = plainName(key);
   // Earlier exports did not record numbered names. Such a name follows the variable that has taken the plain one.
-  return name === plain || name === key || (name.replace(/_\d+$/, '') === plain && (plain === '_' || above.has(plain)));
+  return name === plain || name === key || (name.replace(/_\d+$/, '') === plain && (plain === '_' || earlierVariables.has(plain)));
 }
 
 /** Whether a shell gives a piece another meaning than we do, or than dotenv does. */
@@ -88,12 +88,12 @@ function endOfLine(text: string, from: number): number {
   return end === -1 ? text.length : end;
 }
 
-function lengthOf(pattern: RegExp, text: string, from: number): number {
+function matchLength(pattern: RegExp, text: string, from: number): number {
   pattern.lastIndex = from;
   return pattern.exec(text)?.[0].length ?? 0;
 }
 
-function endsAt(text: string, at: number): boolean {
+function isLineEndAt(text: string, at: number): boolean {
   LINE_END.lastIndex = at;
   return LINE_END.test(text);
 }
@@ -113,11 +113,11 @@ interface ScannedValue {
 }
 
 function readValue(text: string, from: number, line: number): ScannedValue {
-  const start = from + lengthOf(BLANK, text, from);
+  const start = from + matchLength(BLANK, text, from);
   const quote = text[start] ?? '';
   if (!QUOTES.includes(quote)) return bareValue(text, from);
   const whole = quotedValue(text, start, quote);
-  if (whole !== null && endsAt(text, whole.end)) return whole;
+  if (whole !== null && isLineEndAt(text, whole.end)) return whole;
   const joined = quote === '`' ? null : joinedValue(text, start);
   if (joined !== null) return joined;
   // dotenv takes everything between quotes at the two ends of a line, other quotes included.
@@ -145,21 +145,23 @@ function bareValue(text: string, from: number): ScannedValue {
  * folder.
  */
 function quotedValue(text: string, start: number, quote: string): ScannedValue | null {
-  let last: number | null = null;
+  let fallbackEnd: number | null = null;
   for (let at = start + 1; at < text.length; at += 1) {
     const escaped = text[at] === '\\' && text[at + 1] === quote;
     if (text[at] === quote)
-      return last !== null && !endsAt(text, at + 1) ? between(text, start, last, quote) : between(text, start, at, quote);
-    if (escaped && endsAt(text, at + 2)) {
-      if (quote !== '"') return between(text, start, at + 1, quote);
-      last ??= at + 1;
+      return fallbackEnd !== null && !isLineEndAt(text, at + 1)
+        ? valueBetween(text, start, fallbackEnd, quote)
+        : valueBetween(text, start, at, quote);
+    if (escaped && isLineEndAt(text, at + 2)) {
+      if (quote !== '"') return valueBetween(text, start, at + 1, quote);
+      fallbackEnd ??= at + 1;
     }
     if (escaped || (quote === '"' && text[at] === '\\')) at += 1;
   }
-  return last === null ? null : between(text, start, last, quote);
+  return fallbackEnd === null ? null : valueBetween(text, start, fallbackEnd, quote);
 }
 
-function between(text: string, start: number, end: number, quote: string): ScannedValue {
+function valueBetween(text: string, start: number, end: number, quote: string): ScannedValue {
   return { pieces: [{ quote, text: text.slice(start + 1, end) }], end: end + 1 };
 }
 
@@ -170,9 +172,9 @@ function joinedValue(text: string, start: number): ScannedValue | null {
   let end = start;
   for (;;) {
     part.lastIndex = end;
-    const found = part.exec(text);
-    if (found === null) return endsAt(text, end) ? { pieces, end } : null;
-    const [all, single, double, letter, bare] = found;
+    const match = part.exec(text);
+    if (match === null) return isLineEndAt(text, end) ? { pieces, end } : null;
+    const [all, single, double, letter, bare] = match;
     pieces.push(
       double === undefined ? { quote: bare === undefined ? "'" : '', text: single ?? letter ?? bare ?? '' } : { quote: '"', text: double },
     );
@@ -184,7 +186,7 @@ function joinedValue(text: string, start: number): ScannedValue | null {
  * Returns the text that a piece stands for. As in shells and Compose, a variable that the lines above have set is replaced by its value,
  * except between single quotes.
  */
-function expand({ quote, text }: Piece, variables: Map<string, string>): Expanded {
+function expand({ quote, text }: Piece, variables: Map<string, string>): Expansion {
   if (quote !== '' && quote !== '"') return { text: text.replaceAll(`\\${quote}`, quote), unresolved: false };
   return expandReferences(text, variables, quote === '"');
 }
@@ -192,8 +194,8 @@ function expand({ quote, text }: Piece, variables: Map<string, string>): Expande
 /** Writes entries as a `.env` file: `db/url` becomes `DB_URL`, with a comment above that keeps the original key. */
 export function writeEnv(entries: readonly ParsedEntry[]): string {
   // Shells overwrite the variable `_` with every command.
-  const taken = new Set(['_', ...entries.map(({ key }) => key).filter(isVariable)]);
-  return entries.map((entry) => variable(entry, isVariable(entry.key) ? entry.key : freeName(entry.key, taken))).join('');
+  const usedNames = new Set(['_', ...entries.map(({ key }) => key).filter(isVariable)]);
+  return entries.map((entry) => formatVariable(entry, isVariable(entry.key) ? entry.key : freeName(entry.key, usedNames))).join('');
 }
 
 function isVariable(key: string): boolean {
@@ -208,16 +210,16 @@ function plainName(key: string): string {
     .replace(/^(?=\d)/, '_');
 }
 
-function freeName(key: string, taken: Set<string>): string {
+function freeName(key: string, usedNames: Set<string>): string {
   const plain = plainName(key);
   let name = plain;
-  for (let suffix = 2; taken.has(name); suffix += 1) name = `${plain}_${suffix}`;
-  taken.add(name);
+  for (let suffix = 2; usedNames.has(name); suffix += 1) name = `${plain}_${suffix}`;
+  usedNames.add(name);
   return name;
 }
 
-function variable({ key, type, value, description }: ParsedEntry, name: string): string {
-  const line = `${name}=${quoted(value)}\n`;
+function formatVariable({ key, type, value, description }: ParsedEntry, name: string): string {
+  const line = `${name}=${quoteValue(value)}\n`;
   const roundTrips = readEnv(line)[0]?.value === value;
   const annotation = {
     ...(name === key ? {} : { key }),
@@ -225,19 +227,19 @@ function variable({ key, type, value, description }: ParsedEntry, name: string):
     ...(type === 'text' ? {} : { type }),
     ...(roundTrips ? {} : { value }),
   };
-  const except = misreaders(value);
-  const note = except.length === 0 ? '' : `${WARNING}${except.join(', ')}.\n`;
+  const programs = misreaders(value);
+  const note = programs.length === 0 ? '' : `${WARNING_PREFIX}${programs.join(', ')}.\n`;
   return `${note}${writeComments(key, annotation, description)}${line}`;
 }
 
 /** Quotes a value so that most programs read it unchanged and no shell executes it. */
-function quoted(value: string): string {
+function quoteValue(value: string): string {
   if (/^[\w@%+:,./=-]*$/.test(value)) return value;
   if (!value.includes("'") && !value.endsWith('\\')) return `'${value}'`;
   return `"${value.replaceAll(/[\\"$`]/g, '\\$&')}"`;
 }
 
-/** Names the programs that read the result of `quoted` as another value. */
+/** Names the programs that read the result of `quoteValue` as another value. */
 function misreaders(value: string): readonly string[] {
   if (value.includes('\0')) return ['everything: no variable can hold it'];
   if (value.includes('\r')) return ['Node.js', 'dotenv', 'python-dotenv'];

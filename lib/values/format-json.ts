@@ -9,16 +9,16 @@ const CLOSING: ReadonlySet<JsonTokenKind> = new Set(['}', ']']);
 export function formatJson(text: string): string | null {
   const parts: string[] = [];
   let level = 0;
-  let before: JsonTokenKind | null = null;
+  let previousKind: JsonTokenKind | null = null;
   const violation = readJson(text, (kind, start, end) => {
-    const empty = CLOSING.has(kind) && (before === '{' || before === '[');
+    const isEmpty = CLOSING.has(kind) && (previousKind === '{' || previousKind === '[');
     if (CLOSING.has(kind)) level -= 1;
-    const breaks = before === ',' || before === '{' || before === '[' || CLOSING.has(kind);
-    if (breaks && !empty) parts.push('\n', '  '.repeat(Math.min(level, INDENTED_LEVELS_MAX)));
-    else if (before === ':') parts.push(' ');
+    const needsBreak = previousKind === ',' || previousKind === '{' || previousKind === '[' || CLOSING.has(kind);
+    if (needsBreak && !isEmpty) parts.push('\n', '  '.repeat(Math.min(level, INDENTED_LEVELS_MAX)));
+    else if (previousKind === ':') parts.push(' ');
     parts.push(text.slice(start, end));
     if (kind === '{' || kind === '[') level += 1;
-    before = kind;
+    previousKind = kind;
   });
   return violation === null ? `${parts.join('')}\n` : null;
 }

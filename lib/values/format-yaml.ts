@@ -3,7 +3,7 @@ import { type CST, isScalar, visit } from 'yaml';
 import { isViolation } from './violation.ts';
 import { composeYaml, parseYaml } from './yaml.ts';
 
-const STEP = 2;
+const INDENT_STEP = 2;
 
 type SourceToken = CST.SourceToken;
 
@@ -11,25 +11,25 @@ type SourceToken = CST.SourceToken;
 export function formatYaml(source: string): string | null {
   // A byte order mark would count as a column of the first line.
   const text = source.replace(/^\ufeff/, '');
-  const formatted = withItsLineEnds(text);
+  const formatted = layOutKeepingLineEnds(text);
   return formatted === null ? null : source.slice(0, source.length - text.length) + formatted;
 }
 
-function withItsLineEnds(source: string): string | null {
+function layOutKeepingLineEnds(source: string): string | null {
   if (!source.includes('\r\n')) return layOut(source);
   return layOut(source.replaceAll('\r\n', '\n'))?.replaceAll('\n', '\r\n') ?? null;
 }
 
 function layOut(text: string): string | null {
   const tokens = parseYaml(text);
-  const before = contentOf(text);
-  if (isViolation(tokens) || before === null) return null;
+  const originalContent = contentOf(text);
+  if (isViolation(tokens) || originalContent === null) return null;
   const printer = new Printer();
-  for (const token of tokens) printer.token(token, 0);
+  for (const token of tokens) printer.writeToken(token, 0);
   const printed = printer.text();
   // The last line break is kept if it belongs to a block scalar.
   for (const candidate of [`${printed.replace(/\n+$/, '')}\n`, printed])
-    if (contentOf(candidate) === before && withoutSpace(candidate) === withoutSpace(text)) return candidate;
+    if (contentOf(candidate) === originalContent && withoutSpace(candidate) === withoutSpace(text)) return candidate;
   return null;
 }
 
@@ -74,97 +74,98 @@ class Printer {
    * @param start column of the token if it begins a line
    * @param parent column of the block around it
    */
-  token(token: CST.Token, start: number, parent = start): void {
+  writeToken(token: CST.Token, start: number, parent = start): void {
     switch (token.type) {
       case 'document':
-        this.#sourceTokens(token.start, start);
-        if (token.value !== undefined) this.token(token.value, start);
-        this.#sourceTokens(token.end, start);
+        this.#writeSourceTokens(token.start, start);
+        if (token.value !== undefined) this.writeToken(token.value, start);
+        this.#writeSourceTokens(token.end, start);
         return;
       case 'doc-end':
       case 'alias':
       case 'scalar':
       case 'single-quoted-scalar':
       case 'double-quoted-scalar':
-        this.#flowScalar(token.source, start, parent + STEP);
-        this.#sourceTokens(token.end, start);
+        this.#writeFlowScalar(token.source, start, parent + INDENT_STEP);
+        this.#writeSourceTokens(token.end, start);
         return;
       case 'block-scalar':
-        this.#blockScalar(token, parent);
+        this.#writeBlockScalar(token, parent);
         return;
       case 'block-map':
       case 'block-seq':
-        this.#block(token, this.#line === '' ? start : this.#column());
+        this.#writeBlock(token, this.#line === '' ? start : this.#column());
         return;
       case 'flow-collection':
-        this.#flow(token, start);
+        this.#writeFlow(token, start);
         return;
       case 'directive':
       case 'error':
         this.#put(token.source, 0);
         return;
       default:
-        this.#sourceToken(token, start);
+        this.#writeSourceToken(token, start);
     }
   }
 
-  #block(block: CST.BlockMap | CST.BlockSequence, indent: number): void {
+  #writeBlock(block: CST.BlockMap | CST.BlockSequence, indent: number): void {
     for (const { start, key, sep, value } of block.items) {
-      this.#sourceTokens(start, indent);
-      if (key) this.token(key, indent);
+      this.#writeSourceTokens(start, indent);
+      if (key) this.writeToken(key, indent);
       const valueMark = sep?.findIndex(({ type }) => type === 'map-value-ind') ?? -1;
-      this.#sourceTokens(sep?.slice(0, valueMark + 1), indent);
+      this.#writeSourceTokens(sep?.slice(0, valueMark + 1), indent);
       // A list may be in the same column as its key.
-      const level = block.type === 'block-map' && value?.type === 'block-seq' && value.indent === block.indent ? indent : indent + STEP;
-      this.#sourceTokens(sep?.slice(valueMark + 1), level);
-      if (value) this.token(value, level, indent);
+      const level =
+        block.type === 'block-map' && value?.type === 'block-seq' && value.indent === block.indent ? indent : indent + INDENT_STEP;
+      this.#writeSourceTokens(sep?.slice(valueMark + 1), level);
+      if (value) this.writeToken(value, level, indent);
     }
   }
 
-  #flow(flow: CST.FlowCollection, column: number): void {
+  #writeFlow(flow: CST.FlowCollection, column: number): void {
     const indent = this.#line === '' ? column : indentOf(this.#line);
-    this.#sourceToken(flow.start, indent);
-    const inner = indent + STEP;
+    this.#writeSourceToken(flow.start, indent);
+    const inner = indent + INDENT_STEP;
     for (const { start, key, sep, value } of flow.items) {
-      this.#sourceTokens(start, inner);
-      if (key) this.token(key, inner);
-      this.#sourceTokens(sep, inner);
-      if (value) this.token(value, inner);
+      this.#writeSourceTokens(start, inner);
+      if (key) this.writeToken(key, inner);
+      this.#writeSourceTokens(sep, inner);
+      if (value) this.writeToken(value, inner);
     }
-    this.#sourceTokens(flow.end, indent);
+    this.#writeSourceTokens(flow.end, indent);
   }
 
   /** Writes a scalar of several lines. Its line breaks are folded, so the indentation of later lines may change. */
-  #flowScalar(source: string, start: number, next: number): void {
+  #writeFlowScalar(source: string, start: number, nextIndent: number): void {
     const [first = '', ...rest] = source.split(/\r?\n/);
     this.#put(first, start);
     for (const line of rest) {
       this.#break();
       const words = line.replace(/^[ \t]+/, '');
-      if (words !== '') this.#line = `${' '.repeat(next)}${words}`;
+      if (words !== '') this.#line = `${' '.repeat(nextIndent)}${words}`;
     }
   }
 
   /** Writes a block scalar and moves all its lines by the same number of columns. */
-  #blockScalar({ props, source, indent: old }: CST.BlockScalar, indent: number): void {
-    for (const prop of props) this.token(prop, indent);
+  #writeBlockScalar({ props, source, indent: old }: CST.BlockScalar, indent: number): void {
+    for (const prop of props) this.writeToken(prop, indent);
     const lines = source.split('\n');
     const header = props.map((prop) => (prop.type === 'block-scalar-header' ? prop.source : '')).join('');
     const first = lines.find((line) => /[^ \r]/.test(line)) ?? '';
     const explicit = /[1-9]/.exec(header)?.[0];
     const oldIndent = explicit === undefined ? indentOf(first) : old + Number(explicit);
-    const newIndent = explicit === undefined ? indent + STEP : indent + Number(explicit);
+    const newIndent = explicit === undefined ? indent + INDENT_STEP : indent + Number(explicit);
     for (const [at, line] of lines.entries()) {
       if (at > 0) this.#lines.push(this.#line);
       this.#line = /^ *$/.test(line) && line.length <= oldIndent ? '' : ' '.repeat(newIndent) + line.slice(oldIndent);
     }
   }
 
-  #sourceTokens(tokens: readonly SourceToken[] | undefined, indent: number): void {
-    for (const token of tokens ?? []) this.#sourceToken(token, indent);
+  #writeSourceTokens(tokens: readonly SourceToken[] | undefined, indent: number): void {
+    for (const token of tokens ?? []) this.#writeSourceToken(token, indent);
   }
 
-  #sourceToken({ type, source }: SourceToken, indent: number): void {
+  #writeSourceToken({ type, source }: SourceToken, indent: number): void {
     if (type === 'newline') this.#break();
     else if (type === 'space') this.#space = source;
     else this.#put(source, type === 'doc-start' ? 0 : indent, type === 'comment');

@@ -48,9 +48,9 @@ export function withoutComments(text: string): string {
 class JsonScanner {
   readonly #text: string;
   readonly #onToken: OnJsonToken;
-  readonly #open: (']' | '}')[] = [];
+  readonly #closers: (']' | '}')[] = [];
   #expected: Expectation = 'value';
-  #at = 0;
+  #offset = 0;
   violation: TextViolation | null = null;
   done = false;
 
@@ -61,13 +61,13 @@ class JsonScanner {
 
   /** Reads one token, or records an error if it is not allowed here. */
   step(): void {
-    this.#at += this.#length(BLANK, this.#at);
-    const character = this.#text[this.#at];
+    this.#offset += this.#matchLength(BLANK, this.#offset);
+    const character = this.#text[this.#offset];
     if (character === undefined) {
       this.#end();
       return;
     }
-    if (this.#length(COMMENT, this.#at) > 0) {
+    if (this.#matchLength(COMMENT, this.#offset) > 0) {
       this.#fail('JSON has no comments');
       return;
     }
@@ -76,84 +76,84 @@ class JsonScanner {
         this.#fail('nothing may follow the value');
         return;
       case 'colon':
-        if (character === ':') this.#punctuation(':', 'value');
+        if (character === ':') this.#takePunctuation(':', 'value');
         else this.#fail('a ":" is missing after the name');
         return;
       case 'name':
       case 'name-or-end':
-        this.#name(character);
+        this.#readName(character);
         return;
       case 'comma-or-end':
-        this.#commaOrEnd(character);
+        this.#readCommaOrEnd(character);
         return;
       case 'value':
       case 'value-or-end':
-        this.#value(character);
+        this.#readValue(character);
     }
   }
 
   #end(): void {
     this.done = true;
-    const closing = this.#open.at(-1);
+    const closing = this.#closers.at(-1);
     if (this.#expected === 'nothing') return;
     this.#fail(closing === undefined ? 'a value is missing: the text ends here' : `the text ends before its "${closing}"`);
   }
 
-  #name(character: string): void {
-    if (character === '"') this.#string('name', 'colon');
+  #readName(character: string): void {
+    if (character === '"') this.#readString('name', 'colon');
     else if (character !== '}') this.#fail('a name in double quotes is missing');
     else if (this.#expected === 'name-or-end') this.#close('}');
     else this.#fail('there is one comma too many before this "}"');
   }
 
-  #commaOrEnd(character: string): void {
-    const closing = this.#open.at(-1) ?? ']';
+  #readCommaOrEnd(character: string): void {
+    const closing = this.#closers.at(-1) ?? ']';
     if (character === closing) this.#close(closing);
-    else if (character === ',') this.#punctuation(',', closing === ']' ? 'value' : 'name');
+    else if (character === ',') this.#takePunctuation(',', closing === ']' ? 'value' : 'name');
     else this.#fail(`a "," or "${closing}" is missing`);
   }
 
-  #value(character: string): void {
+  #readValue(character: string): void {
     if (character === '{' || character === '[') {
-      this.#open.push(character === '{' ? '}' : ']');
-      this.#punctuation(character, character === '{' ? 'name-or-end' : 'value-or-end');
+      this.#closers.push(character === '{' ? '}' : ']');
+      this.#takePunctuation(character, character === '{' ? 'name-or-end' : 'value-or-end');
     } else if (character === '"') {
-      this.#string('string', this.#afterValue());
-    } else if (character === ']' && this.#open.at(-1) === ']') {
+      this.#readString('string', this.#expectedAfterValue());
+    } else if (character === ']' && this.#closers.at(-1) === ']') {
       if (this.#expected === 'value-or-end') this.#close(']');
       else this.#fail('there is one comma too many before this "]"');
     } else {
-      const length = this.#length(NUMBER, this.#at) || this.#length(WORD, this.#at);
-      if (length > 0) this.#take('literal', length, this.#afterValue());
+      const length = this.#matchLength(NUMBER, this.#offset) || this.#matchLength(WORD, this.#offset);
+      if (length > 0) this.#take('literal', length, this.#expectedAfterValue());
       else this.#fail(this.#invalidValueMessage(character));
     }
   }
 
   #invalidValueMessage(character: string): string {
     if (character === '\ufeff') return 'JSON has no byte order mark in front: save it as UTF-8 without one';
-    const length = this.#length(LOOSE_WORD, this.#at);
+    const length = this.#matchLength(LOOSE_WORD, this.#offset);
     if (length === 0) return 'a value is missing';
-    const word = this.#text.slice(this.#at, this.#at + length);
+    const word = this.#text.slice(this.#offset, this.#offset + length);
     return `a value is missing: ${FOREIGN_WORD.test(word) ? `"${word}" is not a JSON value` : 'text must be in double quotes'}`;
   }
 
-  #string(kind: 'name' | 'string', next: Expectation): void {
-    let at = this.#at + 1;
+  #readString(kind: 'name' | 'string', next: Expectation): void {
+    let at = this.#offset + 1;
     for (;;) {
-      at += this.#length(STRING_PART, at);
+      at += this.#matchLength(STRING_PART, at);
       if (this.#text[at] === '"') break;
-      const escape = this.#length(ESCAPE, at);
+      const escape = this.#matchLength(ESCAPE, at);
       if (escape === 0) {
         this.#failString(at);
         return;
       }
       at += escape;
     }
-    this.#take(kind, at + 1 - this.#at, next);
+    this.#take(kind, at + 1 - this.#offset, next);
   }
 
   #failString(at: number): void {
-    this.#at = at;
+    this.#offset = at;
     const character = this.#text[at];
     if (character === undefined) this.#fail('the string is not closed');
     else if (character === '\\') this.#fail('JSON has no such escape');
@@ -162,31 +162,31 @@ class JsonScanner {
   }
 
   #close(closing: ']' | '}'): void {
-    this.#open.pop();
-    this.#punctuation(closing, this.#afterValue());
+    this.#closers.pop();
+    this.#takePunctuation(closing, this.#expectedAfterValue());
   }
 
-  #afterValue(): Expectation {
-    return this.#open.length === 0 ? 'nothing' : 'comma-or-end';
+  #expectedAfterValue(): Expectation {
+    return this.#closers.length === 0 ? 'nothing' : 'comma-or-end';
   }
 
-  #punctuation(kind: JsonTokenKind, next: Expectation): void {
+  #takePunctuation(kind: JsonTokenKind, next: Expectation): void {
     this.#take(kind, 1, next);
   }
 
   #take(kind: JsonTokenKind, length: number, next: Expectation): void {
-    this.#onToken(kind, this.#at, this.#at + length);
-    this.#at += length;
+    this.#onToken(kind, this.#offset, this.#offset + length);
+    this.#offset += length;
     this.#expected = next;
   }
 
   /** Returns the length of a pattern's match at an offset. */
-  #length(pattern: RegExp, from: number): number {
+  #matchLength(pattern: RegExp, from: number): number {
     pattern.lastIndex = from;
     return pattern.exec(this.#text)?.[0].length ?? 0;
   }
 
   #fail(detail: string): void {
-    this.violation = { offset: this.#at, detail };
+    this.violation = { offset: this.#offset, detail };
   }
 }

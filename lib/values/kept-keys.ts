@@ -21,14 +21,14 @@ export function withKeptKeys(format: string, text: string, keys: readonly string
 export function readKeptKeys(text: string): readonly KeptPattern[] {
   const comments = text.split(/\r\n?|\n/).flatMap((line, at) => {
     const written = COMMENT.exec(line)?.[1]?.trim();
-    const quoted = written?.startsWith('"') === true ? parsed(written) : null;
+    const quoted = written?.startsWith('"') === true ? tryParseJson(written) : null;
     return written === undefined ? [] : [{ pattern: typeof quoted === 'string' ? quoted : written, line: at + 1 }];
   });
-  const { keep } = (formatOfExport(text) === 'json' ? (parsed(text) ?? {}) : {}) as { readonly keep?: unknown };
+  const { keep } = (formatOfExport(text) === 'json' ? (tryParseJson(text) ?? {}) : {}) as { readonly keep?: unknown };
   return [...comments, ...(Array.isArray(keep) ? keep : []).map((key) => ({ pattern: String(key) }))];
 }
 
-function parsed(json: string): unknown {
+function tryParseJson(json: string): unknown {
   try {
     return JSON.parse(json);
   } catch {

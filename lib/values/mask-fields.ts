@@ -10,7 +10,7 @@ const MASK = '********';
 const CHARS_MAX = 256 * 1024;
 
 /** A version of an entry. Without a value, the entry does not exist. */
-export type Version = { readonly type: EntryType; readonly value?: string | null | undefined } | null;
+export type EntryVersion = { readonly type: EntryType; readonly value?: string | null | undefined } | null;
 
 export interface MaskedPair {
   readonly before: string | null;
@@ -62,7 +62,7 @@ function fieldsOf(type: EntryType, value: string): readonly Field[] | null {
   return fields;
 }
 
-function replaced(value: string, fields: readonly Field[], maskOf: (field: Field) => string): string {
+function replaceFields(value: string, fields: readonly Field[], maskOf: (field: Field) => string): string {
   return (
     fields.map((field, at) => value.slice(fields[at - 1]?.end ?? 0, field.start) + maskOf(field)).join('') +
     value.slice(fields.at(-1)?.end ?? 0)
@@ -73,7 +73,7 @@ function replaced(value: string, fields: readonly Field[], maskOf: (field: Field
  * Returns both versions with their secret fields masked, and a mark on each one that has changed. Returns null if a secret might remain,
  * as in a comment or behind an alias: the caller then masks everything.
  */
-export function maskFields(before: Version, after: Version): MaskedPair | null {
+export function maskFields(before: EntryVersion, after: EntryVersion): MaskedPair | null {
   const [oldFields, newFields] = [before, after].map((version) =>
     typeof version?.value === 'string' ? fieldsOf(version.type, version.value) : [],
   );
@@ -85,12 +85,12 @@ export function maskFields(before: Version, after: Version): MaskedPair | null {
   const isHidden = ({ path, text }: Field): boolean => paths.has(path) || texts.has(text) || containsSecret(text);
   const previous = new Map(oldFields.map(({ path, text }) => [path, text]));
   const maskOf = ({ path, text }: Field): string => ((previous.get(path) ?? text) === text ? MASK : `${MASK} (changed)`);
-  const mask = (version: Version, fields: readonly Field[]): string | null | undefined => {
+  const mask = (version: EntryVersion, fields: readonly Field[]): string | null | undefined => {
     if (typeof version?.value !== 'string') return null;
     const hidden = fields.filter(isHidden);
-    const rest = replaced(version.value, hidden, () => '""');
+    const rest = replaceFields(version.value, hidden, () => '""');
     // The name of a group of fields, such as `"secret": {`, is no credential.
-    return hasCredential(rest.replaceAll(/[{[]/g, ',')) || containsSecret(rest) ? undefined : replaced(version.value, hidden, maskOf);
+    return hasCredential(rest.replaceAll(/[{[]/g, ',')) || containsSecret(rest) ? undefined : replaceFields(version.value, hidden, maskOf);
   };
   const pair = [mask(before, oldFields), mask(after, newFields)] as const;
   return pair[0] === undefined || pair[1] === undefined ? null : { before: pair[0], after: pair[1] };

@@ -23,7 +23,7 @@ export function propertiesDocuments(source: string, onNote?: OnNote): readonly (
   const documents: ParsedEntry[][] = [[]];
   let comments: string[] = [];
   for (let at = 0; at < lines.length; at += 1) {
-    const first = at + 1;
+    const firstLine = at + 1;
     if (SEPARATOR.test(lines[at] ?? '')) documents.push([]);
     let text = (lines[at] ?? '').replace(BLANK, '');
     // A backslash alone continues nothing, so the next line may still be a comment.
@@ -37,14 +37,14 @@ export function propertiesDocuments(source: string, onNote?: OnNote): readonly (
       parts.push(text.slice(0, -1));
       at += 1;
     }
-    const whole = [...parts, text].join('');
-    if (isSection(whole)) throw new Error(sectionError(first));
-    const [head = '', name = ''] = KEY.exec(whole) ?? [];
-    const [key, value] = [unescaped(name, first), whole.slice(head.length)];
-    const annotation = readComments(comments, { line: first, onNote, sets: (annotatedKey) => annotatedKey === key });
+    const logicalLine = [...parts, text].join('');
+    if (isSection(logicalLine)) throw new Error(sectionError(firstLine));
+    const [head = '', name = ''] = KEY.exec(logicalLine) ?? [];
+    const [key, value] = [unescaped(name, firstLine), logicalLine.slice(head.length)];
+    const annotation = readComments(comments, { line: firstLine, onNote, sets: (annotatedKey) => annotatedKey === key });
     documents
       .at(-1)
-      ?.push({ ...annotatedEntry({ key, value: unescaped(value, first), source: value }, annotation, escapedValue), line: first });
+      ?.push({ ...annotatedEntry({ key, value: unescaped(value, firstLine), source: value }, annotation, escapedValue), line: firstLine });
     comments = [];
   }
   return documents.filter((entries) => entries.length > 0);

@@ -14,16 +14,16 @@ const EXPRESSION_CHARS_MAX = 1000;
 type Document = readonly ParsedEntry[];
 
 /** Returns the form in which Spring compares names: `max-size`, `maxSize` and `max_size` are one property. */
-function canonical(key: string): string {
+function canonicalName(key: string): string {
   return key.toLowerCase().replaceAll(/[-_]/g, '');
 }
 
 /** Returns the canonical name of what a later document replaces as a whole: a value, or the outermost list around it. */
 function unitOf({ key }: ParsedEntry): string {
-  return canonical(key).replace(/\[\d+\].*/, '');
+  return canonicalName(key).replace(/\[\d+\].*/, '');
 }
 
-const isCondition = ({ key }: ParsedEntry): boolean => ON_PROFILE.test(canonical(key));
+const isCondition = ({ key }: ParsedEntry): boolean => ON_PROFILE.test(canonicalName(key));
 const itemsOf = (text: string): readonly string[] => text.split(',').flatMap((item) => item.trim() || []);
 
 /**
@@ -31,66 +31,66 @@ const itemsOf = (text: string): readonly string[] => text.split(',').flatMap((it
  * @throws Error naming the line of an invalid profile expression
  */
 export function mergeProfiles(documents: readonly Document[], profiles: readonly string[], onNote: OnNote): readonly ParsedEntry[] {
-  const common = merged(documents.filter((document) => !document.some(isCondition)));
+  const common = mergeDocuments(documents.filter((document) => !document.some(isCondition)));
   const active = activeProfiles(common, profiles);
   const expressions = documents.flat().filter(isCondition);
-  const named = new Set([
+  const knownProfiles = new Set([
     'default',
     ...expressions.flatMap(({ value }) => value.split(/[\s,()&|!]+/)),
     ...common.flatMap(({ key }) => /^spring\.profiles\.group\.([^[]+)/.exec(key)?.[1] ?? []),
   ]);
-  for (const profile of profiles) if (!named.has(profile)) onNote({ text: `no document names the profile ${profile}` });
+  for (const profile of profiles) if (!knownProfiles.has(profile)) onNote({ text: `no document names the profile ${profile}` });
   const chosen = documents.filter((document) => {
     const conditions = document.filter(isCondition);
     const results = conditions.flatMap(({ value, line }) => itemsOf(value).map((item) => matches(item, active, line)));
     if (results.length > 0 && !results.includes(true)) return false;
-    const platform = document.find(({ key }) => canonical(key) === ON_PLATFORM);
+    const platform = document.find(({ key }) => canonicalName(key) === ON_PLATFORM);
     if (platform !== undefined) onNote({ line: platform.line, text: 'this document is left out, because it depends on a cloud platform' });
     return platform === undefined;
   });
-  return merged(chosen).filter((entry) => !isCondition(entry));
+  return mergeDocuments(chosen).filter((entry) => !isCondition(entry));
 }
 
-function merged(documents: readonly Document[]): Document {
+function mergeDocuments(documents: readonly Document[]): Document {
   const last = new Map(documents.flatMap((document) => document.map((entry) => [unitOf(entry), document] as const)));
   return documents.flatMap((document) => document.filter((entry) => last.get(unitOf(entry)) === document));
 }
 
 /** Adds the profiles that `spring.profiles.include` and the groups of active profiles name. */
 function activeProfiles(common: Document, profiles: readonly string[]): ReadonlySet<string> {
-  const added = new Map<string, string[]>();
+  const membersByGroup = new Map<string, string[]>();
   for (const { key, value } of common) {
-    const found = ADDS_PROFILES.exec(canonical(key));
+    const found = ADDS_PROFILES.exec(canonicalName(key));
     if (found === null) continue;
-    const members = added.get(found[1] ?? '') ?? [];
+    const members = membersByGroup.get(found[1] ?? '') ?? [];
     for (const member of itemsOf(value)) members.push(member);
-    added.set(found[1] ?? '', members);
+    membersByGroup.set(found[1] ?? '', members);
   }
-  const active = new Set([...(added.get('') ?? []), ...profiles]);
-  for (const profile of active) for (const member of added.get(canonical(profile)) ?? []) active.add(member);
+  const active = new Set([...(membersByGroup.get('') ?? []), ...profiles]);
+  for (const profile of active) for (const member of membersByGroup.get(canonicalName(profile)) ?? []) active.add(member);
   return active;
 }
 
 /** Evaluates an expression such as `prod & !(eu | us)`. As in Spring, `&` and `|` may not be mixed without parentheses. */
 function matches(expression: string, active: ReadonlySet<string>, line: number | undefined): boolean {
-  const invalid = (): Error => new Error(`line ${line} is no profile expression of Spring, such as prod & (eu | !us)`);
-  if (expression.length > EXPRESSION_CHARS_MAX) throw invalid();
+  const syntaxError = (): Error => new Error(`line ${line} is no profile expression of Spring, such as prod & (eu | !us)`);
+  if (expression.length > EXPRESSION_CHARS_MAX) throw syntaxError();
   const tokens = (expression.match(/[()&|!]|[^\s()&|!]+/g) ?? []).toReversed();
-  const operand = (): boolean => {
+  const readOperand = (): boolean => {
     const token = tokens.pop();
-    if (token === undefined || /[)&|]/.test(token)) throw invalid();
-    if (token === '!') return !operand();
-    return token === '(' ? chain(')') : active.has(token);
+    if (token === undefined || /[)&|]/.test(token)) throw syntaxError();
+    if (token === '!') return !readOperand();
+    return token === '(' ? readChain(')') : active.has(token);
   };
-  const chain = (end?: string): boolean => {
-    const results = [operand()];
+  const readChain = (end?: string): boolean => {
+    const results = [readOperand()];
     const operator = tokens.at(-1) === '&' ? '&' : '|';
     while (tokens.at(-1) === operator) {
       tokens.pop();
-      results.push(operand());
+      results.push(readOperand());
     }
-    if (tokens.pop() !== end) throw invalid();
+    if (tokens.pop() !== end) throw syntaxError();
     return operator === '&' ? !results.includes(false) : results.includes(true);
   };
-  return chain();
+  return readChain();
 }

@@ -16,7 +16,7 @@ interface Item {
   isForeign?: boolean;
 }
 
-const AS_TEXT = 'a date, a time, inf or nan is stored as text, which an export writes in quotes';
+const TEXT_NOTE = 'a date, a time, inf or nan is stored as text, which an export writes in quotes';
 
 /** @throws Error naming the first invalid line */
 export function readToml(text: string, shape: Shape): readonly ParsedEntry[] {
@@ -25,7 +25,7 @@ export function readToml(text: string, shape: Shape): readonly ParsedEntry[] {
     [...children].flatMap(([name, item]) => {
       const key = parent === null ? String(name) : childKey(parent, name, shape);
       if (item.children.size > 0 && flattens(item.children.has(0) ? 'list' : 'map', shape)) return entriesOf(item, key);
-      return [{ key, line: item.line, ...jsonValue(jsonOf(item)), ...(losesType(item) ? { note: AS_TEXT } : {}) }];
+      return [{ key, line: item.line, ...jsonValue(jsonOf(item)), ...(losesType(item) ? { note: TEXT_NOTE } : {}) }];
     });
   try {
     fill(root, parseTOML(text, { tomlVersion: '1.1' }).body[0]);

@@ -2,7 +2,7 @@
 import type { Entry } from '../contract/model.ts';
 
 const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
-const ENCRYPTED: readonly (readonly [tool: string, ...marks: RegExp[]])[] = [
+const ENCRYPTION_MARKS: readonly (readonly [tool: string, ...marks: RegExp[]])[] = [
   ['SOPS', /\b(?:sops_)?mac"?\s*[:=]\s*["']?ENC\[AES256_GCM,/],
   ['dotenvx', /^(?:export )?DOTENV_PUBLIC_KEY\w*=/m, /^(?:export )?\w+=["']?encrypted:/m],
   ['Ansible Vault', /^\$ANSIBLE_VAULT;/],
@@ -11,9 +11,9 @@ const ENCRYPTED: readonly (readonly [tool: string, ...marks: RegExp[]])[] = [
 ];
 
 /** Returns why a file is not the configuration itself; null if it is. */
-export function unreadableFile(text: string): string | null {
+export function unreadableReason(text: string): string | null {
   if (text.startsWith(LFS_POINTER)) return 'it is only a pointer of Git LFS: run "git lfs pull" first';
-  const [tool] = ENCRYPTED.find(([, ...marks]) => marks.every((mark) => mark.test(text))) ?? [];
+  const [tool] = ENCRYPTION_MARKS.find(([, ...marks]) => marks.every((mark) => mark.test(text))) ?? [];
   return tool === undefined ? null : `it is still encrypted with ${tool}: decrypt it first, or store it as it is with "confman put"`;
 }
 
@@ -23,8 +23,8 @@ export function unreadableFile(text: string): string | null {
  *
  * @param isStrict whether an encrypted file is refused for a new entry too, as a pointer always is
  */
-export function unreadableOver(before: Pick<Entry, 'value'> | null, text: string, isStrict = false): string | null {
-  return (before === null ? isStrict || text.startsWith(LFS_POINTER) : unreadableFile(before.value ?? '') === null)
-    ? unreadableFile(text)
+export function unreadableImportReason(before: Pick<Entry, 'value'> | null, text: string, isStrict = false): string | null {
+  return (before === null ? isStrict || text.startsWith(LFS_POINTER) : unreadableReason(before.value ?? '') === null)
+    ? unreadableReason(text)
     : null;
 }

@@ -19,8 +19,8 @@ const CORE_TAG = 'tag:yaml.org,2002:';
 /** Matches the plain scalars that YAML 1.1 reads as a boolean or a number, and YAML 1.2 as a string. */
 const TYPED_IN_1_1 =
   /^(?:[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF|[-+]?(?:0b[01_]+|0x[\da-fA-F_]+|\d[\d_]*(?::[0-5]?\d)*(?:\.[\d_]*(?:[eE][-+]\d+)?)?|\.\d[\d_]*(?:[eE][-+]\d+)?))$/;
-const AS_TEXT = 'it is stored as text, though YAML parsers may read it as a boolean or a number: quote it, or write it as in JSON';
-const AS_NUMBER = 'it is stored as a number, though parsers of YAML 1.1 read it as text: quote it, or write it like 1.0e+3';
+const TEXT_NOTE = 'it is stored as text, though YAML parsers may read it as a boolean or a number: quote it, or write it as in JSON';
+const NUMBER_NOTE = 'it is stored as a number, though parsers of YAML 1.1 read it as text: quote it, or write it like 1.0e+3';
 
 type Item = Pair<Node, Node | null>;
 
@@ -87,8 +87,8 @@ class EntryParser {
   /** Node of each alias: the last one before it that has its anchor. */
   readonly #targets = new Map<Node, Node>();
   readonly #lineAt: (offset: number) => number;
-  #copied = 0;
-  #count = 0;
+  #copiedChars = 0;
+  #entryCount = 0;
 
   constructor(text: string, documents: readonly YamlDocument[]) {
     this.#text = text;
@@ -106,8 +106,8 @@ class EntryParser {
     const add = (children: readonly Child[], parent: string | null, level: number): ValueViolation | null => {
       for (const { name, offset, value: child } of children) {
         const key = parent === null ? String(name) : childKey(parent, name, shape);
-        const node = this.#resolved(child);
-        if (this.#copied > COPIED_CHARS_MAX || level > YAML_LEVELS_MAX || this.#count > COPIED_ENTRIES_MAX + this.#text.length) {
+        const node = this.#resolveAlias(child);
+        if (this.#copiedChars > COPIED_CHARS_MAX || level > YAML_LEVELS_MAX || this.#entryCount > COPIED_ENTRIES_MAX + this.#text.length) {
           const detail = 'its aliases, written out, are more than an import can hold: import it as a file, which stays as it is';
           return violationAt(this.#text, offset, detail);
         }
@@ -120,8 +120,8 @@ class EntryParser {
         }
         const value = shape.springProfiles === undefined ? this.#value(node) : this.#springValue(node);
         if (value === null) continue;
-        this.#copied += value.value.length;
-        this.#count += 1;
+        this.#copiedChars += value.value.length;
+        this.#entryCount += 1;
         // Strings and null state no type, so that a typo cannot turn a number into text.
         const explicitType = (isCollection(node) && value.type === 'yaml') || value.type === 'number' || value.type === 'boolean';
         entries.push({ key, ...value, explicitType, line: this.#lineAt(offset) });
@@ -139,37 +139,40 @@ class EntryParser {
 
   /** Returns the items of a map by their keys, with merge keys resolved. */
   #items(map: YAMLMap): ReadonlyMap<string, Item> {
-    const found = new Map<string, Item>();
+    const itemsByKey = new Map<string, Item>();
     const items = map.items as Item[];
-    const own = new Set(items.filter(({ key }) => !isMergeKey(key)).map(({ key }) => this.#key(key)));
+    const ownKeys = new Set(items.filter(({ key }) => !isMergeKey(key)).map(({ key }) => this.#key(key)));
     for (const item of items) {
-      const merged = isMergeKey(item.key) ? this.#merged(item.value, [map]) : null;
+      const merged = isMergeKey(item.key) ? this.#mergedItems(item.value, [map]) : null;
       for (const each of merged ?? [item]) {
         const key = this.#key(each.key);
-        if (merged === null || (!own.has(key) && !found.has(key))) found.set(key, each);
+        if (merged === null || (!ownKeys.has(key) && !itemsByKey.has(key))) itemsByKey.set(key, each);
       }
     }
-    return found;
+    return itemsByKey;
   }
 
   /** Returns the entries of a merge key. Of two equal keys the first counts. */
-  #merged(value: Node | null, within: readonly Node[]): readonly Item[] {
-    const source = this.#resolved(value);
-    if (source === null || within.includes(source)) return [];
-    if (isSeq(source)) return (source.items as Node[]).flatMap((item) => this.#merged(item, within));
+  #mergedItems(value: Node | null, ancestors: readonly Node[]): readonly Item[] {
+    const source = this.#resolveAlias(value);
+    if (source === null || ancestors.includes(source)) return [];
+    if (isSeq(source)) return (source.items as Node[]).flatMap((item) => this.#mergedItems(item, ancestors));
     if (!isMap(source)) return [];
     const items = source.items as Item[];
     const inherited = items.filter(({ key }) => isMergeKey(key));
-    return [...items.filter(({ key }) => !isMergeKey(key)), ...inherited.flatMap((item) => this.#merged(item.value, [...within, source]))];
+    return [
+      ...items.filter(({ key }) => !isMergeKey(key)),
+      ...inherited.flatMap((item) => this.#mergedItems(item.value, [...ancestors, source])),
+    ];
   }
 
-  #resolved(node: Node | null): Node | null {
+  #resolveAlias(node: Node | null): Node | null {
     return node === null ? null : (this.#targets.get(node) ?? node);
   }
 
   /** Returns the text of a key: `01` stays `01`. A key that is a map or a list gives the empty name, which no entry may have. */
   #key(node: Node): string {
-    const key = this.#resolved(node);
+    const key = this.#resolveAlias(node);
     if (!isScalar(key)) return '';
     return typeof key.value === 'string' ? key.value : (key.source ?? '');
   }
@@ -182,14 +185,14 @@ class EntryParser {
   }
 
   #value(value: Node | null): Omit<ParsedEntry, 'key'> {
-    const node = this.#resolved(value);
+    const node = this.#resolveAlias(value);
     if (node === null) return { value: '', type: 'yaml', isNull: true };
     if (isScalar(node) && (node.tag === undefined || node.tag === `${CORE_TAG}str`)) return scalarValue(node);
     const slice = this.#slice(node);
     if (slice !== null) return { value: slice, type: 'yaml' };
     const expander = new AliasExpander(this.#text, this.#targets);
     const written = expander.write(node);
-    if (expander.tooDeep) this.#copied += written.length;
+    if (expander.tooDeep) this.#copiedChars += written.length;
     return expander.tooDeep
       ? { value: '', type: 'yaml', fault: `with its aliases written out it is nested too deeply: at most ${YAML_LEVELS_MAX} levels` }
       : { value: written, type: 'yaml' };
@@ -203,8 +206,8 @@ class EntryParser {
     const lines = [...this.#commentsAbove(start - column, start), ...`${' '.repeat(column)}${this.#text.slice(start, end)}`.split('\n')];
     const moved = lines.map((line) => line.slice(Math.min(column, /^ */.exec(line)?.[0].length ?? 0)));
     const whole = moved.join('\n');
-    const original = shapeOf(node);
-    return [`${whole.replace(/[ \n]+$/, '')}\n`, whole].find((candidate) => original === shapeOfText(candidate)) ?? null;
+    const original = fingerprintOf(node);
+    return [`${whole.replace(/[ \n]+$/, '')}\n`, whole].find((candidate) => original === fingerprintOfText(candidate)) ?? null;
   }
 
   /** Returns the lines of comments directly above a collection, which are about its first item; none if it begins behind its key. */
@@ -222,16 +225,16 @@ class EntryParser {
   }
 
   #hasExternalAlias(node: Node): boolean {
-    let outside = false;
-    const inside = new Set<Node>();
+    let isExternal = false;
+    const innerNodes = new Set<Node>();
     visit(node, {
       Node: (_, each: Node) => {
-        inside.add(each);
-        if (isAlias(each) && !inside.has(this.#targets.get(each) ?? each)) outside = true;
-        return outside ? visit.BREAK : undefined;
+        innerNodes.add(each);
+        if (isAlias(each) && !innerNodes.has(this.#targets.get(each) ?? each)) isExternal = true;
+        return isExternal ? visit.BREAK : undefined;
       },
     });
-    return outside;
+    return isExternal;
   }
 }
 
@@ -243,13 +246,13 @@ function scalarValue({ value, source = '', tag, type }: Scalar): Omit<ParsedEntr
   if (tag !== undefined || type !== 'PLAIN') return { value: source, type: 'text' };
   if (typeof value === 'boolean') return { value: String(value), type: 'boolean' };
   if (value === null) return { value: source, type: 'yaml', isNull: true };
-  if (JSON_NUMBER.test(source)) return { value: source, type: 'number', ...(TYPED_IN_1_1.test(source) ? {} : { note: AS_NUMBER }) };
+  if (JSON_NUMBER.test(source)) return { value: source, type: 'number', ...(TYPED_IN_1_1.test(source) ? {} : { note: NUMBER_NOTE }) };
   // 0644, 0x1F and .5 are numbers in YAML, but not valid values of type number.
-  return { value: source, type: 'text', ...(typeof value !== 'string' || TYPED_IN_1_1.test(source) ? { note: AS_TEXT } : {}) };
+  return { value: source, type: 'text', ...(typeof value !== 'string' || TYPED_IN_1_1.test(source) ? { note: TEXT_NOTE } : {}) };
 }
 
 /** Returns scalars, tags and anchors with their structure as text, to compare two documents. */
-function shapeOf(root: Node | null): string {
+function fingerprintOf(root: Node | null): string {
   const parts: unknown[] = [];
   visit(root, (key, node, path) => {
     if (node === null || typeof node !== 'object') return;
@@ -259,9 +262,9 @@ function shapeOf(root: Node | null): string {
   return JSON.stringify(parts);
 }
 
-function shapeOfText(text: string): string | null {
+function fingerprintOfText(text: string): string | null {
   const documents = composeYaml(text);
-  return isViolation(documents) || documents.length !== 1 ? null : shapeOf(documents[0]?.contents ?? null);
+  return isViolation(documents) || documents.length !== 1 ? null : fingerprintOf(documents[0]?.contents ?? null);
 }
 
 /**
@@ -271,8 +274,8 @@ function shapeOfText(text: string): string | null {
 class AliasExpander {
   readonly #text: string;
   readonly #targets: ReadonlyMap<Node, Node>;
-  readonly #names = new Map<Node, string>();
-  readonly #referred = new Set<Node>();
+  readonly #anchorNames = new Map<Node, string>();
+  readonly #aliasedNodes = new Set<Node>();
   tooDeep = false;
 
   constructor(text: string, targets: ReadonlyMap<Node, Node>) {
@@ -281,29 +284,29 @@ class AliasExpander {
   }
 
   write(node: Node): string {
-    const written = this.#node(node, 0).replace(/^[ \n]+/, '');
+    const written = this.#writeNode(node, 0).replace(/^[ \n]+/, '');
     // The anchor of the whole is needed only if the content refers to it.
-    const name = this.#names.get(node);
+    const name = this.#anchorNames.get(node);
     const mark = `&${name}`;
-    const needed = name === undefined || this.#referred.has(node);
-    return `${needed ? written : written.slice(mark.length).replace(/^[ \n]+/, '')}${isScalar(node) ? '' : '\n'}`;
+    const keepsAnchor = name === undefined || this.#aliasedNodes.has(node);
+    return `${keepsAnchor ? written : written.slice(mark.length).replace(/^[ \n]+/, '')}${isScalar(node) ? '' : '\n'}`;
   }
 
   /** Writes a node. A collection with lines of its own begins with a line break; anything else follows its key or dash. */
-  #node(from: Node | null, level: number): string {
+  #writeNode(from: Node | null, level: number): string {
     if (from === null) return '';
     const node = this.#targets.get(from) ?? from;
-    const known = this.#names.get(node);
-    if (known !== undefined) {
-      this.#referred.add(node);
-      return `*${known}`;
+    const anchorName = this.#anchorNames.get(node);
+    if (anchorName !== undefined) {
+      this.#aliasedNodes.add(node);
+      return `*${anchorName}`;
     }
     if (level > YAML_LEVELS_MAX) {
       this.tooDeep = true;
       return '';
     }
     const prefix = this.#anchorAndTag(node);
-    const content = isScalar(node) ? this.#scalar(node, level) : this.#collection(node as YAMLMap | YAMLSeq, level);
+    const content = isScalar(node) ? this.#writeScalar(node, level) : this.#writeCollection(node as YAMLMap | YAMLSeq, level);
     return content.startsWith('\n') ? prefix.trimEnd() + content : prefix + content;
   }
 
@@ -311,10 +314,10 @@ class AliasExpander {
     const { tag, anchor } = node as { readonly tag?: string; readonly anchor?: string };
     let prefix = '';
     if (anchor !== undefined) {
-      const taken = new Set(this.#names.values());
+      const usedNames = new Set(this.#anchorNames.values());
       let name = anchor;
-      for (let suffix = 2; taken.has(name); suffix += 1) name = `${anchor}-${suffix}`;
-      this.#names.set(node, name);
+      for (let suffix = 2; usedNames.has(name); suffix += 1) name = `${anchor}-${suffix}`;
+      this.#anchorNames.set(node, name);
       prefix = `&${name} `;
     }
     if (tag === undefined) return prefix;
@@ -322,22 +325,22 @@ class AliasExpander {
     return `${prefix}${tag.startsWith('!') ? tag : `!<${tag}>`} `;
   }
 
-  #scalar(node: Scalar, level: number): string {
+  #writeScalar(node: Scalar, level: number): string {
     const [start, end] = node.range ?? [0, 0];
     const written = this.#text.slice(start, end);
     const onOneLine = !written.includes('\n') && node.type !== 'BLOCK_LITERAL' && node.type !== 'BLOCK_FOLDED';
     return onOneLine ? written : yamlString(node.source ?? '', level === 0 ? 2 : 2 * level);
   }
 
-  #collection(node: YAMLMap | YAMLSeq, level: number): string {
+  #writeCollection(node: YAMLMap | YAMLSeq, level: number): string {
     if (node.items.length === 0) return isMap(node) ? '{}' : '[]';
     const indent = `\n${'  '.repeat(level)}`;
     return node.items
       .map((item) => {
-        if (!isMap(node)) return `${indent}-${afterIndicator(this.#node(item as Node, level + 1))}`;
+        if (!isMap(node)) return `${indent}-${afterIndicator(this.#writeNode(item as Node, level + 1))}`;
         const { key, value } = item as Item;
-        const name = this.#node(key, level + 1);
-        return `${indent}${name}${name.startsWith('*') ? ' ' : ''}:${afterIndicator(this.#node(value, level + 1))}`;
+        const name = this.#writeNode(key, level + 1);
+        return `${indent}${name}${name.startsWith('*') ? ' ' : ''}:${afterIndicator(this.#writeNode(value, level + 1))}`;
       })
       .join('');
   }

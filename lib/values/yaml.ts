@@ -65,13 +65,13 @@ export function parseYaml(text: string): readonly CST.Token[] | ValueViolation {
 
 /** Finds keys that occur twice in a map, and aliases without an anchor before them. */
 function contentViolation(document: YamlDocument): { readonly offset: number; readonly detail: string } | null {
-  let found: { offset: number; detail: string } | null = null;
+  let violation: { offset: number; detail: string } | null = null;
   const anchors = new Set<string>();
   visit(document, {
     Node(_, node: Node) {
       if (isAlias(node)) {
         if (anchors.has(node.source)) return undefined;
-        found = { offset: node.range?.[0] ?? 0, detail: NO_ANCHOR };
+        violation = { offset: node.range?.[0] ?? 0, detail: NO_ANCHOR };
         return visit.BREAK;
       }
       if ('anchor' in node && node.anchor !== undefined) anchors.add(node.anchor);
@@ -88,11 +88,11 @@ function contentViolation(document: YamlDocument): { readonly offset: number; re
           continue;
         }
         const offset = isNode(key) ? (key.range?.[0] ?? 0) : 0;
-        found = { offset, detail: `the key ${JSON.stringify(key.value)} occurs twice in this map` };
+        violation = { offset, detail: `the key ${JSON.stringify(key.value)} occurs twice in this map` };
         return visit.BREAK;
       }
       return undefined;
     },
   });
-  return found;
+  return violation;
 }

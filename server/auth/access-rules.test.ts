@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { AccessRule } from '../../lib/contract/schemas/people.ts';
 import { claimOf, matchesRule, grantsOf } from './access-rules.ts';
-import { decodePrincipal, mayAdminister, mayIn, summaryOf } from './principal.ts';
+import { decodePrincipal, mayAdminister, hasRightIn, summaryOf } from './principal.ts';
 
 const issuer = 'https://login.example.com';
 const rule = (when: AccessRule['when'], more: Partial<AccessRule> = {}): AccessRule =>
@@ -79,11 +79,11 @@ test('several rules add up, each in its own scope', () => {
     rule([{ claim: 'team', is: 'other' }], { role: 'admin', namespaces: undefined }),
   ];
   const grants = grantsOf(rules, issuer, { team: 'shop' });
-  expect([mayIn(grants, 'write', 'shop/prod'), mayIn(grants, 'write', 'shopping'), mayIn(grants, 'read', 'shopping')]).toEqual([
-    true,
-    false,
-    true,
-  ]);
+  expect([
+    hasRightIn(grants, 'write', 'shop/prod'),
+    hasRightIn(grants, 'write', 'shopping'),
+    hasRightIn(grants, 'read', 'shopping'),
+  ]).toEqual([true, false, true]);
   // The highest role and the widest scope come from different rules. Combined, they would allow too much.
   expect([mayAdminister(grants), summaryOf(grants)]).toEqual([false, { role: 'admin', scope: null }]);
   expect(grantsOf(rules, issuer, { team: 'nobody' })).toEqual([]);

@@ -28,24 +28,24 @@ export function namedUsers({ issuer, when }: AccessRule): readonly string[] {
 
 /** Whether two issuers differ at most in case, scheme or a trailing slash. */
 export function isSimilarIssuer(a: string, b: string): boolean {
-  const bare = (issuer: string): string =>
+  const normalize = (issuer: string): string =>
     issuer
       .trim()
       .toLowerCase()
       .replaceAll(/^https?:\/\/|\/$/g, '');
-  return bare(a) === bare(b);
+  return normalize(a) === normalize(b);
 }
 
 /** Explains why a rule does not match. Null if it does, or if it is plainly meant for another issuer. */
 export function mismatchReason(rule: AccessRule, issuer: string, claims: Claims): string | null {
-  const failed = rule.when.find((condition) => !meetsCondition(condition, claims));
+  const unmetCondition = rule.when.find((condition) => !meetsCondition(condition, claims));
   if (rule.issuer !== issuer)
-    return failed === undefined || isSimilarIssuer(rule.issuer, issuer) ? `its issuer is "${rule.issuer}", not "${issuer}"` : null;
-  if (failed === undefined) return null;
-  if (failed.claim.endsWith('email') && meetsCondition(failed, { ...claims, email_verified: true }))
+    return unmetCondition === undefined || isSimilarIssuer(rule.issuer, issuer) ? `its issuer is "${rule.issuer}", not "${issuer}"` : null;
+  if (unmetCondition === undefined) return null;
+  if (unmetCondition.claim.endsWith('email') && meetsCondition(unmetCondition, { ...claims, email_verified: true }))
     return 'the email address matches, but email_verified is not true';
-  const value = claimOf(claims, failed.claim);
-  return `it requires ${conditionText(failed)}, but the claim is ${value === undefined ? 'missing' : JSON.stringify(value).slice(0, 300)}`;
+  const value = claimOf(claims, unmetCondition.claim);
+  return `it requires ${conditionText(unmetCondition)}, but the claim is ${value === undefined ? 'missing' : JSON.stringify(value).slice(0, 300)}`;
 }
 
 function meetsCondition(condition: AccessCondition, claims: Claims): boolean {
@@ -53,12 +53,12 @@ function meetsCondition(condition: AccessCondition, claims: Claims): boolean {
   if (/^\/?email$/.test(condition.claim) && claims['email_verified'] !== true) return false;
   const value = claimOf(claims, condition.claim);
   const values: readonly unknown[] = Array.isArray(value) ? value : [value];
-  if ('is' in condition) return values.some((one) => isSame(one, condition.is));
+  if ('is' in condition) return values.some((one) => equalsAsText(one, condition.is));
   return values.some((one) => typeof one === 'string' && one.startsWith(condition.startsWith));
 }
 
 /** Compares values as text. Issuers send the same number as 74 or "74", and people write either in a rule. */
-export function isSame(value: unknown, expected: string | number | boolean): boolean {
+export function equalsAsText(value: unknown, expected: string | number | boolean): boolean {
   return (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') && String(value) === String(expected);
 }
 

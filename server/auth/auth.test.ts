@@ -62,14 +62,14 @@ describe('SignInLimit', () => {
     const limit = new SignInLimit();
     for (let at = 0; at < 10; at += 1) {
       expect(limit.waitMs('a', at)).toBe(0);
-      limit.failed('a', at);
+      limit.recordFailure('a', at);
     }
     expect(limit.waitMs('a', 10)).toBe(59_990);
     expect(limit.waitMs('b', 10)).toBe(0);
     expect(limit.waitMs('a', 60_000)).toBe(0);
-    limit.failed('a', 60_000);
+    limit.recordFailure('a', 60_000);
     expect(limit.waitMs('a', 60_000)).toBe(1);
-    limit.succeeded('a');
+    limit.recordSuccess('a');
     expect(limit.waitMs('a', 60_000)).toBe(0);
   });
 
@@ -80,13 +80,13 @@ describe('SignInLimit', () => {
     expect(sourceOf('10.0.0.1')).toBe('10.0.0.1');
     expect([sourceOf('::1'), sourceOf('fe80::1%eth0')]).toEqual(['0:0:0:0::/64', 'fe80:0:0:0::/64']);
     const limit = new SignInLimit();
-    for (let at = 0; at < 10; at += 1) limit.failed(`2001:db8::${at}`, 0);
+    for (let at = 0; at < 10; at += 1) limit.recordFailure(`2001:db8::${at}`, 0);
     expect(limit.waitMs('2001:db8::ffff', 0)).toBe(60_000);
   });
 
   test('blocks everybody when failures come from everywhere', () => {
     const limit = new SignInLimit();
-    for (let at = 0; at < 200; at += 1) limit.failed(`address ${at}`, 1000);
+    for (let at = 0; at < 200; at += 1) limit.recordFailure(`address ${at}`, 1000);
     expect(limit.waitMs('new', 1000)).toBe(60_000);
   });
 });
@@ -110,14 +110,14 @@ test('records the use of a key once in ten minutes', () => {
   const uses = new KeyUsage(() => wallMs);
   uses.record('a');
   uses.record('a');
-  expect(uses.due()).toEqual([{ id: 'a', atMs: 0 }]);
+  expect(uses.takeDue()).toEqual([{ id: 'a', atMs: 0 }]);
   wallMs = 60_000;
   uses.record('a');
   uses.record('b');
-  expect(uses.due()).toEqual([{ id: 'b', atMs: 60_000 }]);
+  expect(uses.takeDue()).toEqual([{ id: 'b', atMs: 60_000 }]);
   wallMs = 600_000;
-  expect(uses.due()).toEqual([{ id: 'a', atMs: 60_000 }]);
-  expect(uses.due()).toEqual([]);
+  expect(uses.takeDue()).toEqual([{ id: 'a', atMs: 60_000 }]);
+  expect(uses.takeDue()).toEqual([]);
 });
 
 test('makes secrets that scanners know, and compares their hashes', () => {

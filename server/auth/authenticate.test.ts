@@ -14,7 +14,7 @@ function withKeys(used: (id: string) => void = () => undefined): {
   const keys = {
     bySecretHash: (hash: string) => ({ row: table.get(hash) ?? null, applied }),
     byId: (id: string) => ({ row: [...table.values()].find((row) => row.id === id) ?? null, applied }),
-    seeded: () => true,
+    isSeeded: () => true,
   };
   return { table, authenticator: new Authenticator({ keys, wallMs: () => 0, used } as unknown as AuthenticatorOptions) };
 }

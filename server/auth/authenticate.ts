@@ -4,7 +4,7 @@ import type { WallMs } from '../clock/clock.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 import type { KeyTable } from './key-table.ts';
 import type { People, PersonRecord } from './people.ts';
-import { type Grant, type Principal, limitedTo, summaryOf } from './principal.ts';
+import { type Grant, type Principal, limitGrants, summaryOf } from './principal.ts';
 import type { RuleTable } from './rule-table.ts';
 import { hashSecret, isBackupOnly, isKeySecret, sameHash } from './secret.ts';
 import { type SessionClaims, type SessionSealer, cookieValue, sessionCookieName } from './session-cookie.ts';
@@ -81,8 +81,8 @@ export class Authenticator {
     const secret = presentedSecret(credentials);
     if (typeof secret === 'object') return secret;
     if (secret === undefined) return this.#byCookie(credentials.cookie);
-    const last = this.#lastKey(secret, credentials.connection);
-    return last.isToken ? this.#byToken(last) : this.#byKey(last);
+    const key = this.#lastKey(secret, credentials.connection);
+    return key.isToken ? this.#byToken(key) : this.#byKey(key);
   }
 
   #lastKey(secret: string, connection: object | undefined): LastKey {
@@ -119,7 +119,7 @@ export class Authenticator {
 
   resolve(claim: Claim): AuthResult {
     if (claim.kind === 'key') return this.#byHash({ hash: claim.hash, row: null });
-    return claim.kind === 'token' ? this.#byVerified(claim) : this.#bySessionClaims(claim);
+    return claim.kind === 'token' ? this.#byVerifiedToken(claim) : this.#bySessionClaims(claim);
   }
 
   #byKey(key: LastKey): AuthResult {
@@ -128,12 +128,12 @@ export class Authenticator {
 
   #byHash(key: Pick<LastKey, 'hash' | 'row'>): AuthResult {
     const { row, applied } = this.#options.keys.bySecretHash(key.hash);
-    if (row === null && !this.#options.keys.seeded()) {
+    if (row === null && !this.#options.keys.isSeeded()) {
       return { kind: 'unseeded', detail: 'the cluster is being formed, and this node has no API keys yet: try again in a moment' };
     }
     if (row === null || (row !== key.row && !sameHash(row.secretHash, key.hash))) return UNKNOWN_KEY;
     key.row = row;
-    if (!this.#inForce(row)) return UNKNOWN_KEY;
+    if (!this.#isInForce(row)) return UNKNOWN_KEY;
     this.#options.used(row.id);
     return this.#principalOf(row, 'bearer', expiryOf(row), applied);
   }
@@ -147,14 +147,14 @@ export class Authenticator {
     if (principal.authenticatedIndex !== undefined && this.#options.applied().index < principal.authenticatedIndex) return principal;
     if (vouched !== undefined) return withGrants(principal, this.#options.rules.grants(vouched.issuer, vouched.claims));
     if (by !== undefined && 'signedInIndex' in by) {
-      const found = this.#options.people.inSession(keyId, by.signedInIndex);
-      return found === null ? null : withGrants({ ...principal, name: found.name }, this.#grantsOf(found));
+      const record = this.#options.people.inSession(keyId, by.signedInIndex);
+      return record === null ? null : withGrants({ ...principal, name: record.name }, this.#grantsOf(record));
     }
     const { row, applied } = this.#options.keys.byId(by?.key ?? keyId);
-    if (row === null || !this.#inForce(row)) return null;
+    if (row === null || !this.#isInForce(row)) return null;
     this.#options.used(row.id);
-    const found = this.#principalOf(row, via, expiresAtMs, applied);
-    return found.kind === 'known' ? found.principal : null;
+    const result = this.#principalOf(row, via, expiresAtMs, applied);
+    return result.kind === 'known' ? result.principal : null;
   }
 
   /** Principal of a key. A key that a person made may never do more than that person may do now. */
@@ -167,14 +167,14 @@ export class Authenticator {
         principal: { keyId: id, name, grants: [grant], role, scope, via, expiresAtMs, backupOnly: isBackupOnly(row) },
         applied,
       };
-    const found = this.#options.people.recentlySignedIn(person);
-    if (found === null)
+    const owner = this.#options.people.recentlySignedIn(person);
+    if (owner === null)
       return {
         kind: 'invalid',
         detail: 'this key is suspended because its owner has not signed in for 30 days: sign in to the console once',
       };
-    const identity = { keyId: person, name: found.name, via, expiresAtMs, by: { key: id } };
-    return this.#admit(identity, limitedTo(this.#grantsOf(found), grant), applied);
+    const identity = { keyId: person, name: owner.name, via, expiresAtMs, by: { key: id } };
+    return this.#admit(identity, limitGrants(this.#grantsOf(owner), grant), applied);
   }
 
   #grantsOf({ issuer, claims }: PersonRecord): readonly Grant[] {
@@ -188,18 +188,18 @@ export class Authenticator {
   }
 
   #byToken({ secret: token, hash }: LastKey): Authentication {
-    const known = this.#options.tokens.cached(hash);
-    if (known !== null) return this.#byVerified(known);
+    const cachedToken = this.#options.tokens.cached(hash);
+    if (cachedToken !== null) return this.#byVerifiedToken(cachedToken);
     return {
       kind: 'unverified',
       verify: async () => {
         const outcome = await this.#options.tokens.verify(token);
-        return 'detail' in outcome ? outcome : this.#byVerified(outcome);
+        return 'detail' in outcome ? outcome : this.#byVerifiedToken(outcome);
       },
     };
   }
 
-  #byVerified({ id, name, issuer, claims, expiresAtMs, isTrusted }: VerifiedToken): AuthResult {
+  #byVerifiedToken({ id, name, issuer, claims, expiresAtMs, isTrusted }: VerifiedToken): AuthResult {
     const identity = { keyId: id, name, via: 'bearer', expiresAtMs, vouched: { issuer, claims }, isTrusted } as const;
     return this.#admit(identity, this.#options.rules.grants(issuer, claims), this.#options.applied());
   }
@@ -223,7 +223,7 @@ export class Authenticator {
   #bySessionClaims({ keyId, expiresAtMs, signedInIndex }: SessionClaims): AuthResult {
     if (signedInIndex !== undefined) return this.#bySession(keyId, signedInIndex, expiresAtMs);
     const { row, applied } = this.#options.keys.byId(keyId);
-    if (row === null || !this.#inForce(row)) return SESSION_ENDED;
+    if (row === null || !this.#isInForce(row)) return SESSION_ENDED;
     this.#options.used(row.id);
     return this.#principalOf(row, 'cookie', Math.min(expiresAtMs, expiryOf(row) ?? Infinity), applied);
   }
@@ -231,13 +231,20 @@ export class Authenticator {
   #bySession(person: string, signedInIndex: number, expiresAtMs: number): AuthResult {
     const applied = this.#options.applied();
     if (applied.index < signedInIndex) return { kind: 'late', detail: 'this node does not know of the sign-in yet: try again in a moment' };
-    const found = this.#options.people.inSession(person, signedInIndex);
-    if (found === null) return SESSION_ENDED;
-    const identity = { keyId: person, name: found.name, issuer: found.issuer, via: 'cookie', expiresAtMs, by: { signedInIndex } } as const;
-    return this.#admit(identity, this.#grantsOf(found), applied);
+    const record = this.#options.people.inSession(person, signedInIndex);
+    if (record === null) return SESSION_ENDED;
+    const identity = {
+      keyId: person,
+      name: record.name,
+      issuer: record.issuer,
+      via: 'cookie',
+      expiresAtMs,
+      by: { signedInIndex },
+    } as const;
+    return this.#admit(identity, this.#grantsOf(record), applied);
   }
 
-  #inForce(row: ApiKeyRow): boolean {
+  #isInForce(row: ApiKeyRow): boolean {
     if (row.revokedAt !== null) return false;
     const expiresAtMs = expiryOf(row);
     return expiresAtMs === null || expiresAtMs > this.#options.wallMs();

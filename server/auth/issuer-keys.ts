@@ -37,12 +37,12 @@ function fingerprint({ kid, n, e, x, y }: JWK): string {
 export class IssuerKeys {
   readonly #source: Source;
   readonly #monotonicMs: () => MonotonicMs;
-  #resolve = createLocalJWKSet({ keys: [] });
+  #resolveKey = createLocalJWKSet({ keys: [] });
   /** Key ids by the fingerprint of each published key. */
-  #published: ReadonlyMap<string, string | undefined> = new Map();
+  #publishedKeyIds: ReadonlyMap<string, string | undefined> = new Map();
   #fetchedAtMs = -Infinity;
   #nextFetchMs = -Infinity;
-  #fetching: Promise<void> | null = null;
+  #pendingFetch: Promise<void> | null = null;
   #failure: KeysUnavailable | null = null;
 
   constructor(source: Source, monotonicMs: () => MonotonicMs) {
@@ -63,12 +63,12 @@ export class IssuerKeys {
   }
 
   async #lookUp(header: JWSHeaderParameters): Promise<SigningKey> {
-    const candidates = [...this.#published].flatMap(([keyFingerprint, kid]) =>
+    const candidates = [...this.#publishedKeyIds].flatMap(([keyFingerprint, kid]) =>
       typeof header.kid !== 'string' || kid === header.kid ? [keyFingerprint] : [],
     );
     return {
-      key: await this.#resolve(header),
-      isPublished: () => this.#isUsable() && candidates.every((keyFingerprint) => this.#published.has(keyFingerprint)),
+      key: await this.#resolveKey(header),
+      isPublished: () => this.#isUsable() && candidates.every((keyFingerprint) => this.#publishedKeyIds.has(keyFingerprint)),
     };
   }
 
@@ -81,18 +81,18 @@ export class IssuerKeys {
 
   async #refresh(): Promise<void> {
     if (this.#monotonicMs() < this.#nextFetchMs) return;
-    this.#fetching ??= this.#load().finally(() => {
-      this.#fetching = null;
+    this.#pendingFetch ??= this.#load().finally(() => {
+      this.#pendingFetch = null;
       this.#nextFetchMs = this.#monotonicMs() + (this.#failure === null ? FETCH_INTERVAL_MS : RETRY_MS);
     });
-    await this.#fetching;
+    await this.#pendingFetch;
   }
 
   async #load(): Promise<void> {
     try {
       const set = (await this.#fetchSet()) as JSONWebKeySet;
-      this.#resolve = createLocalJWKSet(set);
-      this.#published = new Map(set.keys.map((key) => [fingerprint(key), key.kid]));
+      this.#resolveKey = createLocalJWKSet(set);
+      this.#publishedKeyIds = new Map(set.keys.map((key) => [fingerprint(key), key.kid]));
       this.#fetchedAtMs = this.#monotonicMs();
       this.#failure = null;
     } catch (cause) {

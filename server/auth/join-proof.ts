@@ -39,7 +39,7 @@ function proof(key: Uint8Array, label: string, parts: readonly string[]): string
 }
 
 /** Compares two proofs in constant time. */
-export function isSameProof(given: string, expected: string): boolean {
-  const [a, b] = [Buffer.from(given), Buffer.from(expected)];
+export function isSameProof(actual: string, expected: string): boolean {
+  const [a, b] = [Buffer.from(actual), Buffer.from(expected)];
   return a.length === b.length && timingSafeEqual(a, b);
 }

@@ -40,7 +40,7 @@ export class KeyTable {
    *
    * @throws ReplicaUnavailableError when this node has no readable state
    */
-  seeded(): boolean {
+  isSeeded(): boolean {
     return this.byId(FIRST_KEY_ID).row !== null;
   }
 

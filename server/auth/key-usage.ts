@@ -12,26 +12,26 @@ export interface KeyUse {
 
 export class KeyUsage {
   readonly #wallMs: () => WallMs;
-  readonly #pending = new Map<string, number>();
-  readonly #written = new Map<string, number>();
+  readonly #pendingUses = new Map<string, number>();
+  readonly #writtenAtMs = new Map<string, number>();
 
   constructor(wallMs: () => WallMs) {
     this.#wallMs = wallMs;
   }
 
   record(id: string): void {
-    if (this.#pending.size < USES_MAX || this.#pending.has(id)) this.#pending.set(id, this.#wallMs());
+    if (this.#pendingUses.size < USES_MAX || this.#pendingUses.has(id)) this.#pendingUses.set(id, this.#wallMs());
   }
 
   /** Uses that should be written now. Each is returned once. */
-  due(): readonly KeyUse[] {
+  takeDue(): readonly KeyUse[] {
     const wallMs = this.#wallMs();
     const due: KeyUse[] = [];
-    for (const [id, atMs] of this.#pending) {
-      if (wallMs - (this.#written.get(id) ?? -Infinity) < WRITTEN_AGAIN_AFTER_MS) continue;
+    for (const [id, atMs] of this.#pendingUses) {
+      if (wallMs - (this.#writtenAtMs.get(id) ?? -Infinity) < WRITTEN_AGAIN_AFTER_MS) continue;
       due.push({ id, atMs });
-      this.#pending.delete(id);
-      this.#written.set(id, wallMs);
+      this.#pendingUses.delete(id);
+      this.#writtenAtMs.set(id, wallMs);
     }
     return due;
   }

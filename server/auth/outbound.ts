@@ -1,7 +1,7 @@
 /** HTTP requests to identity providers and token issuers. */
 import { readFileSync } from 'node:fs';
 import { EnvHttpProxyAgent, type RequestInit, fetch } from 'undici';
-import { trustOf } from '../../lib/client/node/certificate-authorities.ts';
+import { secureContextFor } from '../../lib/client/node/certificate-authorities.ts';
 
 const RESPONSE_BYTES_MAX = 1024 * 1024;
 
@@ -11,7 +11,7 @@ const RESPONSE_BYTES_MAX = 1024 * 1024;
  * @param caFile the only certificate authorities to trust for the target; null for those of the system
  */
 export async function fetchFromIssuer(url: string, init: RequestInit, caFile: string | null): Promise<Response> {
-  const tls = { secureContext: trustOf(caFile === null ? undefined : readFileSync(caFile, 'utf8')) };
+  const tls = { secureContext: secureContextFor(caFile === null ? undefined : readFileSync(caFile, 'utf8')) };
   const dispatcher = new EnvHttpProxyAgent({ httpProxy: '', connect: tls, requestTls: tls, maxResponseSize: RESPONSE_BYTES_MAX });
   try {
     const response = await fetch(url, { ...init, dispatcher });

@@ -17,6 +17,6 @@ test('a password can be guessed 100 times, with delays that double up to an hour
 test('a success ends the series', () => {
   const delays = new PasswordBackoff();
   for (let at = 0; at < 10; at += 1) delays.attempt('ana', 1, 0);
-  delays.succeeded('ana');
+  delays.recordSuccess('ana');
   expect(delays.attempt('ana', 1, 0)).toBe(0);
 });

@@ -19,13 +19,13 @@ export class PasswordBackoff {
   readonly #failures = new Map<string, Failures>();
 
   /**
-   * Counts an attempt as failed until `succeeded` is called, unless it has to wait.
+   * Counts an attempt as failed until `recordSuccess` is called, unless it has to wait.
    *
    * @returns milliseconds to wait; 0 if the attempt may go on, Infinity if the password has to be reset
    */
   attempt(account: string, secretIndex: number, nowMs: MonotonicMs): number {
-    const known = this.#failures.get(account);
-    const { count, atMs } = known?.secretIndex === secretIndex ? known : { count: 0, atMs: nowMs };
+    const failures = this.#failures.get(account);
+    const { count, atMs } = failures?.secretIndex === secretIndex ? failures : { count: 0, atMs: nowMs };
     if (count >= FAILURES_MAX) return Infinity;
     const waitMs = count < FREE_FAILURES ? 0 : atMs + backoffMs(count - FREE_FAILURES, FIRST_DELAY_MS, DELAY_MS_MAX) - nowMs;
     if (waitMs > 0) return waitMs;
@@ -36,7 +36,7 @@ export class PasswordBackoff {
     return 0;
   }
 
-  succeeded(account: string): void {
+  recordSuccess(account: string): void {
     this.#failures.delete(account);
   }
 }

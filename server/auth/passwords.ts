@@ -9,21 +9,21 @@ const QUEUED_MAX = 32;
 
 /** Hashes on the thread pool, one password at a time, because the log needs the same pool for its writes. */
 export class Passwords {
-  #last: Promise<unknown> = Promise.resolve();
-  #queued = 0;
+  #queueTail: Promise<unknown> = Promise.resolve();
+  #queueLength = 0;
 
   get isBusy(): boolean {
-    return this.#queued >= QUEUED_MAX;
+    return this.#queueLength >= QUEUED_MAX;
   }
 
   async hash(password: string, salt: Uint8Array): Promise<string> {
     return this.#derive(password, `${COST}$${Buffer.from(salt).toString('hex')}`);
   }
 
-  /** @param stored null for an unknown user, which takes as long as a wrong password */
-  async verify(password: string, stored: string | null): Promise<boolean> {
-    const derived = await this.#derive(password, stored?.slice(0, stored.lastIndexOf('$')) ?? `${COST}$00`);
-    return stored !== null && timingSafeEqual(Buffer.from(derived), Buffer.from(stored));
+  /** @param storedHash null for an unknown user, which takes as long as a wrong password */
+  async verify(password: string, storedHash: string | null): Promise<boolean> {
+    const derived = await this.#derive(password, storedHash?.slice(0, storedHash.lastIndexOf('$')) ?? `${COST}$00`);
+    return storedHash !== null && timingSafeEqual(Buffer.from(derived), Buffer.from(storedHash));
   }
 
   async #derive(password: string, parameters: string): Promise<string> {
@@ -35,9 +35,9 @@ export class Passwords {
           error === null ? resolve(key) : reject(error),
         );
       });
-    this.#queued += 1;
-    const key = this.#last.then(run, run).finally(() => (this.#queued -= 1));
-    this.#last = key;
+    this.#queueLength += 1;
+    const key = this.#queueTail.then(run, run).finally(() => (this.#queueLength -= 1));
+    this.#queueTail = key;
     return `${parameters}$${(await key).toString('hex')}`;
   }
 }

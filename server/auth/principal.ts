@@ -48,11 +48,11 @@ export interface Principal {
 export type Right = 'open' | 'read' | 'write' | 'admin';
 
 const RANK: Readonly<Record<Role, number>> = { viewer: 1, editor: 2, admin: 3 };
-const NEEDED: Readonly<Record<Right, number>> = { open: 0, read: 1, write: 2, admin: 3 };
+const REQUIRED_RANK: Readonly<Record<Right, number>> = { open: 0, read: 1, write: 2, admin: 3 };
 
 /** Whether the role has the right, in whatever namespace. */
 export function hasRight(role: Role, right: Right): boolean {
-  return RANK[role] >= NEEDED[right];
+  return RANK[role] >= REQUIRED_RANK[right];
 }
 
 export { covers };
@@ -63,34 +63,34 @@ export function revealField(reveal: boolean | undefined): Pick<Grant, 'reveal'> 
 }
 
 /** Limits the grants, so that none of them allows more than `limit` does. */
-export function limitedTo(grants: readonly Grant[], limit: Grant): readonly Grant[] {
+export function limitGrants(grants: readonly Grant[], limit: Grant): readonly Grant[] {
   return grants.flatMap((grant) => {
     const { role, scope } = grant;
     const reveal = revealField(limit.reveal === true && grantsReveal(grant));
-    const both = scope === null ? limit.scope : limit.scope === null ? scope : inBoth(scope, limit.scope);
+    const both = scope === null ? limit.scope : limit.scope === null ? scope : intersectScopes(scope, limit.scope);
     return both !== null && both.length === 0 ? [] : [{ role: RANK[role] < RANK[limit.role] ? role : limit.role, scope: both, ...reveal }];
   });
 }
 
 /** The scope that both scopes cover. */
-function inBoth(a: readonly string[], b: readonly string[]): readonly string[] {
+function intersectScopes(a: readonly string[], b: readonly string[]): readonly string[] {
   return [...new Set(a.flatMap((one) => b.flatMap((other) => overlap(one, other) ?? [])))];
 }
 
-/** Whether `grants` allow everything that `earlier` allowed. */
-export function includesGrants(grants: readonly Grant[], earlier: readonly Grant[]): boolean {
-  const spans = (among: readonly Grant[], { scope }: Grant): boolean => {
-    const scopes = among.map((grant) => grant.scope);
+/** Whether `grants` allow everything that `earlierGrants` allowed. */
+export function includesGrants(grants: readonly Grant[], earlierGrants: readonly Grant[]): boolean {
+  const coversScope = (candidates: readonly Grant[], { scope }: Grant): boolean => {
+    const scopes = candidates.map((grant) => grant.scope);
     return scopes.includes(null) || scopes.includes(scope) || scope?.every((path) => scopes.some((one) => covers(one, path))) === true;
   };
-  return earlier.every((old) => {
+  return earlierGrants.every((old) => {
     const withRole = grants.filter(({ role }) => RANK[role] >= RANK[old.role]);
-    return spans(withRole, old) && (old.reveal !== true || spans(grants.filter(grantsReveal), old));
+    return coversScope(withRole, old) && (old.reveal !== true || coversScope(grants.filter(grantsReveal), old));
   });
 }
 
 /** Whether one of the grants has the right in the namespace. */
-export function mayIn(grants: readonly Grant[], right: Right, namespace: string): boolean {
+export function hasRightIn(grants: readonly Grant[], right: Right, namespace: string): boolean {
   return grants.some(({ role, scope }) => hasRight(role, right) && covers(scope, namespace));
 }
 

@@ -55,7 +55,7 @@ export interface VerifiedIdentity {
 export class Provider {
   readonly #settings: OidcSettings;
   readonly #monotonicMs: () => MonotonicMs;
-  #discovered: { readonly metadata: oidc.ServerMetadata; readonly atMs: number } | null = null;
+  #discovery: { readonly metadata: oidc.ServerMetadata; readonly atMs: number } | null = null;
 
   constructor(settings: OidcSettings, monotonicMs: () => MonotonicMs) {
     this.#settings = settings;
@@ -99,9 +99,9 @@ export class Provider {
 
   /** The issuer as discovery spells it, which may differ from the setting by a trailing slash; null while the provider does not respond. */
   async issuer(): Promise<string | null> {
-    if (this.#discovered === null)
+    if (this.#discovery === null)
       await Promise.race([this.#configuration().catch(() => null), delay(ISSUER_WAIT_MS, null, { ref: false })]);
-    return this.#discovered?.metadata.issuer ?? null;
+    return this.#discovery?.metadata.issuer ?? null;
   }
 
   /** URL to which the browser is sent to sign out at the provider as well; null if there is none, or the provider does not respond. */
@@ -133,8 +133,10 @@ export class Provider {
   #personClaims(claims: Claims): Claims {
     const { groupsClaim } = this.#settings;
     const groups = claimOf(claims, groupsClaim);
-    const own = Object.fromEntries(Object.entries(claims).filter(([name, value]) => !TOKEN_CLAIMS.has(name) && value !== undefined));
-    return groups === undefined ? own : { ...own, groups: typeof groups === 'string' ? [groups] : groups };
+    const personClaims = Object.fromEntries(
+      Object.entries(claims).filter(([name, value]) => !TOKEN_CLAIMS.has(name) && value !== undefined),
+    );
+    return groups === undefined ? personClaims : { ...personClaims, groups: typeof groups === 'string' ? [groups] : groups };
   }
 
   /** Builds the configuration. Each step of a sign-in has its own, so that new keys of the provider are found at once. */
@@ -144,14 +146,16 @@ export class Provider {
     const metadata = { client_id: clientId, [oidc.clockTolerance]: TOLERANCE_SECONDS };
     const fetch: oidc.CustomFetch = async (url, init: object) => fetchFromIssuer(url, init, caFile);
     // oxlint-disable-next-line typescript/no-deprecated -- marked so to stand out: settings allow it for a provider on this machine only
-    const insecure: ((configuration: oidc.Configuration) => void) | null = issuer.startsWith('http:') ? oidc.allowInsecureRequests : null;
-    const execute = insecure === null ? [] : [insecure];
-    if (this.#discovered === null || this.#monotonicMs() - this.#discovered.atMs > freshMs) {
+    const allowInsecure: ((configuration: oidc.Configuration) => void) | null = issuer.startsWith('http:')
+      ? oidc.allowInsecureRequests
+      : null;
+    const execute = allowInsecure === null ? [] : [allowInsecure];
+    if (this.#discovery === null || this.#monotonicMs() - this.#discovery.atMs > freshMs) {
       const options = { timeout: RESPONSE_SECONDS_MAX, execute, [oidc.customFetch]: fetch };
       const found = await oidc.discovery(new URL(issuer), clientId, metadata, authentication, options);
-      this.#discovered = { metadata: found.serverMetadata(), atMs: this.#monotonicMs() };
+      this.#discovery = { metadata: found.serverMetadata(), atMs: this.#monotonicMs() };
     }
-    const configuration = new oidc.Configuration(this.#discovered.metadata, clientId, metadata, authentication);
+    const configuration = new oidc.Configuration(this.#discovery.metadata, clientId, metadata, authentication);
     configuration.timeout = RESPONSE_SECONDS_MAX;
     configuration[oidc.customFetch] = fetch;
     for (const change of [...execute, oidc.enableNonRepudiationChecks]) change(configuration);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { mayReveal } from '../../lib/contract/restricted.ts';
 import { grantOf } from './access-rules.ts';
-import { type Grant, includesGrants, limitedTo } from './principal.ts';
+import { type Grant, includesGrants, limitGrants } from './principal.ts';
 
 const editor: Grant = { role: 'editor', scope: null };
 const onCall = grantOf({ issuer: 'local', when: [], role: 'viewer', namespaces: ['*/prod'], reveal: true });
@@ -13,10 +13,10 @@ test('the reveal permission holds only in the namespaces of its own grant', () =
 
 test('a personal access token reveals only where both it and its owner may', () => {
   const token: Grant = { role: 'admin', scope: ['a'], reveal: true };
-  expect(where(limitedTo([editor], token))).toEqual([]);
-  expect(where(limitedTo([editor, onCall], token))).toEqual(['a/prod']);
-  expect(where(limitedTo([{ role: 'admin', scope: null }], token))).toEqual(['a/dev', 'a/prod']);
-  expect(where(limitedTo([{ role: 'admin', scope: null }], editor))).toEqual([]);
+  expect(where(limitGrants([editor], token))).toEqual([]);
+  expect(where(limitGrants([editor, onCall], token))).toEqual(['a/prod']);
+  expect(where(limitGrants([{ role: 'admin', scope: null }], token))).toEqual(['a/dev', 'a/prod']);
+  expect(where(limitGrants([{ role: 'admin', scope: null }], editor))).toEqual([]);
 });
 
 test('losing only the reveal permission counts as a loss of access, which ends streams', () => {

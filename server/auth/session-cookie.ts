@@ -42,12 +42,17 @@ export class SessionSealer {
 
   /**
    * @param secret the cluster's secret, so that every node can open what another one has sealed
-   * @param accepted further secrets whose cookies are valid, while the secret is rotated
+   * @param otherSecrets further secrets whose cookies are valid, while the secret is rotated
    */
-  constructor(secret: string, randomBytes: (count: number) => Uint8Array, lineage: () => SessionLineage, accepted: readonly string[] = []) {
+  constructor(
+    secret: string,
+    randomBytes: (count: number) => Uint8Array,
+    lineage: () => SessionLineage,
+    otherSecrets: readonly string[] = [],
+  ) {
     this.#lineage = lineage;
     this.#key = cookieKey(secret);
-    this.#openingKeys = [this.#key, ...accepted.map(cookieKey)];
+    this.#openingKeys = [this.#key, ...otherSecrets.map(cookieKey)];
     this.#randomBytes = randomBytes;
   }
 
@@ -75,10 +80,10 @@ export class SessionSealer {
       k: keyId,
       e: expiresAtMs,
       i: signedInIndex,
-      l: sealedIn,
+      l: cookieLineage,
     } = JSON.parse(text) as { readonly k: string; readonly e: number; readonly i?: number; readonly l?: string };
     const { id, acceptsUnbound } = this.#lineage();
-    if (sealedIn === undefined ? !acceptsUnbound : sealedIn !== id) return null;
+    if (cookieLineage === undefined ? !acceptsUnbound : cookieLineage !== id) return null;
     return { keyId, expiresAtMs, ...(signedInIndex === undefined ? {} : { signedInIndex }) };
   }
 

@@ -18,7 +18,7 @@ export class SignInBuffer {
   readonly #node: string;
   readonly #monotonicMs: () => MonotonicMs;
   readonly #byKey = new Map<string, { readonly id: string; readonly name: string; times: number }>();
-  readonly #refused = new Map<string, number>();
+  readonly #refusalCounts = new Map<string, number>();
   #refusalsReportedMs: number;
 
   constructor(node: string, monotonicMs: () => MonotonicMs) {
@@ -27,28 +27,28 @@ export class SignInBuffer {
     this.#refusalsReportedMs = monotonicMs();
   }
 
-  signedIn({ keyId: id, name }: Pick<Principal, 'keyId' | 'name'>): void {
-    const known = this.#byKey.get(id);
-    if (known !== undefined) known.times += 1;
+  recordSignIn({ keyId: id, name }: Pick<Principal, 'keyId' | 'name'>): void {
+    const tally = this.#byKey.get(id);
+    if (tally !== undefined) tally.times += 1;
     else if (this.#byKey.size < KEYS_MAX) this.#byKey.set(id, { id, name, times: 1 });
   }
 
   /** @param reason one of a fixed list, never text from a stranger */
-  refused(reason: string): void {
-    const times = this.#refused.get(reason) ?? 0;
-    if (times > 0 || this.#refused.size < REASONS_MAX) this.#refused.set(reason, times + 1);
+  recordRefusal(reason: string): void {
+    const times = this.#refusalCounts.get(reason) ?? 0;
+    if (times > 0 || this.#refusalCounts.size < REASONS_MAX) this.#refusalCounts.set(reason, times + 1);
   }
 
   /** Returns the command with everything that is due now; null if nothing is. Each sign-in is returned once. */
-  due(): SignInsCommand | null {
+  takeDue(): SignInsCommand | null {
     const nowMs = this.#monotonicMs();
-    const withRefusals = this.#refused.size > 0 && nowMs - this.#refusalsReportedMs >= REFUSALS_EVERY_MS;
+    const withRefusals = this.#refusalCounts.size > 0 && nowMs - this.#refusalsReportedMs >= REFUSALS_EVERY_MS;
     if (!withRefusals && this.#byKey.size === 0) return null;
-    const refused = withRefusals ? [...this.#refused].map(([reason, times]) => ({ reason, times })) : [];
+    const refused = withRefusals ? [...this.#refusalCounts].map(([reason, times]) => ({ reason, times })) : [];
     const body = { type: 'tell-sign-ins', node: this.#node, byKey: [...this.#byKey.values()], refused } as const;
     this.#byKey.clear();
     if (withRefusals) {
-      this.#refused.clear();
+      this.#refusalCounts.clear();
       this.#refusalsReportedMs = nowMs;
     }
     return body;

@@ -6,9 +6,9 @@ const FAILURES_MAX = 200;
 const ADDRESSES_MAX = 10_000;
 
 /** Source that an address counts for. For IPv6 this is the /64 network, because one caller can use any address in it. */
-export function sourceOf(given: string): string {
+export function sourceOf(rawAddress: string): string {
   // Some proxies add the client's port in X-Forwarded-For.
-  const address = given.replace(/^(?:\[(.+)\](?::\d+)?|([\d.]+):\d+)$/, '$1$2');
+  const address = rawAddress.replace(/^(?:\[(.+)\](?::\d+)?|([\d.]+):\d+)$/, '$1$2');
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1];
   if (mapped !== undefined || !address.includes(':')) return mapped ?? address;
   const [head = '', tail] = (address.split('%')[0] ?? '').split('::');
@@ -24,45 +24,48 @@ export function sourceOf(given: string): string {
 
 export class SignInLimit {
   readonly #byAddress = new Map<string, number[]>();
-  readonly #all: number[] = [];
+  readonly #allFailures: number[] = [];
 
   /** Milliseconds until this address may try again; 0 if it may now. */
   waitMs(address: string, timeMs: number): number {
-    const own = recent(this.#byAddress.get(sourceOf(address)) ?? [], timeMs);
-    return Math.max(untilFree(own, FAILURES_PER_ADDRESS_MAX, timeMs), untilFree(recent(this.#all, timeMs), FAILURES_MAX, timeMs));
+    const failures = timesInWindow(this.#byAddress.get(sourceOf(address)) ?? [], timeMs);
+    return Math.max(
+      msUntilAllowed(failures, FAILURES_PER_ADDRESS_MAX, timeMs),
+      msUntilAllowed(timesInWindow(this.#allFailures, timeMs), FAILURES_MAX, timeMs),
+    );
   }
 
   /** Counts a failed attempt. */
-  failed(address: string, timeMs: number): void {
+  recordFailure(address: string, timeMs: number): void {
     const source = sourceOf(address);
-    const own = recent(this.#byAddress.get(source) ?? [], timeMs);
-    own.push(timeMs);
+    const failures = timesInWindow(this.#byAddress.get(source) ?? [], timeMs);
+    failures.push(timeMs);
     // Moves the source to the end of the map, so that the first one is always the one that failed longest ago.
     this.#byAddress.delete(source);
-    this.#byAddress.set(source, own);
+    this.#byAddress.set(source, failures);
     const [oldest] = this.#byAddress.keys();
     if (this.#byAddress.size > ADDRESSES_MAX && oldest !== undefined) this.#byAddress.delete(oldest);
-    this.#all.push(timeMs);
-    if (this.#all.length > FAILURES_MAX) this.#all.shift();
+    this.#allFailures.push(timeMs);
+    if (this.#allFailures.length > FAILURES_MAX) this.#allFailures.shift();
   }
 
   /** Takes back one attempt that was counted at `atMs`, before its outcome was known. Other failures still count. */
   refund(address: string, atMs: number): void {
-    for (const times of [this.#byAddress.get(sourceOf(address)) ?? [], this.#all])
+    for (const times of [this.#byAddress.get(sourceOf(address)) ?? [], this.#allFailures])
       if (times.includes(atMs)) times.splice(times.indexOf(atMs), 1);
   }
 
   /** Forgets an address that signed in. */
-  succeeded(address: string): void {
+  recordSuccess(address: string): void {
     this.#byAddress.delete(sourceOf(address));
   }
 }
 
-function recent(times: readonly number[], timeMs: number): number[] {
+function timesInWindow(times: readonly number[], timeMs: number): number[] {
   return times.filter((time) => timeMs - time < WINDOW_MS);
 }
 
-function untilFree(times: readonly number[], max: number, timeMs: number): number {
+function msUntilAllowed(times: readonly number[], max: number, timeMs: number): number {
   const blocking = times.at(-max);
   return blocking === undefined ? 0 : Math.max(0, blocking + WINDOW_MS - timeMs);
 }

@@ -4,7 +4,7 @@
  */
 import { type JWTPayload, type JWTVerifyGetKey, decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose';
 import type { MonotonicMs, WallMs } from '../clock/clock.ts';
-import { type Claims, claimOf, isSame } from './access-rules.ts';
+import { type Claims, claimOf, equalsAsText } from './access-rules.ts';
 import { IssuerKeys, KeysUnavailable } from './issuer-keys.ts';
 import { hashSecret } from './secret.ts';
 import { subjectId } from './subject-id.ts';
@@ -71,9 +71,9 @@ export class WorkloadTokens {
   /** Returns a verified token that is still valid, by its `hashSecret`; null if the token has to be verified first. */
   cached(hash: string): VerifiedToken | null {
     this.#syncIssuers();
-    const found = this.#cache.get(hash);
-    if (found === undefined) return null;
-    if (found.expiresAtMs > this.#options.wallMs() && found.isTrusted()) return found;
+    const token = this.#cache.get(hash);
+    if (token === undefined) return null;
+    if (token.expiresAtMs > this.#options.wallMs() && token.isTrusted()) return token;
     this.#cache.delete(hash);
     return null;
   }
@@ -134,9 +134,9 @@ export class WorkloadTokens {
     this.#keys.set(source, keys);
     let isPublished: (() => boolean) | undefined;
     const keyOf: JWTVerifyGetKey = async (header) => {
-      const found = await keys.find(header);
-      ({ isPublished } = found);
-      return found.key;
+      const signingKey = await keys.find(header);
+      ({ isPublished } = signingKey);
+      return signingKey.key;
     };
     const { payload } = await jwtVerify(token, keyOf, {
       issuer: trusted.issuer,
@@ -150,7 +150,7 @@ export class WorkloadTokens {
     if (exp - iat > LIFETIME_SECONDS_MAX) throw claimError(payload, 'exp', 'it would be valid for more than 7 days');
     const unmet = unmetClaim(trusted, payload);
     if (unmet !== undefined) throw claimError(payload, unmet, `its claim ${unmet} does not match "require"`);
-    let listed: TrustedIssuer | undefined = trusted;
+    let listedIssuer: TrustedIssuer | undefined = trusted;
     return {
       id: subjectId('workload', trusted.issuer, sub),
       name: sub,
@@ -159,9 +159,9 @@ export class WorkloadTokens {
       expiresAtMs: (exp + TOLERANCE_SECONDS) * 1000,
       isTrusted: () => {
         this.#syncIssuers();
-        if (listed !== undefined && !this.#issuers.includes(listed))
-          listed = this.#issuers.find((entry) => sourceOf(entry) === source && accepts(entry, payload));
-        return listed !== undefined && isPublished?.() === true;
+        if (listedIssuer !== undefined && !this.#issuers.includes(listedIssuer))
+          listedIssuer = this.#issuers.find((entry) => sourceOf(entry) === source && accepts(entry, payload));
+        return listedIssuer !== undefined && isPublished?.() === true;
       },
     };
   }
@@ -189,7 +189,7 @@ function sourceOf({ issuer, keys, keysToken, ca }: TrustedIssuer): string {
 }
 
 function unmetClaim({ require = {} }: TrustedIssuer, payload: JWTPayload): string | undefined {
-  return Object.entries(require).find(([claim, value]) => !isSame(claimOf(payload, claim), value))?.[0];
+  return Object.entries(require).find(([claim, value]) => !equalsAsText(claimOf(payload, claim), value))?.[0];
 }
 
 function accepts(entry: TrustedIssuer, payload: JWTPayload): boolean {

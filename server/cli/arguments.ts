@@ -20,16 +20,16 @@ export function keyArgument(text: string | undefined): string {
   return text ?? '';
 }
 
-export function numberArgument(text: string, what: string, min: number, max = Number.MAX_SAFE_INTEGER): number {
+export function numberArgument(text: string, label: string, min: number, max = Number.MAX_SAFE_INTEGER): number {
   const number = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN;
   if (!(number >= min && number <= max))
-    throw new UsageError(`${what} must be a whole number from ${min}${max === Number.MAX_SAFE_INTEGER ? '' : ` to ${max}`}`);
+    throw new UsageError(`${label} must be a whole number from ${min}${max === Number.MAX_SAFE_INTEGER ? '' : ` to ${max}`}`);
   return number;
 }
 
 export function textOption(run: Run, name: string): string | undefined {
-  const given = run.options[name];
-  return typeof given === 'string' ? given : undefined;
+  const value = run.options[name];
+  return typeof value === 'string' ? value : undefined;
 }
 
 export function versionOption(run: Run, name: string): string | undefined {
@@ -50,8 +50,8 @@ export async function readValueFile(io: Io, file: string): Promise<string> {
 
 /** Returns the values of an option that may be repeated. */
 export function listOption(run: Run, name: string): readonly string[] {
-  const given = run.options[name];
-  return typeof given === 'object' ? given : [];
+  const value = run.options[name];
+  return typeof value === 'object' ? value : [];
 }
 
 export function flagOption(run: Run, name: string): boolean {
@@ -75,8 +75,8 @@ function flagOf(name: string): string {
 
 /** Refuses options that cannot be obeyed. @param reason continues a sentence that begins with the flag */
 export function refuseOptions(run: Run, names: readonly string[], reason: string): void {
-  const given = names.find(run.explicit);
-  if (given !== undefined) throw new UsageError(`${flagOf(given)} ${reason}`);
+  const name = names.find(run.explicit);
+  if (name !== undefined) throw new UsageError(`${flagOf(name)} ${reason}`);
 }
 
 /** Reports options that have no effect, where ignoring them changes neither what is written nor how fresh a read is. */

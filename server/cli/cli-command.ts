@@ -17,17 +17,17 @@ export class CliCommand extends Command {
     return new CliCommand(name);
   }
 
-  override async parseAsync(given: readonly string[], options?: ParseOptions): Promise<this> {
-    const { argv, notice } = separateProgram(this, given);
+  override async parseAsync(args: readonly string[], options?: ParseOptions): Promise<this> {
+    const { argv, notice } = separateProgram(this, args);
     if (notice !== null) this.configureOutput().writeErr?.(`confman: ${notice}\n`);
     return super.parseAsync(argv, options);
   }
 
   /** Whether this is the default command of a group, and has got more words than it takes: then the first is a mistyped command. */
   #isMistypedSubcommand(): boolean {
-    const group = this.parent?.args ?? [];
-    const words = group.findIndex((word) => word.startsWith('-'));
-    return group[0] !== this.name() && (words < 0 ? group.length : words) > this.registeredArguments.length;
+    const groupArgs = this.parent?.args ?? [];
+    const firstOptionAt = groupArgs.findIndex((word) => word.startsWith('-'));
+    return groupArgs[0] !== this.name() && (firstOptionAt < 0 ? groupArgs.length : firstOptionAt) > this.registeredArguments.length;
   }
 
   #hint(message: string): string | null {

@@ -3,13 +3,13 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
-import { authoritiesIn } from '../../lib/client/node/certificate-authorities.ts';
-import { tokenIn } from '../../lib/client/node/token-file.ts';
+import { followAuthorities } from '../../lib/client/node/certificate-authorities.ts';
+import { tokenReader } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { type OutputFormat, clientTable } from '../libraries/config/client-table.ts';
 import { readGeneratedSecret } from '../libraries/config/generated-secret.ts';
 import { allSettingNames } from '../libraries/config/setting-names.ts';
-import { type Resolved, resolveSettings } from '../libraries/config/sources.ts';
+import { type ResolvedSettings, resolveSettings } from '../libraries/config/sources.ts';
 import { isLoopback } from '../libraries/config/units.ts';
 import { forwardingReads } from './forward-reads.ts';
 import { CookieJar, savedLogin } from './saved-logins.ts';
@@ -54,9 +54,9 @@ export interface Connection {
 
 const localEndpoint = 'http://127.0.0.1:6100';
 
-export async function resolveClientSettings(flags: Flags, io: Io): Promise<Resolved<typeof clientTable>> {
-  const withFile = flags['config'] !== undefined || (io.env['CONFMAN_CONFIG'] ?? '') !== '';
-  const parseYaml = withFile ? (await import('../libraries/config/settings-yaml.ts')).parseSettingsYaml : (): unknown => ({});
+export async function resolveClientSettings(flags: Flags, io: Io): Promise<ResolvedSettings<typeof clientTable>> {
+  const hasConfigFile = flags['config'] !== undefined || (io.env['CONFMAN_CONFIG'] ?? '') !== '';
+  const parseYaml = hasConfigFile ? (await import('../libraries/config/settings-yaml.ts')).parseSettingsYaml : (): unknown => ({});
   return resolveSettings(clientTable, { flags, env: io.env, parseYaml, otherNames: allSettingNames });
 }
 
@@ -65,7 +65,7 @@ export interface Subscriber {
   readonly name: string;
 }
 
-const WRITING: ReadonlySet<CommandKind> = new Set(['write', 'update', 'membership']);
+const WRITING_KINDS: ReadonlySet<CommandKind> = new Set(['write', 'update', 'membership']);
 
 export async function connect(
   { flags, io, kind }: Pick<Run, 'flags' | 'io' | 'kind'>,
@@ -76,30 +76,31 @@ export async function connect(
   const tokenFile = values['token-file'];
   const jar = new CookieJar(values.key === null && tokenFile === null ? savedLogin(io.env, endpoints) : null);
   // A session that has ended does not give way to the local admin key: the user would not notice who they act as.
-  const key = values.key ?? (tokenFile === null ? (jar.cookie === null ? localKey(endpoints, io.cwd) : null) : tokenIn(tokenFile));
+  const key = values.key ?? (tokenFile === null ? (jar.cookie === null ? localKey(endpoints, io.cwd) : null) : tokenReader(tokenFile));
   if (values.key !== null && flags['token-file'] !== undefined)
     await io.stderr.write('confman: --token-file has no effect, because an API key is set (--key, CONFMAN_KEY or a settings file)\n');
   const state = new StateFile(stateFilePath(io.env));
   const session = state.load(endpoints);
-  const before = session.export();
+  const sessionBefore = session.export();
   const histories = new Map<string, string>();
-  const lost = new Set<string>();
-  let isReplaced = false;
+  const lostHistories = new Set<string>();
+  let isOtherCluster = false;
   let wasStale = false;
   let onKeyChange: ((key: string) => void) | null = null;
-  const { fetch: direct, close } = httpFetch({ ca: values.ca === null ? undefined : authoritiesIn(values.ca) });
-  const fetch = files.key === undefined ? direct : followingKeyFile(direct, files.key, values.key ?? '', (next) => onKeyChange?.(next));
+  const { fetch: directFetch, close } = httpFetch({ ca: values.ca === null ? undefined : followAuthorities(values.ca) });
+  const fetch =
+    files.key === undefined ? directFetch : followingKeyFile(directFetch, files.key, values.key ?? '', (next) => onKeyChange?.(next));
   const options: ClientOptions = {
     source: 'cli',
     headers: subscriber === null ? {} : { 'x-confman-client': subscriber.name },
     endpoints,
     key: key ?? undefined,
-    fetch: recordingHistories(jar.wrap(WRITING.has(kind) ? forwardingReads(fetch) : fetch), endpoints, histories),
+    fetch: recordingHistories(jar.wrap(WRITING_KINDS.has(kind) ? forwardingReads(fetch) : fetch), endpoints, histories),
     session,
     onNotice: (notice) => {
       if (notice.type === 'version-dropped') {
-        if (notice.code === 'version-of-another-cluster') isReplaced = true;
-        else if (notice.history !== null) lost.add(notice.history);
+        if (notice.code === 'version-of-another-cluster') isOtherCluster = true;
+        else if (notice.history !== null) lostHistories.add(notice.history);
       }
       if (notice.type !== 'stale-replica' || !wasStale) void report(notice, io, kind);
       wasStale ||= notice.type === 'stale-replica';
@@ -130,10 +131,16 @@ export async function connect(
     state,
     close: async () => {
       await close();
-      const after = session.export();
-      if (after.token === before.token && after.clock === before.clock && lost.size === 0 && !isReplaced) return;
+      const sessionAfter = session.export();
+      if (
+        sessionAfter.token === sessionBefore.token &&
+        sessionAfter.clock === sessionBefore.clock &&
+        lostHistories.size === 0 &&
+        !isOtherCluster
+      )
+        return;
       try {
-        await state.save(after, histories, lost, isReplaced ? endpoints : []);
+        await state.save(sessionAfter, histories, lostHistories, isOtherCluster ? endpoints : []);
       } catch (error) {
         // Long-running subscribers have state of their own, and warn about that.
         if (subscriber !== null) return;
@@ -194,8 +201,8 @@ function localEndpoints(cwd: string): readonly string[] {
 
 /** Returns the development key of the local cluster, which is only ever sent to this machine. */
 function localKey(endpoints: readonly string[], cwd: string): string | null {
-  const local = endpoints.every((endpoint) => isLoopback(new URL(endpoint).hostname.replaceAll(/[[\]]/g, '')));
-  return local ? readGeneratedSecret(join(cwd, '.confman', 'admin-key')) : null;
+  const isLocal = endpoints.every((endpoint) => isLoopback(new URL(endpoint).hostname.replaceAll(/[[\]]/g, '')));
+  return isLocal ? readGeneratedSecret(join(cwd, '.confman', 'admin-key')) : null;
 }
 
 /**
@@ -205,19 +212,20 @@ function localKey(endpoints: readonly string[], cwd: string): string | null {
  *
  * @param onChange called when a node has accepted a new key
  */
-function followingKeyFile(fetch: Fetch, file: string, first: string, onChange: (key: string) => void): Fetch {
-  let key = first.trim();
+function followingKeyFile(fetch: Fetch, file: string, firstKey: string, onChange: (key: string) => void): Fetch {
+  let key = firstKey.trim();
   const keyInFile = followFile(file, key, (text) => /^[\x21-\x7e]+$/.exec(text.trim())?.[0] ?? null);
-  const send = async (url: string, init: FetchInit, sent: string): Promise<FetchAnswer> => {
-    const named = sent !== first.trim() && INSTANCE_HEADER in init.headers ? { [FIRST_KEY_HEADER]: hash('sha256', first.trim()) } : {};
-    return fetch(url, { ...init, headers: { ...init.headers, ...named, authorization: `Bearer ${sent}` } });
+  const send = async (url: string, init: FetchInit, sentKey: string): Promise<FetchAnswer> => {
+    const firstKeyHeader =
+      sentKey !== firstKey.trim() && INSTANCE_HEADER in init.headers ? { [FIRST_KEY_HEADER]: hash('sha256', firstKey.trim()) } : {};
+    return fetch(url, { ...init, headers: { ...init.headers, ...firstKeyHeader, authorization: `Bearer ${sentKey}` } });
   };
   return async (url, init) => {
     if (init.headers['authorization'] === undefined) return fetch(url, init);
-    const used = key;
-    const response = await send(url, init, used);
-    const next = response.status === 401 ? keyInFile() : used;
-    if (next === used) return response;
+    const usedKey = key;
+    const response = await send(url, init, usedKey);
+    const next = response.status === 401 ? keyInFile() : usedKey;
+    if (next === usedKey) return response;
     await response.text();
     const retried = await send(url, init, next);
     if (retried.status < 300 && key !== next) {

@@ -20,7 +20,7 @@ export interface Run {
 /** Runs a command. @returns the exit code; undefined means 0 */
 type Action = (run: Run, args: readonly string[]) => Promise<number | undefined>;
 
-export interface Documented {
+export interface DocumentedCommand {
   /** The name, followed by the arguments: `get <namespace> <key>`. */
   readonly usage: string;
   readonly description: string;
@@ -28,7 +28,7 @@ export interface Documented {
   readonly documentedAfter?: string;
 }
 
-export interface CommandDeclaration extends Documented {
+export interface CommandDeclaration extends DocumentedCommand {
   /** Whether it runs when the command line names only its group. */
   readonly isDefault?: boolean;
   /** Decides which global options it obeys. */
@@ -40,7 +40,7 @@ export interface CommandDeclaration extends Documented {
   readonly load: (program: Command) => Promise<Action>;
 }
 
-export interface GroupDeclaration extends Documented {
+export interface GroupDeclaration extends DocumentedCommand {
   /** Whether a first word is meant as a subcommand, although the default command could take it as an argument. */
   readonly isCommandName?: (word: string) => boolean;
   readonly commands: readonly CommandDeclaration[];

@@ -16,7 +16,7 @@ export function editorOf({ io }: Run): string {
 }
 
 /** Lets the user edit a value, and passes the result to `save`. The text that the user typed is kept if that fails. */
-export async function inEditor(
+export async function editValue(
   run: Run,
   key: string,
   { value, type }: { readonly value: string; readonly type?: EntryType | undefined },
@@ -28,7 +28,7 @@ export async function inEditor(
   writeFileSync(file, value, { mode: 0o600 });
   try {
     await runEditor(editor, file, run.io);
-    await save(withoutAddedEnd(value, valueOfBytes(readFileSync(file), file)));
+    await save(withoutAddedNewline(value, valueOfBytes(readFileSync(file), file)));
   } catch (error) {
     throw new CommandError(`${explain(error)}\nyour text is kept in ${file}`, exitCodeOf(error), { cause: error });
   }
@@ -36,7 +36,7 @@ export async function inEditor(
 }
 
 /** Removes the line end that editors add after the last line, if the value had none before. */
-function withoutAddedEnd(before: string, after: string): string {
+function withoutAddedNewline(before: string, after: string): string {
   if (before.endsWith('\n') || !after.endsWith('\n')) return after;
   return after.slice(0, before.includes('\r\n') && after.endsWith('\r\n') ? -2 : -1);
 }

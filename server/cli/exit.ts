@@ -64,7 +64,7 @@ function exitCodeOfStatus(status: number): ExitCode {
 /** Returns the message of an error for people, in one or more lines and without the name of the program. */
 export function explain(error: unknown): string {
   if (!isConfmanError(error)) return error instanceof Error ? error.message : String(error);
-  const lines = [error.code === 'aborted' ? 'interrupted' : `${inCliTerms(error.message)} (${error.code})`];
+  const lines = [error.code === 'aborted' ? 'interrupted' : `${withFlagNames(error.message)} (${error.code})`];
   for (const detail of error.problem?.errors ?? []) {
     const location =
       detail.line === undefined ? (detail.pointer ?? detail.parameter ?? '') : `line ${detail.line}, column ${detail.column ?? 1}`;
@@ -99,7 +99,7 @@ function tlsHints(message: string): readonly string[] {
 }
 
 /** Names the flag where the API's message names its query parameter. */
-function inCliTerms(message: string): string {
+function withFlagNames(message: string): string {
   return message.replace(/\?confirm=([\w.%-]+)/, (_, name: string) =>
     name === 'true' ? '--yes' : `--confirm ${name.replaceAll('%2F', '/')}`,
   );

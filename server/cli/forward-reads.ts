@@ -10,16 +10,19 @@ export function forwardingReads(send: Fetch): Fetch {
   return async (url, init) => {
     const { headers } = init;
     const mayWait = headers['x-confman-consistency'] === 'linearizable' || 'x-confman-min-version' in headers;
-    const isChosen = 'x-confman-node' in headers || 'x-confman-on-timeout' in headers;
+    const hasUserChoice = 'x-confman-node' in headers || 'x-confman-on-timeout' in headers;
     // Only writes have a request id. Some reads are POST requests.
     const isRead = !('x-request-id' in headers);
-    if (!isRead || !mayWait || isChosen || headers['accept'] !== 'application/json') return send(url, init);
-    const usual = { ...init, headers: { ...headers, 'x-confman-on-timeout': 'forward' } };
+    if (!isRead || !mayWait || hasUserChoice || headers['accept'] !== 'application/json') return send(url, init);
+    const forwardInit = { ...init, headers: { ...headers, 'x-confman-on-timeout': 'forward' } };
     // Retries get the node's usual wait, so that they outlast an election.
-    const isShort = !isUnavailable && !('x-confman-max-wait' in headers);
-    let response = await send(url, isShort ? { ...usual, headers: { ...usual.headers, 'x-confman-max-wait': CATCH_UP } } : usual);
+    const isShortWait = !isUnavailable && !('x-confman-max-wait' in headers);
+    let response = await send(
+      url,
+      isShortWait ? { ...forwardInit, headers: { ...forwardInit.headers, 'x-confman-max-wait': CATCH_UP } } : forwardInit,
+    );
     // Under a leader up to 0.4.0, the node has to apply a new API key itself, within the same wait.
-    if (isShort && response.status === 401) response = await response.text().then(async () => send(url, usual));
+    if (isShortWait && response.status === 401) response = await response.text().then(async () => send(url, forwardInit));
     isUnavailable = response.status === 503;
     return response;
   };

@@ -6,12 +6,12 @@
 const mark = '\u{10fffd}';
 
 /** Marks all arguments that cannot be options, up to `--`. After that, every argument is a value anyway. */
-export function hideValues(argv: readonly string[]): readonly string[] {
+export function escapeValues(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--');
   return argv.map((argument, at) => ((end < 0 || at < end) && !mayBeOption(argument) ? `${mark}${argument}` : argument));
 }
 
-export function unhideValue(argument: string): string {
+export function unescapeValue(argument: string): string {
   return argument.startsWith(mark) ? argument.slice(mark.length) : argument;
 }
 

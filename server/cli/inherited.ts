@@ -35,9 +35,9 @@ export async function readLayers(client: ConfmanClient, namespace: string, optio
     if (!isNotFound(error) && !isConfmanError(error, 'invalid-parameter') && !isConfmanError(error, 'body-too-large')) throw error;
   }
   const { key } = options;
-  const own =
+  const ownEntries =
     key === undefined ? client.config.list(namespace, { ...options, limit: 1000 }).all() : ownEntry(client, namespace, key, options);
-  const entries = [await own, await inheritedEntries(client, namespace, options)] as const;
+  const entries = [await ownEntries, await inheritedEntries(client, namespace, options)] as const;
   return { sources: [...new Set(entries[1].map((entry) => entry.namespace))], entries: entries.toReversed().flat() };
 }
 
@@ -60,7 +60,7 @@ async function ownEntry(client: ConfmanClient, namespace: string, key: string, r
 }
 
 /** Whether the node is later than version 0.4.0, which has shared values but cannot list layers. */
-export async function listsLayers(client: ConfmanClient, namespace: string, read: ReadOptions): Promise<boolean> {
+export async function canListLayers(client: ConfmanClient, namespace: string, read: ReadOptions): Promise<boolean> {
   try {
     return (await client.inheritance.list(namespace, { ...read, key: '_', values: false, layers: true })).data.sources !== undefined;
   } catch (error) {

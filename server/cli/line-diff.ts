@@ -42,9 +42,9 @@ function diffLines(before: readonly string[], after: readonly string[]): readonl
   let end = 0;
   while (end < before.length - start && end < after.length - start && before[before.length - 1 - end] === after[after.length - 1 - end])
     end++;
-  const same = (lines: readonly string[]): readonly Step[] => lines.map((line) => ({ mark: ' ', line }));
+  const unchangedSteps = (lines: readonly string[]): readonly Step[] => lines.map((line) => ({ mark: ' ', line }));
   const middle = shortestEdit(before.slice(start, before.length - end), after.slice(start, after.length - end));
-  return [...same(before.slice(0, start)), ...middle, ...same(before.slice(before.length - end))];
+  return [...unchangedSteps(before.slice(0, start)), ...middle, ...unchangedSteps(before.slice(before.length - end))];
 }
 
 /**
@@ -58,7 +58,7 @@ function shortestEdit(a: readonly string[], b: readonly string[]): readonly Step
   for (let edits = 0; edits <= bound; edits++) {
     trace.push(new Map(furthest));
     for (let diagonal = -edits; diagonal <= edits; diagonal += 2) {
-      let x = goesDown(furthest, diagonal, edits) ? at(furthest, diagonal + 1) : at(furthest, diagonal - 1) + 1;
+      let x = goesDown(furthest, diagonal, edits) ? furthestX(furthest, diagonal + 1) : furthestX(furthest, diagonal - 1) + 1;
       while (x < a.length && x - diagonal < b.length && a[x] === b[x - diagonal]) x++;
       furthest.set(diagonal, x);
       if (x >= a.length && x - diagonal >= b.length) return walkBack(trace, a, b);
@@ -68,10 +68,10 @@ function shortestEdit(a: readonly string[], b: readonly string[]): readonly Step
 }
 
 function goesDown(furthest: ReadonlyMap<number, number>, diagonal: number, edits: number): boolean {
-  return diagonal === -edits || (diagonal !== edits && at(furthest, diagonal - 1) < at(furthest, diagonal + 1));
+  return diagonal === -edits || (diagonal !== edits && furthestX(furthest, diagonal - 1) < furthestX(furthest, diagonal + 1));
 }
 
-function at(furthest: ReadonlyMap<number, number>, diagonal: number): number {
+function furthestX(furthest: ReadonlyMap<number, number>, diagonal: number): number {
   return furthest.get(diagonal) ?? -1;
 }
 
@@ -82,7 +82,7 @@ function walkBack(trace: readonly ReadonlyMap<number, number>[], a: readonly str
     const furthest = trace[edits] ?? new Map<number, number>();
     const diagonal = x - y;
     const previous = goesDown(furthest, diagonal, edits) ? diagonal + 1 : diagonal - 1;
-    const fromX = Math.max(0, at(furthest, previous));
+    const fromX = Math.max(0, furthestX(furthest, previous));
     const fromY = fromX - previous;
     while (x > fromX && y > fromY) {
       steps.push({ mark: ' ', line: a[--x] ?? '' });
@@ -97,22 +97,22 @@ function walkBack(trace: readonly ReadonlyMap<number, number>[], a: readonly str
 
 /** Returns the ranges of changes with their context, as [from, to). */
 function hunks(steps: readonly Step[]): readonly (readonly [number, number])[] {
-  const found: [number, number][] = [];
+  const ranges: [number, number][] = [];
   for (const [index, { mark }] of steps.entries()) {
     if (mark === ' ') continue;
     const [from, to] = [Math.max(0, index - contextLines), Math.min(steps.length, index + contextLines + 1)];
-    const last = found.at(-1);
+    const last = ranges.at(-1);
     if (last !== undefined && from <= last[1]) last[1] = to;
-    else found.push([from, to]);
+    else ranges.push([from, to]);
   }
-  return found;
+  return ranges;
 }
 
 function header(steps: readonly Step[], from: number, to: number): string {
-  const count = (stretch: readonly Step[], without: '-' | '+'): number => stretch.filter(({ mark }) => mark !== without).length;
-  const range = (without: '-' | '+'): string => {
-    const length = count(steps.slice(from, to), without);
-    const start = count(steps.slice(0, from), without) + (length === 0 ? 0 : 1);
+  const count = (stretch: readonly Step[], skippedMark: '-' | '+'): number => stretch.filter(({ mark }) => mark !== skippedMark).length;
+  const range = (skippedMark: '-' | '+'): string => {
+    const length = count(steps.slice(from, to), skippedMark);
+    const start = count(steps.slice(0, from), skippedMark) + (length === 0 ? 0 : 1);
     return length === 1 ? `${start}` : `${start},${length}`;
   };
   return `@@ -${range('+')} +${range('-')} @@`;

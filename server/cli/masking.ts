@@ -9,19 +9,23 @@ import { readPolicies } from './read-policies.ts';
 
 export const MASK = '********';
 
-interface Valued {
+interface ValueItem {
   readonly namespace: string;
   readonly key: string;
   readonly value?: string | null | undefined;
 }
 
 /** A masked item has no value. */
-export type Masked<T extends Valued> = T & { readonly masked?: true };
+export type Masked<T extends ValueItem> = T & { readonly masked?: true };
 
 /** Returns the items as they are to be printed, and says on standard error if there are secrets among them. */
-export async function masked<T extends Valued>(run: Run, connection: Connection, items: readonly T[]): Promise<readonly Masked<T>[]> {
-  const valued = items.filter(({ value }) => typeof value === 'string');
-  if (valued.length === 0 || flagOption(run, 'reveal')) return items;
+export async function maskSecrets<T extends ValueItem>(
+  run: Run,
+  connection: Connection,
+  items: readonly T[],
+): Promise<readonly Masked<T>[]> {
+  const itemsWithValue = items.filter(({ value }) => typeof value === 'string');
+  if (itemsWithValue.length === 0 || flagOption(run, 'reveal')) return items;
   const { stdout, stderr } = run.io;
   // A script must not fail for the sake of a warning, nor wait for whole namespaces.
   const policyOf = await readPolicies(connection.client, connection.read).catch((error: unknown) => {
@@ -29,10 +33,10 @@ export async function masked<T extends Valued>(run: Run, connection: Connection,
     return () => undefined;
   });
   const masks = new Map<string, Masks>();
-  for (const namespace of new Set(valued.map((item) => item.namespace)))
+  for (const namespace of new Set(itemsWithValue.map((item) => item.namespace)))
     masks.set(namespace, masksAmong(policyInForce(namespace, policyOf), stdout.isTerminal ? await entriesOf(connection, namespace) : []));
   const secrets = new Set(
-    valued.filter(({ namespace, key, value }) => {
+    itemsWithValue.filter(({ namespace, key, value }) => {
       const inForce = masks.get(namespace);
       return inForce !== undefined && isSecretKey(inForce, key, value);
     }),
@@ -47,7 +51,7 @@ export async function masked<T extends Valued>(run: Run, connection: Connection,
 }
 
 /** The entries whose secrets other values may contain. */
-async function entriesOf({ client, read }: Connection, namespace: string): Promise<readonly Valued[]> {
+async function entriesOf({ client, read }: Connection, namespace: string): Promise<readonly ValueItem[]> {
   try {
     return await client.config.list(namespace, { ...read, restricted: 'omit', limit: 1000 }).all();
   } catch (error) {

@@ -19,8 +19,8 @@ export async function streamClient({ flags }: Run, { client, clientAt, endpoints
     if (data.node !== node) throw new Error(`${data.node} responds there`);
     return nodeClient;
   };
-  const given = await Promise.any(endpoints.map(connectTo)).catch(() => null);
-  if (given !== null) return given;
+  const directClient = await Promise.any(endpoints.map(connectTo)).catch(() => null);
+  if (directClient !== null) return directClient;
   const { data, meta } = await client.cluster.status(options);
   const url = data.nodes.find(({ id }) => id === node)?.url;
   if (url === undefined)

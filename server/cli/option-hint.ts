@@ -4,7 +4,7 @@ import { nodeTable } from '../libraries/config/node-table.ts';
 import type { Command } from 'commander';
 
 /** What options are called in other commands. */
-const otherNames: Readonly<Record<string, string>> = {
+const synonyms: Readonly<Record<string, string>> = {
   namespace: 'scope',
   scope: 'namespace',
   since: 'from',
@@ -15,7 +15,7 @@ const otherNames: Readonly<Record<string, string>> = {
   yaml: 'output yaml',
 };
 
-const NAMED_MAX = 3;
+const NAMES_SHOWN_MAX = 3;
 
 /**
  * @param command the command to which the option was given
@@ -23,14 +23,15 @@ const NAMED_MAX = 3;
  * @returns null if no command has such an option: it is misspelt
  */
 export function optionHint(command: Command, option: string): string | null {
-  const other = otherNames[option];
-  const argument = command.registeredArguments.find((known) => [option, other].includes(known.name()));
+  const synonym = synonyms[option];
+  const argument = command.registeredArguments.find((known) => [option, synonym].includes(known.name()));
   if (argument !== undefined) return `The ${argument.name()} is an argument: ${command.createHelp().commandUsage(command)}`;
-  if (other !== undefined && withParents(command).some((owner) => hasOption(owner, other.split(' ')[0]))) return `Did you mean --${other}?`;
+  if (synonym !== undefined && withParents(command).some((owner) => hasOption(owner, synonym.split(' ')[0])))
+    return `Did you mean --${synonym}?`;
   const owners = commandsBelow(withParents(command).at(-1) ?? command).filter((owner) => hasOption(owner, option));
   const names = [...owners.map(pathOf), ...(option in nodeTable ? [`${COMMAND} node`] : [])];
   if (names.length === 0) return null;
-  return `--${option} belongs to ${names.length > NAMED_MAX ? 'other commands, such as ' : ''}${names.slice(0, NAMED_MAX).join(', ')}`;
+  return `--${option} belongs to ${names.length > NAMES_SHOWN_MAX ? 'other commands, such as ' : ''}${names.slice(0, NAMES_SHOWN_MAX).join(', ')}`;
 }
 
 function hasOption(command: Command, name: string | undefined): boolean {
@@ -43,7 +44,7 @@ function withParents(command: Command): readonly Command[] {
 }
 
 function commandsBelow(command: Command): readonly Command[] {
-  return command.commands.flatMap((below) => [below, ...commandsBelow(below)]);
+  return command.commands.flatMap((child) => [child, ...commandsBelow(child)]);
 }
 
 function pathOf(command: Command): string {

@@ -37,7 +37,7 @@ export function currentText(path: string): string | null {
 /** Writes a file. @throws Error if that fails; the file is unchanged then, unless `inPlace` is set */
 export function writeOutputFile(path: string, text: string, { mode, inPlace }: OutputFileOptions): void {
   const target = resolveLinks(path);
-  const before = statSync(target, { throwIfNoEntry: false });
+  const oldStats = statSync(target, { throwIfNoEntry: false });
   if (inPlace) {
     writeAndSync(openSync(target, 'w', mode), text);
     return;
@@ -47,14 +47,15 @@ export function writeOutputFile(path: string, text: string, { mode, inPlace }: O
   try {
     const fd = openSync(tempFile, 'wx', 0o600);
     writeAndSync(fd, text, () => {
-      const own = statSync(tempFile);
-      if (before !== undefined && (before.uid !== own.uid || before.gid !== own.gid)) fchownSync(fd, before.uid, before.gid);
-      fchmodSync(fd, before === undefined ? mode : before.mode & 0o7777);
+      const tempStats = statSync(tempFile);
+      if (oldStats !== undefined && (oldStats.uid !== tempStats.uid || oldStats.gid !== tempStats.gid))
+        fchownSync(fd, oldStats.uid, oldStats.gid);
+      fchmodSync(fd, oldStats === undefined ? mode : oldStats.mode & 0o7777);
     });
     renameDurable(tempFile, target);
   } catch (error) {
     rmSync(tempFile, { force: true });
-    throw explained(error, path);
+    throw writeErrorOf(error, path);
   }
 }
 
@@ -78,7 +79,7 @@ function resolveLinks(path: string): string {
   throw new Error(`${path} is a link that leads to itself`);
 }
 
-function explained(error: unknown, path: string): Error {
+function writeErrorOf(error: unknown, path: string): Error {
   const code = codeOf(error);
   const message = error instanceof Error ? error.message : String(error);
   if (code === 'EBUSY' || code === 'EXDEV')

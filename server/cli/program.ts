@@ -19,7 +19,7 @@ import { webhookCommands } from './commands/webhooks/commands.ts';
 import { UsageError } from './exit.ts';
 import { addHelp } from './help/add-help.ts';
 import { type CommandInfo, listCommands } from './help/list-commands.ts';
-import { unhideValue } from './hidden-values.ts';
+import { unescapeValue } from './hidden-values.ts';
 import { commaSeparated, optionText } from './shared-options.ts';
 import type { Flags } from './connect.ts';
 import type { CommandDeclaration, Declaration, GroupDeclaration, Run } from './declaration.ts';
@@ -57,14 +57,14 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
   addGlobalOptions(program);
 
   const addCommand = (parent: Command, { usage, description, kind, isDefault = false, options = [], load }: CommandDeclaration): void => {
-    const created = parent.command(usage, { isDefault }).description(description);
+    const subcommand = parent.command(usage, { isDefault }).description(description);
     for (const option of options) {
-      if (option instanceof Option) created.addOption(option);
-      else created.option(...option);
+      if (option instanceof Option) subcommand.addOption(option);
+      else subcommand.option(...option);
     }
-    created.action(async () => {
-      const args = created.args.map(unhideValue);
-      if (args.length > created.registeredArguments.length && created.registeredArguments.at(-1)?.variadic !== true)
+    subcommand.action(async () => {
+      const args = subcommand.args.map(unescapeValue);
+      if (args.length > subcommand.registeredArguments.length && subcommand.registeredArguments.at(-1)?.variadic !== true)
         throw new UsageError('too many arguments');
       const run = await load(program);
       outcome.exitCode =
@@ -73,8 +73,8 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
             io,
             flags: flagsOf(program),
             kind,
-            options: unhideOptions(created.opts()),
-            explicit: (option) => created.getOptionValueSource(option) === 'cli',
+            options: unhideOptions(subcommand.opts()),
+            explicit: (option) => subcommand.getOptionValueSource(option) === 'cli',
           },
           args,
         )) ?? 0;
@@ -112,16 +112,16 @@ function addGlobalOptions(program: Command): void {
 }
 
 function unhideOptions(options: Run['options']): Run['options'] {
-  const unhide = (given: Run['options'][string]): Run['options'][string] =>
-    typeof given === 'string' ? unhideValue(given) : typeof given === 'object' ? given.map(unhideValue) : given;
-  return Object.fromEntries(Object.entries(options).map(([name, given]) => [name, unhide(given)]));
+  const unhide = (value: Run['options'][string]): Run['options'][string] =>
+    typeof value === 'string' ? unescapeValue(value) : typeof value === 'object' ? value.map(unescapeValue) : value;
+  return Object.fromEntries(Object.entries(options).map(([name, value]) => [name, unhide(value)]));
 }
 
 function flagsOf(program: Command): Flags {
   const flags: Record<string, string> = {};
   for (const option of program.options) {
-    const given: unknown = program.getOptionValue(option.attributeName());
-    if (typeof given === 'string') flags[option.name()] = unhideValue(given);
+    const value: unknown = program.getOptionValue(option.attributeName());
+    if (typeof value === 'string') flags[option.name()] = unescapeValue(value);
   }
   return flags;
 }

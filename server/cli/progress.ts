@@ -6,25 +6,25 @@ const lineMsMin = 2000;
 
 export class Progress {
   readonly #io: Io;
-  readonly #what: string;
+  readonly #label: string;
   readonly #total: number;
-  #done = 0;
+  #doneCount = 0;
   #shownAtMs: number;
 
-  constructor(io: Io, what: string, total: number) {
+  constructor(io: Io, label: string, total: number) {
     this.#io = io;
-    this.#what = what;
+    this.#label = label;
     this.#total = total;
     this.#shownAtMs = performance.now();
   }
 
   advance(count: number): void {
-    this.#done += count;
+    this.#doneCount += count;
     const now = performance.now();
     if (now - this.#shownAtMs < (this.#io.stderr.isTerminal ? redrawMsMin : lineMsMin)) return;
     this.#shownAtMs = now;
     void this.#io.stderr.write(
-      this.#io.stderr.isTerminal ? `\r${this.#bar()}` : `confman: ${this.#what} ${this.#done} of ${this.#total}\n`,
+      this.#io.stderr.isTerminal ? `\r${this.#bar()}` : `confman: ${this.#label} ${this.#doneCount} of ${this.#total}\n`,
     );
   }
 
@@ -34,8 +34,8 @@ export class Progress {
   }
 
   #bar(): string {
-    const width = Math.max(10, Math.min(40, this.#io.stderr.columns - this.#what.length - 24));
-    const filled = this.#total === 0 ? width : Math.round((this.#done / this.#total) * width);
-    return `${this.#what} [${'='.repeat(filled)}${' '.repeat(width - filled)}] ${this.#done}/${this.#total}`;
+    const width = Math.max(10, Math.min(40, this.#io.stderr.columns - this.#label.length - 24));
+    const filled = this.#total === 0 ? width : Math.round((this.#doneCount / this.#total) * width);
+    return `${this.#label} [${'='.repeat(filled)}${' '.repeat(width - filled)}] ${this.#doneCount}/${this.#total}`;
   }
 }

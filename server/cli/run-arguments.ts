@@ -24,11 +24,11 @@ export function separateProgram(root: Command, argv: readonly string[]): RunArgu
       if (option?.required === true && (word === option.long || word === option.short)) at++;
     } else if (isRun) {
       const end = argv.indexOf('--', at);
-      const known = argv.slice(at, end < 0 ? undefined : end).flatMap((later) => optionOf(later)?.long ?? []);
+      const confmanFlags = argv.slice(at, end < 0 ? undefined : end).flatMap((later) => optionOf(later)?.long ?? []);
       const isSeparated = hasNamespace && end < 0;
-      const doubtful = [...new Set(known)].filter((name) => hasNamespace || name !== '--namespace').join(', ');
+      const ambiguousFlags = [...new Set(confmanFlags)].filter((name) => hasNamespace || name !== '--namespace').join(', ');
       const owner = isSeparated ? 'passed to the program, not read by confman' : 'read by confman, not passed to the program';
-      const notice = doubtful === '' ? null : `${doubtful}: ${owner}; to be explicit, write: run OPTIONS -- PROGRAM ARGUMENTS`;
+      const notice = ambiguousFlags === '' ? null : `${ambiguousFlags}: ${owner}; to be explicit, write: run OPTIONS -- PROGRAM ARGUMENTS`;
       return { argv: isSeparated ? argv.toSpliced(at, 0, '--') : argv, notice };
     } else if (word === 'run') isRun = true;
     else break;

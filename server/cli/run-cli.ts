@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
 import { examplesText } from './help/add-help.ts';
-import { hideValues } from './hidden-values.ts';
+import { escapeValues } from './hidden-values.ts';
 import { COMMANDS, createProgram } from './program.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { Io } from './io.ts';
@@ -34,7 +34,7 @@ export async function runCli(argv: readonly string[], io: Io): Promise<number> {
       const { runConfigCheck } = await import('./commands/local-tools/config-check.ts');
       return await runConfigCheck(argv.slice(2), io);
     }
-    await createProgram(io, outcome).parseAsync([...hideValues(argv)], { from: 'user' });
+    await createProgram(io, outcome).parseAsync([...escapeValues(argv)], { from: 'user' });
     return outcome.exitCode;
   } catch (error) {
     return reportFailure(error, argv, io);

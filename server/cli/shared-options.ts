@@ -9,13 +9,13 @@ export const revealOption = ['--reveal', 'show secrets, which are otherwise mask
 export const exitCodeOption = ['--exit-code', 'exit with 8 if there are differences'] as const;
 export const dryRunOption = ['--dry-run', 'only validate, and show what would change'] as const;
 export const iterationOption = ['--iteration <n>', 'the iteration that you have read; needed once the request was edited'] as const;
-export const confirmOption = repeated(
+export const confirmOption = repeatedOption(
   '--confirm <namespace>',
   'confirm a mass deletion in this protected namespace; may be given several times',
 );
 
 /** Returns an option that may be given several times. */
-export function repeated(flags: string, description: string): Option {
+export function repeatedOption(flags: string, description: string): Option {
   return new Option(flags, description).argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text]);
 }
 

@@ -19,7 +19,7 @@ interface StateDocument {
   readonly endpoints: Readonly<Record<string, string>>;
 }
 
-const empty: StateDocument = { format: 1, clusters: {}, endpoints: {} };
+const EMPTY_STATE: StateDocument = { format: 1, clusters: {}, endpoints: {} };
 const lockWaitMsMax = 2000;
 const lockAgeMsMax = 10_000;
 
@@ -28,8 +28,8 @@ const lockAgeMsMax = 10_000;
  * because it would depend on the working directory. Returns null if the user has no home directory, as in many containers.
  */
 export function stateDirectory(env: Readonly<Record<string, string | undefined>>): string | null {
-  const given = env['XDG_STATE_HOME'] ?? '';
-  if (isAbsolute(given)) return join(given, 'confman');
+  const stateHome = env['XDG_STATE_HOME'] ?? '';
+  if (isAbsolute(stateHome)) return join(stateHome, 'confman');
   try {
     const home = env['HOME'] || homedir();
     return home === '' ? null : join(home, '.local', 'state', 'confman');
@@ -66,8 +66,8 @@ export class StateFile {
     const state = this.#read();
     const session = new Session();
     for (const cluster of new Set(endpoints.map((endpoint) => state.endpoints[endpoint]))) {
-      const known = cluster === undefined ? undefined : state.clusters[cluster];
-      if (known !== undefined) session.import(readSession(known).export());
+      const storedSession = cluster === undefined ? undefined : state.clusters[cluster];
+      if (storedSession !== undefined) session.import(readSession(storedSession).export());
     }
     return session;
   }
@@ -76,29 +76,29 @@ export class StateFile {
    * Merges what a command has seen into the file. Commands that run at the same time take turns, so none removes what another has added.
    *
    * @param histories the history that responded at each address
-   * @param lost histories that the cluster has reported as lost
-   * @param replaced the command's addresses, if it has found another cluster there than before. Those that have not responded would
+   * @param lostHistories histories that the cluster has reported as lost
+   * @param replacedEndpoints the command's addresses, if it has found another cluster there than before. Those that have not responded would
    * otherwise bring the old token back
    */
   async save(
-    seen: SessionState,
+    seenState: SessionState,
     histories: ReadonlyMap<string, string>,
-    lost: ReadonlySet<string>,
-    replaced: readonly string[] = [],
+    lostHistories: ReadonlySet<string>,
+    replacedEndpoints: readonly string[] = [],
   ): Promise<void> {
     await this.#update((state) => {
       const clusters = new Map(Object.entries(state.clusters));
-      for (const [cluster, session] of split(seen)) {
-        const known = readSession(clusters.get(cluster));
-        for (const history of lost) known.drop(history);
+      for (const [cluster, session] of splitByCluster(seenState)) {
+        const storedSession = readSession(clusters.get(cluster));
+        for (const history of lostHistories) storedSession.drop(history);
         // A token that contradicts the file is not resolved here. As in any session, the cluster decides.
-        known.observe(session.token);
-        known.observeClock(session.clock);
-        clusters.set(cluster, known.export());
+        storedSession.observe(session.token);
+        storedSession.observeClock(session.clock);
+        clusters.set(cluster, storedSession.export());
       }
       const endpoints = new Map(Object.entries(state.endpoints));
       const [current] = histories.values();
-      for (const endpoint of replaced) {
+      for (const endpoint of replacedEndpoints) {
         if (current === undefined) endpoints.delete(endpoint);
         else endpoints.set(endpoint, clusterOf(current));
       }
@@ -120,7 +120,7 @@ export class StateFile {
   #read(): StateDocument {
     try {
       const text = this.#path === null ? null : readFileIfAny(this.#path);
-      if (text === null) return empty;
+      if (text === null) return EMPTY_STATE;
       const content: unknown = JSON.parse(text);
       // A later format may contain rules that this version does not know. Writing over the file would lose them.
       const format = formatOf(content);
@@ -129,10 +129,10 @@ export class StateFile {
           `${this.#path} has format ${format}, this version of confman knows 1: use the newer version, or remove the file to start over`,
         );
       }
-      return isStateDocument(content) ? content : empty;
+      return isStateDocument(content) ? content : EMPTY_STATE;
     } catch (error) {
       if (error instanceof CommandError) throw error;
-      return empty;
+      return EMPTY_STATE;
     }
   }
 
@@ -147,7 +147,7 @@ export class StateFile {
         closeSync(openSync(lock, 'wx', 0o600));
         break;
       } catch (error) {
-        if (!isTaken(error)) throw error;
+        if (!isExistsError(error)) throw error;
         // The lock may belong to a command that was killed, which will never release it.
         if (ageMs(lock) > lockAgeMsMax) rmSync(lock, { force: true });
         else if (performance.now() > giveUpAt) throw new Error(`${lock} is held by another command`, { cause: error });
@@ -163,14 +163,14 @@ export class StateFile {
 }
 
 /** Divides a session by cluster. Elements without a history name no cluster, so they are not stored. */
-function split(seen: SessionState): ReadonlyMap<string, SessionState> {
+function splitByCluster(seenState: SessionState): ReadonlyMap<string, SessionState> {
   const parts = new Map<string, SessionState>();
-  const token = parseToken(seen.token);
+  const token = parseToken(seenState.token);
   for (const history of new Set(token.map((element) => element.history))) {
     if (history === null) continue;
     const cluster = clusterOf(history);
     const elements = token.filter((element) => element.history !== null && clusterOf(element.history) === cluster);
-    parts.set(cluster, { token: formatToken(elements), clock: seen.clock });
+    parts.set(cluster, { token: formatToken(elements), clock: seenState.clock });
   }
   return parts;
 }
@@ -202,7 +202,7 @@ function readSession(state: SessionState | undefined): Session {
   }
 }
 
-function isTaken(error: unknown): boolean {
+function isExistsError(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'EEXIST';
 }
 

@@ -38,7 +38,7 @@ export function ago(iso: string, wallMs: number): string {
   return `${Math.round(seconds / 86_400)} d ago`;
 }
 
-export function bytes(count: number | null): string {
+export function sizeText(count: number | null): string {
   if (count === null) return '-';
   if (count < 1024) return `${count} B`;
   const units = ['KiB', 'MiB', 'GiB', 'TiB'];

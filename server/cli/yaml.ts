@@ -10,16 +10,16 @@ const TEXT_TAG = 'tag:yaml.org,2002:str';
  * Matches texts that some parsers refuse or change in the form in which the package writes them: a tab without quotes, line breaks of
  * Unicode, a byte order mark, `=`, and empty lines at the end.
  */
-const MISREAD = /^[^\n]*\t[^\n]*$|[\u0085\u2028\u2029\ufeff]|^=$|(?:^|\n)\n$/;
+const NEEDS_QUOTING = /^[^\n]*\t[^\n]*$|[\u0085\u2028\u2029\ufeff]|^=$|(?:^|\n)\n$/;
 
 /** Writes data so that parsers of every version of YAML read the same data. Texts that YAML 1.1 would read as another type are quoted. */
 export function stringify(data: unknown, tags: readonly ScalarTag[] = []): string {
   return stringifyYaml(data, {
     lineWidth: 0,
     compat: 'yaml-1.1',
-    customTags: (known): Tags => [
+    customTags: (defaultTags): Tags => [
       ...tags,
-      ...known.map((tag) => (typeof tag === 'object' && tag.tag === TEXT_TAG ? withSafeQuoting(tag as ScalarTag) : tag)),
+      ...defaultTags.map((tag) => (typeof tag === 'object' && tag.tag === TEXT_TAG ? withSafeQuoting(tag as ScalarTag) : tag)),
     ],
   });
 }
@@ -29,7 +29,7 @@ function withSafeQuoting(tag: ScalarTag): ScalarTag {
     ...tag,
     stringify: (item, ...context) => {
       const text = String(item.value);
-      return MISREAD.test(text) ? yamlString(text, null) : (tag.stringify?.(item, ...context) ?? yamlString(text, null));
+      return NEEDS_QUOTING.test(text) ? yamlString(text, null) : (tag.stringify?.(item, ...context) ?? yamlString(text, null));
     },
   };
 }

@@ -36,11 +36,11 @@ export function formatClock(value: ClockValue, node: string): string {
   return `${String(value.ms).padStart(13, '0')}-${value.counter.toString(16).padStart(4, '0')}-${node}`;
 }
 
-const TEXT = /^(\d{13,15})-([0-9a-f]{4})-(.{1,64})$/;
+const CLOCK_PATTERN = /^(\d{13,15})-([0-9a-f]{4})-(.{1,64})$/;
 
 /** Parses the text of a clock value. @returns null if the text is not one */
 export function parseClock(text: string): (ClockValue & { readonly node: string }) | null {
-  const match = TEXT.exec(text);
+  const match = CLOCK_PATTERN.exec(text);
   if (match === null) return null;
   const ms = Number(match[1]);
   if (ms > MS_MAX) return null;
@@ -84,8 +84,8 @@ export class HybridClock {
    */
   stamp(wallMs: WallMs, floor: ClockValue = CLOCK_ZERO): ClockValue {
     const wall = { ms: Math.max(0, Math.floor(wallMs)), counter: 0 };
-    const above = laterOf(laterOf(this.#last, this.#start), floor);
-    this.#last = compareClock(wall, above) > 0 ? wall : successor(above);
+    const lowerBound = laterOf(laterOf(this.#last, this.#start), floor);
+    this.#last = compareClock(wall, lowerBound) > 0 ? wall : successor(lowerBound);
     return this.#last;
   }
 
@@ -96,10 +96,10 @@ export class HybridClock {
 
   /** Merges a value from another node or a client, within the limits. */
   merge(received: ClockValue, wallMs: WallMs): MergeOutcome {
-    const ahead = received.ms - wallMs;
-    if (ahead > this.#limits.maxMs) return 'ignored';
+    const aheadMs = received.ms - wallMs;
+    if (aheadMs > this.#limits.maxMs) return 'ignored';
     if (compareClock(received, this.#last) <= 0) return 'behind';
     this.#last = received;
-    return ahead > this.#limits.warnMs ? 'taken-ahead' : 'taken';
+    return aheadMs > this.#limits.warnMs ? 'taken-ahead' : 'taken';
   }
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type TokenElement, parseToken } from '../../lib/contract/token.ts';
 import type { TermAt } from './token-check.ts';
-import { type Waiter, type WaiterEvent, afterEvent, beyondCommit, isCommitted } from './waiter.ts';
+import { type Waiter, type WaiterEvent, nextWaiterState, isBeyondCommit, isCommitted } from './waiter.ts';
 
 const HISTORY = 'c0ffee00.00000001';
 const termAt: TermAt = (index) => (index < 10 ? 'below-floor' : 5);
@@ -10,7 +10,7 @@ const waiter = (text: string, ticket = 10): Waiter => ({ element: parseToken(tex
 function kindAfter(start: Waiter, ...events: readonly WaiterEvent[]): string {
   let state = start;
   for (const [at, event] of events.entries()) {
-    const outcome = afterEvent(state, event);
+    const outcome = nextWaiterState(state, event);
     if (outcome.kind !== 'waiting') {
       expect(at).toBe(events.length - 1);
       return outcome.kind === 'refuse' ? outcome.code : outcome.kind;
@@ -51,27 +51,27 @@ describe('afterEvent', () => {
 
   test('gives the reason with the timeout of a bare version beyond the commit index, and only then', () => {
     const deadline: WaiterEvent = { type: 'deadline' };
-    expect(afterEvent({ ...waiter('5:100'), commitIndex: 50 }, deadline)).toMatchObject({
+    expect(nextWaiterState({ ...waiter('5:100'), commitIndex: 50 }, deadline)).toMatchObject({
       kind: 'timed-out',
       reason: expect.stringMatching(/no further than 50/) as unknown,
     });
-    expect(afterEvent({ ...waiter('5:100'), commitIndex: 100 }, deadline)).toEqual({ kind: 'timed-out', reason: null });
-    expect(afterEvent(waiter('5:100'), deadline)).toEqual({ kind: 'timed-out', reason: null });
+    expect(nextWaiterState({ ...waiter('5:100'), commitIndex: 100 }, deadline)).toEqual({ kind: 'timed-out', reason: null });
+    expect(nextWaiterState(waiter('5:100'), deadline)).toEqual({ kind: 'timed-out', reason: null });
   });
 
   test('reports whether the term of a served entry could be verified', () => {
-    expect(afterEvent(waiter('5:9'), applied(100))).toEqual({ kind: 'served', proven: false });
-    expect(afterEvent(waiter('5:10'), applied(100))).toEqual({ kind: 'served', proven: true });
+    expect(nextWaiterState(waiter('5:9'), applied(100))).toEqual({ kind: 'served', proven: false });
+    expect(nextWaiterState(waiter('5:10'), applied(100))).toEqual({ kind: 'served', proven: true });
   });
 });
 
 test('knows for which waiters the leader has confirmed the commit', () => {
-  expect([isCommitted(waiter('5:100')), beyondCommit(waiter('5:100'))]).toEqual([false, false]);
-  expect([isCommitted({ ...waiter('5:100'), commitIndex: 100 }), beyondCommit({ ...waiter('5:100'), commitIndex: 100 })]).toEqual([
+  expect([isCommitted(waiter('5:100')), isBeyondCommit(waiter('5:100'))]).toEqual([false, false]);
+  expect([isCommitted({ ...waiter('5:100'), commitIndex: 100 }), isBeyondCommit({ ...waiter('5:100'), commitIndex: 100 })]).toEqual([
     true,
     false,
   ]);
-  expect([isCommitted({ ...waiter('5:100'), commitIndex: 99 }), beyondCommit({ ...waiter('5:100'), commitIndex: 99 })]).toEqual([
+  expect([isCommitted({ ...waiter('5:100'), commitIndex: 99 }), isBeyondCommit({ ...waiter('5:100'), commitIndex: 99 })]).toEqual([
     false,
     true,
   ]);

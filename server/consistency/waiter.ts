@@ -37,7 +37,7 @@ export type WaiterOutcome =
   | { readonly kind: 'stopping' };
 
 /** Returns the next state of a waiter. After any outcome but `waiting`, no event may follow. */
-export function afterEvent(waiter: Waiter, event: WaiterEvent): WaiterOutcome {
+export function nextWaiterState(waiter: Waiter, event: WaiterEvent): WaiterOutcome {
   switch (event.type) {
     case 'applied': {
       const verdict = checkApplied(waiter.element, event.appliedIndex, event.termAt);
@@ -49,7 +49,7 @@ export function afterEvent(waiter: Waiter, event: WaiterEvent): WaiterOutcome {
     case 'deadline':
       return {
         kind: 'timed-out',
-        reason: beyondCommit(waiter)
+        reason: isBeyondCommit(waiter)
           ? `the leader had committed no further than ${waiter.commitIndex}: this version may come from another cluster`
           : null,
       };
@@ -63,7 +63,7 @@ export function afterEvent(waiter: Waiter, event: WaiterEvent): WaiterOutcome {
 function afterCommitIndex(waiter: Waiter, requestTicket: number, commitIndex: number): WaiterOutcome {
   if (requestTicket <= waiter.ticket) return { kind: 'waiting', waiter };
   const updated: Waiter = { ...waiter, commitIndex };
-  if (!beyondCommit(updated) || waiter.element.history === null) return { kind: 'waiting', waiter: updated };
+  if (!isBeyondCommit(updated) || waiter.element.history === null) return { kind: 'waiting', waiter: updated };
   return {
     kind: 'refuse',
     code: 'version-from-the-future',
@@ -73,10 +73,10 @@ function afterCommitIndex(waiter: Waiter, requestTicket: number, commitIndex: nu
 
 /** Whether the leader has confirmed that the entry is committed, so that this replica only has to apply it. */
 export function isCommitted(waiter: Waiter): boolean {
-  return waiter.commitIndex !== null && !beyondCommit(waiter);
+  return waiter.commitIndex !== null && !isBeyondCommit(waiter);
 }
 
 /** Whether the leader, asked after this waiter was registered, had not committed its index. */
-export function beyondCommit(waiter: Waiter): boolean {
+export function isBeyondCommit(waiter: Waiter): boolean {
   return waiter.commitIndex !== null && waiter.element.index > BigInt(waiter.commitIndex);
 }

@@ -28,7 +28,7 @@ export class LogApplyLoop implements ApplyControl {
   #onMarker: (() => void) | null = null;
   /** Whether applying is paused after an empty entry, until `resume`. */
   #pausedAtMarker = false;
-  #count = 0;
+  #appliedCount = 0;
 
   constructor(options: LogApplyLoopOptions) {
     this.#options = options;
@@ -36,7 +36,7 @@ export class LogApplyLoop implements ApplyControl {
 
   /** Number of entries applied since the start. */
   get count(): number {
-    return this.#count;
+    return this.#appliedCount;
   }
 
   setPaused(reason: PauseReason, paused: boolean): void {
@@ -44,8 +44,8 @@ export class LogApplyLoop implements ApplyControl {
     else this.#pauseReasons.delete(reason);
   }
 
-  atMarker(reached: (() => void) | null): void {
-    this.#onMarker = reached;
+  atMarker(onMarker: (() => void) | null): void {
+    this.#onMarker = onMarker;
   }
 
   resume(): void {
@@ -71,12 +71,12 @@ export class LogApplyLoop implements ApplyControl {
 
   #apply(entries: readonly LogEntry[]): void {
     const onMarker = this.#onMarker;
-    const at = onMarker === null ? -1 : entries.findIndex(({ data }) => data.byteLength === 0);
-    const batch = at === -1 ? entries : entries.slice(0, at + 1);
+    const markerIndex = onMarker === null ? -1 : entries.findIndex(({ data }) => data.byteLength === 0);
+    const batch = markerIndex === -1 ? entries : entries.slice(0, markerIndex + 1);
     const results = this.#options.machine.apply(batch.map((entry) => ({ entry })));
-    this.#count += batch.length;
+    this.#appliedCount += batch.length;
     for (const result of results) this.#options.applied(result);
-    if (at === -1 || onMarker === null) return;
+    if (markerIndex === -1 || onMarker === null) return;
     this.#onMarker = null;
     this.#pausedAtMarker = true;
     onMarker();

@@ -28,7 +28,7 @@ export class LogFinder {
 
   constructor(options: FinderOptions) {
     this.#options = options;
-    this.store = onceFound(options, () => this.#detail);
+    this.store = gatedStore(options, () => this.#detail);
   }
 
   /** What the node is waiting for, in words; empty if nothing. */
@@ -88,7 +88,7 @@ export function openState(storage: StateStorage, logger: Logger): OpenedState | 
 }
 
 /** Wraps the store, so that calls fail with `StoreUnreachableError` until the log is found. */
-function onceFound({ store, health }: FinderOptions, waitReason: () => string): ExternalLog {
+function gatedStore({ store, health }: FinderOptions, waitReason: () => string): ExternalLog {
   const ifFound = <T>(request: () => Promise<T>): Promise<T> => {
     const detail = waitReason();
     return detail === '' ? request() : Promise.reject(new StoreUnreachableError(detail));
@@ -97,8 +97,8 @@ function onceFound({ store, health }: FinderOptions, waitReason: () => string): 
     recordBytesMax: store.recordBytesMax,
     identity: () => store.identity(),
     create: (identity, anchor) => store.create(identity, anchor),
-    head: () => health.head(ifFound(() => store.head())),
-    append: (after, record) => health.append(record.first, store.append(after, record)),
+    head: () => health.observeHead(ifFound(() => store.head())),
+    append: (after, record) => health.observeAppend(record.first, store.append(after, record)),
     read: (from, recordsMax) => ifFound(() => store.read(from, recordsMax)),
     bytesAfter: (index) => ifFound(() => store.bytesAfter(index)),
     trim: (snapshot) => ifFound(() => store.trim(snapshot)),

@@ -24,11 +24,11 @@ export async function makeFirstState(identity: LogIdentity, options: FirstStateO
   const { clusterId, lineages, level } = identity;
   while (!signal.aborted) {
     storage.create({ group: DEFAULT_GROUP, clusterId, lineages }, { position: LOG_BEGINNING, voters: [], level });
-    const blank = must(storage.open(DEFAULT_GROUP), 'a state that was created can be opened');
+    const emptyState = must(storage.open(DEFAULT_GROUP), 'a state that was created can be opened');
     try {
-      return await installSnapshotIfTrimmed(blank, options);
+      return await installSnapshotIfTrimmed(emptyState, options);
     } catch (error) {
-      blank.machine.close();
+      emptyState.machine.close();
       logger('warn', 'first-state-not-made', { error: String(error) });
       await pause(RETRY_MS);
     }
@@ -36,10 +36,10 @@ export async function makeFirstState(identity: LogIdentity, options: FirstStateO
   return null;
 }
 
-async function installSnapshotIfTrimmed(blank: OpenedState, { store, storage, compression }: FirstStateOptions): Promise<OpenedState> {
+async function installSnapshotIfTrimmed(emptyState: OpenedState, { store, storage, compression }: FirstStateOptions): Promise<OpenedState> {
   const [first] = await store.read(LOG_BEGINNING.index, 1);
   const logFrom = first?.first ?? LOG_BEGINNING.index;
-  return logFrom <= LOG_BEGINNING.index + 1 ? blank : installSnapshot(store, storage, compression, blank, logFrom);
+  return logFrom <= LOG_BEGINNING.index + 1 ? emptyState : installSnapshot(store, storage, compression, emptyState, logFrom);
 }
 
 /**
@@ -47,12 +47,12 @@ async function installSnapshotIfTrimmed(blank: OpenedState, { store, storage, co
  * new state's history: then writes were lost.
  */
 export function checkSetAsideState(storage: StateStorage, machine: Pick<StateMachine, 'terms'>, logger: Logger): void {
-  const aside = storage.aside(DEFAULT_GROUP);
-  if (aside?.code !== 'fell-behind' || aside.applied === null) return;
-  const { term, index } = aside.applied;
-  const known = machine.terms().findLast(({ firstIndex }) => firstIndex <= index)?.term ?? term;
-  if (known === term) return storage.noteAside(DEFAULT_GROUP, null);
+  const asideNote = storage.asideNote(DEFAULT_GROUP);
+  if (asideNote?.code !== 'fell-behind' || asideNote.applied === null) return;
+  const { term, index } = asideNote.applied;
+  const termInLog = machine.terms().findLast(({ firstIndex }) => firstIndex <= index)?.term ?? term;
+  if (termInLog === term) return storage.updateAside(DEFAULT_GROUP, null);
   const text = `the store has lost entries that this node had applied, up to ${term}:${index}, and others were written since`;
   logger('error', 'writes-lost', { group: DEFAULT_GROUP, applied: `${term}:${index}` });
-  storage.noteAside(DEFAULT_GROUP, { ...aside, code: 'writes-lost', text });
+  storage.updateAside(DEFAULT_GROUP, { ...asideNote, code: 'writes-lost', text });
 }

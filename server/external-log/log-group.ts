@@ -30,7 +30,7 @@ export class LogGroup implements NodeGroups {
     this.#options = options;
   }
 
-  of(group: string): LogReplica | null {
+  replicaOf(group: string): LogReplica | null {
     return group === DEFAULT_GROUP ? this.replica : null;
   }
 
@@ -58,12 +58,12 @@ export class LogGroup implements NodeGroups {
   }
 
   machine(group: string): StateMachine | null {
-    const replica = this.of(group);
+    const replica = this.replicaOf(group);
     return replica?.serving === true ? replica.machine : null;
   }
 
   applying(group: string): LogReplica['applying'] | null {
-    return this.of(group)?.applying ?? null;
+    return this.replicaOf(group)?.applying ?? null;
   }
 
   members(): readonly MemberInfo[] {
@@ -71,15 +71,15 @@ export class LogGroup implements NodeGroups {
   }
 
   leads(group: string): boolean {
-    return this.of(group)?.writes === true;
+    return this.replicaOf(group)?.writes === true;
   }
 
   propose(group: string, proposal: Proposal): void {
-    this.of(group)?.propose(proposal);
+    this.replicaOf(group)?.propose(proposal);
   }
 
   proposeMarker(group: string): number | null {
-    return this.of(group)?.proposeMarker() ?? null;
+    return this.replicaOf(group)?.proposeMarker() ?? null;
   }
 
   holders(): ReturnType<NodeGroups['holders']> {
@@ -110,7 +110,7 @@ export class LogGroup implements NodeGroups {
   }
 
   view(group: string): ReplicaView {
-    const replica = this.of(group);
+    const replica = this.replicaOf(group);
     if (replica === null)
       return {
         group,

@@ -15,7 +15,7 @@ import { packEnvelope } from '../node/envelope.ts';
 import { Forwarder } from '../node/forwarding.ts';
 import { Lab } from '../node/lab.ts';
 import { Lateness } from '../node/lateness.ts';
-import { commonToMembers } from '../node/levels.ts';
+import { commonMemberLevel } from '../node/levels.ts';
 import { Maintenance } from '../node/maintenance.ts';
 import { NodeClock } from '../node/node-clock.ts';
 import type { NodeServices } from '../node/node-services.ts';
@@ -50,7 +50,7 @@ export class LogNode implements NodeServices {
   readonly #forwarder: Forwarder;
   readonly #lab = new Lab();
   readonly #lateness = new Lateness();
-  readonly #stop = new AbortController();
+  readonly #stopController = new AbortController();
   readonly #finder: LogFinder;
   readonly #group: LogGroup;
   readonly #checkpointer: Checkpointer;
@@ -72,7 +72,7 @@ export class LogNode implements NodeServices {
         node: this,
         clock: this.#clock,
         replica: () => this.replica,
-        report: () => this.#reports.own(),
+        report: () => this.#reports.nodeReport(),
         comparisons: () => this.#comparisons,
         neighbours: () => this.#neighbours,
       }),
@@ -82,7 +82,7 @@ export class LogNode implements NodeServices {
       store,
       health,
       logger,
-      signal: this.#stop.signal,
+      signal: this.#stopController.signal,
       pause: (ms) => this.#pause(ms),
       changed: () => options.observer.published(DEFAULT_GROUP),
     });
@@ -103,7 +103,7 @@ export class LogNode implements NodeServices {
     this.#forwarder = new Forwarder(
       this.#transport,
       runtime,
-      (_group, proposal) => this.replica?.refused(proposal),
+      (_group, proposal) => this.replica?.requeueRefused(proposal),
       (writer) => ({ node: writer, url: this.#neighbours.members.find((member) => member.name === writer)?.url ?? '' }),
     );
     this.#checkpointer = new Checkpointer({
@@ -125,7 +125,7 @@ export class LogNode implements NodeServices {
       store: this.#finder.store,
       limits: options.snapshots ?? SNAPSHOT_LIMITS,
       machine: () => (this.#group.leads(DEFAULT_GROUP) ? this.#group.machine(DEFAULT_GROUP) : null),
-      compareNow: () => this.#comparisons?.soon(DEFAULT_GROUP, 0) === true,
+      compareNow: () => this.#comparisons?.compareSoon(DEFAULT_GROUP, 0) === true,
       proposeMarker: () => void this.#group.proposeMarker(DEFAULT_GROUP),
       verdict: () => this.#comparisons?.verdict(DEFAULT_GROUP) ?? null,
       members: () => (this.#neighbours.areAllKnown ? this.#neighbours.members : []),
@@ -148,7 +148,7 @@ export class LogNode implements NodeServices {
       seedKeyHash,
       retention: options.retention,
       encryption: options.encryption,
-      commonLevel: () => commonToMembers(name, this.#neighbours.members, this.#transport),
+      commonLevel: () => commonMemberLevel(name, this.#neighbours.members, this.#transport),
       logger,
     });
   }
@@ -168,7 +168,7 @@ export class LogNode implements NodeServices {
 
   /** Recent events of this node's replica; null if the group does not exist here. */
   journal(group: string): ReplicaJournal | null {
-    return this.#group.of(group) === null ? null : this.#reports.journal.report();
+    return this.#group.replicaOf(group) === null ? null : this.#reports.journal.report();
   }
 
   wallMs(): WallMs {
@@ -181,19 +181,24 @@ export class LogNode implements NodeServices {
   async start(): Promise<void> {
     const { storage, logger, completeness } = this.#options;
     await this.#transport.start();
-    if (this.#stop.signal.aborted) return;
+    if (this.#stopController.signal.aborted) return;
     const state = openState(storage, logger);
-    const finding = this.#finder.find(state);
+    const pendingIdentity = this.#finder.find(state);
     // An existing state can be read even if the store does not respond.
     if (state !== null) this.#serve(state);
-    const identity = await finding;
+    const identity = await pendingIdentity;
     if (identity === null || state !== null) return;
     completeness.mark(false);
-    const dependencies = { ...this.#options, store: this.#finder.store, signal: this.#stop.signal, pause: (ms: number) => this.#pause(ms) };
-    const first = await makeFirstState(identity, dependencies);
-    if (first === null) return;
-    checkSetAsideState(storage, first.machine, logger);
-    this.#serve(first);
+    const dependencies = {
+      ...this.#options,
+      store: this.#finder.store,
+      signal: this.#stopController.signal,
+      pause: (ms: number) => this.#pause(ms),
+    };
+    const firstState = await makeFirstState(identity, dependencies);
+    if (firstState === null) return;
+    checkSetAsideState(storage, firstState.machine, logger);
+    this.#serve(firstState);
   }
 
   #pause(ms: number): Promise<void> {
@@ -215,12 +220,12 @@ export class LogNode implements NodeServices {
       guard: (run) => this.#runGuarded(run),
       callbacks: {
         published: () => observer.published(DEFAULT_GROUP),
-        roleChanged: () => runtime.defer(() => this.#maintenance.roleChanged()),
+        roleChanged: () => runtime.defer(() => this.#maintenance.onRoleChanged()),
         appended: (position) => this.#neighbours.notifyAppended(position),
         forward: (writer, proposals) => this.#forwarder.forward(DEFAULT_GROUP, writer, proposals),
         awayMs: (node) => this.#neighbours.awayMs(node),
         isFirst: () => this.#neighbours.isFirst(),
-        furthestPeer: () => this.#neighbours.furthest(),
+        furthestPeer: () => this.#neighbours.furthestPosition(),
         trimmed: (logFrom) =>
           this.#restartWithNewState(
             'fell-behind',
@@ -237,7 +242,7 @@ export class LogNode implements NodeServices {
     observer.reopened(DEFAULT_GROUP, state);
     observer.membersChanged();
     observer.published(DEFAULT_GROUP);
-    runTicks({ runtime, tickIntervalMs: this.#options.tickIntervalMs, signal: this.#stop.signal }, (_ticks, lateMs) => {
+    runTicks({ runtime, tickIntervalMs: this.#options.tickIntervalMs, signal: this.#stopController.signal }, (_ticks, lateMs) => {
       this.#lateness.add(lateMs);
       this.#runGuarded(() => this.#tick());
     });
@@ -296,10 +301,10 @@ export class LogNode implements NodeServices {
 
   /** Lets another node write, within `graceMs`, then stops everything except the store, which belongs to the caller. */
   async stop(graceMs: number): Promise<void> {
-    if (this.#stop.signal.aborted) return;
+    if (this.#stopController.signal.aborted) return;
     const [next] = this.#neighbours.connected;
     if (next !== undefined && this.#group.leads(DEFAULT_GROUP)) await this.transfer(DEFAULT_GROUP, next, graceMs);
-    this.#stop.abort();
+    this.#stopController.abort();
     const { replica } = this.#group;
     if (replica !== null) {
       replica.leaveService('stopping', 'the node stops');
@@ -327,13 +332,13 @@ export class LogNode implements NodeServices {
   }
 
   propose(group: string, proposal: Proposal): void {
-    const replica = this.#group.of(group);
+    const replica = this.#group.replicaOf(group);
     if (replica === null) proposal.settle({ kind: 'refused', code: 'not-ready' });
     else replica.propose(proposal);
   }
 
   readIndex(group: string, request: PendingRead): void {
-    const replica = this.#group.of(group);
+    const replica = this.#group.replicaOf(group);
     if (replica === null) request.settle({ kind: 'no-leader' });
     else replica.readIndex(request);
   }
@@ -364,7 +369,7 @@ export class LogNode implements NodeServices {
   /** Asks a node to write, and waits until the log shows that it does. */
   async transfer(group: string, node: string, timeoutMs: number): ReturnType<NodeServices['transfer']> {
     const { name: self, runtime } = this.#options;
-    const replica = this.#group.of(group);
+    const replica = this.#group.replicaOf(group);
     if (replica === null) return { kind: 'no-leader' };
     if (!this.#neighbours.members.some(({ name }) => name === node)) return { kind: 'not-a-voter' };
     const untilMs = runtime.monotonicMs() + timeoutMs;
@@ -378,7 +383,7 @@ export class LogNode implements NodeServices {
   }
 
   changeMembers(change: MemberChange): ReturnType<NodeServices['changeMembers']> {
-    return this.#neighbours.change(change, this.#group.machine(DEFAULT_GROUP)?.applied() ?? LOG_BEGINNING);
+    return this.#neighbours.changeMembers(change, this.#group.machine(DEFAULT_GROUP)?.applied() ?? LOG_BEGINNING);
   }
 
   labState(): LabState {

@@ -101,11 +101,11 @@ describe('a replica of a shared log', () => {
     const { replica, log, settle } = await replicaOver({ head: () => Promise.resolve(head) });
     await log.append(BEGINNING, encodeRecord(BEGINNING, 5, 'n2', [new Uint8Array(0)]));
     await log.append({ term: 5, index: 2 }, encodeRecord({ term: 5, index: 2 }, 5, 'n2', [new Uint8Array(0)]));
-    replica.hint(3);
+    replica.onLogGrown(3);
     await settle();
     expect([replica.position.index, replica.machine.applied().index]).toEqual([3, 2]);
     head.index = 3;
-    replica.hint(4);
+    replica.onLogGrown(4);
     await settle();
     expect(replica.machine.applied().index).toBe(3);
   });
@@ -127,7 +127,7 @@ describe('a replica of a shared log', () => {
     await made.settle();
     expect([log.last.index, result.outcome]).toEqual([2, null]);
     isReachable = true;
-    made.replica.hint(2);
+    made.replica.onLogGrown(2);
     await made.settle();
     expect(result.outcome).toMatchObject({ kind: 'applied' });
   });

@@ -65,7 +65,7 @@ export class LogReplica {
   readonly #writer: StoreWriter;
   #condition: ReplicaCondition = 'ok';
   #conditionReason = '';
-  #scheduled = false;
+  #isTurnScheduled = false;
   readonly #startedMs: number;
   #caughtUpMs: number;
   /** Time at which the writer began to refuse proposals; null if it accepts them. */
@@ -91,9 +91,9 @@ export class LogReplica {
       reads: this.#reads,
       taken: (record) => {
         this.#refusedSinceMs = null;
-        return this.#writer.taken(record);
+        return this.#writer.onRecordRead(record);
       },
-      atHead: (position) => this.#writer.atHead(position),
+      atHead: (position) => this.#writer.onAtHead(position),
       furthestPeer: () => callbacks.furthestPeer(),
       interrupted: () => this.#writer.end(),
       trimmed: (logFrom) => callbacks.trimmed(logFrom),
@@ -187,14 +187,14 @@ export class LogReplica {
   }
 
   /** Takes back a proposal that the writer has refused and certainly not proposed. */
-  refused(proposal: Proposal): void {
+  requeueRefused(proposal: Proposal): void {
     // While the store is down for this node too, the writer is not to blame.
     this.#refusedSinceMs = this.#isCutOff() ? null : (this.#refusedSinceMs ?? this.#options.runtime.monotonicMs());
     this.propose(proposal);
   }
 
   /** Another node reports that the log has grown. The replica polls the store itself. */
-  hint(index: number): void {
+  onLogGrown(index: number): void {
     if (index > this.#log.position.index) this.#reader.poll();
   }
 
@@ -202,7 +202,7 @@ export class LogReplica {
    * Has an empty entry written, which changes nothing. @returns its index if nobody else writes first; null if this node is not the writer
    */
   proposeMarker(): number | null {
-    return this.writes ? this.#writer.mark() : null;
+    return this.writes ? this.#writer.addMarker() : null;
   }
 
   /** Makes this node the writer, even if another node is writing. */
@@ -222,15 +222,15 @@ export class LogReplica {
   }
 
   wake(): void {
-    if (this.#scheduled || !this.serving) return;
-    this.#scheduled = true;
+    if (this.#isTurnScheduled || !this.serving) return;
+    this.#isTurnScheduled = true;
     this.#options.runtime.defer(() => this.#turn());
   }
 
   // ------------------------------------------------------------------------------------------------------- the turn
 
   #turn(): void {
-    this.#scheduled = false;
+    this.#isTurnScheduled = false;
     if (!this.serving) return;
     const { guard, callbacks, runtime } = this.#options;
     guard(() => {
@@ -273,7 +273,7 @@ export class LogReplica {
   }
 
   #settleProposal(applied: Applied): void {
-    this.#proposals.applied(applied.position.index, applied.position.term)?.settle({ kind: 'applied', applied });
+    this.#proposals.takeApplied(applied.position.index, applied.position.term)?.settle({ kind: 'applied', applied });
   }
 
   /** Takes the replica out of service. It does not read or write any more. */
@@ -282,9 +282,9 @@ export class LogReplica {
     this.#condition = condition;
     this.#conditionReason = reason;
     const isStopping = condition === 'stopping';
-    const pending: ProposeOutcome = { kind: 'unknown', reason: isStopping ? 'stopping' : 'leadership-lost' };
-    this.#writer.endAll(pending);
-    this.#proposals.endAll({ kind: 'refused', code: isStopping ? 'stopping' : 'not-ready' }, pending);
+    const pendingOutcome: ProposeOutcome = { kind: 'unknown', reason: isStopping ? 'stopping' : 'leadership-lost' };
+    this.#writer.endAll(pendingOutcome);
+    this.#proposals.endAll({ kind: 'refused', code: isStopping ? 'stopping' : 'not-ready' }, pendingOutcome);
     this.#reads.endAll({ kind: isStopping ? 'stopping' : 'no-leader' });
     this.#options.callbacks.published();
   }

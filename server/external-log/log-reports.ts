@@ -3,7 +3,7 @@ import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { HealthCheck, MetricSample } from '../engine/types.ts';
 import type { Comparisons } from '../node/snapshots/comparisons.ts';
-import { healthChecks, type NodeFacts, nodeReasons } from '../node/node-health.ts';
+import { healthChecks, type NodeHealthInput, nodeReasons } from '../node/node-health.ts';
 import type { NodeReport } from '../node/status.ts';
 import { StatusCollector } from '../node/status-collector.ts';
 import type { PeerTransport } from '../peers/types.ts';
@@ -66,14 +66,18 @@ export class LogReports {
       transport,
       groups: () => [],
       replica: () => {
-        const replica = group.of(DEFAULT_GROUP);
+        const replica = group.replicaOf(DEFAULT_GROUP);
         if (replica === null) throw new Error('a node with a state has a replica');
         return logReplicaReport(group.view(DEFAULT_GROUP), replica, options.staleAfterMs);
       },
       cluster: { id: clusterId, lineage: lineages.at(-1)?.id ?? '', name: options.clusterName },
       electionTimeoutMs: options.staleAfterMs,
       startedMs: this.#startedMs,
-      reasons: () => [...nodeReasons(this.#facts()), ...this.#ownReasons(), ...(this.#dependencies.options.certificateReasons?.() ?? [])],
+      reasons: () => [
+        ...nodeReasons(this.#nodeFacts()),
+        ...this.#replicaReasons(),
+        ...(this.#dependencies.options.certificateReasons?.() ?? []),
+      ],
       store: () => ({ reachable: this.#isWritable(), facts: this.#storeFacts, warnings: storeWarnings(this.#storeFacts) }),
     });
   }
@@ -109,7 +113,7 @@ export class LogReports {
   }
 
   /** Report on this node for the other nodes; null while there is no state. */
-  own(): NodeReport | null {
+  nodeReport(): NodeReport | null {
     return this.#collector?.report() ?? null;
   }
 
@@ -120,7 +124,7 @@ export class LogReports {
 
   health(): readonly HealthCheck[] {
     const isInContact = this.#isInContact();
-    return healthChecks(this.#facts(), this.#collector?.applyStall() ?? null).map((check) =>
+    return healthChecks(this.#nodeFacts(), this.#collector?.applyStall() ?? null).map((check) =>
       check.name === 'leader'
         ? {
             name: 'log',
@@ -148,10 +152,10 @@ export class LogReports {
     return contactMs !== null && contactMs <= this.#dependencies.options.staleAfterMs;
   }
 
-  #ownReasons(): readonly Reason[] {
+  #replicaReasons(): readonly Reason[] {
     const { options, group, comparisons, health, neighbours } = this.#dependencies;
     if (group.replica === null) return [];
-    const aside = asideReasons(options.name, options.storage.aside(DEFAULT_GROUP));
+    const aside = asideReasons(options.name, options.storage.asideNote(DEFAULT_GROUP));
     return [
       ...logReasons(options.name, group.replica, health.failure(this.#isInContact())),
       ...duplicateReasons(neighbours.duplicate),
@@ -160,7 +164,7 @@ export class LogReports {
     ];
   }
 
-  #facts(): NodeFacts {
+  #nodeFacts(): NodeHealthInput {
     const { options, group, clockAheadMs, waitReason } = this.#dependencies;
     return {
       node: options.name,

@@ -116,14 +116,14 @@ const ETCD_PATCHES: Readonly<Record<string, number>> = { '3.4': 42, '3.5': 28, '
 /** Warnings about the store that do not change the verdict. */
 export function storeWarnings(store: Pick<LogStore, 'name'> | null): readonly Reason[] {
   const [name, line = '', patch] = /^etcd (\d+\.\d+)\.(\d+)/.exec(store?.name ?? '') ?? [];
-  const fixed = ETCD_PATCHES[line];
-  if (fixed === undefined || Number(patch) >= fixed) return [];
+  const fixedPatch = ETCD_PATCHES[line];
+  if (fixedPatch === undefined || Number(patch) >= fixedPatch) return [];
   return [
     {
       code: 'store-outdated',
       text: `With ${name}, a linearizable read can miss the newest writes.`,
       // The release with the fix shows its members only to root.
-      help: `Upgrade etcd to ${line}.${fixed + 1} or later. Reads with a version token are not affected.`,
+      help: `Upgrade etcd to ${line}.${fixedPatch + 1} or later. Reads with a version token are not affected.`,
     },
   ];
 }

@@ -6,7 +6,7 @@ import { peerId } from '../node/peer-name.ts';
 import type { Logger, Runtime } from '../node/runtime.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import type { MemberInfo } from '../state/member-info.ts';
-import { type NodeDescriptor, type NodeSeen, type ExternalLog, StoreUnreachableError } from './types.ts';
+import { type NodeDescriptor, type NodeWithAge, type ExternalLog, StoreUnreachableError } from './types.ts';
 
 /** Request that tells a node how far the log reaches. */
 export const METHOD_LOG_GROWN = 'log-grown';
@@ -21,7 +21,7 @@ const REFRESH_MS = 250;
 /** Age at which the descriptor of a disconnected node is removed. */
 const EXPIRY_MS = 120_000;
 /** Time in which every running node renews its descriptor, with a margin. */
-const RENEWED_MS = 2.5 * ANNOUNCE_MS;
+const RENEWAL_WINDOW_MS = 2.5 * ANNOUNCE_MS;
 /** Longest time that a stopping node waits for the store. */
 const WITHDRAW_MS = 2_000;
 /** Time after which a node that does not respond counts as unreachable. */
@@ -42,17 +42,17 @@ export class Neighbours {
   #areAllKnown = false;
   /** Time at which each disconnected node was first seen so. */
   readonly #disconnectedSince = new Map<string, number>();
-  #announcing: Promise<void> | null = null;
+  #pendingAnnounce: Promise<void> | null = null;
   #isWithdrawn = false;
   /** Time since which every renewal of this node's descriptor has succeeded; null if the last one failed. */
   #announcedSinceMs: number | null = null;
   #duplicate: { readonly descriptor: NodeDescriptor; readonly untilMs: number } | null = null;
   readonly #offers = { count: 0, nextMs: Number.NEGATIVE_INFINITY };
-  #lastMs = Number.NEGATIVE_INFINITY;
-  #nextMs = Number.NEGATIVE_INFINITY;
+  #lastAnnounceMs = Number.NEGATIVE_INFINITY;
+  #nextAnnounceMs = Number.NEGATIVE_INFINITY;
   /** Position of which the other nodes are notified. */
   #appendedTo: LogPosition = { term: 0, index: 0 };
-  readonly #notifying = new Set<string>();
+  readonly #notifyingPeers = new Set<string>();
 
   constructor(options: NeighboursOptions) {
     this.#options = options;
@@ -72,11 +72,11 @@ export class Neighbours {
   tick(): void {
     for (const { name } of this.#members) this.awayMs(name);
     const now = this.#options.runtime.monotonicMs();
-    if (this.#isWithdrawn || this.#announcing !== null || now < this.#nextMs) return;
-    this.#lastMs = now;
-    this.#nextMs = now + ANNOUNCE_MS;
-    this.#announcing = this.#announce().finally(() => {
-      this.#announcing = null;
+    if (this.#isWithdrawn || this.#pendingAnnounce !== null || now < this.#nextAnnounceMs) return;
+    this.#lastAnnounceMs = now;
+    this.#nextAnnounceMs = now + ANNOUNCE_MS;
+    this.#pendingAnnounce = this.#announce().finally(() => {
+      this.#pendingAnnounce = null;
     });
   }
 
@@ -87,7 +87,7 @@ export class Neighbours {
 
   /** Reads the descriptors again soon. A node that connects or disconnects may be new, have new addresses, or have withdrawn. */
   refresh(): void {
-    this.#nextMs = Math.min(this.#nextMs, this.#lastMs + REFRESH_MS);
+    this.#nextAnnounceMs = Math.min(this.#nextAnnounceMs, this.#lastAnnounceMs + REFRESH_MS);
   }
 
   /** Removes this node's descriptor. If the store does not respond, it expires instead. */
@@ -97,7 +97,7 @@ export class Neighbours {
     return new Promise((resolve) => {
       const cancel = runtime.after(WITHDRAW_MS, resolve);
       void this.#attempt(async () => {
-        await this.#announcing;
+        await this.#pendingAnnounce;
         await store.forget(descriptor.name);
       }).finally(() => {
         cancel();
@@ -113,7 +113,7 @@ export class Neighbours {
       return true;
     } catch (error) {
       if (!(error instanceof StoreUnreachableError)) throw error;
-      this.#nextMs = this.#options.runtime.monotonicMs() + ANNOUNCE_MS / 10;
+      this.#nextAnnounceMs = this.#options.runtime.monotonicMs() + ANNOUNCE_MS / 10;
       return false;
     }
   }
@@ -124,7 +124,7 @@ export class Neighbours {
     const isAnnounced = await this.#attempt(async () => {
       const descriptors = sinceMs === null ? [] : await store.nodes();
       await store.announce(descriptor);
-      if (sinceMs !== null) await this.#review(descriptors, runtime.monotonicMs() - sinceMs);
+      if (sinceMs !== null) await this.#checkDescriptors(descriptors, runtime.monotonicMs() - sinceMs);
     });
     this.#announcedSinceMs = isAnnounced ? (sinceMs ?? runtime.monotonicMs()) : null;
     // A store that refuses writes still lists the nodes.
@@ -136,17 +136,17 @@ export class Neighbours {
    *
    * @param writableMs how long the store has accepted descriptors. Right after an outage, all of them are old
    */
-  async #review(descriptors: readonly NodeSeen[], writableMs: number): Promise<void> {
-    const { descriptor: own, store, runtime, logger } = this.#options;
+  async #checkDescriptors(descriptors: readonly NodeWithAge[], writableMs: number): Promise<void> {
+    const { descriptor: self, store, runtime, logger } = this.#options;
     for (const descriptor of descriptors) {
       const { name, incarnation, ageMs, url, peer } = descriptor;
-      if (name !== own.name) {
-        if (ageMs < EXPIRY_MS || Math.min(writableMs, this.awayMs(name) ?? 0) < RENEWED_MS) continue;
+      if (name !== self.name) {
+        if (ageMs < EXPIRY_MS || Math.min(writableMs, this.awayMs(name) ?? 0) < RENEWAL_WINDOW_MS) continue;
         await store.forget(name);
         logger('warn', 'member-expired', { member: name });
-      } else if (incarnation !== own.incarnation && ageMs <= writableMs) {
+      } else if (incarnation !== self.incarnation && ageMs <= writableMs) {
         if (this.duplicate === null) logger('error', 'duplicate-node-name', { url, peer });
-        this.#duplicate = { descriptor, untilMs: runtime.monotonicMs() + RENEWED_MS };
+        this.#duplicate = { descriptor, untilMs: runtime.monotonicMs() + RENEWAL_WINDOW_MS };
       }
     }
   }
@@ -156,12 +156,12 @@ export class Neighbours {
     if (this.#isWithdrawn) return;
     const descriptors = all.filter(({ name }) => name !== descriptor.name);
     const members = [...descriptors, descriptor].map(memberOf).toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    const isNew = JSON.stringify(members) !== JSON.stringify(this.#members);
+    const hasChanged = JSON.stringify(members) !== JSON.stringify(this.#members);
     for (const { name } of this.#members) if (!members.some((member) => member.name === name)) this.#disconnectedSince.delete(name);
     this.#members = members;
     this.#areAllKnown = true;
     transport.setPeers(descriptors.map(({ name, peer }) => ({ name, address: peer })));
-    if (isNew) changed();
+    if (hasChanged) changed();
   }
 
   /** Names of the other nodes that are connected. */
@@ -185,7 +185,7 @@ export class Neighbours {
   }
 
   /** Removes a node that is disconnected. Nodes are never added here: every node that runs with this log belongs to the cluster. */
-  async change({ type, name }: MemberChange, position: LogPosition): Promise<MemberChangeOutcome> {
+  async changeMembers({ type, name }: MemberChange, position: LogPosition): Promise<MemberChangeOutcome> {
     const member = this.#members.find((each) => each.name === name);
     if (type === 'role') return { kind: 'refused', code: 'engine-unsupported', detail: 'with an external log, no node votes' };
     if (type === 'add')
@@ -219,11 +219,12 @@ export class Neighbours {
   /** Tells all nodes how far the log reaches. This is only a hint that saves time. */
   notifyAppended(position: LogPosition): void {
     this.#appendedTo = position;
-    for (const { name } of this.#members) if (name !== this.#options.descriptor.name && !this.#notifying.has(name)) void this.#notify(name);
+    for (const { name } of this.#members)
+      if (name !== this.#options.descriptor.name && !this.#notifyingPeers.has(name)) void this.#notify(name);
   }
 
   async #notify(name: string): Promise<void> {
-    this.#notifying.add(name);
+    this.#notifyingPeers.add(name);
     for (let sentIndex = 0; sentIndex < this.#appendedTo.index && this.#isConnected(name);) {
       sentIndex = this.#appendedTo.index;
       const response = this.#options.transport.request(name, METHOD_LOG_GROWN, packEnvelope({ index: sentIndex }), {
@@ -231,11 +232,11 @@ export class Neighbours {
       });
       if ((await response.catch(() => null)) === null) break;
     }
-    this.#notifying.delete(name);
+    this.#notifyingPeers.delete(name);
   }
 
   /** Highest position that any reachable node has read; null if none responds. */
-  async furthest(): Promise<LogPosition | null> {
+  async furthestPosition(): Promise<LogPosition | null> {
     const { transport } = this.#options;
     const responses = await Promise.all(
       this.connected.map(async (name) => {

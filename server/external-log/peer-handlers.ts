@@ -76,7 +76,7 @@ async function handleRequest(
   const { options, node, replica, report, comparisons } = context;
   switch (method) {
     case METHOD_LOG_GROWN:
-      replica()?.hint((unpackEnvelope(body).header as { readonly index: number }).index);
+      replica()?.onLogGrown((unpackEnvelope(body).header as { readonly index: number }).index);
       return packEnvelope(null);
     case METHOD_LOG_READ:
       return packEnvelope(replica()?.serving === true ? replica()?.position : null);
@@ -90,9 +90,9 @@ async function handleRequest(
     case METHOD_RELAY:
       return serveRelay(options.relayServer, body);
     case METHOD_COMPARE: {
-      const compared = comparisons();
-      if (compared === null) throw new PeerReplyError('not-ready', 'this node compares no states now');
-      return packEnvelope(await compared.handle(unpackEnvelope(body).header as Parameters<Comparisons['handle']>[0]));
+      const comparer = comparisons();
+      if (comparer === null) throw new PeerReplyError('not-ready', 'this node compares no states now');
+      return packEnvelope(await comparer.handle(unpackEnvelope(body).header as Parameters<Comparisons['handle']>[0]));
     }
     default:
       throw new PeerReplyError('unknown-method', `${from.name} asks for ${method}, which this node does not know`);

@@ -27,6 +27,6 @@ export function checkRecord(
   if (first > position.index + 1) return 'gap';
   if (last <= position.index) return (log.termAt(last) ?? term) === term ? 'known' : 'other-history';
   // After a restart the state may end within a record. Its last entry must then have the record's own term.
-  const named = first === position.index + 1 ? previousTerm : term;
-  return named === position.term ? 'take' : 'other-history';
+  const expectedTerm = first === position.index + 1 ? previousTerm : term;
+  return expectedTerm === position.term ? 'take' : 'other-history';
 }

@@ -8,7 +8,7 @@ import type { OpenedState, StateStorage } from '../node/snapshots/state-storage.
 import type { Logger, Runtime } from '../node/runtime.ts';
 import type { MemberInfo } from '../state/member-info.ts';
 import type { StateMachine } from '../state/types.ts';
-import { baseOf, obsoleteSnapshots, trustedSnapshot } from './trimming.ts';
+import { baseSnapshot, obsoleteSnapshots, trustedSnapshot } from './trimming.ts';
 import { type ExternalLog, type SnapshotDescriptor, StoreUnreachableError } from './types.ts';
 import type { ScrubbedLog } from '../node/snapshots/scrubber.ts';
 
@@ -58,10 +58,10 @@ export class Snapshots implements ScrubbedLog {
   readonly #options: SnapshotsOptions;
   #polledMs: number;
   #isBusy = false;
-  #made = 0;
+  #snapshotCount = 0;
   /** Scrub index up to which the store was found clean. */
-  #scrubbed = 0;
-  #scrubAwaits = '';
+  #scrubbedIndex = 0;
+  #scrubWaitReason = '';
 
   constructor(options: SnapshotsOptions) {
     this.#options = options;
@@ -69,14 +69,14 @@ export class Snapshots implements ScrubbedLog {
   }
 
   get made(): number {
-    return this.#made;
+    return this.#snapshotCount;
   }
 
   tick(): void {
     const { runtime, limits, machine } = this.#options;
     const state = this.#isBusy ? null : machine();
     if (state === null) return;
-    const isUrgent = state.encryption().scrubIndex > this.#scrubbed && this.#scrubAwaits === '';
+    const isUrgent = state.encryption().scrubIndex > this.#scrubbedIndex && this.#scrubWaitReason === '';
     if (runtime.monotonicMs() < this.#polledMs + (isUrgent ? SCRUB_POLL_MS : limits.pollMs)) return;
     this.#polledMs = runtime.monotonicMs();
     void this.#poll();
@@ -86,7 +86,7 @@ export class Snapshots implements ScrubbedLog {
   async dropThrough(_group: string, index: number): Promise<string | null> {
     try {
       if (await this.#isCleanThrough(index)) return null;
-      return this.#scrubAwaits || 'the external log to be trimmed, which needs a new snapshot that a second node has confirmed';
+      return this.#scrubWaitReason || 'the external log to be trimmed, which needs a new snapshot that a second node has confirmed';
     } catch (error) {
       if (error instanceof StoreUnreachableError) return 'the log store to respond';
       throw error;
@@ -108,17 +108,17 @@ export class Snapshots implements ScrubbedLog {
   async #scrub(newest: SnapshotDescriptor | undefined, trusted: SnapshotDescriptor | null, verdict: CompareVerdict | null): Promise<void> {
     const { self, machine, members, compareNow, proposeMarker } = this.#options;
     const { scrubIndex = 0 } = machine()?.encryption() ?? {};
-    this.#scrubAwaits = '';
-    if (scrubIndex <= this.#scrubbed) return;
+    this.#scrubWaitReason = '';
+    if (scrubIndex <= this.#scrubbedIndex) return;
     const newestIndex = newest?.position.index ?? 0;
-    if (await this.#isCleanThrough(scrubIndex)) this.#scrubbed = scrubIndex;
+    if (await this.#isCleanThrough(scrubIndex)) this.#scrubbedIndex = scrubIndex;
     else if (newestIndex > scrubIndex && newest?.maker === self && newest !== trusted && members().length !== 1) {
       const result = verdict !== null && verdict.index >= newestIndex ? verdict.kind : null;
-      if (result === 'differ') this.#scrubAwaits = 'a comparison that confirms the snapshot: the replicas differ';
-      else if (!compareNow()) this.#scrubAwaits = 'a comparison of the replicas, which compare-interval 0 turns off';
+      if (result === 'differ') this.#scrubWaitReason = 'a comparison that confirms the snapshot: the replicas differ';
+      else if (!compareNow()) this.#scrubWaitReason = 'a comparison of the replicas, which compare-interval 0 turns off';
       // A node that switches to its scrubbed state during a comparison takes no part in it.
-      else if (result === 'equal') this.#scrubAwaits = 'another comparison, because the last one left out the maker of the snapshot';
-    } else if ((machine()?.applied().index ?? 0) > Math.max(scrubIndex, newestIndex)) await this.#make();
+      else if (result === 'equal') this.#scrubWaitReason = 'another comparison, because the last one left out the maker of the snapshot';
+    } else if ((machine()?.applied().index ?? 0) > Math.max(scrubIndex, newestIndex)) await this.#makeSnapshot();
     // The last record always stays, so the log has to grow first.
     else proposeMarker();
   }
@@ -127,7 +127,7 @@ export class Snapshots implements ScrubbedLog {
     const { logger, store } = this.#options;
     this.#isBusy = true;
     try {
-      if (await this.#isDue()) await this.#make();
+      if (await this.#isDue()) await this.#makeSnapshot();
       const snapshots = await store.snapshots();
       const verdict = this.#options.verdict();
       const trusted = trustedSnapshot(snapshots, verdict, this.#options.members());
@@ -136,7 +136,7 @@ export class Snapshots implements ScrubbedLog {
       for (const { id } of obsoleteSnapshots(snapshots, first?.first ?? 1)) await store.dropSnapshot(id);
       await this.#scrub(snapshots.at(-1), trusted, verdict);
     } catch (error) {
-      this.#scrubAwaits = 'a snapshot in the log store, whose last attempt failed';
+      this.#scrubWaitReason = 'a snapshot in the log store, whose last attempt failed';
       // The next check tries again. Until then the log keeps everything.
       logger(error instanceof StoreUnreachableError ? 'debug' : 'warn', 'snapshot-not-made', { error: String(error) });
     }
@@ -152,7 +152,7 @@ export class Snapshots implements ScrubbedLog {
     return (await store.bytesAfter(newest?.position.index ?? 0)) >= Math.max(limits.logBytes, state.sizeBytes());
   }
 
-  async #make(): Promise<void> {
+  async #makeSnapshot(): Promise<void> {
     const { store, storage, compression, drawId, self, logger } = this.#options;
     const copy = await storage.copy(DEFAULT_GROUP);
     try {
@@ -163,7 +163,7 @@ export class Snapshots implements ScrubbedLog {
         suffix: drawId(),
       });
       if (descriptor === null) return;
-      this.#made += 1;
+      this.#snapshotCount += 1;
       logger('info', 'snapshot-made', { index: descriptor.position.index, bytes: descriptor.bytes, parts: descriptor.parts });
     } finally {
       copy.dispose();
@@ -209,13 +209,13 @@ export async function installSnapshot(
   store: ExternalLog,
   storage: StateStorage,
   compression: Compression,
-  old: OpenedState,
+  oldState: OpenedState,
   logFrom: number,
 ): Promise<OpenedState> {
-  const base = baseOf(await store.snapshots(), logFrom);
+  const base = baseSnapshot(await store.snapshots(), logFrom);
   if (base === null) throw new Error(`the log begins at ${logFrom}, and no snapshot leads there`);
   const staged = await storage.stage(DEFAULT_GROUP, base.position, partsOf(store, compression, base));
-  return storage.install(DEFAULT_GROUP, staged, old);
+  return storage.install(DEFAULT_GROUP, staged, oldState);
 }
 
 async function* partsOf(store: ExternalLog, compression: Compression, { id, parts }: SnapshotDescriptor): AsyncIterable<Uint8Array> {
@@ -228,14 +228,14 @@ async function* partsOf(store: ExternalLog, compression: Compression, { id, part
 
 /** Regroups the bytes into parts of about the same size. */
 async function* inParts(chunks: AsyncIterable<Uint8Array>, partBytes: number): AsyncIterable<Uint8Array> {
-  let waiting: Uint8Array[] = [];
+  let pendingChunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of chunks) {
-    waiting.push(chunk.slice());
+    pendingChunks.push(chunk.slice());
     bytes += chunk.byteLength;
     if (bytes < partBytes) continue;
-    yield Buffer.concat(waiting);
-    [waiting, bytes] = [[], 0];
+    yield Buffer.concat(pendingChunks);
+    [pendingChunks, bytes] = [[], 0];
   }
-  if (bytes > 0) yield Buffer.concat(waiting);
+  if (bytes > 0) yield Buffer.concat(pendingChunks);
 }

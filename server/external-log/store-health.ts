@@ -14,8 +14,8 @@ const APPEND_MS = 2_000;
 /** Time after which a failed append is forgotten. The writer retries much sooner. */
 const FORGET_MS = 10_000;
 /** Time between two log lines about the same kind of failure, if its detail changes. */
-const LOG_MS = 5_000;
-const SILENT: StoreFailure = { code: 'store-unreachable', detail: 'no response' };
+const LOG_INTERVAL_MS = 5_000;
+const NO_RESPONSE: StoreFailure = { code: 'store-unreachable', detail: 'no response' };
 
 interface FailingAppends {
   /** Index that the log has not reached. */
@@ -32,14 +32,14 @@ export class StoreHealth {
   #headFailure: StoreFailure | null = null;
   #refusal: string | null = null;
   #appends: FailingAppends | null = null;
-  #logged: (StoreFailure & { readonly atMs: number }) | null = null;
+  #lastLogged: (StoreFailure & { readonly atMs: number }) | null = null;
 
   constructor(monotonicMs: () => MonotonicMs, logger: Logger) {
     this.#monotonicMs = monotonicMs;
     this.#logger = logger;
   }
 
-  async head(call: Promise<LogHead>): Promise<LogHead> {
+  async observeHead(call: Promise<LogHead>): Promise<LogHead> {
     try {
       const head = await call;
       this.#headFailure = null;
@@ -56,8 +56,8 @@ export class StoreHealth {
     }
   }
 
-  async append(index: number, call: Promise<AppendResult>): Promise<AppendResult> {
-    const { fromMs = this.#monotonicMs() + APPEND_MS, detail = 'an append is not confirmed' } = this.#failing() ?? {};
+  async observeAppend(index: number, call: Promise<AppendResult>): Promise<AppendResult> {
+    const { fromMs = this.#monotonicMs() + APPEND_MS, detail = 'an append is not confirmed' } = this.#failingAppends() ?? {};
     this.#appends = { index, fromMs, detail, untilMs: Number.POSITIVE_INFINITY };
     const result = await call;
     const now = this.#monotonicMs();
@@ -69,24 +69,24 @@ export class StoreHealth {
     return result;
   }
 
-  #failing(): FailingAppends | null {
+  #failingAppends(): FailingAppends | null {
     return this.#appends !== null && this.#monotonicMs() < this.#appends.untilMs ? this.#appends : null;
   }
 
   /** Why this node cannot write to the store; null if nothing suggests that. */
   failure(isInContact: boolean): StoreFailure | null {
-    if (!isInContact) return this.#headFailure ?? SILENT;
-    const failing = this.#failing();
+    if (!isInContact) return this.#headFailure ?? NO_RESPONSE;
+    const failing = this.#failingAppends();
     const detail = this.#refusal ?? (failing !== null && this.#monotonicMs() >= failing.fromMs ? failing.detail : null);
     return detail === null ? null : { code: 'store-refuses-writes', detail };
   }
 
   /** Logs changes. A response that is only late is not logged until it times out. */
   tick(isInContact: boolean): void {
-    const [failure, logged, atMs] = [this.failure(isInContact), this.#logged, this.#monotonicMs()];
-    if (failure === SILENT || failure?.detail === logged?.detail) return;
-    if (logged !== null && failure?.code === logged.code && atMs - logged.atMs < LOG_MS) return;
-    this.#logged = failure === null ? null : { ...failure, atMs };
+    const [failure, logged, atMs] = [this.failure(isInContact), this.#lastLogged, this.#monotonicMs()];
+    if (failure === NO_RESPONSE || failure?.detail === logged?.detail) return;
+    if (logged !== null && failure?.code === logged.code && atMs - logged.atMs < LOG_INTERVAL_MS) return;
+    this.#lastLogged = failure === null ? null : { ...failure, atMs };
     if (failure === null) this.#logger('info', 'store-recovered');
     else this.#logger('error', failure.code, { detail: failure.detail });
   }

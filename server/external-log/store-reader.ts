@@ -19,7 +19,7 @@ const POLL_MS = 500;
 const POLL_ALONE_MS = 100;
 /** Pause before a record that got no response is written again. */
 const RETRY_MS = 100;
-const RECORDS_READ = 64;
+const RECORDS_PER_READ = 64;
 /** Size of the records in memory above which no more are read until some were applied. */
 const READ_BYTES_MAX = RETAINED_BYTES + 16 * 1024 * 1024;
 
@@ -65,7 +65,7 @@ interface PendingHead {
 export class StoreReader {
   readonly #options: StoreReaderOptions;
   /** Last entry that the store has confirmed as durable. Only confirmed entries are applied. */
-  #confirmed: number;
+  #confirmedIndex: number;
   #pendingHeads: readonly PendingHead[] = [];
   #headIndex = 0;
   #writer = '';
@@ -74,31 +74,31 @@ export class StoreReader {
   #provenEpoch: number | null = null;
   #isProving = false;
   /** Whether the store has contradicted the state once. Only the second time counts. */
-  #isDoubted = false;
-  #polling = false;
+  #wasContradicted = false;
+  #isPolling = false;
   /** Whether another poll is needed after the running one, for a caller who came later. */
   #pollAgain = false;
   /** Whether the last response was unusable, so that the next poll waits for a tick. */
   #isBackingOff = false;
-  #reading = false;
-  #refilling = false;
+  #isReading = false;
+  #isRefilling = false;
   #polledMs = Number.NEGATIVE_INFINITY;
   /** Time at which the store last gave a response that agrees with the state. */
   #contactAtMs: number | null = null;
-  #refilled = 0;
+  #refilledCount = 0;
 
   constructor(options: StoreReaderOptions) {
     this.#options = options;
-    this.#confirmed = options.machine.applied().index;
+    this.#confirmedIndex = options.machine.applied().index;
   }
 
   get confirmed(): number {
-    return this.#confirmed;
+    return this.#confirmedIndex;
   }
 
   /** Last index that this replica knows to exist. */
   get lastKnownIndex(): number {
-    return Math.max(this.#confirmed, this.#headIndex);
+    return Math.max(this.#confirmedIndex, this.#headIndex);
   }
 
   /** Name of the node that wrote the last entry read; empty if nobody has written yet. */
@@ -116,7 +116,7 @@ export class StoreReader {
 
   /** Number of records that were written again. */
   get refilled(): number {
-    return this.#refilled;
+    return this.#refilledCount;
   }
 
   /** @param isNotified whether another node reports when the log grows */
@@ -127,7 +127,7 @@ export class StoreReader {
 
   /** Continues with waiting work: read index requests, and records that were not read because too many waited to be applied. */
   turn(): void {
-    if (this.#options.reads.waiting > 0 && !this.#polling && !this.#isBackingOff) this.poll();
+    if (this.#options.reads.waiting > 0 && !this.#isPolling && !this.#isBackingOff) this.poll();
     if (this.#isBehind()) void this.#read();
   }
 
@@ -135,18 +135,18 @@ export class StoreReader {
 
   /** Asks the store where the log ends, for all waiting read index requests. */
   poll(): void {
-    if (this.#polling) this.#pollAgain = true;
+    if (this.#isPolling) this.#pollAgain = true;
     else if (this.#options.isServing()) void this.#fetchHead();
   }
 
   async #fetchHead(): Promise<void> {
     const { runtime, guard, isServing, reads, log, wake } = this.#options;
-    this.#polling = true;
+    this.#isPolling = true;
     this.#polledMs = runtime.monotonicMs();
     const request = reads.startRound(this.#polledMs);
     const positionAtRequest = log.position;
     const head = await this.#headOrNull();
-    this.#polling = false;
+    this.#isPolling = false;
     if (!isServing()) return;
     if (head === null) {
       this.#pollAgain = false;
@@ -176,14 +176,14 @@ export class StoreReader {
   /** Puts a request without a usable response back into the queue. */
   #requeue(request: number | null): void {
     this.#isBackingOff = true;
-    if (request !== null) this.#options.reads.lost(request);
+    if (request !== null) this.#options.reads.retryRound(request);
   }
 
   #handleHead(head: LogHead, positionAtRequest: LogPosition, request: number | null): void {
     const { log, atHead } = this.#options;
     const verdict = checkHead(log, positionAtRequest, head);
     if (verdict === 'holds') {
-      this.#agreed(head);
+      this.#markAgreed(head);
       this.#resolveReads(request, head);
       if (!isSamePosition(head, log.position)) return;
       this.#writer = head.writer;
@@ -203,9 +203,9 @@ export class StoreReader {
   }
 
   /** Store and replica agree on the history up to `head`. */
-  #agreed(head: LogPosition): void {
+  #markAgreed(head: LogPosition): void {
     this.#headIndex = head.index;
-    this.#isDoubted = false;
+    this.#wasContradicted = false;
     this.confirm(head.index);
     if (this.#regression === null) return;
     this.#regression = null;
@@ -215,7 +215,7 @@ export class StoreReader {
   /** Entries up to `index` are as durable as the store makes anything. */
   confirm(index: number): void {
     this.#contactAtMs = this.#options.runtime.monotonicMs();
-    this.#confirmed = Math.max(this.#confirmed, index);
+    this.#confirmedIndex = Math.max(this.#confirmedIndex, index);
   }
 
   // ------------------------------------------------------------------------------------------------------- reading
@@ -226,13 +226,13 @@ export class StoreReader {
 
   async #read(): Promise<void> {
     const { store, guard, log, isServing, wake } = this.#options;
-    if (this.#reading) return;
-    this.#reading = true;
+    if (this.#isReading) return;
+    this.#isReading = true;
     while (isServing() && this.#isBehind() && log.bytes < READ_BYTES_MAX) {
       const from = log.position.index + 1;
-      const records = await responseOrNull(() => store.read(from, RECORDS_READ));
+      const records = await responseOrNull(() => store.read(from, RECORDS_PER_READ));
       if (!isServing()) break;
-      guard(() => this.#received(records ?? []));
+      guard(() => this.#handleRecords(records ?? []));
       // No record came although the store had named a later end, so the end is asked for again.
       if (records === null || log.position.index < from) {
         this.#dropPendingHeads();
@@ -240,13 +240,13 @@ export class StoreReader {
       }
       wake();
     }
-    this.#reading = false;
+    this.#isReading = false;
   }
 
-  #received(records: readonly LogRecord[]): void {
+  #handleRecords(records: readonly LogRecord[]): void {
     for (const record of records) {
       const verdict = checkRecord(this.#options.log, record, decodeRecord(record).previousTerm);
-      if (verdict === 'take') this.take(record);
+      if (verdict === 'take') this.acceptRecord(record);
       if (verdict === 'gap') {
         this.#dropPendingHeads();
         return this.#options.trimmed(record.first);
@@ -258,7 +258,7 @@ export class StoreReader {
   }
 
   /** Takes in the next record, whoever wrote it. */
-  take(record: LogRecord): void {
+  acceptRecord(record: LogRecord): void {
     const { log, taken } = this.#options;
     // A small body is a view of a pooled buffer, all of which it would keep in memory.
     const copy = { ...record, body: Buffer.from(new Uint8Array(record.body).buffer) };
@@ -281,7 +281,7 @@ export class StoreReader {
         this.#requeue(request);
         continue;
       }
-      this.#agreed(head);
+      this.#markAgreed(head);
       this.#resolveReads(request, head);
     }
   }
@@ -291,14 +291,14 @@ export class StoreReader {
    * only once no reachable node has read more. A node that has read more writes the missing entries again first.
    */
   #resolveReads(request: number | null, head: LogHead): void {
-    if (head.epoch !== this.#provenEpoch) void this.#prove();
+    if (head.epoch !== this.#provenEpoch) void this.#proveEpoch();
     if (request === null) return;
-    if (head.epoch === this.#provenEpoch) this.#options.reads.confirmed(request, head.index, head.term);
+    if (head.epoch === this.#provenEpoch) this.#options.reads.confirmRound(request, head.index, head.term);
     else this.#requeue(request);
   }
 
   /** Checks that no reachable node has read more than the store holds. The nodes are asked first, because the log may grow meanwhile. */
-  async #prove(): Promise<void> {
+  async #proveEpoch(): Promise<void> {
     const { furthestPeer, isServing, runtime } = this.#options;
     if (this.#isProving) return;
     this.#isProving = true;
@@ -322,22 +322,22 @@ export class StoreReader {
   /** Restores the records that the store has lost, unchanged. Nobody has written since, so nothing is lost. */
   async #refill(head: LogPosition): Promise<void> {
     const { store, logger, runtime, log, isServing } = this.#options;
-    if (this.#refilling) return;
-    this.#refilling = true;
-    let at = head;
+    if (this.#isRefilling) return;
+    this.#isRefilling = true;
+    let storeEnd = head;
     let isAppended = true;
-    for (let record = log.recordAfter(at.index); record !== null; record = log.recordAfter(at.index)) {
-      const result = await store.append(at, record);
+    for (let record = log.recordAfter(storeEnd.index); record !== null; record = log.recordAfter(storeEnd.index)) {
+      const result = await store.append(storeEnd, record);
       isAppended = result.kind === 'appended';
       if (!isServing() || !isAppended) break;
-      this.#refilled += 1;
+      this.#refilledCount += 1;
       logger('warn', 'record-refilled', { first: record.first, last: record.last, term: record.term });
-      at = { term: record.term, index: record.last };
+      storeEnd = { term: record.term, index: record.last };
     }
-    this.#refilling = false;
+    this.#isRefilling = false;
     if (!isServing()) return;
     if (!isAppended) runtime.after(RETRY_MS, () => this.poll());
-    else if (at.index < log.position.index) this.#stopWriting(at);
+    else if (storeEnd.index < log.position.index) this.#stopWriting(storeEnd);
     else this.poll();
   }
 
@@ -362,12 +362,12 @@ export class StoreReader {
     this.#dropPendingHeads();
     if (log.position.index > applied.index) {
       log.truncateAfter(applied);
-      this.#confirmed = applied.index;
-    } else if (this.#isDoubted) {
+      this.#confirmedIndex = applied.index;
+    } else if (this.#wasContradicted) {
       diverged(detail);
       return;
     } else {
-      this.#isDoubted = true;
+      this.#wasContradicted = true;
     }
     this.poll();
   }

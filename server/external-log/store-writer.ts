@@ -1,7 +1,7 @@
 /** Writes proposals to the log: packs them into records, sends these, and finds out whether they were appended. */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ProposeOutcome } from '../engine/types.ts';
-import { admitted } from '../node/admission.ts';
+import { admitProposals } from '../node/admission.ts';
 import type { Proposal, ProposalQueue } from '../node/proposal-queue.ts';
 import type { Logger, Runtime } from '../node/runtime.ts';
 import type { Stamper } from '../node/stamper.ts';
@@ -10,14 +10,14 @@ import { encodeRecord, RECORD_OVERHEAD_BYTES } from './record.ts';
 import type { StoreReader } from './store-reader.ts';
 import type { FetchedLog } from './fetched-log.ts';
 import type { AppendResult, LogRecord, ExternalLog } from './types.ts';
-import { afterEvent, isSameRecord, type WriterEvent, type WriterState } from './writer.ts';
+import { nextWriterState, isSameRecord, type WriterEvent, type WriterState } from './writer.ts';
 
 /** Pause before a call that got no response is repeated. */
 const RETRY_MS = 100;
 /** Time between two log lines about failed appends. */
 const LOG_INTERVAL_MS = 10_000;
 /** Pause after the store has refused a record, because the cause takes time to remove. */
-const REFUSED_MS = 1_000;
+const REFUSAL_PAUSE_MS = 1_000;
 /** Most commands in one record, and their total size. A larger command gets its own record. */
 export const COMMANDS_MAX = 1024;
 export const COMMAND_BYTES = 512 * 1024;
@@ -50,13 +50,13 @@ export interface StoreWriterOptions {
 
 export class StoreWriter {
   readonly #options: StoreWriterOptions;
-  #writing: WriterState = { term: null, inFlight: null };
+  #state: WriterState = { term: null, inFlight: null };
   /** Proposals in the record that is being sent, in the order of its entries; null for each whose caller has been answered. */
   #batch: readonly (Proposal | null)[] = [];
   /** Last record that was sent without a response. It may be in the log even if a retry is refused. */
-  #inDoubt: LogRecord | null = null;
+  #recordInDoubt: LogRecord | null = null;
   #wantsMarker = false;
-  #takingOver = false;
+  #isTakingOver = false;
   #notBeforeMs = 0;
   #loggedMs = Number.NEGATIVE_INFINITY;
   readonly counters = { appends: 0, moved: 0, takeOvers: 0 };
@@ -67,7 +67,7 @@ export class StoreWriter {
 
   /** Whether this node is the writer. */
   get writes(): boolean {
-    return this.#writing.term !== null;
+    return this.#state.term !== null;
   }
 
   /** Number of proposals in the record that is being sent whose callers still wait. */
@@ -76,10 +76,10 @@ export class StoreWriter {
   }
 
   /** Adds an empty entry to the next record. @returns its index if nobody else writes first */
-  mark(): number {
+  addMarker(): number {
     this.#wantsMarker = true;
     this.#options.wake();
-    return (this.#writing.inFlight?.record.last ?? this.#options.log.position.index) + 1;
+    return (this.#state.inFlight?.record.last ?? this.#options.log.position.index) + 1;
   }
 
   /** Responds to callers whose deadline has passed. Their proposals may still be appended. */
@@ -100,13 +100,13 @@ export class StoreWriter {
   // ------------------------------------------------------------------------------------------------------- what has happened
 
   /** Handles a record that was read, which settles the one that is being sent. @returns whether they are the same */
-  taken(record: LogRecord): boolean {
-    const { inFlight } = this.#writing;
+  onRecordRead(record: LogRecord): boolean {
+    const { inFlight } = this.#state;
     this.#step({ type: 'taken', record });
     return inFlight !== null && isSameRecord(inFlight.record, record);
   }
 
-  atHead(position: LogPosition): void {
+  onAtHead(position: LogPosition): void {
     this.#step({ type: 'at-head', position });
   }
 
@@ -116,22 +116,22 @@ export class StoreWriter {
 
   /** Handles an event. If the record that was being sent can no longer be appended, its proposals are queued again. */
   #step(event: WriterEvent): void {
-    const { inFlight: before, term } = this.#writing;
-    this.#writing = afterEvent(this.#writing, event);
-    if (before !== null && this.#writing.inFlight === null) {
+    const { inFlight: before, term } = this.#state;
+    this.#state = nextWriterState(this.#state, event);
+    if (before !== null && this.#state.inFlight === null) {
       const batch = this.#batch;
       this.#batch = [];
-      if (event.type === 'taken' && isSameRecord(before.record, event.record)) this.#settled(before.record, batch);
-      else this.#options.proposals.putBack(batch.filter((proposal) => proposal !== null).map(onceSent));
+      if (event.type === 'taken' && isSameRecord(before.record, event.record)) this.#markAppended(before.record, batch);
+      else this.#options.proposals.putBack(batch.filter((proposal) => proposal !== null).map(asPossiblyAppended));
     }
-    if ((term === null) !== (this.#writing.term === null)) this.#options.roleChanged();
+    if ((term === null) !== (this.#state.term === null)) this.#options.roleChanged();
   }
 
   /** The record that was being sent is in the log. Its proposals now wait to be applied. */
-  #settled({ term, last }: LogRecord, batch: readonly (Proposal | null)[]): void {
+  #markAppended({ term, last }: LogRecord, batch: readonly (Proposal | null)[]): void {
     const first = last - batch.length + 1;
     for (const [offset, proposal] of batch.entries())
-      if (proposal !== null) this.#options.proposals.accepted(term, first + offset, [proposal]);
+      if (proposal !== null) this.#options.proposals.markAccepted(term, first + offset, [proposal]);
   }
 
   // ------------------------------------------------------------------------------------------------------- writing
@@ -139,10 +139,10 @@ export class StoreWriter {
   /** Sends the current record again if necessary, or packs waiting proposals into the next one. */
   write(): void {
     const { self, log, proposals, reader, runtime, wake } = this.#options;
-    const { term, inFlight } = this.#writing;
+    const { term, inFlight } = this.#state;
     if (inFlight?.phase === 'ready' && runtime.monotonicMs() >= this.#notBeforeMs) void this.#send();
     if (term === null || inFlight !== null || reader().regression !== null) return;
-    const commands = this.#commands();
+    const commands = this.#takeCommands();
     if (commands.length === 0 && !this.#wantsMarker) {
       // All proposals taken were refused, so the next ones have their turn.
       if (proposals.queued > 0) wake();
@@ -158,10 +158,10 @@ export class StoreWriter {
   }
 
   /** Takes waiting proposals, as many as fit in one record, and stamps them. */
-  #commands(): readonly { readonly proposal: Proposal; readonly data: Uint8Array }[] {
+  #takeCommands(): readonly { readonly proposal: Proposal; readonly data: Uint8Array }[] {
     const { proposals, machine, storageFull, runtime, stamper, store } = this.#options;
     const wallMs = runtime.wallMs();
-    return admitted(proposals.take(COMMANDS_MAX, Math.min(COMMAND_BYTES, store.recordBytesMax / 2)), machine, storageFull())
+    return admitProposals(proposals.take(COMMANDS_MAX, Math.min(COMMAND_BYTES, store.recordBytesMax / 2)), machine, storageFull())
       .map((proposal) => ({ proposal, data: stamper.stamp(proposal.bytes, wallMs) }))
       .filter(({ proposal, data }) => {
         if (data.byteLength + RECORD_OVERHEAD_BYTES <= store.recordBytesMax) return true;
@@ -172,7 +172,7 @@ export class StoreWriter {
 
   async #send(): Promise<void> {
     const { store, guard, isServing } = this.#options;
-    const { inFlight } = this.#writing;
+    const { inFlight } = this.#state;
     if (inFlight === null) return;
     this.#step({ type: 'sent' });
     this.counters.appends += 1;
@@ -182,12 +182,12 @@ export class StoreWriter {
 
   #onResult(record: LogRecord, result: AppendResult): void {
     const { runtime, logger, appended, log, reader, wake } = this.#options;
-    const isInFlight = this.#writing.inFlight?.record === record;
+    const isInFlight = this.#state.inFlight?.record === record;
     if (result.kind === 'refused' && isInFlight) this.#refuse(record, result);
     this.#step({ type: 'answered', record, result });
     switch (result.kind) {
       case 'appended':
-        if (isInFlight) reader().take(record);
+        if (isInFlight) reader().acceptRecord(record);
         if (log.termAt(record.last) === record.term) reader().confirm(record.last);
         appended({ term: record.term, index: record.last });
         break;
@@ -196,7 +196,7 @@ export class StoreWriter {
         reader().poll();
         break;
       case 'unknown':
-        if (isInFlight) this.#inDoubt = record;
+        if (isInFlight) this.#recordInDoubt = record;
         if (runtime.monotonicMs() - this.#loggedMs >= LOG_INTERVAL_MS) {
           this.#loggedMs = runtime.monotonicMs();
           logger('warn', 'append-unanswered', { first: record.first, term: record.term, detail: result.detail });
@@ -215,10 +215,10 @@ export class StoreWriter {
 
   /** Settles the proposals of a record that the store refuses. */
   #refuse(record: LogRecord, { code }: Extract<AppendResult, { kind: 'refused' }>): void {
-    if (record === this.#inDoubt) this.endAll({ kind: 'unknown', reason: 'leadership-lost' });
+    if (record === this.#recordInDoubt) this.endAll({ kind: 'unknown', reason: 'leadership-lost' });
     else if (code === 'too-large') this.endAll({ kind: 'refused', code });
     else this.endAll({ kind: 'refused', code: code === 'full' ? 'storage-full' : 'not-ready', byStore: true });
-    this.#notBeforeMs = this.#options.runtime.monotonicMs() + REFUSED_MS;
+    this.#notBeforeMs = this.#options.runtime.monotonicMs() + REFUSAL_PAUSE_MS;
   }
 
   // ------------------------------------------------------------------------------------------------------- taking over
@@ -229,11 +229,11 @@ export class StoreWriter {
    */
   async takeOver(isStillNeeded: () => boolean): Promise<void> {
     const { runtime, reader, guard, log, machine, isServing, furthestPeer, wake } = this.#options;
-    if (this.#takingOver || reader().regression !== null || runtime.monotonicMs() < this.#notBeforeMs) return;
-    this.#takingOver = true;
+    if (this.#isTakingOver || reader().regression !== null || runtime.monotonicMs() < this.#notBeforeMs) return;
+    this.#isTakingOver = true;
     const head = await reader().headIfCaughtUp();
     const furthest = head === null ? null : await furthestPeer();
-    this.#takingOver = false;
+    this.#isTakingOver = false;
     if (!isServing()) return;
     const isCaughtUp = head !== null && log.position.index === head.index && machine.applied().index === head.index;
     if (!isCaughtUp || (furthest !== null && furthest.index > head.index)) {
@@ -261,7 +261,7 @@ export class StoreWriter {
  * Wraps a proposal whose record was sent but can no longer be appended. If the store loses entries, a late copy of the record may still
  * arrive, so the proposal never ends as "certainly not proposed".
  */
-function onceSent(proposal: Proposal): Proposal {
+function asPossiblyAppended(proposal: Proposal): Proposal {
   return {
     ...proposal,
     settle: (outcome) => proposal.settle(outcome.kind === 'no-leader' ? { kind: 'unknown', reason: 'leadership-lost' } : outcome),

@@ -59,7 +59,7 @@ export interface NodeDescriptor {
 }
 
 /** Descriptor of a node with its age, by the store's clock. */
-export interface NodeSeen extends NodeDescriptor {
+export interface NodeWithAge extends NodeDescriptor {
   readonly ageMs: number;
 }
 
@@ -75,7 +75,7 @@ export interface SnapshotDescriptor {
 }
 
 /** Descriptor of a snapshot with its age, by the store's clock. */
-export interface SnapshotSeen extends SnapshotDescriptor {
+export interface SnapshotWithAge extends SnapshotDescriptor {
   readonly ageMs: number;
 }
 
@@ -102,13 +102,13 @@ export interface ExternalLog {
    */
   putSnapshot(descriptor: SnapshotDescriptor): Promise<boolean>;
   /** Lists the valid snapshots, oldest state first. */
-  snapshots(): Promise<readonly SnapshotSeen[]>;
+  snapshots(): Promise<readonly SnapshotWithAge[]>;
   dropSnapshot(id: string): Promise<void>;
   /** Facts about the store for the status. */
   facts(): Promise<LogStore>;
   /** Writes or renews the descriptor of a node. */
   announce(descriptor: NodeDescriptor): Promise<void>;
-  nodes(): Promise<readonly NodeSeen[]>;
+  nodes(): Promise<readonly NodeWithAge[]>;
   /** Removes the descriptor of a node that has left. */
   forget(name: string): Promise<void>;
   readonly recordBytesMax: number;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { encodeRecord } from './record.ts';
-import { afterEvent, type WriterEvent, type WriterState } from './writer.ts';
+import { nextWriterState, type WriterEvent, type WriterState } from './writer.ts';
 
 const after = { term: 3, index: 9 };
 const record = encodeRecord(after, 8, 'n1', [Buffer.from('one')]);
@@ -8,7 +8,7 @@ const others = encodeRecord(after, 9, 'n2', [Buffer.from('other')]);
 
 function run(...events: readonly WriterEvent[]): WriterState {
   const begun: readonly WriterEvent[] = [{ type: 'began', term: 8 }, { type: 'formed', after, record }, { type: 'sent' }];
-  return [...begun, ...events].reduce(afterEvent, { term: null, inFlight: null });
+  return [...begun, ...events].reduce(nextWriterState, { term: null, inFlight: null });
 }
 
 const answered = (result: Extract<WriterEvent, { type: 'answered' }>['result']): WriterEvent => ({ type: 'answered', record, result });
@@ -21,14 +21,14 @@ describe('a record in flight', () => {
   test('waits for a poll when the store ends elsewhere, and is sent again if its position is still free', () => {
     const moved = run(answered({ kind: 'moved' }));
     expect(moved.inFlight?.phase).toBe('moved');
-    expect(afterEvent(moved, { type: 'at-head', position: { term: 3, index: 8 } }).inFlight?.phase).toBe('moved');
-    expect(afterEvent(moved, { type: 'at-head', position: after }).inFlight?.phase).toBe('ready');
+    expect(nextWriterState(moved, { type: 'at-head', position: { term: 3, index: 8 } }).inFlight?.phase).toBe('moved');
+    expect(nextWriterState(moved, { type: 'at-head', position: after }).inFlight?.phase).toBe('ready');
   });
 
   test('is settled by being read, and the response that comes later changes nothing', () => {
     const read = run({ type: 'taken', record: { ...record, body: record.body.slice() } });
     expect(read).toEqual({ term: 8, inFlight: null });
-    expect(afterEvent(read, answered({ kind: 'moved' }))).toEqual(read);
+    expect(nextWriterState(read, answered({ kind: 'moved' }))).toEqual(read);
   });
 
   test('is abandoned with its term when another record has its position or the store refuses it', () => {
@@ -39,6 +39,6 @@ describe('a record in flight', () => {
 
 test('a writer with nothing in flight loses its term to whoever writes next', () => {
   const idle: WriterState = { term: 8, inFlight: null };
-  expect(afterEvent(idle, { type: 'taken', record })).toEqual(idle);
-  expect(afterEvent(idle, { type: 'taken', record: others }).term).toBeNull();
+  expect(nextWriterState(idle, { type: 'taken', record })).toEqual(idle);
+  expect(nextWriterState(idle, { type: 'taken', record: others }).term).toBeNull();
 });

@@ -8,7 +8,7 @@
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { AppendResult, LogRecord } from './types.ts';
 
-export interface InFlight {
+export interface InFlightRecord {
   /** Position at which the log is expected to end. */
   readonly after: LogPosition;
   readonly record: LogRecord;
@@ -23,7 +23,7 @@ export interface WriterState {
   /** Term in which this node writes; null if it does not. */
   readonly term: number | null;
   /** Record that is being sent; null if none is. There is only one at a time, and proposals that arrive meanwhile share the next one. */
-  readonly inFlight: InFlight | null;
+  readonly inFlight: InFlightRecord | null;
 }
 
 export type WriterEvent =
@@ -49,30 +49,30 @@ export function isSameRecord(a: LogRecord, b: LogRecord): boolean {
   return a.first === b.first && a.term === b.term;
 }
 
-export function afterEvent(writing: WriterState, event: WriterEvent): WriterState {
-  const { term, inFlight } = writing;
+export function nextWriterState(state: WriterState, event: WriterEvent): WriterState {
+  const { term, inFlight } = state;
   switch (event.type) {
     case 'began':
       return { term: event.term, inFlight: null };
     case 'formed':
       return { term, inFlight: { after: event.after, record: event.record, phase: 'ready' } };
     case 'sent':
-      return inFlight === null ? writing : { term, inFlight: { ...inFlight, phase: 'sent' } };
+      return inFlight === null ? state : { term, inFlight: { ...inFlight, phase: 'sent' } };
     case 'answered':
       // A record that was read may have settled this one before the response came.
-      return inFlight?.record === event.record ? afterResult(writing, inFlight, event.result) : writing;
+      return inFlight?.record === event.record ? stateAfterResult(state, inFlight, event.result) : state;
     case 'taken':
-      if (inFlight === null) return event.record.term === term ? writing : IDLE;
+      if (inFlight === null) return event.record.term === term ? state : IDLE;
       return isSameRecord(inFlight.record, event.record) ? { term, inFlight: null } : IDLE;
     case 'at-head':
-      if (inFlight?.phase !== 'moved' || !isSamePosition(inFlight.after, event.position)) return writing;
+      if (inFlight?.phase !== 'moved' || !isSamePosition(inFlight.after, event.position)) return state;
       return { term, inFlight: { ...inFlight, phase: 'ready' } };
     case 'ended':
       return IDLE;
   }
 }
 
-function afterResult({ term }: WriterState, inFlight: InFlight, result: AppendResult): WriterState {
+function stateAfterResult({ term }: WriterState, inFlight: InFlightRecord, result: AppendResult): WriterState {
   switch (result.kind) {
     case 'appended':
       // The record stays here until the `taken` event.

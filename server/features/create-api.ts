@@ -241,10 +241,10 @@ function streamLimit(streamsMax: number): ApiRuntime['takeStream'] {
     if (streams >= streamsMax)
       throw new ServiceError('too-many-streams', `${streams} event streams are already open on this node`, { retryAfterMs: 5_000 });
     streams += 1;
-    let taken = true;
+    let isOpen = true;
     return () => {
-      if (taken) streams -= 1;
-      taken = false;
+      if (isOpen) streams -= 1;
+      isOpen = false;
     };
   };
 }

@@ -14,11 +14,11 @@ export interface JobLog {
   warn(fields: object, event: string): void;
 }
 
-/** @param stopping aborts when the node stops; call the returned `stop` as well */
-export function startJobs(services: RolloutServices, log: JobLog, stopping: AbortSignal, consoleUrl: string): { stop(): void } {
+/** @param stopSignal aborts when the node stops; call the returned `stop` as well */
+export function startJobs(services: RolloutServices, log: JobLog, stopSignal: AbortSignal, consoleUrl: string): { stop(): void } {
   const { engine } = services;
   const steps = new Map<string, MoveProgress['step']>();
-  const groupClient = services.groupClient(stopping);
+  const groupClient = services.groupClient(stopSignal);
   const shards = new ShardJob({
     groupClient,
     onProgress: (progress) => {
@@ -35,15 +35,15 @@ export function startJobs(services: RolloutServices, log: JobLog, stopping: Abor
     (event: string) =>
     (error: unknown): void =>
       log.warn({ error: String(error) }, event);
-  const webhooks = new WebhookJob({ services, origin: consoleUrl, warn: (fields, event) => log.warn(fields, event) }, stopping);
+  const webhooks = new WebhookJob({ services, origin: consoleUrl, warn: (fields, event) => log.warn(fields, event) }, stopSignal);
   // Each job is listed under the log event of a failed round.
   const jobs: Readonly<Record<string, Job>> = {
     'webhooks-failed': webhooks,
-    'rollout-failed': new RolloutJob(services, stopping, logFailure('rollout-failed')),
+    'rollout-failed': new RolloutJob(services, stopSignal, logFailure('rollout-failed')),
     'permits-failed': services.restarts.job,
     'moves-failed': shards,
     'rewrite-failed': new EncryptionJob(engine, groupClient),
-    'auto-publish-failed': new AutoPublishJob(services, stagedPublisher(services), stopping),
+    'auto-publish-failed': new AutoPublishJob(services, stagedPublisher(services), stopSignal),
   };
   const schedulers = Object.entries(jobs).map(([event, job]) => new JobScheduler(engine, job, logFailure(event)));
   for (const scheduler of schedulers) scheduler.start();

@@ -29,8 +29,8 @@ import type { IdentityRuntime } from './identity/runtime.ts';
 /** Everything that the routes of all features need. */
 export type FeatureRuntime = RolloutRuntime & ChangeRequestRuntime & IdentityRuntime & ApiReferenceRuntime;
 
-/** @param lab whether the node is a laboratory; otherwise the routes of fault injection do not exist */
-export function routeTable(lab: boolean): readonly ApiRoute<FeatureRuntime>[] {
+/** @param isLab whether the node is a laboratory; otherwise the routes of fault injection do not exist */
+export function routeTable(isLab: boolean): readonly ApiRoute<FeatureRuntime>[] {
   return [
     ...namespaceRoutes,
     ...entryRoutes,
@@ -56,6 +56,6 @@ export function routeTable(lab: boolean): readonly ApiRoute<FeatureRuntime>[] {
     ...peopleRoutes,
     ...userRoutes,
     ...probeRoutes,
-    ...(lab ? labRoutes : []),
+    ...(isLab ? labRoutes : []),
   ];
 }

@@ -40,8 +40,14 @@ export async function checkWrite(services: Services, call: WriteCall, write: Wri
     await checkRequiredKeys(services, call, namespace, body.operations);
   if (body.type === 'delete-namespace') requireUnlinked(services, call, namespace);
   const keys = await changedKeys(services, call, namespace, body);
-  const isWhole = body.type === 'delete-namespace';
-  checkProtection(services, call, namespace, isWhole ? keys : deletedKeys(body.type === 'write' ? body.operations : []), isWhole);
+  const deletesNamespace = body.type === 'delete-namespace';
+  checkProtection(
+    services,
+    call,
+    namespace,
+    deletesNamespace ? keys : deletedKeys(body.type === 'write' ? body.operations : []),
+    deletesNamespace,
+  );
   if (body.type === 'write' && keys.length > DELETIONS_MAX)
     await checkConsumerProtection(services, call, namespace, deletedKeys(body.operations));
   const isConsumer = body.type === 'write' && services.rules.sources(namespace).length > 0;
@@ -81,12 +87,12 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   const { changes } = read.data;
   const keys = changes.map(({ key }) => key);
   const approvals = requireApprovals(services, body, read, keys);
-  const waits = await checkDependencies(services, call, body, read);
+  const awaitsDependencies = await checkDependencies(services, call, body, read);
   if (body.type === 'step-change' || body.emergency === null) requirePlan(services, namespace, keys, planOf(body, read.data));
   const isRollingOut = body.type === 'publish-change' ? body.rollout !== undefined : body.step.kind === 'rollout-stage';
   if (isRollingOut) await requireTestedResets(services, call, { namespace, changes }, read.data.rollout?.startedMs ?? Infinity);
   // A required key may be about to arrive in a source. The publication itself checks that.
-  if (!waits) await checkRequiredKeys(services, call, namespace, changes);
+  if (!awaitsDependencies) await checkRequiredKeys(services, call, namespace, changes);
   await checkStoredChanges(services, call, namespace, changes);
   const blinded = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, changes) } : body;
   checkProtection(services, call, namespace, deletedKeys(changes), false);

@@ -34,7 +34,7 @@ declare module 'fastify' {
   }
 }
 
-const MONITORING: ReadonlySet<string> = new Set(['/metrics', '/api/v1/cluster', '/api/v1/lab']);
+const MONITORING_PATHS: ReadonlySet<string> = new Set(['/metrics', '/api/v1/cluster', '/api/v1/lab']);
 
 type Hook = (request: ApiRequest, reply: ApiReply, done: () => void) => void;
 
@@ -44,12 +44,12 @@ export function authenticateRequest(api: ApiRuntime): Hook {
     try {
       if ((request.raw.url ?? '').length > URL_BYTES_MAX)
         throw new ServiceError('uri-too-long', `an address has at most ${URL_BYTES_MAX} bytes`);
-      const right = request.is404 ? rightOfUnknown(request) : (request.routeOptions.config.right ?? 'read');
+      const right = request.is404 ? rightOfUnknownPath(request) : (request.routeOptions.config.right ?? 'read');
       if (right !== 'open') {
         requireCurrentAccess(api, request);
-        const late = admit(api, request, reply, right);
-        if (late !== null) {
-          void settle(late, done, (error) => sendProblem(api, request, reply, request.caller, error));
+        const admission = admit(api, request, reply, right);
+        if (admission !== null) {
+          void awaitAdmission(admission, done, (error) => sendProblem(api, request, reply, request.caller, error));
           return;
         }
       }
@@ -63,7 +63,7 @@ export function authenticateRequest(api: ApiRuntime): Hook {
 
 /** A read replica that is too stale may not know of a revocation. It still serves what is needed to monitor it. */
 function requireCurrentAccess({ services: { engine, settings } }: ApiRuntime, { routeOptions }: ApiRequest): void {
-  if (settings.staleMsMax > 0 && !MONITORING.has(routeOptions.url ?? ''))
+  if (settings.staleMsMax > 0 && !MONITORING_PATHS.has(routeOptions.url ?? ''))
     requireFreshEnough(engine.view(CLUSTER_GROUP), settings.staleMsMax);
 }
 
@@ -75,7 +75,7 @@ function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Rig
   if (authentication.kind === 'known' && hasRight(authentication.principal.role, right))
     return acceptCaller(request, callerOf(api, request, authentication, rulesEpoch), right);
   return authenticateLate(api, request, reply, right, authentication).then(
-    (late) => void acceptCaller(request, callerOf(api, request, late, rulesEpoch), right),
+    (result) => void acceptCaller(request, callerOf(api, request, result, rulesEpoch), right),
   );
 }
 
@@ -85,9 +85,9 @@ async function authenticateLate(
   request: ApiRequest,
   reply: ApiReply,
   right: Right,
-  first: Authentication,
+  firstAttempt: Authentication,
 ): Promise<AuthResult> {
-  const authentication = first.kind === 'unverified' ? await first.verify() : first;
+  const authentication = firstAttempt.kind === 'unverified' ? await firstAttempt.verify() : firstAttempt;
   if (authentication.kind === 'known' && hasRight(authentication.principal.role, right)) return authentication;
   const [claim, consistency] = [api.authenticator.claimOf(credentialsOf(request)), wellFormedConsistency(request)];
   if (claim === null || consistency === null) return authentication;
@@ -109,9 +109,9 @@ function requireBackupRoute({ method, routeOptions }: ApiRequest): void {
   throw new ServiceError('forbidden', 'this is a backup-only key: it allows nothing but POST /api/v1/backup');
 }
 
-async function settle(late: Promise<void>, done: () => void, refuse: (error: unknown) => void): Promise<void> {
+async function awaitAdmission(admission: Promise<void>, done: () => void, refuse: (error: unknown) => void): Promise<void> {
   try {
-    await late;
+    await admission;
   } catch (error) {
     refuse(error);
     return;
@@ -129,7 +129,7 @@ function wellFormedConsistency(request: ApiRequest): ConsistencyRequest | null {
 }
 
 /** Right for paths that do not exist. Below `/api` it is `read`, so that unauthenticated callers learn nothing about the API. */
-function rightOfUnknown(request: ApiRequest): Right {
+function rightOfUnknownPath(request: ApiRequest): Right {
   return (request.raw.url ?? '').startsWith('/api') ? 'read' : 'open';
 }
 

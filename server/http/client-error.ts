@@ -5,9 +5,13 @@ import { PROBLEMS, type ProblemCode } from '../../lib/contract/problems.ts';
 import { HEADERS_BYTES_MAX } from './limits.ts';
 import { PROBLEM_TYPE, problemOf } from './problem-body.ts';
 
-const REASON: Readonly<Record<number, string>> = { 400: 'Bad Request', 408: 'Request Timeout', 431: 'Request Header Fields Too Large' };
+const REASON_PHRASES: Readonly<Record<number, string>> = {
+  400: 'Bad Request',
+  408: 'Request Timeout',
+  431: 'Request Header Fields Too Large',
+};
 
-const KNOWN: Readonly<Record<string, readonly [ProblemCode, string]>> = {
+const PROBLEM_BY_CODE: Readonly<Record<string, readonly [ProblemCode, string]>> = {
   HPE_HEADER_OVERFLOW: ['headers-too-large', `the headers of a request have at most ${HEADERS_BYTES_MAX} bytes`],
   ERR_HTTP_REQUEST_TIMEOUT: ['request-timeout', 'the request did not arrive in time'],
 };
@@ -18,12 +22,12 @@ export function handleClientError(error: Error & { readonly code?: string | unde
     socket.destroy();
     return;
   }
-  const [code, detail] = KNOWN[error.code ?? ''] ?? ['bad-request', 'the request is not valid HTTP'];
+  const [code, detail] = PROBLEM_BY_CODE[error.code ?? ''] ?? ['bad-request', 'the request is not valid HTTP'];
   const { status } = PROBLEMS[code];
   const requestId = randomUUID();
   const body = JSON.stringify(problemOf(code, detail, requestId));
   const head = [
-    `HTTP/1.1 ${status} ${REASON[status] ?? ''}`,
+    `HTTP/1.1 ${status} ${REASON_PHRASES[status] ?? ''}`,
     'Connection: close',
     `Content-Type: ${PROBLEM_TYPE}`,
     `Content-Length: ${Buffer.byteLength(body)}`,

@@ -68,10 +68,10 @@ export function createRelayHandler(app: FastifyInstance): (request: RelayRequest
 
 /** Says that a path does not exist. If a name seems to contain an unencoded slash, it also says how to write that. */
 function notFoundDetail(url: string): string {
-  const isNamed = /^\/api\/v1\/(?:namespaces|cluster\/routes)\/[^?]*\//.test(url);
+  const hasSlashInName = /^\/api\/v1\/(?:namespaces|cluster\/routes)\/[^?]*\//.test(url);
   const hint =
     'a name is one segment of the address, with %2F for its slashes; or with ~ in its place and the name in the query: /api/v1/namespaces/~/config/~?namespace=shop/prod&key=db/url';
-  return `there is no such resource${isNamed ? `: ${hint}` : ''}`;
+  return `there is no such resource${hasSlashInName ? `: ${hint}` : ''}`;
 }
 
 /** Accepts JSON only and keeps the body's bytes, because idempotency compares their hash. */
@@ -86,22 +86,22 @@ function acceptBodies(app: FastifyInstance): void {
 }
 
 function addRoutes<A extends ApiRuntime>(app: FastifyInstance, api: A, routes: readonly ApiRoute<A>[]): void {
-  const methodsOf = new Map<string, Set<string>>();
+  const methodsByPath = new Map<string, Set<string>>();
   for (const route of routes) {
-    const methods = methodsOf.get(route.path) ?? new Set<string>();
-    methodsOf.set(route.path, methods);
+    const methods = methodsByPath.get(route.path) ?? new Set<string>();
+    methodsByPath.set(route.path, methods);
     // HEAD makes no sense for a stream.
-    const served = route.method === 'GET' && route.kind !== 'stream' ? ['GET', 'HEAD'] : [route.method];
-    for (const method of served) methods.add(method);
+    const servedMethods = route.method === 'GET' && route.kind !== 'stream' ? ['GET', 'HEAD'] : [route.method];
+    for (const method of servedMethods) methods.add(method);
     app.route({
-      method: served,
+      method: servedMethods,
       url: route.path,
       config: { right: route.right },
       ...(route.bodyBytesMax === undefined ? {} : { bodyLimit: route.bodyBytesMax(api.settings) }),
       handler: handlerOf(api, route),
     });
   }
-  for (const [path, methods] of methodsOf) {
+  for (const [path, methods] of methodsByPath) {
     const allow = [...methods].toSorted().join(', ');
     app.route({
       method: ALL_METHODS.filter((method) => !methods.has(method)),

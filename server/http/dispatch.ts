@@ -5,7 +5,7 @@ import type { Call } from '../services/call.ts';
 import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../services/errors.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { RouteResponse, Body } from './response.ts';
-import { relayTo, unreachable } from './relay.ts';
+import { relayTo, nodeUnreachableError } from './relay.ts';
 import {
   type Caller,
   checkParams,
@@ -21,31 +21,31 @@ import { checkBody, parseJson } from './request-body.ts';
 import { sendResponse, sendProblem, sendRedirect } from './respond.ts';
 import { type AnyRoute, type ApiRoute, type ParameterName, type RouteContext, parametersOf } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { fallbackOf, outcomeOf } from './lagging.ts';
+import { fallbackOf, errorOrForward } from './lagging.ts';
 import { changedCaller, whileAuthorized } from '../services/reauthorize.ts';
 
 type Handler = (request: ApiRequest, reply: ApiReply) => void;
 
 /** Creates the Fastify handler of a route. */
 export function handlerOf<A extends ApiRuntime>(api: A, route: ApiRoute<A>): Handler {
-  const names = parametersOf(route.path);
+  const paramNames = parametersOf(route.path);
   return (request, reply) => {
     const caller = request.caller;
     let call: Call | null = null;
     try {
       call = callOf(request, reply, caller, route);
-      const result = runRoute(api, route, names, request, reply, call);
+      const result = runRoute(api, route, paramNames, request, reply, call);
       // Reads on the hot path return their response without a promise.
-      if (result instanceof Promise) void finish(api, route, request, reply, call, result);
+      if (result instanceof Promise) void awaitAndRespond(api, route, request, reply, call, result);
       else if (api.services.rules.knownEpoch === caller?.rulesEpoch) sendResponse(api, request, reply, call, caller, result);
-      else void finish(api, route, request, reply, call, Promise.resolve(result));
+      else void awaitAndRespond(api, route, request, reply, call, Promise.resolve(result));
     } catch (error) {
-      void fail(api, route, request, reply, call, error);
+      void handleFailure(api, route, request, reply, call, error);
     }
   };
 }
 
-async function finish<A extends ApiRuntime>(
+async function awaitAndRespond<A extends ApiRuntime>(
   api: A,
   route: ApiRoute<A>,
   request: ApiRequest,
@@ -59,7 +59,7 @@ async function finish<A extends ApiRuntime>(
     if (response === null || (response.read !== null && repeatIfAccessChanged(api, route, request, reply, call))) return;
     sendResponse(api, request, reply, call, caller, { ...response, body: withAccessCheck(api, call, response.body) });
   } catch (error) {
-    await fail(api, route, request, reply, call, error);
+    await handleFailure(api, route, request, reply, call, error);
   }
 }
 
@@ -112,23 +112,23 @@ function callOf(request: ApiRequest, reply: ApiReply, caller: Caller | null, rou
 function runRoute<A extends ApiRuntime>(
   api: A,
   route: ApiRoute<A>,
-  names: readonly ParameterName[],
+  paramNames: readonly ParameterName[],
   request: ApiRequest,
   reply: ApiReply,
   call: Call,
 ): RouteResponse | Promise<RouteResponse | null> {
   const params = request.params as Record<ParameterName, string>;
-  checkParams(names, params);
+  checkParams(paramNames, params);
   const bytes = bytesOf(request);
   const { node } = call.consistency;
   if (node !== null && node !== api.services.engine.nodeId && route.right !== 'open')
-    return relayNamed(api, route, node, { request, reply, call, body: bytes });
+    return relayToNamedNode(api, route, node, { request, reply, call, body: bytes });
   // Only the leader knows this caller.
   if (call.principal.rulesEpoch !== undefined) api.services.lag.forward(call);
   const context: RouteContext<never, never, A> = {
     api,
     call,
-    write: () => toWriteCall(call, route, params, request, bytes),
+    writeCall: () => toWriteCall(call, route, params, request, bytes),
     params,
     query: queryOf(route, request.query as RawQuery) as never,
     body: bodyOf(route, bytes) as never,
@@ -155,24 +155,24 @@ function bodyOf(route: AnyRoute, bytes: Buffer | null): unknown {
   return checkBody(route.body, parseJson(bytes));
 }
 
-type Relayed = { readonly request: ApiRequest; readonly reply: ApiReply; readonly call: Call; readonly body: Buffer | null };
+type RequestToRelay = { readonly request: ApiRequest; readonly reply: ApiReply; readonly call: Call; readonly body: Buffer | null };
 
-async function relayNamed(api: ApiRuntime, route: AnyRoute, node: string, relayed: Relayed): Promise<null> {
+async function relayToNamedNode(api: ApiRuntime, route: AnyRoute, node: string, relayed: RequestToRelay): Promise<null> {
   // A request is relayed once only: a relayed one is served here or fails.
-  if (relayed.call.relayed) throw unreachable(node);
+  if (relayed.call.relayed) throw nodeUnreachableError(node);
   if (route.kind === 'stream') {
     throw new ServiceError('invalid-parameter', 'a stream is served by the node that is asked: ask that node itself', {
       errors: [{ parameter: 'X-Confman-Node', detail: 'not for streams' }],
     });
   }
-  await relayTo(api, node, { ...relayed, route, unreachableError: unreachable(node), waited: false });
+  await relayTo(api, node, { ...relayed, route, unreachableError: nodeUnreachableError(node), waited: false });
   return null;
 }
 
 /** Lets the list of a namespace's readers show why a named one has stopped. */
 function recordRefusedReader({ readers }: ApiRuntime, { method, params, raw }: ApiRequest): void {
   const [name = '', { namespace, key }] = [header(raw, 'x-confman-client'), params as Partial<Record<ParameterName, string>>];
-  if (method === 'GET' && namespace !== undefined && key === undefined && READER_NAME.test(name)) readers.refuse(name, namespace);
+  if (method === 'GET' && namespace !== undefined && key === undefined && READER_NAME.test(name)) readers.recordRefusal(name, namespace);
 }
 
 /**
@@ -183,7 +183,7 @@ async function forward<A extends ApiRuntime>(
   api: A,
   route: ApiRoute<A>,
   { node, instead }: LeaderForward,
-  relayed: Relayed,
+  relayed: RequestToRelay,
 ): Promise<void> {
   const { request, reply, call } = relayed;
   try {
@@ -196,7 +196,7 @@ async function forward<A extends ApiRuntime>(
   }
 }
 
-async function fail<A extends ApiRuntime>(
+async function handleFailure<A extends ApiRuntime>(
   api: A,
   route: ApiRoute<A>,
   request: ApiRequest,
@@ -214,7 +214,7 @@ async function fail<A extends ApiRuntime>(
       repeatIfAccessChanged(api, route, request, reply, call)
     )
       return;
-    const error = call?.fallback === undefined ? failure : await outcomeOf(api.services, call, caller, failure);
+    const error = call?.fallback === undefined ? failure : await errorOrForward(api.services, call, caller, failure);
     if (error instanceof ClientGone || reply.raw.destroyed || reply.raw.headersSent) {
       reply.hijack();
       reply.raw.destroy();

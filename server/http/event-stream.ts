@@ -10,20 +10,20 @@ import { STREAM_STALL_MS_MAX } from './limits.ts';
 
 /** Time after which a client reconnects. */
 const RECONNECT_MS = 1_000;
-const OPENING: Frames = { bytes: Buffer.from(`retry: ${RECONNECT_MS}\n\n`), id: undefined };
+const OPENING_FRAMES: Frames = { bytes: Buffer.from(`retry: ${RECONNECT_MS}\n\n`), id: undefined };
 
 /** Waits until the response accepts more data. False if it is closed or stalls for too long. */
-async function drained(response: ServerResponse, stallMs: number): Promise<boolean> {
+async function waitForDrain(response: ServerResponse, stallMs: number): Promise<boolean> {
   if (response.destroyed) return false;
   return new Promise<boolean>((resolve) => {
     const timer = setTimeout(() => done(false), stallMs);
     const onDrain = (): void => done(true);
     const onClose = (): void => done(false);
-    function done(more: boolean): void {
+    function done(isWritable: boolean): void {
       clearTimeout(timer);
       response.off('drain', onDrain);
       response.off('close', onClose);
-      resolve(more);
+      resolve(isWritable);
     }
     response.once('drain', onDrain);
     response.once('close', onClose);
@@ -51,7 +51,7 @@ export async function pumpStream(
   for await (const chunk of chunks) {
     for (const piece of piecesOf(chunk)) {
       if (response.destroyed) return 'cut';
-      if (!response.write(piece) && !(await drained(response, stallMs))) {
+      if (!response.write(piece) && !(await waitForDrain(response, stallMs))) {
         response.destroy();
         return 'cut';
       }
@@ -62,13 +62,13 @@ export async function pumpStream(
 }
 
 /** Frames as chunks of HTTP/1.1. */
-const chunks = new WeakMap<Frames, Buffer>();
+const chunkCache = new WeakMap<Frames, Buffer>();
 
 function chunkOf(frames: Frames): Buffer {
-  let chunk = chunks.get(frames);
+  let chunk = chunkCache.get(frames);
   if (chunk === undefined) {
     chunk = Buffer.concat([Buffer.from(`${frames.bytes.length.toString(16)}\r\n`), frames.bytes, Buffer.from('\r\n')]);
-    chunks.set(frames, chunk);
+    chunkCache.set(frames, chunk);
   }
   return chunk;
 }
@@ -108,11 +108,11 @@ class ResponseSink implements EventSink {
     return true;
   }
 
-  async #flush(before: Promise<void> | null, { bytes }: Frames): Promise<void> {
-    if (before !== null) await before;
+  async #flush(previousFlush: Promise<void> | null, { bytes }: Frames): Promise<void> {
+    if (previousFlush !== null) await previousFlush;
     for (const piece of piecesOf(bytes)) {
       if (this.isClosed) return;
-      if (this.#response.write(piece) || (await drained(this.#response, this.#stallMs))) continue;
+      if (this.#response.write(piece) || (await waitForDrain(this.#response, this.#stallMs))) continue;
       this.#response.destroy();
       this.close();
     }
@@ -134,17 +134,17 @@ class ResponseSink implements EventSink {
   }
 }
 
-/** Runs an event stream and ends the response. It ends early if the client disconnects or stalls, or when `stopping` aborts. */
+/** Runs an event stream and ends the response. It ends early if the client disconnects or stalls, or when `stopSignal` aborts. */
 export async function sendEvents(
   response: ServerResponse,
   events: EventStream,
-  stopping: AbortSignal,
+  stopSignal: AbortSignal,
   stallMs = STREAM_STALL_MS_MAX,
 ): Promise<void> {
   const sink = new ResponseSink(response, stallMs);
-  sink.onClose(onAbort(stopping, () => sink.close()));
+  sink.onClose(onAbort(stopSignal, () => sink.close()));
   try {
-    sink.write(OPENING);
+    sink.write(OPENING_FRAMES);
     await events(sink);
   } finally {
     sink.close();

@@ -11,7 +11,7 @@ import type { AnyRoute } from './route.ts';
 const CONFIRM_MS = 1_000;
 
 /** Statuses of refusals that newer rules, routes or users could turn into a success. */
-const STATE_DEPENDENT: ReadonlySet<number> = new Set([403, 404, 409, 422]);
+const STATE_DEPENDENT_STATUSES: ReadonlySet<number> = new Set([403, 404, 409, 422]);
 
 /** Failures of a read, whose text says nothing about the write that needed it. */
 const READ_FAILURES: ReadonlySet<ProblemCode> = new Set([
@@ -36,12 +36,16 @@ export function fallbackOf(
  * Returns what is to become of a request that has failed here. A refusal stands only if this node had the latest rules, and otherwise
  * becomes a `LeaderForward`. The failure of a read says whether the request has changed anything.
  */
-export async function outcomeOf(services: Services, call: Call, caller: Caller | null, error: unknown): Promise<unknown> {
+export async function errorOrForward(services: Services, call: Call, caller: Caller | null, error: unknown): Promise<unknown> {
   const { fallback } = call;
   if (fallback === undefined || !(error instanceof ServiceError) || error.decidedAt !== null) return error;
-  if (READ_FAILURES.has(error.code) || hidesEarlierStep(error, fallback)) return withEffect(error, fallback);
+  if (READ_FAILURES.has(error.code) || hidesEarlierStep(error, fallback)) return withWriteOutcome(error, fallback);
   const { engine, lag, rules } = services;
-  if (fallback.action !== 'forward' || !STATE_DEPENDENT.has(PROBLEMS[error.code].status) || lag.otherLeader(CLUSTER_GROUP) === null)
+  if (
+    fallback.action !== 'forward' ||
+    !STATE_DEPENDENT_STATUSES.has(PROBLEMS[error.code].status) ||
+    lag.otherLeader(CLUSTER_GROUP) === null
+  )
     return error;
   const latest = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: CONFIRM_MS, signal: call.disconnectSignal() });
   try {
@@ -58,7 +62,7 @@ function hidesEarlierStep({ code, cause }: ServiceError, { written }: Fallback):
   return written !== null && PROBLEMS[code].retryable && code !== 'write-outcome-unknown' && !(cause instanceof ServiceError);
 }
 
-function withEffect({ code, message, extras }: ServiceError, { written }: Fallback): ServiceError {
+function withWriteOutcome({ code, message, extras }: ServiceError, { written }: Fallback): ServiceError {
   if (written === null) return new ServiceError(code, `${message}; nothing was changed`, extras);
   const detail = `the change was made, at least in part, but the request could not be completed (${message}): retry it with the same Idempotency-Key`;
   return new ServiceError('write-outcome-unknown', detail, { ...written, retryAfterMs: 250 });

@@ -40,9 +40,9 @@ export function weightOf(accept: string, media: string): number {
   let [weight, rank] = [0, -1];
   for (const range of accept.split(',')) {
     const [name, ...parameters] = range.split(';').map((part) => part.trim().toLowerCase());
-    const specific = name === media ? 2 : name === `${type}/*` ? 1 : name === '*/*' ? 0 : -1;
-    if (specific <= rank) continue;
-    rank = specific;
+    const specificity = name === media ? 2 : name === `${type}/*` ? 1 : name === '*/*' ? 0 : -1;
+    if (specificity <= rank) continue;
+    rank = specificity;
     const q = parameters.find((parameter) => parameter.startsWith('q='));
     weight = q === undefined ? 1 : Math.min(1, Math.max(0, Number(q.slice(2)) || 0));
   }

@@ -7,14 +7,14 @@ import type { ApiRequest } from './exchange.ts';
 import type { Precondition } from '../state/types.ts';
 
 /** Entity tag of a version. The bare value is another representation and has its own tag. */
-export function entityTag(version: string, bare: boolean): string {
-  return bare ? `"${version};text"` : `"${version}"`;
+export function entityTag(version: string, isBareValue: boolean): string {
+  return isBareValue ? `"${version};text"` : `"${version}"`;
 }
 
 /** Apache appends these to the entity tag of a response that it compresses. */
 const CODING_SUFFIX = /-(?:gzip|br)(?="?$)/;
 
-function invalid(parameter: string, detail: string): ServiceError {
+function invalidHeaderError(parameter: string, detail: string): ServiceError {
   return new ServiceError('invalid-parameter', `${parameter}: ${detail}`, { errors: [{ parameter, detail }] });
 }
 
@@ -25,16 +25,17 @@ type WriteCondition = { readonly kind: 'absent' } | { readonly kind: 'tag'; read
 function conditionOf({ headers }: ApiRequest, example: string): WriteCondition {
   const { 'if-match': ifMatch, 'if-none-match': ifNoneMatch } = headers;
   if (ifMatch !== undefined && ifNoneMatch !== undefined)
-    throw invalid('If-None-Match', 'If-Match and If-None-Match cannot be used together');
+    throw invalidHeaderError('If-None-Match', 'If-Match and If-None-Match cannot be used together');
   if (ifNoneMatch !== undefined) {
-    if (ifNoneMatch.trim() !== '*') throw invalid('If-None-Match', 'a write accepts only *: create, but do not change');
+    if (ifNoneMatch.trim() !== '*') throw invalidHeaderError('If-None-Match', 'a write accepts only *: create, but do not change');
     return { kind: 'absent' };
   }
   if (ifMatch === undefined) return { kind: 'none' };
   // The tag may have the quotes of an ETag, or none, as a version in a body.
   const [, quoted, bare] = /^(?:"([^"]*)"|([^"*,\s]+))$/.exec(ifMatch.trim()) ?? [];
   const tag = quoted ?? bare;
-  if (tag === undefined) throw invalid('If-Match', `name one version as its ETag gave it, in double quotes, for example ${example}`);
+  if (tag === undefined)
+    throw invalidHeaderError('If-Match', `name one version as its ETag gave it, in double quotes, for example ${example}`);
   return { kind: 'tag', tag: tag.replace(CODING_SUFFIX, '') };
 }
 
@@ -53,7 +54,7 @@ export function expectedRevision(request: ApiRequest): number | null {
   if (condition.kind === 'none') return null;
   if (condition.kind === 'absent') return 0;
   if (!/^[1-9]\d{0,14}$/.test(condition.tag))
-    throw invalid('If-Match', 'name the revision as its ETag gave it, in double quotes, for example "3"');
+    throw invalidHeaderError('If-Match', 'name the revision as its ETag gave it, in double quotes, for example "3"');
   return Number(condition.tag);
 }
 

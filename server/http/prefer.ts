@@ -18,6 +18,6 @@ export function longPollMs(request: IncomingMessage): number {
   return request.headers['if-none-match'] === undefined ? 0 : preferredWaitMs(header(request, 'prefer'));
 }
 
-export function waitApplied(waitMs: number): { readonly 'preference-applied': string } {
+export function waitAppliedHeader(waitMs: number): { readonly 'preference-applied': string } {
   return { 'preference-applied': `wait=${waitMs / 1000}` };
 }

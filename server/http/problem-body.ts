@@ -13,7 +13,7 @@ export function problemOf(code: ProblemCode, detail: string, requestId: string, 
 }
 
 /** Fastify's own errors by their codes. They are client errors that occur before any of our code runs. */
-const FROM_FASTIFY: Readonly<Record<string, readonly [ProblemCode, string]>> = {
+const FASTIFY_PROBLEMS: Readonly<Record<string, readonly [ProblemCode, string]>> = {
   FST_ERR_CTP_BODY_TOO_LARGE: ['body-too-large', 'the body is larger than this resource accepts'],
   FST_ERR_CTP_INVALID_MEDIA_TYPE: ['unsupported-media-type', 'send the body as Content-Type: application/json'],
   FST_ERR_CTP_INVALID_CONTENT_LENGTH: ['bad-request', 'the body does not have the length that Content-Length says'],
@@ -36,7 +36,7 @@ export function toServiceError(error: unknown): ServiceError {
     );
   }
   if (error instanceof Error && 'code' in error && typeof error.code === 'string') {
-    const known = FROM_FASTIFY[error.code];
+    const known = FASTIFY_PROBLEMS[error.code];
     if (known !== undefined) return new ServiceError(known[0], known[1], {}, { cause: error });
     if ('statusCode' in error && typeof error.statusCode === 'number' && error.statusCode < 500)
       return new ServiceError('bad-request', 'the request cannot be read', {}, { cause: error });

@@ -14,10 +14,10 @@ export function parseQueryString(text: string): RawQuery {
     const equals = pair.indexOf('=');
     const name = decode(equals === -1 ? pair : pair.slice(0, equals));
     const value = decode(equals === -1 ? '' : pair.slice(equals + 1));
-    const known = name === null ? undefined : query[name];
+    const earlierValue = name === null ? undefined : query[name];
     if (name === null) query[pair] = null;
-    else if (known === undefined || value === null) query[name] = value;
-    else if (known !== null) query[name] = Array.isArray(known) ? [...known, value] : [known, value];
+    else if (earlierValue === undefined || value === null) query[name] = value;
+    else if (earlierValue !== null) query[name] = Array.isArray(earlierValue) ? [...earlierValue, value] : [earlierValue, value];
   }
   return query;
 }

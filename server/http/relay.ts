@@ -10,7 +10,7 @@ import { NODE_METHOD_HEADER } from '../services/late-credentials.ts';
 import { handleRemote } from '../services/routing/remote-handler.ts';
 import { GROUP_METHOD, withAuthenticatedIndex } from '../services/routing/remote.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
-import { longPollMs, waitApplied } from './prefer.ts';
+import { longPollMs, waitAppliedHeader } from './prefer.ts';
 import type { AnyRoute } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { PUBLIC_URL_HEADER, publicUrlOf } from './public-url.ts';
@@ -63,7 +63,9 @@ export interface RelayInput {
 export async function relayTo(api: ApiRuntime, node: string, input: RelayInput): Promise<void> {
   const { request, reply, call, route } = input;
   const pollMs = route?.isLongPoll === true ? longPollMs(request.raw) : 0;
-  const response = await (pollMs === 0 ? exchange(api, node, input) : api.pathWaits.counted(async () => poll(api, node, input, pollMs)));
+  const response = await (pollMs === 0
+    ? exchange(api, node, input)
+    : api.pathWaits.runAsWaiter(async () => poll(api, node, input, pollMs)));
   const responseHeaders: string[] = ['x-request-id', call.requestId];
   for (const [name, value] of Object.entries(response.headers)) {
     if (!DROPPED_RESPONSE_HEADERS.has(name)) responseHeaders.push(name, value);
@@ -80,10 +82,11 @@ async function poll(api: ApiRuntime, node: string, input: RelayInput, pollMs: nu
   const deadlineMs = waits.monotonicMs() + pollMs - (performance.now() - input.request.startedMs);
   for (;;) {
     const response = await exchange(api, node, input);
-    const restMs = waits.remainingMs(deadlineMs);
+    const remainingMs = waits.remainingMs(deadlineMs);
     if (response.status >= 400) return response;
-    if (response.status !== 304 || restMs === 0) return { ...response, headers: { ...response.headers, ...waitApplied(pollMs) } };
-    await waits.pause(Math.ceil(Math.min(restMs, POLL_INTERVAL_MS)), Infinity, input.call.disconnectSignal());
+    if (response.status !== 304 || remainingMs === 0)
+      return { ...response, headers: { ...response.headers, ...waitAppliedHeader(pollMs) } };
+    await waits.pause(Math.ceil(Math.min(remainingMs, POLL_INTERVAL_MS)), Infinity, input.call.disconnectSignal());
   }
 }
 
@@ -106,14 +109,17 @@ async function exchange(
   headers['x-confman-on-timeout'] = onTimeout;
   // The other node trusts the principal up to this node's present index, which may be past a revocation by now.
   const principal = changedCaller(api.services, call, isWrite(request)) ?? call.principal;
-  const relayed: RelayRequest = {
+  const relayRequest: RelayRequest = {
     method: request.method,
     url: withoutRelayParameters(request.raw.url ?? '/'),
     headers,
     body,
     principal: encodePrincipal(withAuthenticatedIndex(api.services.engine, principal)),
   };
-  const outcome = await api.services.engine.relay(node, relayed, { timeoutMs: waitMs + RELAY_SLACK_MS, signal: call.disconnectSignal() });
+  const outcome = await api.services.engine.relay(node, relayRequest, {
+    timeoutMs: waitMs + RELAY_SLACK_MS,
+    signal: call.disconnectSignal(),
+  });
   if (outcome.kind !== 'answered')
     throw outcome.kind === 'timeout' && isWrite(request) ? outcomeUnknown(node, headers['idempotency-key'] ?? '') : unreachableError;
   // Only this node knows whether it still trusts the issuer of a workload token.
@@ -149,7 +155,7 @@ function withoutRelayParameters(url: string): string {
 }
 
 /** The problem `node-unreachable`. */
-export function unreachable(node: string): ServiceError {
+export function nodeUnreachableError(node: string): ServiceError {
   return new ServiceError('node-unreachable', `${node} cannot be reached from here, or is not a member of this cluster`, {
     node,
     retryAfterMs: 1000,
@@ -177,11 +183,11 @@ export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: R
         headers: { ...headers, [RELAY_HEADER]: nonce },
         ...(body === null ? {} : { payload: Buffer.from(body) }),
       });
-      const flat: Record<string, string> = {};
+      const responseHeaders: Record<string, string> = {};
       for (const [name, value] of Object.entries(response.headers)) {
-        if (value !== undefined) flat[name] = Array.isArray(value) ? value.join(', ') : String(value);
+        if (value !== undefined) responseHeaders[name] = Array.isArray(value) ? value.join(', ') : String(value);
       }
-      return { status: response.statusCode, headers: flat, body: new Uint8Array(response.rawPayload) };
+      return { status: response.statusCode, headers: responseHeaders, body: new Uint8Array(response.rawPayload) };
     } finally {
       api.relayed.delete(nonce);
     }

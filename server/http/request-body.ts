@@ -19,8 +19,8 @@ export function parseJson(bytes: Buffer): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch (cause) {
-    const found = readJson(text);
-    const error = violationAt(text, found?.offset ?? 0, found?.detail ?? 'it is not JSON');
+    const syntaxError = readJson(text);
+    const error = violationAt(text, syntaxError?.offset ?? 0, syntaxError?.detail ?? 'it is not JSON');
     throw new ServiceError('malformed-json', `line ${error.line}, column ${error.column}: ${error.detail}`, { errors: [error] }, { cause });
   }
 }
@@ -32,9 +32,9 @@ export function parseJson(bytes: Buffer): unknown {
  */
 export function checkBody<T>(schema: z.ZodType<T>, value: unknown): T {
   // Options slow down every parse, and only errors need them.
-  const plain = schema.safeParse(value);
-  const parsed = plain.success
-    ? plain
+  const fastResult = schema.safeParse(value);
+  const parsed = fastResult.success
+    ? fastResult
     : schema.safeParse(value, { error: ({ input }) => (input === undefined ? 'it is missing' : undefined) });
   if (parsed.success) return parsed.data;
   const errors = parsed.error.issues.flatMap(issueErrors).slice(0, ERRORS_MAX);

@@ -33,8 +33,8 @@ const VISIBLE_ASCII = /^[\x21-\x7e]+$/;
 
 /** The caller's own request id if it is valid, otherwise a new one. */
 export function requestIdOf(request: IncomingMessage): string {
-  const given = header(request, 'x-request-id') ?? header(request, 'x-correlation-id');
-  return given !== undefined && given.length <= REQUEST_ID_CHARS_MAX && VISIBLE_ASCII.test(given) ? given : randomUUID();
+  const sentId = header(request, 'x-request-id') ?? header(request, 'x-correlation-id');
+  return sentId !== undefined && sentId.length <= REQUEST_ID_CHARS_MAX && VISIBLE_ASCII.test(sentId) ? sentId : randomUUID();
 }
 
 /** Value of a header. Repeated ones are joined by commas. */
@@ -44,7 +44,7 @@ export function header(request: Pick<IncomingMessage, 'headers'>, name: string):
 }
 
 /** Value of a query parameter that may occur only once. */
-function single(query: RawQuery, name: string): string | undefined {
+function singleValue(query: RawQuery, name: string): string | undefined {
   const value = query[name];
   if (value === null) throw new ParameterFault(name, 'its percent-encoding is broken');
   if (typeof value === 'object') throw new ParameterFault(name, `it occurs ${value.length} times: send it once`);
@@ -62,11 +62,11 @@ export function consistencyOf(request: IncomingMessage, query: RawQuery): Consis
       node: headers['x-confman-node'] as string | undefined,
     },
     {
-      minVersion: single(query, 'minVersion'),
-      mode: single(query, 'consistency'),
-      maxWait: single(query, 'maxWait'),
-      onTimeout: single(query, 'onTimeout'),
-      node: single(query, 'node'),
+      minVersion: singleValue(query, 'minVersion'),
+      mode: singleValue(query, 'consistency'),
+      maxWait: singleValue(query, 'maxWait'),
+      onTimeout: singleValue(query, 'onTimeout'),
+      node: singleValue(query, 'node'),
     },
   );
 }
@@ -82,33 +82,33 @@ type QueryDeclaration = { readonly query?: z.ZodType | undefined } & Pick<AnyRou
 /** The route's own query parameters, checked by its schema. Unknown ones are refused. */
 export function queryOf(route: QueryDeclaration, query: RawQuery): unknown {
   if (query !== NO_QUERY) return checkedQuery(route, query);
-  let data = withoutQuery.get(route);
+  let data = emptyQueryResults.get(route);
   if (data === undefined) {
     data = checkedQuery(route, query);
-    withoutQuery.set(route, data);
+    emptyQueryResults.set(route, data);
   }
   return data;
 }
 
 /** Results of each route's schema for an empty query, which are always the same. */
-const withoutQuery = new WeakMap<QueryDeclaration, unknown>();
+const emptyQueryResults = new WeakMap<QueryDeclaration, unknown>();
 
 function checkedQuery(route: QueryDeclaration, query: RawQuery): unknown {
   // The object has no prototype, so that no parameter's name has a special meaning.
-  const own = Object.create(null) as Record<string, string | readonly string[]>;
+  const routeParams = Object.create(null) as Record<string, string | readonly string[]>;
   for (const name of Object.keys(query)) {
     if ((CONSISTENCY_PARAMETERS as readonly string[]).includes(name)) continue;
-    const known = query[name];
-    const isList = route.queryLists?.includes(name) === true && known !== null && known !== undefined;
-    const value = isList ? [known].flat() : single(query, name);
-    if (value !== undefined) own[name] = value;
+    const rawValue = query[name];
+    const isList = route.queryLists?.includes(name) === true && rawValue !== null && rawValue !== undefined;
+    const value = isList ? [rawValue].flat() : singleValue(query, name);
+    if (value !== undefined) routeParams[name] = value;
   }
   if (route.query === undefined) {
-    const [unknown] = Object.keys(own);
+    const [unknown] = Object.keys(routeParams);
     if (unknown !== undefined) throw new ParameterFault(unknown, 'this query parameter is not known here');
-    return own;
+    return routeParams;
   }
-  const parsed = route.query.safeParse(own);
+  const parsed = route.query.safeParse(routeParams);
   if (parsed.success) return parsed.data;
   const errors = parsed.error.issues.flatMap((issue) =>
     issue.code === 'unrecognized_keys'
@@ -137,7 +137,7 @@ export function checkParams(names: readonly ParameterName[], params: Readonly<Re
 }
 
 /** Reason of every abort. The default one captures a stack trace, which is a tenth of the cost of a waiting read. */
-const CLOSED = new DOMException('the response is closed', 'AbortError');
+const CLOSED_REASON = new DOMException('the response is closed', 'AbortError');
 
 /** Returns a function for a signal that aborts if the client leaves before it has its response. The signal is made on first use. */
 export function disconnectSignal(reply: Pick<ApiReply, 'raw'>): () => AbortSignal {
@@ -148,7 +148,7 @@ export function disconnectSignal(reply: Pick<ApiReply, 'raw'>): () => AbortSigna
       controller = created;
       const { raw } = reply;
       if (raw.destroyed) created.abort();
-      else raw.once('close', () => created.abort(CLOSED));
+      else raw.once('close', () => created.abort(CLOSED_REASON));
     }
     return controller.signal;
   };

@@ -13,7 +13,7 @@ import { type Caller, header } from './request-context.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { type ResponseFacts, type HeaderList, commonHeaders } from './version-headers.ts';
 
-const REPLAYED = HEADERS.idempotentReplayed.toLowerCase();
+const REPLAYED_HEADER = HEADERS.idempotentReplayed.toLowerCase();
 const VARY = 'Accept, Authorization, X-Api-Key, Cookie, X-Confman-Min-Version, X-Confman-Consistency';
 const NO_STORE = 'private, no-store';
 const COPIED_BYTES_MAX = 64 * 1024;
@@ -34,15 +34,15 @@ function isCopiedWhole({ socket }: ServerResponse, text: string | Buffer): boole
  *
  * @param headers those that other responses do not have
  */
-function write(api: ApiRuntime, request: ApiRequest, reply: ApiReply, status: number, headers: HeaderList, body: TextBody): void {
+function sendComplete(api: ApiRuntime, request: ApiRequest, reply: ApiReply, status: number, headers: HeaderList, body: TextBody): void {
   const { text, bytes = Buffer.byteLength(text) } = body;
   const { raw } = reply;
   if (status !== 304 && status !== 204) headers.push('content-length', String(bytes));
-  const all = commonHeadersOf(request);
-  for (const part of headers) all.push(part);
-  if (api.stopping.aborted) all.push('connection', 'close');
+  const allHeaders = commonHeadersOf(request);
+  for (const part of headers) allHeaders.push(part);
+  if (api.stopping.aborted) allHeaders.push('connection', 'close');
   reply.hijack();
-  raw.writeHead(status, all);
+  raw.writeHead(status, allHeaders);
   // The responses to a batch of requests are written together, after all its handlers have run. ASCII needs no conversion.
   if (isCopiedWhole(raw, text)) void pumpStream(raw, [text]);
   else process.nextTick(() => raw.end(text, bytes === text.length ? 'latin1' : 'utf8'));
@@ -58,8 +58,8 @@ export function sendText(
 ): void {
   const { caller } = request;
   const headers: HeaderList = [];
-  if (caller !== null && (result.read !== null || result.wrote !== null)) api.headers.write(headers, factsOf(api, caller, result));
-  write(api, request, reply, result.status, [...headers, ...result.headers], result);
+  if (caller !== null && (result.read !== null || result.wrote !== null)) api.headers.write(headers, responseFactsOf(api, caller, result));
+  sendComplete(api, request, reply, result.status, [...headers, ...result.headers], result);
 }
 
 function commonHeadersOf(request: ApiRequest): HeaderList {
@@ -82,43 +82,43 @@ export function sendResponse(
 ): void {
   const { body, wrote, seen } = result;
   const headers: HeaderList = [];
-  if (caller !== null) api.headers.write(headers, factsOf(api, caller, result));
+  if (caller !== null) api.headers.write(headers, responseFactsOf(api, caller, result));
   else if (seen !== undefined) api.headers.write(headers, { group: CLUSTER_GROUP, position: seen, mode: null, waitedMs: null });
   if (wrote !== null) {
     if (wrote.clock !== null) headers.push('x-confman-clock', wrote.clock);
     if (wrote.clockIgnored) headers.push('x-confman-clock-status', 'ignored');
-    if (wrote.replayed) headers.push(REPLAYED, 'true');
+    if (wrote.replayed) headers.push(REPLAYED_HEADER, 'true');
   }
   if (body.kind === 'events') {
     // A stream ends if the node stops or the caller loses access. Its connection is then closed, so that it does not keep the node up.
     headers.push('cache-control', 'private, no-store, no-transform', 'x-accel-buffering', 'no', 'connection', 'close');
   } else if (result.headers?.['cache-control'] === undefined) {
-    headers.push('cache-control', isConstrained(call, result) ? NO_STORE : 'private, no-cache', 'vary', VARY);
+    headers.push('cache-control', isUncacheable(call, result) ? NO_STORE : 'private, no-cache', 'vary', VARY);
   }
   pushAll(headers, result.headers);
   for (const cookie of result.cookies ?? []) headers.push('set-cookie', cookie);
   switch (body.kind) {
     case 'none':
-      return write(api, request, reply, result.status, headers, { text: '' });
+      return sendComplete(api, request, reply, result.status, headers, { text: '' });
     case 'text':
       headers.push('content-type', body.contentType);
-      return write(api, request, reply, result.status, headers, body);
+      return sendComplete(api, request, reply, result.status, headers, body);
     case 'events':
       headers.push('content-type', 'text/event-stream; charset=utf-8');
-      stream(api, request, reply, headers, (response) => sendEvents(response, body.events, api.stopping));
+      startStream(api, request, reply, headers, (response) => sendEvents(response, body.events, api.stopping));
       return;
     case 'lines':
       headers.push('content-type', 'application/x-ndjson; charset=utf-8');
-      stream(api, request, reply, headers, (response) => pumpStream(response, encodeLines(body.lines)));
+      startStream(api, request, reply, headers, (response) => pumpStream(response, encodeLines(body.lines)));
       return;
     case 'bytes':
       headers.push('content-type', body.contentType, 'content-length', String(body.sizeBytes));
-      stream(api, request, reply, headers, (response) => pumpStream(response, body.chunks));
+      startStream(api, request, reply, headers, (response) => pumpStream(response, body.chunks));
       return;
   }
 }
 
-function stream(
+function startStream(
   api: ApiRuntime,
   request: ApiRequest,
   reply: ApiReply,
@@ -154,13 +154,13 @@ async function endStream(
 }
 
 /** Whether the response is valid for this request only, so that it must not be stored. */
-function isConstrained(call: Call | null, { read }: Pick<RouteResponse, 'read'>): boolean {
+function isUncacheable(call: Call | null, { read }: Pick<RouteResponse, 'read'>): boolean {
   if (call === null || (read !== null && (read.mode !== 'eventual' || read.restricted === true))) return true;
   const { token, mode } = call.consistency;
   return token.length > 0 || mode === 'linearizable';
 }
 
-function factsOf(api: ApiRuntime, caller: Caller, { read, wrote }: Pick<RouteResponse, 'read' | 'wrote'>): ResponseFacts {
+function responseFactsOf(api: ApiRuntime, caller: Caller, { read, wrote }: Pick<RouteResponse, 'read' | 'wrote'>): ResponseFacts {
   if (wrote !== null) return { group: wrote.group, position: wrote.position, also: wrote.also, mode: null, waitedMs: null };
   if (read !== null) {
     const { group, applied: position, mode, waitedMs, also, replica } = read;
@@ -171,8 +171,8 @@ function factsOf(api: ApiRuntime, caller: Caller, { read, wrote }: Pick<RouteRes
 
 /** Applied position for responses that depend on no group's state. */
 function positionNow(api: ApiRuntime, caller: Caller): LogPosition {
-  const now = api.services.replicas.position(CLUSTER_GROUP);
-  return caller.applied !== null && caller.applied.index >= now.index ? caller.applied : now;
+  const position = api.services.replicas.position(CLUSTER_GROUP);
+  return caller.applied !== null && caller.applied.index >= position.index ? caller.applied : position;
 }
 
 /** Sends a problem. If `caller` is null, the request is not authenticated and the response says nothing about the state. */
@@ -196,14 +196,14 @@ export function sendProblem(
   headers.push('cache-control', NO_STORE, 'vary', VARY, 'content-type', PROBLEM_TYPE);
   const { decidedAt } = error;
   // The state that decided the request is known even if this node's replica has left service since. What the replica has now is not.
-  const isKnown = decidedAt !== null || error.read !== null || api.services.engine.view(CLUSTER_GROUP).condition === 'ok';
-  if (caller !== null && isKnown) {
+  const isStateKnown = decidedAt !== null || error.read !== null || api.services.engine.view(CLUSTER_GROUP).condition === 'ok';
+  if (caller !== null && isStateKnown) {
     const wrote =
       decidedAt === null
         ? null
         : { group: decidedAt.group, position: decidedAt.position, replayed: false, clock: null, clockIgnored: false };
-    api.headers.write(headers, factsOf(api, caller, { read: error.read, wrote }));
-    if (decidedAt?.replayed === true) headers.push(REPLAYED, 'true');
+    api.headers.write(headers, responseFactsOf(api, caller, { read: error.read, wrote }));
+    if (decidedAt?.replayed === true) headers.push(REPLAYED_HEADER, 'true');
   }
   const { retryAfterMs } = error.extras;
   if (retryAfterMs !== undefined) {
@@ -216,15 +216,15 @@ export function sendProblem(
   }
   if (problem.status === 401) headers.push('www-authenticate', 'Bearer realm="confman"');
   pushAll(headers, extraHeaders);
-  write(api, request, reply, problem.status, headers, { text: JSON.stringify(problem) });
+  sendComplete(api, request, reply, problem.status, headers, { text: JSON.stringify(problem) });
 }
 
 /** Sends the caller to the leader (307) with the same path and query. */
 export function sendRedirect(api: ApiRuntime, request: ApiRequest, reply: ApiReply, caller: Caller, leaderUrl: string): void {
   const headers: HeaderList = [];
-  api.headers.write(headers, factsOf(api, caller, { read: null, wrote: null }));
+  api.headers.write(headers, responseFactsOf(api, caller, { read: null, wrote: null }));
   // The address as the caller spelled it: a proxy that refuses another spelling may stand before the leader too.
   const { originalUrl, url = '/' } = request.raw as typeof request.raw & { readonly originalUrl?: string };
   headers.push('cache-control', NO_STORE, 'vary', VARY, 'location', `${leaderUrl.replace(/\/$/, '')}${originalUrl ?? url}`);
-  write(api, request, reply, 307, headers, { text: '' });
+  sendComplete(api, request, reply, 307, headers, { text: '' });
 }

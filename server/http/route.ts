@@ -15,7 +15,7 @@ export interface RouteContext<Q, B, A extends ApiRuntime = ApiRuntime> {
   /** The authenticated call. On open routes its principal has no rights. */
   readonly call: Call;
   /** Returns the call as a write. The body is hashed on first use. */
-  readonly write: () => WriteCall;
+  readonly writeCall: () => WriteCall;
   readonly params: Readonly<Record<ParameterName, string>>;
   readonly query: Q;
   readonly body: B;

@@ -43,7 +43,7 @@ export interface ResponseFacts {
 const SF_TOKEN = /^[A-Za-z*][A-Za-z0-9!#$%&'*+.^_`|~:/-]*$/;
 
 /** A name as an item of a structured field (RFC 9651): a token if possible, otherwise a string. */
-function item(name: string): string {
+function structuredItem(name: string): string {
   return SF_TOKEN.test(name) ? name : `"${name}"`;
 }
 
@@ -56,7 +56,7 @@ export class VersionHeaders {
   constructor(engine: Engine, map: Pick<ShardMap, 'epoch'>) {
     this.#engine = engine;
     this.#map = map;
-    this.#node = item(engine.nodeId);
+    this.#node = structuredItem(engine.nodeId);
   }
 
   /** Adds the headers of an authenticated response to `target`. */
@@ -89,7 +89,7 @@ export class VersionHeaders {
    * @param readIndex index of the state that was read; null if nothing was. It can be below that of the view
    */
   replica(view: GroupView, waitedMs: number | null, readIndex: number | null): string {
-    let member = `${this.#node};role=${view.role};group=${item(view.group)}`;
+    let member = `${this.#node};role=${view.role};group=${structuredItem(view.group)}`;
     const appliedIndex = Math.min(view.appliedIndex, readIndex ?? view.appliedIndex);
     // Without contact to the leader the lag is unknown, so the replica is reported as stale.
     member += view.stale ? ';stale=?1' : `;lag=${Math.max(0, view.commitIndex - appliedIndex)}`;

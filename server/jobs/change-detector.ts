@@ -16,7 +16,7 @@ export interface ChangeSources {
 export class ChangeDetector {
   readonly #node: ChangeSources;
   readonly #index: Index;
-  readonly #handled = new Map<string, string>();
+  readonly #handledVersions = new Map<string, string>();
 
   constructor(node: ChangeSources, index: Index) {
     this.#node = node;
@@ -30,15 +30,15 @@ export class ChangeDetector {
   }
 
   hasChanged(group: string, version: string): boolean {
-    return this.#handled.get(group) !== version;
+    return this.#handledVersions.get(group) !== version;
   }
 
   markHandled(group: string, version: string): void {
-    this.#handled.set(group, version);
+    this.#handledVersions.set(group, version);
   }
 
   /** Makes every group count as changed. */
   clear(): void {
-    this.#handled.clear();
+    this.#handledVersions.clear();
   }
 }

@@ -15,7 +15,7 @@ interface Range {
  * The hard state that is written before entries. If these replace stored ones, its commit index stays below them. Otherwise a write that is
  * torn off here would leave old entries which the new commit index calls committed.
  */
-export function committedBelow(hardState: HardState, first: Entry | undefined, last: number): HardState {
+export function withCommitBelow(hardState: HardState, first: Entry | undefined, last: number): HardState {
   if (first === undefined || first.index > last) return hardState;
   return { ...hardState, commit: Math.min(hardState.commit, first.index - 1) };
 }

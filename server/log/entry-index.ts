@@ -1,7 +1,7 @@
 import { assert } from '../../lib/kernel/assert.ts';
 import { recordBytes } from './record.ts';
 
-const CHUNK = 512;
+const CHUNK_ENTRIES = 512;
 
 interface Chunk {
   readonly terms: Float64Array;
@@ -42,7 +42,7 @@ export class EntryIndex {
 
   push(term: number, segment: number, offset: number, bodyBytes: number): void {
     const slot = this.#next - this.#origin;
-    if (slot === this.#chunks.length * CHUNK) this.#chunks.push(newChunk());
+    if (slot === this.#chunks.length * CHUNK_ENTRIES) this.#chunks.push(newChunk());
     this.#next += 1;
     this.#write(this.#next - 1, term, segment, offset, bodyBytes);
     this.#recordBytes += recordBytes(bodyBytes);
@@ -56,7 +56,7 @@ export class EntryIndex {
 
   #write(index: number, term: number, segment: number, offset: number, bodyBytes: number): void {
     const chunk = this.#chunk(index);
-    const at = (index - this.#origin) % CHUNK;
+    const at = (index - this.#origin) % CHUNK_ENTRIES;
     chunk.terms[at] = term;
     chunk.segments[at] = segment;
     chunk.offsets[at] = offset;
@@ -64,19 +64,19 @@ export class EntryIndex {
   }
 
   term(index: number): number {
-    return this.#chunk(index).terms[(index - this.#origin) % CHUNK] ?? 0;
+    return this.#chunk(index).terms[(index - this.#origin) % CHUNK_ENTRIES] ?? 0;
   }
 
   segment(index: number): number {
-    return this.#chunk(index).segments[(index - this.#origin) % CHUNK] ?? 0;
+    return this.#chunk(index).segments[(index - this.#origin) % CHUNK_ENTRIES] ?? 0;
   }
 
   offset(index: number): number {
-    return this.#chunk(index).offsets[(index - this.#origin) % CHUNK] ?? 0;
+    return this.#chunk(index).offsets[(index - this.#origin) % CHUNK_ENTRIES] ?? 0;
   }
 
   bodyBytes(index: number): number {
-    return this.#chunk(index).bodyBytes[(index - this.#origin) % CHUNK] ?? 0;
+    return this.#chunk(index).bodyBytes[(index - this.#origin) % CHUNK_ENTRIES] ?? 0;
   }
 
   /** Forgets `index` and everything after it. */
@@ -85,7 +85,7 @@ export class EntryIndex {
     if (index >= this.#next) return;
     for (let i = index; i < this.#next; i += 1) this.#recordBytes -= recordBytes(this.bodyBytes(i));
     this.#next = index;
-    this.#chunks.length = Math.ceil((this.#next - this.#origin) / CHUNK);
+    this.#chunks.length = Math.ceil((this.#next - this.#origin) / CHUNK_ENTRIES);
   }
 
   /** Forgets everything up to and including `index`, which may lie beyond the end. */
@@ -94,9 +94,9 @@ export class EntryIndex {
     if (index >= this.#next) return this.reset(index + 1);
     for (let i = this.#first; i <= index; i += 1) this.#recordBytes -= recordBytes(this.bodyBytes(i));
     this.#first = index + 1;
-    const chunks = Math.floor((this.#first - this.#origin) / CHUNK);
+    const chunks = Math.floor((this.#first - this.#origin) / CHUNK_ENTRIES);
     this.#chunks.splice(0, chunks);
-    this.#origin += chunks * CHUNK;
+    this.#origin += chunks * CHUNK_ENTRIES;
   }
 
   /** Forgets everything. The next entry will have the index `first`. */
@@ -110,7 +110,7 @@ export class EntryIndex {
 
   #chunk(index: number): Chunk {
     assert(index >= this.#first && index < this.#next, () => `index ${index} outside of [${this.#first}, ${this.#next})`);
-    const chunk = this.#chunks[Math.floor((index - this.#origin) / CHUNK)];
+    const chunk = this.#chunks[Math.floor((index - this.#origin) / CHUNK_ENTRIES)];
     assert(chunk !== undefined, 'a chunk of the entry index is missing');
     return chunk;
   }
@@ -118,9 +118,9 @@ export class EntryIndex {
 
 function newChunk(): Chunk {
   return {
-    terms: new Float64Array(CHUNK),
-    segments: new Uint32Array(CHUNK),
-    offsets: new Uint32Array(CHUNK),
-    bodyBytes: new Uint32Array(CHUNK),
+    terms: new Float64Array(CHUNK_ENTRIES),
+    segments: new Uint32Array(CHUNK_ENTRIES),
+    offsets: new Uint32Array(CHUNK_ENTRIES),
+    bodyBytes: new Uint32Array(CHUNK_ENTRIES),
   };
 }

@@ -71,8 +71,8 @@ class OpenFile implements LogDeviceFile {
   /**
    * Number of operations in libuv's pool. The file must stay open until they end, or they could hit another file with a reused descriptor.
    */
-  #pending = 0;
-  #closing = false;
+  #pendingOperations = 0;
+  #isClosing = false;
 
   constructor(fd: number) {
     this.#fd = fd;
@@ -84,13 +84,13 @@ class OpenFile implements LogDeviceFile {
 
   read(offset: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafeSlow(length);
-    let got = 0;
-    while (got < length) {
-      const n = readSync(this.#fd, bytes, got, length - got, offset + got);
+    let bytesRead = 0;
+    while (bytesRead < length) {
+      const n = readSync(this.#fd, bytes, bytesRead, length - bytesRead, offset + bytesRead);
       if (n === 0) break;
-      got += n;
+      bytesRead += n;
     }
-    return got === length ? bytes : bytes.subarray(0, got);
+    return bytesRead === length ? bytes : bytes.subarray(0, bytesRead);
   }
 
   write(bytes: Uint8Array, start: number, end: number, offset: number): void {
@@ -98,9 +98,9 @@ class OpenFile implements LogDeviceFile {
   }
 
   sync(callback: (error: Error | null) => void): void {
-    this.#pending += 1;
+    this.#pendingOperations += 1;
     fdatasync(this.#fd, (error) => {
-      this.#settle();
+      this.#endOperation();
       callback(error);
     });
   }
@@ -112,11 +112,11 @@ class OpenFile implements LogDeviceFile {
   fill(length: number, callback: (error: Error | null) => void): void {
     const zeros = Buffer.alloc(Math.min(FILL_BYTES, length));
     const step = (at: number): void => {
-      if (this.#closing) return callback(new Error('the file was closed while it was being filled'));
+      if (this.#isClosing) return callback(new Error('the file was closed while it was being filled'));
       if (at >= length) return this.sync(callback);
-      this.#pending += 1;
+      this.#pendingOperations += 1;
       write(this.#fd, zeros, 0, Math.min(zeros.length, length - at), at, (error, written) => {
-        this.#settle();
+        this.#endOperation();
         if (error !== null) return callback(error);
         this.sync((syncError) => (syncError === null ? step(at + written) : callback(syncError)));
       });
@@ -125,12 +125,12 @@ class OpenFile implements LogDeviceFile {
   }
 
   close(): void {
-    this.#closing = true;
-    if (this.#pending === 0) closeSync(this.#fd);
+    this.#isClosing = true;
+    if (this.#pendingOperations === 0) closeSync(this.#fd);
   }
 
-  #settle(): void {
-    this.#pending -= 1;
-    if (this.#closing && this.#pending === 0) close(this.#fd);
+  #endOperation(): void {
+    this.#pendingOperations -= 1;
+    if (this.#isClosing && this.#pendingOperations === 0) close(this.#fd);
   }
 }

@@ -24,7 +24,7 @@ import { LogCorruptionError } from './types.ts';
 const SECTOR_BYTES = 512;
 const ZEROS = Buffer.alloc(64 * 1024);
 
-export interface Recovered {
+export interface RecoveredLog {
   /** Segments in use, oldest first; none for a new log. */
   readonly live: Segment[];
   /** Empty segment after the last record, ready for use. */
@@ -48,7 +48,7 @@ interface Position {
  *
  * @throws LogCorruptionError with file and offset, or LogVersionError for a newer format; the disk is unchanged then
  */
-export function recover(device: LogDevice, groups: GroupTable): Recovered {
+export function recover(device: LogDevice, groups: GroupTable): RecoveredLog {
   const { segments, logId, temporary } = openSegments(device);
   try {
     const scan = new RecoveryScan(segments, groups);
@@ -123,22 +123,22 @@ class RecoveryScan {
   /** Position after the last valid record. */
   #tail: Position = { segment: 0, offset: SEGMENT_HEADER_BYTES };
   /** Position of the first record that no later record proves to have been synced. */
-  #unproven: Position = { segment: 0, offset: SEGMENT_HEADER_BYTES };
+  #firstUnproven: Position = { segment: 0, offset: SEGMENT_HEADER_BYTES };
   #provenThrough = 0;
   /** Expected sequence number; null before the first record of a log whose oldest segments were removed. */
-  #expected: number | null;
-  #torn = false;
+  #expectedSequence: number | null;
+  #isTorn = false;
   closedCleanly = false;
 
   constructor(segments: Segment[], groups: GroupTable) {
     this.#segments = segments;
     this.#groups = groups;
     this.#replay = new Replay(groups, segments);
-    this.#expected = (segments[0]?.number ?? 1) === 1 ? 1 : null;
+    this.#expectedSequence = (segments[0]?.number ?? 1) === 1 ? 1 : null;
   }
 
   get lastSequence(): number {
-    return (this.#expected ?? 1) - 1;
+    return (this.#expectedSequence ?? 1) - 1;
   }
 
   /** Position of the segment that is written to next. */
@@ -150,20 +150,20 @@ class RecoveryScan {
   run(): void {
     for (let i = 0; i < this.#segments.length; i += 1) {
       if (!this.#readSegment(i)) {
-        this.#classify();
+        this.#classifyTail();
         break;
       }
     }
     const violation = this.#replay.finish();
-    if (violation !== null) throw this.#corrupt(this.#tail, violation);
-    this.#checkFront();
+    if (violation !== null) throw this.#corruptionAt(this.#tail, violation);
+    this.#checkFirstSegment();
   }
 
   /** Reads a whole segment. If it is too large for one read, the log did not write it, because entries have at most 1 GiB. */
   #bytes(i: number): Buffer {
     const { file } = this.#segment(i);
     const size = file.size();
-    if (size > SEGMENT_BYTES_MAX) throw this.#corrupt({ segment: i, offset: 0 }, `the file has ${size} bytes, more than any segment`);
+    if (size > SEGMENT_BYTES_MAX) throw this.#corruptionAt({ segment: i, offset: 0 }, `the file has ${size} bytes, more than any segment`);
     return file.read(0, size);
   }
 
@@ -177,14 +177,14 @@ class RecoveryScan {
       const length = readRecord(bytes, offset, bytes.length, segment.salt, header);
       if (length === 0) break;
       const { sequence, lag } = header;
-      if (this.#expected !== null && sequence !== this.#expected) return false;
+      if (this.#expectedSequence !== null && sequence !== this.#expectedSequence) return false;
       const violation = this.#replay.apply(segment, offset, header, recordBody(bytes, offset, header.bodyBytes));
-      if (violation !== null) throw this.#corrupt({ segment: i, offset }, violation);
-      if (sequence - lag > this.#provenThrough || this.#expected === null) {
+      if (violation !== null) throw this.#corruptionAt({ segment: i, offset }, violation);
+      if (sequence - lag > this.#provenThrough || this.#expectedSequence === null) {
         this.#provenThrough = sequence - lag;
-        this.#unproven = { segment: i, offset };
+        this.#firstUnproven = { segment: i, offset };
       }
-      this.#expected = sequence + 1;
+      this.#expectedSequence = sequence + 1;
       this.closedCleanly = header.kind === KIND.syncMark;
       offset += length;
       segment.end = offset;
@@ -194,16 +194,16 @@ class RecoveryScan {
   }
 
   /** Decides whether an unexpected end of the log is a torn tail or damage. */
-  #classify(): void {
-    const expected = this.#expected;
-    if (expected === null) throw this.#corrupt(this.#tail, 'the first record is damaged');
+  #classifyTail(): void {
+    const expected = this.#expectedSequence;
+    if (expected === null) throw this.#corruptionAt(this.#tail, 'the first record is damaged');
     let first: Position | null = null;
     for (let i = this.#tail.segment; i < this.#segments.length; i += 1) {
       const segment = this.#segment(i);
       const bytes = this.#bytes(i);
       let offset = i === this.#tail.segment ? this.#tail.offset : SEGMENT_HEADER_BYTES;
       while (offset < bytes.length) {
-        const length = this.#validAt(bytes, offset, segment.salt, expected);
+        const length = this.#recordSizeAt(bytes, offset, segment.salt, expected);
         if (length > 0) {
           this.#checkLaterRecord(expected, { segment: i, offset });
           first ??= { segment: i, offset };
@@ -211,28 +211,28 @@ class RecoveryScan {
         offset += length > 0 ? length : 8;
       }
     }
-    if (first !== null && !this.#sectorMissing(this.#tail, first)) {
-      throw this.#corrupt(this.#tail, `record ${expected} is damaged, valid records follow`);
+    if (first !== null && !this.#isSectorMissing(this.#tail, first)) {
+      throw this.#corruptionAt(this.#tail, `record ${expected} is damaged, valid records follow`);
     }
-    this.#torn = true;
+    this.#isTorn = true;
   }
 
-  #validAt(bytes: Buffer, offset: number, salt: number, expected: number): number {
+  #recordSizeAt(bytes: Buffer, offset: number, salt: number, expected: number): number {
     if (!couldBeRecord(bytes, offset, bytes.length, expected)) return 0;
     return readRecord(bytes, offset, bytes.length, salt, this.#header);
   }
 
   /** Decides whether a valid record after a bad one proves damage. */
-  #checkLaterRecord(expected: number, found: Position): void {
+  #checkLaterRecord(expected: number, position: Position): void {
     const { sequence, lag } = this.#header;
-    if (sequence < expected) throw this.#corrupt(found, `record ${sequence} comes a second time`);
+    if (sequence < expected) throw this.#corruptionAt(position, `record ${sequence} comes a second time`);
     if (sequence - lag >= expected) {
-      throw this.#corrupt(this.#tail, `record ${expected} is damaged or missing; record ${sequence} proves that it was synced`);
+      throw this.#corruptionAt(this.#tail, `record ${expected} is damaged or missing; record ${sequence} proves that it was synced`);
     }
   }
 
   /** Whether some sector between two positions was never written. The padding at the end of a segment counts as missing. */
-  #sectorMissing(from: Position, to: Position): boolean {
+  #isSectorMissing(from: Position, to: Position): boolean {
     if (from.segment !== to.segment) return true;
     const bytes = this.#segment(from.segment).file.read(0, to.offset);
     for (let at = from.offset; at < to.offset;) {
@@ -247,23 +247,23 @@ class RecoveryScan {
    * Checks the first segment. Earlier segments can be gone only if a synced record follows its restated groups. If it holds nothing but
    * restated groups, perhaps not all, the log starts afresh.
    */
-  #checkFront(): void {
+  #checkFirstSegment(): void {
     const { segment: i } = this.#tail;
     const segment = this.#segments[i];
     if (segment === undefined || segment.hasBody) return;
-    if (i === 0 && segment.number > 1) throw this.#corrupt(this.#tail, 'the groups restated at the start of the log are incomplete');
+    if (i === 0 && segment.number > 1) throw this.#corruptionAt(this.#tail, 'the groups restated at the start of the log are incomplete');
     if (i === 0 || segment.end === SEGMENT_HEADER_BYTES) return;
     let dropped = 0;
     for (let at = SEGMENT_HEADER_BYTES; at < segment.end; dropped += 1) {
       at += readRecord(segment.file.read(0, segment.end), at, segment.end, segment.salt, this.#header);
     }
-    this.#expected = (this.#expected ?? 1) - dropped;
+    this.#expectedSequence = (this.#expectedSequence ?? 1) - dropped;
     segment.end = SEGMENT_HEADER_BYTES;
     this.#tail = { segment: i - 1, offset: this.#segment(i - 1).end };
-    if (this.#unproven.segment === i) this.#unproven = this.#tail;
+    if (this.#firstUnproven.segment === i) this.#firstUnproven = this.#tail;
     // A restated group may be the only trace of a compaction, so its base is written again.
     for (const group of this.#groups.numbered()) group.writtenBase = -1;
-    this.#torn = true;
+    this.#isTorn = true;
   }
 
   /**
@@ -274,15 +274,15 @@ class RecoveryScan {
    */
   repair(): number {
     let truncatedBytes = 0;
-    if (this.#torn) {
+    if (this.#isTorn) {
       // The last segment is truncated first, so that a crash in between leaves a tail that is still torn.
       for (let i = this.#segments.length - 1; i >= this.#tail.segment; i -= 1) {
         truncatedBytes += zeroFrom(this.#segment(i), i === this.#tail.segment ? this.#tail.offset : SEGMENT_HEADER_BYTES);
       }
     }
-    for (let i = this.#unproven.segment; i <= this.#tail.segment && i < this.#segments.length; i += 1) {
+    for (let i = this.#firstUnproven.segment; i <= this.#tail.segment && i < this.#segments.length; i += 1) {
       const { file, end } = this.#segment(i);
-      const start = i === this.#unproven.segment ? this.#unproven.offset : SEGMENT_HEADER_BYTES;
+      const start = i === this.#firstUnproven.segment ? this.#firstUnproven.offset : SEGMENT_HEADER_BYTES;
       const bytes = file.read(start, end - start);
       file.write(bytes, 0, bytes.length, start);
       file.syncNow();
@@ -294,7 +294,7 @@ class RecoveryScan {
     return must(this.#segments[i], 'a segment');
   }
 
-  #corrupt(at: Position, why: string): LogCorruptionError {
+  #corruptionAt(at: Position, why: string): LogCorruptionError {
     const segment = this.#segments[at.segment];
     return new LogCorruptionError(`${segment === undefined ? 'log' : segmentName(segment.number)}, byte ${at.offset}: ${why}`);
   }

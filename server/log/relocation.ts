@@ -18,9 +18,9 @@ const SEGMENTS_MIN = 3;
 export class Relocation {
   readonly #groups: GroupTable;
   readonly #segments: SegmentSet;
-  #from: Segment | null = null;
+  #source: Segment | null = null;
   /** Next index to look at, by the number of the group. */
-  readonly #next = new Map<number, number>();
+  readonly #nextIndexes = new Map<number, number>();
 
   constructor(groups: GroupTable, segments: SegmentSet) {
     this.#groups = groups;
@@ -31,14 +31,14 @@ export class Relocation {
   plan(): void {
     const { live, current, isOldestScrubbed } = this.#segments;
     const oldest = must(live[0], 'a log without a segment');
-    if (this.#from !== null || oldest === current) return;
+    if (this.#source !== null || oldest === current) return;
     let writtenBytes = 0;
     for (const segment of live) writtenBytes += segment.end;
     let liveBytes = 0;
     for (const group of this.#groups.numbered()) liveBytes += group.index.recordBytes;
     if (!isOldestScrubbed && (live.length < SEGMENTS_MIN || liveBytes * 2 > writtenBytes)) return;
-    this.#from = oldest;
-    this.#next.clear();
+    this.#source = oldest;
+    this.#nextIndexes.clear();
   }
 
   /**
@@ -47,23 +47,23 @@ export class Relocation {
    * @param put writes a copy of the entry at the end of the log and records its new position
    */
   step(put: (group: GroupState, entry: Entry) => void): void {
-    const from = this.#from;
-    if (from === null) return;
-    let left = MOVE_BYTES_MAX;
-    for (const [number, last] of from.lastIndexes) {
+    const source = this.#source;
+    if (source === null) return;
+    let bytesLeft = MOVE_BYTES_MAX;
+    for (const [number, last] of source.lastIndexes) {
       const group = must(this.#groups.byNumber(number), 'a group');
       const end = Math.min(last, group.lastIndex()) + 1;
-      let i = Math.max(this.#next.get(number) ?? 0, group.firstIndex());
-      for (; i < end && left > 0; i += 1) {
-        if (group.index.segment(i) !== from.number) continue;
+      let i = Math.max(this.#nextIndexes.get(number) ?? 0, group.firstIndex());
+      for (; i < end && bytesLeft > 0; i += 1) {
+        if (group.index.segment(i) !== source.number) continue;
         for (const entry of readEntries(this.#segments, group, i, i + 1)) put(group, entry);
-        left -= group.index.bodyBytes(i) + 1;
+        bytesLeft -= group.index.bodyBytes(i) + 1;
       }
-      this.#next.set(number, i);
+      this.#nextIndexes.set(number, i);
       if (i < end) return;
       // Once this batch is synced, the group needs nothing in the old segment.
-      from.lastIndexes.delete(number);
+      source.lastIndexes.delete(number);
     }
-    this.#from = null;
+    this.#source = null;
   }
 }

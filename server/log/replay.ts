@@ -20,9 +20,9 @@ export class Replay {
    * @returns the reason why the record cannot follow the ones before it, or null
    */
   apply(segment: Segment, offset: number, header: RecordHeader, body: Uint8Array): string | null {
-    const restated = header.kind === KIND.group && (header.flags & FLAG_NEW_GROUP) === 0;
-    if (restated && segment.hasBody) return 'restates a group in the middle of a segment';
-    if (!restated) segment.hasBody = true;
+    const isRestated = header.kind === KIND.group && (header.flags & FLAG_NEW_GROUP) === 0;
+    if (isRestated && segment.hasBody) return 'restates a group in the middle of a segment';
+    if (!isRestated) segment.hasBody = true;
     if (header.kind === KIND.syncMark) return null;
     try {
       if (header.kind === KIND.group) return this.#applyGroupRecord(segment, header, body);
@@ -77,28 +77,28 @@ export class Replay {
   }
 
   #applyGroupRecord(segment: Segment, header: RecordHeader, body: Uint8Array): string | null {
-    const stated = decodeGroup(body);
-    const base = { term: header.term, index: header.index, confState: stated.confState };
-    const known = this.#groups.byNumber(header.group);
+    const record = decodeGroup(body);
+    const base = { term: header.term, index: header.index, confState: record.confState };
+    const knownGroup = this.#groups.byNumber(header.group);
     const isNew = (header.flags & FLAG_NEW_GROUP) !== 0;
-    if (known !== undefined) {
-      const same = !isNew && known.group === stated.name && known.lastIndex() === stated.last;
-      const { term, vote } = known.hardState();
-      if (!same || term !== stated.hardState.term || vote !== stated.hardState.vote || base.index < known.base().index) {
+    if (knownGroup !== undefined) {
+      const isSame = !isNew && knownGroup.group === record.name && knownGroup.lastIndex() === record.last;
+      const { term, vote } = knownGroup.hardState();
+      if (!isSame || term !== record.hardState.term || vote !== record.hardState.vote || base.index < knownGroup.base().index) {
         return `states group ${header.group} differently than the records before it`;
       }
-      known.setHardState(stated.hardState);
-      if (base.index > known.base().index) known.compactTo(base);
+      knownGroup.setHardState(record.hardState);
+      if (base.index > knownGroup.base().index) knownGroup.compactTo(base);
       return null;
     }
-    if (!isNew && segment !== this.#segments[0]) return `restates group ${stated.name}, of which nothing is known`;
-    const group = this.#groups.byName(stated.name);
-    if (group.number !== 0) return `gives group ${stated.name} a second number`;
+    if (!isNew && segment !== this.#segments[0]) return `restates group ${record.name}, of which nothing is known`;
+    const group = this.#groups.byName(record.name);
+    if (group.number !== 0) return `gives group ${record.name} a second number`;
     this.#groups.assignNumber(group, header.group);
     group.restore(base);
-    group.setHardState(stated.hardState);
+    group.setHardState(record.hardState);
     // Entries whose segments are gone. Later records have to compact or copy each of them.
-    for (let i = base.index + 1; i <= stated.last; i += 1) group.index.push(0, 0, 0, 0);
+    for (let i = base.index + 1; i <= record.last; i += 1) group.index.push(0, 0, 0, 0);
     return null;
   }
 

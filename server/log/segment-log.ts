@@ -8,10 +8,10 @@ import type { GroupState } from './group-log.ts';
 import { GroupTable } from './group-table.ts';
 import { emptyRecordHeader, FLAG_CONF_CHANGE, FLAG_HAS_VOTE, FLAG_NEW_GROUP, KIND, recordBytes, RecordBuffer } from './record.ts';
 import { Relocation } from './relocation.ts';
-import { recover, type Recovered } from './recovery.ts';
+import { recover, type RecoveredLog } from './recovery.ts';
 import { noteEntry, type Segment, SegmentSet } from './segment-set.ts';
 import { LogCorruptionError, LogWriteError, type AppendOptions, type GroupLog, type GroupWrite, type LogStore } from './types.ts';
-import { checkWrites, committedBelow } from './check-writes.ts';
+import { checkWrites, withCommitBelow } from './check-writes.ts';
 
 export interface SegmentLogOptions {
   /** Bytes per segment file. A single larger record gets a larger segment. */
@@ -48,16 +48,16 @@ export class SegmentLog implements LogStore {
   readonly #header = emptyRecordHeader();
   #runs: Run[] = [];
   /** Segments that were written to since their last sync. */
-  readonly #dirty = new Set<Segment>();
+  readonly #dirtySegments = new Set<Segment>();
   /** Sequence number of the last written record. */
   #sequence: number;
   /** Sequence number up to which everything is durable. Invariant: `#syncedThrough <= #sequence`. */
   #syncedThrough: number;
   #closedCleanly: boolean;
-  #busy = false;
+  #isAppending = false;
   #wantsScrub = false;
   /** Whether the running append trims the log. */
-  #trims = false;
+  #isTrimming = false;
   #closed = false;
   #failure: Error | null = null;
   /** Size of the torn tail that was truncated on opening, for diagnostics. */
@@ -91,7 +91,7 @@ export class SegmentLog implements LogStore {
 
   /** Whether an append or the preparation of the next segment is under way. */
   get isBusy(): boolean {
-    return this.#busy || this.#segments.isPreparing;
+    return this.#isAppending || this.#segments.isPreparing;
   }
 
   groups(): readonly string[] {
@@ -102,30 +102,30 @@ export class SegmentLog implements LogStore {
     return this.#groups.byName(id);
   }
 
-  append(writes: readonly GroupWrite[], done: () => void, failed: (error: Error) => void, options?: AppendOptions): void {
+  append(writes: readonly GroupWrite[], done: () => void, onFailure: (error: Error) => void, options?: AppendOptions): void {
     assert(!this.#closed, 'append to a closed log');
-    assert(!this.#busy, 'append while another one is under way');
+    assert(!this.#isAppending, 'append while another one is under way');
     const failure = this.#failure;
-    if (failure !== null) return this.#device.schedule(() => failed(failure));
+    if (failure !== null) return this.#device.schedule(() => onFailure(failure));
     checkWrites(writes, this.#groups);
-    this.#busy = true;
+    this.#isAppending = true;
     try {
       const { isScrubbing } = this;
       if (isScrubbing) this.#continueScrub();
-      this.#trims = options?.trim === true;
-      if (this.#trims) this.#dirty.add(this.#segments.current);
-      let mustSync = isScrubbing || this.#trims || options?.sync !== false;
+      this.#isTrimming = options?.trim === true;
+      if (this.#isTrimming) this.#dirtySegments.add(this.#segments.current);
+      let mustSync = isScrubbing || this.#isTrimming || options?.sync !== false;
       for (const group of this.#groups.numbered()) this.#putUnwritten(group);
       // Entries are moved first, while the file still holds every entry that the index names.
       if (writes.length > 0 || isScrubbing) this.#relocation.step((group, entry) => this.#putCopy(group, entry));
       for (const write of writes) mustSync = this.#putWrite(write) || mustSync;
       this.#flush();
-      if (mustSync && this.#dirty.size > 0) return this.#sync(done, failed);
+      if (mustSync && this.#dirtySegments.size > 0) return this.#sync(done, onFailure);
     } catch (error) {
-      return this.#fail(error, failed);
+      return this.#fail(error, onFailure);
     }
     this.#device.schedule(() => {
-      this.#busy = false;
+      this.#isAppending = false;
       if (!this.#closed) done();
     });
   }
@@ -157,7 +157,7 @@ export class SegmentLog implements LogStore {
     if (this.#closed) return;
     this.#closed = true;
     try {
-      if (!this.#busy && this.#failure === null) this.#markClosed();
+      if (!this.#isAppending && this.#failure === null) this.#markClosed();
     } finally {
       this.#segments.close();
       this.#device.close();
@@ -174,7 +174,7 @@ export class SegmentLog implements LogStore {
       for (const group of this.#groups.numbered()) group.commitUnwritten = true;
     }
     this.#relocation.plan();
-    this.#dirty.add(this.#segments.current);
+    this.#dirtySegments.add(this.#segments.current);
   }
 
   /** Writes the records of one group. Returns whether they have to be synced. */
@@ -191,7 +191,7 @@ export class SegmentLog implements LogStore {
       mustSync = true;
     }
     const first = entries?.[0];
-    if (hardState !== undefined) mustSync = this.#putHardState(group, committedBelow(hardState, first, group.lastIndex())) || mustSync;
+    if (hardState !== undefined) mustSync = this.#putHardState(group, withCommitBelow(hardState, first, group.lastIndex())) || mustSync;
     if (entries !== undefined && first !== undefined) {
       this.#putEntries(group, [first]);
       // The replaced suffix is gone now. If the rest of the batch is torn off, recovery lowers the commit index to what is there.
@@ -299,39 +299,39 @@ export class SegmentLog implements LogStore {
     const { bytes, length } = this.#buffer;
     for (let i = 0; i < this.#runs.length; i += 1) {
       const { segment, start, offset } = must(this.#runs[i], 'a run');
-      this.#dirty.add(segment);
+      this.#dirtySegments.add(segment);
       segment.file.write(bytes, start, this.#runs[i + 1]?.start ?? length, offset);
     }
     this.#runs.length = 0;
     this.#buffer.clear();
   }
 
-  #sync(done: () => void, failed: (error: Error) => void): void {
-    const segments = [...this.#dirty];
-    this.#dirty.clear();
-    const through = this.#sequence;
-    let left = segments.length;
+  #sync(done: () => void, onFailure: (error: Error) => void): void {
+    const segments = [...this.#dirtySegments];
+    this.#dirtySegments.clear();
+    const sequence = this.#sequence;
+    let pendingSyncs = segments.length;
     let failure: Error | null = null;
     for (const segment of segments) {
       segment.file.sync((error) => {
         failure ??= error;
-        left -= 1;
-        if (left > 0 || this.#closed) return;
-        if (failure !== null) return this.#fail(failure, failed);
-        this.#synced(through, done, failed);
+        pendingSyncs -= 1;
+        if (pendingSyncs > 0 || this.#closed) return;
+        if (failure !== null) return this.#fail(failure, onFailure);
+        this.#onSynced(sequence, done, onFailure);
       });
     }
   }
 
-  #synced(through: number, done: () => void, failed: (error: Error) => void): void {
-    this.#busy = false;
-    this.#syncedThrough = through;
+  #onSynced(sequence: number, done: () => void, onFailure: (error: Error) => void): void {
+    this.#isAppending = false;
+    this.#syncedThrough = sequence;
     for (const group of this.#groups.numbered()) group.durableBase = group.writtenBase;
     try {
       // The segment is removed before `done`, which may append again: no truncation that is not yet synced may cause the removal.
       this.#reclaim();
     } catch (error) {
-      return this.#fail(error, failed);
+      return this.#fail(error, onFailure);
     }
     done();
   }
@@ -345,20 +345,20 @@ export class SegmentLog implements LogStore {
     }
     this.#segments.retireOldest();
     this.#relocation.plan();
-    if (this.#trims) this.#reclaim();
+    if (this.#isTrimming) this.#reclaim();
   }
 
   /** Stops the log after a failed write or sync, because the state of the disk is unknown then. */
-  #fail(cause: unknown, failed: (error: Error) => void): void {
+  #fail(cause: unknown, onFailure: (error: Error) => void): void {
     const error = cause instanceof LogCorruptionError ? cause : new LogWriteError(cause);
     this.#failure ??= error;
-    this.#busy = false;
-    this.#device.schedule(() => failed(error));
+    this.#isAppending = false;
+    this.#device.schedule(() => onFailure(error));
   }
 
   /** Makes everything durable and records that in a last mark, so that later damage is not taken for a torn tail. */
   #markClosed(): void {
-    for (const segment of this.#dirty) segment.file.syncNow();
+    for (const segment of this.#dirtySegments) segment.file.syncNow();
     this.#syncedThrough = this.#sequence;
     if (this.#closedCleanly || this.#sequence === 0 || !this.#segments.fits(recordBytes(0))) return;
     this.#put(KIND.syncMark, 0, 0, 0, 0, NO_BYTES);
@@ -367,7 +367,7 @@ export class SegmentLog implements LogStore {
   }
 }
 
-function recoverOrClose(device: LogDevice, groups: GroupTable): Recovered {
+function recoverOrClose(device: LogDevice, groups: GroupTable): RecoveredLog {
   try {
     return recover(device, groups);
   } catch (error) {

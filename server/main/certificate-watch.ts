@@ -13,9 +13,9 @@ const CHECK_MS = 60_000;
 /** Most certificates above a node's own that are followed. Cross-signed authorities may form a cycle. */
 const CHAIN_MAX = 6;
 
-const RENEW =
+const RENEW_HELP =
   'Replace its certificate and key files. No restart is needed. If they are replaced already, the log says why they were refused.';
-const ROTATE =
+const ROTATE_HELP =
   'Reissue it with the same key, or add a new authority to peer-tls-ca on all nodes and then renew their certificates from that. No restart is needed.';
 
 interface Validity {
@@ -36,14 +36,14 @@ function certificatesIn(pem: string): readonly X509Certificate[] {
 }
 
 /** The authority above a certificate that expires first. Of several issues of one authority, the last to expire counts, as in a handshake. */
-function firstToExpire(own: X509Certificate, authorities: readonly X509Certificate[]): Validity | undefined {
+function firstToExpire(leaf: X509Certificate, authorities: readonly X509Certificate[]): Validity | undefined {
   const latestFirst = authorities.toSorted((a, b) => validityOf(b).toMs - validityOf(a).toMs);
   const chain: Validity[] = [];
-  for (let below = own; chain.length < CHAIN_MAX;) {
-    const issuer = latestFirst.find((one) => below.issuer === one.subject && below.verify(one.publicKey));
+  for (let child = leaf; chain.length < CHAIN_MAX;) {
+    const issuer = latestFirst.find((one) => child.issuer === one.subject && child.verify(one.publicKey));
     if (issuer === undefined) break;
     chain.push(validityOf(issuer));
-    below = issuer;
+    child = issuer;
   }
   return chain.toSorted((a, b) => a.toMs - b.toMs)[0];
 }
@@ -53,7 +53,7 @@ export class CertificateWatch {
   readonly #logger: Logger;
   /** By the setting that names their file. */
   readonly #validities = new Map<string, Validity>();
-  #logged: readonly string[] = [];
+  #loggedTexts: readonly string[] = [];
 
   constructor(node: string, logger: Logger) {
     this.#node = node;
@@ -84,7 +84,7 @@ export class CertificateWatch {
         code: hasExpired ? 'certificate-expired' : 'certificate-expiring',
         node: this.#node,
         text: `The ${what} of ${this.#node} ${hasExpired ? 'has expired' : 'expires'} on ${new Date(toMs).toISOString()}.`,
-        help: isAuthority ? ROTATE : RENEW,
+        help: isAuthority ? ROTATE_HELP : RENEW_HELP,
       };
     });
   }
@@ -103,7 +103,7 @@ export class CertificateWatch {
   #log(): void {
     const reasons = this.reasons();
     for (const { code, text } of reasons)
-      if (!this.#logged.includes(text)) this.#logger(code === 'certificate-expired' ? 'error' : 'warn', code, { text });
-    this.#logged = reasons.map(({ text }) => text);
+      if (!this.#loggedTexts.includes(text)) this.#logger(code === 'certificate-expired' ? 'error' : 'warn', code, { text });
+    this.#loggedTexts = reasons.map(({ text }) => text);
   }
 }

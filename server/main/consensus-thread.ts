@@ -13,7 +13,7 @@ import { ConsensusNode } from '../replica/consensus-node.ts';
 import { LOG_TAIL_LIMITS } from '../replica/loop/log-compactor.ts';
 import { UnreadableLog } from '../replica/loop/unreadable-log.ts';
 import {
-  backupsOf,
+  createBackups,
   fatal,
   logger,
   openFiles,
@@ -21,7 +21,7 @@ import {
   runtime,
   onMainThreadMessage,
   postToMainThread,
-  transportOf,
+  createNodeTransport,
 } from './engine-thread.ts';
 import { findPeers } from './find-peers.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
@@ -80,23 +80,23 @@ async function start(): Promise<void> {
     storage,
     identities: directory.identities,
     clockStore: directory.clock,
-    createTransport: (handlers) => transportOf(data, handlers),
+    createTransport: (handlers) => createNodeTransport(data, handlers),
     logger,
     drawId: () => randomBytes(4).toString('hex'),
     disk: () => disk.state,
     certificateReasons: () => files.certificates.reasons(),
     observer: {
       published: (group) => engine.publish(group),
-      awaited: (group) => engine.awaited(group),
+      awaited: (group) => engine.hasWaiters(group),
       reopened: (group, state) => {
-        engine.opened(group, state);
+        engine.publishOpened(group, state);
         disk.watchState(group, state.machine);
       },
       closed: (group) => {
         disk.forgetState(group);
-        engine.closed(group);
+        engine.publishClosed(group);
       },
-      membersChanged: () => engine.membersChanged(node.host?.members() ?? []),
+      membersChanged: () => engine.publishMembers(node.host?.members() ?? []),
       roleChanged: () => undefined,
       fatal,
     },
@@ -114,9 +114,9 @@ async function start(): Promise<void> {
     services: node,
     certificateMetrics: () => files.certificates.metrics(),
     journal: (group, index) => node.host?.journal(group, index) ?? null,
-    backups: backupsOf(data, files, replicasOf(node)),
+    backups: createBackups(data, files, replicasOf(node)),
   });
-  engine.opened('default', null);
+  engine.publishOpened('default', null);
   engine.publish('default');
   onMainThreadMessage(
     settings,
@@ -135,26 +135,26 @@ async function start(): Promise<void> {
 start().catch((error: unknown) => fatal('the node cannot start', error instanceof Error ? error : new Error(String(error))));
 
 /** What a backup has to know of this node's replicas. */
-function replicasOf(node: ConsensusNode): Parameters<typeof backupsOf>[2] {
-  const serving = (group: string): NonNullable<ReturnType<NonNullable<ConsensusNode['host']>['replica']>> | null => {
+function replicasOf(node: ConsensusNode): Parameters<typeof createBackups>[2] {
+  const servingReplica = (group: string): NonNullable<ReturnType<NonNullable<ConsensusNode['host']>['replica']>> | null => {
     const replica = node.host?.replica(group) ?? null;
     return replica?.serving === true ? replica : null;
   };
-  const appliedIn = (group: string): number | null => {
-    const index = serving(group)?.machine.applied().index ?? 0;
+  const appliedIndexOf = (group: string): number | null => {
+    const index = servingReplica(group)?.machine.applied().index ?? 0;
     return index > 0 ? index : null;
   };
   return {
     groups: () =>
       (node.host?.groups() ?? []).flatMap((group) => {
-        const replica = serving(group);
+        const replica = servingReplica(group);
         return replica === null ? [] : [{ group, sizeBytes: replica.machine.usedBytes() }];
       }),
     consistency: () => {
-      const purges = JSON.stringify(node.host?.groups().map((group) => serving(group)?.machine.encryption().purged));
-      return backupConsistency(node.host?.replica(DEFAULT_GROUP)?.machine.registry() ?? null, appliedIn, purges);
+      const purges = JSON.stringify(node.host?.groups().map((group) => servingReplica(group)?.machine.encryption().purged));
+      return backupConsistency(node.host?.replica(DEFAULT_GROUP)?.machine.registry() ?? null, appliedIndexOf, purges);
     },
-    barrier: backupBarrier(node, appliedIn, runtime),
+    barrier: backupBarrier(node, appliedIndexOf, runtime),
     damaged: (group, detail) => node.damaged(group, detail),
   };
 }

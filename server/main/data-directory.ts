@@ -8,7 +8,7 @@ import { readIdentity, writeIdentity } from '../libraries/disk/identity-file.ts'
 import type { ClockStore } from '../node/clock-reserve.ts';
 import type { IdentityStore, NodeIdentity } from '../replica/loop/identity.ts';
 import type { Completeness } from '../external-log/node-options.ts';
-import { isUnfinished } from './offline/staging.ts';
+import { hasUnfinishedStaging } from './offline/staging.ts';
 
 const Member = z.object({
   id: z.string(),
@@ -62,7 +62,7 @@ export function openDataDirectory(settings: NodeSettings): DataDirectory {
     members: [],
   };
   const load = (): NodeIdentity => readIdentity(settings.data, (content) => Identity.parse(content)) ?? empty;
-  if (isUnfinished(settings.data)) {
+  if (hasUnfinishedStaging(settings.data)) {
     lock.release();
     throw new DataDirError(
       'unfinished',

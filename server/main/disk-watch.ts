@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Logger } from '../node/runtime.ts';
 import type { StateMachine } from '../state/types.ts';
 
-type Sized = Pick<StateMachine, 'sizeBytes' | 'usedBytes'>;
+type SizedState = Pick<StateMachine, 'sizeBytes' | 'usedBytes'>;
 
 export interface DiskState {
   readonly freeBytes: number;
@@ -28,7 +28,7 @@ export class DiskWatch {
   readonly #reserveBytes: number;
   readonly #stateBytesMax: number;
   readonly #logger: Logger;
-  readonly #states = new Map<string, Sized>();
+  readonly #states = new Map<string, SizedState>();
   #state: DiskState = { freeBytes: Number.MAX_SAFE_INTEGER, dataBytes: 0, full: false };
   #polls = 0;
   #stopped = false;
@@ -46,7 +46,7 @@ export class DiskWatch {
   }
 
   /** Counts a group's state towards `stateBytesMax`. */
-  watchState(group: string, state: Sized): void {
+  watchState(group: string, state: SizedState): void {
     this.#states.set(group, state);
   }
 
@@ -90,8 +90,8 @@ export class DiskWatch {
       const freeBytes = bavail * bsize;
       let stateBytes = 0;
       for (const state of this.#states.values()) stateBytes += state.usedBytes();
-      const measuresSize = this.#polls % POLLS_PER_SIZE === 0;
-      const dataBytes = measuresSize ? await treeBytes(this.#dir) : this.#state.dataBytes;
+      const shouldMeasure = this.#polls % POLLS_PER_SIZE === 0;
+      const dataBytes = shouldMeasure ? await treeBytes(this.#dir) : this.#state.dataBytes;
       this.#polls += 1;
       const limit = this.#exceededLimit(freeBytes, stateBytes);
       const full = limit !== undefined;

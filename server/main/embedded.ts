@@ -1,7 +1,7 @@
 /** Entry of the embedded node: one node inside a plain `next dev` or `next start`, when CONFMAN_DATA is set. */
 import { join } from 'node:path';
 import { hashSecret } from '../auth/secret.ts';
-import { generatedSecret } from '../libraries/config/generated-secret.ts';
+import { readOrCreateSecret } from '../libraries/config/generated-secret.ts';
 import { loadNodeSettings } from '../libraries/config/load-node-settings.ts';
 import { nodeApi } from './api.ts';
 import { createEngineClient } from './create-engine-client.ts';
@@ -18,7 +18,7 @@ export async function startEmbedded(): Promise<void> {
   const settings = loadNodeSettings({ argv: [], env: process.env });
   const logger = nodeLogger(settings);
   const version = programVersion();
-  const secret = settings.clusterSecret ?? generatedSecret(join(settings.data, 'cluster-secret'));
+  const secret = settings.clusterSecret ?? readOrCreateSecret(join(settings.data, 'cluster-secret'));
   const adminKey = settings.adminKey ?? offeredKey(settings.data);
   const exitWith = (message: string): never => {
     process.stderr.write(`confman: ${message}\n`);
@@ -35,8 +35,8 @@ export async function startEmbedded(): Promise<void> {
     onBeginAnew: exitWith,
     onFatal: exitWith,
   });
-  await threads.started();
-  const engine = createEngineClient(await threads.ports());
+  await threads.waitUntilStarted();
+  const engine = createEngineClient(await threads.createPorts());
   if (settings.adminKey === null) showFirstKey(engine, settings.data, adminKey, (text) => process.stdout.write(text));
   const api = nodeApi(engine, settings, secret, version, logger, true);
   engine.serveRelays(createRelayHandler(api));

@@ -50,7 +50,10 @@ export const runtime: Runtime = {
   },
 };
 
-export function transportOf({ settings, secret }: Pick<ConsensusThreadData, 'settings' | 'secret'>, handlers: PeerHandlers): PeerTransport {
+export function createNodeTransport(
+  { settings, secret }: Pick<ConsensusThreadData, 'settings' | 'secret'>,
+  handlers: PeerHandlers,
+): PeerTransport {
   return createPeerTransport({
     name: settings.id,
     listen: formatHostPort(settings.peerListen),
@@ -89,9 +92,9 @@ export function openFiles({ settings, snapshotScript }: Pick<ConsensusThreadData
   const disk = new DiskWatch(settings.data, settings.diskReserveBytes, settings.stateBytesMax, logger);
   const storage = new FileStateStorage(stateDir, new WorkerSnapshotThread(pathToFileURL(snapshotScript)));
   const threads = new BackgroundThreads(() => startBackgroundThread(pathToFileURL(snapshotScript)));
-  const hashing = new HashThreads(threads);
+  const hashThreads = new HashThreads(threads);
   const hashes = {
-    prepare: (group: string) => hashing.prepare(storage.livePath(group)),
+    prepare: (group: string) => hashThreads.prepare(storage.livePath(group)),
     markDiverged: (group: string, reason: string) => storage.markDiverged(group, reason),
   };
   const closing = new AbortController();
@@ -113,7 +116,7 @@ export function openFiles({ settings, snapshotScript }: Pick<ConsensusThreadData
   };
 }
 
-export function backupsOf(
+export function createBackups(
   { settings, version }: Pick<ConsensusThreadData, 'settings' | 'version'>,
   { storage, disk }: NodeFiles,
   node: Pick<BackupsOptions, 'groups' | 'consistency' | 'barrier' | 'damaged'>,

@@ -41,7 +41,7 @@ export function findPeers({
             credentials: 'same-origin',
             cache: 'no-store',
           });
-          const text = await textOf(response);
+          const text = await readLimitedText(response);
           if (response.status !== 200) {
             errors.push(`${base} says: ${problemDetail(text) ?? `status ${response.status}`}`);
             continue;
@@ -53,7 +53,7 @@ export function findPeers({
           }
           return peers.map(({ id, peer }) => ({ name: id, peer }));
         } catch (error) {
-          errors.push(`${base}: ${describe(error)}`);
+          errors.push(`${base}: ${describeError(error)}`);
         } finally {
           limit.release();
         }
@@ -66,7 +66,7 @@ export function findPeers({
 }
 
 /** Reads a response of limited length, because the other side has not proved its identity yet. */
-async function textOf({ body }: FetchAnswer): Promise<string> {
+async function readLimitedText({ body }: FetchAnswer): Promise<string> {
   if (body === null) return '';
   const reader = body.getReader();
   const parts: Uint8Array[] = [];
@@ -97,7 +97,7 @@ function problemDetail(text: string): string | null {
   }
 }
 
-function describe(error: unknown): string {
+function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   return error.name === 'TimeoutError' ? 'no answer in time' : error.message || String((error as NodeJS.ErrnoException).code);
 }

@@ -5,27 +5,27 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashSecret } from '../auth/secret.ts';
-import { generatedSecret } from '../libraries/config/generated-secret.ts';
+import { readOrCreateSecret } from '../libraries/config/generated-secret.ts';
 import { FIRST_KEY_ID } from '../../lib/contract/names.ts';
 import { type Engine, ReplicaUnavailableError } from '../engine/types.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 
 const GROUP = 'default';
 
-const fileIn = (data: string): string => join(data, 'first-key');
+const keyFilePath = (dataDir: string): string => join(dataDir, 'first-key');
 
 /** Returns the key that a node with this data directory offers. It is the same after a restart, as long as `showFirstKey` has not ended. */
-export function offeredKey(data: string): string {
-  return generatedSecret(fileIn(data), 'confman_');
+export function offeredKey(dataDir: string): string {
+  return readOrCreateSecret(keyFilePath(dataDir), 'confman_');
 }
 
 /** Waits until the replica has the cluster's first key, shows `key` if that is the one, and removes its file. */
-export function showFirstKey(engine: Pick<Engine, 'read' | 'onApplied'>, data: string, key: string, show: (text: string) => void): void {
+export function showFirstKey(engine: Pick<Engine, 'read' | 'onApplied'>, dataDir: string, key: string, show: (text: string) => void): void {
   const check = (): boolean => {
     const first = firstKey(engine);
     if (first === null) return false;
     if (first.secretHash === hashSecret(key)) show(`The cluster is formed. Its first admin key, shown only now: ${key}\n`);
-    rmSync(fileIn(data), { force: true });
+    rmSync(keyFilePath(dataDir), { force: true });
     return true;
   };
   if (check()) return;

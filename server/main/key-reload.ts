@@ -10,39 +10,39 @@ import type { EncryptionState } from '../state/types.ts';
  * swapping a link above it. That function returns null, unless the reload failed. The loaded keys are kept then, and it returns
  * those that the file lacks.
  *
- * @param inherited keys that count as in use until a state has an active key
+ * @param inheritedKeyIds keys that count as in use until a state has an active key
  */
 export function keyReloader(
   { encryptionKeyFile: file, data }: Pick<NodeSettings, 'encryptionKeyFile' | 'data'>,
   keyring: Keyring,
-  inherited: readonly string[],
+  inheritedKeyIds: readonly string[],
   logger: Logger,
 ): (state: EncryptionState | undefined) => readonly string[] | null {
-  let [failure, missing, inUse] = ['', '', inherited];
-  let inFile: readonly string[] = [];
+  let [lastError, loggedMissingIds, idsInUse] = ['', '', inheritedKeyIds];
+  let idsInFile: readonly string[] = [];
   const load = (path: string): void => {
-    inFile = [];
+    idsInFile = [];
     const keys = readKeyFile(path, data);
     const [before, after] = [keyring.ids(), keys.map(idOfKey)];
-    inFile = after;
+    idsInFile = after;
     // Memory may hold the last copy of such a key.
-    const dropped = inUse.find((id) => before.includes(id) && !after.includes(id));
+    const dropped = idsInUse.find((id) => before.includes(id) && !after.includes(id));
     if (dropped !== undefined) throw new Error(`${path}: it lacks the key ${dropped}, which is in use: put that key back`);
-    if (failure === '' && before.join() === after.join()) return;
-    failure = '';
+    if (lastError === '' && before.join() === after.join()) return;
+    lastError = '';
     logger('info', 'encryption-keys-loaded', { keyIds: keyring.replace(keys).ids() });
   };
   return (state) => {
-    if (state !== undefined && state.keyId !== null) inUse = [state.keyId, ...state.previousKeyIds];
+    if (state !== undefined && state.keyId !== null) idsInUse = [state.keyId, ...state.previousKeyIds];
     try {
       if (file !== null) load(file);
     } catch (error) {
-      if (failure !== String(error)) logger('error', 'encryption-keys-not-reloaded', { error: String(error) });
-      failure = String(error);
+      if (lastError !== String(error)) logger('error', 'encryption-keys-not-reloaded', { error: String(error) });
+      lastError = String(error);
     }
     const keyIds = state === undefined ? [] : missingKeyIds(state, keyring.ids());
-    if (keyIds.length > 0 && keyIds.join() !== missing) logger('error', 'encryption-key-missing', { keyIds });
-    missing = keyIds.join();
-    return failure === '' ? null : keyring.ids().filter((id) => !inFile.includes(id));
+    if (keyIds.length > 0 && keyIds.join() !== loggedMissingIds) logger('error', 'encryption-key-missing', { keyIds });
+    loggedMissingIds = keyIds.join();
+    return lastError === '' ? null : keyring.ids().filter((id) => !idsInFile.includes(id));
   };
 }

@@ -7,7 +7,7 @@ import { EngineHost } from '../node/threads/engine-host.ts';
 import { LogNode } from '../external-log/log-node.ts';
 import { completenessOf } from './data-directory.ts';
 import {
-  backupsOf,
+  createBackups,
   fatal,
   logger,
   openFiles,
@@ -15,7 +15,7 @@ import {
   runtime,
   onMainThreadMessage,
   postToMainThread,
-  transportOf,
+  createNodeTransport,
 } from './engine-thread.ts';
 import { openStore } from './open-store.ts';
 import { compression } from './compression.ts';
@@ -53,7 +53,7 @@ async function start(): Promise<void> {
     completeness: completenessOf(directory),
     compression,
     clockStore: directory.clock,
-    createTransport: (handlers) => transportOf(data, handlers),
+    createTransport: (handlers) => createNodeTransport(data, handlers),
     logger,
     drawId: () => randomBytes(4).toString('hex'),
     disk: () => disk.state,
@@ -61,10 +61,10 @@ async function start(): Promise<void> {
     observer: {
       published: (group) => engine.publish(group),
       reopened: (group, state) => {
-        engine.opened(group, state);
+        engine.publishOpened(group, state);
         disk.watchState(group, state.machine);
       },
-      membersChanged: () => engine.membersChanged(node.group.members()),
+      membersChanged: () => engine.publishMembers(node.group.members()),
       fatal,
       beginAnew: (reason) => {
         disk.forgetState(DEFAULT_GROUP);
@@ -84,7 +84,7 @@ async function start(): Promise<void> {
     services: node,
     certificateMetrics: () => files.certificates.metrics(),
     journal: (group) => node.journal(group),
-    backups: backupsOf(data, files, {
+    backups: createBackups(data, files, {
       groups: () => {
         const machine = node.group.machine(DEFAULT_GROUP);
         return machine === null ? [] : [{ group: DEFAULT_GROUP, sizeBytes: machine.usedBytes() }];
@@ -95,7 +95,7 @@ async function start(): Promise<void> {
       damaged: (group, detail) => node.damaged(group, detail),
     }),
   });
-  engine.opened(DEFAULT_GROUP, null);
+  engine.publishOpened(DEFAULT_GROUP, null);
   engine.publish(DEFAULT_GROUP);
   onMainThreadMessage(
     settings,

@@ -20,17 +20,17 @@ export function readTls(files: PeerTlsFiles): PeerTls {
 }
 
 /** Returns why other nodes would refuse the certificate of this one; null if they would not. */
-function validate(tls: PeerTls, advertisePeer: string): Promise<string | null> {
+function refusalReason(tls: PeerTls, advertisePeer: string): Promise<string | null> {
   return certificateError(tls, parseHostPort(advertisePeer)?.host ?? advertisePeer);
 }
 
 /** @throws SettingsError if other nodes would refuse the certificate of this one */
 export async function checkPeerCertificate({ peerTls, advertisePeer }: Pick<NodeSettings, 'peerTls' | 'advertisePeer'>): Promise<void> {
-  const reason = peerTls === null ? null : await validate(readTls(peerTls), advertisePeer);
-  if (reason !== null) throw new SettingsError([`peer-tls-cert: ${refusal(reason)}`]);
+  const reason = peerTls === null ? null : await refusalReason(readTls(peerTls), advertisePeer);
+  if (reason !== null) throw new SettingsError([`peer-tls-cert: ${refusalText(reason)}`]);
 }
 
-function refusal(reason: string): string {
+function refusalText(reason: string): string {
   return `other nodes refuse this certificate ${reason}`;
 }
 
@@ -48,14 +48,14 @@ export class PeerCertificates {
   readonly #options: PeerCertificatesOptions;
   /** Certificates in force, if other nodes accept this node's certificate. */
   #validTls: PeerTls | null = null;
-  #work: Promise<void>;
+  #lastLoad: Promise<void>;
   #retryTimer: NodeJS.Timeout | undefined;
   #lastError = '';
 
   /** The transport has read the same files already. */
   constructor(options: PeerCertificatesOptions) {
     this.#options = options;
-    this.#work = this.#load(() => undefined);
+    this.#lastLoad = this.#load(() => undefined);
   }
 
   /**
@@ -63,8 +63,8 @@ export class PeerCertificates {
    * old certificates then stay in force until the next change. They also stay while other nodes would accept them and not the new ones.
    */
   reload(): Promise<void> {
-    this.#work = this.#work.then(() => this.#load((tls) => this.#options.transport().reloadTls(tls)));
-    return this.#work;
+    this.#lastLoad = this.#lastLoad.then(() => this.#load((tls) => this.#options.transport().reloadTls(tls)));
+    return this.#lastLoad;
   }
 
   async #load(apply: (tls: PeerTls) => void): Promise<void> {
@@ -72,15 +72,15 @@ export class PeerCertificates {
     clearTimeout(this.#retryTimer);
     try {
       const next = readTls(files);
-      const reason = await validate(next, advertisePeer);
-      const keepsOld = reason !== null && this.#validTls !== null && (await validate(this.#validTls, advertisePeer)) === null;
+      const reason = await refusalReason(next, advertisePeer);
+      const keepsOld = reason !== null && this.#validTls !== null && (await refusalReason(this.#validTls, advertisePeer)) === null;
       if (keepsOld) this.#retryTimer = setTimeout(() => void this.reload(), RETRY_MS).unref();
       else {
         apply(next);
         this.#options.onUsed?.(next);
         this.#validTls = reason === null ? next : null;
       }
-      this.#logOnce(keepsOld ? 'peer-tls-not-reloaded' : 'peer-tls-refused', reason && refusal(reason));
+      this.#logOnce(keepsOld ? 'peer-tls-not-reloaded' : 'peer-tls-refused', reason && refusalText(reason));
     } catch (error) {
       this.#logOnce('peer-tls-not-reloaded', String(error));
     }

@@ -51,16 +51,16 @@ export class PublicServer {
     // Browsers obey this header only over HTTPS, and then for all ports of the host.
     const strictTransport =
       settings.tls === null || settings.hstsMaxAgeMs === 0 ? null : `max-age=${Math.round(settings.hstsMaxAgeMs / 1000)}`;
-    const throughNext = settings.apiDoor === 'next' && web !== null;
+    const isApiViaNext = settings.apiDoor === 'next' && web !== null;
     const batches = new RequestBatches();
     const handle = (request: IncomingMessage, response: ServerResponse): void => {
       const { method = '', url = '/' } = request;
       // Pages accept only GET and HEAD. Other methods go to the API, which refuses them with a reason.
-      const forPage = !isApiPath(url) && (method === 'GET' || method === 'HEAD');
+      const isForPage = !isApiPath(url) && (method === 'GET' || method === 'HEAD');
       // While the pages are unavailable, this thread answers requests to the API itself.
-      const forWeb = forPage || (throughNext && web.open && isApiPath(url));
+      const isForWeb = isForPage || (isApiViaNext && web.open && isApiPath(url));
       if (strictTransport !== null) response.setHeader('strict-transport-security', strictTransport);
-      if (web !== null && forWeb && isReadable(url)) web.handle(request, response);
+      if (web !== null && isForWeb && isReadable(url)) web.handle(request, response);
       else if (method === 'GET' && STREAM_PATH.test(url)) batches.addStream(request.socket, () => api.routing(request, response));
       else batches.add(request.socket, () => api.routing(request, response));
     };
@@ -68,7 +68,7 @@ export class PublicServer {
     this.#tls = settings.tls === null ? null : readPublicTls(settings.tls);
     this.#server = this.#tls === null ? createHttp(options, handle) : createHttps({ ...options, ...this.#tls }, handle);
     this.#server.maxConnections = connectionsMax;
-    this.#server.on('connection', () => batches.accepted());
+    this.#server.on('connection', () => batches.countConnection());
     this.#server.on('drop', onRefused);
     // Node reports bytes here that it could not parse as a request. Requests before them are served first.
     this.#server.on('clientError', (error, socket) => batches.add(socket, () => handleClientError(error, socket)));

@@ -11,7 +11,7 @@ test('requests wait while each iteration accepts a connection, and then run in o
   batches.add(CONNECTION, () => served.push(0));
   await iteration();
   for (const request of [1, 2, 3]) {
-    batches.accepted();
+    batches.countConnection();
     batches.add(CONNECTION, () => served.push(request));
     await iteration();
   }
@@ -26,7 +26,7 @@ test('an endless stream of connections does not starve requests', async () => {
   await iteration();
   let served = 0;
   for (let connections = 0; connections < 2 * ACCEPTS_MAX; connections += 1) {
-    batches.accepted();
+    batches.countConnection();
     batches.add(CONNECTION, () => (served += 1));
     await iteration();
   }
@@ -51,7 +51,7 @@ test('an endless stream of connections does not starve event streams', async () 
   const batches = new RequestBatches();
   let served = 0;
   for (let connections = 0; connections < ACCEPTS_MAX; connections += 1) {
-    batches.accepted();
+    batches.countConnection();
     batches.addStream(new PassThrough(), () => (served += 1));
     await iteration();
   }

@@ -23,17 +23,17 @@ export class RequestBatches {
   readonly #streams = new Map<Readable, () => void>();
   #isScheduled = false;
   /** Number of connections since the last batch. */
-  #accepted = 0;
+  #acceptedCount = 0;
   /** Connections of the requests that were added in this iteration. */
-  #added: Readable[] = [];
+  #addedConnections: Readable[] = [];
   /** Connections that are not read while their batch is postponed. */
-  readonly #paused: Readable[] = [];
+  readonly #pausedConnections: Readable[] = [];
   /** TLS connections whose first requests have been served. */
-  readonly #established = new WeakSet();
+  readonly #servedTlsConnections = new WeakSet();
 
   /** To be called for each new connection. */
-  accepted(): void {
-    this.#accepted += 1;
+  countConnection(): void {
+    this.#acceptedCount += 1;
   }
 
   /**
@@ -41,11 +41,11 @@ export class RequestBatches {
    * its end can arrive in the same read.
    */
   add(connection: Readable, serve: () => void): void {
-    if (connection instanceof TLSSocket && !this.#established.has(connection)) {
-      setImmediate(() => this.#established.add(connection));
+    if (connection instanceof TLSSocket && !this.#servedTlsConnections.has(connection)) {
+      setImmediate(() => this.#servedTlsConnections.add(connection));
       return serve();
     }
-    this.#added.push(connection);
+    this.#addedConnections.push(connection);
     this.#batch.push(serve);
     this.#schedule();
   }
@@ -79,16 +79,16 @@ export class RequestBatches {
 
   #afterIteration(acceptedBefore: number): void {
     setImmediate(() => {
-      const added = this.#added;
-      this.#added = [];
-      if (this.#accepted > acceptedBefore && this.#accepted < ACCEPTS_MAX) {
-        for (const connection of added) if (!connection.isPaused()) this.#paused.push(connection.pause());
-        return this.#afterIteration(this.#accepted);
+      const added = this.#addedConnections;
+      this.#addedConnections = [];
+      if (this.#acceptedCount > acceptedBefore && this.#acceptedCount < ACCEPTS_MAX) {
+        for (const connection of added) if (!connection.isPaused()) this.#pausedConnections.push(connection.pause());
+        return this.#afterIteration(this.#acceptedCount);
       }
-      for (const connection of this.#paused.splice(0)) connection.resume();
+      for (const connection of this.#pausedConnections.splice(0)) connection.resume();
       const batch = this.#batch;
       this.#batch = [];
-      this.#accepted = 0;
+      this.#acceptedCount = 0;
       this.#isScheduled = false;
       for (const serve of batch) serve();
       this.#startStreams();

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, watchFile, unwatchFile } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hashSecret } from '../auth/secret.ts';
-import { generatedSecret } from '../libraries/config/generated-secret.ts';
+import { readOrCreateSecret } from '../libraries/config/generated-secret.ts';
 import { secretBomAdvice } from '../libraries/config/secret-bom.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { LogLimiter } from '../peers/log-limiter.ts';
@@ -20,7 +20,7 @@ const TLS_POLL_MS = 5_000;
 /** A refused certificate may be valid only from a moment that this clock has not reached. */
 const TLS_RETRY_MS = 60_000;
 /** Time between two lines of the log about connections that are refused. */
-const REFUSALS_MS = 60_000;
+const REFUSAL_LOG_INTERVAL_MS = 60_000;
 
 export interface RunningNode {
   /** Hands leadership over, waits for open requests, and closes. Can be called more than once. */
@@ -55,7 +55,7 @@ export async function runNode(settings: NodeSettings, keyring: Keyring, events: 
   const version = programVersion();
   const bomAdvice = secretBomAdvice(settings.clusterSecret);
   if (bomAdvice !== null) logger.warn({ advice: bomAdvice }, 'cluster-secret-marked');
-  const secret = settings.clusterSecret ?? generatedSecret(join(settings.data, 'cluster-secret'));
+  const secret = settings.clusterSecret ?? readOrCreateSecret(join(settings.data, 'cluster-secret'));
   const generatedKey = settings.adminKey === null ? offeredKey(settings.data) : null;
   const seedKeyHash = hashSecret(settings.adminKey ?? generatedKey ?? '');
   const threads = new NodeThreads({
@@ -69,9 +69,9 @@ export async function runNode(settings: NodeSettings, keyring: Keyring, events: 
   });
   const [{ createRelayHandler, createEngineClient, nodeApi, PublicServer, WebProxy }] = await Promise.all([
     import('./http-modules.ts'),
-    threads.started(),
+    threads.waitUntilStarted(),
   ]);
-  const engine = createEngineClient(await threads.ports());
+  const engine = createEngineClient(await threads.createPorts());
   if (generatedKey !== null) showFirstKey(engine, settings.data, generatedKey, (text) => process.stdout.write(text));
   const api = nodeApi(engine, settings, secret, version, logger, true);
   engine.serveRelays(createRelayHandler(api));
@@ -82,39 +82,43 @@ export async function runNode(settings: NodeSettings, keyring: Keyring, events: 
         settings,
         secret,
         version,
-        ports: () => threads.ports(),
+        ports: () => threads.createPorts(),
         onFailed: (message) => logger.error({ message }, 'console-failed'),
         onListening: (attempt) => logger.info({ attempt }, 'console-listening'),
       })
     : null;
   const connectionsMax = connectionsWithin(openFilesMax());
-  const refusals = new LogLimiter((level, event, fields) => logger[level](fields, event), { now: () => performance.now() }, REFUSALS_MS);
+  const refusals = new LogLimiter(
+    (level, event, fields) => logger[level](fields, event),
+    { now: () => performance.now() },
+    REFUSAL_LOG_INTERVAL_MS,
+  );
   const onRefused = (): void => refusals.log('connections', 'warn', 'connections-refused', { open: connectionsMax });
   const server = new PublicServer({ settings, api, web, connectionsMax, onRefused });
   await server.listen();
   logger.info({ url: settings.advertiseUrl, data: settings.data }, 'listening');
 
   if (server.certificate !== null) threads.reloadTls(server.certificate);
-  let refusal: string | null = null;
+  let lastTlsError: string | null = null;
   const reloadTls = (): void => {
     try {
       server.reloadTls();
-      refusal = null;
+      lastTlsError = null;
       logger.info('tls-reloaded');
     } catch (error) {
-      if (refusal !== String(error)) logger.error({ error: String(error) }, 'tls-not-reloaded');
-      refusal = String(error);
+      if (lastTlsError !== String(error)) logger.error({ error: String(error) }, 'tls-not-reloaded');
+      lastTlsError = String(error);
     }
     threads.reloadTls(server.certificate);
   };
   const unwatch = watchCertificates(settings, reloadTls);
-  const retrying = setInterval(() => void (refusal !== null && reloadTls()), TLS_RETRY_MS).unref();
+  const retryTimer = setInterval(() => void (lastTlsError !== null && reloadTls()), TLS_RETRY_MS).unref();
 
   let stopping: Promise<void> | null = null;
   const stop = async (): Promise<void> => {
     logger.info('stopping');
     unwatch();
-    clearInterval(retrying);
+    clearInterval(retryTimer);
     const drained = server.close(DRAIN_MS);
     // Closing the API ends event streams and waiting requests, so that the public port can close.
     await api.close();
@@ -133,7 +137,7 @@ export async function runNode(settings: NodeSettings, keyring: Keyring, events: 
 }
 
 /** Watches the files of certificates, because they are renewed while the node runs. */
-function watchCertificates(settings: NodeSettings, changed: () => void): () => void {
+function watchCertificates(settings: NodeSettings, onChange: () => void): () => void {
   const files = [
     settings.tls?.certFile,
     settings.tls?.keyFile,
@@ -141,8 +145,8 @@ function watchCertificates(settings: NodeSettings, changed: () => void): () => v
     settings.peerTls?.keyFile,
     settings.peerTls?.caFile,
   ].filter((file) => file !== undefined);
-  for (const file of files) watchFile(file, { interval: TLS_POLL_MS, persistent: false }, changed);
+  for (const file of files) watchFile(file, { interval: TLS_POLL_MS, persistent: false }, onChange);
   return () => {
-    for (const file of files) unwatchFile(file, changed);
+    for (const file of files) unwatchFile(file, onChange);
   };
 }

@@ -29,13 +29,13 @@ export async function serveNode(settings: NodeSettings): Promise<never> {
   /** Stops the node and starts another one, so that this process forgets everything about the old state. */
   const restart = (reason: string): void => {
     process.stderr.write(`confman node: starting again: ${reason}\n`);
-    running = running.then(async (old) => {
+    nodePromise = nodePromise.then(async (old) => {
       await old.stop();
-      return isStopping ? old : begin();
+      return isStopping ? old : startNode();
     });
-    running.then((next) => (node = next)).catch((error: unknown) => fail(describeFailure(error)));
+    nodePromise.then((next) => (node = next)).catch((error: unknown) => fail(describeFailure(error)));
   };
-  const removed = (reason: string): void => {
+  const onRemoved = (reason: string): void => {
     if (isStopping) return;
     isStopping = true;
     process.stderr.write(`confman node: ${reason}\n`);
@@ -46,13 +46,13 @@ export async function serveNode(settings: NodeSettings): Promise<never> {
     void stopAndExit(node);
   };
   const keyring = new Keyring();
-  const begin = (): Promise<RunningNode> => runNode(settings, keyring, { onFatal: fail, onRemoved: removed, onBeginAnew: restart });
-  let running = begin();
+  const startNode = (): Promise<RunningNode> => runNode(settings, keyring, { onFatal: fail, onRemoved, onBeginAnew: restart });
+  let nodePromise = startNode();
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
   if (settings.stopWithStdin) process.stdin.on('end', stop).on('error', stop).resume();
   try {
-    node = await running;
+    node = await nodePromise;
   } catch (error) {
     fail(describeFailure(error));
   }

@@ -40,7 +40,7 @@ export function startEncryption(
     freeBytes: () => disk.state.freeBytes,
     reserveBytes: settings.diskReserveBytes,
     switched: (group, state) => {
-      engine().opened(group, state);
+      engine().publishOpened(group, state);
       engine().publish(group);
     },
     fatal,
@@ -66,7 +66,7 @@ export function startEncryption(
     const [keyIds, report] = [[...keyring.ids()], scrubber.report()];
     const isUnused = keyIds.length === 0 && report.scrub === 'done' && Object.values(report.scrubbed).every((index) => index === 0);
     if (isUnused) return undefined;
-    const reloaded = onlyInMemory === null ? { reloadFailed: false } : { reloadFailed: true, onlyInMemory: [...onlyInMemory] };
-    return { keyIds, ...reloaded, backupSince: engine().backupSince, ...report, asideFiles: asideFiles(settings.data) };
+    const reloadStatus = onlyInMemory === null ? { reloadFailed: false } : { reloadFailed: true, onlyInMemory: [...onlyInMemory] };
+    return { keyIds, ...reloadStatus, backupSince: engine().backupSince, ...report, asideFiles: asideFiles(settings.data) };
   };
 }

@@ -37,17 +37,17 @@ export interface ClientPorts {
   readonly keys: SharedArrayBuffer;
 }
 
-const script = (name: string): URL => new URL(`./${name}.mjs`, import.meta.url);
+const scriptUrl = (name: string): URL => new URL(`./${name}.mjs`, import.meta.url);
 
 export class NodeThreads {
   readonly #consensus: Worker;
   readonly #readerThread: Promise<Worker>;
   readonly #options: ThreadsOptions;
-  readonly #connecting = new Map<number, (init: EngineClientInit) => void>();
+  readonly #pendingConnects = new Map<number, (init: EngineClientInit) => void>();
   #nextId = 1;
-  #started: (() => void) | null = null;
-  #stopped: (() => void) | null = null;
-  #ending = false;
+  #onStarted: (() => void) | null = null;
+  #onStopped: (() => void) | null = null;
+  #isStopping = false;
 
   constructor(options: ThreadsOptions) {
     this.#options = options;
@@ -66,7 +66,7 @@ export class NodeThreads {
       seedKeyHash,
       version,
       // The bundle keeps its name: a running node of an earlier release loads it after the package has been replaced.
-      snapshotScript: fileURLToPath(script('copy-thread')),
+      snapshotScript: fileURLToPath(scriptUrl('copy-thread')),
     };
     this.#consensus = this.#start('consensus', settings.log.length > 0 ? 'log-thread' : 'consensus-thread', data);
     this.#consensus.on('message', (message: FromConsensus) => this.#receive(message));
@@ -77,12 +77,12 @@ export class NodeThreads {
 
   #start(name: string, file: string, workerData: unknown): Worker {
     const { onFatal } = this.#options;
-    return new Worker(script(file), { name, workerData })
+    return new Worker(scriptUrl(file), { name, workerData })
       .on('error', (error) =>
         onFatal(`the ${name} thread failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`),
       )
       .on('exit', (code) => {
-        if (!this.#ending) onFatal(`the ${name} thread ended with ${code}`);
+        if (!this.#isStopping) onFatal(`the ${name} thread ended with ${code}`);
       });
   }
 
@@ -91,35 +91,35 @@ export class NodeThreads {
       case 'log':
         return this.#options.onLog(message);
       case 'connected':
-        this.#connecting.get(message.id)?.(message.init);
-        this.#connecting.delete(message.id);
+        this.#pendingConnects.get(message.id)?.(message.init);
+        this.#pendingConnects.delete(message.id);
         return;
       case 'removed':
         return this.#options.onRemoved(message.reason);
       case 'begin-anew':
         return this.#options.onBeginAnew(message.reason);
       case 'started':
-        return this.#started?.();
+        return this.#onStarted?.();
       case 'fatal':
         return this.#options.onFatal(message.message);
       case 'stopped':
-        return this.#stopped?.();
+        return this.#onStopped?.();
     }
   }
 
   /** Resolves when the data directory is locked and the consensus thread answers requests. */
-  started(): Promise<void> {
+  waitUntilStarted(): Promise<void> {
     return new Promise((resolve) => {
-      this.#started = resolve;
+      this.#onStarted = resolve;
     });
   }
 
   /** Creates the ports for one more engine client. */
-  async ports(): Promise<ClientPorts> {
+  async createPorts(): Promise<ClientPorts> {
     const [engine, scan] = [new MessageChannel(), new MessageChannel()];
     const id = this.#nextId;
     this.#nextId += 1;
-    const init = new Promise<EngineClientInit>((resolve) => this.#connecting.set(id, resolve));
+    const init = new Promise<EngineClientInit>((resolve) => this.#pendingConnects.set(id, resolve));
     this.#send({ type: 'connect', id, port: engine.port2 }, [engine.port2]);
     (await this.#readerThread).postMessage({ type: 'serve', port: scan.port2 }, [scan.port2]);
     return { enginePort: engine.port1, scanPort: scan.port1, init: await init, keys: this.#options.keyring.buffer };
@@ -136,9 +136,9 @@ export class NodeThreads {
 
   /** Hands leadership over, ends the consensus thread and waits for it. */
   async stop(graceMs: number): Promise<void> {
-    this.#ending = true;
+    this.#isStopping = true;
     const stopped = new Promise<void>((resolve) => {
-      this.#stopped = resolve;
+      this.#onStopped = resolve;
     });
     this.#send({ type: 'stop', graceMs });
     await stopped;

@@ -49,10 +49,10 @@ export class WebProxy {
   #socketPath = '';
   /** Number of starts since the pages were last available. */
   #attempts = 0;
-  #retry: NodeJS.Timeout | null = null;
-  #stopped = false;
+  #retryTimer: NodeJS.Timeout | null = null;
+  #isStopped = false;
   readonly #agent = new Agent({ keepAlive: true, maxSockets: CONNECTIONS_MAX });
-  readonly #waiting = new Set<() => void>();
+  readonly #waitingRequests = new Set<() => void>();
   #state: 'starting' | 'open' | 'closed' = 'starting';
 
   constructor(options: WebProxyOptions) {
@@ -69,11 +69,11 @@ export class WebProxy {
   }
 
   async #start(): Promise<void> {
-    this.#retry = null;
+    this.#retryTimer = null;
     this.#attempts += 1;
     const { root, settings, secret, version, script = new URL('./web-thread.mjs', import.meta.url) } = this.#options;
     const ports = await this.#options.ports();
-    if (this.#stopped) return;
+    if (this.#isStopped) return;
     this.#socketPath = join(this.#dir, `${randomBytes(4).toString('hex')}.sock`);
     const data: WebThreadData = { root, socketPath: this.#socketPath, settings, sessionSecret: secret, version, ...ports };
     const worker = new Worker(script, {
@@ -83,67 +83,68 @@ export class WebProxy {
     });
     this.#worker = worker;
     worker.on('message', (message: FromWeb) => {
-      if (message.type === 'failed') return this.#failed(worker, message.message);
+      if (message.type === 'failed') return this.#handleFailure(worker, message.message);
       this.#options.onListening(this.#attempts);
       this.#attempts = 0;
       this.#setState('open');
     });
-    worker.on('error', (error) => this.#failed(worker, error instanceof Error ? (error.stack ?? error.message) : String(error)));
-    worker.on('exit', (code) => this.#failed(worker, `the web thread ended with ${code}`));
+    worker.on('error', (error) => this.#handleFailure(worker, error instanceof Error ? (error.stack ?? error.message) : String(error)));
+    worker.on('exit', (code) => this.#handleFailure(worker, `the web thread ended with ${code}`));
   }
 
   /**
    * Handles the end of the web thread. Waiting requests are told that the pages are unavailable, and the thread is started again after
    * growing pauses.
    */
-  #failed(worker: Worker, message: string): void {
-    if (this.#stopped || this.#worker !== worker) return;
+  #handleFailure(worker: Worker, message: string): void {
+    if (this.#isStopped || this.#worker !== worker) return;
     this.#worker = null;
     this.#setState('closed');
     const pauseMs = backoffMs(this.#attempts, RESTART_MS_MIN, RESTART_MS_MAX);
     this.#options.onFailed(`${message}; started again in ${pauseMs} ms`);
     void worker.terminate();
-    this.#retry = setTimeout(() => void this.#start(), pauseMs);
-    this.#retry.unref();
+    this.#retryTimer = setTimeout(() => void this.#start(), pauseMs);
+    this.#retryTimer.unref();
   }
 
   #setState(state: 'open' | 'closed'): void {
     this.#state = state;
-    for (const resume of this.#waiting) resume();
-    this.#waiting.clear();
+    for (const resume of this.#waitingRequests) resume();
+    this.#waitingRequests.clear();
   }
 
   /** Delays a request for a page until the web thread listens, shortly after the API does. */
   #waitUntilOpen(request: IncomingMessage, response: ServerResponse): void {
     const resume = (): void => {
       clearTimeout(timer);
-      this.#waiting.delete(resume);
+      this.#waitingRequests.delete(resume);
       if (!response.destroyed) this.handle(request, response);
     };
     const timer = setTimeout(() => {
-      this.#waiting.delete(resume);
+      this.#waitingRequests.delete(resume);
       refuse(response);
     }, WAIT_MS_MAX);
-    this.#waiting.add(resume);
+    this.#waitingRequests.add(resume);
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
-    if (this.#state === 'starting' && this.#waiting.size < CONNECTIONS_MAX) return this.#waitUntilOpen(request, response);
+    if (this.#state === 'starting' && this.#waitingRequests.size < CONNECTIONS_MAX) return this.#waitUntilOpen(request, response);
     if (this.#state !== 'open') return refuse(response);
-    const forwarded = Object.entries(request.headers).filter(([name]) => !HOP_HEADERS.has(name) && !FORGEABLE_HEADERS.has(name));
+    const requestHeaders = Object.entries(request.headers).filter(([name]) => !HOP_HEADERS.has(name) && !FORGEABLE_HEADERS.has(name));
     // The API reads this header only if the caller is a trusted proxy.
-    if (this.#options.settings.trustedProxies.length > 0) forwarded.push(['x-forwarded-for', request.headers['x-forwarded-for'] ?? '']);
+    if (this.#options.settings.trustedProxies.length > 0)
+      requestHeaders.push(['x-forwarded-for', request.headers['x-forwarded-for'] ?? '']);
     // The web thread trusts this header with the address of the caller, because only this thread can reach its socket.
-    const headers = { ...Object.fromEntries(forwarded), [REMOTE_HEADER]: request.socket.remoteAddress ?? '' };
+    const headers = { ...Object.fromEntries(requestHeaders), [REMOTE_HEADER]: request.socket.remoteAddress ?? '' };
     const upstream = httpRequest(
       { socketPath: this.#socketPath, agent: this.#agent, method: request.method, path: request.url, headers },
       (upstreamResponse) => {
-        const passed: (string | string[])[] = [];
+        const responseHeaders: (string | string[])[] = [];
         for (let at = 0; at < upstreamResponse.rawHeaders.length; at += 2) {
           const [name = '', value = ''] = [upstreamResponse.rawHeaders[at], upstreamResponse.rawHeaders[at + 1]];
-          if (!HOP_HEADERS.has(name.toLowerCase())) passed.push(name, value);
+          if (!HOP_HEADERS.has(name.toLowerCase())) responseHeaders.push(name, value);
         }
-        response.writeHead(upstreamResponse.statusCode ?? 502, passed as string[]);
+        response.writeHead(upstreamResponse.statusCode ?? 502, responseHeaders as string[]);
         response.flushHeaders();
         upstreamResponse.pipe(response);
         // A response may be cut off in the middle, for example if the web thread ends. `pipe` alone would leave the client waiting for the
@@ -163,8 +164,8 @@ export class WebProxy {
   }
 
   async stop(): Promise<void> {
-    this.#stopped = true;
-    if (this.#retry !== null) clearTimeout(this.#retry);
+    this.#isStopped = true;
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
     this.#setState('closed');
     this.#agent.destroy();
     await this.#worker?.terminate();

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { encodeCommand } from '../state/codec.ts';
 import { ANN, Harness, put, write } from '../state/testing/harness.ts';
 import type { CommandBody } from '../state/types.ts';
-import { admitted } from './admission.ts';
+import { admitProposals } from './admission.ts';
 
 const WRITE = write('shop', [put('k', 'plaintext')]);
 
@@ -21,7 +21,7 @@ function proposal(body: CommandBody, epoch: number, level = 5) {
 test('a write that was prepared before the activation of a key stays out of the log', () => {
   const early = [proposal(WRITE, 0), proposal(WRITE, 0, 1)];
   const others = [proposal(WRITE, 1), proposal({ type: 'touch-keys', uses: [] }, 0)];
-  expect(admitted([...early, ...others], encrypted().machine, false)).toEqual(others);
+  expect(admitProposals([...early, ...others], encrypted().machine, false)).toEqual(others);
   for (const { settle } of early) expect(settle).toHaveBeenCalledExactlyOnceWith({ kind: 'key-changed', epoch: 1 });
 });
 

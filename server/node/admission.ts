@@ -9,7 +9,7 @@ import type { StateMachine } from '../state/types.ts';
  *
  * A write from a node that has not seen the activation of a key is refused too. `apply` would do that, but only with plaintext in the log.
  */
-export function admitted(
+export function admitProposals(
   proposals: readonly Proposal[],
   machine: Pick<StateMachine, 'level' | 'encryption'>,
   storageFull: boolean,

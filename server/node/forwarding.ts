@@ -23,24 +23,24 @@ export class Forwarder {
   readonly #transport: PeerTransport;
   readonly #runtime: Runtime;
   readonly #requeue: (group: string, proposal: Proposal) => void;
-  readonly #urlOf: (peer: string) => { readonly node: string; readonly url: string };
+  readonly #addressOf: (peer: string) => { readonly node: string; readonly url: string };
 
   constructor(
     transport: PeerTransport,
     runtime: Runtime,
     requeue: (group: string, proposal: Proposal) => void,
-    urlOf: (peer: string) => { readonly node: string; readonly url: string },
+    addressOf: (peer: string) => { readonly node: string; readonly url: string },
   ) {
     this.#transport = transport;
     this.#runtime = runtime;
     this.#requeue = requeue;
-    this.#urlOf = urlOf;
+    this.#addressOf = addressOf;
   }
 
   /** Sends proposals to the leader's node. Each has its own request, because they end independently. */
   forward(group: string, leader: string, proposals: readonly Proposal[]): void {
     for (const proposal of proposals) {
-      if (proposal.forward === 'never') proposal.settle({ kind: 'not-leader', leader: this.#urlOf(leader) });
+      if (proposal.forward === 'never') proposal.settle({ kind: 'not-leader', leader: this.#addressOf(leader) });
       else void this.#send(group, leader, proposal);
     }
   }

@@ -10,7 +10,7 @@ const CACHE_MS = { calm: 60_000, warning: 5_000 };
 export class KeyExpiryWatch {
   readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>;
   #reasons: readonly Reason[] = [];
-  #nextMs = -Infinity;
+  #nextCheckMs = -Infinity;
 
   constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>) {
     this.#runtime = runtime;
@@ -20,9 +20,9 @@ export class KeyExpiryWatch {
   reasons(machine: Pick<StateMachine, 'expiringKeys'> | null): readonly Reason[] {
     if (machine === null) return [];
     const nowMs = this.#runtime.monotonicMs();
-    if (nowMs < this.#nextMs) return this.#reasons;
+    if (nowMs < this.#nextCheckMs) return this.#reasons;
     this.#reasons = reasonsOf(machine, this.#runtime.wallMs());
-    this.#nextMs = nowMs + (this.#reasons.length === 0 ? CACHE_MS.calm : CACHE_MS.warning);
+    this.#nextCheckMs = nowMs + (this.#reasons.length === 0 ? CACHE_MS.calm : CACHE_MS.warning);
     return this.#reasons;
   }
 }

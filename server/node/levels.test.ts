@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import type { Hello, PeerState } from '../peers/types.ts';
-import { commonToMembers, advertisedLevels, tooOldReason } from './levels.ts';
+import { commonMemberLevel, advertisedLevels, tooOldReason } from './levels.ts';
 
 const NEXT = COMMAND_LEVEL_MAX + 1;
 
@@ -39,7 +39,7 @@ function state(change: Partial<PeerState>): PeerState {
 const members = ['n1', 'n2', 'n3'].map((name) => ({ id: `${name}@i`, name, incarnation: 'i', peer: `${name}:1`, url: `http://${name}` }));
 
 function common(peers: Readonly<Record<string, PeerState | null>>): number | null {
-  return commonToMembers('n1', members, { state: (name) => peers[name] ?? null });
+  return commonMemberLevel('n1', members, { state: (name) => peers[name] ?? null });
 }
 
 describe('the level of a cluster', () => {
@@ -49,7 +49,7 @@ describe('the level of a cluster', () => {
     expect(common({ n2: newer, n3: state({ hello: hello('n3', 0) }) })).toBe(0);
     expect(common({ n2: newer, n3: state({ hello: hello('n3', NEXT), connected: false }) })).toBeNull();
     expect(common({ n2: newer, n3: null })).toBeNull();
-    expect(commonToMembers('n1', members.slice(0, 1), { state: () => null })).toBe(COMMAND_LEVEL_MAX);
+    expect(commonMemberLevel('n1', members.slice(0, 1), { state: () => null })).toBe(COMMAND_LEVEL_MAX);
   });
 
   test('is the lowest that its members advertise', () => {

@@ -22,7 +22,7 @@ export function advertisedLevels(clusterLevel: number | null): Pick<Hello, 'leve
  *
  * @returns null while a member is away, because it may come back with another program
  */
-export function commonToMembers(self: string, members: readonly MemberInfo[], transport: Pick<PeerTransport, 'state'>): number | null {
+export function commonMemberLevel(self: string, members: readonly MemberInfo[], transport: Pick<PeerTransport, 'state'>): number | null {
   let level = COMMAND_LEVEL_MAX;
   for (const { name } of members) {
     if (name === self) continue;
@@ -37,10 +37,10 @@ export function commonToMembers(self: string, members: readonly MemberInfo[], tr
  * Reason why this program is too old for its cluster, as reported by a peer that has proved to belong to it; null if it is not. The level
  * of a cluster never falls, so one such peer is enough.
  */
-export function tooOldReason(own: Pick<Hello, 'clusterId' | 'lineageId'>, refused: PeerState['refused']): string | null {
+export function tooOldReason(ownCluster: Pick<Hello, 'clusterId' | 'lineageId'>, refused: PeerState['refused']): string | null {
   const { reason, hello = null } = refused ?? {};
   if (reason !== 'level' || hello === null || hello.levelMin <= COMMAND_LEVEL_MAX) return null;
-  if (hello.clusterId === null || hello.clusterId !== own.clusterId || hello.lineageId !== own.lineageId) return null;
+  if (hello.clusterId === null || hello.clusterId !== ownCluster.clusterId || hello.lineageId !== ownCluster.lineageId) return null;
   return (
     `the cluster has risen to level ${hello.levelMin}, as ${hello.name} says (version ${hello.buildVersion}); ` +
     `this program knows levels up to ${COMMAND_LEVEL_MAX}: start a newer version of Confman on this data`

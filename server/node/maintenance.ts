@@ -36,18 +36,18 @@ const SWEEP_ROWS_MAX = 500;
 const SWEEP_PAUSE_MS = 25;
 const IDEMPOTENCY_MS = 24 * 3600 * 1000;
 const IDEMPOTENCY_KEEP = 10_000;
-const PROPOSE_MS = 5000;
+const PROPOSE_TIMEOUT_MS = 5000;
 
 export class Maintenance {
   readonly #options: MaintenanceOptions;
-  #seeding = false;
-  #raising = false;
+  #isSeeding = false;
+  #isRaising = false;
   #nextRaiseMs = 0;
-  #expiring = false;
-  #sweeping = false;
+  #isExpiring = false;
+  #isSweeping = false;
   #nextExpireMs: number;
   /** Index and time of the last `expire` that left nothing to remove. */
-  #expiredAt: { readonly index: number; readonly ms: number } | null = null;
+  #lastExpiry: { readonly index: number; readonly ms: number } | null = null;
 
   constructor(options: MaintenanceOptions) {
     this.#options = options;
@@ -55,20 +55,20 @@ export class Maintenance {
   }
 
   /** Checks for work, because this node may have become the leader. */
-  roleChanged(): void {
+  onRoleChanged(): void {
     this.#seedIfNew();
   }
 
   /** Called at every tick of the node, for every group. */
   tick(): void {
-    if (!this.#leads()) return;
+    if (!this.#isLeader()) return;
     // Any other command would stamp the group, which then would never be seeded.
     if (this.#awaitsSeed()) return this.#seedIfNew();
     this.#raiseLevel();
     this.#sweep();
     const { runtime } = this.#options;
-    if (runtime.monotonicMs() < this.#nextExpireMs || this.#expiring || this.#idle()) return;
-    this.#expiring = true;
+    if (runtime.monotonicMs() < this.#nextExpireMs || this.#isExpiring || this.#isIdle()) return;
+    this.#isExpiring = true;
     this.#expire();
   }
 
@@ -77,13 +77,13 @@ export class Maintenance {
     return seedKeyHash !== null && groups.machine(group)?.lastStamp() === null;
   }
 
-  #idle(): boolean {
+  #isIdle(): boolean {
     const { groups, group, runtime } = this.#options;
-    const at = this.#expiredAt;
+    const at = this.#lastExpiry;
     return at !== null && groups.machine(group)?.applied().index === at.index && runtime.monotonicMs() - at.ms < EXPIRE_IDLE_MS;
   }
 
-  #leads(): boolean {
+  #isLeader(): boolean {
     return this.#options.groups.leads(this.#options.group);
   }
 
@@ -92,27 +92,27 @@ export class Maintenance {
    */
   #seedIfNew(): void {
     const { seedKeyHash, encryption, commonLevel } = this.#options;
-    if (seedKeyHash === null || this.#seeding || !this.#leads() || !this.#awaitsSeed()) return;
+    if (seedKeyHash === null || this.#isSeeding || !this.#isLeader() || !this.#awaitsSeed()) return;
     // Nobody can write before there is an API key, so a cluster whose seed activates an encryption key never stores plaintext.
     const encryptionKeyId = encryption?.()?.keyIds[0];
     if (encryptionKeyId !== undefined && (commonLevel() ?? 0) < ENCRYPTION_LEVEL) return;
-    this.#seeding = true;
+    this.#isSeeding = true;
     this.#propose({ type: 'seed', keyId: FIRST_KEY_ID, name: 'admin', secretHash: seedKeyHash, encryptionKeyId }, () => {
-      this.#seeding = false;
+      this.#isSeeding = false;
     });
   }
 
   /** Raises the command level once every member runs a program that knows the next one. */
   #raiseLevel(): void {
     const { groups, group, runtime, commonLevel, logger } = this.#options;
-    if (this.#raising || this.#seeding || runtime.monotonicMs() < this.#nextRaiseMs || !this.#leads()) return;
+    if (this.#isRaising || this.#isSeeding || runtime.monotonicMs() < this.#nextRaiseMs || !this.#isLeader()) return;
     this.#nextRaiseMs = runtime.monotonicMs() + RAISE_EVERY_MS;
     const machine = groups.machine(group);
     const level = commonLevel();
     if (machine === null || level === null || level <= machine.level()) return;
-    this.#raising = true;
+    this.#isRaising = true;
     this.#propose({ type: 'raise-level', level }, (outcome) => {
-      this.#raising = false;
+      this.#isRaising = false;
       if (outcome.kind === 'applied') logger('info', 'level-raised', { group, level });
     });
   }
@@ -120,11 +120,11 @@ export class Maintenance {
   /** Continues deletions of namespaces, one portion at a time. */
   #sweep(): void {
     const { groups, group, runtime } = this.#options;
-    if (this.#sweeping || !this.#leads() || groups.machine(group)?.isSweeping() !== true) return;
-    this.#sweeping = true;
+    if (this.#isSweeping || !this.#isLeader() || groups.machine(group)?.isSweeping() !== true) return;
+    this.#isSweeping = true;
     this.#propose({ type: 'sweep-deletions', rowsMax: SWEEP_ROWS_MAX }, () => {
       runtime.after(SWEEP_PAUSE_MS, () => {
-        this.#sweeping = false;
+        this.#isSweeping = false;
         this.#sweep();
       });
     });
@@ -144,10 +144,10 @@ export class Maintenance {
       rowsMax: EXPIRE_ROWS_MAX,
     };
     this.#propose(body, (outcome) => {
-      const more = outcome.kind === 'applied' && outcome.applied.result?.kind === 'done' && outcome.applied.result.more === true;
-      if (more && this.#leads()) return this.#expire();
-      this.#expiring = false;
-      if (outcome.kind === 'applied') this.#expiredAt = { index: outcome.applied.position.index, ms: runtime.monotonicMs() };
+      const hasMore = outcome.kind === 'applied' && outcome.applied.result?.kind === 'done' && outcome.applied.result.more === true;
+      if (hasMore && this.#isLeader()) return this.#expire();
+      this.#isExpiring = false;
+      if (outcome.kind === 'applied') this.#lastExpiry = { index: outcome.applied.position.index, ms: runtime.monotonicMs() };
       this.#nextExpireMs = runtime.monotonicMs() + EXPIRE_EVERY_MS;
     });
   }
@@ -164,7 +164,7 @@ export class Maintenance {
     });
     groups.propose(group, {
       bytes,
-      deadlineMs: runtime.monotonicMs() + PROPOSE_MS,
+      deadlineMs: runtime.monotonicMs() + PROPOSE_TIMEOUT_MS,
       forward: 'never',
       frees: true,
       forwarded: true,

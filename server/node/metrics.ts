@@ -35,7 +35,7 @@ function comparisonSamples(groups: readonly string[], comparisons: NonNullable<L
     help: 'Comparisons of the states of all replicas that this node has led to a verdict.',
     value: comparisons.completed,
   };
-  const ofGroups = groups.flatMap((group): readonly MetricSample[] => {
+  const groupSamples = groups.flatMap((group): readonly MetricSample[] => {
     const verdict = comparisons.verdict(group);
     if (verdict === null) return [];
     const labels = { group };
@@ -51,7 +51,7 @@ function comparisonSamples(groups: readonly string[], comparisons: NonNullable<L
       { name: 'confman_state_compared_index', type: 'gauge', help: 'Applied index of the last comparison.', labels, value: verdict.index },
     ];
   });
-  return [total, ...ofGroups];
+  return [total, ...groupSamples];
 }
 
 /** The cluster's status as this node sees it, its disk, and its last backup (wall time; 0 if there was none). */

@@ -9,7 +9,7 @@ export class NodeClock {
   readonly #wallMs: () => WallMs;
   /** Time of the wall clock at which the greatest value seen was last near it. */
   #nearAtMs: number;
-  #ignored = 0;
+  #ignoredCount = 0;
 
   constructor(store: ClockStore, wallMs: () => WallMs) {
     this.reserve = new ClockReserve(store);
@@ -20,7 +20,7 @@ export class NodeClock {
 
   /** Number of received values that were too far ahead to be merged. */
   get ignored(): number {
-    return this.#ignored;
+    return this.#ignoredCount;
   }
 
   /**
@@ -28,12 +28,12 @@ export class NodeClock {
    * reserve. A node that was restarted goes on from the end of that stretch, and the wall clocks catch up with it.
    */
   get aheadMs(): number {
-    const wallMs = this.#watch();
+    const wallMs = this.#readWallClock();
     return wallMs - this.#nearAtMs > CLOCK_STRETCH_MS ? this.hybrid.last.ms - wallMs : 0;
   }
 
   /** Notes whether the greatest value seen is near the wall clock. A wall clock that was set back begins anew. */
-  #watch(): number {
+  #readWallClock(): number {
     const wallMs = this.#wallMs();
     if (this.hybrid.last.ms - wallMs <= CLOCK_LIMITS.warnMs || wallMs < this.#nearAtMs) this.#nearAtMs = wallMs;
     return wallMs;
@@ -46,8 +46,8 @@ export class NodeClock {
 
   /** Merges the clock value of a peer or client. */
   merge(value: ClockValue): MergeOutcome {
-    const outcome = this.hybrid.merge(value, this.#watch());
-    if (outcome === 'ignored') this.#ignored += 1;
+    const outcome = this.hybrid.merge(value, this.#readWallClock());
+    if (outcome === 'ignored') this.#ignoredCount += 1;
     return outcome;
   }
 }

@@ -9,13 +9,13 @@ export type EncryptionReporter = () => NodeEncryption | undefined;
 
 /** @param state the encryption state of `default`; undefined if this node has no replica of it in service */
 export function encryptionReasons(node: string, report: NodeEncryption | undefined, state: EncryptionState | undefined): readonly Reason[] {
-  const loaded = report?.keyIds ?? [];
-  const reasons = (state === undefined ? [] : missingKeyIds(state, loaded)).map((id) => ({
+  const loadedKeyIds = report?.keyIds ?? [];
+  const reasons = (state === undefined ? [] : missingKeyIds(state, loadedKeyIds)).map((id) => ({
     code: 'encryption-key-missing',
     node,
     text: `Node ${node} lacks the encryption key ${id}: it replicates and votes, but cannot read or write values.`,
     help:
-      loaded.length === 0
+      loadedKeyIds.length === 0
         ? 'Restart it with the setting encryption-key-file.'
         : 'Add the key to its encryption-key-file. The node reloads that file by itself.',
   }));

@@ -6,7 +6,7 @@ import type { NodeGroups } from './node-groups.ts';
 import type { ReplicaView } from './node-services.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 
-export interface NodeFacts {
+export interface NodeHealthInput {
   readonly node: string;
   /** Groups of this node; null while it is no member of a cluster. */
   readonly groups: Pick<NodeGroups, 'groups' | 'machine' | 'quarantineReason'> | null;
@@ -19,7 +19,7 @@ export interface NodeFacts {
   readonly detail: string;
 }
 
-export function nodeReasons({ node, groups, disk, clockAheadMs }: NodeFacts): readonly Reason[] {
+export function nodeReasons({ node, groups, disk, clockAheadMs }: NodeHealthInput): readonly Reason[] {
   const reasons: Reason[] = [];
   for (const group of groups?.groups() ?? []) {
     const reason = groups?.quarantineReason(group) ?? null;
@@ -52,12 +52,15 @@ export function nodeReasons({ node, groups, disk, clockAheadMs }: NodeFacts): re
 }
 
 /** @param stall as `StatusCollector.applyStall` */
-export function healthChecks({ groups, view, disk, readyLagEntriesMax, detail }: NodeFacts, stall: string | null): readonly HealthCheck[] {
+export function healthChecks(
+  { groups, view, disk, readyLagEntriesMax, detail }: NodeHealthInput,
+  stall: string | null,
+): readonly HealthCheck[] {
   const lag = Math.max(0, view.commitIndex - view.appliedIndex);
   const leader = view.leader === null ? 'no leader known' : `leader is ${view.leader}`;
   // A cluster that has just been formed has no API key until its first command, so it could only refuse every request.
-  const seeded = groups !== null && groups.machine(DEFAULT_GROUP)?.lastStamp() !== null;
-  const behind = stall ?? `${lag} entries behind commit, ${readyLagEntriesMax} allowed`;
+  const isSeeded = groups !== null && groups.machine(DEFAULT_GROUP)?.lastStamp() !== null;
+  const lagDetail = stall ?? `${lag} entries behind commit, ${readyLagEntriesMax} allowed`;
   const member = groups === null ? 'not a member of a cluster yet' : 'member of the current configuration';
   return [
     { name: 'replica', ok: view.condition === 'ok', detail: detail === '' ? view.condition : `${view.condition}: ${detail}` },
@@ -65,9 +68,9 @@ export function healthChecks({ groups, view, disk, readyLagEntriesMax, detail }:
     { name: 'leader', ok: view.leader !== null, detail: leader },
     {
       name: 'applied',
-      ok: seeded && stall === null && lag <= readyLagEntriesMax,
-      okForReads: seeded,
-      detail: seeded ? behind : 'the first key of the cluster is not applied yet',
+      ok: isSeeded && stall === null && lag <= readyLagEntriesMax,
+      okForReads: isSeeded,
+      detail: isSeeded ? lagDetail : 'the first key of the cluster is not applied yet',
     },
     { name: 'disk', ok: !disk.full, detail: `${disk.freeBytes} bytes free` },
   ];

@@ -63,33 +63,33 @@ describe('pending proposals', () => {
   test('are found at their index when their own term is applied there', () => {
     const queue = new ProposalQueue(limits);
     const [a, b] = [proposal(), proposal()];
-    queue.accepted(3, 10, [a.proposal, b.proposal]);
-    expect(queue.applied(11, 3)).toBe(b.proposal);
-    expect(queue.applied(11, 3)).toBeNull();
+    queue.markAccepted(3, 10, [a.proposal, b.proposal]);
+    expect(queue.takeApplied(11, 3)).toBe(b.proposal);
+    expect(queue.takeApplied(11, 3)).toBeNull();
     expect(queue.pending).toBe(1);
   });
 
   test('are superseded when another term is applied at their index', () => {
     const queue = new ProposalQueue(limits);
     const a = proposal();
-    queue.accepted(3, 10, [a.proposal]);
-    expect(queue.applied(10, 4)).toBeNull();
+    queue.markAccepted(3, 10, [a.proposal]);
+    expect(queue.takeApplied(10, 4)).toBeNull();
     expect(a.outcomes).toEqual([{ kind: 'unknown', reason: 'leadership-lost' }]);
   });
 
   test('end when the same node puts something else at their index in a later term', () => {
     const queue = new ProposalQueue(limits);
     const [a, b] = [proposal(), proposal()];
-    queue.accepted(3, 10, [a.proposal]);
-    queue.accepted(5, 10, [b.proposal]);
+    queue.markAccepted(3, 10, [a.proposal]);
+    queue.markAccepted(5, 10, [b.proposal]);
     expect(a.outcomes).toEqual([{ kind: 'unknown', reason: 'leadership-lost' }]);
-    expect(queue.applied(10, 5)).toBe(b.proposal);
+    expect(queue.takeApplied(10, 5)).toBe(b.proposal);
   });
 
   test('are unknown, never refused, when their time is over', () => {
     const queue = new ProposalQueue(limits);
     const a = proposal({ deadlineMs: 10 });
-    queue.accepted(3, 10, [a.proposal]);
+    queue.markAccepted(3, 10, [a.proposal]);
     queue.expire(10, () => 0);
     expect(a.outcomes).toEqual([{ kind: 'unknown', reason: 'deadline' }]);
     expect(queue.pending).toBe(0);
@@ -98,8 +98,8 @@ describe('pending proposals', () => {
   test('are unknown when a snapshot goes over them', () => {
     const queue = new ProposalQueue(limits);
     const [a, b] = [proposal(), proposal()];
-    queue.accepted(3, 10, [a.proposal, b.proposal]);
-    queue.skippedTo(10);
+    queue.markAccepted(3, 10, [a.proposal, b.proposal]);
+    queue.skipTo(10);
     expect(a.outcomes).toEqual([{ kind: 'unknown', reason: 'leadership-lost' }]);
     expect(b.outcomes).toEqual([]);
   });
@@ -108,7 +108,7 @@ describe('pending proposals', () => {
     const queue = new ProposalQueue(limits);
     const [a, b] = [proposal(), proposal()];
     queue.push(a.proposal);
-    queue.accepted(3, 10, [b.proposal]);
+    queue.markAccepted(3, 10, [b.proposal]);
     const stopping = { kind: 'refused', code: 'stopping' } as const;
     queue.endAll(stopping, { kind: 'unknown', reason: 'stopping' });
     queue.endAll(stopping, { kind: 'unknown', reason: 'stopping' });

@@ -22,7 +22,7 @@ export interface Proposal {
   settle(outcome: ProposeOutcome | { readonly kind: 'not-leader'; readonly leader: null }): void;
 }
 
-interface Pending {
+interface PendingProposal {
   readonly term: number;
   readonly proposal: Proposal;
 }
@@ -40,7 +40,7 @@ export class ProposalQueue {
   /** Size of all queued commands. Invariant: sum of `bytes.byteLength` over `#queued`. */
   #queuedBytes = 0;
   /** Pending proposals by the index of their entry in the local log. */
-  readonly #pending = new NumberMap<Pending>();
+  readonly #pending = new NumberMap<PendingProposal>();
 
   constructor(limits: ProposalLimits = PROPOSAL_LIMITS) {
     this.#limits = limits;
@@ -85,7 +85,7 @@ export class ProposalQueue {
   }
 
   /** Records that the local core has taken the proposals as entries `firstIndex`, `firstIndex + 1`, … of `term`. */
-  accepted(term: number, firstIndex: number, proposals: readonly Proposal[]): void {
+  markAccepted(term: number, firstIndex: number, proposals: readonly Proposal[]): void {
     for (const [offset, proposal] of proposals.entries()) {
       // A proposal of an older term may still be pending at this index. Its entry has been replaced and can never be applied.
       this.#pending.get(firstIndex + offset)?.proposal.settle({ kind: 'unknown', reason: 'leadership-lost' });
@@ -97,7 +97,7 @@ export class ProposalQueue {
    * The proposal whose entry was applied at `index`; null if it was not proposed here. A pending proposal of another term at this index has
    * been superseded and ends.
    */
-  applied(index: number, term: number): Proposal | null {
+  takeApplied(index: number, term: number): Proposal | null {
     const pending = this.#pending.take(index);
     if (pending === undefined) return null;
     if (pending.term === term) return pending.proposal;
@@ -106,7 +106,7 @@ export class ProposalQueue {
   }
 
   /** Ends proposals that were pending up to `index`, because a snapshot was installed. Their outcome is unknown. */
-  skippedTo(index: number): void {
+  skipTo(index: number): void {
     for (const [at, pending] of this.#pending.entries()) {
       if (at > index) continue;
       this.#pending.take(at);
@@ -115,13 +115,13 @@ export class ProposalQueue {
   }
 
   /** Ends proposals whose deadline has passed. */
-  expire(nowMs: MonotonicMs, waitedSince: (proposal: Proposal) => number): void {
+  expire(nowMs: MonotonicMs, waitedMsOf: (proposal: Proposal) => number): void {
     if (this.#queued.some((proposal) => proposal.deadlineMs <= nowMs)) {
       const expired = this.#queued.filter((proposal) => proposal.deadlineMs <= nowMs);
       this.#queued = this.#queued.filter((proposal) => proposal.deadlineMs > nowMs);
       for (const proposal of expired) {
         this.#queuedBytes -= proposal.bytes.byteLength;
-        proposal.settle({ kind: 'no-leader', waitedMs: waitedSince(proposal) });
+        proposal.settle({ kind: 'no-leader', waitedMs: waitedMsOf(proposal) });
       }
     }
     for (const [index, pending] of this.#pending.entries()) {
@@ -132,12 +132,12 @@ export class ProposalQueue {
   }
 
   /** Ends all proposals, because the node stops or the replica leaves service. */
-  endAll(queued: ProposeOutcome, pending: ProposeOutcome): void {
+  endAll(queuedOutcome: ProposeOutcome, pendingOutcome: ProposeOutcome): void {
     const [waiting, inFlight] = [this.#queued, this.#pending.entries()];
     this.#queued = [];
     this.#queuedBytes = 0;
     this.#pending.clear();
-    for (const proposal of waiting) proposal.settle(queued);
-    for (const [, { proposal }] of inFlight) proposal.settle(pending);
+    for (const proposal of waiting) proposal.settle(queuedOutcome);
+    for (const [, { proposal }] of inFlight) proposal.settle(pendingOutcome);
   }
 }

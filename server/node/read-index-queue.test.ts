@@ -14,7 +14,7 @@ test('shares one round among all requests of a turn', () => {
   queue.push(b.request);
   const request = queue.startRound(0) as number;
   expect(queue.startRound(0)).toBeNull();
-  queue.confirmed(request, 42, 3);
+  queue.confirmRound(request, 42, 3);
   expect([a.outcomes, b.outcomes]).toEqual([[{ kind: 'ok', index: 42, term: 3 }], [{ kind: 'ok', index: 42, term: 3 }]]);
 });
 
@@ -24,7 +24,7 @@ test('never lets a later request into a round that has begun', () => {
   queue.push(a.request);
   const first = queue.startRound(0) as number;
   queue.push(late.request);
-  queue.confirmed(first, 42, 3);
+  queue.confirmRound(first, 42, 3);
   expect(late.outcomes).toEqual([]);
   expect(queue.startRound(1)).not.toBe(first);
 });
@@ -34,12 +34,12 @@ test('retries under a new number when a round is lost', () => {
   const a = pendingRead();
   queue.push(a.request);
   const first = queue.startRound(0) as number;
-  queue.lost(first);
+  queue.retryRound(first);
   const second = queue.startRound(1) as number;
   expect(second).toBeGreaterThan(first);
-  queue.confirmed(first, 10, 3);
+  queue.confirmRound(first, 10, 3);
   expect(a.outcomes).toEqual([]);
-  queue.confirmed(second, 42, 3);
+  queue.confirmRound(second, 42, 3);
   expect(a.outcomes).toEqual([{ kind: 'ok', index: 42, term: 3 }]);
 });
 
@@ -63,7 +63,7 @@ test('ends a request at its deadline, whether it was sent or not', () => {
   queue.push(waiting.request);
   queue.expire(10, 500, false);
   expect([sent.outcomes, waiting.outcomes, patient.outcomes]).toEqual([[{ kind: 'timeout' }], [{ kind: 'no-leader' }], []]);
-  queue.confirmed(request, 42, 3);
+  queue.confirmRound(request, 42, 3);
   expect(sent.outcomes).toHaveLength(1);
   expect(patient.outcomes).toEqual([{ kind: 'ok', index: 42, term: 3 }]);
 });

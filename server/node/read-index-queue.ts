@@ -19,7 +19,7 @@ export const PENDING_READS_MAX = 50_000;
 
 export class ReadIndexQueue {
   /** Reads that wait for the next round. */
-  #waiting: PendingRead[] = [];
+  #waitingReads: PendingRead[] = [];
   /** Running rounds by their request number. */
   readonly #rounds = new Map<number, Round>();
   #lastRequest = 0;
@@ -27,12 +27,12 @@ export class ReadIndexQueue {
   get size(): number {
     let inFlight = 0;
     for (const round of this.#rounds.values()) inFlight += round.reads.length;
-    return this.#waiting.length + inFlight;
+    return this.#waitingReads.length + inFlight;
   }
 
   /** Number of reads that are in no round yet. */
   get waiting(): number {
-    return this.#waiting.length;
+    return this.#waitingReads.length;
   }
 
   /** Number of rounds so far, repeated ones included. */
@@ -41,8 +41,8 @@ export class ReadIndexQueue {
   }
 
   push(read: PendingRead): void {
-    if (this.#waiting.length >= PENDING_READS_MAX) read.settle({ kind: 'too-busy' });
-    else this.#waiting.push(read);
+    if (this.#waitingReads.length >= PENDING_READS_MAX) read.settle({ kind: 'too-busy' });
+    else this.#waitingReads.push(read);
   }
 
   /**
@@ -51,25 +51,25 @@ export class ReadIndexQueue {
    * @returns its request number; null if no read waits
    */
   startRound(nowMs: MonotonicMs): number | null {
-    if (this.#waiting.length === 0) return null;
+    if (this.#waitingReads.length === 0) return null;
     this.#lastRequest += 1;
-    this.#rounds.set(this.#lastRequest, { sentMs: nowMs, reads: this.#waiting });
-    this.#waiting = [];
+    this.#rounds.set(this.#lastRequest, { sentMs: nowMs, reads: this.#waitingReads });
+    this.#waitingReads = [];
     return this.#lastRequest;
   }
 
-  confirmed(request: number, index: number, term: number): void {
+  confirmRound(request: number, index: number, term: number): void {
     const round = this.#rounds.get(request);
     this.#rounds.delete(request);
     for (const read of round?.reads ?? []) read.settle({ kind: 'ok', index, term });
   }
 
   /** Moves the reads of a lost round to the next one. */
-  lost(request: number): void {
+  retryRound(request: number): void {
     const round = this.#rounds.get(request);
     if (round === undefined) return;
     this.#rounds.delete(request);
-    this.#waiting = [...round.reads, ...this.#waiting];
+    this.#waitingReads = [...round.reads, ...this.#waitingReads];
   }
 
   /**
@@ -77,10 +77,10 @@ export class ReadIndexQueue {
    * messages can be dropped.
    */
   expire(nowMs: MonotonicMs, roundTimeoutMs: number, leaderKnown: boolean): void {
-    for (const [request, round] of this.#rounds) if (nowMs - round.sentMs >= roundTimeoutMs) this.lost(request);
+    for (const [request, round] of this.#rounds) if (nowMs - round.sentMs >= roundTimeoutMs) this.retryRound(request);
     const kind = leaderKnown ? 'timeout' : 'no-leader';
-    const expired = this.#waiting.filter((read) => read.deadlineMs <= nowMs);
-    if (expired.length > 0) this.#waiting = this.#waiting.filter((read) => read.deadlineMs > nowMs);
+    const expired = this.#waitingReads.filter((read) => read.deadlineMs <= nowMs);
+    if (expired.length > 0) this.#waitingReads = this.#waitingReads.filter((read) => read.deadlineMs > nowMs);
     for (const read of expired) read.settle({ kind });
     for (const [request, round] of this.#rounds) {
       if (!round.reads.some((read) => read.deadlineMs <= nowMs)) continue;
@@ -90,8 +90,8 @@ export class ReadIndexQueue {
   }
 
   endAll(outcome: ReadIndexOutcome): void {
-    const all = [...this.#waiting, ...[...this.#rounds.values()].flatMap((round) => round.reads)];
-    this.#waiting = [];
+    const all = [...this.#waitingReads, ...[...this.#rounds.values()].flatMap((round) => round.reads)];
+    this.#waitingReads = [];
     this.#rounds.clear();
     for (const read of all) read.settle(outcome);
   }

@@ -10,7 +10,7 @@ import type { ReplicaReport } from './status.ts';
  */
 const STALL_SAMPLES = 4;
 
-interface Waiting {
+interface Backlog {
   readonly appliedIndex: number;
   /** Number of samples that have shown this index, and the time of the first. */
   readonly samples: number;
@@ -24,19 +24,19 @@ function hasWork({ leads, row }: ReplicaReport): boolean {
 
 export class StallWatch {
   /** Groups with unapplied entries. */
-  #waiting = new Map<string, Waiting>();
+  #backlogs = new Map<string, Backlog>();
 
   sample(replicas: readonly ReplicaReport[], nowMs: MonotonicMs): void {
-    this.#waiting = new Map(
+    this.#backlogs = new Map(
       replicas.filter(hasWork).map((replica) => {
-        const { samples = 0, sinceMs = nowMs } = this.#seen(replica) ?? {};
+        const { samples = 0, sinceMs = nowMs } = this.#unchangedBacklog(replica) ?? {};
         return [replica.group, { appliedIndex: replica.row.appliedIndex, samples: samples + 1, sinceMs }];
       }),
     );
   }
 
   reasons(node: string, replicas: readonly ReplicaReport[], nowMs: MonotonicMs): readonly Reason[] {
-    const leaders = this.#stalled(replicas).filter(({ leads }) => leads);
+    const leaders = this.#stalledReplicas(replicas).filter(({ leads }) => leads);
     const others = replicas.filter(({ leads }) => !leads);
     const stall = this.applyStall(others, nowMs);
     const help = `Its reads are outdated, and those with a newer version time out. Check the disk of ${node}, or restart it.`;
@@ -48,22 +48,22 @@ export class StallWatch {
 
   /** The group whose committed entries have waited longest; null if none is stalled. A disk stalls all groups, so the rest is only named. */
   applyStall(replicas: readonly ReplicaReport[], nowMs: MonotonicMs): { readonly group: string; readonly detail: string } | null {
-    const stalledMs = (replica: ReplicaReport): number => nowMs - (this.#seen(replica)?.sinceMs ?? nowMs);
-    const [first, ...rest] = this.#stalled(replicas)
+    const stalledMs = (replica: ReplicaReport): number => nowMs - (this.#unchangedBacklog(replica)?.sinceMs ?? nowMs);
+    const [first, ...rest] = this.#stalledReplicas(replicas)
       .filter(({ row }) => row.commitIndex > row.appliedIndex)
       .toSorted((a, b) => stalledMs(b) - stalledMs(a));
     if (first === undefined) return null;
-    const also = rest.length === 0 ? '' : `, and is also stalled in ${rest.map(({ group }) => group).join(', ')}`;
-    return { group: first.group, detail: `has applied nothing in group ${first.group} for ${durationText(stalledMs(first))}${also}` };
+    const suffix = rest.length === 0 ? '' : `, and is also stalled in ${rest.map(({ group }) => group).join(', ')}`;
+    return { group: first.group, detail: `has applied nothing in group ${first.group} for ${durationText(stalledMs(first))}${suffix}` };
   }
 
-  #stalled(replicas: readonly ReplicaReport[]): readonly ReplicaReport[] {
-    return replicas.filter((replica) => hasWork(replica) && (this.#seen(replica)?.samples ?? 0) >= STALL_SAMPLES);
+  #stalledReplicas(replicas: readonly ReplicaReport[]): readonly ReplicaReport[] {
+    return replicas.filter((replica) => hasWork(replica) && (this.#unchangedBacklog(replica)?.samples ?? 0) >= STALL_SAMPLES);
   }
 
-  #seen({ group, row }: ReplicaReport): Waiting | undefined {
-    const seen = this.#waiting.get(group);
-    return seen?.appliedIndex === row.appliedIndex ? seen : undefined;
+  #unchangedBacklog({ group, row }: ReplicaReport): Backlog | undefined {
+    const backlog = this.#backlogs.get(group);
+    return backlog?.appliedIndex === row.appliedIndex ? backlog : undefined;
   }
 }
 

@@ -49,14 +49,14 @@ export class StatusCollector {
   readonly #options: StatusCollectorOptions;
   readonly #build = programBuild();
   readonly #stalls = new StallWatch();
-  readonly #keys: KeyExpiryWatch;
+  readonly #keyExpiry: KeyExpiryWatch;
   #nextSampleMs = 0;
-  readonly #last = new Map<string, { readonly report: NodeReport; readonly atMs: number }>();
-  #cached: { readonly atMs: number; readonly status: Promise<ClusterStatus> } | null = null;
+  readonly #lastReports = new Map<string, { readonly report: NodeReport; readonly atMs: number }>();
+  #cachedStatus: { readonly atMs: number; readonly status: Promise<ClusterStatus> } | null = null;
 
   constructor(options: StatusCollectorOptions) {
     this.#options = options;
-    this.#keys = new KeyExpiryWatch(options.runtime);
+    this.#keyExpiry = new KeyExpiryWatch(options.runtime);
   }
 
   /** Called at every tick of the node. */
@@ -78,9 +78,9 @@ export class StatusCollector {
 
   collect(): Promise<ClusterStatus> {
     const now = this.#options.runtime.monotonicMs();
-    if (this.#cached !== null && now - this.#cached.atMs < CACHE_MS) return this.#cached.status;
-    this.#cached = { atMs: now, status: this.#collect() };
-    return this.#cached.status;
+    if (this.#cachedStatus !== null && now - this.#cachedStatus.atMs < CACHE_MS) return this.#cachedStatus.status;
+    this.#cachedStatus = { atMs: now, status: this.#collect() };
+    return this.#cachedStatus.status;
   }
 
   async #collect(): Promise<ClusterStatus> {
@@ -96,8 +96,8 @@ export class StatusCollector {
         .map(async ({ name }) => {
           const report = await this.#fetchReport(name, timeoutMs);
           const now = runtime.monotonicMs();
-          if (report !== null) this.#last.set(name, { report, atMs: now });
-          const last = this.#last.get(name);
+          if (report !== null) this.#lastReports.set(name, { report, atMs: now });
+          const last = this.#lastReports.get(name);
           const { lastHeardMs: lastSeenMs = null, refused = null } = transport.state(name) ?? {};
           known.set(name, {
             report: report ?? last?.report ?? null,
@@ -115,7 +115,7 @@ export class StatusCollector {
       known,
       electionTimeoutMs,
       store,
-      warnings: this.#keys.reasons(host.machine(DEFAULT_GROUP)),
+      warnings: this.#keyExpiry.reasons(host.machine(DEFAULT_GROUP)),
     });
   }
 

@@ -74,11 +74,11 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   const nodes = input.members.map((member) => nodeRow(input, member));
   const groups = input.groups.map((group) => groupStatus(input, group));
   const cutOff = cutOffReason(input.self, nodes, groups);
-  const reported = freshReports(input).flatMap(({ reasons: own }) => own);
+  const reportedReasons = freshReports(input).flatMap(({ reasons: own }) => own);
   const isWarning = ({ code }: Reason): boolean => code === 'certificate-expiring';
   const reasons = [
     ...(cutOff === null ? [] : [cutOff]),
-    ...reported.filter((reason) => !isWarning(reason)),
+    ...reportedReasons.filter((reason) => !isWarning(reason)),
     ...(cutOff === null ? groups.flatMap((group) => staleReasons(group, input.self, input.electionTimeoutMs)) : []),
     // A node that is cut off cannot tell why the others are silent.
     ...nodeReasons(nodes, input).filter(({ code }) => cutOff === null || !/^node-(?:suspect|unreachable)$/.test(code)),
@@ -86,7 +86,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   ];
   // Reasons that only inform do not change the verdict.
   const notices = [
-    ...reported.filter(isWarning),
+    ...reportedReasons.filter(isWarning),
     ...nodes.flatMap((node) => joiningReasons(node, groups)),
     ...groups.flatMap(changeReasons),
     ...unusedKeyReasons(input, groups),
@@ -95,16 +95,16 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   ];
   const cannotWrite = new Set(reasons.filter(({ code }) => CANNOT_WRITE.test(code)).map(({ node }) => node));
   const writers = nodes.filter(({ id, state }) => state === 'live' && !cannotWrite.has(id)).length;
-  const spare =
+  const spareNodes =
     store === undefined
       ? Math.min(...groups.map((group) => spareVoters(input, group, nodes, stalledNodes(reasons))))
       : Math.max(0, writers - 1);
-  const holders = keyHolders(nodes, reasons);
+  const holders = countKeyHolders(nodes, reasons);
   const canLose = Math.min(
-    spare,
+    spareNodes,
     Math.max(
       0,
-      keyHolders(
+      countKeyHolders(
         nodes.filter(({ readReplica }) => readReplica !== true),
         reasons,
       ) - 1,
@@ -131,7 +131,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
 }
 
 /** Number of nodes that can serve encrypted values; infinite if no node lacks a key. */
-function keyHolders(nodes: readonly NodeRow[], reasons: readonly Reason[]): number {
+function countKeyHolders(nodes: readonly NodeRow[], reasons: readonly Reason[]): number {
   const keyless = keylessNodes(reasons);
   if (keyless.size === 0) return Infinity;
   // Without the state of `default`, a node cannot know that it lacks a key.
@@ -144,10 +144,11 @@ function keyHolders(nodes: readonly NodeRow[], reasons: readonly Reason[]): numb
 /** This reason only informs, because enabling encryption passes through this state during a rolling restart. */
 function unusedKeyReasons(input: StatusInput, groups: readonly GroupStatus[]): readonly Reason[] {
   const reports = freshReports(input);
-  const known = new Set(reports.map(({ isEncrypted }) => isEncrypted));
+  const encryptionStates = new Set(reports.map(({ isEncrypted }) => isEncrypted));
   const withKeys = reports.flatMap(({ node }) => ((node.encryption?.keyIds.length ?? 0) > 0 ? node.id : []));
   // A new cluster activates its key only once it has a leader.
-  if (known.has(true) || !known.has(false) || withKeys.length === 0 || groups.every(({ leader }) => leader === null)) return [];
+  if (encryptionStates.has(true) || !encryptionStates.has(false) || withKeys.length === 0 || groups.every(({ leader }) => leader === null))
+    return [];
   const help = 'Give every node the key file, then run "confman encryption activate ID". Or remove the setting encryption-key-file.';
   return [{ code: 'encryption-off', text: encryptionOffText(withKeys.toSorted()), help }];
 }
@@ -166,10 +167,10 @@ function freshReports(input: StatusInput): readonly NodeReport[] {
 }
 
 function nodeRow(input: StatusInput, member: MemberInfo): NodeRow {
-  const known = input.known.get(member.name);
-  const report = known?.report ?? null;
-  const ageMs = known?.ageMs ?? 0;
-  const silentMs = known?.lastContactMs ?? null;
+  const knownReport = input.known.get(member.name);
+  const report = knownReport?.report ?? null;
+  const ageMs = knownReport?.ageMs ?? 0;
+  const silentMs = knownReport?.lastContactMs ?? null;
   const responded = report !== null && ageMs === 0;
   const state = stateOf(input, member, responded ? report : null, silentMs);
   const replaced = input.members.find(({ id }) => id === member.replaces);
@@ -210,11 +211,11 @@ function groupStatus(input: StatusInput, group: string): GroupStatus {
     const replica = report?.replicas.find(({ group: id }) => id === group);
     if (replica !== undefined) rows.push({ node, ageMs, replica });
   }
-  const fresh = rows.filter(({ ageMs }) => ageMs === 0);
-  const term = Math.max(0, ...fresh.map(({ replica }) => replica.row.term));
-  const leading = fresh.filter(({ replica }) => replica.leads && replica.row.term === term).map(({ node }) => node);
+  const freshRows = rows.filter(({ ageMs }) => ageMs === 0);
+  const term = Math.max(0, ...freshRows.map(({ replica }) => replica.row.term));
+  const leading = freshRows.filter(({ replica }) => replica.leads && replica.row.term === term).map(({ node }) => node);
   const leader = leading[0] ?? null;
-  const commitIndex = Math.max(0, ...fresh.map(({ replica }) => replica.row.commitIndex));
+  const commitIndex = Math.max(0, ...freshRows.map(({ replica }) => replica.row.commitIndex));
   const { voters, outgoing } = votersOf(input, group);
   const members = rows
     .toSorted((a, b) => (a.node < b.node ? -1 : 1))
@@ -246,7 +247,7 @@ function votersOf(input: StatusInput, group: string): Voters {
  */
 function spareVoters(input: StatusInput, group: GroupStatus, nodes: readonly NodeRow[], stalled: ReadonlySet<string>): number {
   const { voters, outgoing } = votersOf(input, group.id);
-  const spare = (half: readonly string[]): number => {
+  const spareCount = (half: readonly string[]): number => {
     const healthy = half.filter(
       (name) =>
         ['live', 'joining'].includes(nodes.find(({ id }) => id === name)?.state ?? '') &&
@@ -255,13 +256,13 @@ function spareVoters(input: StatusInput, group: GroupStatus, nodes: readonly Nod
     );
     return Math.max(0, healthy.length - (Math.floor(half.length / 2) + 1));
   };
-  return outgoing.length === 0 ? spare(voters) : Math.min(spare(voters), spare(outgoing));
+  return outgoing.length === 0 ? spareCount(voters) : Math.min(spareCount(voters), spareCount(outgoing));
 }
 
 function joiningReasons({ id, state, replaces, version, readReplica }: NodeRow, groups: readonly GroupStatus[]): readonly Reason[] {
   if (state !== 'joining') return [];
-  const behind = groups.map(({ members }) => members.find(({ node }) => node === id)?.lagEntries ?? null);
-  const lag = behind.find((entries) => entries !== null) ?? null;
+  const lags = groups.map(({ members }) => members.find(({ node }) => node === id)?.lagEntries ?? null);
+  const lag = lags.find((entries) => entries !== null) ?? null;
   const replacement = replaces === undefined ? '' : `, and will replace ${replaces}`;
   if (version === null)
     return [
@@ -347,7 +348,7 @@ function refusalReason(id: string, refused: PeerRefusal | null): Reason | null {
 }
 
 /** Voters that respond to this node, but have lost the leader: a partial network partition. */
-function cutOffReasons({ id, leader, members }: GroupStatus, electionTimeoutMs: number): readonly Reason[] {
+function leaderUnreachableReasons({ id, leader, members }: GroupStatus, electionTimeoutMs: number): readonly Reason[] {
   return members
     .filter(({ role, ageMs, lastContactMs }) => role === 'candidate' && ageMs === 0 && (lastContactMs ?? Infinity) > 2 * electionTimeoutMs)
     .map(({ node }) => ({
@@ -360,7 +361,7 @@ function cutOffReasons({ id, leader, members }: GroupStatus, electionTimeoutMs: 
 }
 
 function groupReasons(group: GroupStatus, { electionTimeoutMs, members, self }: StatusInput): readonly Reason[] {
-  if (group.leader !== null) return cutOffReasons(group, electionTimeoutMs);
+  if (group.leader !== null) return leaderUnreachableReasons(group, electionTimeoutMs);
   return [
     {
       code: 'no-leader',

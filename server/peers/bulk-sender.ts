@@ -4,7 +4,7 @@ import type { Connection } from './connection.ts';
 const AHEAD_BYTES_MAX = 256 * 1024;
 
 /** A transfer that is sent in one or more frames, in turns with all others of the connection. */
-export interface Outgoing {
+export interface FrameSource {
   /** Returns the next frame, and whether it is the last one. Called when the frame can be written at once. */
   next(): { readonly frame: Buffer; readonly last: boolean };
 }
@@ -13,30 +13,30 @@ export interface Outgoing {
 export class BulkSender {
   readonly #connection: Connection;
   /** Transfers in the order of their turns. */
-  readonly #waiting = new Set<Outgoing>();
+  readonly #transfers = new Set<FrameSource>();
 
   constructor(connection: Connection) {
     this.#connection = connection;
     connection.onDrain = () => this.#pump();
   }
 
-  add(outgoing: Outgoing): void {
-    this.#waiting.add(outgoing);
+  add(outgoing: FrameSource): void {
+    this.#transfers.add(outgoing);
     this.#pump();
   }
 
   /** Removes a transfer. Its remaining frames are not written. */
-  remove(outgoing: Outgoing): void {
-    this.#waiting.delete(outgoing);
+  remove(outgoing: FrameSource): void {
+    this.#transfers.delete(outgoing);
   }
 
   #pump(): void {
-    for (const outgoing of this.#waiting) {
+    for (const outgoing of this.#transfers) {
       if (this.#connection.closed || this.#connection.queuedBytes >= AHEAD_BYTES_MAX) return;
       // Deleting and adding moves the transfer to the end of the set, where this loop reaches it again.
-      this.#waiting.delete(outgoing);
+      this.#transfers.delete(outgoing);
       const { frame, last } = outgoing.next();
-      if (!last) this.#waiting.add(outgoing);
+      if (!last) this.#transfers.add(outgoing);
       this.#connection.write(frame);
     }
   }

@@ -17,7 +17,7 @@ export interface ConnectionContext {
 }
 
 /** Facts about a socket that its handshake has established. */
-export interface Established {
+export interface EstablishedSocket {
   readonly socket: Socket;
   readonly channel: Channel;
   readonly remote: RemotePeer;
@@ -48,7 +48,7 @@ export class Connection {
   readonly #socket: Socket;
   readonly #reader: FrameReader;
   #rest: Buffer;
-  #closed = false;
+  #isClosed = false;
   #lastHeardMs: number;
   #rttMs: number | null = null;
   #timer: unknown = null;
@@ -57,7 +57,7 @@ export class Connection {
   #checkedMs: number;
   #pingedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(context: ConnectionContext, established: Established) {
+  constructor(context: ConnectionContext, established: EstablishedSocket) {
     this.#context = context;
     this.#socket = established.socket;
     this.channel = established.channel;
@@ -73,7 +73,7 @@ export class Connection {
   }
 
   get closed(): boolean {
-    return this.#closed;
+    return this.#isClosed;
   }
 
   get lastHeardMs(): number {
@@ -111,7 +111,7 @@ export class Connection {
 
   /** Writes bytes. All frames of one turn of the event loop are sent together. */
   write(bytes: Buffer): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     if (this.#socket.writableCorked === 0) {
       this.#socket.cork();
       process.nextTick(() => this.#socket.uncork());
@@ -121,27 +121,27 @@ export class Connection {
 
   /** Sends bytes at once, together with what was written before in this turn. For callers that may keep the thread busy afterwards. */
   writeNow(bytes: Buffer): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     while (this.#socket.writableCorked > 0) this.#socket.uncork();
     this.#socket.write(bytes);
   }
 
   /** Closes the connection at once in both directions. */
   close(reason: string): void {
-    if (this.#closed) return;
-    this.#closed = true;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.#context.timers.clearTimeout(this.#timer);
     this.#socket.destroy();
     this.onClosed(reason);
   }
 
   #receive(chunk: Buffer): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     this.#lastHeardMs = this.#context.timers.now();
     try {
       for (const frame of this.#reader.push(chunk)) {
         this.#dispatch(frame);
-        if (this.#closed) return;
+        if (this.#isClosed) return;
       }
     } catch (error) {
       if (!(error instanceof WireError)) throw error;

@@ -92,11 +92,11 @@ describe('dialling', () => {
     all.timers.advance(0);
     for (let i = 0; i < 4; i++) pause(all);
     all.attempts.at(-1)?.('connected');
-    all.dialler.lost(10);
+    all.dialler.onConnectionLost(10);
     all.dialler.start();
     expect(all.timers.delays).toEqual([800]);
     all.dialler.pause();
-    all.dialler.lost(60_000);
+    all.dialler.onConnectionLost(60_000);
     all.dialler.start();
     expect(all.timers.delays).toEqual([50]);
   });

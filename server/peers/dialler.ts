@@ -44,7 +44,7 @@ export class Dialler {
   }
 
   /** Resets the backoff if the lost connection had lasted for a while. */
-  lost(lastedMs: number): void {
+  onConnectionLost(lastedMs: number): void {
     if (lastedMs >= this.#options.limits.reconnectMsMax) this.#attempts = 1;
   }
 
@@ -64,8 +64,8 @@ export class Dialler {
 
   #schedule(): void {
     const { timers, limits, random, headStartMs } = this.#options;
-    const growing = backoffMs(this.#attempts - 1, limits.reconnectMsMin, limits.reconnectMsMax);
-    const pauseMs = this.#attempts === 0 ? 0 : growing * (0.5 + random() / 2);
+    const pauseMsMax = backoffMs(this.#attempts - 1, limits.reconnectMsMin, limits.reconnectMsMax);
+    const pauseMs = this.#attempts === 0 ? 0 : pauseMsMax * (0.5 + random() / 2);
     this.#timer = timers.setTimeout(() => {
       this.#timer = null;
       this.#attempts = Math.min(this.#attempts + 1, 30);

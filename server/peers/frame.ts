@@ -89,7 +89,7 @@ function decodeFrame(buffer: Buffer): Frame {
 export class FrameReader {
   readonly #bodyBytesMax: number;
   #chunks: Buffer[] = [];
-  #buffered = 0;
+  #bufferedBytes = 0;
   /** Number of bytes that must have arrived before anything can be decoded. */
   #neededBytes = 4;
 
@@ -100,8 +100,8 @@ export class FrameReader {
   /** @throws WireError for bytes that are no frame; the reader cannot be used afterwards */
   *push(chunk: Buffer): Generator<Frame, void, undefined> {
     this.#chunks.push(chunk);
-    this.#buffered += chunk.length;
-    if (this.#buffered < this.#neededBytes) return;
+    this.#bufferedBytes += chunk.length;
+    if (this.#bufferedBytes < this.#neededBytes) return;
     const bytes = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
     this.#neededBytes = 4;
     let at = 0;
@@ -118,6 +118,6 @@ export class FrameReader {
     }
     const rest = bytes.subarray(at);
     this.#chunks = rest.length > 0 ? [rest] : [];
-    this.#buffered = rest.length;
+    this.#bufferedBytes = rest.length;
   }
 }

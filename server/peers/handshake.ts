@@ -98,16 +98,16 @@ export class Handshake {
   readonly #options: HandshakeOptions;
   /** All messages so far, in both directions, as they were sent. */
   #transcript: Buffer = Buffer.alloc(0);
-  #pending: Buffer = Buffer.alloc(0);
+  #unparsedBytes: Buffer = Buffer.alloc(0);
   #bytesRead = 0;
-  #expected: number;
+  #expectedType: number;
   #channel: Channel | null = null;
   #remote: { readonly wire: WireHello; readonly level: number } | null = null;
 
   constructor(options: HandshakeOptions) {
     assert(options.nonce.length === NONCE_BYTES && options.binding.length === 32, 'nonce and binding have 32 bytes');
     this.#options = options;
-    this.#expected = options.role.type === 'dialler' ? MESSAGE.challenge : MESSAGE.open;
+    this.#expectedType = options.role.type === 'dialler' ? MESSAGE.challenge : MESSAGE.open;
     if (options.role.type === 'dialler') this.#channel = options.role.channel;
   }
 
@@ -119,13 +119,13 @@ export class Handshake {
 
   /** @throws WireError */
   push(chunk: Buffer): HandshakeResult | null {
-    this.#pending = Buffer.concat([this.#pending, chunk]);
-    while (this.#pending.length >= 2) {
-      const length = 2 + this.#pending.readUInt16BE(0);
+    this.#unparsedBytes = Buffer.concat([this.#unparsedBytes, chunk]);
+    while (this.#unparsedBytes.length >= 2) {
+      const length = 2 + this.#unparsedBytes.readUInt16BE(0);
       if (this.#bytesRead + length > this.#options.bytesMax) throw new WireError('more bytes than a handshake has');
-      if (this.#pending.length < length) return null;
-      const message = this.#pending.subarray(0, length);
-      this.#pending = this.#pending.subarray(length);
+      if (this.#unparsedBytes.length < length) return null;
+      const message = this.#unparsedBytes.subarray(0, length);
+      this.#unparsedBytes = this.#unparsedBytes.subarray(length);
       this.#bytesRead += length;
       const result = this.#receive(message);
       if (result !== null) return result;
@@ -137,7 +137,7 @@ export class Handshake {
     const reader = new ByteReader(message.subarray(2));
     const type = reader.u8();
     if (type === MESSAGE.refuse && this.#options.role.type === 'dialler') return this.#receiveRefusal(reader);
-    if (type !== this.#expected) throw new WireError(`handshake message ${type} where ${this.#expected} belongs`);
+    if (type !== this.#expectedType) throw new WireError(`handshake message ${type} where ${this.#expectedType} belongs`);
     const body = reader.rest();
     switch (type) {
       case MESSAGE.open:
@@ -160,16 +160,16 @@ export class Handshake {
     if (body.readUInt8(MAGIC.length) !== VERSION) return this.#refuse('level', 'other handshake version');
     this.#channel = channel;
     this.#record(message);
-    this.#expected = MESSAGE.prove;
+    this.#expectedType = MESSAGE.prove;
     this.#send(MESSAGE.challenge, MAGIC, Buffer.of(VERSION, 0), this.#options.nonce);
     return null;
   }
 
   #receiveChallenge(message: Buffer, body: Buffer): HandshakeResult | null {
     this.#checkOpening(body);
-    if (body.readUInt8(MAGIC.length) !== VERSION) return this.#refused('level', null, 'other handshake version');
+    if (body.readUInt8(MAGIC.length) !== VERSION) return this.#refusedResult('level', null, 'other handshake version');
     this.#record(message);
-    this.#expected = MESSAGE.answer;
+    this.#expectedType = MESSAGE.answer;
     const { hello, session, role } = this.#options;
     this.#sendProven(MESSAGE.prove, encodeHello({ hello, session, to: role.type === 'dialler' ? role.dialled : null }));
     return null;
@@ -184,35 +184,35 @@ export class Handshake {
     const verdict = wire.to === hello.name ? this.#admit(wire) : 'wrong-node';
     if (verdict === 'cut') return { kind: 'cut', name: wire.hello.name };
     this.#sendProven(MESSAGE.answer, Buffer.of(VERDICTS.indexOf(verdict)), encodeHello({ hello, session, to: null }));
-    if (verdict !== 'accept') return this.#refused(verdict, wire.hello);
-    this.#expected = MESSAGE.confirm;
+    if (verdict !== 'accept') return this.#refusedResult(verdict, wire.hello);
+    this.#expectedType = MESSAGE.confirm;
     return null;
   }
 
   #receiveResponse(message: Buffer, body: Buffer): HandshakeResult | null {
     const content = this.#verify(MESSAGE.answer, body);
-    if (content === null) return this.#refused('stranger', null, 'proof does not fit');
+    if (content === null) return this.#refusedResult('stranger', null, 'proof does not fit');
     this.#record(message);
-    const theirs = readVerdict(content);
+    const peerVerdict = readVerdict(content);
     const wire = decodeHello(content.subarray(1));
     const { role } = this.#options;
     assert(role.type === 'dialler', 'only a dialler is answered');
-    if (theirs !== 'accept')
-      return { kind: 'refused', reason: theirs, by: 'peer', name: wire.hello.name, hello: wire.hello, detail: describe(wire.hello) };
+    if (peerVerdict !== 'accept')
+      return { kind: 'refused', reason: peerVerdict, by: 'peer', name: wire.hello.name, hello: wire.hello, detail: describe(wire.hello) };
     const verdict = wire.hello.name === role.dialled ? this.#admit(wire) : 'wrong-node';
     if (verdict === 'cut') return { kind: 'cut', name: wire.hello.name };
     this.#sendProven(MESSAGE.confirm, Buffer.of(VERDICTS.indexOf(verdict)));
-    return verdict === 'accept' ? this.#established() : this.#refused(verdict, wire.hello);
+    return verdict === 'accept' ? this.#establishedResult() : this.#refusedResult(verdict, wire.hello);
   }
 
   #receiveConfirmation(body: Buffer): HandshakeResult {
     const hello = this.#remote?.wire.hello ?? null;
     const content = this.#verify(MESSAGE.confirm, body);
-    if (content === null) return this.#refused('stranger', hello, 'proof does not fit');
-    const theirs = readVerdict(content);
-    return theirs === 'accept'
-      ? this.#established()
-      : { kind: 'refused', reason: theirs, by: 'peer', name: hello?.name ?? null, hello, detail: '' };
+    if (content === null) return this.#refusedResult('stranger', hello, 'proof does not fit');
+    const peerVerdict = readVerdict(content);
+    return peerVerdict === 'accept'
+      ? this.#establishedResult()
+      : { kind: 'refused', reason: peerVerdict, by: 'peer', name: hello?.name ?? null, hello, detail: '' };
   }
 
   /** A refusal without a proof. Nobody vouches for it, so it may mean no more than a failed proof would. */
@@ -238,7 +238,7 @@ export class Handshake {
     return admit(wire.hello);
   }
 
-  #established(): HandshakeResult {
+  #establishedResult(): HandshakeResult {
     assert(this.#remote !== null && this.#channel !== null, 'a handshake ends with a peer and a channel');
     const { wire, level } = this.#remote;
     return {
@@ -246,17 +246,17 @@ export class Handshake {
       channel: this.#channel,
       remote: { name: wire.hello.name, hello: wire.hello, level },
       session: wire.session,
-      rest: this.#pending,
+      rest: this.#unparsedBytes,
     };
   }
 
-  #refused(reason: PeerRefusal, hello: Hello | null, detail = hello === null ? '' : describe(hello)): HandshakeResult {
+  #refusedResult(reason: PeerRefusal, hello: Hello | null, detail = hello === null ? '' : describe(hello)): HandshakeResult {
     return { kind: 'refused', reason, by: 'us', name: hello?.name ?? null, hello, detail };
   }
 
   #refuse(reason: 'stranger' | 'level', detail: string): HandshakeResult {
     this.#send(MESSAGE.refuse, Buffer.of(VERDICTS.indexOf(reason)));
-    return this.#refused(reason, null, detail);
+    return this.#refusedResult(reason, null, detail);
   }
 
   #checkOpening(body: Buffer): void {

@@ -25,7 +25,7 @@ const CHANGED_BYTES = 18;
 
 export type QueuedMessages = ReadonlyMap<string, readonly Message[]>;
 
-interface Entry {
+interface SentBeat {
   readonly number: number;
   beat: Beat;
 }
@@ -49,19 +49,19 @@ function commitOf(beat: Beat): number {
 
 /** The sending end of one connection. */
 export class HeartbeatsOut {
-  readonly #sets: Record<BeatType, Map<string, Entry>> = { heartbeat: new Map(), 'heartbeat-resp': new Map() };
+  readonly #sets: Record<BeatType, Map<string, SentBeat>> = { heartbeat: new Map(), 'heartbeat-resp': new Map() };
 
   /**
    * Plans frames for the heartbeats among these messages. If only a few of the set are queued, they are sent as ordinary messages, because
    * a frame that removes all others from the set would be larger.
    */
   *plan(queued: QueuedMessages, bytesMax: number): Generator<HeartbeatsFrame, void, undefined> {
-    const found: Record<BeatType, Map<string, Beat>> = { heartbeat: new Map(), 'heartbeat-resp': new Map() };
+    const beatsByType: Record<BeatType, Map<string, Beat>> = { heartbeat: new Map(), 'heartbeat-resp': new Map() };
     for (const [group, messages] of queued) {
-      for (const message of messages) if (isBeat(message)) found[message.type].set(group, message);
+      for (const message of messages) if (isBeat(message)) beatsByType[message.type].set(group, message);
     }
     for (const type of TYPES) {
-      const beats = found[type];
+      const beats = beatsByType[type];
       if (beats.size === 0 || beats.size > SET_MAX || 2 * beats.size < this.#sets[type].size) continue;
       const frame = this.#frame(type, beats);
       if (frame.body.length <= bytesMax) yield frame;
@@ -72,21 +72,21 @@ export class HeartbeatsOut {
     const set = this.#sets[type];
     const removed: { readonly group: string; readonly number: number }[] = [];
     const added: { readonly group: string; readonly number: number; readonly beat: Beat }[] = [];
-    const changed: { readonly entry: Entry; readonly beat: Beat }[] = [];
-    const taken = new Set<number>();
+    const changed: { readonly entry: SentBeat; readonly beat: Beat }[] = [];
+    const usedNumbers = new Set<number>();
     for (const [group, entry] of set) {
       const beat = beats.get(group);
-      const same = beat !== undefined && beat.from === entry.beat.from && beat.to === entry.beat.to;
-      if (!same) removed.push({ group, number: entry.number });
+      const hasSamePeers = beat !== undefined && beat.from === entry.beat.from && beat.to === entry.beat.to;
+      if (!hasSamePeers) removed.push({ group, number: entry.number });
       else if (beat.term !== entry.beat.term || commitOf(beat) !== commitOf(entry.beat)) changed.push({ entry, beat });
-      if (same) taken.add(entry.number);
+      if (hasSamePeers) usedNumbers.add(entry.number);
     }
     let number = 0;
     for (const [group, beat] of beats) {
       const entry = set.get(group);
-      if (entry !== undefined && taken.has(entry.number) && entry.beat.from === beat.from && entry.beat.to === beat.to) continue;
-      while (taken.has(number)) number += 1;
-      taken.add(number);
+      if (entry !== undefined && usedNumbers.has(entry.number) && entry.beat.from === beat.from && entry.beat.to === beat.to) continue;
+      while (usedNumbers.has(number)) number += 1;
+      usedNumbers.add(number);
       added.push({ group, number, beat });
     }
     const addedBytes = added.reduce((sum, { group, beat }) => sum + 18 + str8Bytes(group) + str8Bytes(beat.from) + str8Bytes(beat.to), 0);
@@ -119,14 +119,14 @@ export class HeartbeatsOut {
   }
 }
 
-interface Known {
+interface ReceivedBeat {
   readonly group: string;
   readonly beat: Beat;
 }
 
 /** The receiving end of one connection. */
 export class HeartbeatsIn {
-  readonly #sets: Record<BeatType, Map<number, Known>> = { heartbeat: new Map(), 'heartbeat-resp': new Map() };
+  readonly #sets: Record<BeatType, Map<number, ReceivedBeat>> = { heartbeat: new Map(), 'heartbeat-resp': new Map() };
 
   /**
    * All heartbeats that the frame stands for.

@@ -7,7 +7,7 @@ export class LazyContext implements IncomingContext {
   readonly #startedMs: number;
   #controller: AbortController | null = null;
   #timer: unknown = null;
-  #aborted: Error | null = null;
+  #abortError: Error | null = null;
 
   constructor(timers: Timers, timeoutMs: number | null) {
     this.#timers = timers;
@@ -18,7 +18,7 @@ export class LazyContext implements IncomingContext {
   get signal(): AbortSignal {
     if (this.#controller === null) {
       this.#controller = new AbortController();
-      if (this.#aborted !== null) this.#controller.abort(this.#aborted);
+      if (this.#abortError !== null) this.#controller.abort(this.#abortError);
       else if (this.timeoutMs !== null)
         this.#timer = this.#timers.setTimeout(
           () => this.abort('timeout'),
@@ -29,14 +29,14 @@ export class LazyContext implements IncomingContext {
   }
 
   abort(reason: string): void {
-    if (this.#aborted !== null) return;
-    this.done();
-    this.#aborted = new Error(`nobody waits for this answer any more: ${reason}`);
-    this.#controller?.abort(this.#aborted);
+    if (this.#abortError !== null) return;
+    this.dispose();
+    this.#abortError = new Error(`nobody waits for this answer any more: ${reason}`);
+    this.#controller?.abort(this.#abortError);
   }
 
   /** Releases everything after the handler has finished. */
-  done(): void {
+  dispose(): void {
     if (this.#timer !== null) this.#timers.clearTimeout(this.#timer);
     this.#timer = null;
   }

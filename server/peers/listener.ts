@@ -7,7 +7,7 @@ import type { PeerLimits, PeerTls } from './types.ts';
 export interface ListenerOptions {
   readonly limits: PeerLimits;
   readonly tls: PeerTls | null;
-  /** Called for each connected socket, after TLS. `authenticated`, or the end of the socket, has to follow. */
+  /** Called for each connected socket, after TLS. `markAuthenticated`, or the end of the socket, has to follow. */
   onSocket(socket: Socket): void;
   onError(source: string, reason: string): void;
 }
@@ -63,7 +63,7 @@ export class Listener {
     });
   }
 
-  authenticated(socket: Socket): void {
+  markAuthenticated(socket: Socket): void {
     this.#unauthenticated.delete(sourceOf(socket));
   }
 
@@ -88,10 +88,10 @@ export class Listener {
       this.#sockets.delete(socket);
       if (this.#unauthenticated.get(source) === socket) this.#unauthenticated.delete(source);
     });
-    for (const [oldest, unknown] of this.#unauthenticated) {
+    for (const [oldestSource, oldestSocket] of this.#unauthenticated) {
       if (this.#unauthenticated.size <= this.#options.limits.unauthenticatedMax) return;
-      this.#unauthenticated.delete(oldest);
-      unknown.destroy();
+      this.#unauthenticated.delete(oldestSource);
+      oldestSocket.destroy();
     }
   }
 }

@@ -10,7 +10,7 @@ export class LogLimiter {
   readonly #log: Log;
   readonly #timers: Pick<Timers, 'now'>;
   readonly #intervalMs: number;
-  readonly #seen = new Map<string, { untilMs: number; omitted: number }>();
+  readonly #windows = new Map<string, { untilMs: number; omitted: number }>();
 
   constructor(log: Log, timers: Pick<Timers, 'now'>, intervalMs: number) {
     this.#log = log;
@@ -21,22 +21,22 @@ export class LogLimiter {
   /** @param key text that equal events share */
   log(key: string, level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void {
     const now = this.#timers.now();
-    const seen = this.#seen.get(key);
-    if (seen !== undefined && now < seen.untilMs) {
-      seen.omitted += 1;
+    const window = this.#windows.get(key);
+    if (window !== undefined && now < window.untilMs) {
+      window.omitted += 1;
       return;
     }
-    this.#seen.delete(key);
-    if (this.#seen.size >= KEYS_MAX) this.#makeRoom(now);
-    this.#seen.set(key, { untilMs: now + this.#intervalMs, omitted: 0 });
-    this.#log(level, event, seen === undefined || seen.omitted === 0 ? fields : { ...fields, omitted: seen.omitted });
+    this.#windows.delete(key);
+    if (this.#windows.size >= KEYS_MAX) this.#makeRoom(now);
+    this.#windows.set(key, { untilMs: now + this.#intervalMs, omitted: 0 });
+    this.#log(level, event, window === undefined || window.omitted === 0 ? fields : { ...fields, omitted: window.omitted });
   }
 
   /** Removes the oldest key if there are too many. Keys are in the order in which their intervals end. */
   #makeRoom(now: number): void {
-    for (const [key, { untilMs }] of this.#seen) {
-      if (untilMs > now && this.#seen.size < KEYS_MAX) return;
-      this.#seen.delete(key);
+    for (const [key, { untilMs }] of this.#windows) {
+      if (untilMs > now && this.#windows.size < KEYS_MAX) return;
+      this.#windows.delete(key);
     }
   }
 }

@@ -13,14 +13,14 @@ import type { PeerTls } from './types.ts';
  * @returns why nodes with the same authorities refuse this certificate; null if they accept it
  */
 export async function certificateError(tls: PeerTls, host: string): Promise<string | null> {
-  const [near, far] = duplexPair();
+  const [clientEnd, serverEnd] = duplexPair();
   const server = createServer(serverOptions(tls));
   const refused = new Promise<string>((resolve) => {
     server.on('tlsClientError', (error, socket) => resolve(`as a client: ${refusalOf(error, socket)}`));
   });
   const accepted = once(server, 'secureConnection') as Promise<[TLSSocket]>;
-  server.emit('connection', far);
-  const client = connect({ socket: near, ...clientOptions(host, tls) });
+  server.emit('connection', serverEnd);
+  const client = connect({ socket: clientEnd, ...clientOptions(host, tls) });
   try {
     await once(client, 'secureConnect');
     return await Promise.race([refused, accepted.then(() => null)]);
@@ -28,7 +28,7 @@ export async function certificateError(tls: PeerTls, host: string): Promise<stri
     return `as a server: ${error instanceof Error ? error.message : String(error)}`;
   } finally {
     client.on('error', () => undefined).destroy();
-    near.destroy();
-    far.destroy();
+    clientEnd.destroy();
+    serverEnd.destroy();
   }
 }

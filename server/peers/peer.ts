@@ -3,7 +3,7 @@ import { HeartbeatsIn } from './heartbeats.ts';
 import { BulkLink } from './bulk-link.ts';
 import { WireError } from './bytes.ts';
 import { readRaftBody } from './codec.ts';
-import { Connection, type ConnectionContext, type Established } from './connection.ts';
+import { Connection, type ConnectionContext, type EstablishedSocket } from './connection.ts';
 import { Dialler, type DialOutcome } from './dialler.ts';
 import type { Frame } from './frame.ts';
 import type { Channel } from './handshake.ts';
@@ -40,8 +40,8 @@ export class Peer {
   readonly #connections: Record<Channel, Connection | null> = { raft: null, bulk: null };
   readonly #diallers: Record<Channel, Dialler>;
   #bulk: BulkLink | null = null;
-  #running = false;
-  #refused: PeerState['refused'] = null;
+  #isRunning = false;
+  #lastRefusal: PeerState['refused'] = null;
   #hello: Hello | null = null;
   #lastHeardMs: number | null = null;
   /** Bytes received on closed connections. */
@@ -74,7 +74,7 @@ export class Peer {
 
   /** Starts dialling whichever connection is missing, if an address is known. */
   run(): void {
-    this.#running = true;
+    this.#isRunning = true;
     for (const channel of CHANNELS) this.#dialIfMissing(channel);
   }
 
@@ -85,7 +85,7 @@ export class Peer {
 
   /** Ends all attempts and connections. */
   halt(reason: string): void {
-    this.#running = false;
+    this.#isRunning = false;
     for (const channel of CHANNELS) this.#diallers[channel].stop();
     this.disconnect(reason);
   }
@@ -94,8 +94,8 @@ export class Peer {
     for (const channel of CHANNELS) this.#connections[channel]?.close(reason);
   }
 
-  refused(refused: NonNullable<PeerState['refused']>): void {
-    this.#refused = refused;
+  recordRefusal(refusal: NonNullable<PeerState['refused']>): void {
+    this.#lastRefusal = refusal;
     this.#options.onChange(this);
   }
 
@@ -103,17 +103,17 @@ export class Peer {
    * Takes a new connection, or closes it in favour of the existing one. Of two connections from the same side to the same session, the
    * newer one wins. If both sides dialled at the same time, the connection of the lower name wins, so that both keep the same one.
    */
-  adopt(established: Established): void {
+  adopt(established: EstablishedSocket): void {
     const { context, self } = this.#options;
     const { channel } = established;
     const connection = new Connection(context, established);
     const current = this.#connections[channel];
-    const lower = self < this.name ? 'us' : 'peer';
+    const preferredDialler = self < this.name ? 'us' : 'peer';
     if (
       current !== null &&
       current.session === connection.session &&
       current.dialledBy !== connection.dialledBy &&
-      current.dialledBy === lower
+      current.dialledBy === preferredDialler
     ) {
       connection.close('there is one already');
       return;
@@ -123,9 +123,9 @@ export class Peer {
     if (other !== null && other.session !== connection.session) other.close('the peer was restarted');
     this.#connections[channel] = connection;
     this.#diallers[channel].pause();
-    this.#refused = null;
+    this.#lastRefusal = null;
     this.#hello = connection.remote.hello;
-    connection.onClosed = (reason) => this.#closed(connection, reason);
+    connection.onClosed = (reason) => this.#onClosed(connection, reason);
     if (channel === 'bulk') {
       const bulk = new BulkLink(context, connection, this.#options.handlers);
       connection.onFrame = (frame) => bulk.onFrame(frame);
@@ -156,7 +156,7 @@ export class Peer {
       rttMs: raft?.rttMs ?? null,
       bytesIn: this.#bytesIn + (raft?.bytesIn ?? 0) + (bulk?.bytesIn ?? 0),
       bytesOut: this.#bytesOut + (raft?.bytesOut ?? 0) + (bulk?.bytesOut ?? 0),
-      refused: this.#refused,
+      refused: this.#lastRefusal,
       hello: this.#hello,
     };
   }
@@ -171,7 +171,7 @@ export class Peer {
     this.#options.onRaft(remote, group, messages);
   }
 
-  #closed(connection: Connection, reason: string): void {
+  #onClosed(connection: Connection, reason: string): void {
     const { channel } = connection;
     const { log, timers } = this.#options.context;
     this.#bytesIn += connection.bytesIn;
@@ -183,12 +183,12 @@ export class Peer {
       this.#bulk = null;
     }
     log('info', 'peer-disconnected', { peer: this.name, channel, reason });
-    this.#diallers[channel].lost(timers.now() - connection.openedMs);
+    this.#diallers[channel].onConnectionLost(timers.now() - connection.openedMs);
     this.#dialIfMissing(channel);
     this.#options.onChange(this);
   }
 
   #dialIfMissing(channel: Channel): void {
-    if (this.#running && this.address !== null && this.#connections[channel] === null) this.#diallers[channel].start();
+    if (this.#isRunning && this.address !== null && this.#connections[channel] === null) this.#diallers[channel].start();
   }
 }

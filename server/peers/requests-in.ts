@@ -13,9 +13,9 @@ export class IncomingRequests {
   readonly #connection: Connection;
   readonly #sender: BulkSender;
   readonly #onRequest: PeerHandlers['onRequest'];
-  readonly #gathering = new Map<number, IncomingTransfer>();
-  readonly #running = new Map<number, LazyContext>();
-  #gatheredBytes = 0;
+  readonly #partialRequests = new Map<number, IncomingTransfer>();
+  readonly #runningRequests = new Map<number, LazyContext>();
+  #partialBytes = 0;
   /** Size of all requests whose handlers run, including cancelled ones. */
   #runningBytes = 0;
   #runningCount = 0;
@@ -32,41 +32,41 @@ export class IncomingRequests {
   onRequestFrame(frame: Frame): void {
     const { limits } = this.#context;
     const part = decodeTransferPart('request', frame);
-    let transfer = this.#gathering.get(part.id);
+    let transfer = this.#partialRequests.get(part.id);
     if (part.head !== null) {
-      if (transfer !== undefined || this.#running.has(part.id)) throw new WireError('a request begins twice');
-      if (this.#gathering.size >= limits.requestsMax) throw new WireError('more requests than may be under way');
+      if (transfer !== undefined || this.#runningRequests.has(part.id)) throw new WireError('a request begins twice');
+      if (this.#partialRequests.size >= limits.requestsMax) throw new WireError('more requests than may be under way');
       transfer = new IncomingTransfer(part.head, limits.requestBytesMax);
-      this.#gathering.set(part.id, transfer);
-      this.#gatheredBytes += transfer.totalBytes;
-      if (this.#gatheredBytes > limits.requestQueueBytesMax) throw new WireError('more bytes of requests than may be under way');
+      this.#partialRequests.set(part.id, transfer);
+      this.#partialBytes += transfer.totalBytes;
+      if (this.#partialBytes > limits.requestQueueBytesMax) throw new WireError('more bytes of requests than may be under way');
     }
     if (transfer === undefined) throw new WireError('a request without its beginning');
-    const whole = transfer.add(part);
-    if (whole === null || transfer.fields.kind !== 'request') return;
+    const body = transfer.add(part);
+    if (body === null || transfer.fields.kind !== 'request') return;
     this.#forget(part.id, transfer);
-    this.#run(part.id, transfer.fields.method, whole, transfer.fields.timeoutMs);
+    this.#run(part.id, transfer.fields.method, body, transfer.fields.timeoutMs);
   }
 
   /** @throws WireError */
   onCancel(frame: Frame): void {
     const id = decodeId(frame);
-    const transfer = this.#gathering.get(id);
+    const transfer = this.#partialRequests.get(id);
     if (transfer !== undefined) this.#forget(id, transfer);
-    this.#running.get(id)?.abort('cancelled');
-    this.#running.delete(id);
+    this.#runningRequests.get(id)?.abort('cancelled');
+    this.#runningRequests.delete(id);
   }
 
   /** Cancels everything, because the connection is gone. */
   close(reason: string): void {
-    this.#gathering.clear();
-    for (const context of this.#running.values()) context.abort(reason);
-    this.#running.clear();
+    this.#partialRequests.clear();
+    for (const context of this.#runningRequests.values()) context.abort(reason);
+    this.#runningRequests.clear();
   }
 
   #forget(id: number, transfer: IncomingTransfer): void {
-    this.#gathering.delete(id);
-    this.#gatheredBytes -= transfer.totalBytes;
+    this.#partialRequests.delete(id);
+    this.#partialBytes -= transfer.totalBytes;
   }
 
   #run(id: number, method: string, body: Uint8Array, timeoutMs: number): void {
@@ -76,7 +76,7 @@ export class IncomingRequests {
       return;
     }
     const context = new LazyContext(timers, timeoutMs);
-    this.#running.set(id, context);
+    this.#runningRequests.set(id, context);
     this.#runningCount += 1;
     this.#runningBytes += body.length;
     void this.#handle(id, method, body, context);
@@ -90,18 +90,18 @@ export class IncomingRequests {
     } catch (error) {
       status = 'error';
       // The caller has cancelled or disconnected, which is most likely why the handler failed. Nobody needs to know.
-      if (this.#running.get(id) !== context) response = Buffer.alloc(0);
+      if (this.#runningRequests.get(id) !== context) response = Buffer.alloc(0);
       else
         response = errorResponse(error, (text) =>
           this.#context.log('error', 'peer-request-failed', { peer: this.#connection.remote.name, method, error: text }),
         );
     }
-    context.done();
+    context.dispose();
     this.#runningCount -= 1;
     this.#runningBytes -= body.length;
     // If the id belongs to another request by now, this one was cancelled.
-    if (this.#running.get(id) !== context) return;
-    this.#running.delete(id);
+    if (this.#runningRequests.get(id) !== context) return;
+    this.#runningRequests.delete(id);
     this.#respond(id, status, response);
   }
 

@@ -7,7 +7,7 @@ import type { Frame } from './frame.ts';
 import { IncomingTransfer, OutgoingTransfer } from './transfer.ts';
 import { PeerError, type PeerErrorKind, type RequestOptions } from './types.ts';
 
-interface Pending {
+interface PendingRequest {
   readonly transfer: OutgoingTransfer;
   readonly bytes: number;
   readonly resolve: (response: Uint8Array) => void;
@@ -21,7 +21,7 @@ export class OutgoingRequests {
   readonly #context: ConnectionContext;
   readonly #connection: Connection;
   readonly #sender: BulkSender;
-  readonly #pending = new NumberMap<Pending>();
+  readonly #pending = new NumberMap<PendingRequest>();
   #bytes = 0;
   #responseBytes = 0;
   #nextId = 1;
@@ -82,8 +82,8 @@ export class OutgoingRequests {
     if (response === null || response.fields.kind !== 'response') throw new WireError('an answer without its beginning');
     this.#responseBytes += part.part.length;
     if (this.#responseBytes > this.#context.limits.requestQueueBytesMax) throw new WireError('more bytes of answers than may be under way');
-    const whole = response.add(part);
-    if (whole !== null) this.#settle(part.id, response.fields.status, whole);
+    const body = response.add(part);
+    if (body !== null) this.#settle(part.id, response.fields.status, body);
   }
 
   /** Ends all requests, because the connection is gone. */
@@ -123,7 +123,7 @@ export class OutgoingRequests {
     this.#take(id)?.reject(new PeerError(kind, code, `request to ${this.#connection.remote.name}: ${text}`));
   }
 
-  #take(id: number): Pending | null {
+  #take(id: number): PendingRequest | null {
     const pending = this.#pending.take(id);
     if (pending === undefined) return null;
     this.#bytes -= pending.bytes;

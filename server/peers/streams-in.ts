@@ -20,7 +20,7 @@ import { PeerError, type PeerHandlers } from './types.ts';
 class ChunkQueue implements AsyncIterableIterator<Uint8Array> {
   readonly #onTaken: (bytes: number) => void;
   readonly #chunks: Uint8Array[] = [];
-  #ended = false;
+  #hasEnded = false;
   #error: PeerError | null = null;
   #wake: (() => void) | null = null;
 
@@ -29,13 +29,13 @@ class ChunkQueue implements AsyncIterableIterator<Uint8Array> {
   }
 
   push(chunk: Uint8Array): void {
-    if (this.#ended) return;
+    if (this.#hasEnded) return;
     this.#chunks.push(chunk);
     this.#wakeUp();
   }
 
   end(): void {
-    this.#ended = true;
+    this.#hasEnded = true;
     this.#wakeUp();
   }
 
@@ -52,7 +52,7 @@ class ChunkQueue implements AsyncIterableIterator<Uint8Array> {
         this.#onTaken(chunk.length);
         return { done: false, value: chunk };
       }
-      if (this.#ended) return { done: true, value: undefined };
+      if (this.#hasEnded) return { done: true, value: undefined };
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
@@ -77,7 +77,7 @@ class ChunkQueue implements AsyncIterableIterator<Uint8Array> {
 }
 
 /** One incoming stream. */
-interface Incoming {
+interface StreamState {
   readonly queue: ChunkQueue;
   readonly context: LazyContext;
   /** Bytes that the sender may still send. */
@@ -91,9 +91,9 @@ export class IncomingStreams {
   readonly #context: ConnectionContext;
   readonly #connection: Connection;
   readonly #onStream: PeerHandlers['onStream'];
-  readonly #streams = new Map<number, Incoming>();
+  readonly #streams = new Map<number, StreamState>();
   /** Number of running handlers, including those of cancelled streams. */
-  #running = 0;
+  #runningCount = 0;
 
   constructor(context: ConnectionContext, connection: Connection, onStream: PeerHandlers['onStream']) {
     this.#context = context;
@@ -106,7 +106,7 @@ export class IncomingStreams {
     const { id, meta } = decodeStreamOpen(frame);
     const { limits, timers, clock } = this.#context;
     if (this.#streams.has(id)) throw new WireError('a stream begins twice');
-    if (this.#running >= limits.streamsMax) {
+    if (this.#runningCount >= limits.streamsMax) {
       this.#connection.write(encodeStreamResult(clock(), id, 'not-taken', Buffer.alloc(0)));
       return;
     }
@@ -115,7 +115,7 @@ export class IncomingStreams {
       incoming.window += bytes;
       this.#connection.write(encodeStreamCredit(clock(), id, bytes));
     });
-    const incoming: Incoming = {
+    const incoming: StreamState = {
       queue,
       context: new LazyContext(timers, null),
       window: limits.streamWindowBytes,
@@ -123,7 +123,7 @@ export class IncomingStreams {
       ended: false,
     };
     this.#streams.set(id, incoming);
-    this.#running += 1;
+    this.#runningCount += 1;
     void this.#handle(id, new Uint8Array(meta), incoming);
   }
 
@@ -169,13 +169,13 @@ export class IncomingStreams {
     for (const [id, incoming] of this.#streams) this.#break(id, incoming, 'cut', `connection lost: ${reason}`);
   }
 
-  #break(id: number, incoming: Incoming, code: string, text: string): void {
+  #break(id: number, incoming: StreamState, code: string, text: string): void {
     this.#streams.delete(id);
     incoming.queue.fail(new PeerError('unreachable', code, `stream from ${this.#connection.remote.name}: ${text}`));
     incoming.context.abort(code);
   }
 
-  async #handle(id: number, meta: Uint8Array, incoming: Incoming): Promise<void> {
+  async #handle(id: number, meta: Uint8Array, incoming: StreamState): Promise<void> {
     const { limits, log, clock } = this.#context;
     const { remote } = this.#connection;
     let status: Status = 'ok';
@@ -188,7 +188,7 @@ export class IncomingStreams {
       if (this.#streams.get(id) !== incoming) response = Buffer.alloc(0);
       else response = errorResponse(error, (text) => log('error', 'peer-stream-failed', { peer: remote.name, error: text }));
     }
-    this.#running -= 1;
+    this.#runningCount -= 1;
     if (this.#streams.get(id) !== incoming) return;
     this.#streams.delete(id);
     if (response.length > limits.bulkChunkBytesMax) {

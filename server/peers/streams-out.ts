@@ -8,7 +8,7 @@ import {
   encodeStreamEnd,
   encodeStreamOpen,
 } from './bulk-frames.ts';
-import type { BulkSender, Outgoing } from './bulk-sender.ts';
+import type { BulkSender, FrameSource } from './bulk-sender.ts';
 import { WireError } from './bytes.ts';
 import type { Connection, ConnectionContext } from './connection.ts';
 import type { Frame } from './frame.ts';
@@ -159,7 +159,7 @@ export class OutgoingStreams {
     const written = new Promise<void>((resolve) => {
       onWritten = resolve;
     });
-    const outgoing: Outgoing = {
+    const outgoing: FrameSource = {
       next: () => {
         onWritten();
         return { frame: encode(), last: true };

@@ -1,11 +1,11 @@
 import { assert } from '../../lib/kernel/assert.ts';
 import { encodeTransferPart, type TransferHead, type TransferPart } from './bulk-frames.ts';
-import type { Outgoing } from './bulk-sender.ts';
+import type { FrameSource } from './bulk-sender.ts';
 import { WireError } from './bytes.ts';
 import type { ClockValue } from './types.ts';
 
 /** An outgoing request or response, sent frame by frame. */
-export class OutgoingTransfer implements Outgoing {
+export class OutgoingTransfer implements FrameSource {
   readonly #id: number;
   /** Returns the head. Called when the first frame is written, so that the remaining time of a request is right. */
   readonly #head: () => TransferHead;

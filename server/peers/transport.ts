@@ -41,14 +41,14 @@ class TcpPeerTransport implements PeerTransport {
   readonly #acceptedKeys: readonly Uint8Array[];
   readonly #session = randomBytes(16).toString('hex');
   readonly #peers = new Map<string, Peer>();
-  readonly #changed = new Set<Peer>();
+  readonly #changedPeers = new Set<Peer>();
   readonly #stats: Mutable<PeerStats> = { ...NO_PEER_STATS };
   /** Peers with messages queued since the last flush. */
   readonly #toFlush = new Set<Peer>();
-  #dropped: ReadonlySet<string> = new Set();
+  #droppedPeers: ReadonlySet<string> = new Set();
   #tls: PeerTls | null;
   #listener: Listener | null = null;
-  #running = false;
+  #isRunning = false;
   /** Number that rises whenever this node's hello may have changed. */
   #helloVersion = 0;
 
@@ -88,16 +88,16 @@ class TcpPeerTransport implements PeerTransport {
     });
     this.#listener = listener;
     const listening = await listener.listen(address);
-    this.#running = true;
+    this.#isRunning = true;
     for (const peer of this.#peers.values()) this.#runUnlessDropped(peer);
     return listening;
   }
 
   async stop(): Promise<void> {
-    this.#running = false;
+    this.#isRunning = false;
     for (const peer of this.#peers.values()) peer.halt('this node stops');
     this.#peers.clear();
-    this.#changed.clear();
+    this.#changedPeers.clear();
     await this.#listener?.close();
   }
 
@@ -112,11 +112,11 @@ class TcpPeerTransport implements PeerTransport {
       if (parseHostPort(address) === null)
         this.#limiter.log(`address ${name} ${address}`, 'error', 'peer-address-invalid', { peer: name, address });
       const peer = this.#peer(name);
-      const moved = peer.address !== null && peer.address !== address;
+      const hasMoved = peer.address !== null && peer.address !== address;
       peer.address = address;
       peer.fallback = fallback === address ? null : fallback;
-      if (this.#running) this.#runUnlessDropped(peer);
-      if (moved) peer.retryNow();
+      if (this.#isRunning) this.#runUnlessDropped(peer);
+      if (hasMoved) peer.retryNow();
     }
   }
 
@@ -136,12 +136,12 @@ class TcpPeerTransport implements PeerTransport {
   }
 
   dropPeers(names: readonly string[]): void {
-    const healed = [...this.#dropped].filter((name) => !names.includes(name));
-    this.#dropped = new Set(names);
+    const healed = [...this.#droppedPeers].filter((name) => !names.includes(name));
+    this.#droppedPeers = new Set(names);
     for (const name of names) this.#peers.get(name)?.halt('cut off on purpose');
     for (const name of healed) {
       const peer = this.#peers.get(name);
-      if (peer === undefined || !this.#running) continue;
+      if (peer === undefined || !this.#isRunning) continue;
       peer.run();
       peer.retryNow();
     }
@@ -190,7 +190,7 @@ class TcpPeerTransport implements PeerTransport {
 
   request(to: string, method: string, body: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
     const bulk = this.#peers.get(to)?.bulk ?? null;
-    if (bulk === null) return Promise.reject(this.#unreachable(to));
+    if (bulk === null) return Promise.reject(this.#notConnectedError(to));
     this.#stats.requestsOut += 1;
     return bulk.request(method, body, options);
   }
@@ -202,10 +202,10 @@ class TcpPeerTransport implements PeerTransport {
     options?: { readonly signal?: AbortSignal | undefined },
   ): Promise<Uint8Array> {
     const bulk = this.#peers.get(to)?.bulk ?? null;
-    return bulk === null ? Promise.reject(this.#unreachable(to)) : bulk.sendStream(meta, chunks, options?.signal);
+    return bulk === null ? Promise.reject(this.#notConnectedError(to)) : bulk.sendStream(meta, chunks, options?.signal);
   }
 
-  #unreachable(to: string): PeerError {
+  #notConnectedError(to: string): PeerError {
     return new PeerError('unreachable', 'not-connected', `${to} is not connected`);
   }
 
@@ -230,8 +230,8 @@ class TcpPeerTransport implements PeerTransport {
   // ---------------------------------------------------------------- connections
 
   #peer(name: string): Peer {
-    const known = this.#peers.get(name);
-    if (known !== undefined) return known;
+    const knownPeer = this.#peers.get(name);
+    if (knownPeer !== undefined) return knownPeer;
     const { handlers, random, name: self } = this.#options;
     const peer = new Peer({
       self,
@@ -261,23 +261,23 @@ class TcpPeerTransport implements PeerTransport {
   }
 
   #runUnlessDropped(peer: Peer): void {
-    if (!this.#dropped.has(peer.name)) peer.run();
+    if (!this.#droppedPeers.has(peer.name)) peer.run();
   }
 
   /** Reports a change after the turn, so that the owner is never called during its own call, and only once for many changes. */
   #noteChange(peer: Peer): void {
-    if (!this.#running || this.#peers.get(peer.name) !== peer) return;
-    if (this.#changed.size === 0) queueMicrotask(() => this.#reportChanges());
-    this.#changed.add(peer);
+    if (!this.#isRunning || this.#peers.get(peer.name) !== peer) return;
+    if (this.#changedPeers.size === 0) queueMicrotask(() => this.#reportChanges());
+    this.#changedPeers.add(peer);
   }
 
   #reportChanges(): void {
-    const changed = [...this.#changed];
-    this.#changed.clear();
+    const changed = [...this.#changedPeers];
+    this.#changedPeers.clear();
     for (const peer of changed) {
       // A peer without a known address, which had dialled this node, is forgotten when it leaves.
       if (peer.address === null && !peer.connectedAtAll && this.#peers.get(peer.name) === peer) this.#peers.delete(peer.name);
-      if (this.#running) this.#options.handlers.onPeerChange(peer.name, peer.state());
+      if (this.#isRunning) this.#options.handlers.onPeerChange(peer.name, peer.state());
     }
   }
 
@@ -294,7 +294,7 @@ class TcpPeerTransport implements PeerTransport {
       session: this.#session,
       bytesMax: this.#limits.handshakeBytesMax,
       timeoutMs: this.#limits.handshakeMsMax,
-      admit: (remote) => (this.#dropped.has(remote.name) ? 'cut' : handlers.onHello(remote)),
+      admit: (remote) => (this.#droppedPeers.has(remote.name) ? 'cut' : handlers.onHello(remote)),
     };
   }
 
@@ -303,18 +303,18 @@ class TcpPeerTransport implements PeerTransport {
     const helloVersion = this.#helloVersion;
     greet(socket, this.#greeting({ type: 'acceptor' }), (outcome) => {
       if (
-        !this.#running ||
+        !this.#isRunning ||
         helloVersion !== this.#helloVersion ||
-        (outcome.kind === 'established' && this.#dropped.has(outcome.remote.name))
+        (outcome.kind === 'established' && this.#droppedPeers.has(outcome.remote.name))
       ) {
         socket.destroy();
       } else if (outcome.kind === 'established') {
-        this.#listener?.authenticated(socket);
+        this.#listener?.markAuthenticated(socket);
         this.#stats.connectionsAccepted += 1;
         this.#peer(outcome.remote.name).adopt({ ...outcome, socket, dialledBy: 'peer' });
       } else {
-        const known = outcome.kind === 'refused' && outcome.name !== null ? this.#peers.get(outcome.name) : undefined;
-        this.#noteFailure(source, outcome, known ?? null);
+        const knownPeer = outcome.kind === 'refused' && outcome.name !== null ? this.#peers.get(outcome.name) : undefined;
+        this.#noteFailure(source, outcome, knownPeer ?? null);
       }
     });
   }
@@ -336,7 +336,7 @@ class TcpPeerTransport implements PeerTransport {
       if (outcome.kind !== 'established') {
         this.#noteFailure(peer.address ?? '?', outcome, peer);
         done(outcome.kind === 'refused' ? 'refused' : 'failed');
-      } else if (this.#peers.get(peer.name) !== peer || this.#dropped.has(peer.name) || helloVersion !== this.#helloVersion) {
+      } else if (this.#peers.get(peer.name) !== peer || this.#droppedPeers.has(peer.name) || helloVersion !== this.#helloVersion) {
         socket.destroy();
         done('failed');
       } else {
@@ -358,7 +358,7 @@ class TcpPeerTransport implements PeerTransport {
           peer: outcome.name ?? peer?.name,
           detail: outcome.detail,
         });
-        peer?.refused({ reason: outcome.reason, by: outcome.by, hello: outcome.hello });
+        peer?.recordRefusal({ reason: outcome.reason, by: outcome.by, hello: outcome.hello });
         return;
       }
       case 'invalid':

@@ -57,15 +57,15 @@ export function quorumVote(conf: ConfState, vote: (id: PeerId) => boolean | unde
  */
 export function changeConf(conf: ConfState, change: ConfChange): ConfChangeOutcome {
   if (change.changes.length === 0) {
-    return isJoint(conf) ? checked(leaveJoint(conf)) : { kind: 'impossible', problem: 'not-in-joint' };
+    return isJoint(conf) ? checkedOutcome(leaveJoint(conf)) : { kind: 'impossible', problem: 'not-in-joint' };
   }
   if (isJoint(conf)) return { kind: 'impossible', problem: 'in-joint' };
   const simple = applySingles(conf, change.changes);
   if (simple.voters.length === 0) return { kind: 'impossible', problem: 'invalid-change' };
-  if (change.transition === 'auto' && votersThatDiffer(conf, simple) <= 1) return checked(simple);
+  if (change.transition === 'auto' && votersThatDiffer(conf, simple) <= 1) return checkedOutcome(simple);
   if (conf.voters.length === 0) return { kind: 'impossible', problem: 'invalid-change' };
   const joint = { ...conf, votersOutgoing: conf.voters, autoLeave: true };
-  return checked(applySingles(joint, change.changes));
+  return checkedOutcome(applySingles(joint, change.changes));
 }
 
 function leaveJoint(conf: ConfState): ConfState {
@@ -105,7 +105,7 @@ function votersThatDiffer(before: ConfState, after: ConfState): number {
   return removed.length + added.length;
 }
 
-function checked(conf: ConfState): ConfChangeOutcome {
+function checkedOutcome(conf: ConfState): ConfChangeOutcome {
   assertConfState(conf);
   return { kind: 'changed', conf };
 }

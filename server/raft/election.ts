@@ -44,8 +44,8 @@ function requestVotes(raft: Raft, kind: Campaign): void {
  * may have been promoted without knowing it yet (E10).
  */
 export function handleVote(raft: Raft, message: VoteMessage): void {
-  const free = raft.vote === null && raft.leader === null;
-  const granted = (free || raft.vote === message.from) && raft.log.isUpToDate(lastOf(message));
+  const canVote = raft.vote === null && raft.leader === null;
+  const granted = (canVote || raft.vote === message.from) && raft.log.isUpToDate(lastEntryIdOf(message));
   if (granted) {
     raft.electionElapsed = 0;
     raft.vote = message.from;
@@ -55,8 +55,8 @@ export function handleVote(raft: Raft, message: VoteMessage): void {
 
 /** Answers a pre-vote, which changes nothing. A request with a higher term has passed leader stickiness before it gets here. */
 export function handlePreVote(raft: Raft, message: PreVoteMessage): void {
-  const free = message.term > raft.term || (raft.vote === null && raft.leader === null);
-  const granted = (free || raft.vote === message.from) && raft.log.isUpToDate(lastOf(message));
+  const canVote = message.term > raft.term || (raft.vote === null && raft.leader === null);
+  const granted = (canVote || raft.vote === message.from) && raft.log.isUpToDate(lastEntryIdOf(message));
   raft.send({ type: 'pre-vote-resp', to: message.from, granted, term: granted ? message.term : raft.term, commit: commitHint(raft) });
 }
 
@@ -101,6 +101,6 @@ export function takeCommitHint(raft: Raft, commit: EntryId | undefined): void {
   if (raft.role !== 'follower' && raft.log.hasUnappliedConfChange()) raft.becomeFollower(raft.term, null);
 }
 
-function lastOf(message: VoteMessage | PreVoteMessage): { index: number; term: number } {
+function lastEntryIdOf(message: VoteMessage | PreVoteMessage): { index: number; term: number } {
   return { index: message.lastIndex, term: message.lastTerm };
 }

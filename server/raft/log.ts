@@ -144,7 +144,7 @@ export class RaftLog {
   /** Whether any committed configuration change is not applied yet (E11). */
   hasUnappliedConfChange(): boolean {
     for (let lo = this.#applied + 1; lo <= this.#commit;) {
-      const page = this.#present(this.slice(lo, this.#commit + 1, scanBytes), lo);
+      const page = this.#requireEntries(this.slice(lo, this.#commit + 1, scanBytes), lo);
       if (page.some((entry) => entry.type === 'conf-change')) return true;
       lo += page.length;
     }
@@ -152,7 +152,7 @@ export class RaftLog {
   }
 
   hasNextCommitted(): boolean {
-    return this.#unstable.snapshot === null && this.#handedOut < this.#applicable();
+    return this.#unstable.snapshot === null && this.#handedOut < this.#applicableIndex();
   }
 
   /**
@@ -162,7 +162,7 @@ export class RaftLog {
   takeNextCommitted(bytesMax: number): readonly Entry[] {
     if (!this.hasNextCommitted()) return [];
     const lo = this.#handedOut + 1;
-    const entries = this.#present(this.slice(lo, this.#applicable() + 1, bytesMax), lo);
+    const entries = this.#requireEntries(this.slice(lo, this.#applicableIndex() + 1, bytesMax), lo);
     this.#handedOut += entries.length;
     return entries;
   }
@@ -177,10 +177,10 @@ export class RaftLog {
     if (lo < this.firstIndex()) return 'compacted';
     if (lo >= hi) return [];
     const offset = this.#unstable.offset;
-    if (lo >= offset) return fitting(this.#unstable.slice(lo, hi), bytesMax);
+    if (lo >= offset) return limitSize(this.#unstable.slice(lo, hi), bytesMax);
     const stored = this.#storage.entries(lo, Math.min(hi, offset), bytesMax);
     if (typeof stored === 'string' || hi <= offset || stored.length < offset - lo) return stored;
-    return fitting([...stored, ...this.#unstable.slice(offset, hi)], bytesMax);
+    return limitSize([...stored, ...this.#unstable.slice(offset, hi)], bytesMax);
   }
 
   /** Replaces the whole log by a snapshot, whose entries are committed by definition. */
@@ -210,7 +210,7 @@ export class RaftLog {
     this.#handedOut = Math.max(this.#handedOut, installed);
   }
 
-  #applicable(): number {
+  #applicableIndex(): number {
     return Math.min(this.#commit, this.durableIndex);
   }
 
@@ -220,7 +220,7 @@ export class RaftLog {
     return term;
   }
 
-  #present(entries: readonly Entry[] | LogGap, lo: number): readonly Entry[] {
+  #requireEntries(entries: readonly Entry[] | LogGap, lo: number): readonly Entry[] {
     if (typeof entries === 'string') throw new InvariantError(`log: entry ${lo} is needed, but ${entries}`);
     assert(entries.length > 0, () => `log: storage has nothing at ${lo}`);
     return entries;
@@ -235,7 +235,7 @@ export function dataBytes(entries: readonly Entry[]): number {
 }
 
 /** The longest part from the start of `entries` that fits, but at least one entry. */
-function fitting(entries: readonly Entry[], bytesMax: number): readonly Entry[] {
+function limitSize(entries: readonly Entry[], bytesMax: number): readonly Entry[] {
   let bytes = 0;
   for (const [i, entry] of entries.entries()) {
     bytes += entry.data.length;

@@ -105,14 +105,14 @@ export class Raft {
 
   // -- Time -------------------------------------------------------------------------------------------------------------
 
-  tick(beats: boolean): void {
+  tick(sendsIdleHeartbeats: boolean): void {
     this.electionElapsed += 1;
     this.readsLost.push(...this.forwardedReads.tick());
-    if (this.role === 'leader') this.#tickLeader(beats);
+    if (this.role === 'leader') this.#tickLeader(sendsIdleHeartbeats);
     else if (this.electionElapsed >= this.electionTimeout) this.#electionTimedOut();
   }
 
-  #tickLeader(beats: boolean): void {
+  #tickLeader(sendsIdleHeartbeats: boolean): void {
     this.heartbeatElapsed += 1;
     if (this.electionElapsed >= this.config.electionTicks) {
       this.electionElapsed = 0;
@@ -120,14 +120,14 @@ export class Raft {
       // The target had an election timeout to take over. It may still do so, but the leader waits no longer (E9).
       if (this.transferTarget !== null) abortTransfer(this);
     }
-    if (this.role === 'leader' && this.heartbeatElapsed >= this.config.heartbeatTicks && (beats || !this.#quiet())) {
+    if (this.role === 'leader' && this.heartbeatElapsed >= this.config.heartbeatTicks && (sendsIdleHeartbeats || !this.#isQuiet())) {
       this.heartbeatElapsed = 0;
       broadcastHeartbeat(this);
     }
   }
 
   /** Whether heartbeats would tell nothing: everything is committed, every member is known to have it, and no read waits. */
-  #quiet(): boolean {
+  #isQuiet(): boolean {
     const last = this.log.lastIndex();
     if (this.log.commit !== last || this.leaderReads.count > 0 || this.transferTarget !== null) return false;
     for (const { state, match } of this.tracker.progress.values()) if (state !== 'replicate' || match !== last) return false;
@@ -159,7 +159,7 @@ export class Raft {
 
   /** Handles one message. Its term is checked first (E3), then the role decides. */
   step(message: Message): void {
-    if (isOfElection(message)) takeCommitHint(this, message.commit);
+    if (isElectionMessage(message)) takeCommitHint(this, message.commit);
     if (message.term > this.term && !this.#admitHigherTerm(message)) return;
     if (message.term < this.term) {
       this.#respondToLowerTerm(message);
@@ -297,7 +297,7 @@ export class Raft {
   }
 }
 
-function isOfElection(message: Message): message is Extract<Message, { type: 'vote' | 'vote-resp' | 'pre-vote' | 'pre-vote-resp' }> {
+function isElectionMessage(message: Message): message is Extract<Message, { type: 'vote' | 'vote-resp' | 'pre-vote' | 'pre-vote-resp' }> {
   const { type } = message;
   return type === 'vote' || type === 'vote-resp' || type === 'pre-vote' || type === 'pre-vote-resp';
 }

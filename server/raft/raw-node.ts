@@ -26,7 +26,7 @@ import type {
 } from './types.ts';
 
 /** A `Ready` whose writes the shell has not confirmed yet. */
-interface Outstanding {
+interface OutstandingReady {
   readonly number: number;
   readonly hardState: HardState;
   /** Messages that may be sent once it is durable. */
@@ -41,7 +41,7 @@ export class RawNode {
   readonly #raft: Raft;
   /** Number of the last `Ready`. The first one is 1. */
   #number = 0;
-  #outstanding: Outstanding[] = [];
+  #outstanding: OutstandingReady[] = [];
   /** Hard state that the shell knows from the last `Ready` with one. */
   #hardState: HardState;
   #softState: SoftState = { leader: null, role: 'follower' };
@@ -61,11 +61,11 @@ export class RawNode {
   /**
    * Counts one tick of the shell's clock. After a stall it has to be called once per missed tick (T2).
    *
-   * @param beats whether a leader sends heartbeats even if its followers have everything; it has to be true several times per election
+   * @param sendsIdleHeartbeats whether a leader sends heartbeats even if its followers have everything; it has to be true several times per election
    * timeout, and in the same ticks for all groups of a node, so that their heartbeats are sent together
    */
-  tick(beats = true): void {
-    this.#raft.tick(beats);
+  tick(sendsIdleHeartbeats = true): void {
+    this.#raft.tick(sendsIdleHeartbeats);
   }
 
   /**
@@ -270,9 +270,9 @@ export class RawNode {
   }
 
   #nextHardState(): HardState | undefined {
-    const now = this.#raft.hardState();
+    const current = this.#raft.hardState();
     const { term, vote, commit } = this.#hardState;
-    return now.term === term && now.vote === vote && now.commit === commit ? undefined : now;
+    return current.term === term && current.vote === vote && current.commit === commit ? undefined : current;
   }
 
   #nextSoftState(): SoftState | undefined {

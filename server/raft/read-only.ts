@@ -22,18 +22,18 @@ export interface RoundRead {
 export class LeaderReads {
   readonly #pendingMax: number;
   /** Reads from before the leader's first commit in its term. Their index is not known yet (C1). */
-  #early: ReadRequester[] = [];
+  #earlyReads: ReadRequester[] = [];
   /** Reads with a round, in the order of `round` and `index`. */
   #reads: RoundRead[] = [];
-  #started = 0;
-  #acked = new Map<PeerId, number>();
+  #startedRound = 0;
+  #ackedRounds = new Map<PeerId, number>();
 
   constructor(pendingMax: number) {
     this.#pendingMax = pendingMax;
   }
 
   get count(): number {
-    return this.#early.length + this.#reads.length;
+    return this.#earlyReads.length + this.#reads.length;
   }
 
   full(): boolean {
@@ -42,51 +42,51 @@ export class LeaderReads {
 
   /** @param commit the leader's commit index; null until it has committed anything in its term */
   add(requester: ReadRequester, commit: number | null): void {
-    if (commit === null) this.#early.push(requester);
-    else this.#reads.push({ requester, round: this.#started + 1, index: commit });
+    if (commit === null) this.#earlyReads.push(requester);
+    else this.#reads.push({ requester, round: this.#startedRound + 1, index: commit });
   }
 
   /** Gives early reads their index after the leader's first commit in its term. Their round starts after that. */
   releaseEarly(commit: number): void {
-    const early = this.#early;
-    this.#early = [];
+    const early = this.#earlyReads;
+    this.#earlyReads = [];
     for (const requester of early) this.add(requester, commit);
   }
 
   /** Whether any reads wait for a round that has not started. */
   roundDue(): boolean {
-    return (this.#reads.at(-1)?.round ?? 0) > this.#started;
+    return (this.#reads.at(-1)?.round ?? 0) > this.#startedRound;
   }
 
   startRound(): void {
-    this.#started += 1;
+    this.#startedRound += 1;
   }
 
   /** Newest round that any read waits for, for the next heartbeat; 0 if there is none. */
   roundUnderWay(): number {
     const first = this.#reads[0];
-    return first !== undefined && first.round <= this.#started ? this.#started : 0;
+    return first !== undefined && first.round <= this.#startedRound ? this.#startedRound : 0;
   }
 
   acknowledge(id: PeerId, round: number): void {
-    this.#acked.set(id, Math.max(round, this.#acked.get(id) ?? 0));
+    this.#ackedRounds.set(id, Math.max(round, this.#ackedRounds.get(id) ?? 0));
   }
 
   /** Takes the reads whose round a quorum has answered. The leader itself answers every started round. */
   takeConfirmed(conf: ConfState, self: PeerId): readonly RoundRead[] {
     if (this.#reads.length === 0) return [];
-    const quorum = quorumIndex(conf, (id) => (id === self ? this.#started : (this.#acked.get(id) ?? 0)));
-    const confirmed = Math.min(quorum, this.#started);
-    const open = this.#reads.findIndex((read) => read.round > confirmed);
-    return this.#reads.splice(0, open < 0 ? this.#reads.length : open);
+    const quorum = quorumIndex(conf, (id) => (id === self ? this.#startedRound : (this.#ackedRounds.get(id) ?? 0)));
+    const confirmed = Math.min(quorum, this.#startedRound);
+    const firstUnconfirmed = this.#reads.findIndex((read) => read.round > confirmed);
+    return this.#reads.splice(0, firstUnconfirmed < 0 ? this.#reads.length : firstUnconfirmed);
   }
 
   /** Removes all reads, because the leader steps down. Returns their sources. */
   takeAll(): readonly ReadRequester[] {
-    const requesters = [...this.#reads.map((read) => read.requester), ...this.#early];
+    const requesters = [...this.#reads.map((read) => read.requester), ...this.#earlyReads];
     this.#reads = [];
-    this.#early = [];
-    this.#acked = new Map();
+    this.#earlyReads = [];
+    this.#ackedRounds = new Map();
     return requesters;
   }
 }
@@ -96,7 +96,7 @@ export class ForwardedReads {
   readonly #pendingMax: number;
   readonly #ticksMax: number;
   readonly #reads = new Map<number, { readonly requestId: number; readonly tick: number }>();
-  #last = 0;
+  #lastRequest = 0;
   #tick = 0;
 
   /**
@@ -118,9 +118,9 @@ export class ForwardedReads {
 
   /** Adds a read, and returns the number to send. */
   add(requestId: number): number {
-    this.#last += 1;
-    this.#reads.set(this.#last, { requestId, tick: this.#tick });
-    return this.#last;
+    this.#lastRequest += 1;
+    this.#reads.set(this.#lastRequest, { requestId, tick: this.#tick });
+    return this.#lastRequest;
   }
 
   /** Removes an answered read, and returns its id for the shell; null if it is no longer pending. */
@@ -134,13 +134,13 @@ export class ForwardedReads {
   /** Counts one tick. Returns the reads that have waited too long. */
   tick(): readonly number[] {
     this.#tick += 1;
-    const late: number[] = [];
+    const expiredIds: number[] = [];
     for (const [request, read] of this.#reads) {
       if (this.#tick - read.tick < this.#ticksMax) break;
       this.#reads.delete(request);
-      late.push(read.requestId);
+      expiredIds.push(read.requestId);
     }
-    return late;
+    return expiredIds;
   }
 
   takeAll(): readonly number[] {

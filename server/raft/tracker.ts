@@ -34,9 +34,9 @@ export class Tracker {
     const progress = new Map<PeerId, Progress>();
     for (const id of members(conf)) {
       const learner = !isVoter(conf, id);
-      const known = this.#progress.get(id) ?? new Progress(lastIndex + 1, this.#limits, { match: 0, recentActive: true, learner });
-      known.learner = learner;
-      progress.set(id, known);
+      const member = this.#progress.get(id) ?? new Progress(lastIndex + 1, this.#limits, { match: 0, recentActive: true, learner });
+      member.learner = learner;
+      progress.set(id, member);
     }
     this.#progress = progress;
   }
@@ -44,8 +44,8 @@ export class Tracker {
   /** Forgets the progress of all members at the start of a term. Only this node's own durable index is known. */
   restart(self: PeerId, lastIndex: number, durableIndex: number): void {
     const progress = new Map<PeerId, Progress>();
-    for (const [id, known] of this.#progress) {
-      progress.set(id, known.restarted(lastIndex + 1, id === self ? durableIndex : 0));
+    for (const [id, member] of this.#progress) {
+      progress.set(id, member.restarted(lastIndex + 1, id === self ? durableIndex : 0));
     }
     this.#progress = progress;
     this.#votes.clear();

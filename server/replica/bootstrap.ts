@@ -2,7 +2,7 @@
 import type { PeerTransport } from '../peers/types.ts';
 import { Formation, type InitialMember } from './cluster/formation.ts';
 import type { IdentityStore, NodeIdentity } from './loop/identity.ts';
-import { claimOf, type FindPeers, Joining } from './cluster/joining.ts';
+import { loadOrCreateClaim, type FindPeers, Joining } from './cluster/joining.ts';
 import type { Logger } from '../node/runtime.ts';
 import type { NodePhase } from './unformed.ts';
 
@@ -87,7 +87,7 @@ export class Bootstrap {
       onChange();
       return null;
     }
-    this.#claim = claimOf(store, drawId);
+    this.#claim = loadOrCreateClaim(store, drawId);
     // New handshakes carry the changed hello.
     transport.reconnect();
     onChange();

@@ -16,7 +16,7 @@ import { Lab } from '../node/lab.ts';
 import { Lateness } from '../node/lateness.ts';
 import { ProgramTooOldError, advertisedLevels, tooOldReason } from '../node/levels.ts';
 import { raftMetrics } from './cluster/metrics.ts';
-import { healthChecks, type NodeFacts, nodeReasons } from '../node/node-health.ts';
+import { healthChecks, type NodeHealthInput, nodeReasons } from '../node/node-health.ts';
 import type { ConsensusNodeOptions } from './node-options.ts';
 import type { NodeServices } from '../node/node-services.ts';
 import { NodeClock } from '../node/node-clock.ts';
@@ -146,7 +146,7 @@ export class ConsensusNode implements NodeServices {
       pause: (ms) => this.#pause(ms),
       signal: this.#stop.signal,
       lab: this.#lab,
-      reasons: () => [...nodeReasons(this.#facts()), ...(this.#options.certificateReasons?.() ?? [])],
+      reasons: () => [...nodeReasons(this.#healthInput()), ...(this.#options.certificateReasons?.() ?? [])],
     });
     this.#serving = serving;
     await serving.open();
@@ -179,9 +179,9 @@ export class ConsensusNode implements NodeServices {
     return {
       hello: () => this.#hello(),
       onHello: (remote) => {
-        const own = this.#currentIdentity();
+        const identity = this.#currentIdentity();
         const appliedIndex = this.host?.replica(DEFAULT_GROUP)?.machine.applied().index ?? 0;
-        return checkPeer(own, { members: this.host?.members() ?? own.members, appliedIndex }, remote);
+        return checkPeer(identity, { members: this.host?.members() ?? identity.members, appliedIndex }, remote);
       },
       clock: () => this.#clock.observe(),
       onClock: (_from, clock) => void this.#clock.merge(clock),
@@ -190,8 +190,8 @@ export class ConsensusNode implements NodeServices {
         const id = `${from.name}@${from.hello.incarnation ?? ''}`;
         // The peer has joined since its handshake, so a new one is made.
         if (from.hello.incarnation === null) this.#options.runtime.defer(() => this.#transport.reconnect([from.name]));
-        const own = messages.filter((message) => message.from === id);
-        this.host?.onRaft(group, own);
+        const peerMessages = messages.filter((message) => message.from === id);
+        this.host?.onRaft(group, peerMessages);
       },
       onRaftDropped: (to, group) => this.host?.onRaftDropped(to, group),
       onRequest: (from, method, body, context) => this.#onRequest(from, method, body, context.timeoutMs ?? 0),
@@ -216,8 +216,8 @@ export class ConsensusNode implements NodeServices {
   }
 
   #onRequest(from: RemotePeer, method: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
-    const forming = this.#bootstrap?.handle(method, body) ?? null;
-    if (forming !== null) return Promise.resolve(forming);
+    const formationResponse = this.#bootstrap?.handle(method, body) ?? null;
+    if (formationResponse !== null) return Promise.resolve(formationResponse);
     const { stage, clusterId } = this.#currentIdentity();
     const { name, peerAddress: peer, url, initialMembers, runtime, relayServer } = this.#options;
     return handlePeerRequest(
@@ -264,7 +264,7 @@ export class ConsensusNode implements NodeServices {
     return this.#serving?.status.collect() ?? unformedStatus(name, clusterName, this.#phase, this.#phaseDetail);
   }
 
-  #facts(): NodeFacts {
+  #healthInput(): NodeHealthInput {
     return {
       node: this.#options.name,
       groups: this.host,
@@ -277,7 +277,7 @@ export class ConsensusNode implements NodeServices {
   }
 
   async health(): Promise<readonly HealthCheck[]> {
-    return healthChecks(this.#facts(), this.#serving?.status.applyStall() ?? null);
+    return healthChecks(this.#healthInput(), this.#serving?.status.applyStall() ?? null);
   }
 
   metrics(): readonly MetricSample[] {

@@ -1,7 +1,7 @@
 /** A node that belongs to a cluster: its groups, and the tasks that concern all of them. */
 import type { PeerTransport } from '../peers/types.ts';
 import { Comparisons } from '../node/snapshots/comparisons.ts';
-import { GroupManager, LISTER } from './loop/group-manager.ts';
+import { GroupManager, REGISTRY_LISTER } from './loop/group-manager.ts';
 import { type HostObserver, ReplicaHost } from './loop/host.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { type IdentityManager } from './loop/identity.ts';
@@ -9,7 +9,7 @@ import { noteReceived } from './loop/begin-group.ts';
 import type { Lab } from '../node/lab.ts';
 import { LeaderSpread } from './cluster/leader-spread.ts';
 import { replicaReport } from './cluster/replica-report.ts';
-import { commonToMembers } from '../node/levels.ts';
+import { commonMemberLevel } from '../node/levels.ts';
 import { Maintenance } from '../node/maintenance.ts';
 import { MemberAddresses } from './cluster/member-addresses.ts';
 import { StorageHandover } from './cluster/storage-handover.ts';
@@ -64,22 +64,22 @@ export class Serving {
       identity,
       log,
       storage,
-      lister: options.lister ?? LISTER,
-      changed: () => this.#groupsChanged(),
+      lister: options.lister ?? REGISTRY_LISTER,
+      changed: () => this.#onGroupsChanged(),
       logger,
       fatal: (reason, error) => observer.fatal(reason, error),
       signal,
     });
-    const parts = { ...options, self: options.name, host: this.host };
-    this.comparisons = comparing === undefined ? null : new Comparisons({ ...parts, ...comparing });
+    const taskOptions = { ...options, self: options.name, host: this.host };
+    this.comparisons = comparing === undefined ? null : new Comparisons({ ...taskOptions, ...comparing });
     const status: StatusCollector['collect'] = () => this.status.collect();
     const electionTimeoutMs = timing.electionTicks * timing.tickIntervalMs;
-    this.#spread = new LeaderSpread({ ...parts, mainGroup: DEFAULT_GROUP, status });
-    this.#handover = new StorageHandover({ ...parts, isFull: () => disk().full, status, electionTimeoutMs });
-    this.#addresses = new MemberAddresses(parts);
+    this.#spread = new LeaderSpread({ ...taskOptions, mainGroup: DEFAULT_GROUP, status });
+    this.#handover = new StorageHandover({ ...taskOptions, isFull: () => disk().full, status, electionTimeoutMs });
+    this.#addresses = new MemberAddresses(taskOptions);
     this.status = new StatusCollector({
-      ...parts,
-      groups: () => this.#groupManager.listed(),
+      ...taskOptions,
+      groups: () => this.#groupManager.listedGroups(),
       replica: (group) => replicaReport(this.host, group, electionTimeoutMs),
       cluster: { id: clusterId ?? '', lineage: lineageId ?? '', name: clusterName },
       electionTimeoutMs,
@@ -103,7 +103,7 @@ export class Serving {
       host: this.host,
       identity: () => identity.current,
       mainGroup: DEFAULT_GROUP,
-      groups: () => this.#groupManager.listed(),
+      groups: () => this.#groupManager.listedGroups(),
     });
   }
 
@@ -120,14 +120,14 @@ export class Serving {
     this.status.tick();
   }
 
-  #groupsChanged(): void {
+  #onGroupsChanged(): void {
     const { lab, seedKeyHash, name, transport } = this.#options;
     const groups = this.host.groups();
     for (const group of this.#maintenance.keys()) if (!groups.includes(group)) this.#maintenance.delete(group);
     for (const group of groups) {
       this.host.replica(group)?.applying.setPaused('lab', lab.state.holdApply);
       if (this.#maintenance.has(group)) continue;
-      const commonLevel = (): number | null => commonToMembers(name, this.host.members(), transport);
+      const commonLevel = (): number | null => commonMemberLevel(name, this.host.members(), transport);
       const key = group === DEFAULT_GROUP ? seedKeyHash : null;
       this.#maintenance.set(group, new Maintenance({ ...this.#options, groups: this.host, group, commonLevel, seedKeyHash: key }));
     }
@@ -143,7 +143,7 @@ export class Serving {
       },
       roleChanged: (group) => {
         observer.roleChanged(group);
-        this.#maintenance.get(group)?.roleChanged();
+        this.#maintenance.get(group)?.onRoleChanged();
       },
     };
   }

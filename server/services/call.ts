@@ -77,7 +77,7 @@ export interface SharedFindings {
 }
 
 /** The JSON body of the response to a cached result. */
-export interface Rendered {
+export interface RenderedBody {
   /** A buffer is shared by all callers, and must not be changed. */
   readonly text: string | Buffer;
   /** Length in UTF-8. */
@@ -93,7 +93,7 @@ export interface ReadResult<T> extends ReadFacts {
   /** Epoch of the rules that this node must have applied before it returns the data. */
   readonly guard?: number | undefined;
   /** Present if the data is in the read cache. */
-  readonly rendered?: Rendered | undefined;
+  readonly rendered?: RenderedBody | undefined;
   /** Whether the data came from the archive of a retired group, which `default` keeps. The response then carries no version of `group`. */
   readonly archived?: boolean | undefined;
 }

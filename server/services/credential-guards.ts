@@ -8,7 +8,7 @@ import { ServiceError } from './errors.ts';
 import { timeOf } from './rows.ts';
 import { hasWildcard } from '../../lib/contract/scope.ts';
 import type { Call } from './call.ts';
-import { requireDocuments } from './rules/documents.ts';
+import { requireCommandLevel } from './rules/documents.ts';
 
 const ADVICE = 'sign in as a user, or use an admin API key without expiry';
 
@@ -64,5 +64,5 @@ export async function requireScopeLevel(
   scope: readonly string[] | null | undefined,
   reveal?: boolean,
 ): Promise<void> {
-  if (reveal === true || scope?.some(hasWildcard) === true) await requireDocuments(services, call, REVIEW_LEVEL);
+  if (reveal === true || scope?.some(hasWildcard) === true) await requireCommandLevel(services, call, REVIEW_LEVEL);
 }

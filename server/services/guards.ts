@@ -1,9 +1,9 @@
 /** Checks of the caller's rights. Every service calls one before anything else. */
-import { type Principal, type Right, hasRight, mayAdminister, mayIn } from '../auth/principal.ts';
+import { type Principal, type Right, hasRight, mayAdminister, hasRightIn } from '../auth/principal.ts';
 import { ServiceError } from './errors.ts';
 
 /** Describes the caller in an error. Only a key that stands for itself is called a key, not a person or workload. */
-function callerOf({ name, vouched, by }: Principal): string {
+function describeCaller({ name, vouched, by }: Principal): string {
   return `${vouched === undefined && by === undefined ? 'the key ' : ''}${JSON.stringify(name)}`;
 }
 
@@ -11,17 +11,17 @@ function callerOf({ name, vouched, by }: Principal): string {
 export function requireRight(principal: Principal, right: Right): void {
   if (hasRight(principal.role, right)) return;
   const role = right === 'admin' ? 'admin' : 'editor or admin';
-  throw new ServiceError('forbidden', `${callerOf(principal)} has the role ${principal.role}: this needs ${role}`);
+  throw new ServiceError('forbidden', `${describeCaller(principal)} has the role ${principal.role}: this needs ${role}`);
 }
 
 /** @throws ServiceError `forbidden` if the caller lacks the right, or has it in other namespaces only */
 export function requireNamespace(principal: Principal, right: Right, namespace: string): void {
   requireRight(principal, right);
-  if (mayIn(principal.grants, right, namespace)) return;
+  if (hasRightIn(principal.grants, right, namespace)) return;
   const scopes = principal.grants.flatMap(({ role, scope }) => (hasRight(role, right) ? (scope ?? []) : []));
   throw new ServiceError(
     'forbidden',
-    `You do not have ${right === 'read' ? '' : `${right} `}access to ${namespace}: ${callerOf(principal)} is limited to ${[...new Set(scopes)].join(', ')}`,
+    `You do not have ${right === 'read' ? '' : `${right} `}access to ${namespace}: ${describeCaller(principal)} is limited to ${[...new Set(scopes)].join(', ')}`,
   );
 }
 
@@ -32,5 +32,5 @@ export function requireNamespace(principal: Principal, right: Right, namespace: 
 export function requireCluster(principal: Principal): void {
   requireRight(principal, 'admin');
   if (mayAdminister(principal.grants)) return;
-  throw new ServiceError('forbidden', `${callerOf(principal)} is limited to namespaces: this needs an admin key without limits`);
+  throw new ServiceError('forbidden', `${describeCaller(principal)} is limited to namespaces: this needs an admin key without limits`);
 }

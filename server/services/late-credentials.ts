@@ -38,9 +38,9 @@ export class LateCredentials {
   readonly #routing: Pick<Routing, 'engine' | 'lag' | 'rules'>;
   readonly #authenticator: Authenticator;
   /** Number of unknown API keys that wait, by the source of their requests. */
-  readonly #waiting = new Map<string, number>();
+  readonly #waitingBySource = new Map<string, number>();
   /** Outcomes of the waiting API keys by hash, which parallel requests of one client share. */
-  readonly #keys = new Map<string, Outcome>();
+  readonly #outcomesByHash = new Map<string, Outcome>();
 
   constructor(routing: Pick<Routing, 'engine' | 'lag' | 'rules'>, authenticator: Authenticator) {
     this.#routing = routing;
@@ -56,29 +56,29 @@ export class LateCredentials {
     const element = request.consistency.token.find((one) => one.group === CLUSTER_GROUP && (one.history ?? history) === history);
     const index = Math.max(commitIndex, Number(element?.index ?? 0n), claim.kind === 'session' ? (claim.signedInIndex ?? 0) : 0);
     if (index <= appliedIndex) return null;
-    return claim.kind === 'key' ? this.#limited(claim, index, request) : this.at(claim, index, request);
+    return claim.kind === 'key' ? this.#authenticateKey(claim, index, request) : this.authenticateAt(claim, index, request);
   }
 
-  #limited(claim: Extract<Claim, { kind: 'key' }>, index: number, request: LateRequest): Outcome | null {
-    const shared = this.#keys.get(claim.hash);
+  #authenticateKey(claim: Extract<Claim, { kind: 'key' }>, index: number, request: LateRequest): Outcome | null {
+    const shared = this.#outcomesByHash.get(claim.hash);
     if (shared !== undefined) return shared;
     const source = sourceOf(request.address);
-    const own = this.#waiting.get(source) ?? 0;
-    if (this.#keys.size >= WAITING_MAX || own >= WAITING_PER_SOURCE_MAX) return null;
-    this.#waiting.set(source, own + 1);
+    const waitingCount = this.#waitingBySource.get(source) ?? 0;
+    if (this.#outcomesByHash.size >= WAITING_MAX || waitingCount >= WAITING_PER_SOURCE_MAX) return null;
+    this.#waitingBySource.set(source, waitingCount + 1);
     // Others may share the outcome, so it does not end when this client leaves.
-    const outcome = this.at(claim, index, { ...request, disconnectSignal: () => new AbortController().signal }).finally(() => {
-      this.#keys.delete(claim.hash);
-      const left = (this.#waiting.get(source) ?? 1) - 1;
-      if (left === 0) this.#waiting.delete(source);
-      else this.#waiting.set(source, left);
+    const outcome = this.authenticateAt(claim, index, { ...request, disconnectSignal: () => new AbortController().signal }).finally(() => {
+      this.#outcomesByHash.delete(claim.hash);
+      const left = (this.#waitingBySource.get(source) ?? 1) - 1;
+      if (left === 0) this.#waitingBySource.delete(source);
+      else this.#waitingBySource.set(source, left);
     });
-    this.#keys.set(claim.hash, outcome);
+    this.#outcomesByHash.set(claim.hash, outcome);
     return outcome;
   }
 
   /** Authenticates by a state that includes an index of `default`, or the latest one if that is not committed. */
-  async at(claim: Claim, requiredIndex: number, { consistency, disconnectSignal }: Omit<LateRequest, 'address'>): Outcome {
+  async authenticateAt(claim: Claim, requiredIndex: number, { consistency, disconnectSignal }: Omit<LateRequest, 'address'>): Outcome {
     const { engine, lag } = this.#routing;
     const signal = disconnectSignal();
     const deadlineMs = performance.now() + Math.min(consistency.maxWaitMs ?? WAIT_MS_MAX, WAIT_MS_MAX);
@@ -88,8 +88,8 @@ export class LateCredentials {
       if (confirmed.kind !== 'ok') return null;
       index = Math.min(index, confirmed.index);
     }
-    const found = (await lag.isBehind(CLUSTER_GROUP, index, signal)) ? await this.#atLeader(claim, index, signal) : null;
-    if (found !== null) return found;
+    const result = (await lag.isBehind(CLUSTER_GROUP, index, signal)) ? await this.#authenticateAtLeader(claim, index, signal) : null;
+    if (result !== null) return result;
     const waited = await engine.waitApplied(CLUSTER_GROUP, index, { timeoutMs: Math.max(0, deadlineMs - performance.now()), signal });
     return waited.kind === 'applied' ? this.#authenticator.resolve(claim) : null;
   }
@@ -97,21 +97,21 @@ export class LateCredentials {
   /** What the access rules grant to a user, by a state that includes an index of `default`. @returns null if none could be reached */
   async grantsAt(issuer: string, claims: Claims, index: number, call: Call): Promise<readonly Grant[] | null> {
     const claim = { kind: 'token', id: '', name: '', issuer, claims, expiresAtMs: 0, isTrusted: () => true } as const;
-    const found = await this.at(claim, index, call);
-    return found === null ? null : found.kind === 'known' ? found.principal.grants : [];
+    const result = await this.authenticateAt(claim, index, call);
+    return result === null ? null : result.kind === 'known' ? result.principal.grants : [];
   }
 
-  async #atLeader(claim: Claim, index: number, signal: AbortSignal): Outcome {
+  async #authenticateAtLeader(claim: Claim, index: number, signal: AbortSignal): Outcome {
     const { engine, lag } = this.#routing;
     const body = Buffer.from(JSON.stringify({ claim, index }));
     const request = { method: 'POST', url: '/api/v1/none', headers: { [NODE_METHOD_HEADER]: AUTHENTICATE_METHOD }, body, principal: '{}' };
     const outcome = await engine.relay(lag.otherLeader(CLUSTER_GROUP)?.node ?? '', request, { timeoutMs: LEADER_MS_MAX, signal });
     if (outcome.kind !== 'answered' || outcome.answer.status !== 200) return null;
-    const found = JSON.parse(Buffer.from(outcome.answer.body).toString()) as AuthResult | null;
+    const result = JSON.parse(Buffer.from(outcome.answer.body).toString()) as AuthResult | null;
     // Only this node knows whether it still trusts the issuer of a token.
-    return found?.kind === 'known' && claim.kind === 'token'
-      ? { ...found, principal: { ...found.principal, isTrusted: claim.isTrusted } }
-      : found;
+    return result?.kind === 'known' && claim.kind === 'token'
+      ? { ...result, principal: { ...result.principal, isTrusted: claim.isTrusted } }
+      : result;
   }
 
   /** Authenticates a claim that another node has sent to this one, its leader. */
@@ -119,9 +119,9 @@ export class LateCredentials {
     const { engine, rules } = this.#routing;
     const { claim, index } = JSON.parse(Buffer.from(body ?? []).toString()) as { readonly claim: Claim; readonly index: number };
     const { appliedIndex, condition } = engine.view(CLUSTER_GROUP);
-    const found = condition === 'ok' && appliedIndex >= index ? this.#authenticator.resolve(claim) : null;
+    const result = condition === 'ok' && appliedIndex >= index ? this.#authenticator.resolve(claim) : null;
     const marks = { authenticatedIndex: engine.view(CLUSTER_GROUP).appliedIndex, rulesEpoch: rules.epoch() };
-    const marked = found?.kind === 'known' ? { ...found, principal: { ...found.principal, ...marks } } : found;
+    const marked = result?.kind === 'known' ? { ...result, principal: { ...result.principal, ...marks } } : result;
     return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(marked)) };
   }
 }

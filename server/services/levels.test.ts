@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { reachesLevel, type LevelSources } from './levels.ts';
+import { waitForLevel, type LevelSources } from './levels.ts';
 
 const CALL = {
   consistency: { token: [], mode: null, maxWaitMs: 2000, onTimeout: 'fail', node: null },
@@ -34,5 +34,5 @@ test.each([
   ['a level that does not rise is waited for as long as the caller lets', ['2.0.0', null], 2, 3, false, 2000],
 ])('%s', async (_what, versions, last, level, reached, waitedMs) => {
   const rising = newGroup(versions, last);
-  expect([await reachesLevel(rising, CALL, 'default', level), rising.tick()]).toEqual([reached, waitedMs]);
+  expect([await waitForLevel(rising, CALL, 'default', level), rising.tick()]).toEqual([reached, waitedMs]);
 });

@@ -27,7 +27,7 @@ async function runsOtherVersion(engine: LevelSources['engine'], version: string)
  *
  * @returns whether the group has the level
  */
-export async function reachesLevel(
+export async function waitForLevel(
   { engine, sources, version }: LevelSources,
   call: Pick<Call, 'consistency' | 'disconnectSignal'>,
   group: string,

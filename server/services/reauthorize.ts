@@ -41,7 +41,7 @@ function isUncheckable({ authenticatedIndex }: Principal, relayed: boolean): boo
 /** For an action that is no command, and so carries no epoch: authenticates the caller by the latest rules. */
 export async function requireStillAuthorized(services: Services, call: Call): Promise<void> {
   try {
-    await services.reads.ofCluster({ type: 'guard' }, linearizable(call));
+    await services.reads.readCluster({ type: 'guard' }, linearizable(call));
   } catch (error) {
     throw error instanceof ServiceError && error.code === 'read-index-timeout' ? noLeader(error.message) : error;
   }
@@ -57,7 +57,7 @@ export function clusterWriteEpoch(services: Services, call: Call): number {
   const { keyId, grants } = call.principal;
   if (keyId === '' || grants.length === 0) return 0;
   const epoch = services.rules.epoch();
-  if (services.rules.changedLately() && narrowedCaller(services, call) !== null)
+  if (services.rules.hasChangedRecently() && narrowedCaller(services, call) !== null)
     throw new ServiceError('rules-changed', 'your permissions changed during this request: nothing was written', { retryAfterMs: 100 });
   return Math.max(1, epoch);
 }
@@ -76,19 +76,21 @@ export class Access {
 
   /** The caller with its present permissions; null if its access has ended. */
   current(): Principal | null {
-    const before = this.#grants;
-    const current = before === null ? null : this.#refresh(this.#principal);
-    if (before !== null && current !== null && isSame(current.grants, before)) return current;
-    this.#grants = before !== null && current !== null && includesGrants(current.grants, before) ? current.grants : null;
+    const oldGrants = this.#grants;
+    const current = oldGrants === null ? null : this.#refresh(this.#principal);
+    if (oldGrants !== null && current !== null && areSameGrants(current.grants, oldGrants)) return current;
+    this.#grants = oldGrants !== null && current !== null && includesGrants(current.grants, oldGrants) ? current.grants : null;
     return this.#grants === null ? null : current;
   }
 }
 
 /** Whether nothing has changed, as nearly always. Scopes come from caches, so they are compared by identity. */
-function isSame(grants: readonly Grant[], before: readonly Grant[]): boolean {
+function areSameGrants(grants: readonly Grant[], oldGrants: readonly Grant[]): boolean {
   return (
-    grants.length === before.length &&
-    grants.every(({ role, scope, reveal }, at) => role === before[at]?.role && scope === before[at].scope && reveal === before[at].reveal)
+    grants.length === oldGrants.length &&
+    grants.every(
+      ({ role, scope, reveal }, at) => role === oldGrants[at]?.role && scope === oldGrants[at].scope && reveal === oldGrants[at].reveal,
+    )
   );
 }
 
@@ -104,7 +106,7 @@ export async function* whileAuthorized<T>(services: Services, principal: Princip
 /** Checks the author of a change of a namespace again if the rules have changed since the request was authenticated. */
 export function reauthorizeWrite({ rules, refresh }: Services, { principal, relayed }: Call, write: WriteToCheck): void {
   const { namespace, body, attempt, right = usualRight(body) } = write;
-  if (right === 'open' || !rules.changedLately() || (isUncheckable(principal, relayed) && attempt === 1)) return;
+  if (right === 'open' || !rules.hasChangedRecently() || (isUncheckable(principal, relayed) && attempt === 1)) return;
   const current = refresh(principal);
   if (current === null) throw accessLostError(principal);
   if (right === 'read' && body.type === 'step-change' && body.step.kind === 'rollout-report')

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type GroupMoves, disagreement } from './agreement.ts';
+import { type GroupMoves, findInconsistentMove } from './agreement.ts';
 import type { MoveRecord } from './import.ts';
 
 type State = MoveRecord['state'];
@@ -21,7 +21,7 @@ test.each<[State | null, State | null]>([
   ['released', 'owned'],
   ['forgotten', 'owned'],
 ])('states agree if one side owns the range: %s, %s', (giver, taker) => {
-  expect(disagreement(states(giver, taker), () => parties)).toBeNull();
+  expect(findInconsistentMove(states(giver, taker), () => parties)).toBeNull();
 });
 
 test.each<[State | null, State | null]>([
@@ -31,12 +31,12 @@ test.each<[State | null, State | null]>([
   ['released', 'importing'],
   [null, 'owned'],
 ])('states disagree if both sides or neither own it: %s, %s', (giver, taker) => {
-  expect(disagreement(states(giver, taker), () => parties)).toBe('m1-1');
-  expect(disagreement(states(giver, taker), () => null)).toBe('m1-1');
+  expect(findInconsistentMove(states(giver, taker), () => parties)).toBe('m1-1');
+  expect(findInconsistentMove(states(giver, taker), () => null)).toBe('m1-1');
 });
 
 test('a removed group counts as having transferred its ranges', () => {
   const [a, b] = states('released', 'owned') as [GroupMoves, GroupMoves];
-  expect(disagreement([a], () => parties)).toBeNull();
-  expect(disagreement([b], () => parties)).toBeNull();
+  expect(findInconsistentMove([a], () => parties)).toBeNull();
+  expect(findInconsistentMove([b], () => parties)).toBeNull();
 });

@@ -15,14 +15,14 @@ interface Sides {
   target: MoveRecord['state'] | null;
 }
 
-const GIVEN: ReadonlySet<MoveRecord['state']> = new Set(['fenced', 'released', 'forgotten']);
+const GIVEN_AWAY_STATES: ReadonlySet<MoveRecord['state']> = new Set(['fenced', 'released', 'forgotten']);
 
 /**
  * Finds a move whose range is owned by both groups or by neither, in these states; null if all moves fit.
  *
  * @param partiesOf returns the two groups of a move, or null if the registry does not know it
  */
-export function disagreement(
+export function findInconsistentMove(
   parts: readonly GroupMoves[],
   partiesOf: (move: string) => { readonly from: string; readonly to: string } | null,
 ): string | null {
@@ -31,17 +31,17 @@ export function disagreement(
     for (const { move, state } of records) {
       const sides = moves.get(move) ?? { source: null, target: null };
       moves.set(move, sides);
-      if (GIVEN.has(state) || state === 'lifted') sides.source = state;
+      if (GIVEN_AWAY_STATES.has(state) || state === 'lifted') sides.source = state;
       else sides.target = state;
     }
   }
-  const present = new Set(parts.map(({ group }) => group));
+  const presentGroups = new Set(parts.map(({ group }) => group));
   for (const [move, { source, target }] of moves) {
-    const [given, taken] = [source !== null && GIVEN.has(source), target === 'owned'];
-    if (given === taken) continue;
+    const [isGivenAway, isTakenOver] = [source !== null && GIVEN_AWAY_STATES.has(source), target === 'owned'];
+    if (isGivenAway === isTakenOver) continue;
     const parties = partiesOf(move);
     // A removed group is absent. Other groups have its ranges now.
-    if (parties !== null && !present.has(given ? parties.to : parties.from)) continue;
+    if (parties !== null && !presentGroups.has(isGivenAway ? parties.to : parties.from)) continue;
     return move;
   }
   return null;

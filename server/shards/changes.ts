@@ -41,11 +41,11 @@ export type RegistryChange =
   | { readonly kind: 'same' }
   | ({ readonly kind: 'refused' } & RefusedChange);
 
-function refused(code: RegistryRefusal, detail: string): RegistryChange {
+function refusal(code: RegistryRefusal, detail: string): RegistryChange {
   return { kind: 'refused', code, detail };
 }
 
-function changed(registry: RegistryRecord, change: Partial<RegistryRecord>): RegistryChange {
+function withChange(registry: RegistryRecord, change: Partial<RegistryRecord>): RegistryChange {
   return { kind: 'changed', registry: { ...registry, ...change, epoch: registry.epoch + 1 } };
 }
 
@@ -53,12 +53,12 @@ function groupOf(registry: RegistryRecord, id: string): RegistryGroup | undefine
   return registry.groups.find((group) => group.id === id);
 }
 
-function announced(registry: RegistryRecord): RegistryMove | undefined {
+function announcedMove(registry: RegistryRecord): RegistryMove | undefined {
   return registry.moves.find(({ phase }) => phase === 'announced');
 }
 
-function inProgress({ id, from, to }: RegistryMove): RegistryChange {
-  return refused('move-in-progress', `the move ${id} from ${from} to ${to} is under way: wait for its end, or call it off`);
+function inProgressRefusal({ id, from, to }: RegistryMove): RegistryChange {
+  return refusal('move-in-progress', `the move ${id} from ${from} to ${to} is under way: wait for its end, or call it off`);
 }
 
 /** State of `default` at the entry that creates a group. */
@@ -85,9 +85,9 @@ export function validateCreation(
     readonly voters: readonly string[];
   },
 ): RefusedChange | null {
-  const known = groupOf(registry, id);
-  if (known !== undefined) {
-    const detail = known.state === 'active' ? `there is a group ${id}` : `there was a group ${id}, and an id is never used again`;
+  const existingGroup = groupOf(registry, id);
+  if (existingGroup !== undefined) {
+    const detail = existingGroup.state === 'active' ? `there is a group ${id}` : `there was a group ${id}, and an id is never used again`;
     return { code: 'group-exists', detail };
   }
   if (registry.groups.filter(({ state }) => state !== 'retired').length >= GROUPS_MAX)
@@ -105,11 +105,11 @@ export function createGroup(
   context: CreationContext,
 ): RegistryChange {
   const error = validateCreation(registry, { id, members, voters: context.voters.map(({ name }) => name), joint: context.joint });
-  if (error !== null) return refused(error.code, error.detail);
+  if (error !== null) return refusal(error.code, error.detail);
   const first = context.voters.filter(({ name }) => members === null || members.includes(name));
   const { index: createdIndex, level } = context;
   const group: RegistryGroup = { id, members, createdEpoch: registry.epoch + 1, createdIndex, first, level, state: 'active' };
-  return changed(registry, { groups: [...registry.groups, group] });
+  return withChange(registry, { groups: [...registry.groups, group] });
 }
 
 /** Reason why a group is still in use, in words; null if it is not. */
@@ -125,20 +125,20 @@ function whyInUse(registry: RegistryRecord, id: string): string | null {
 
 export function retireGroup(registry: RegistryRecord, id: string): RegistryChange {
   const group = groupOf(registry, id);
-  if (group === undefined || group.state === 'retired') return refused('group-not-found', `there is no group ${id}`);
+  if (group === undefined || group.state === 'retired') return refusal('group-not-found', `there is no group ${id}`);
   if (group.state === 'retiring') return { kind: 'same' };
-  const use = whyInUse(registry, id);
-  return use === null ? changed(registry, { groups: withState(registry, id, 'retiring') }) : refused('group-in-use', use);
+  const reason = whyInUse(registry, id);
+  return reason === null ? withChange(registry, { groups: withState(registry, id, 'retiring') }) : refusal('group-in-use', reason);
 }
 
 /** @param isArchived whether `default` has the group's history */
 export function removeGroup(registry: RegistryRecord, id: string, isArchived: boolean): RegistryChange {
   const group = groupOf(registry, id);
-  if (group === undefined) return refused('group-not-found', `there is no group ${id}`);
+  if (group === undefined) return refusal('group-not-found', `there is no group ${id}`);
   if (group.state === 'retired') return { kind: 'same' };
-  if (group.state === 'active') return refused('group-in-use', `the group ${id} is not retiring`);
-  if (!isArchived) return refused('group-in-use', `the history of the group ${id} has not been taken over yet`);
-  return changed(registry, { groups: withState(registry, id, 'retired') });
+  if (group.state === 'active') return refusal('group-in-use', `the group ${id} is not retiring`);
+  if (!isArchived) return refusal('group-in-use', `the history of the group ${id} has not been taken over yet`);
+  return withChange(registry, { groups: withState(registry, id, 'retired') });
 }
 
 function withState({ groups }: RegistryRecord, id: string, state: RegistryGroup['state']): readonly RegistryGroup[] {
@@ -146,11 +146,11 @@ function withState({ groups }: RegistryRecord, id: string, state: RegistryGroup[
 }
 
 /**
- * Plans the moves that bring the data from its present groups to those that `after` names. Voided moves are planned again, or dropped if
+ * Plans the moves that bring the data from its present groups to those that `newRouting` names. Voided moves are planned again, or dropped if
  * their range belongs where it is.
  */
-export function planChange(registry: Pick<Registry, 'routes' | 'partitions' | 'moves'>, after: Routing): readonly PlannedMove[] {
-  return planMoves(registry, after, registry.moves);
+export function planChange(registry: Pick<Registry, 'routes' | 'partitions' | 'moves'>, newRouting: Routing): readonly PlannedMove[] {
+  return planMoves(registry, newRouting, registry.moves);
 }
 
 /** The validation error of a routing for this registry, in words; null if it has none. */
@@ -174,19 +174,19 @@ function sameRouting(a: Routing, b: Routing): boolean {
 }
 
 /** @param moves moves that `planChange` made for this state of the registry */
-export function changeRoutes(registry: RegistryRecord, after: Routing, moves: readonly PlannedMove[]): RegistryChange {
-  const open = announced(registry);
-  if (open !== undefined) return inProgress(open);
-  const error = validateRouting(registry, after);
-  if (error !== null) return refused('invalid-registry', error);
-  if (moves.length === 0 && registry.moves.length === 0 && sameRouting(registry, after))
-    return refused('nothing-to-change', 'the routes are so already');
-  const known = (id: string): boolean => registry.groups.some((group) => group.id === id && group.state !== 'retired');
-  const stray = moves.find(({ from, to }) => from === to || !known(from) || !known(to));
-  if (stray !== undefined) return refused('invalid-registry', `nothing can move from ${stray.from} to ${stray.to}`);
+export function changeRoutes(registry: RegistryRecord, newRouting: Routing, moves: readonly PlannedMove[]): RegistryChange {
+  const openMove = announcedMove(registry);
+  if (openMove !== undefined) return inProgressRefusal(openMove);
+  const error = validateRouting(registry, newRouting);
+  if (error !== null) return refusal('invalid-registry', error);
+  if (moves.length === 0 && registry.moves.length === 0 && sameRouting(registry, newRouting))
+    return refusal('nothing-to-change', 'the routes are so already');
+  const isLive = (id: string): boolean => registry.groups.some((group) => group.id === id && group.state !== 'retired');
+  const stray = moves.find(({ from, to }) => from === to || !isLive(from) || !isLive(to));
+  if (stray !== undefined) return refusal('invalid-registry', `nothing can move from ${stray.from} to ${stray.to}`);
   const epoch = registry.epoch + 1;
-  const { routes, partitions } = after;
-  return changed(registry, {
+  const { routes, partitions } = newRouting;
+  return withChange(registry, {
     routes,
     partitions,
     moves: moves.map(({ from, to, range }, at) => ({
@@ -206,33 +206,34 @@ function moveOf(registry: RegistryRecord, id: string): RegistryMove | undefined 
   return registry.moves.find((move) => move.id === id);
 }
 
-function noMove(id: string): RegistryChange {
-  return refused('move-not-found', `there is no move ${id} under way`);
+function noMoveRefusal(id: string): RegistryChange {
+  return refusal('move-not-found', `there is no move ${id} under way`);
 }
 
 /** Marks a move as finished. From then on `to` has the range. */
 export function flipMove(registry: RegistryRecord, id: string): RegistryChange {
   const move = moveOf(registry, id);
-  if (move?.phase !== 'announced') return noMove(id);
-  return changed(registry, { moves: registry.moves.filter((one) => one !== move), undo: null });
+  if (move?.phase !== 'announced') return noMoveRefusal(id);
+  return withChange(registry, { moves: registry.moves.filter((one) => one !== move), undo: null });
 }
 
 /** Marks a move as failed. If no move of the same change was finished, the previous routes are restored. */
 export function voidMove(registry: RegistryRecord, id: string): RegistryChange {
   const move = moveOf(registry, id);
-  if (move === undefined) return noMove(id);
+  if (move === undefined) return noMoveRefusal(id);
   if (move.phase === 'voided') return { kind: 'same' };
   const moves = registry.moves.map((one) => (one === move ? { ...one, phase: 'voided' as const, abort: false } : one));
-  if (registry.undo !== null && moves.every(({ phase }) => phase === 'voided')) return changed(registry, { ...registry.undo, undo: null });
-  return changed(registry, { moves });
+  if (registry.undo !== null && moves.every(({ phase }) => phase === 'voided'))
+    return withChange(registry, { ...registry.undo, undo: null });
+  return withChange(registry, { moves });
 }
 
 /** Asks for a move to be called off. The receiving group's log decides whether that is still possible. */
 export function abortMove(registry: RegistryRecord, id: string): RegistryChange {
   const move = moveOf(registry, id);
-  if (move?.phase !== 'announced') return noMove(id);
+  if (move?.phase !== 'announced') return noMoveRefusal(id);
   if (move.abort) return { kind: 'same' };
-  return changed(registry, { moves: registry.moves.map((one) => (one === move ? { ...one, abort: true } : one)) });
+  return withChange(registry, { moves: registry.moves.map((one) => (one === move ? { ...one, abort: true } : one)) });
 }
 
 /** Whether rows are being copied between groups, by a move or by the removal of a group. */

@@ -59,14 +59,16 @@ function targetRecord({ id: move, to: group, range }: Move, index: number, fromF
 
 /** Moves that a surviving group cannot take back, and that the registry has not heard of. */
 function unknownMoves({ ledger, moves }: Registry, surviving: readonly SurvivingRecord[]): UnsettledMove[] {
-  const known = new Set([...ledger.map(({ move }) => move), ...moves.map(({ id }) => id)]);
+  const knownMoveIds = new Set([...ledger.map(({ move }) => move), ...moves.map(({ id }) => id)]);
   const isFinal = ({ state, isDropping }: SurvivingRecord): boolean =>
     ['owned', 'released', 'forgotten'].includes(state) || (state === 'fenced' && isDropping);
-  return surviving.flatMap((record) => (isFinal(record) && !known.has(record.move) ? { move: record.move, group: record.group } : []));
+  return surviving.flatMap((record) =>
+    isFinal(record) && !knownMoveIds.has(record.move) ? { move: record.move, group: record.group } : [],
+  );
 }
 
 /** Whether both sides of a move keep its range, or neither has its rows. A side that has ended is null. */
-function contradict(source: SurvivingRecord | undefined | null, target: SurvivingRecord | undefined | null): boolean {
+function sidesContradict(source: SurvivingRecord | undefined | null, target: SurvivingRecord | undefined | null): boolean {
   if (target === null || target?.state === 'owned') return source === undefined || source?.state === 'lifted';
   return source === null || !hasRows(source);
 }
@@ -82,7 +84,7 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
   const records: RecreatedRecord[] = [];
   const unsettled = unknownMoves(registry, surviving);
   const sideOf = (group: string, move: string): SurvivingRecord | undefined | null => (survives(group) ? recordOf(group, move) : null);
-  const unsettle = ({ id, from, to }: Move): void => {
+  const markUnsettled = ({ id, from, to }: Move): void => {
     const sides = survives(to) && recordOf(to, id)?.state !== 'owned' ? [to, from] : [from, to];
     unsettled.push({ move: id, group: sides.find((side) => side !== DEFAULT_GROUP && survives(side)) ?? DEFAULT_GROUP });
   };
@@ -91,8 +93,9 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
     row.from === DEFAULT_GROUP && !recordOf(row.from, row.move) ? [] : { ...row, id: row.move },
   );
   for (const move of [...finished, ...registry.moves])
-    if (!lost.has(move.from) && !lost.has(move.to) && contradict(sideOf(move.from, move.id), sideOf(move.to, move.id))) unsettle(move);
-  const open = [...registry.moves];
+    if (!lost.has(move.from) && !lost.has(move.to) && sidesContradict(sideOf(move.from, move.id), sideOf(move.to, move.id)))
+      markUnsettled(move);
+  const openMoves = [...registry.moves];
   for (const [at, row] of registry.ledger.entries()) {
     const { move: id, from, to, range, epoch } = row;
     const move = { id, from, to, range };
@@ -100,14 +103,14 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
     const isUnreleased = lost.has(to) && survives(from) && hasRows(recordOf(from, id));
     const isLast = (): boolean => ![...registry.ledger.slice(at + 1), ...registry.moves].some((later) => mayOverlap(later.range, range));
     if ((isUntaken || isUnreleased) && isLast()) {
-      open.push({ ...move, epoch, phase: 'announced', abort: false });
+      openMoves.push({ ...move, epoch, phase: 'announced', abort: false });
       continue;
     }
-    if (isUntaken || (isUnreleased && recordOf(from, id) === undefined)) unsettle(move);
+    if (isUntaken || (isUnreleased && recordOf(from, id) === undefined)) markUnsettled(move);
     if (lost.has(from)) records.push(sourceRecord(move, row.fromFinalIndex));
     if (lost.has(to)) records.push(targetRecord(move, row.toStartIndex, row.fromFinalIndex));
   }
-  const moves = open.map((move): RegistryMove => {
+  const moves = openMoves.map((move): RegistryMove => {
     const { id, from, to, phase } = move;
     // The copy may be ahead of a source group without a fence, and would then skip the next writes.
     if (phase === 'announced' && recordOf(to, id)?.state === 'importing' && !recordOf(from, id)) return { ...move, abort: true };
@@ -131,13 +134,13 @@ function predates({ group, history, index }: TokenElement, { lineages, forks }: 
  * have left after that version.
  *
  * @param rows moves of the data that is read, in order
- * @param isWhole whether `rows` are all moves into one group, instead of those of one namespace
+ * @param isWholeGroup whether `rows` are all moves into one group, instead of those of one namespace
  */
 export function findLostElement(
   token: Token,
   { groups }: Pick<Registry, 'groups'>,
   rows: readonly LedgerRow[],
-  isWhole: boolean,
+  isWholeGroup: boolean,
 ): { readonly element: TokenElement; readonly group: string } | null {
   for (const element of token) {
     const losses = groups.find(({ id }) => id === element.group)?.losses ?? [];
@@ -150,7 +153,7 @@ export function findLostElement(
   for (const [at, { to, toStartIndex }] of rows.entries()) {
     for (const loss of groups.find(({ id }) => id === to)?.losses ?? []) {
       const { startIndex } = loss;
-      const leftAt = isWhole ? Infinity : (rows[at + 1]?.fromFinalIndex ?? Infinity);
+      const leftAt = isWholeGroup ? Infinity : (rows[at + 1]?.fromFinalIndex ?? Infinity);
       if (leftAt < startIndex) continue;
       const earlier = toStartIndex < startIndex ? rows.slice(0, at + 1).map(({ from }) => from) : [];
       const element = token.find((one) => (one.group === to || earlier.includes(one.group)) && predates(one, loss));

@@ -41,12 +41,12 @@ const CACHED_MAX = 10_000;
 
 export class Ownership {
   readonly #decisions: readonly { readonly owned: boolean; readonly range: ShardRange; readonly index: number }[];
-  readonly #default: NamespaceOwnership;
+  readonly #defaultOwnership: NamespaceOwnership;
   readonly #partition: (namespace: string) => number;
   readonly #cache = new Map<string, NamespaceOwnership>();
 
   constructor(group: string, decisions: readonly Decision[], partition: (namespace: string) => number) {
-    this.#default = { owned: group === DEFAULT_GROUP, since: 0 };
+    this.#defaultOwnership = { owned: group === DEFAULT_GROUP, since: 0 };
     this.#partition = partition;
     this.#decisions = decisions
       .flatMap(({ state, range, index }) => {
@@ -57,12 +57,12 @@ export class Ownership {
   }
 
   of(namespace: string): NamespaceOwnership {
-    if (this.#decisions.length === 0) return this.#default;
+    if (this.#decisions.length === 0) return this.#defaultOwnership;
     const cached = this.#cache.get(namespace);
     if (cached !== undefined) return cached;
     const partition = lazy(() => this.#partition(namespace));
     const last = this.#decisions.find(({ range }) => covers(range, namespace, partition));
-    const found: NamespaceOwnership = last === undefined ? this.#default : { owned: last.owned, since: last.index };
+    const found: NamespaceOwnership = last === undefined ? this.#defaultOwnership : { owned: last.owned, since: last.index };
     if (this.#cache.size >= CACHED_MAX) this.#cache.clear();
     this.#cache.set(namespace, found);
     return found;

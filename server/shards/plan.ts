@@ -1,5 +1,5 @@
 import { assert, must } from '../../lib/kernel/assert.ts';
-import { isAtOrBelow, upwards } from './paths.ts';
+import { isAtOrBelow, selfAndAncestors } from './paths.ts';
 import { PARTITIONS, type PlannedMove, type RangePart, type Routing } from './types.ts';
 
 /**
@@ -9,19 +9,20 @@ import { PARTITIONS, type PlannedMove, type RangePart, type Routing } from './ty
  * The namespaces are divided into cells that both routings treat as one: by the longest prefix that either of them names, and by partition.
  * Any change of routes can then be planned by comparing the groups cell by cell.
  *
- * @param pending moves that `before` counts as made and that have not happened; their ranges are still in `from`, and the first move of a
+ * @param pendingMoves moves that `before` counts as made and that have not happened; their ranges are still in `from`, and the first move of a
  * range decides
  * @returns moves ordered by `from`, then by `to`
  */
-export function planMoves(before: Routing, after: Routing, pending: readonly PlannedMove[] = []): readonly PlannedMove[] {
-  const named = [...before.routes, ...after.routes].map(({ prefix }) => prefix);
-  for (const part of pending.flatMap(({ range }) => range)) named.push(...(part.prefix === null ? [] : [part.prefix]), ...part.except);
-  const prefixes = [...new Set(named)].toSorted();
+export function planMoves(before: Routing, after: Routing, pendingMoves: readonly PlannedMove[] = []): readonly PlannedMove[] {
+  const namedPrefixes = [...before.routes, ...after.routes].map(({ prefix }) => prefix);
+  for (const part of pendingMoves.flatMap(({ range }) => range))
+    namedPrefixes.push(...(part.prefix === null ? [] : [part.prefix]), ...part.except);
+  const prefixes = [...new Set(namedPrefixes)].toSorted();
   const moves = new Map<string, { readonly from: string; readonly to: string; readonly range: RangePart[] }>();
   const groupsBefore = new Map(before.routes.map(({ prefix, group }) => [prefix, group]));
   const groupsAfter = new Map(after.routes.map(({ prefix, group }) => [prefix, group]));
   for (const prefix of [null, ...prefixes]) {
-    const from = actualGroups(groupsOf(groupsBefore, before.partitions, prefix), pending, prefix);
+    const from = actualGroups(groupsOf(groupsBefore, before.partitions, prefix), pendingMoves, prefix);
     const to = groupsOf(groupsAfter, after.partitions, prefix);
     for (const { pair, partitions } of differences(from, to)) {
       const key = `${pair.from} ${pair.to}`;
@@ -36,7 +37,7 @@ export function planMoves(before: Routing, after: Routing, pending: readonly Pla
 /** Group of each partition below a prefix. They are all the same if a route covers the prefix. */
 function groupsOf(routes: ReadonlyMap<string, string>, partitions: readonly string[], prefix: string | null): readonly string[] {
   if (prefix !== null) {
-    for (const above of upwards(prefix)) {
+    for (const above of selfAndAncestors(prefix)) {
       const group = routes.get(above);
       if (group !== undefined) return Array.from({ length: PARTITIONS }, () => group);
     }
@@ -45,10 +46,10 @@ function groupsOf(routes: ReadonlyMap<string, string>, partitions: readonly stri
 }
 
 /** Groups that really have a cell's data. Moves that have not happened leave a part of it with the old group. */
-function actualGroups(groups: readonly string[], pending: readonly PlannedMove[], prefix: string | null): readonly string[] {
-  if (pending.length === 0) return groups;
+function actualGroups(groups: readonly string[], pendingMoves: readonly PlannedMove[], prefix: string | null): readonly string[] {
+  if (pendingMoves.length === 0) return groups;
   const result = [...groups];
-  for (const { from, range } of pending.toReversed()) {
+  for (const { from, range } of pendingMoves.toReversed()) {
     for (const part of range) {
       if (!hasCell(part, prefix)) continue;
       if (part.partitions === null) result.fill(from);
@@ -76,9 +77,9 @@ function differences(from: readonly string[], to: readonly string[]): readonly D
     const pair = { from: must(from[partition], 'every partition has a group'), to: must(to[partition], 'every partition has a group') };
     if (pair.from === pair.to) continue;
     const key = `${pair.from} ${pair.to}`;
-    const known = found.get(key);
-    if (known === undefined) found.set(key, { pair, partitions: [partition] });
-    else known.partitions.push(partition);
+    const difference = found.get(key);
+    if (difference === undefined) found.set(key, { pair, partitions: [partition] });
+    else difference.partitions.push(partition);
   }
   return [...found.values()];
 }
@@ -100,14 +101,14 @@ export function balance(partitions: readonly string[], groups: readonly string[]
   const counts = new Map(sorted.map((group) => [group, partitions.filter((owner) => owner === group).length]));
   // The groups with the most partitions keep the remainder, which saves moves.
   const byCount = sorted.toSorted((a, b) => (counts.get(b) ?? 0) - (counts.get(a) ?? 0));
-  const [share, odd] = [Math.floor(PARTITIONS / sorted.length), PARTITIONS % sorted.length];
-  const room = new Map(byCount.map((group, rank) => [group, share + (rank < odd ? 1 : 0)]));
+  const [share, remainder] = [Math.floor(PARTITIONS / sorted.length), PARTITIONS % sorted.length];
+  const room = new Map(byCount.map((group, rank) => [group, share + (rank < remainder ? 1 : 0)]));
   const result = partitions.map((owner) => {
     const left = room.get(owner) ?? 0;
     if (left === 0) return null;
     room.set(owner, left - 1);
     return owner;
   });
-  const open = sorted.flatMap((group) => Array.from({ length: room.get(group) ?? 0 }, () => group));
-  return result.map((owner) => owner ?? must(open.shift(), 'shares add up to all partitions'));
+  const freeSlots = sorted.flatMap((group) => Array.from({ length: room.get(group) ?? 0 }, () => group));
+  return result.map((owner) => owner ?? must(freeSlots.shift(), 'shares add up to all partitions'));
 }

@@ -1,5 +1,5 @@
 import { must } from '../../lib/kernel/assert.ts';
-import { upwards } from './paths.ts';
+import { selfAndAncestors } from './paths.ts';
 import type { Routing } from './types.ts';
 
 /** Group of a namespace, and the line of the registry that decides it. */
@@ -23,7 +23,7 @@ export class Router {
    * @param partition returns the namespace's partition; called only if no prefix route covers it
    */
   place(namespace: string, partition: () => number): Placement {
-    for (const prefix of upwards(namespace)) {
+    for (const prefix of selfAndAncestors(namespace)) {
       const group = this.#groupOfPrefix.get(prefix);
       if (group !== undefined) return { group, by: 'prefix', prefix };
     }

@@ -2,7 +2,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { must } from '../../lib/kernel/assert.ts';
 import { connectCheckpointer } from './database.ts';
-import { withNamedErrors } from './errors.ts';
+import { withStateErrors } from './errors.ts';
 
 /** Most passes over the write-ahead log. Even while the writer continues, each pass leaves less than the one before. */
 const PASSES_MAX = 6;
@@ -14,7 +14,7 @@ const PASSES_MAX = 6;
  * @throws StateWriteError, StateCorruptionError
  */
 export function backgroundCheckpoint(path: string): void {
-  withNamedErrors('write', () => {
+  withStateErrors('write', () => {
     const { sqlite } = connectCheckpointer(path);
     try {
       for (let pass = 1; pass <= PASSES_MAX; pass += 1) {

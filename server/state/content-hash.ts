@@ -120,9 +120,9 @@ export function contentHash(connection: Connection): string {
     const hash = createHash('sha256');
     // What the cluster's level does not use yet is left out, so that hashes agree with those of the previous release during an upgrade.
     const format = formatOf(connection);
-    for (const declared of TABLES.filter(({ since }) => since <= format)) {
-      const { table, key } = declared;
-      const columns = hashedColumns(declared, format);
+    for (const declaration of TABLES.filter(({ since }) => since <= format)) {
+      const { table, key } = declaration;
+      const columns = hashedColumns(declaration, format);
       const rows = table === revisions ? verifiedRevisions(connection, columns) : rowsOf(connection, { table, columns, orderBy: key });
       hash.update(`\n# ${getTableName(table).replaceAll('_', '-')}\n`);
       for (const row of rows)

@@ -5,7 +5,7 @@
 import type Sqlite from 'better-sqlite3';
 import { drizzle, type BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { Database } from '../libraries/sqlite/driver.ts';
-import { StateFormatError, withNamedErrors } from './errors.ts';
+import { StateFormatError, withStateErrors } from './errors.ts';
 
 /** One connection: drizzle for queries, and the driver below it for everything else. */
 export interface Connection {
@@ -18,7 +18,7 @@ const SQLITE_VERSION_MIN = [3, 51, 3] as const;
 
 type Pragmas = readonly (readonly [name: string, set: string, readBack: string | number])[];
 
-const COMMON: Pragmas = [
+const COMMON_PRAGMAS: Pragmas = [
   ['temp_store', 'MEMORY', 2],
   ['cell_size_check', 'ON', 1],
   ['trusted_schema', 'OFF', 0],
@@ -28,7 +28,7 @@ const COMMON: Pragmas = [
 const WAL_RETAINED_BYTES = 64 * 1024 * 1024;
 const WRITER_BUSY_MS = 1000;
 
-const WRITER: Pragmas = [
+const WRITER_PRAGMAS: Pragmas = [
   ['journal_mode', 'WAL', 'wal'],
   // The log can rebuild the state, so a commit needs no fsync. A checkpoint still writes the write-ahead log before the file.
   ['synchronous', 'NORMAL', 1],
@@ -39,20 +39,25 @@ const WRITER: Pragmas = [
   ['cache_size', '-8192', -8192],
   // Readers delay the writer for moments only, when they first open the file. Anything that takes longer is a second writer.
   ['busy_timeout', String(WRITER_BUSY_MS), WRITER_BUSY_MS],
-  ...COMMON,
+  ...COMMON_PRAGMAS,
 ];
 
 /** Settings for copying a write-ahead log beside the writer. `synchronous` also applies to the syncs of a checkpoint. */
-const CHECKPOINTER: Pragmas = [['synchronous', 'NORMAL', 1], ['wal_autocheckpoint', '0', 0], ['busy_timeout', '1000', 1000], ...COMMON];
+const CHECKPOINTER_PRAGMAS: Pragmas = [
+  ['synchronous', 'NORMAL', 1],
+  ['wal_autocheckpoint', '0', 0],
+  ['busy_timeout', '1000', 1000],
+  ...COMMON_PRAGMAS,
+];
 
 /**
  * Settings for copies. SQLite counts writing the new file as a write, so `query_only` cannot be set. The file is opened for reading only.
  */
-const COPIER: Pragmas = [['cache_size', '-8192', -8192], ['busy_timeout', '5000', 5000], ...COMMON];
+const COPIER_PRAGMAS: Pragmas = [['cache_size', '-8192', -8192], ['busy_timeout', '5000', 5000], ...COMMON_PRAGMAS];
 
-const READER: Pragmas = [['query_only', 'ON', 1], ...COPIER];
+const READER_PRAGMAS: Pragmas = [['query_only', 'ON', 1], ...COPIER_PRAGMAS];
 
-const MEMORY: Pragmas = [['cache_size', '-65536', -65_536], ...COMMON];
+const MEMORY_PRAGMAS: Pragmas = [['cache_size', '-65536', -65_536], ...COMMON_PRAGMAS];
 
 function setPragmas(sqlite: Sqlite.Database, pragmas: Pragmas): void {
   for (const [name, set, readBack] of pragmas) {
@@ -96,7 +101,7 @@ function connect(sqlite: Sqlite.Database, pragmas: Pragmas): Connection {
 
 /** Opens the one writing connection of a state file, and creates the file if there is none. */
 export function connectWriter(path: string): Connection {
-  return withNamedErrors('write', () => connect(new Database(path), WRITER));
+  return withStateErrors('write', () => connect(new Database(path), WRITER_PRAGMAS));
 }
 
 /** Empties the write-ahead log of the writer, unless a reader uses it. SQLite first makes its pages durable in the state's file. */
@@ -136,23 +141,23 @@ export function connectIndex(
 
 /** Opens a connection that copies the write-ahead log of a state into its file, while another one writes. The file must exist. */
 export function connectCheckpointer(path: string): Connection {
-  return withNamedErrors('write', () => connect(new Database(path, { fileMustExist: true }), CHECKPOINTER));
+  return withStateErrors('write', () => connect(new Database(path, { fileMustExist: true }), CHECKPOINTER_PRAGMAS));
 }
 
 /** Opens a connection that only reads. The file must exist. */
 export function connectReader(path: string): Connection {
-  return withNamedErrors('read', () => connect(new Database(path, { readonly: true, fileMustExist: true }), READER));
+  return withStateErrors('read', () => connect(new Database(path, { readonly: true, fileMustExist: true }), READER_PRAGMAS));
 }
 
 /** Opens a connection that reads the file and may write a copy of it elsewhere. */
 export function connectCopier(path: string): Connection {
-  return withNamedErrors('read', () => connect(new Database(path, { readonly: true, fileMustExist: true }), COPIER));
+  return withStateErrors('read', () => connect(new Database(path, { readonly: true, fileMustExist: true }), COPIER_PRAGMAS));
 }
 
 /** Opens a state in memory, empty or from the bytes of a database file. For the simulator and tests. */
 export function connectMemory(serialized?: Uint8Array): Connection {
-  return withNamedErrors('write', () =>
-    connect(serialized === undefined ? new Database(':memory:') : new Database(withoutWalMark(serialized)), MEMORY),
+  return withStateErrors('write', () =>
+    connect(serialized === undefined ? new Database(':memory:') : new Database(withoutWalMark(serialized)), MEMORY_PRAGMAS),
   );
 }
 

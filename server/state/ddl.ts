@@ -296,8 +296,8 @@ export function markFormat(sqlite: Database, level: number): void {
 }
 
 /** Format of the tables, which may be newer than the file's mark. */
-function formatOfTables(sqlite: Database, newest: number): number {
-  const format = checkFormat(sqlite, newest);
+function formatOfTables(sqlite: Database, newestFormat: number): number {
+  const format = checkFormat(sqlite, newestFormat);
   const isAhead = format === 2 && sqlite.prepare("SELECT 1 FROM sqlite_master WHERE name = 'documents'").get() !== undefined;
   return isAhead ? 3 : format;
 }
@@ -319,23 +319,23 @@ export function createTables(sqlite: Database): void {
 /**
  * Format of an existing file.
  *
- * @throws StateFormatError if the file is no Confman state, or its format is newer than `newest`
+ * @throws StateFormatError if the file is no Confman state, or its format is newer than `newestFormat`
  */
-export function checkFormat(sqlite: Database, newest: number = FORMAT): number {
+export function checkFormat(sqlite: Database, newestFormat: number = FORMAT): number {
   const format = sqlite.pragma('user_version', { simple: true }) as number;
   const application = sqlite.pragma('application_id', { simple: true }) as number;
   if (application !== APPLICATION_ID || format < 1) throw new StateFormatError('the file is not the state of a Confman group');
-  if (format > newest) {
+  if (format > newestFormat) {
     throw new StateFormatError(
-      `the state has format ${format}, this program knows formats up to ${newest}: start a newer version of Confman`,
+      `the state has format ${format}, this program knows formats up to ${newestFormat}: start a newer version of Confman`,
     );
   }
   return format;
 }
 
-/** Migrates an older state to format `to`, each step in its own transaction. */
-export function migrate(sqlite: Database, migrations: Migrations = MIGRATIONS, to: number = FORMAT): void {
-  for (let format = formatOfTables(sqlite, to); format < to; format++) {
+/** Migrates an older state to format `targetFormat`, each step in its own transaction. */
+export function migrate(sqlite: Database, migrations: Migrations = MIGRATIONS, targetFormat: number = FORMAT): void {
+  for (let format = formatOfTables(sqlite, targetFormat); format < targetFormat; format++) {
     const statements = migrations.get(format);
     if (statements === undefined) throw new StateFormatError(`no way from format ${format} of the state to ${format + 1} is known`);
     sqlite.transaction(() => {

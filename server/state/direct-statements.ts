@@ -34,45 +34,45 @@ function sourceOf(param: unknown): string {
  * Compiles a function of one statement. A loop over names, shared by all statements, makes V8 look up every property by hash, and turns wide
  * rows into dictionaries. The source consists of names and constants from this program, never of data.
  */
-function compiled(parameters: readonly string[], expression: string): unknown {
+function compile(parameters: readonly string[], expression: string): unknown {
   return compileFunction(`return ${expression}`, parameters);
 }
 
-function missing(name: string): never {
+function throwMissing(name: string): never {
   throw new InvariantError(`a statement misses its value ${name}`);
 }
 
-class Direct {
+class DirectStatement {
   protected readonly statement: Statement<SqlValue[]>;
-  readonly #fill: (values: Values, onMissing: typeof missing) => SqlValue[];
+  readonly #fill: (values: Values, onMissing: typeof throwMissing) => SqlValue[];
 
   constructor(sqlite: Database, query: DrizzleQuery) {
     const { sql, params } = query.toSQL();
     this.statement = sqlite.prepare(sql);
-    this.#fill = compiled(['values', 'missing'], `[${params.map(sourceOf).join()}]`) as () => SqlValue[];
+    this.#fill = compile(['values', 'missing'], `[${params.map(sourceOf).join()}]`) as () => SqlValue[];
   }
 
   protected fill(values: Values): SqlValue[] {
-    return this.#fill(values, missing);
+    return this.#fill(values, throwMissing);
   }
 }
 
 /** A statement that changes rows. */
-export class DirectChange extends Direct {
+export class DirectChange extends DirectStatement {
   run(values: Values): RunResult {
     return this.statement.run(...this.fill(values));
   }
 }
 
 /** A query whose columns are the fields of its rows, in the same order. */
-export class DirectSelect<R extends object> extends Direct {
+export class DirectSelect<R extends object> extends DirectStatement {
   readonly #toObject: (row: readonly SqlValue[]) => R;
 
   constructor(sqlite: Database, query: DrizzleQuery & { get(): R | undefined }, names: readonly (keyof R & string)[]) {
     super(sqlite, query);
     const columns = this.statement.columns().length;
     assert(columns === names.length, () => `a query of ${columns} columns has ${names.length} names: ${names.join(', ')}`);
-    this.#toObject = compiled(['row'], `{${names.map((name, at) => `${JSON.stringify(name)}: row[${at}]`).join()}}`) as () => R;
+    this.#toObject = compile(['row'], `{${names.map((name, at) => `${JSON.stringify(name)}: row[${at}]`).join()}}`) as () => R;
     this.statement.raw(true);
   }
 

@@ -34,7 +34,7 @@ function sqliteCode(error: unknown): string | null {
 }
 
 /** Converts an error of SQLite to one of this file: damage, or (while writing) a failed write. Other errors stay as they are. */
-export function namedStateError(error: unknown, operation: 'read' | 'write'): unknown {
+export function toStateError(error: unknown, operation: 'read' | 'write'): unknown {
   const code = sqliteCode(error);
   if (code === null) return error;
   const text = `${code}: ${(error as Error).message}`;
@@ -45,10 +45,10 @@ export function namedStateError(error: unknown, operation: 'read' | 'write'): un
 }
 
 /** Runs `work`, and converts the errors that it throws. */
-export function withNamedErrors<T>(operation: 'read' | 'write', work: () => T): T {
+export function withStateErrors<T>(operation: 'read' | 'write', work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw namedStateError(error, operation);
+    throw toStateError(error, operation);
   }
 }

@@ -13,7 +13,7 @@ import { formatClock } from '../clock/hlc.ts';
 import { withForks } from '../shards/forks.ts';
 import { type Connection, connectWriter } from './database.ts';
 import { migrate } from './ddl.ts';
-import { withNamedErrors } from './errors.ts';
+import { withStateErrors } from './errors.ts';
 import { PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
 import { readApplied, readCluster } from './genesis.ts';
 import { AUDIT_ORDINALS, audit, cluster, lineages, meta } from './schema.ts';
@@ -56,7 +56,7 @@ export interface Fork {
  * @returns the last position that both lineages share
  */
 export function forkState(path: string, fork: Fork): LogPosition {
-  return withNamedErrors('write', () => {
+  return withStateErrors('write', () => {
     const connection = connectWriter(path);
     try {
       migrate(connection.sqlite);
@@ -69,13 +69,13 @@ export function forkState(path: string, fork: Fork): LogPosition {
 
 /** Records in the registry of `default` where the log of each group is forked. Call it before the state is forked. */
 export function recordForks(path: string, starts: readonly GroupStart[]): void {
-  withNamedErrors('write', () => {
+  withStateErrors('write', () => {
     const { db, sqlite } = connectWriter(path);
     try {
-      const known = parseRegistry(db.select().from(registry).get());
-      const groups = withForks(known.groups, new Map(starts.map(({ group, fork, term }) => [group, { index: fork.index, term }])));
+      const record = parseRegistry(db.select().from(registry).get());
+      const groups = withForks(record.groups, new Map(starts.map(({ group, fork, term }) => [group, { index: fork.index, term }])));
       db.update(registry)
-        .set({ content: registryContent({ ...known, groups }) })
+        .set({ content: registryContent({ ...record, groups }) })
         .run();
     } finally {
       sqlite.close();
@@ -135,8 +135,8 @@ function invalidateLostHistory({ db }: Connection, group: string, lineageId: str
 function adoptKeys({ db }: Connection, groups: readonly KeyUse[], epoch: number): void {
   const row = prepareEncryptionRow(db);
   const state = row.read();
-  const [newer] = groups.filter((group) => group.epoch > state.epoch).toSorted((a, b) => b.epoch - a.epoch);
-  const ids = [...(newer?.recorded ?? []), state.keyId, ...state.previousKeyIds, ...groups.flatMap(({ stored }) => stored)];
+  const [newestKeyUse] = groups.filter((group) => group.epoch > state.epoch).toSorted((a, b) => b.epoch - a.epoch);
+  const ids = [...(newestKeyUse?.recorded ?? []), state.keyId, ...state.previousKeyIds, ...groups.flatMap(({ stored }) => stored)];
   const [keyId, ...previousKeyIds] = new Set(ids.filter((id) => id !== null));
   if (keyId === undefined) return;
   if (keyId === state.keyId) return row.write({ ...state, previousKeyIds });
@@ -148,9 +148,9 @@ function adoptKeys({ db }: Connection, groups: readonly KeyUse[], epoch: number)
 /** Adds a revision to each policy, and begins an epoch of the rules. */
 function restrictAgain({ db }: Connection, restrictions: readonly Restriction[], { term, index }: LogPosition, timeMs: number): void {
   for (const { path: name, patterns } of restrictions) {
-    const ofPath = and(eq(documents.kind, 'policy'), eq(documents.name, name));
+    const matchesPath = and(eq(documents.kind, 'policy'), eq(documents.name, name));
     const last = must(
-      db.select().from(documents).where(ofPath).orderBy(desc(documents.revision)).get(),
+      db.select().from(documents).where(matchesPath).orderBy(desc(documents.revision)).get(),
       'a lifted restriction had a policy',
     );
     const policy = JSON.parse(last.content ?? '{}') as PolicyContent;

@@ -11,7 +11,7 @@ import { CONTENT_HASH_SCHEME, contentHash, verifyValues } from './content-hash.t
 import { type Connection, connectCopier } from './database.ts';
 import { checkFormat } from './ddl.ts';
 import { type KeyUse, readKeyUse } from './encryption/key-ids.ts';
-import { StateFormatError, withNamedErrors } from './errors.ts';
+import { StateFormatError, withStateErrors } from './errors.ts';
 import { readApplied, readCluster } from './genesis.ts';
 import { checkStructure } from './sqlite-state-machine.ts';
 import type { MemberInfo } from './member-info.ts';
@@ -27,7 +27,7 @@ export interface SnapshotSummary {
 }
 
 function withConnection<T>(path: string, work: (connection: Connection) => T): T {
-  return withNamedErrors('read', () => {
+  return withStateErrors('read', () => {
     const connection = connectCopier(path);
     try {
       checkFormat(connection.sqlite);
@@ -38,7 +38,7 @@ function withConnection<T>(path: string, work: (connection: Connection) => T): T
   });
 }
 
-function describe(connection: Connection, path: string): SnapshotSummary {
+function summarize(connection: Connection, path: string): SnapshotSummary {
   return { applied: readApplied(connection), ...readCluster(connection), sizeBytes: statSync(path).size };
 }
 
@@ -67,7 +67,7 @@ export function copyTo(source: string, target: string): SnapshotSummary {
   try {
     withConnection(source, ({ sqlite }) => sqlite.prepare('VACUUM INTO ?').run(target));
     makeDurable(target);
-    return withConnection(target, (connection) => describe(connection, target));
+    return withConnection(target, (connection) => summarize(connection, target));
   } catch (error) {
     // A part of a copy is useless, most of all on a full disk.
     rmSync(target, { force: true });
@@ -84,7 +84,7 @@ export function verifySnapshot(path: string): SnapshotSummary {
   return withConnection(path, (connection) => {
     checkStructure(connection);
     verifyValues(connection);
-    return describe(connection, path);
+    return summarize(connection, path);
   });
 }
 
@@ -99,7 +99,7 @@ export function verifyAndHash(
   return withConnection(path, (connection) => {
     checkStructure(connection);
     return {
-      ...describe(connection, path),
+      ...summarize(connection, path),
       stateHash: contentHash(connection),
       keys: readKeyUse(connection),
       epochs: readKnownEpochs(connection),
@@ -133,7 +133,7 @@ export class StateSnapshot {
 
   /** @throws StateCorruptionError if a value is damaged */
   hash(): { readonly hash: string; readonly scheme: string } {
-    return { hash: withNamedErrors('read', () => contentHash(this.#connection)), scheme: CONTENT_HASH_SCHEME };
+    return { hash: withStateErrors('read', () => contentHash(this.#connection)), scheme: CONTENT_HASH_SCHEME };
   }
 
   close(): void {

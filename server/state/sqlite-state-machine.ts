@@ -18,7 +18,7 @@ import { decodeCommand } from './codec.ts';
 import { contentHash } from './content-hash.ts';
 import { type Connection, connectMemory, connectWriter, truncateWal } from './database.ts';
 import { isBlank, migrate } from './ddl.ts';
-import { StateCorruptionError, StateFormatError, namedStateError, withNamedErrors } from './errors.ts';
+import { StateCorruptionError, StateFormatError, toStateError, withStateErrors } from './errors.ts';
 import { type ExpiringKeys, readExpiringKeys } from './identity/read/expiring-keys.ts';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { type Genesis, readCluster, writeGenesis } from './genesis.ts';
@@ -61,7 +61,7 @@ export class SqliteStateMachine implements StateMachine {
   #context: ApplyContext;
   readonly #pageBytes: number;
   /** Number of pages in the database; null if it has changed since they were counted. */
-  #pages: number | null = null;
+  #usedPages: number | null = null;
   #begin: Statement;
   #commit: Statement;
   #confState: ConfState;
@@ -84,7 +84,7 @@ export class SqliteStateMachine implements StateMachine {
     const inMemory = typeof source !== 'string' || source === ':memory:';
     const connection = inMemory ? connectMemory(typeof source === 'string' ? undefined : source) : connectWriter(source);
     try {
-      return withNamedErrors('write', () => new SqliteStateMachine(connection, inMemory ? null : source, options));
+      return withStateErrors('write', () => new SqliteStateMachine(connection, inMemory ? null : source, options));
     } catch (error) {
       connection.sqlite.close();
       throw error;
@@ -131,7 +131,7 @@ export class SqliteStateMachine implements StateMachine {
   }
 
   terms(): readonly TermRow[] {
-    return withNamedErrors('read', () => readTerms(this.#connection.db));
+    return withStateErrors('read', () => readTerms(this.#connection.db));
   }
 
   confState(): ConfState {
@@ -159,12 +159,12 @@ export class SqliteStateMachine implements StateMachine {
   }
 
   expiringKeys(wallMs: WallMs): ExpiringKeys | null {
-    return withNamedErrors('read', () => readExpiringKeys(this.#connection, wallMs));
+    return withStateErrors('read', () => readExpiringKeys(this.#connection, wallMs));
   }
 
   registry(): Registry | null {
     if (this.#registry !== undefined) return this.#registry;
-    const registry = withNamedErrors('read', () => this.#readRegistry());
+    const registry = withStateErrors('read', () => this.#readRegistry());
     this.#registry = registry.epoch === 0 ? null : registry;
     return this.#registry;
   }
@@ -181,7 +181,7 @@ export class SqliteStateMachine implements StateMachine {
     assert(this.#failure === null, () => `the state machine has failed before: ${String(this.#failure)}`);
     if (inputs.length === 0) return [];
     const { sqlite } = this.#connection;
-    this.#pages = null;
+    this.#usedPages = null;
     try {
       this.#begin.run();
       const applied = inputs.map((input) => this.#applyOne(input));
@@ -194,7 +194,7 @@ export class SqliteStateMachine implements StateMachine {
     } catch (error) {
       this.#failure = error;
       if (sqlite.inTransaction) sqlite.exec('ROLLBACK');
-      throw namedStateError(error, 'write');
+      throw toStateError(error, 'write');
     }
   }
 
@@ -244,13 +244,13 @@ export class SqliteStateMachine implements StateMachine {
   }
 
   /** Index that is durable after a checkpoint. In memory that is the applied index, because nothing can be made durable. */
-  checkpoint(truncates = false): number | null {
+  checkpoint(shouldTruncate = false): number | null {
     const { appliedIndex } = this.#progress;
     if (this.path === null) return appliedIndex;
-    return withNamedErrors('write', () => {
+    return withStateErrors('write', () => {
       const { busy, log, checkpointed } = this.#walFrames('PASSIVE');
       if (busy !== 0 || log !== checkpointed) return null;
-      if (truncates) truncateWal(this.#connection);
+      if (shouldTruncate) truncateWal(this.#connection);
       return appliedIndex;
     });
   }
@@ -272,24 +272,24 @@ export class SqliteStateMachine implements StateMachine {
    * @throws StateCorruptionError with the first problem found
    */
   quickCheck(): void {
-    withNamedErrors('read', () => checkStructure(this.#connection));
+    withStateErrors('read', () => checkStructure(this.#connection));
   }
 
   hash(): string {
-    return withNamedErrors('read', () => contentHash(this.#connection));
+    return withStateErrors('read', () => contentHash(this.#connection));
   }
 
   sizeBytes(): number {
-    return this.#count('page_count') * this.#pageBytes;
+    return this.#readPragma('page_count') * this.#pageBytes;
   }
 
   usedBytes(): number {
     // This is read twice a second for every group of the node.
-    this.#pages ??= this.#count('page_count') - this.#count('freelist_count');
-    return this.#pages * this.#pageBytes;
+    this.#usedPages ??= this.#readPragma('page_count') - this.#readPragma('freelist_count');
+    return this.#usedPages * this.#pageBytes;
   }
 
-  #count(pragma: string): number {
+  #readPragma(pragma: string): number {
     return this.#connection.sqlite.pragma(pragma, { simple: true }) as number;
   }
 
@@ -321,7 +321,7 @@ export class SqliteStateMachine implements StateMachine {
     this.#begin = copy.#begin;
     this.#commit = copy.#commit;
     this.#readRegistry = copy.#readRegistry;
-    this.#pages = null;
+    this.#usedPages = null;
     old.sqlite.close();
   }
 

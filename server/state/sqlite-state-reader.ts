@@ -6,7 +6,7 @@ import type { Statement } from 'better-sqlite3';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { type Connection, connectReader } from './database.ts';
 import { checkFormat } from './ddl.ts';
-import { withNamedErrors } from './errors.ts';
+import { withStateErrors } from './errors.ts';
 import { DisposableIndex } from './search-index/disposable-index.ts';
 import type { IndexProgress } from './search-index/search-index.ts';
 import { readCluster } from './genesis.ts';
@@ -26,7 +26,7 @@ export class SqliteStateReader implements StateReader {
   readonly #ownedRanges: OwnedRanges;
   readonly #readPoint: () => ReadPoint;
   readonly #handlers: Handlers;
-  readonly #singles: SingleHandlers;
+  readonly #singleHandlers: SingleHandlers;
   readonly #begin: Statement;
   readonly #commit: Statement;
 
@@ -37,7 +37,7 @@ export class SqliteStateReader implements StateReader {
   ): SqliteStateReader {
     const connection = connectReader(path);
     try {
-      return withNamedErrors('read', () => {
+      return withStateErrors('read', () => {
         const searchIndex = indexed ? new DisposableIndex(connection, `${path}-find`) : null;
         return new SqliteStateReader(connection, { owned: true, searchIndex, keyring });
       });
@@ -69,7 +69,7 @@ export class SqliteStateReader implements StateReader {
       keyring: options.keyring ?? new Keyring(),
     });
     this.#handlers = handlers;
-    this.#singles = singles;
+    this.#singleHandlers = singles;
     this.#begin = connection.sqlite.prepare('BEGIN DEFERRED');
     this.#commit = connection.sqlite.prepare('COMMIT');
   }
@@ -81,8 +81,8 @@ export class SqliteStateReader implements StateReader {
   /** @throws StateCorruptionError if the read data is damaged; the owner then quarantines the replica */
   read<N extends QueryName>(query: Query<N>): StateReadResult<N> {
     const { type } = query;
-    return withNamedErrors('read', () => {
-      const single = this.#singles[type];
+    return withStateErrors('read', () => {
+      const single = this.#singleHandlers[type];
       if (single === undefined) return this.#transact(type, query);
       const result = single(query);
       const { ownershipIndex = 0 } = result;
@@ -123,7 +123,7 @@ export class SqliteStateReader implements StateReader {
   }
 
   #inTransaction<T>(work: () => T): T {
-    return withNamedErrors('read', () => {
+    return withStateErrors('read', () => {
       this.#begin.run();
       try {
         return work();

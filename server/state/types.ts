@@ -221,9 +221,9 @@ export interface StateMachine {
    * Makes everything applied so far durable, and returns its index. Null if a long reader has kept the checkpoint from completing; then it
    * has to be tried again.
    *
-   * @param truncates whether to return the space of the write-ahead log as well, unless a reader uses it
+   * @param shouldTruncate whether to return the space of the write-ahead log as well, unless a reader uses it
    */
-  checkpoint(truncates?: boolean): number | null;
+  checkpoint(shouldTruncate?: boolean): number | null;
   /** Size of the write-ahead log since the last completed checkpoint. */
   walBytes(): number;
   /** SHA-256 over content and applied position in hexadecimal. Replicas at the same position have the same hash. */

@@ -14,8 +14,8 @@ export interface HashedRevision {
 }
 
 /** CRC32C (Castagnoli) over identity, position and the stored value, never the plaintext of an envelope. It is part of the format. */
-export function revisionHash(of: HashedRevision, value: Stored): number {
-  const head = `${of.namespace}\n${of.key}\n${of.revision}\n${of.type}\n${of.position.term}:${of.position.index}\n`;
+export function revisionHash(row: HashedRevision, value: Stored): number {
+  const head = `${row.namespace}\n${row.key}\n${row.revision}\n${row.type}\n${row.position.term}:${row.position.index}\n`;
   return crc32c(value, crc32c(head));
 }
 
@@ -24,9 +24,9 @@ export function revisionHash(of: HashedRevision, value: Stored): number {
  *
  * @throws StateCorruptionError if the value does not match its hash
  */
-export function verifiedValue(of: HashedRevision, value: Stored, hash: number | null): Stored {
-  if (hash === null || revisionHash(of, value) !== hash) {
-    throw new StateCorruptionError(`the stored value of ${of.namespace} ${of.key} revision ${of.revision} does not match its hash`);
+export function verifiedValue(row: HashedRevision, value: Stored, hash: number | null): Stored {
+  if (hash === null || revisionHash(row, value) !== hash) {
+    throw new StateCorruptionError(`the stored value of ${row.namespace} ${row.key} revision ${row.revision} does not match its hash`);
   }
   return value;
 }

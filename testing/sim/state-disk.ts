@@ -207,11 +207,11 @@ class SimStateStorage implements StateStorage {
     this.#disk.asides.set(group, note);
   }
 
-  aside(group: string): AsideNote | null {
+  asideNote(group: string): AsideNote | null {
     return this.#disk.asides.get(group) ?? null;
   }
 
-  noteAside(group: string, note: AsideNote | null): void {
+  updateAside(group: string, note: AsideNote | null): void {
     if (note === null) this.#disk.asides.delete(group);
     else this.#disk.asides.set(group, note);
   }

@@ -6,7 +6,7 @@ import { auditQuery } from '@/components/audit/queries.ts';
 import { policiesQuery } from '@/components/policies/queries.ts';
 import { PoliciesProvider } from '@/components/policies/policies-provider.tsx';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
+import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
 import { serverApi } from '@/app/_server/server-api.ts';
 import { AuditPage } from '@/components/audit/audit-page.tsx';
 
@@ -23,7 +23,7 @@ export default async function Page({ searchParams }: Props): Promise<ReactElemen
     return typeof value === 'string' ? value : value?.[0];
   });
   const api = await serverApi();
-  const queries = renderQueries();
+  const queries = createRenderQueryClient();
   const [failure] = await Promise.all([
     failureOf(queries.infiniteQuery(auditQuery(api, filter))),
     failureOf(queries.query(policiesQuery(api))),

@@ -5,7 +5,7 @@ import { firstGroup } from '@/components/shell/live/cluster-summary.ts';
 import { clusterAuditQuery, journalQuery } from '@/components/cluster/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { firstStatus } from '@/app/_server/first-status.ts';
-import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
+import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
 import { serverApi } from '@/app/_server/server-api.ts';
 import { ClusterPage } from '@/components/cluster/cluster-page.tsx';
 
@@ -13,7 +13,7 @@ export const metadata: Metadata = { title: 'Cluster' };
 
 export default async function Page(): Promise<ReactElement> {
   const [api, status] = await Promise.all([serverApi(), firstStatus()]);
-  const queries = renderQueries();
+  const queries = createRenderQueryClient();
   const group = status === null ? undefined : firstGroup(status)?.id;
   // A node that does not respond at once would delay the page, so the browser asks it instead.
   const nodes = status?.nodes.filter(({ state, ageMs }) => state === 'live' && ageMs === 0).map(({ id }) => id) ?? [];

@@ -5,7 +5,7 @@ import { namespaceError } from '@/lib/contract/names.ts';
 import { moveTimesQuery, registryQuery } from '@/components/shards/queries.ts';
 import { placementQuery } from '@/components/shell/queries/placement.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
+import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
 import { serverApi } from '@/app/_server/server-api.ts';
 import { ShardsPage } from '@/components/shards/shards-page.tsx';
 
@@ -17,13 +17,13 @@ interface Props {
 
 export default async function Page({ searchParams }: Props): Promise<ReactElement> {
   const { namespace } = await searchParams;
-  const requested = typeof namespace === 'string' && namespaceError(namespace) === null ? namespace : null;
+  const requestedNamespace = typeof namespace === 'string' && namespaceError(namespace) === null ? namespace : null;
   const api = await serverApi();
-  const queries = renderQueries();
+  const queries = createRenderQueryClient();
   const [failure] = await Promise.all([
     failureOf(queries.query(registryQuery(api))),
     failureOf(queries.query(moveTimesQuery(api))),
-    ...(requested === null ? [] : [failureOf(queries.query(placementQuery(api, requested)))]),
+    ...(requestedNamespace === null ? [] : [failureOf(queries.query(placementQuery(api, requestedNamespace)))]),
   ]);
   return (
     <Hydrate state={dehydrate(queries)} dropped={api.dropped}>

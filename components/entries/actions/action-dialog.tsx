@@ -8,7 +8,7 @@ import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from './action-messages.ts';
 import { useDeleteNamespace, useEditNamespace, useExport } from './use-namespace-actions.ts';
 import { useImport } from '../../import-export/use-import.ts';
-import { type Edit, storedOf } from '../../../lib/changes/edit.ts';
+import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
 import { DeleteNamespaceDialog } from './delete-namespace-dialog.tsx';
 import { ExportDialog } from '../../import-export/export-dialog.tsx';
 import { ImportPreview } from '../../import-export/import-preview.tsx';
@@ -91,7 +91,7 @@ function Import({ namespace, onClose }: Props): ReactElement {
     () => importEdits(namespace, preview.plan, { overwrite, separator, policies }),
     [namespace, preview.plan, overwrite, separator, policies],
   );
-  const changed = preview.plan?.filter(({ kind }) => kind === 'changed').length ?? 0;
+  const changedCount = preview.plan?.filter(({ kind }) => kind === 'changed').length ?? 0;
   return (
     <Review
       edits={edits}
@@ -103,9 +103,9 @@ function Import({ namespace, onClose }: Props): ReactElement {
     >
       <ImportSourceFields source={source} onSource={setSource} />
       <ImportPreview {...preview} />
-      {changed === 0 ? null : (
+      {changedCount === 0 ? null : (
         <CheckField checked={overwrite} onChange={setOverwrite}>
-          Overwrite {pluralize(changed, 'existing key', 'existing keys')}
+          Overwrite {pluralize(changedCount, 'existing key', 'existing keys')}
         </CheckField>
       )}
     </Review>
@@ -128,12 +128,12 @@ function Export({
 function BulkDelete({ namespace, entries, onClose, onChanged }: Props & { readonly entries: readonly ListedEntry[] }): ReactElement {
   // Undo needs whole values, and a list has only the start of long ones.
   const { data: edits = [], notice } = useSnapshot(async (api) => {
-    const long = await currentEntries(
+    const longEntries = await currentEntries(
       api,
       entries.filter(({ truncated }) => truncated),
     );
-    return [...entries.filter(({ truncated }) => !truncated), ...long].flatMap((entry): readonly Edit[] =>
-      entry === null ? [] : [{ namespace, key: entry.key, before: storedOf(entry), after: null }],
+    return [...entries.filter(({ truncated }) => !truncated), ...longEntries].flatMap((entry): readonly Edit[] =>
+      entry === null ? [] : [{ namespace, key: entry.key, before: storedContentOf(entry), after: null }],
     );
   });
   return (

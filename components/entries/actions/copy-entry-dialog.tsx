@@ -7,7 +7,7 @@ import { Review } from '../review/review.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { addPattern } from '../../policies/policy-writes.ts';
-import { useMay } from '../../shell/permissions.ts';
+import { useHasRole } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
@@ -38,12 +38,12 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
   const policyOf = usePolicyOf();
   const [key, setKey] = useState(entryKey);
   const [target, setTarget] = useState(namespace);
-  const administers = useMay('admin', target);
+  const isAdmin = useHasRole('admin', target);
   const { data: entry, notice } = useSnapshot(async ({ client }) => (await client.config.get(namespace, entryKey, LATEST)).data);
   const secret = isSecretKey(policyOf(namespace), entryKey, entry?.value);
-  const unmasked = secret && !isSecretKey(policyOf(target), key, entry?.value);
-  const unpinned = rename && isOwnKey(policyOf(namespace), entryKey) && !isOwnKey(policyOf(target), key);
-  const exposed = isRestrictedKey(policyOf(namespace), entryKey) && !isRestrictedKey(policyOf(target), key);
+  const losesMask = secret && !isSecretKey(policyOf(target), key, entry?.value);
+  const losesOwnMark = rename && isOwnKey(policyOf(namespace), entryKey) && !isOwnKey(policyOf(target), key);
+  const losesRestriction = isRestrictedKey(policyOf(namespace), entryKey) && !isRestrictedKey(policyOf(target), key);
   const edits: Edit[] = [];
   if (entry !== undefined && isKey(key) && isNamespace(target) && (key !== entryKey || target !== namespace)) {
     edits.push({
@@ -53,21 +53,21 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
       after: entry,
       description: entry.description,
       secret,
-      warning: exposed
+      warning: losesRestriction
         ? UNRESTRICTED_COPY_WARNING
-        : administers
+        : isAdmin
           ? undefined
-          : unmasked
+          : losesMask
             ? UNMASKED_WARNING
-            : unpinned
+            : losesOwnMark
               ? 'The new key is not marked as environment-specific. An administrator can mark it.'
               : undefined,
     });
     if (rename) edits.push({ namespace, key: entryKey, before: entry, after: null });
   }
   const keepMarks = async (report: (done: string) => void): Promise<void> => {
-    if (!administers || !(unmasked || unpinned)) return;
-    for (const list of [...(unmasked ? (['secret'] as const) : []), ...(unpinned ? (['own'] as const) : [])]) {
+    if (!isAdmin || !(losesMask || losesOwnMark)) return;
+    for (const list of [...(losesMask ? (['secret'] as const) : []), ...(losesOwnMark ? (['own'] as const) : [])]) {
       await addPattern(api, target, list, key);
       report(`Marked ${key} as ${list === 'own' ? 'environment-specific' : list}.`);
     }
@@ -117,8 +117,8 @@ function duplicateTexts(namespace: string, from: string, to: string): Record<'ti
   };
 }
 
-function newNamespaceHint(near: string | null): string {
-  return near === null
+function newNamespaceHint(similarName: string | null): string {
+  return similarName === null
     ? 'This namespace is new, and will be created.'
-    : `This namespace is new, and will be created. Did you mean ${near}?`;
+    : `This namespace is new, and will be created. Did you mean ${similarName}?`;
 }

@@ -7,8 +7,8 @@ import { Review } from '../review/review.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { updatePolicy } from '../../policies/policy-writes.ts';
-import { useMayIn } from '../../shell/permissions.ts';
-import { type Edit, storedOf } from '../../../lib/changes/edit.ts';
+import { useRoleCheck } from '../../shell/permissions.ts';
+import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
 import { useNeedsApproval, useNeedsRollout, usePolicies, usePolicyOf } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
@@ -27,10 +27,10 @@ import type { AnswerMeta } from '../../../lib/client/types.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
-import { inSettingsTerms } from '../../policies/settings-terms.ts';
+import { withSettingsLabels } from '../../policies/settings-terms.ts';
 
-const IS_SOURCE = 'Other namespaces inherit from this one, so it cannot be renamed. Duplicate it, and link them to the copy.';
-const UNDER_REVIEW = 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.';
+const IS_SOURCE_ERROR = 'Other namespaces inherit from this one, so it cannot be renamed. Duplicate it, and link them to the copy.';
+const UNDER_REVIEW_ERROR = 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.';
 
 export interface CopyNamespaceProps {
   readonly rename: boolean;
@@ -45,14 +45,14 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const router = useRouter();
   const queries = useQueryClient();
   const policyOf = usePolicyOf();
-  const wrote = useOwnWrite();
-  const start = namespace.slice(0, namespace.lastIndexOf('/') + 1);
-  const [target, setTarget] = useState(start);
+  const recordWrite = useOwnWrite();
+  const prefix = namespace.slice(0, namespace.lastIndexOf('/') + 1);
+  const [target, setTarget] = useState(prefix);
   const [withSecrets, setWithSecrets] = useState(true);
-  const may = useMayIn();
-  const administers = may('admin', target);
-  const listed = usePolicies();
-  const isShared = listed.get(namespace)?.sharedWith !== undefined;
+  const may = useRoleCheck();
+  const isAdmin = may('admin', target);
+  const byPath = usePolicies();
+  const isShared = byPath.get(namespace)?.sharedWith !== undefined;
   const { data, notice } = useSnapshot(async ({ client }) => ({
     about: (await namespaces.get(namespace, LATEST)).data,
     policy: (await policies.get(namespace, LATEST)).data,
@@ -64,8 +64,8 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const underReview =
     [useNeedsApproval(), useNeedsRollout()].some((needs) => [namespace, target].some((one) => needs(one) || needs(one, data?.entries))) &&
     rename;
-  const obstacle = data?.isSource === true ? IS_SOURCE : underReview ? UNDER_REVIEW : null;
-  const isTaken = data !== undefined && !isFree(target, data.about, data.existing, listed.get(target));
+  const obstacle = data?.isSource === true ? IS_SOURCE_ERROR : underReview ? UNDER_REVIEW_ERROR : null;
+  const isTaken = data !== undefined && !isTargetFree(target, data.about, data.existing, byPath.get(target));
   const error =
     obstacle ??
     namespaceError(target) ??
@@ -77,63 +77,64 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       const { key, value } = entry;
       const secret = isSecretKey(source, key, value);
       // An administrator's copy gets the patterns of the source, but not the path that some of them match.
-      const isCarried = administers && isRestrictedKey({ restricted: source.restricted }, key);
+      const isCarried = isAdmin && isRestrictedKey({ restricted: source.restricted }, key);
       const isExposed = entry.restricted === true && !isCarried && !isRestrictedKey(destination, key);
       const warning = isExposed
         ? UNRESTRICTED_COPY_WARNING
-        : secret && !administers && !isSecretKey(destination, key, value)
+        : secret && !isAdmin && !isSecretKey(destination, key, value)
           ? UNMASKED_WARNING
           : undefined;
-      const copy: Edit = { namespace: target, key, before: null, after: storedOf(entry), description: entry.description, secret, warning };
-      if (rename) return [copy, { namespace, key, before: storedOf(entry), after: null }];
+      const stored = storedContentOf(entry);
+      const copy: Edit = { namespace: target, key, before: null, after: stored, description: entry.description, secret, warning };
+      if (rename) return [copy, { namespace, key, before: stored, after: null }];
       return secret && !withSecrets ? [] : [copy];
     });
-  }, [data, error, policyOf, namespace, target, administers, rename, withSecrets]);
+  }, [data, error, policyOf, namespace, target, isAdmin, rename, withSecrets]);
 
   const prepare = async (report: (done: string) => void): Promise<void> => {
-    if (!administers || data === undefined) return;
+    if (!isAdmin || data === undefined) return;
     // Patterns that the target does not inherit become part of its own policy.
     const [source, destination] = [policyOf(namespace), policyOf(target)];
     const lost = (list: 'own' | 'secret' | 'restricted'): string[] =>
       (source[list] ?? []).filter(({ from }) => !(destination[list] ?? []).some((rule) => rule.from === from)).map(({ value }) => value);
-    const carried = rename ? data.policy.own?.policy : null;
-    const merged = (policy: Policy): Policy => ({
-      ...carried,
+    const sourcePolicy = rename ? data.policy.own?.policy : null;
+    const mergePolicy = (policy: Policy): Policy => ({
+      ...sourcePolicy,
       // The target's own policy may already protect namespaces below it.
       ...policy,
-      ...(policy.schemas && carried?.schemas ? { schemas: distinct([...policy.schemas, ...carried.schemas]) } : {}),
+      ...(policy.schemas && sourcePolicy?.schemas ? { schemas: distinct([...policy.schemas, ...sourcePolicy.schemas]) } : {}),
       except: policy.except,
-      review: policy.review ?? (carried?.review && { ...carried.review, except: undefined }),
+      review: policy.review ?? (sourcePolicy?.review && { ...sourcePolicy.review, except: undefined }),
       own: [...new Set([...(policy.own ?? []), ...lost('own')])],
       secret: [...new Set([...(policy.secret ?? []), ...lost('secret')])],
       restricted: lost('restricted').length === 0 ? policy.restricted : [...new Set([...(policy.restricted ?? []), ...lost('restricted')])],
     });
-    if (carried?.inherits !== undefined) await validateLinks(api, target, merged);
+    if (sourcePolicy?.inherits !== undefined) await validateLinks(api, target, mergePolicy);
     const { data: record, meta } = await namespaces.put(target, { description: data.about.description, owner: data.about.owner });
-    wrote(meta, { namespace: target, revisions: [], record });
+    recordWrite(meta, { namespace: target, revisions: [], record });
     report(`Created ${target}.`);
-    if (!carried && lost('own').length + lost('secret').length + lost('restricted').length === 0) return;
-    await updatePolicy(api, target, merged);
+    if (!sourcePolicy && lost('own').length + lost('secret').length + lost('restricted').length === 0) return;
+    await updatePolicy(api, target, mergePolicy);
     report('Copied its settings.');
     await showAcknowledged(queries, keys.policies());
   };
   const finish = async (): Promise<void> => {
     const meta = await deleteSource(api, namespace);
-    if (meta !== null) wrote(meta, { namespace, revisions: null, record: null });
+    if (meta !== null) recordWrite(meta, { namespace, revisions: null, record: null });
   };
   return (
     <Review
-      {...(rename ? renameTexts(namespace, target) : duplicateTexts(namespace, target, listed.get(namespace)?.inherits !== undefined))}
+      {...(rename ? renameTexts(namespace, target) : duplicateTexts(namespace, target, byPath.get(namespace)?.inherits !== undefined))}
       {...(rename ? { deletes: namespace, finish } : {})}
       edits={edits}
-      ready={data !== undefined && error === null && (administers || edits.length > 0)}
+      ready={data !== undefined && error === null && (isAdmin || edits.length > 0)}
       indivisible
       undoable={false}
       prepare={prepare}
       onDone={() => router.push(paths.namespace(target))}
       onClose={onClose}
     >
-      <NameField first label="New path" value={target} error={target === start && obstacle === null ? null : error} onChange={setTarget} />
+      <NameField first label="New path" value={target} error={target === prefix && obstacle === null ? null : error} onChange={setTarget} />
       {rename ? null : (
         <CheckField checked={withSecrets} onChange={setWithSecrets}>
           Include secrets
@@ -151,12 +152,12 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
 async function validateLinks(api: ConsoleApi, target: string, update: (policy: Policy) => Policy): Promise<void> {
   await updatePolicy(api, target, update, { dryRun: true }).catch((error: unknown) => {
     if (!isConfmanError(error, 'link-conflict')) throw error;
-    if (!error.message.includes(`no namespace ${target}:`)) throw new Error(inSettingsTerms(error.message), { cause: error });
+    if (!error.message.includes(`no namespace ${target}:`)) throw new Error(withSettingsLabels(error.message), { cause: error });
   });
 }
 
 /** An attempt that has stopped before the first entry leaves an empty copy, with which the next one continues. */
-function isFree(target: string, source: Namespace, existing: readonly Namespace[], policy: PolicyContent | undefined): boolean {
+function isTargetFree(target: string, source: Namespace, existing: readonly Namespace[], policy: PolicyContent | undefined): boolean {
   const found = existing.find(({ namespace }) => namespace === target);
   if (found === undefined) return true;
   const isCopy = target !== source.namespace && found.description === source.description && found.owner === source.owner;
@@ -170,9 +171,9 @@ function distinct<T>(items: readonly T[]): T[] {
 /** @returns null if nothing was deleted */
 async function deleteSource(api: ConsoleApi, namespace: string): Promise<AnswerMeta | null> {
   const { namespaces, policies } = api.client;
-  const left = await unlessMissing(namespaces.get(namespace, LATEST));
-  if (left === null) return null;
-  if (left.entries > 0) {
+  const source = await unlessMissing(namespaces.get(namespace, LATEST));
+  if (source === null) return null;
+  if (source.entries > 0) {
     toast({ variant: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
     return null;
   }

@@ -22,7 +22,7 @@ export interface CreateNamespaceProps {
 export function CreateNamespace({ parent, noun = 'namespace', onClose, onCreated }: CreateNamespaceProps): ReactElement {
   const { api } = useConsole();
   const queries = useQueryClient();
-  const wrote = useOwnWrite();
+  const recordWrite = useOwnWrite();
   const mutation = useMutation({
     mutationFn: async ({ namespace, description, owner }: NewNamespace) => {
       if (await exists(namespace)) throw new NamespaceExistsError();
@@ -32,7 +32,7 @@ export function CreateNamespace({ parent, noun = 'namespace', onClose, onCreated
       });
     },
     onSuccess: ({ data, meta }, { namespace }) => {
-      wrote(meta, { namespace, revisions: [], record: data });
+      recordWrite(meta, { namespace, revisions: [], record: data });
       refreshAfterWrite(queries, [namespace]);
       onCreated(namespace);
     },

@@ -29,13 +29,13 @@ export function NewKey({
   const [chosenType, setType] = useState<EntryType | ''>('');
   const [values, setValues] = useState<ReadonlyMap<string, string>>(new Map());
   const [targets, setTargets] = useState(environments);
-  const [first = ''] = targets;
-  const valueIn = (namespace: string): string => values.get(namespace) || (values.get(first) ?? '');
+  const [firstTarget = ''] = targets;
+  const valueIn = (namespace: string): string => values.get(namespace) || (values.get(firstTarget) ?? '');
   const suggestions = new Set(targets.map((namespace) => suggestType(valueIn(namespace))));
   const { entries } = useInheritedIn(environments);
   const [inherited] = targets.flatMap((namespace) => entries.get(editId({ namespace, key })) ?? []);
-  const suggested = inherited?.type ?? (suggestions.size === 1 ? suggestType(valueIn(first)) : 'text');
-  const type = chosenType || suggested;
+  const suggestedType = inherited?.type ?? (suggestions.size === 1 ? suggestType(valueIn(firstTarget)) : 'text');
+  const type = chosenType || suggestedType;
   const edits = isKey(key)
     ? targets.map((namespace): Edit => ({
         namespace,
@@ -62,7 +62,7 @@ export function NewKey({
               rows={1}
               aria-label={`Value in ${leafOf(namespace)}`}
               disabled={!targets.includes(namespace)}
-              placeholder={namespace === first ? 'Value' : targets.includes(namespace) ? `Same as ${leafOf(first)}` : ''}
+              placeholder={namespace === firstTarget ? 'Value' : targets.includes(namespace) ? `Same as ${leafOf(firstTarget)}` : ''}
               value={values.get(namespace) ?? ''}
               onChange={(event) => setValues(new Map(values).set(namespace, event.target.value))}
               spellCheck={false}
@@ -76,7 +76,7 @@ export function NewKey({
         <Field label="Type">
           {(control) => (
             <NativeSelect {...control} value={chosenType} onChange={(event) => setType(event.target.value as EntryType | '')}>
-              <option value="">{TYPE_LABELS[suggested]} (suggested)</option>
+              <option value="">{TYPE_LABELS[suggestedType]} (suggested)</option>
               {ENTRY_TYPES.map((each) => (
                 <option key={each} value={each}>
                   {TYPE_LABELS[each]}
@@ -91,8 +91,12 @@ export function NewKey({
           )}
         </Field>
       </div>
-      {targets.length === 1 && valueIn(first) + description === '' ? (
-        <Link href={paths.newEntry(first, key || undefined)} onNavigate={onClose} className="self-start text-xs text-ink-soft underline">
+      {targets.length === 1 && valueIn(firstTarget) + description === '' ? (
+        <Link
+          href={paths.newEntry(firstTarget, key || undefined)}
+          onNavigate={onClose}
+          className="self-start text-xs text-ink-soft underline"
+        >
           Write a long value in the full editor
         </Link>
       ) : null}

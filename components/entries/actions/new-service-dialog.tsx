@@ -26,23 +26,23 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   const { api } = useConsole();
   const router = useRouter();
   const queries = useQueryClient();
-  const start = parent === '' ? '' : `${parent}/`;
-  const [service, setService] = useState(start);
-  const [listed, setListed] = useState('dev, staging, prod');
-  const [labelled, setLabelled] = useState(true);
+  const prefix = parent === '' ? '' : `${parent}/`;
+  const [service, setService] = useState(prefix);
+  const [namesText, setNamesText] = useState('dev, staging, prod');
+  const [shouldProtect, setShouldProtect] = useState(true);
   const { source, setSource, ...preview } = useImport(null);
   const { data: existing, notice } = useSnapshot(async ({ client }) => client.namespaces.list({ ...LATEST, limit: 1000 }).all());
   const environments = useMemo(
-    () => [...new Set(listed.split(/[\s,/]+/).filter(Boolean))].map((name) => `${service}/${name}`),
-    [listed, service],
+    () => [...new Set(namesText.split(/[\s,/]+/).filter(Boolean))].map((name) => `${service}/${name}`),
+    [namesText, service],
   );
   const production = environments.filter(isProduction);
   const policies = usePolicies();
   // An attempt that has stopped halfway may have left empty environments.
-  const taken = existing?.find(
+  const conflict = existing?.find(
     ({ namespace, entries }) => (entries > 0 || policies.get(namespace)?.inherits !== undefined) && environments.includes(namespace),
   );
-  const nameError = namespaceError(service) ?? (taken === undefined ? null : `${taken.namespace} already exists`);
+  const nameError = namespaceError(service) ?? (conflict === undefined ? null : `${conflict.namespace} already exists`);
   const listError =
     environments.length === 0
       ? 'Name at least one environment'
@@ -56,17 +56,17 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       valid ? environments.flatMap((namespace) => importEdits(namespace, preview.plan, { overwrite: false, separator, policies })) : [],
     [valid, environments, preview.plan, separator, policies],
   );
-  const wrote = useOwnWrite();
+  const recordWrite = useOwnWrite();
   const prepare = async (report: (done: string) => void): Promise<void> => {
     // Production is protected before it exists, in case a later step fails.
-    for (const namespace of labelled ? production : []) {
+    for (const namespace of shouldProtect ? production : []) {
       await updatePolicy(api, namespace, (policy) => ({ ...policy, label: 'production', colour: 'red', protected: true }));
       report(`Protected ${namespace}.`);
       await showAcknowledged(queries, keys.policies());
     }
     for (const namespace of environments.filter((name) => !existing?.some((one) => one.namespace === name))) {
       const { data, meta } = await api.client.namespaces.put(namespace);
-      wrote(meta, { namespace, revisions: [], record: data });
+      recordWrite(meta, { namespace, revisions: [], record: data });
       report(`Created ${namespace}.`);
     }
     void queries.invalidateQueries({ queryKey: keys.namespaces() });
@@ -92,13 +92,13 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
           label="Name"
           placeholder="payments"
           value={service}
-          error={service === start ? null : nameError}
+          error={service === prefix ? null : nameError}
           onChange={setService}
         />
-        <NameField label="Environments" hint="Separated by commas" value={listed} error={listError} onChange={setListed} />
+        <NameField label="Environments" hint="Separated by commas" value={namesText} error={listError} onChange={setNamesText} />
       </div>
       {production.length === 0 ? null : (
-        <CheckField checked={labelled} onChange={setLabelled}>
+        <CheckField checked={shouldProtect} onChange={setShouldProtect}>
           Label {production.map(leafOf).join(', ')} as production, and protect it against deletions
         </CheckField>
       )}

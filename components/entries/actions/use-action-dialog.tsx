@@ -10,12 +10,12 @@ const ActionDialog = lazyPart(async () => (await import('./action-dialog.tsx')).
 export function useActionDialog(
   namespace: string,
   onChanged: () => void = () => undefined,
-): readonly [(work: EntryAction) => void, ReactElement] {
-  const [work, setWork] = useState<EntryAction | null>(null);
+): readonly [(action: EntryAction) => void, ReactElement] {
+  const [action, setAction] = useState<EntryAction | null>(null);
   const dialog = (
     <Suspense>
-      {work === null ? null : <ActionDialog namespace={namespace} work={work} onClose={() => setWork(null)} onChanged={onChanged} />}
+      {action === null ? null : <ActionDialog namespace={namespace} work={action} onClose={() => setAction(null)} onChanged={onChanged} />}
     </Suspense>
   );
-  return [setWork, dialog];
+  return [setAction, dialog];
 }

@@ -6,7 +6,7 @@ import { keys } from '../../shell/queries/keys.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { inSettingsTerms } from '../../policies/settings-terms.ts';
+import { withSettingsLabels } from '../../policies/settings-terms.ts';
 import type { TransferFormat } from '../../../lib/values/documents.ts';
 
 /** State of a mutation. */
@@ -23,48 +23,48 @@ export function useEditNamespace(
 ): MutationState<{ readonly description: string; readonly owner: string }> {
   const { api } = useConsole();
   const queries = useQueryClient();
-  const wrote = useOwnWrite();
+  const recordWrite = useOwnWrite();
   const mutation = useMutation({
-    mutationFn: (about: { readonly description: string; readonly owner: string }) => api.client.namespaces.put(namespace, about),
+    mutationFn: (details: { readonly description: string; readonly owner: string }) => api.client.namespaces.put(namespace, details),
     onSuccess: ({ data, meta }) => {
-      wrote(meta, { namespace, revisions: [], record: data });
+      recordWrite(meta, { namespace, revisions: [], record: data });
       refreshAfterWrite(queries, [namespace]);
       onDone();
     },
   });
-  return { pending: mutation.isPending, error: mutation.error?.message ?? null, run: (about) => mutation.mutate(about) };
+  return { pending: mutation.isPending, error: mutation.error?.message ?? null, run: (details) => mutation.mutate(details) };
 }
 
 /** Deletes a namespace with its entries. */
 export function useDeleteNamespace(namespace: string, onDone: () => void): MutationState<void> {
   const { api } = useConsole();
   const queries = useQueryClient();
-  const wrote = useOwnWrite();
+  const recordWrite = useOwnWrite();
   const mutation = useMutation({
     // The dialog has already asked the user to type the name.
     mutationFn: () => api.client.namespaces.delete(namespace, { confirm: namespace }),
     onSuccess: ({ meta }) => {
       onDone();
-      wrote(meta, { namespace, revisions: null, record: null });
+      recordWrite(meta, { namespace, revisions: null, record: null });
       void queries.invalidateQueries({ queryKey: keys.namespaces() });
     },
   });
-  return { pending: mutation.isPending, error: mutation.error && inSettingsTerms(mutation.error.message), run: () => mutation.mutate() };
+  return { pending: mutation.isPending, error: mutation.error && withSettingsLabels(mutation.error.message), run: () => mutation.mutate() };
 }
 
 /** Exports entries of a namespace with their values to a file. */
 export function useExport(
   namespace: string,
-  only: ReadonlySet<string> | null,
+  selectedKeys: ReadonlySet<string> | null,
   onDone: (count: number) => void,
 ): MutationState<TransferFormat> {
   const { api } = useConsole();
   const mutation = useMutation({
     mutationFn: async (format: TransferFormat) => {
       const all = await api.client.config.list(namespace, { ...api.options(null), values: true, limit: 1000 }).all();
-      const chosen = await Promise.all(
+      const entries = await Promise.all(
         all
-          .filter(({ key }) => only?.has(key) ?? true)
+          .filter(({ key }) => selectedKeys?.has(key) ?? true)
           .map(async (entry) =>
             entry.restricted === true
               ? { ...entry, value: (await api.client.config.getRevision(namespace, entry.key, entry.revision)).data.value }
@@ -74,10 +74,10 @@ export function useExport(
       const content = writeExport(
         format,
         namespace,
-        chosen.map(({ key, type, value, description }) => ({ key, type, description, value: value ?? '' })),
+        entries.map(({ key, type, value, description }) => ({ key, type, description, value: value ?? '' })),
       );
       download(exportName(namespace, format), content);
-      return chosen.length;
+      return entries.length;
     },
     onSuccess: onDone,
   });

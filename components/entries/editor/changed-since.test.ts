@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Entry } from '../../../lib/contract/model.ts';
-import { changedSince, seenOf } from './changed-since.ts';
+import { changedSince, seenRevisionOf } from './changed-since.ts';
 
 function entry(revision: number, value: string, updatedBy = 'ann'): Entry {
   return {
@@ -18,13 +18,13 @@ function entry(revision: number, value: string, updatedBy = 'ann'): Entry {
 }
 
 test('a change of somebody else after my own save is theirs, not mine', () => {
-  const mine = seenOf(entry(4, '20'));
+  const mine = seenRevisionOf(entry(4, '20'));
   expect(changedSince(mine, entry(4, '20'))).toBeNull();
   expect(changedSince(mine, entry(5, '80', 'admin'))).toMatchObject({ updatedBy: 'admin', value: '80' });
 });
 
 test('a node that is behind my save reports no change', () => {
-  expect(changedSince(seenOf(entry(4, '20')), entry(3, '10'))).toBeNull();
+  expect(changedSince(seenRevisionOf(entry(4, '20')), entry(3, '10'))).toBeNull();
   expect(changedSince(null, entry(3, '10'))).toBeNull();
-  expect(changedSince(seenOf(entry(4, '20')), null)).toBeNull();
+  expect(changedSince(seenRevisionOf(entry(4, '20')), null)).toBeNull();
 });

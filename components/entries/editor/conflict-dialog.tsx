@@ -47,12 +47,12 @@ export function ConflictDialog(props: ConflictDialogProps): ReactElement {
 function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readonly theirs: Entry }): ReactElement {
   const merge = useMerge(draft, theirs);
   const form = useRef<HTMLFormElement>(null);
-  const start = useRef<HTMLOutputElement>(null);
-  const same = theirs.value === draft.value && theirs.type === draft.type;
+  const statusOutput = useRef<HTMLOutputElement>(null);
+  const isSame = theirs.value === draft.value && theirs.type === draft.type;
 
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
-    if (merge.open === 0 && !same) props.onSave(merge.result, merge.type);
+    if (merge.open === 0 && !isSame) props.onSave(merge.result, merge.type);
   };
 
   return (
@@ -64,7 +64,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
         else props.onClose();
       }}
       where={<ChangesIn namespace={props.namespace} />}
-      initialFocus={start}
+      initialFocus={statusOutput}
       size="wide"
       losesInput={!merge.byHand && merge.choices.some((choice) => choice !== null)}
       keepsInput
@@ -77,12 +77,17 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
       }
     >
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the fields inside */}
-      <form ref={form} className="flex min-h-0 flex-1 flex-col" onSubmit={submit} onKeyDown={(event) => saveByKey(event, form.current)}>
+      <form
+        ref={form}
+        className="flex min-h-0 flex-1 flex-col"
+        onSubmit={submit}
+        onKeyDown={(event) => saveOnShortcut(event, form.current)}
+      >
         <DialogBody className="flex flex-col gap-4">
-          <output ref={start} tabIndex={-1} className="text-sm font-medium outline-none">
-            {same ? 'They saved exactly what you typed. There is nothing left to do.' : progressText(merge.conflicts.length, merge.open)}
+          <output ref={statusOutput} tabIndex={-1} className="text-sm font-medium outline-none">
+            {isSame ? 'They saved exactly what you typed. There is nothing left to do.' : progressText(merge.conflicts.length, merge.open)}
           </output>
-          {same ? null : (
+          {isSame ? null : (
             <>
               <Secret namespace={props.namespace} entryKey={theirs.key} values={[theirs.value, draft.base?.value]}>
                 <ConflictParts
@@ -103,7 +108,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
         </DialogBody>
         <DialogFooter>
           <Button onClick={props.onTakeTheirs}>Take theirs</Button>
-          {same ? null : (
+          {isSame ? null : (
             <>
               <Button onClick={() => props.onEdit(merge.result, merge.type)}>Keep editing</Button>
               <Button type="submit" variant="primary" disabled={merge.open > 0} aria-keyshortcuts="Control+Enter">
@@ -119,16 +124,16 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
 }
 
 /** Saves on Ctrl+Enter, wherever the caret is. */
-function saveByKey(event: KeyboardEvent, form: HTMLFormElement | null): void {
+function saveOnShortcut(event: KeyboardEvent, form: HTMLFormElement | null): void {
   if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
   event.preventDefault();
   form?.requestSubmit();
 }
 
-function progressText(conflicts: number, open: number): string {
+function progressText(conflicts: number, openCount: number): string {
   if (conflicts === 0) return 'The changes do not overlap, so both have been merged. Check the result, then save it.';
   const places = conflicts === 1 ? 'place' : `${formatNumber(conflicts)} places`;
-  return `You both changed the same ${places}. The rest is merged.${open === 0 ? '' : ` ${pluralize(open, 'choice', 'choices')} left.`}`;
+  return `You both changed the same ${places}. The rest is merged.${openCount === 0 ? '' : ` ${pluralize(openCount, 'choice', 'choices')} left.`}`;
 }
 
 function DeletedDialog({ namespace, draft, message, onMessage, onClose, onSave, onTakeTheirs }: ConflictDialogProps): ReactElement {

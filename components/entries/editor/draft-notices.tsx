@@ -1,8 +1,8 @@
 'use client';
 
 import { type ReactElement, useState } from 'react';
-import { appliedOn } from '../../shell/live/cluster-summary.ts';
-import type { Seen } from './changed-since.ts';
+import { countApplied } from '../../shell/live/cluster-summary.ts';
+import type { SeenRevision } from './changed-since.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { Ago } from '../../ui/time.tsx';
 import type { SaveOutcome } from '../review/save-outcome.ts';
@@ -25,7 +25,7 @@ export interface DraftNoticesProps {
   /** Latest version of the entry that this page has read. */
   readonly entry: Entry | null;
   /** Version that the user saw before somebody else changed the entry, if the user was not editing it; null if nobody has changed it. */
-  readonly since: Seen | null;
+  readonly since: SeenRevision | null;
   /** Whether somebody has changed the entry while the user was editing it. */
   readonly newer: boolean;
   /** Whether the entry was deleted while the page was open. */
@@ -114,13 +114,13 @@ export function DraftNotices({
       ) : null}
       {since === null || entry === null ? null : <ChangedNotice seen={since} entry={entry} onSeen={onSeen} />}
       {outcome.kind === 'saved' ? (
-        <Saved version={outcome.version} replayed={outcome.replayed} overtaken={since !== null || newer} />
+        <SavedNotice version={outcome.version} replayed={outcome.replayed} overtaken={since !== null || newer} />
       ) : null}
     </>
   );
 }
 
-interface SavedProps {
+interface SavedNoticeProps {
   readonly version: string;
   readonly replayed: boolean;
   /** Whether the entry has changed since. After a restore this may mean that the save is lost, and the notice must say so. */
@@ -128,16 +128,16 @@ interface SavedProps {
 }
 
 /** Live notice that a save is committed, and on how many nodes it can already be read. */
-function Saved({ version, replayed, overtaken }: SavedProps): ReactElement | null {
+function SavedNotice({ version, replayed, overtaken }: SavedNoticeProps): ReactElement | null {
   const { status } = useLive();
   const lineage = status?.cluster.lineage ?? null;
-  const [then, setThen] = useState({ version, lineage });
-  if (then.version !== version || (then.lineage === null && lineage !== null)) setThen({ version, lineage });
-  const restored = then.lineage !== null && lineage !== null && then.lineage !== lineage;
-  if (overtaken && !restored) return null;
+  const [atSave, setAtSave] = useState({ version, lineage });
+  if (atSave.version !== version || (atSave.lineage === null && lineage !== null)) setAtSave({ version, lineage });
+  const isClusterRestored = atSave.lineage !== null && lineage !== null && atSave.lineage !== lineage;
+  if (overtaken && !isClusterRestored) return null;
   const element = parseToken(version)[0];
-  const spread = status === null || element === undefined ? null : appliedOn(status, element.group, Number(element.index));
-  if (restored)
+  const replication = status === null || element === undefined ? null : countApplied(status, element.group, Number(element.index));
+  if (isClusterRestored)
     return (
       <Notice
         variant="warn"
@@ -154,7 +154,7 @@ function Saved({ version, replayed, overtaken }: SavedProps): ReactElement | nul
       title={
         <span className="tnum" data-testid="saved" title={`Version ${version}`}>
           Saved
-          {spread === null || spread.of === 0 ? null : `, on ${spread.applied} of ${spread.of} nodes`}
+          {replication === null || replication.of === 0 ? null : `, on ${replication.applied} of ${replication.of} nodes`}
         </span>
       }
     >
@@ -165,7 +165,7 @@ function Saved({ version, replayed, overtaken }: SavedProps): ReactElement | nul
 
 interface ChangedNoticeProps {
   /** Version of the entry that the user knows. */
-  readonly seen: Seen;
+  readonly seen: SeenRevision;
   /** Current version, saved by somebody else. */
   readonly entry: Entry;
   readonly onSeen: () => void;

@@ -56,9 +56,9 @@ export function draftReducer(draft: Draft, action: DraftAction): Draft {
       if (!isDirty(draft)) return newDraft(action.base);
       return { ...draft, newer: action.base.version === draft.base?.version ? null : action.base };
     case 'restored': {
-      const now = draft.base;
-      const moved = now !== null && now.version !== action.draft.base?.version;
-      return { ...action.draft, newer: moved ? now : null };
+      const currentBase = draft.base;
+      const hasNewerBase = currentBase !== null && currentBase.version !== action.draft.base?.version;
+      return { ...action.draft, newer: hasNewerBase ? currentBase : null };
     }
     case 'saved': {
       // If somebody continued typing during the save, the new text is kept and is now based on the saved version.

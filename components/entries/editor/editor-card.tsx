@@ -37,7 +37,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
   const [refused, setRefused] = useState(false);
   const editor = useRef<Editor | null>(null);
   const dirty = isDirty(draft);
-  const formats = draft.type === 'json' || draft.type === 'yaml';
+  const canFormat = draft.type === 'json' || draft.type === 'yaml';
 
   const format = async (): Promise<void> => {
     const formatted = await formatValue(draft.type, draft.value);
@@ -47,17 +47,17 @@ export function EditorCard(props: EditorCardProps): ReactElement {
 
   /** Opens the review. If the node would refuse the value, jumps to the mistake instead. */
   const review = async (): Promise<void> => {
-    const found = await checkValue(draft.type, draft.value);
-    setError(found);
-    setRefused(found !== null);
-    if (found === null) onReview();
-    else editor.current?.goTo(found.line, found.column);
+    const violation = await checkValue(draft.type, draft.value);
+    setError(violation);
+    setRefused(violation !== null);
+    if (violation === null) onReview();
+    else editor.current?.goTo(violation.line, violation.column);
   };
 
   return (
     <div className="flex min-h-28 flex-1 flex-col overflow-hidden rounded-lg border bg-surface shadow-card focus-within:border-accent">
       {draft.type === 'boolean' || draft.type === 'number' || props.allowed !== null ? (
-        <PlainValue
+        <SimpleValueInput
           allowed={props.allowed}
           draft={draft}
           readOnly={readOnly}
@@ -77,9 +77,9 @@ export function EditorCard(props: EditorCardProps): ReactElement {
           label="Value"
           takesFocus={takesFocus}
           onChange={onChange}
-          onValidate={(found) => {
-            setError(found);
-            if (found === null) setRefused(false);
+          onValidate={(violation) => {
+            setError(violation);
+            if (violation === null) setRefused(false);
           }}
           onSave={() => void review()}
           onReady={(ready) => {
@@ -93,12 +93,12 @@ export function EditorCard(props: EditorCardProps): ReactElement {
           type={TYPE_LABELS[draft.type]}
           plain={draft.type === 'text'}
           refused={refused}
-          onGo={(found) => editor.current?.goTo(found.line, found.column)}
+          onGo={(violation) => editor.current?.goTo(violation.line, violation.column)}
         />
         {readOnly ? null : (
           <div className="ml-auto flex flex-wrap items-center gap-2">
             <output className="text-xs text-ink-faint">{dirty ? 'Unsaved changes' : draft.base === null ? null : 'No changes'}</output>
-            {formats ? (
+            {canFormat ? (
               <Button size="sm" variant="quiet" onClick={() => void format()}>
                 <WandSparkles aria-hidden />
                 Format
@@ -126,7 +126,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
   );
 }
 
-interface PlainValueProps extends Pick<EditorCardProps, 'allowed'> {
+interface SimpleValueInputProps extends Pick<EditorCardProps, 'allowed'> {
   readonly draft: Draft;
   readonly readOnly: boolean;
   readonly takesFocus: boolean;
@@ -135,7 +135,14 @@ interface PlainValueProps extends Pick<EditorCardProps, 'allowed'> {
 }
 
 /** Switch for a boolean value, or field for a number. Neither needs the code editor. */
-function PlainValue({ draft: { value, type }, allowed, readOnly, takesFocus, onChange, onSave }: PlainValueProps): ReactElement {
+function SimpleValueInput({
+  draft: { value, type },
+  allowed,
+  readOnly,
+  takesFocus,
+  onChange,
+  onSave,
+}: SimpleValueInputProps): ReactElement {
   const container = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (takesFocus) container.current?.querySelector<HTMLElement>('input, select, button')?.focus();

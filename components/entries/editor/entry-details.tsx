@@ -6,9 +6,9 @@ import { openReview } from '../review/proposal.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { useMay } from '../../shell/permissions.ts';
+import { useHasRole } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import { editId, storedOf } from '../../../lib/changes/edit.ts';
+import { editId, storedContentOf } from '../../../lib/changes/edit.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../../lib/changes/stages.ts';
 import { ReadersCount } from '../../watch/readers-count.tsx';
@@ -64,34 +64,34 @@ function DescriptionPanel({ entry }: Props): ReactElement {
   const { namespace, key, description = '' } = entry;
   const needsApproval = useNeedsApproval()(namespace, [entry]);
   const propose = (next: string): void =>
-    openReview({ edits: [{ namespace, key, before: storedOf(entry), after: storedOf(entry), description: next.trim() }] });
+    openReview({ edits: [{ namespace, key, before: storedContentOf(entry), after: storedContentOf(entry), description: next.trim() }] });
   const { api } = useConsole();
   const queries = useQueryClient();
-  const writes = useMay('editor', namespace);
-  const [typed, setTyped] = useState<string | null>(null);
-  const wrote = useOwnWrite();
+  const canWrite = useHasRole('editor', namespace);
+  const [draft, setDraft] = useState<string | null>(null);
+  const recordWrite = useOwnWrite();
   const save = useMutation({
     mutationFn: async (next: string) =>
       api.client.config.batch(namespace, { operations: [{ op: 'describe', key, description: next.trim() }] }),
     onSuccess: ({ meta }, next) => {
       const { value = null, updatedBy: author, updatedAt: time } = entry;
-      wrote(meta, { namespace, revisions: [{ ...entry, value, author, time, deleted: false, description: next.trim() }] });
+      recordWrite(meta, { namespace, revisions: [{ ...entry, value, author, time, deleted: false, description: next.trim() }] });
       refreshAfterWrite(queries, [namespace]);
-      setTyped(null);
+      setDraft(null);
     },
   });
   return (
     <Panel
       title="Description"
       actions={
-        writes ? (
-          <Button variant="quiet" size="sm" className="-mr-2" aria-label="Edit description" onClick={() => setTyped(typed ?? description)}>
+        canWrite ? (
+          <Button variant="quiet" size="sm" className="-mr-2" aria-label="Edit description" onClick={() => setDraft(draft ?? description)}>
             Edit
           </Button>
         ) : null
       }
     >
-      {typed === null ? (
+      {draft === null ? (
         <p className={cx('text-sm break-words whitespace-pre-wrap', description === '' && 'text-ink-faint')}>
           {description || 'No description yet.'}
         </p>
@@ -103,20 +103,20 @@ function DescriptionPanel({ entry }: Props): ReactElement {
             aria-label="Description"
             rows={3}
             maxLength={2000}
-            value={typed}
-            onChange={(event) => setTyped(event.target.value)}
+            value={draft}
+            onChange={(event) => setDraft(event.target.value)}
           />
           <output className={cx('flex-1 text-xs', save.isError ? 'text-bad' : 'text-ink-faint')}>
             {save.error?.message ?? 'Changing a description restarts no client.'}
           </output>
-          <Button size="sm" onClick={() => setTyped(null)}>
+          <Button size="sm" onClick={() => setDraft(null)}>
             Cancel
           </Button>
           <Button
             size="sm"
             variant="primary"
             disabled={save.isPending}
-            onClick={() => (needsApproval ? propose(typed) : save.mutate(typed))}
+            onClick={() => (needsApproval ? propose(draft) : save.mutate(draft))}
           >
             {needsApproval ? 'Propose' : 'Save'}
           </Button>

@@ -3,7 +3,7 @@
 import { useRouter } from 'next/navigation';
 import { type ReactElement, Suspense, useEffect, useMemo, useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
-import type { Saved, SaveRequest, Saving } from './use-save.ts';
+import type { SaveResult, SaveRequest, SaveControls } from './use-save.ts';
 import type { Base, Draft, DraftAction } from './draft.ts';
 import { SaveFailure } from '../review/save-failure.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -26,10 +26,10 @@ export interface Props {
   readonly entry: Entry | null;
   readonly draft: Draft;
   readonly dispatch: (action: DraftAction) => void;
-  readonly saving: Saving;
+  readonly saving: SaveControls;
   readonly open: OpenDialog;
   readonly onOpen: (open: OpenDialog) => void;
-  readonly onSaved: (saved: Saved, value: string, type: EntryType) => void;
+  readonly onSaved: (saved: SaveResult, value: string, type: EntryType) => void;
 }
 
 /** Dialogs between typing and saving: the review, the merge if somebody else has saved first, and a new sign-in. */
@@ -38,7 +38,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
   const router = useRouter();
   const { outcome, save, reset } = saving;
   usePreloadedDialogs(session.role !== 'viewer');
-  const asRollout = useRef<SaveRequest['rollout']>(undefined);
+  const rolloutPlan = useRef<SaveRequest['rollout']>(undefined);
   const rollouts = useRolloutPreviews(open === 'review' ? [namespace] : []);
   const edits = useMemo(
     () => (open === 'review' ? [{ namespace, key: entryKey, before: draft.base, after: draft }] : []),
@@ -56,8 +56,8 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
     if (outcome.kind === 'conflict') reset();
   };
 
-  const saveOnto = async (onto: Base | null, value: string, type: EntryType): Promise<void> => {
-    const saved = await save({ value, type, message: message.trim(), base: onto, draft: asDraft.current, rollout: asRollout.current });
+  const saveOnto = async (newBase: Base | null, value: string, type: EntryType): Promise<void> => {
+    const saved = await save({ value, type, message: message.trim(), base: newBase, draft: asDraft.current, rollout: rolloutPlan.current });
     if (saved === null) return;
     onOpen(null);
     if (saved.request !== undefined) {
@@ -78,18 +78,18 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
     if (newest !== null) dispatch({ type: 'read', base: newest });
   };
 
-  const take = (theirs: Entry | null, value: string, type: EntryType): Base | null => {
-    const onto = baseOf(theirs);
-    dispatch({ type: 'merged', onto, value, entryType: type });
+  const applyMerge = (theirs: Entry | null, value: string, type: EntryType): Base | null => {
+    const newBase = baseOf(theirs);
+    dispatch({ type: 'merged', onto: newBase, value, entryType: type });
     noticeNewer();
-    return onto;
+    return newBase;
   };
 
   const saveMerged = async (theirs: Entry | null, value: string, type: EntryType): Promise<void> => {
     // The draft takes this text and its new base even if the save fails. The review then shows the result.
-    const onto = take(theirs, value, type);
+    const newBase = applyMerge(theirs, value, type);
     onOpen('review');
-    await saveOnto(onto, value, type);
+    await saveOnto(newBase, value, type);
   };
 
   const takeTheirs = (theirs: Entry | null): void => {
@@ -118,7 +118,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
           onMessage={setMessage}
           onSubmit={(choices) => {
             asDraft.current = choices.draft;
-            asRollout.current = choices.rollout;
+            rolloutPlan.current = choices.rollout;
             saveDraft();
           }}
           onClose={close}
@@ -135,7 +135,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
           onClose={close}
           onSave={(value, type) => void saveMerged(merging.theirs, value, type)}
           onEdit={(value, type) => {
-            take(merging.theirs, value, type);
+            applyMerge(merging.theirs, value, type);
             close();
           }}
           onTakeTheirs={() => takeTheirs(merging.theirs)}

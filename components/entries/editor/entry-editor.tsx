@@ -6,12 +6,12 @@ import { useSchemaError } from './schema-hint.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useValueFocus } from './focus-value.ts';
 import { useDraft } from './use-draft.ts';
-import { useMay } from '../../shell/permissions.ts';
-import { type Saved, useSave } from './use-save.ts';
+import { useHasRole } from '../../shell/permissions.ts';
+import { type SaveResult, useSave } from './use-save.ts';
 import { Secret } from '../../policies/secret.tsx';
 import { type Draft, type DraftAction, isDirty } from './draft.ts';
 import { EditorCard } from './editor-card.tsx';
-import { type Seen, changedSince, seenOf } from './changed-since.ts';
+import { type SeenRevision, changedSince, seenRevisionOf } from './changed-since.ts';
 import { paths } from '../../shell/paths.ts';
 import { useAllowedValues } from './allowed-values.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -49,21 +49,21 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   const { namespace, entryKey, entry, deleted = false, about, notices, blocked = null, onSaved } = props;
   const { clusterId } = useConsole();
   const base = useMemo(() => baseOf(entry), [entry]);
-  const name = `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`;
-  const { draft, dispatch, restored, hasOthers, showOther } = useDraft(name, base);
+  const draftName = `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`;
+  const { draft, dispatch, restored, hasOthers, showOther } = useDraft(draftName, base);
   useInheritedType(props, dispatch);
   const saving = useSave(namespace, entryKey);
-  const [open, setOpen] = useState<OpenDialog>(null);
-  const readOnly = !useMay('editor', namespace);
-  const chosenByName = useValueFocus(paths.entry(namespace, entryKey));
+  const [dialog, setDialog] = useState<OpenDialog>(null);
+  const readOnly = !useHasRole('editor', namespace);
+  const shouldFocus = useValueFocus(paths.entry(namespace, entryKey));
   const [revealed, setRevealed] = useState(false);
-  const [seen, setSeen] = useState<Seen | null>(() => (entry === null ? null : seenOf(entry)));
-  const markSeen = (): void => setSeen(entry === null ? null : seenOf(entry));
+  const [seen, setSeen] = useState<SeenRevision | null>(() => (entry === null ? null : seenRevisionOf(entry)));
+  const markSeen = (): void => setSeen(entry === null ? null : seenRevisionOf(entry));
   const discard = (): void => {
     dispatch({ type: 'discarded' });
     markSeen();
   };
-  const saved = ({ revision }: Saved, value: string, type: EntryType): void => {
+  const handleSaved = ({ revision }: SaveResult, value: string, type: EntryType): void => {
     setSeen({ revision, value, type });
     onSaved?.();
   };
@@ -71,8 +71,8 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   const review = (): void => {
     if (readOnly || blocked !== null || (draft.base !== null && !isDirty(draft) && !deleted)) return;
     saving.reset();
-    if (draft.newer !== null) return setOpen({ mergeWith: entry });
-    setOpen('review');
+    if (draft.newer !== null) return setDialog({ mergeWith: entry });
+    setDialog('review');
     void saving.check({ value: draft.value, type: draft.type, message: '', base: draft.base });
   };
 
@@ -85,7 +85,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
       draft={draft}
       readOnly={readOnly}
       blocked={blocked !== null}
-      takesFocus={chosenByName || revealed}
+      takesFocus={shouldFocus || revealed}
       onChange={(value) => dispatch({ type: 'typed', value })}
       onReview={review}
       onDiscard={discard}
@@ -116,7 +116,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
         onMerge={review}
         onSeen={markSeen}
       />
-      <div className={cx('flex shrink-0 flex-col', heightOf(draft))}>
+      <div className={cx('flex shrink-0 flex-col', heightClassOf(draft))}>
         {entry === null ? (
           editor
         ) : (
@@ -124,7 +124,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
             namespace={namespace}
             entryKey={entryKey}
             values={[entry.value]}
-            takesFocus={chosenByName}
+            takesFocus={shouldFocus}
             onReveal={() => setRevealed(true)}
           >
             {editor}
@@ -139,9 +139,9 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
         draft={draft}
         dispatch={dispatch}
         saving={saving}
-        open={open}
-        onOpen={setOpen}
-        onSaved={saved}
+        open={dialog}
+        onOpen={setDialog}
+        onSaved={handleSaved}
       />
     </div>
   );
@@ -156,7 +156,7 @@ function useInheritedType({ namespace, entryKey: key, entry }: EntryEditorProps,
 }
 
 /** Returns a height for the editor that suits its value. */
-function heightOf({ base, type, value }: Draft): string {
+function heightClassOf({ base, type, value }: Draft): string {
   if (type === 'boolean' || type === 'number') return '';
   const lines = value.split('\n', 20).length + value.length / 100;
   return lines > 9 ? 'h-[60vh]' : lines > 3 || base === null ? 'h-64' : 'h-36';

@@ -12,7 +12,7 @@ import type { EntryAction } from '../actions/action-dialog.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
-import { useMay } from '../../shell/permissions.ts';
+import { useHasRole } from '../../shell/permissions.ts';
 import { useEnvironment } from '../../policies/environment.tsx';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
@@ -45,19 +45,19 @@ export interface EntryPageProps {
 /** Page that shows and edits one entry. */
 export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): ReactElement {
   const { api } = useConsole();
-  const writes = useMay('editor', namespace);
+  const canWrite = useHasRole('editor', namespace);
   const router = useRouter();
   const [action, setAction] = useState<EntryAction | null>(null);
   const query = useQuery(entryQuery(api, namespace, entryKey));
   const entry = query.data?.data;
   const isRestricted = isRestrictedKey(useEnvironment(namespace), entryKey) || entry?.restricted === true;
   const state = readState(query, failure);
-  const missing = state.failure?.code === 'entry-not-found' || state.failure?.code === 'namespace-not-found';
+  const isMissing = state.failure?.code === 'entry-not-found' || state.failure?.code === 'namespace-not-found';
   const inherited = useInheritedIn([namespace]);
-  const offered = inherited.entries.get(editId({ namespace, key: entryKey }));
+  const sourceEntry = inherited.entries.get(editId({ namespace, key: entryKey }));
   // Information about a deleted entry must not look as if it still existed. A draft for it is kept.
-  const notices = missing ? (
-    offered && <Notice variant="info" title={`${entryKey} is now inherited from ${offered.namespace}`} />
+  const notices = isMissing ? (
+    sourceEntry && <Notice variant="info" title={`${entryKey} is now inherited from ${sourceEntry.namespace}`} />
   ) : (
     <ReadNotices state={state} queryKey={entryQuery(api, namespace, entryKey).queryKey} data={query.data} />
   );
@@ -65,16 +65,16 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
     <InheritedProvider value={inherited}>
       <Breadcrumbs
         namespace={namespace}
-        actions={entry === undefined || missing || !writes ? null : <EntryMenu entry={entry} onAction={setAction} />}
+        actions={entry === undefined || isMissing || !canWrite ? null : <EntryMenu entry={entry} onAction={setAction} />}
       >
         <h1 className="font-mono text-base font-semibold break-words">{entryKey}</h1>
         <EntryTabs namespace={namespace} entryKey={entryKey} current="value" />
       </Breadcrumbs>
-      {entry !== undefined && isRestricted && !missing ? (
+      {entry !== undefined && isRestricted && !isMissing ? (
         <div className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto px-4 py-3 sm:py-4">
           {notices}
-          <About entry={entry} />
-          <RestrictedEntry entry={entry} writes={writes} />
+          <RevisionSummary entry={entry} />
+          <RestrictedEntry entry={entry} writes={canWrite} />
           <EntryDetails entry={entry} />
         </div>
       ) : entry !== undefined && !isRestricted ? (
@@ -82,13 +82,13 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
           namespace={namespace}
           entryKey={entryKey}
           entry={entry}
-          deleted={missing}
+          deleted={isMissing}
           notices={notices}
-          about={<About entry={entry} />}
-          context={missing ? null : <EntryDetails entry={entry} />}
+          about={<RevisionSummary entry={entry} />}
+          context={isMissing ? null : <EntryDetails entry={entry} />}
         />
-      ) : missing ? (
-        <WithoutEntry namespace={namespace} entryKey={entryKey} writes={writes} />
+      ) : isMissing ? (
+        <WithoutEntry namespace={namespace} entryKey={entryKey} writes={canWrite} />
       ) : (
         <div className="flex min-h-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4">
           {notices}
@@ -142,13 +142,13 @@ function WithoutEntry({ namespace, entryKey, writes }: Omit<EntryPageProps, 'fai
   );
 }
 
-function About({ entry }: { readonly entry: Entry }): ReactElement {
-  const offered = useInherited().entries.get(editId(entry));
+function RevisionSummary({ entry }: { readonly entry: Entry }): ReactElement {
+  const sourceEntry = useInherited().entries.get(editId(entry));
   return (
     <span className="tnum text-sm text-ink-soft">
       revision {formatNumber(entry.revision)} · changed by {entry.updatedBy} <Ago time={entry.updatedAt} />
       {entry.message === '' ? null : <span className="text-ink-faint"> “{entry.message}”</span>}{' '}
-      {offered === undefined ? null : <Origin consumer={entry.namespace} entry={offered} isOverridden />}
+      {sourceEntry === undefined ? null : <Origin consumer={entry.namespace} entry={sourceEntry} isOverridden />}
     </span>
   );
 }

@@ -9,7 +9,7 @@ import { Secret } from '../../policies/secret.tsx';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { paths } from '../../shell/paths.ts';
-import { useMayIn } from '../../shell/permissions.ts';
+import { useRoleCheck } from '../../shell/permissions.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { Link } from '../../ui/link.tsx';
@@ -21,21 +21,21 @@ import { OtherEnvironments } from './entry-details.tsx';
 /** Takes the place of the editor for a key that has no own entry. An override is an unsaved change, like that of a cell. */
 export function InheritedEntry({ namespace, entry }: { readonly namespace: string; readonly entry: Entry }): ReactElement {
   const { namespace: source, key, type, value, description } = entry;
-  const [may, mayRead] = [useMayIn(), useMayRead()];
+  const [may, mayRead] = [useRoleCheck(), useMayRead()];
   const { editing, controls } = useCellEditing([namespace]);
-  const unsaved = editing.pending.get(editId({ namespace, key }))?.after?.value;
+  const unsavedValue = editing.pending.get(editId({ namespace, key }))?.after?.value;
   const isSecret = isSecretKey(useMasks(namespace), key, value) || entry.secret === true;
   const override = (next: string): void => editing.onChange({ namespace, key, type, stored: null, truncated: false }, next);
   const editor = (
     <div className="flex h-40 shrink-0 flex-col overflow-hidden rounded-lg border bg-surface">
       <CodeEditor
-        key={typeof unsaved}
-        value={unsaved ?? value ?? ''}
+        key={typeof unsavedValue}
+        value={unsavedValue ?? value ?? ''}
         type={type}
-        readOnly={unsaved === undefined}
+        readOnly={unsavedValue === undefined}
         label="Value"
-        takesFocus={unsaved !== undefined}
-        onChange={(next) => (unsaved === undefined ? undefined : override(next))}
+        takesFocus={unsavedValue !== undefined}
+        onChange={(next) => (unsavedValue === undefined ? undefined : override(next))}
         onValidate={() => undefined}
         onSave={() => undefined}
       />
@@ -47,7 +47,7 @@ export function InheritedEntry({ namespace, entry }: { readonly namespace: strin
         <div className="flex flex-wrap items-center gap-2">
           <p className="mr-auto min-w-0 text-sm break-words text-ink-soft">
             <span className="font-medium text-ink">
-              {unsaved === undefined ? 'Inherited from' : 'Overriding'} {source}
+              {unsavedValue === undefined ? 'Inherited from' : 'Overriding'} {source}
             </span>{' '}
             · {TYPE_LABELS[type]} · changed by {entry.updatedBy} <Ago time={entry.updatedAt} />
           </p>
@@ -56,7 +56,7 @@ export function InheritedEntry({ namespace, entry }: { readonly namespace: strin
               {may('editor', source) ? 'Edit' : 'Open'} in {source}
             </Link>
           ) : null}
-          {!may('editor', namespace) || unsaved !== undefined ? null : value === undefined ? (
+          {!may('editor', namespace) || unsavedValue !== undefined ? null : value === undefined ? (
             <Link href={paths.newEntry(namespace, key)} className={buttonStyle()}>
               Override
             </Link>
@@ -65,7 +65,7 @@ export function InheritedEntry({ namespace, entry }: { readonly namespace: strin
           )}
         </div>
         {description === undefined ? null : <p className="text-sm break-words whitespace-pre-wrap">{description}</p>}
-        {unsaved !== undefined ? (
+        {unsavedValue !== undefined ? (
           editor
         ) : value === undefined ? (
           <RestrictedTag />

@@ -22,7 +22,7 @@ export interface MergeViewsProps {
 export function MergeViews({ draft, theirs, merge, onSave }: MergeViewsProps): ReactElement {
   const [view, setView] = useState<'result' | 'theirs' | 'mine'>('result');
   const [error, setError] = useState<ValueViolation | null>(null);
-  const compared = (before: string, beforeLabel: string): ReactElement => (
+  const renderDiff = (before: string, beforeLabel: string): ReactElement => (
     <DiffView before={before} after={merge.result} beforeLabel={beforeLabel} afterLabel="Result" type={merge.type} />
   );
   return (
@@ -62,9 +62,9 @@ export function MergeViews({ draft, theirs, merge, onSave }: MergeViewsProps): R
         {
           value: 'theirs',
           label: 'Compared with theirs',
-          content: compared(theirs.value ?? '', 'Theirs'),
+          content: renderDiff(theirs.value ?? '', 'Theirs'),
         },
-        { value: 'mine', label: 'Compared with mine', content: compared(draft.value, 'Mine') },
+        { value: 'mine', label: 'Compared with mine', content: renderDiff(draft.value, 'Mine') },
       ]}
     />
   );

@@ -22,32 +22,32 @@ const LINES_MAX = 20_000;
  * If the other side has changed nothing, the parts joined with the choice `mine` are exactly `mine`.
  */
 export function mergeTexts(base: string, theirs: string, mine: string): readonly MergePart[] {
-  if (theirs === mine) return decided(mine);
-  if (theirs === base) return decided(mine);
-  if (mine === base) return decided(theirs);
-  const [b, t, m] = [linesOf(base), linesOf(theirs), linesOf(mine)];
-  if (Math.max(b.length, t.length, m.length) > LINES_MAX) return [{ kind: 'conflict', base, theirs, mine }];
+  if (theirs === mine) return decidedParts(mine);
+  if (theirs === base) return decidedParts(mine);
+  if (mine === base) return decidedParts(theirs);
+  const [baseLines, theirLines, myLines] = [linesOf(base), linesOf(theirs), linesOf(mine)];
+  if (Math.max(baseLines.length, theirLines.length, myLines.length) > LINES_MAX) return [{ kind: 'conflict', base, theirs, mine }];
   const parts: MergePart[] = [];
-  const decide = (lines: readonly string[]): void => {
+  const appendDecided = (lines: readonly string[]): void => {
     const text = lines.join('');
     if (text === '') return;
     const last = parts.at(-1);
     if (last?.kind === 'decided') parts[parts.length - 1] = { kind: 'decided', text: last.text + text };
     else parts.push({ kind: 'decided', text });
   };
-  for (const region of diff3MergeRegions(m, b, t)) {
+  for (const region of diff3MergeRegions(myLines, baseLines, theirLines)) {
     if (region.stable) {
-      decide(region.bufferContent);
+      appendDecided(region.bufferContent);
       continue;
     }
     const [mineText, baseText, theirText] = [region.aContent.join(''), region.oContent.join(''), region.bContent.join('')];
-    if (mineText === theirText) decide(region.aContent);
+    if (mineText === theirText) appendDecided(region.aContent);
     else parts.push({ kind: 'conflict', base: baseText, theirs: theirText, mine: mineText });
   }
   return parts;
 }
 
-function decided(text: string): readonly MergePart[] {
+function decidedParts(text: string): readonly MergePart[] {
   return text === '' ? [] : [{ kind: 'decided', text }];
 }
 

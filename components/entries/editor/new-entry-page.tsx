@@ -23,11 +23,11 @@ import { Notice } from '../../ui/notice.tsx';
 export function NewEntryPage({ namespace }: { readonly namespace: string }): ReactElement {
   const router = useRouter();
   const { query, write } = useAddress();
-  const named = query.get('key') ?? '';
-  const [key, setKey] = useState(named);
-  useDebouncedAddress(key, named, (typed) => write(paths.newEntry(namespace, typed === '' ? undefined : typed)));
+  const keyInUrl = query.get('key') ?? '';
+  const [key, setKey] = useState(keyInUrl);
+  useDebouncedAddress(key, keyInUrl, (typed) => write(paths.newEntry(namespace, typed === '' ? undefined : typed)));
   const field = useRef<HTMLInputElement>(null);
-  useFocusAtStart(field, named === '');
+  useFocusAtStart(field, keyInUrl === '');
   const error = key === '' ? null : keyError(key);
   return (
     <>
@@ -65,19 +65,19 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
 function NewNamespaceNote({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement | null {
   const names = useNamespaceNames();
   if (names === undefined || names.includes(namespace)) return null;
-  const near = nearNames(namespace, names);
+  const similarNames = nearNames(namespace, names);
   return (
     <Notice
       variant="warn"
       live="polite"
       title={`${namespace} is a new namespace`}
-      actions={near.map((name) => (
+      actions={similarNames.map((name) => (
         <Link key={name} href={paths.newEntry(name, entryKey === '' ? undefined : entryKey)} className={buttonStyle({ size: 'sm' })}>
           Use {name}
         </Link>
       ))}
     >
-      {near.length === 0 ? 'It will be created when you save.' : 'It will be created when you save. Did you mean one of these?'}
+      {similarNames.length === 0 ? 'It will be created when you save.' : 'It will be created when you save. Did you mean one of these?'}
     </Notice>
   );
 }

@@ -3,7 +3,7 @@
 import { type ReactElement, useState } from 'react';
 import { RestrictedValue } from '../../restricted/restricted-value.tsx';
 import { openReview } from '../review/proposal.ts';
-import { type StoredContent, storedOf } from '../../../lib/changes/edit.ts';
+import { type StoredContent, storedContentOf } from '../../../lib/changes/edit.ts';
 import { Button } from '../../ui/button.tsx';
 import { Field, TextArea } from '../../ui/field.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
@@ -25,7 +25,7 @@ export function RestrictedEntry({ entry, writes }: { readonly entry: Entry; read
     <>
       <RestrictedValue key={entry.revision} of={entry}>
         {writes && before === null ? (
-          <Button disabled={!hydrated} onClick={() => setBefore(storedOf(entry))}>
+          <Button disabled={!hydrated} onClick={() => setBefore(storedContentOf(entry))}>
             Replace
           </Button>
         ) : null}

@@ -33,11 +33,11 @@ describe('stored drafts', () => {
     new StoredDrafts(storage, 'entry', 'a').store(typed('one'), 1);
     new StoredDrafts(storage, 'entry', 'b').store(typed('two'), 2);
     const next = new StoredDrafts(storage, 'entry', 'c');
-    expect([next.take()?.value, next.others()]).toEqual(['two', 1]);
-    expect([next.exchange('x')?.value, next.others()]).toEqual(['one', 1]);
-    expect([next.exchange('y')?.value, next.others()]).toEqual(['two', 1]);
+    expect([next.take()?.value, next.countOthers()]).toEqual(['two', 1]);
+    expect([next.exchange('x')?.value, next.countOthers()]).toEqual(['one', 1]);
+    expect([next.exchange('y')?.value, next.countOthers()]).toEqual(['two', 1]);
     next.store(null, 3);
-    expect([next.take()?.value, next.others()]).toEqual(['one', 0]);
+    expect([next.take()?.value, next.countOthers()]).toEqual(['one', 0]);
     expect(next.exchange('z')).toBeNull();
   });
 
@@ -50,7 +50,7 @@ describe('stored drafts', () => {
     expect(living.isTaken({ key: 'entry#b', newValue: null })).toBe(false);
     living.store(typed('one'), 2);
     const next = new StoredDrafts(storage, 'entry', 'c');
-    expect([next.take()?.value, next.others()]).toEqual(['one', 0]);
+    expect([next.take()?.value, next.countOthers()]).toEqual(['one', 0]);
   });
 
   test('of earlier versions, which had one for all tabs, are found, and nonsense is not', () => {
@@ -58,6 +58,6 @@ describe('stored drafts', () => {
     storage.setItem('entry', JSON.stringify(typed('old')));
     storage.setItem('entry#a', '{"value":1}');
     const drafts = new StoredDrafts(storage, 'entry', 'b');
-    expect([drafts.take(), drafts.others()]).toEqual([typed('old'), 0]);
+    expect([drafts.take(), drafts.countOthers()]).toEqual([typed('old'), 0]);
   });
 });

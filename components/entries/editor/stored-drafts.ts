@@ -19,7 +19,7 @@ interface StoredDraft {
 export class StoredDrafts {
   readonly #storage: DraftStorage;
   readonly #name: string;
-  readonly #own: string;
+  readonly #ownKey: string;
 
   /**
    * @param name name of the entry's drafts
@@ -28,62 +28,62 @@ export class StoredDrafts {
   constructor(storage: DraftStorage, name: string, tab: string) {
     this.#storage = storage;
     this.#name = name;
-    this.#own = `${name}#${tab}`;
+    this.#ownKey = `${name}#${tab}`;
   }
 
   /** Returns the draft of this tab, or takes over the newest one that another tab has left; null if there is none. */
   take(): Draft | null {
-    const all = this.#all();
-    const own = all.find(({ at }) => at === this.#own);
-    const chosen = own ?? all[0];
+    const all = this.#readAll();
+    const ownDraft = all.find(({ at }) => at === this.#ownKey);
+    const chosen = ownDraft ?? all[0];
     if (chosen === undefined) return null;
     // The same text may be there twice, because a tab that is still open keeps a draft that another one has taken over.
-    for (const { at, draft } of all) if (at !== this.#own && isSame(draft, chosen.draft)) this.#storage.removeItem(at);
-    if (own === undefined) this.store(chosen.draft, chosen.savedMs);
+    for (const { at, draft } of all) if (at !== this.#ownKey && isSame(draft, chosen.draft)) this.#storage.removeItem(at);
+    if (ownDraft === undefined) this.store(chosen.draft, chosen.savedMs);
     return chosen.draft;
   }
 
   /**
    * Leaves the draft of this tab to others, and takes over the oldest of theirs; null if there is none.
    *
-   * @param freshName a name that no tab has
+   * @param unusedTabName a name that no tab has
    */
-  exchange(freshName: string): Draft | null {
-    const all = this.#all();
-    const own = all.find(({ at }) => at === this.#own);
-    const next = all.findLast(({ at }) => at !== this.#own);
+  exchange(unusedTabName: string): Draft | null {
+    const all = this.#readAll();
+    const ownDraft = all.find(({ at }) => at === this.#ownKey);
+    const next = all.findLast(({ at }) => at !== this.#ownKey);
     if (next === undefined) return null;
-    if (own !== undefined) this.#write(`${this.#name}#${freshName}`, own.draft, own.savedMs);
+    if (ownDraft !== undefined) this.#write(`${this.#name}#${unusedTabName}`, ownDraft.draft, ownDraft.savedMs);
     this.#storage.removeItem(next.at);
     this.store(next.draft, next.savedMs);
     return next.draft;
   }
 
   /** Number of drafts that are not the one of this tab. */
-  others(): number {
-    return this.#all().filter(({ at }) => at !== this.#own).length;
+  countOthers(): number {
+    return this.#readAll().filter(({ at }) => at !== this.#ownKey).length;
   }
 
   store(draft: Draft | null, nowMs: number): void {
-    if (draft === null) this.#storage.removeItem(this.#own);
-    else this.#write(this.#own, draft, nowMs);
+    if (draft === null) this.#storage.removeItem(this.#ownKey);
+    else this.#write(this.#ownKey, draft, nowMs);
   }
 
   /** Whether an event of the storage says that another tab has taken over the draft of this one. */
   isTaken({ key, newValue }: Pick<StorageEvent, 'key' | 'newValue'>): boolean {
-    return key === this.#own && newValue === null;
+    return key === this.#ownKey && newValue === null;
   }
 
-  #write(at: string, draft: Draft, savedMs: number): void {
-    this.#storage.setItem(at, JSON.stringify({ ...draft, newer: null, savedMs }));
+  #write(storageKey: string, draft: Draft, savedMs: number): void {
+    this.#storage.setItem(storageKey, JSON.stringify({ ...draft, newer: null, savedMs }));
   }
 
   /** All drafts of the entry, newest first. */
-  #all(): readonly StoredDraft[] {
+  #readAll(): readonly StoredDraft[] {
     const names = Array.from({ length: this.#storage.length }, (_, at) => this.#storage.key(at) ?? '');
     return names
-      .filter((at) => at === this.#name || at.startsWith(`${this.#name}#`))
-      .flatMap((at) => parseStored(at, this.#storage.getItem(at)) ?? [])
+      .filter((storageKey) => storageKey === this.#name || storageKey.startsWith(`${this.#name}#`))
+      .flatMap((storageKey) => parseStored(storageKey, this.#storage.getItem(storageKey)) ?? [])
       .toSorted((a, b) => b.savedMs - a.savedMs);
   }
 }
@@ -92,14 +92,14 @@ function isSame(a: Draft, b: Draft): boolean {
   return a.value === b.value && a.type === b.type && a.base?.version === b.base?.version;
 }
 
-function parseStored(at: string, text: string | null): StoredDraft | null {
+function parseStored(storageKey: string, text: string | null): StoredDraft | null {
   try {
     const content: unknown = JSON.parse(text ?? 'null');
     if (typeof content !== 'object' || content === null) return null;
     const { base, value, type, savedMs = 0 } = content as Partial<Draft & { savedMs: number }>;
     if (typeof value !== 'string' || type === undefined || !ENTRY_TYPES.includes(type)) return null;
     if (base !== null && (typeof base !== 'object' || typeof base.version !== 'string' || typeof base.value !== 'string')) return null;
-    return { at, draft: { base, value, type, newer: null }, savedMs };
+    return { at: storageKey, draft: { base, value, type, newer: null }, savedMs };
   } catch {
     return null;
   }

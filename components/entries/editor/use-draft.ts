@@ -31,10 +31,10 @@ export function useDraft(name: string, base: Base | null): DraftState {
   const [loaded, setLoaded] = useState(false);
   const [hasOthers, setHasOthers] = useState(false);
 
-  const restore = useEffectEvent((from: string) => {
-    const stored = inStorage(from, (drafts) => drafts.take());
+  const restore = useEffectEvent((draftName: string) => {
+    const stored = withStoredDrafts(draftName, (drafts) => drafts.take());
     setLoaded(true);
-    setHasOthers(inStorage(from, (drafts) => drafts.others() > 0) ?? false);
+    setHasOthers(withStoredDrafts(draftName, (drafts) => drafts.countOthers() > 0) ?? false);
     if (stored === null || !isDirty(stored) || (stored.value === draft.value && stored.type === draft.type)) return;
     dispatch({ type: 'restored', draft: stored });
     setRestored(true);
@@ -59,7 +59,7 @@ export function useDraft(name: string, base: Base | null): DraftState {
   });
   // Another tab takes a draft that looks as if it was left. It is stored again, because this tab still has it.
   const storeAgain = useEffectEvent((event: StorageEvent) => {
-    if (isDirty(draft) && inStorage(name, (drafts) => drafts.isTaken(event)) === true) storeNow();
+    if (isDirty(draft) && withStoredDrafts(name, (drafts) => drafts.isTaken(event)) === true) storeNow();
   });
   useEffect(() => {
     const onHide = (): void => storeNow();
@@ -75,8 +75,8 @@ export function useDraft(name: string, base: Base | null): DraftState {
 
   const showOther = (): void => {
     storeDraft(name, draft);
-    const other = inStorage(name, (drafts) => drafts.exchange(newTabName()));
-    setHasOthers(inStorage(name, (drafts) => drafts.others() > 0) ?? false);
+    const other = withStoredDrafts(name, (drafts) => drafts.exchange(newTabName()));
+    setHasOthers(withStoredDrafts(name, (drafts) => drafts.countOthers() > 0) ?? false);
     if (other === null) return;
     dispatch({ type: 'discarded' });
     dispatch({ type: 'restored', draft: other });
@@ -87,7 +87,7 @@ export function useDraft(name: string, base: Base | null): DraftState {
 }
 
 /** Works with the stored drafts of an entry; null if the storage is disabled or full. The page still has the text then. */
-function inStorage<T>(name: string, work: (drafts: StoredDrafts) => T): T | null {
+function withStoredDrafts<T>(name: string, work: (drafts: StoredDrafts) => T): T | null {
   try {
     return work(new StoredDrafts(localStorage, name, tabName()));
   } catch {
@@ -96,5 +96,5 @@ function inStorage<T>(name: string, work: (drafts: StoredDrafts) => T): T | null
 }
 
 function storeDraft(name: string, draft: Draft): void {
-  inStorage(name, (drafts) => drafts.store(isDirty(draft) ? draft : null, Date.now()));
+  withStoredDrafts(name, (drafts) => drafts.store(isDirty(draft) ? draft : null, Date.now()));
 }

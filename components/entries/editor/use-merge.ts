@@ -29,26 +29,26 @@ export function useMerge(draft: Draft, theirs: Entry): Merge {
   const parts = useMemo(() => mergeTexts(base?.value ?? '', theirs.value ?? '', mine), [base, theirs, mine]);
   const conflicts = useMemo(() => conflictsOf(parts), [parts]);
   const [choices, setChoices] = useState<readonly (MergeChoice | null)[]>(() => conflicts.map(() => null));
-  const [edited, setEdited] = useState<string | null>(null);
+  const [editedText, setEditedText] = useState<string | null>(null);
   const [chosenType, setChosenType] = useState<EntryType | null>(null);
 
   const typesDiffer = theirs.type !== myType && theirs.type !== base?.type && myType !== base?.type;
   const mergedType = myType === base?.type ? theirs.type : myType;
-  const chosen = mergedText(parts, choices);
+  const chosenText = mergedText(parts, choices);
   return {
     conflicts,
     choices,
-    open: edited === null ? choices.filter((choice) => choice === null).length : 0,
-    result: edited ?? chosen,
-    byHand: edited !== null,
+    open: editedText === null ? choices.filter((choice) => choice === null).length : 0,
+    result: editedText ?? chosenText,
+    byHand: editedText !== null,
     type: chosenType ?? mergedType,
     types: typesDiffer ? { theirs: theirs.type, mine: myType } : null,
     choose: (conflict, choice) => setChoices(choices.map((before, at) => (at === conflict ? choice : before))),
     chooseAll: (choice) => setChoices(choices.map(() => choice)),
     chooseType: setChosenType,
     edit: (result) => {
-      if (result !== (edited ?? chosen)) setEdited(result);
+      if (result !== (editedText ?? chosenText)) setEditedText(result);
     },
-    startAgain: () => setEdited(null),
+    startAgain: () => setEditedText(null),
   };
 }

@@ -12,7 +12,7 @@ import { refreshAfterWrite, type Submission, useSubmit } from '../review/submit.
 import { useConsole } from '../../shell/console-provider.tsx';
 
 /** Time limit for a dry run. It is longer than an election. */
-const SAVE_MS = 12_000;
+const DRY_RUN_TIMEOUT_MS = 12_000;
 
 export interface SaveRequest {
   readonly value: string;
@@ -25,25 +25,25 @@ export interface SaveRequest {
 }
 
 /** Result of a successful save. */
-export type Saved = Pick<SavedBatch, 'version' | 'revision' | 'request'>;
+export type SaveResult = Pick<SavedBatch, 'version' | 'revision' | 'request'>;
 
-export interface Saving {
+export interface SaveControls {
   readonly outcome: SaveOutcome;
   /** Saves the entry. Returns null if it was not committed, or it is not certain. */
-  readonly save: (request: SaveRequest) => Promise<Saved | null>;
+  readonly save: (request: SaveRequest) => Promise<SaveResult | null>;
   /** Asks the node whether it would accept the value. Only problems with the value itself are reported. */
   readonly check: (request: SaveRequest) => Promise<void>;
   readonly reset: () => void;
 }
 
 /** Saves an entry. A repeated request keeps its idempotency key, so it never writes twice, even if a response was lost. */
-export function useSave(namespace: string, key: string): Saving {
+export function useSave(namespace: string, key: string): SaveControls {
   const { api } = useConsole();
   const queries = useQueryClient();
   const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });
   const submit = useSubmit();
 
-  const save = async ({ value, type, message, base, draft = false, rollout }: SaveRequest): Promise<Saved | null> => {
+  const save = async ({ value, type, message, base, draft = false, rollout }: SaveRequest): Promise<SaveResult | null> => {
     setOutcome({ kind: 'saving' });
     try {
       const saved = await submit({
@@ -68,7 +68,7 @@ export function useSave(namespace: string, key: string): Saving {
 
   const check = async ({ value, type }: SaveRequest): Promise<void> => {
     try {
-      await api.client.config.dryRun(namespace, key, { value, type }, { retry: false, timeoutMs: SAVE_MS });
+      await api.client.config.dryRun(namespace, key, { value, type }, { retry: false, timeoutMs: DRY_RUN_TIMEOUT_MS });
     } catch (error) {
       // Other problems are reported when the entry is saved, if they still exist.
       if (error instanceof ConfmanError && (error.status === 422 || error.status === 413)) setOutcome(outcomeOf(error));

@@ -18,10 +18,10 @@ import { Link } from '../../ui/link.tsx';
 import { Panel } from '../../ui/page.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
-import { type LatestChange, latestQuery } from '../queries/latest-changes.ts';
+import { type LatestChange, latestChangesQuery } from '../queries/latest-changes.ts';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
-import { useMay } from '../../shell/permissions.ts';
+import { useHasRole } from '../../shell/permissions.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { NOTHING_READABLE } from '../labels.ts';
 import { VersionFooter } from '../../shell/console-page.tsx';
@@ -32,11 +32,11 @@ type ConfigHomeProps = Pick<ServiceCardsProps, 'Activity'> & { readonly attentio
 export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): ReactElement {
   const { api, session, command } = useConsole();
   const namespaces = useInfiniteQuery(namespacesQuery(api)).data?.pages.flatMap(({ data }) => data.items);
-  const options = latestQuery(api);
+  const options = latestChangesQuery(api);
   const latest = useQuery(options);
   const [open, dialog] = useActionDialog('');
   const hydrated = useHydrated();
-  const create =
+  const createButton =
     session.role === 'admin' ? (
       <Button variant="primary" disabled={!hydrated} onClick={() => open({ kind: 'new-service' })}>
         <Plus aria-hidden />
@@ -50,7 +50,7 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
           <div className="mx-auto max-w-6xl">
             <div className="mb-4 flex items-center justify-between gap-3">
               <h1 className="text-xl font-semibold">Configuration</h1>
-              {create}
+              {createButton}
             </div>
             <ReadNotices state={readState(latest, null)} queryKey={options.queryKey} data={latest.data} className="mb-3" />
             {attention}
@@ -68,7 +68,7 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
             </Panel>
           </div>
         </div>
-      ) : create === null ? (
+      ) : createButton === null ? (
         <EmptyState heading="h1" title="No namespaces yet" lead={NOTHING_READABLE} />
       ) : (
         <EmptyState
@@ -76,7 +76,7 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
           title="Create your first service"
           lead="A service has environments such as dev, staging and prod. Start from a .env, YAML or JSON file, or from scratch."
         >
-          {create}
+          {createButton}
           <p className="mt-6 mb-1 text-sm text-ink-soft">Or from a terminal:</p>
           <pre className="rounded-md border bg-sunken px-3 py-2 text-left font-mono text-xs whitespace-pre-wrap">
             {command} put payments/dev greeting hello
@@ -93,13 +93,13 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
 function ChangeLine({ change: { namespace, event, entries } }: { readonly change: LatestChange }): ReactElement {
   const number = /^(?:request|rollout)\./.test(event.action) ? Number.parseInt(event.message.slice(1), 10) : null;
   const request = useOpenRequests().find((one) => one.namespace === namespace && one.number === number);
-  const page = event.action === 'policy.weakened' ? paths.settings(namespace) : paths.namespace(namespace);
-  const change = event.key === null ? page : paths.change(namespace, event.version);
-  const mayOpen = useMay('editor', namespace) || request !== undefined;
+  const pageHref = event.action === 'policy.weakened' ? paths.settings(namespace) : paths.namespace(namespace);
+  const changeHref = event.key === null ? pageHref : paths.change(namespace, event.version);
+  const mayOpen = useHasRole('editor', namespace) || request !== undefined;
   return (
     <li>
       <Link
-        href={number !== null && mayOpen ? paths.request({ namespace, number }) : change}
+        href={number !== null && mayOpen ? paths.request({ namespace, number }) : changeHref}
         className="grid items-center gap-x-4 gap-y-0.5 px-4 py-2.5 text-sm -outline-offset-2 hover:bg-ink/4 lg:grid-cols-[16rem_1fr_auto]"
       >
         <span className="flex min-w-0 items-center gap-2">

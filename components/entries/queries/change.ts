@@ -4,7 +4,7 @@ import { isConfmanError, isNotFound } from '../../../lib/client/errors.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent, Entry, Revision } from '../../../lib/contract/model.ts';
 import { LATEST, type ConsoleApi } from '../../shell/queries/console-api.ts';
-import { failuresOf } from '../../shell/queries/retry.ts';
+import { failureCount } from '../../shell/queries/retry.ts';
 import { type Withheld, withheldOf } from '../../../lib/contract/restricted.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { isChange } from './latest-changes.ts';
@@ -64,7 +64,7 @@ export function pastChangeQuery(
     queryKey: keys.pastChange(namespace, version),
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async ({ client, queryKey, signal }) => {
-      const options = { ...api.options(time === undefined ? null : failuresOf(client, queryKey)), signal };
+      const options = { ...api.options(time === undefined ? null : failureCount(client, queryKey)), signal };
       const span = time === undefined ? LATEST : { from: time, to: new Date(Date.parse(time) + 1).toISOString() };
       const events: AuditEvent[] = [];
       for await (const event of api.client.audit({ ...options, ...span, namespace, limit: 1000 })) {

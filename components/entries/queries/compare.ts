@@ -4,9 +4,9 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { failuresOf } from '../../shell/queries/retry.ts';
+import { failureCount } from '../../shell/queries/retry.ts';
 
-const PAGE = 1000;
+const PAGE_SIZE = 1000;
 /** Maximum number of changed keys that are read one by one. If there are more, the whole namespace is read again. */
 const KEYS_MAX = 16;
 
@@ -16,11 +16,11 @@ const KEYS_MAX = 16;
  * @param at a version or a time, to read the entries as they were then; null for the present ones. The past does not change, so it is read
  * only once
  */
-export function wholeQuery(api: ConsoleApi, namespace: string, at: string | null = null) {
+export function allEntriesQuery(api: ConsoleApi, namespace: string, at: string | null = null) {
   return queryOptions({
     queryKey: at === null ? keys.whole(namespace) : keys.past(namespace, at),
     queryFn: async ({ client, queryKey, signal }) =>
-      allEntries(api, namespace, { ...api.options(failuresOf(client, queryKey)), at: at ?? undefined, signal }),
+      allEntries(api, namespace, { ...api.options(failureCount(client, queryKey)), at: at ?? undefined, signal }),
     ...(at === null ? {} : { staleTime: Number.POSITIVE_INFINITY }),
   });
 }
@@ -28,7 +28,7 @@ export function wholeQuery(api: ConsoleApi, namespace: string, at: string | null
 async function allEntries(api: ConsoleApi, namespace: string, options: ListEntriesOptions): Promise<Answer<readonly Entry[]>> {
   let first: Answer<unknown> | null = null;
   const entries: Entry[] = [];
-  for await (const page of api.client.config.list(namespace, { ...options, values: true, limit: PAGE }).pages()) {
+  for await (const page of api.client.config.list(namespace, { ...options, values: true, limit: PAGE_SIZE }).pages()) {
     first ??= page;
     entries.push(...page.data.items);
   }
@@ -38,27 +38,27 @@ async function allEntries(api: ConsoleApi, namespace: string, options: ListEntri
 /**
  * Updates the cached entries of a namespace after changes, by reading only the changed keys.
  *
- * @param changed the changed keys; null if unknown
+ * @param changedKeys the changed keys; null if unknown
  */
 export async function refreshWhole(
   queries: QueryClient,
   api: ConsoleApi,
   namespace: string,
-  changed: readonly string[] | null,
+  changedKeys: readonly string[] | null,
 ): Promise<void> {
   const queryKey = keys.whole(namespace);
-  if (changed === null || changed.length > KEYS_MAX) {
+  if (changedKeys === null || changedKeys.length > KEYS_MAX) {
     await queries.invalidateQueries({ queryKey });
     return;
   }
   try {
-    const found = await Promise.all(
-      changed.map(async (key) => {
+    const changes = await Promise.all(
+      changedKeys.map(async (key) => {
         const { data } = await api.client.config.list(namespace, { ...api.options(0), prefix: key, values: true, limit: 1 }).page();
         return { key, entry: data.items[0]?.key === key ? data.items[0] : null };
       }),
     );
-    queries.setQueryData<Answer<readonly Entry[]>>(queryKey, (before) => before && { ...before, data: withChanges(before.data, found) });
+    queries.setQueryData<Answer<readonly Entry[]>>(queryKey, (before) => before && { ...before, data: withChanges(before.data, changes) });
   } catch {
     await queries.invalidateQueries({ queryKey });
   }
@@ -67,9 +67,9 @@ export async function refreshWhole(
 /** Replaces the changed entries. An entry that the cache holds at a later revision is kept. */
 export function withChanges(
   entries: readonly Entry[],
-  found: readonly { readonly key: string; readonly entry: Entry | null }[],
+  changes: readonly { readonly key: string; readonly entry: Entry | null }[],
 ): readonly Entry[] {
-  const updates = new Map(found.map(({ key, entry }) => [key, entry]));
+  const updates = new Map(changes.map(({ key, entry }) => [key, entry]));
   const remaining = entries.flatMap((entry) => {
     const newer = updates.get(entry.key);
     if (newer === undefined) return [entry];

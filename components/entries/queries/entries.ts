@@ -5,20 +5,20 @@ import { previewOf } from '../../../lib/contract/preview.ts';
 import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { failuresOf } from '../../shell/queries/retry.ts';
+import { failureCount } from '../../shell/queries/retry.ts';
 
 /**
  * Size of the first page. It fills about one screen, because it is part of the page that the server renders. Later pages are as large as
  * the API allows.
  */
-const FIRST_PAGE = 100;
-const PAGE = 1000;
+const FIRST_PAGE_SIZE = 100;
+const PAGE_SIZE = 1000;
 
 /** An entry in a list, which shows one line of each value. A `truncated` value must never be written back. */
 export type ListedEntry = Entry & { readonly truncated?: true; readonly inherited?: true };
 
 /** Shortens the value of an entry for a list. */
-export function listed(entry: Entry): ListedEntry {
+export function toListedEntry(entry: Entry): ListedEntry {
   const value = entry.value && previewOf(entry.value);
   return value === entry.value ? entry : { ...entry, value, truncated: true };
 }
@@ -31,14 +31,14 @@ export function entriesQuery(api: ConsoleApi, namespace: string) {
     queryFn: async ({ client, queryKey, pageParam, signal }): Promise<Answer<EntryList>> => {
       const { data, meta } = await api.client.config
         .list(namespace, {
-          ...api.options(failuresOf(client, queryKey)),
+          ...api.options(failureCount(client, queryKey)),
           values: true,
-          limit: pageParam === undefined ? FIRST_PAGE : PAGE,
+          limit: pageParam === undefined ? FIRST_PAGE_SIZE : PAGE_SIZE,
           cursor: pageParam,
           signal,
         })
         .page();
-      return { data: { ...data, items: data.items.map(listed) }, meta };
+      return { data: { ...data, items: data.items.map(toListedEntry) }, meta };
     },
     getNextPageParam: (last: Answer<EntryList>) => last.data.nextCursor ?? undefined,
   });
@@ -49,6 +49,6 @@ export function entryQuery(api: ConsoleApi, namespace: string, key: string) {
   return queryOptions({
     queryKey: keys.entry(namespace, key),
     queryFn: ({ client, queryKey, signal }) =>
-      api.client.config.get(namespace, key, { ...api.options(failuresOf(client, queryKey)), signal }),
+      api.client.config.get(namespace, key, { ...api.options(failureCount(client, queryKey)), signal }),
   });
 }

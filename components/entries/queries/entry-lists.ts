@@ -1,5 +1,5 @@
 import type { QueryClient } from '@tanstack/react-query';
-import { listed } from './entries.ts';
+import { toListedEntry } from './entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { type EntryPages, withEntry } from './patch-entries.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
@@ -14,56 +14,56 @@ const KEYS_MAX = 16;
 export class EntryLists {
   readonly #queries: QueryClient;
   readonly #api: ConsoleApi;
-  readonly #waiting = new Map<string, Set<string>>();
+  readonly #pendingKeys = new Map<string, Set<string>>();
 
   constructor(queries: QueryClient, api: ConsoleApi) {
     this.#queries = queries;
     this.#api = api;
   }
 
-  /** @param changed keys of the namespace that have changed; null if they are not known */
-  changed(namespace: string, changed: readonly string[] | null): void {
+  /** @param changedKeys keys of the namespace that have changed; null if they are not known */
+  refresh(namespace: string, changedKeys: readonly string[] | null): void {
     const queryKey = keys.entries(namespace);
     const list = this.#queries.getQueryData<EntryPages>(queryKey);
     // A short list is as cheap to read as a single key, and so is one that is already being read.
-    if (changed === null || list === undefined || list.pages.length < 2 || this.#queries.isFetching({ queryKey, exact: true }) > 0) {
+    if (changedKeys === null || list === undefined || list.pages.length < 2 || this.#queries.isFetching({ queryKey, exact: true }) > 0) {
       void this.#queries.invalidateQueries({ queryKey });
       return;
     }
-    const waiting = this.#waiting.get(namespace);
-    if (waiting !== undefined) {
-      for (const key of changed) waiting.add(key);
+    const pendingKeys = this.#pendingKeys.get(namespace);
+    if (pendingKeys !== undefined) {
+      for (const key of changedKeys) pendingKeys.add(key);
       return;
     }
-    this.#waiting.set(namespace, new Set(changed));
-    void this.#settle(namespace);
+    this.#pendingKeys.set(namespace, new Set(changedKeys));
+    void this.#drain(namespace);
   }
 
-  async #settle(namespace: string): Promise<void> {
+  async #drain(namespace: string): Promise<void> {
     const queryKey = keys.entries(namespace);
     try {
       for (;;) {
-        const round = [...(this.#waiting.get(namespace) ?? [])];
+        const round = [...(this.#pendingKeys.get(namespace) ?? [])];
         if (round.length === 0) return;
-        this.#waiting.set(namespace, new Set());
+        this.#pendingKeys.set(namespace, new Set());
         if (round.length > KEYS_MAX || !(await this.#patch(namespace, round))) await this.#queries.invalidateQueries({ queryKey });
       }
     } finally {
-      this.#waiting.delete(namespace);
+      this.#pendingKeys.delete(namespace);
     }
   }
 
   /** @returns whether the list contains all changes now */
-  async #patch(namespace: string, changed: readonly string[]): Promise<boolean> {
+  async #patch(namespace: string, changedKeys: readonly string[]): Promise<boolean> {
     const { client, options } = this.#api;
     const queryKey = keys.entries(namespace);
     try {
       const found = await Promise.all(
-        changed.map(async (key) => {
+        changedKeys.map(async (key) => {
           const { data } = await client.config.list(namespace, { ...options(0), prefix: key, values: true, limit: 1 }).page();
           // The first key with this prefix is the key itself if it exists.
           const [first] = data.items;
-          return { key, entry: first?.key === key ? listed(first) : null };
+          return { key, entry: first?.key === key ? toListedEntry(first) : null };
         }),
       );
       let list = this.#queries.getQueryData<EntryPages>(queryKey) ?? null;

@@ -4,7 +4,7 @@ import type { AuditList } from '../../../lib/contract/schemas/audit.ts';
 import type { DeletedList, History } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { failuresOf } from '../../shell/queries/retry.ts';
+import { failureCount } from '../../shell/queries/retry.ts';
 
 /** Revisions per page. There are few, because each includes its value. */
 const HISTORY_PAGE = 30;
@@ -18,7 +18,7 @@ export function historyQuery(api: ConsoleApi, namespace: string, key: string) {
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<History>> =>
       api.client.config
-        .history(namespace, key, { ...api.options(failuresOf(client, queryKey)), limit: HISTORY_PAGE, cursor: pageParam, signal })
+        .history(namespace, key, { ...api.options(failureCount(client, queryKey)), limit: HISTORY_PAGE, cursor: pageParam, signal })
         .page(),
     getNextPageParam: (last: Answer<History>) => last.data.nextCursor ?? undefined,
   });
@@ -30,7 +30,9 @@ export function changesQuery(api: ConsoleApi, namespace: string) {
     queryKey: keys.changes(namespace),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<AuditList>> =>
-      api.client.audit({ ...api.options(failuresOf(client, queryKey)), namespace, limit: CHANGES_PAGE, cursor: pageParam, signal }).page(),
+      api.client
+        .audit({ ...api.options(failureCount(client, queryKey)), namespace, limit: CHANGES_PAGE, cursor: pageParam, signal })
+        .page(),
     getNextPageParam: (last: Answer<AuditList>) => last.data.nextCursor ?? undefined,
   });
 }
@@ -42,7 +44,7 @@ export function deletedQuery(api: ConsoleApi, namespace: string) {
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<DeletedList>> =>
       api.client.config
-        .deleted(namespace, { ...api.options(failuresOf(client, queryKey)), limit: DELETED_PAGE, cursor: pageParam, signal })
+        .deleted(namespace, { ...api.options(failureCount(client, queryKey)), limit: DELETED_PAGE, cursor: pageParam, signal })
         .page(),
     getNextPageParam: (last: Answer<DeletedList>) => last.data.nextCursor ?? undefined,
   });

@@ -3,12 +3,12 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { failuresOf } from '../../shell/queries/retry.ts';
+import { failureCount } from '../../shell/queries/retry.ts';
 import { SHARING_HEADLINE } from '../../../lib/contract/policy-text.ts';
 
 /** Maximum number of namespaces in the list. The tree shows all of them. */
-const NAMESPACES = 8;
-const PAGE = 200;
+const NAMESPACES_MAX = 8;
+const PAGE_SIZE = 200;
 /** Maximum number of pages of events that are read, because an import of ten thousand entries causes as many events. */
 const PAGES_MAX = 5;
 
@@ -32,30 +32,30 @@ export interface LatestChange {
 export function latestChanges(events: readonly AuditEvent[]): readonly LatestChange[] {
   const latest = new Map<string, { readonly event: AuditEvent; entries: number }>();
   for (const event of events) {
-    const weakens = event.action === 'policy.weakened' && !event.message.startsWith(SHARING_HEADLINE);
-    if (event.namespace === null || !isChange(event) || (event.action.startsWith('policy.') && !weakens)) continue;
-    const known = latest.get(event.namespace);
-    if (known === undefined) latest.set(event.namespace, { event, entries: event.key === null ? 0 : 1 });
-    else if (known.event.version === event.version && event.key !== null) known.entries += 1;
+    const isWeakening = event.action === 'policy.weakened' && !event.message.startsWith(SHARING_HEADLINE);
+    if (event.namespace === null || !isChange(event) || (event.action.startsWith('policy.') && !isWeakening)) continue;
+    const newest = latest.get(event.namespace);
+    if (newest === undefined) latest.set(event.namespace, { event, entries: event.key === null ? 0 : 1 });
+    else if (newest.event.version === event.version && event.key !== null) newest.entries += 1;
   }
   return [...latest].map(([namespace, change]) => ({ namespace, ...change }));
 }
 
 /** Query for the namespaces that were changed last. */
-export function latestQuery(api: ConsoleApi) {
+export function latestChangesQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.latest(),
     queryFn: async ({ client, queryKey, signal }): Promise<Answer<readonly LatestChange[]>> => {
-      const options = { ...api.options(failuresOf(client, queryKey)), limit: PAGE, signal };
+      const options = { ...api.options(failureCount(client, queryKey)), limit: PAGE_SIZE, signal };
       const first = await api.client.audit(options).page();
       const events = [...first.data.items];
       let cursor = first.data.nextCursor;
-      for (let page = 1; page < PAGES_MAX && cursor !== null && latestChanges(events).length < NAMESPACES; page += 1) {
+      for (let page = 1; page < PAGES_MAX && cursor !== null && latestChanges(events).length < NAMESPACES_MAX; page += 1) {
         const { data } = await api.client.audit({ ...options, cursor }).page();
         events.push(...data.items);
         cursor = data.nextCursor;
       }
-      return { data: latestChanges(events).slice(0, NAMESPACES), meta: first.meta };
+      return { data: latestChanges(events).slice(0, NAMESPACES_MAX), meta: first.meta };
     },
   });
 }

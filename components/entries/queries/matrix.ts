@@ -2,7 +2,7 @@ import type { QueryClient, UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { Comparison } from '../../../lib/contract/schemas/compare.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { failuresOf } from '../../shell/queries/retry.ts';
+import { failureCount } from '../../shell/queries/retry.ts';
 import { keys } from '../../shell/queries/keys.ts';
 
 /** A window starts at a multiple of this many rows and is twice as long, so that it covers the screen. */
@@ -26,7 +26,7 @@ export function matrixQuery(api: ConsoleApi, namespaces: readonly string[], view
     queryFn: async ({ client, queryKey, signal }) => ({
       offset,
       ...(await api.client.namespaces.compare(namespaces, {
-        ...api.options(failuresOf(client, queryKey)),
+        ...api.options(failureCount(client, queryKey)),
         search,
         offset,
         only: differences ? 'differences' : undefined,

@@ -3,11 +3,11 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApis } from '../../../server/features/testing/test-api.ts';
 import { createClient } from '../../../lib/client/create-client.ts';
-import { wholeQuery } from './compare.ts';
+import { allEntriesQuery } from './compare.ts';
 import { entriesQuery, entryQuery } from './entries.ts';
 import { historyQuery } from './history.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import { latestQuery } from './latest-changes.ts';
+import { latestChangesQuery } from './latest-changes.ts';
 import { matrixQuery } from './matrix.ts';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { onlyNewer } from '../../shell/queries/newest.ts';
@@ -46,7 +46,7 @@ async function shown(cache: QueryClient, names: readonly [string, string], searc
     rows: matrix.items.map(({ key, state, cells }) => [key, state, cells.map(({ preview, version }) => [preview, version])]),
     totals: [matrix.total, search === '' ? matrix.counts : null],
     entries: (await cache.infiniteQuery({ ...entriesQuery(api, names[1]), ...cached })).pages[0]?.data.items,
-    whole: (await cache.query({ ...wholeQuery(api, names[0]), ...cached })).data.toSorted((a, b) => a.key.localeCompare(b.key)),
+    whole: (await cache.query({ ...allEntriesQuery(api, names[0]), ...cached })).data.toSorted((a, b) => a.key.localeCompare(b.key)),
     history: (await cache.infiniteQuery({ ...historyQuery(api, names[1], 'b'), ...cached })).pages[0]?.data.items,
   };
 }
@@ -71,7 +71,7 @@ test('after any saves, the cache has without reading what the node would respond
 test('drops what a save cannot be added to, and keeps other namespaces', async () => {
   const [[dev, prod], cache] = [await service(), new QueryClient()];
   await cache.infiniteQuery(searchQuery(api, 'first', 'value'));
-  await cache.query(latestQuery(api));
+  await cache.query(latestChangesQuery(api));
   await cache.infiniteQuery(historyQuery(api, prod, 'b'));
   for (const name of [dev, prod]) await cache.query(entryQuery(api, name, 'b'));
   const cachedKeys = (): readonly unknown[] => dehydrate(cache).queries.map(({ queryKey }) => queryKey);

@@ -6,10 +6,10 @@ import type { DeletedList, History, InheritedList, NamespaceList } from '../../.
 import { formatToken, parseToken, REGISTRY_GROUP } from '../../../lib/contract/token.ts';
 import { editId } from '../../../lib/changes/edit.ts';
 import { withChanges } from './compare.ts';
-import { listed } from './entries.ts';
+import { toListedEntry } from './entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { Matrix, MatrixView } from './matrix.ts';
-import { type ShownMeta, ownWritesOf, reaches } from '../../shell/queries/newest.ts';
+import { type ShownMeta, ownWritesOf, reachesVersion } from '../../shell/queries/newest.ts';
 import { type EntryPages, withEntry } from './patch-entries.ts';
 import { withCell } from './patch-matrix.ts';
 
@@ -35,19 +35,19 @@ export function showWrite(queries: QueryClient, write: OwnWrite): void {
   ownWritesOf(queries).set(write.namespace, write.token);
   const version = formatToken(parseToken(write.token).filter(({ group }) => group !== REGISTRY_GROUP));
   for (const { queryKey, state } of queries.getQueryCache().getAll()) {
-    if (!concerns(queryKey, write) || reaches(state.data, version)) continue;
-    const next = state.data === undefined ? null : patched(queryKey, state.data, write);
+    if (!isAffectedBy(queryKey, write) || reachesVersion(state.data, version)) continue;
+    const next = state.data === undefined ? null : withWrite(queryKey, state.data, write);
     if (next === null) void queries.resetQueries({ queryKey, exact: true });
     else if (next !== state.data) {
       // A read that began before the write would bring the old value back.
       void queries.cancelQueries({ queryKey, exact: true });
-      queries.setQueryData(queryKey, marked(next));
+      queries.setQueryData(queryKey, withOwnWritesFlag(next));
       void queries.invalidateQueries({ queryKey, exact: true, refetchType: 'none' });
     }
   }
 }
 
-function concerns([family, namespace, key, sources]: QueryKey, write: OwnWrite): boolean {
+function isAffectedBy([family, namespace, key, sources]: QueryKey, write: OwnWrite): boolean {
   switch (family) {
     case 'entry':
     case 'history':
@@ -68,34 +68,35 @@ function concerns([family, namespace, key, sources]: QueryKey, write: OwnWrite):
 }
 
 /** @returns null if the response has to be dropped */
-function patched([family, , detail]: QueryKey, data: unknown, write: OwnWrite): unknown {
+function withWrite([family, , detail]: QueryKey, data: unknown, write: OwnWrite): unknown {
   const { revisions, record } = write;
   if (family === 'namespaces') return withNamespace(data as Pages<NamespaceList>, write);
   if (family === 'namespace') return record === undefined ? data : record && { ...(data as object), data: record };
   if (revisions === null) return null;
-  const own = revisions.find(({ key }) => key === detail);
+  const savedRevision = revisions.find(({ key }) => key === detail);
   switch (family) {
     case 'entry': {
-      const { data: known, meta } = data as Answer<Entry>;
-      if (own === undefined || known.revision > own.revision) return data;
-      return own.deleted ? null : { data: entryOf(own, known), meta };
+      const { data: cached, meta } = data as Answer<Entry>;
+      if (savedRevision === undefined || cached.revision > savedRevision.revision) return data;
+      return savedRevision.deleted ? null : { data: entryOf(savedRevision, cached), meta };
     }
     case 'history': {
-      const withOwn = (page: Answer<History>): Answer<History> | null => (own === undefined ? page : withRevision(page, own));
-      return isPaged<History>(data) ? withFirstPage(data, withOwn) : withOwn(data as Answer<History>);
+      const withSaved = (page: Answer<History>): Answer<History> | null =>
+        savedRevision === undefined ? page : withRevision(page, savedRevision);
+      return isPaged<History>(data) ? withFirstPage(data, withSaved) : withSaved(data as Answer<History>);
     }
     case 'entries': {
       let list = data as EntryPages;
-      const known = new Map(list.pages.flatMap((page) => page.data.items.map((entry) => [entry.key, entry])));
+      const cached = new Map(list.pages.flatMap((page) => page.data.items.map((entry) => [entry.key, entry])));
       for (const revision of revisions)
-        list = withEntry(list, revision.key, revision.deleted ? null : listed(entryOf(revision, known.get(revision.key)))) ?? list;
+        list = withEntry(list, revision.key, revision.deleted ? null : toListedEntry(entryOf(revision, cached.get(revision.key)))) ?? list;
       return list;
     }
     case 'whole': {
       const { data: entries, meta } = data as Answer<readonly Entry[]>;
-      const known = new Map(entries.map((entry) => [entry.key, entry]));
-      const found = revisions.map((one) => ({ key: one.key, entry: one.deleted ? null : entryOf(one, known.get(one.key)) }));
-      return { data: withChanges(entries, found), meta };
+      const cached = new Map(entries.map((entry) => [entry.key, entry]));
+      const changes = revisions.map((one) => ({ key: one.key, entry: one.deleted ? null : entryOf(one, cached.get(one.key)) }));
+      return { data: withChanges(entries, changes), meta };
     }
     case 'matrix':
       return revisions.reduce((matrix, revision) => withCell(matrix, detail as MatrixView, revision), data as Matrix);
@@ -123,7 +124,7 @@ function withReplaced(read: Answer<InheritedList>, revisions: readonly SavedRevi
   return { ...read, data: { ...read.data, items } };
 }
 
-export function entryOf(revision: SavedRevision, known: Entry | undefined): Entry {
+export function entryOf(revision: SavedRevision, cached: Entry | undefined): Entry {
   const { namespace, key, type, version, message, time, restricted } = revision;
   return {
     namespace,
@@ -134,8 +135,8 @@ export function entryOf(revision: SavedRevision, known: Entry | undefined): Entr
     restricted,
     revision: revision.revision,
     value: revision.value ?? undefined,
-    description: (revision.description ?? known?.description) || undefined,
-    createdAt: known?.createdAt ?? time,
+    description: (revision.description ?? cached?.description) || undefined,
+    createdAt: cached?.createdAt ?? time,
     updatedAt: time,
     updatedBy: revision.author,
   };
@@ -187,7 +188,7 @@ function withItems<T extends { readonly items: readonly unknown[] }>(list: Pages
   return { ...list, pages: list.pages.map((page) => ({ ...page, data: { ...page.data, items: change(page.data.items) } })) };
 }
 
-function marked(data: unknown): unknown {
+function withOwnWritesFlag(data: unknown): unknown {
   const mark = <T extends { readonly meta: AnswerMeta }>(page: T): T & { readonly meta: ShownMeta } => ({
     ...page,
     meta: { ...page.meta, withOwnWrites: true },

@@ -18,15 +18,15 @@ export function withEntry(list: EntryPages, key: string, entry: Entry | null): E
     const last = data.items.at(-1);
     return last !== undefined && compareKeys(key, last.key) <= 0;
   });
-  const number = at === -1 ? list.pages.length - 1 : at;
-  const page = list.pages[number];
+  const pageIndex = at === -1 ? list.pages.length - 1 : at;
+  const page = list.pages[pageIndex];
   if (page === undefined || (at === -1 && page.data.nextCursor !== null)) return null;
   const { items } = page.data;
   const position = items.findIndex((item) => compareKeys(key, item.key) <= 0);
   const index = position === -1 ? items.length : position;
-  const known = items[index]?.key === key ? items[index] : undefined;
-  if (known === undefined && entry === null) return list;
-  if (known !== undefined && entry !== null && known.revision >= entry.revision) return list;
-  const next = items.toSpliced(index, known === undefined ? 0 : 1, ...(entry === null ? [] : [entry]));
-  return { ...list, pages: list.pages.with(number, { ...page, data: { ...page.data, items: next } }) };
+  const cachedEntry = items[index]?.key === key ? items[index] : undefined;
+  if (cachedEntry === undefined && entry === null) return list;
+  if (cachedEntry !== undefined && entry !== null && cachedEntry.revision >= entry.revision) return list;
+  const next = items.toSpliced(index, cachedEntry === undefined ? 0 : 1, ...(entry === null ? [] : [entry]));
+  return { ...list, pages: list.pages.with(pageIndex, { ...page, data: { ...page.data, items: next } }) };
 }

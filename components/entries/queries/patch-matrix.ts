@@ -21,24 +21,24 @@ export function withCell(matrix: Matrix, view: MatrixView, revision: Revision): 
   const column = namespaces.indexOf(revision.namespace);
   const position = items.findIndex((row) => compareKeys(key, row.key) <= 0);
   const at = position === -1 ? items.length : position;
-  const known = items[at]?.key === key ? items[at] : undefined;
-  if (known === undefined) {
+  const oldRow = items[at]?.key === key ? items[at] : undefined;
+  if (oldRow === undefined) {
     const isInWindow = (at > 0 || matrix.offset === 0) && (at < items.length || matrix.offset + items.length >= total);
     // The view of differences hides equal rows, so a key without a row may have other cells.
     if (revision.deleted || view.differences || !isInWindow || !key.toLowerCase().includes(view.search.toLowerCase())) return matrix;
-  } else if ((known.cells[column]?.revision ?? 0) >= revision.revision) return matrix;
-  const cells = (known?.cells ?? namespaces.map(() => MISSING)).with(column, cellOf(revision));
-  const rows = rowsOf(key, cells, known, view);
-  const removed = known === undefined ? [] : [known];
-  const next = { ...counts };
-  for (const row of removed) next[countedAs(row)] = (next[countedAs(row)] ?? 0) - 1;
-  for (const row of rows) next[countedAs(row)] = (next[countedAs(row)] ?? 0) + 1;
+  } else if ((oldRow.cells[column]?.revision ?? 0) >= revision.revision) return matrix;
+  const cells = (oldRow?.cells ?? namespaces.map(() => MISSING)).with(column, cellOf(revision));
+  const rows = rowsOf(key, cells, oldRow, view);
+  const removed = oldRow === undefined ? [] : [oldRow];
+  const nextCounts = { ...counts };
+  for (const row of removed) nextCounts[categoryOf(row)] = (nextCounts[categoryOf(row)] ?? 0) - 1;
+  for (const row of rows) nextCounts[categoryOf(row)] = (nextCounts[categoryOf(row)] ?? 0) + 1;
   return {
     ...matrix,
     data: {
       ...matrix.data,
       items: items.toSpliced(at, removed.length, ...rows),
-      counts: next,
+      counts: nextCounts,
       total: total - removed.length + rows.length,
     },
   };
@@ -47,18 +47,18 @@ export function withCell(matrix: Matrix, view: MatrixView, revision: Revision): 
     const change = { ...MISSING, revision: revision.revision, version, changedAt: time, changedBy: author };
     if (deleted) return change;
     const preview = value === null ? undefined : previewOf(value);
-    const { description } = known?.cells[column] ?? MISSING;
+    const { description } = oldRow?.cells[column] ?? MISSING;
     return { ...change, state: 'present', type, description, restricted, preview, truncated: preview !== value };
   }
 }
 
-function rowsOf(key: string, cells: ComparedCell[], known: ComparedRow | undefined, { inherited }: MatrixView): readonly ComparedRow[] {
+function rowsOf(key: string, cells: ComparedCell[], oldRow: ComparedRow | undefined, { inherited }: MatrixView): readonly ComparedRow[] {
   // Only the next read knows how inherited values compare.
-  if (inherited === true && known !== undefined) return [{ ...known, cells }];
-  return cells.every(({ state }) => state === 'missing') ? [] : [{ key, own: known?.own ?? false, state: stateOf(cells), cells }];
+  if (inherited === true && oldRow !== undefined) return [{ ...oldRow, cells }];
+  return cells.every(({ state }) => state === 'missing') ? [] : [{ key, own: oldRow?.own ?? false, state: stateOf(cells), cells }];
 }
 
-function countedAs({ own, state }: ComparedRow): keyof Matrix['data']['counts'] {
+function categoryOf({ own, state }: ComparedRow): keyof Matrix['data']['counts'] {
   return own && state === 'different' ? 'own' : state;
 }
 

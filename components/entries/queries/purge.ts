@@ -6,21 +6,21 @@ import { fullClient } from '../../../lib/client/create-client.ts';
 const POLL_MS = 1000;
 
 /** Queries that fail after a purge. A failed refetch would keep their data. */
-const FAILING = ['revision', 'past'];
+const FAILING_QUERIES = ['revision', 'past'];
 /** Queries that can show old values. Search results do not follow changes. */
-const HISTORIC = ['history', 'past-change', 'requests', 'search'];
+const HISTORIC_QUERIES = ['history', 'past-change', 'requests', 'search'];
 /** Queries of current values, which may be outdated while they are not on the screen. */
-const CURRENT = ['entry', 'entries', 'whole', 'matrix', 'inherited'];
+const CURRENT_QUERIES = ['entry', 'entries', 'whole', 'matrix', 'inherited'];
 
-function among(...roots: readonly unknown[]): (query: Query) => boolean {
+function hasRootKey(...roots: readonly unknown[]): (query: Query) => boolean {
   return ({ queryKey }) => roots.includes(queryKey[0]);
 }
 
 export function dropPurged(queries: QueryClient): void {
-  const hasValues = among(...FAILING, ...HISTORIC, ...CURRENT);
+  const hasValues = hasRootKey(...FAILING_QUERIES, ...HISTORIC_QUERIES, ...CURRENT_QUERIES);
   queries.removeQueries({ predicate: (query) => hasValues(query) && query.getObserversCount() === 0 });
-  void queries.resetQueries({ predicate: among(...FAILING) });
-  void queries.invalidateQueries({ predicate: among(...HISTORIC) });
+  void queries.resetQueries({ predicate: hasRootKey(...FAILING_QUERIES) });
+  void queries.invalidateQueries({ predicate: hasRootKey(...HISTORIC_QUERIES) });
 }
 
 /** A purge is audited before it reaches the groups, so a refetch can still get the value. This drops it again when the purge has ended. */

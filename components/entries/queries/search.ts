@@ -3,7 +3,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { SearchPage } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { failuresOf } from '../../shell/queries/retry.ts';
+import { failureCount } from '../../shell/queries/retry.ts';
 
 export const SEARCH_PAGE = 50;
 
@@ -18,7 +18,7 @@ export function searchQuery(api: ConsoleApi, search: string, where: SearchScope,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<SearchPage>> =>
       api.client
         .search({
-          ...api.options(failuresOf(client, queryKey)),
+          ...api.options(failureCount(client, queryKey)),
           search,
           in: where === 'both' ? ['key', 'value'] : [where],
           values: true,

@@ -24,11 +24,11 @@ import { PurgedTag } from '../../restricted/purged.tsx';
 const KIND_LABELS = { added: 'Added', changed: 'Changed', deleted: 'Deleted', same: 'Same value' } as const;
 
 /** Rows that are rendered at a time. */
-const PAGE = 100;
+const PAGE_SIZE = 100;
 /** Length from which a value also gets a line-by-line diff. */
 const LINE_CHARS = 60;
 /** Maximum number of edits whose line-by-line diffs start expanded. */
-const FEW = 3;
+const EXPANDED_EDITS_MAX = 3;
 const TONES = { added: 'ok', changed: 'neutral', deleted: 'warn', same: 'neutral' } as const;
 
 export interface EditListProps extends EditBatch {
@@ -43,8 +43,8 @@ export interface EditListProps extends EditBatch {
 
 /** Diff of the edits in one namespace, warnings first. Green is always the value that gets written. */
 export function EditList({ namespace, edits, related, ...parts }: EditListProps): ReactElement {
-  const [shown, setShown] = useState(PAGE);
-  const listed = useMemo(
+  const [shownCount, setShownCount] = useState(PAGE_SIZE);
+  const listedValues = useMemo(
     () =>
       [...edits, ...(related ?? [])].flatMap((edit) =>
         [edit.before, edit.after].map((side) => ({ namespace: edit.namespace, key: edit.key, value: side?.value })),
@@ -56,15 +56,15 @@ export function EditList({ namespace, edits, related, ...parts }: EditListProps)
     <div className="shrink-0 overflow-hidden rounded-md border bg-surface">
       <ChangesIn namespace={namespace} />
       <ul aria-label={`Changes in ${namespace}`} className="divide-y">
-        <SecretsAmong entries={listed}>
-          {sorted.slice(0, shown).map((edit) => (
-            <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} {...parts} />
+        <SecretsAmong entries={listedValues}>
+          {sorted.slice(0, shownCount).map((edit) => (
+            <EditRow key={edit.key} edit={edit} few={edits.length <= EXPANDED_EDITS_MAX} {...parts} />
           ))}
         </SecretsAmong>
       </ul>
-      {edits.length > shown ? (
-        <Button size="sm" className="m-2" onClick={() => setShown(shown + PAGE)}>
-          Show more ({formatNumber(edits.length - shown)} hidden)
+      {edits.length > shownCount ? (
+        <Button size="sm" className="m-2" onClick={() => setShownCount(shownCount + PAGE_SIZE)}>
+          Show more ({formatNumber(edits.length - shownCount)} hidden)
         </Button>
       ) : null}
     </div>
@@ -95,7 +95,7 @@ function EditRow({
   const { masked, reveal } = useMasking(namespace, key, [before?.value, after?.value], edit.secret);
   const [open, setOpen] = useState(few);
   const kind = kindOf(edit);
-  const long =
+  const isLong =
     !masked &&
     kind !== 'same' &&
     ![before, after].some(isWithheld) &&
@@ -116,11 +116,11 @@ function EditRow({
               {MASK}
               <Eye aria-hidden />
             </Button>
-          ) : long && open ? null : (
+          ) : isLong && open ? null : (
             <InlineDiff before={kind === 'same' ? null : before} after={after} plain={kind === 'same'} />
           )}
           <TypeChange before={before} after={after} />
-          {long ? (
+          {isLong ? (
             <Button size="sm" variant="quiet" className="-my-1 ml-auto" aria-expanded={open} onClick={() => setOpen(!open)}>
               Full diff
             </Button>
@@ -146,7 +146,7 @@ function EditRow({
       {masked && edit.secret !== true && ![before, after].some(isWithheld) ? (
         <MaskedDiff namespace={namespace} entryKey={key} before={before} after={after} />
       ) : null}
-      {long && open ? <FullDiff before={before} after={after} /> : null}
+      {isLong && open ? <FullDiff before={before} after={after} /> : null}
       {renderBelow?.(edit)}
     </li>
   );

@@ -18,7 +18,7 @@ function symbolOf(character: string): string {
 }
 
 /** Replaces invisible characters by symbols. Spaces stay unless they are at either end, or `everySpace` is set. */
-function visible(part: string, everySpace: boolean): string {
+function showInvisible(part: string, everySpace: boolean): string {
   return part.replaceAll(everySpace ? /[\s\p{Cc}\p{Cf}]/gu : /^ | $|(?! )[\s\p{Cc}\p{Cf}]/gu, symbolOf);
 }
 
@@ -34,14 +34,14 @@ export function excerptsOf(before: string, after: string): readonly [Excerpt, Ex
     for (let step = 0; step < WORD_CHARS && WORD.test(before[start - 1] ?? ''); step += 1) start -= 1;
     for (let step = 0; step < WORD_CHARS && WORD.test(before[before.length - tail] ?? ''); step += 1) tail -= 1;
   }
-  const context = (part: string): string => part.replaceAll(/\s+/g, ' ').replaceAll(/\p{Cf}/gu, symbolOf);
-  const cut = (value: string): Excerpt => {
+  const formatContext = (part: string): string => part.replaceAll(/\s+/g, ' ').replaceAll(/\p{Cf}/gu, symbolOf);
+  const excerptOf = (value: string): Excerpt => {
     const end = value.length - tail;
     return {
-      lead: `${start > CONTEXT_CHARS ? '…' : ''}${context(value.slice(Math.max(0, start - CONTEXT_CHARS), start))}`,
-      changed: `${visible(value.slice(start, Math.min(end, start + CHANGED_CHARS)), everySpace)}${end - start > CHANGED_CHARS ? '…' : ''}`,
-      trail: `${context(value.slice(end, end + CONTEXT_CHARS))}${tail > CONTEXT_CHARS ? '…' : ''}`,
+      lead: `${start > CONTEXT_CHARS ? '…' : ''}${formatContext(value.slice(Math.max(0, start - CONTEXT_CHARS), start))}`,
+      changed: `${showInvisible(value.slice(start, Math.min(end, start + CHANGED_CHARS)), everySpace)}${end - start > CHANGED_CHARS ? '…' : ''}`,
+      trail: `${formatContext(value.slice(end, end + CONTEXT_CHARS))}${tail > CONTEXT_CHARS ? '…' : ''}`,
     };
   };
-  return [cut(before), cut(after)];
+  return [excerptOf(before), excerptOf(after)];
 }

@@ -110,9 +110,9 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
     batches === 1 && props.deletes === undefined,
     locked,
   );
-  const direct = proposed.length === 0 ? props.submit : proposed.length === groups.length ? 'Propose' : 'Save and propose';
-  const label = isOnlyWay ? 'Roll out gradually' : direct;
-  const chosen = useRef<RolloutPlan>(undefined);
+  const directLabel = proposed.length === 0 ? props.submit : proposed.length === groups.length ? 'Propose' : 'Save and propose';
+  const label = isOnlyWay ? 'Roll out gradually' : directLabel;
+  const chosenPlan = useRef<RolloutPlan>(undefined);
   const mayDraft = !isEdited && waiting.size === 0;
   const isPreviewed = !resolution.isLoading && obstacle === null;
   const ready = [props.ready, isPreviewed, unconfirmed === -1, !saving, plan !== null].every(Boolean);
@@ -121,8 +121,8 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
     event.preventDefault();
     if (steps.needsReview) return edits.length === 0 ? undefined : steps.show('diff');
     // Repeating a rollout whose outcome is unknown must not turn it into a direct write.
-    if (!locked) chosen.current = gradually || isOnlyWay ? (plan ?? undefined) : undefined;
-    if (ready) props.onSubmit({ confirmed: guarded, proposed, draft: draft && mayDraft, rollout: chosen.current });
+    if (!locked) chosenPlan.current = gradually || isOnlyWay ? (plan ?? undefined) : undefined;
+    if (ready) props.onSubmit({ confirmed: guarded, proposed, draft: draft && mayDraft, rollout: chosenPlan.current });
     else form.current?.querySelectorAll<HTMLElement>('[data-confirms]')[unconfirmed]?.focus();
   };
   return (
@@ -227,10 +227,10 @@ function ReviewButtons({ steps, edits, saving, ready, onRollOut, ...props }: Rev
 
 /** Where tall fields and their diff do not fit side by side, they are two steps. `step` is undefined if both are shown. */
 function useSteps({ split, locked, edits, ready }: ReviewDialogProps, form: RefObject<HTMLElement | null>) {
-  const [chosen, setChosen] = useState<'fields' | 'diff'>('fields');
-  const step = useMinWidth('64rem') || split !== true ? undefined : locked ? 'diff' : chosen;
-  const show = (next: typeof chosen): void => {
-    setChosen(next);
+  const [chosenStep, setChosenStep] = useState<'fields' | 'diff'>('fields');
+  const step = useMinWidth('64rem') || split !== true ? undefined : locked ? 'diff' : chosenStep;
+  const show = (next: typeof chosenStep): void => {
+    setChosenStep(next);
     form.current?.focus();
   };
   // An empty service is ready without edits, and has nothing to review.
@@ -283,9 +283,9 @@ function ReviewBody({
   readonly source: ReactNode;
 }): ReactElement {
   // A long diff must scroll by keyboard too.
-  const scrolls = (className: string) => ({ tabIndex: 0, className: cx(PANE, className) });
+  const scrollProps = (className: string) => ({ tabIndex: 0, className: cx(PANE, className) });
   return (
-    <div {...(split ? { className: 'flex min-h-0 flex-1' } : scrolls('gap-4'))}>
+    <div {...(split ? { className: 'flex min-h-0 flex-1' } : scrollProps('gap-4'))}>
       {source === undefined ? null : (
         <div className={cx(split && PANE, 'group-data-[step=diff]/review:hidden')}>
           <fieldset disabled={locked} className="flex min-w-0 flex-col gap-3">
@@ -293,7 +293,7 @@ function ReviewBody({
           </fieldset>
         </div>
       )}
-      <div {...(split ? scrolls('gap-3 group-data-[step=fields]/review:hidden') : { className: 'flex flex-col gap-3 empty:hidden' })}>
+      <div {...(split ? scrollProps('gap-3 group-data-[step=fields]/review:hidden') : { className: 'flex flex-col gap-3 empty:hidden' })}>
         {resolution.isLoading ? (
           <SkeletonLines lines={3} />
         ) : (
@@ -316,21 +316,21 @@ function useConfirmation({ edits, deletes, resolution }: ReviewDialogProps): {
   readonly unconfirmed: number;
   readonly fields: ReactNode;
 } {
-  const guards = useGuardsDeletions(resolution);
-  const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
+  const isGuarded = useGuardsDeletions(resolution);
+  const [typedNames, setTypedNames] = useState<ReadonlyMap<string, string>>(new Map());
   const deletions = edits.filter(({ after }) => after === null);
   const deleting = new Set([deletes ?? [], deletions.map(({ namespace }) => namespace)].flat());
   const deletionsIn = (namespace: string): typeof edits => deletions.filter((edit) => edit.namespace === namespace);
-  const guarded = resolution.isLoading ? [] : [...deleting].filter((namespace) => guards(namespace, deletionsIn(namespace)));
+  const guarded = resolution.isLoading ? [] : [...deleting].filter((namespace) => isGuarded(namespace, deletionsIn(namespace)));
   const fields = guarded.map((namespace) => (
     <TypedName
       key={namespace}
       label={confirmDeletionLabel(namespace)}
-      value={typed.get(namespace) ?? ''}
-      onChange={(name) => setTyped(new Map(typed).set(namespace, name.trim()))}
+      value={typedNames.get(namespace) ?? ''}
+      onChange={(name) => setTypedNames(new Map(typedNames).set(namespace, name.trim()))}
     />
   ));
-  return { guarded, unconfirmed: guarded.findIndex((namespace) => typed.get(namespace) !== namespace), fields };
+  return { guarded, unconfirmed: guarded.findIndex((namespace) => typedNames.get(namespace) !== namespace), fields };
 }
 
 interface RolloutOffer {

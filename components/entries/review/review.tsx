@@ -30,29 +30,29 @@ export interface ReviewProps extends Proposal, Pick<ReviewDialogProps, 'children
 export function Review({ children, split, onClose, ...proposal }: ReviewProps): ReactElement {
   const run = useChangeRun(proposal);
   const { remaining, saved, outcome } = run;
-  const [typed, setTyped] = useState<string | null>(null);
+  const [typedMessage, setTypedMessage] = useState<string | null>(null);
   const [choices, setChoices] = useState<ReviewChoices>({ confirmed: [], draft: false });
   const router = useRouter();
   const rollouts = useRolloutPreviews(remaining.map(({ namespace }) => namespace));
-  const message = typed ?? proposal.message ?? '';
+  const message = typedMessage ?? proposal.message ?? '';
   const inFlight = outcome.kind === 'saving' || outcome.kind === 'unknown';
-  const earlier = useMemo(() => saved.flatMap(({ edits }) => edits), [saved]);
-  const resolution = useResolution(remaining, earlier, proposal.deletes === undefined);
+  const savedEdits = useMemo(() => saved.flatMap(({ edits }) => edits), [saved]);
+  const resolution = useResolution(remaining, savedEdits, proposal.deletes === undefined);
   const refusals = useValidation(proposal.edits, !inFlight, resolution);
-  const shown = useMemo(
+  const shownEdits = useMemo(
     () => resolution.edits.map((edit) => ({ ...edit, warning: refusals.get(editId(edit)) ?? edit.warning })),
     [resolution.edits, refusals],
   );
-  const invalid = remaining.filter((edit) => refusals.has(editId(edit))).length;
+  const invalidCount = remaining.filter((edit) => refusals.has(editId(edit))).length;
   const undeletable = remaining.filter((edit) => edit.after === null && refusals.has(editId(edit))).length;
   const save = async (chosen: ReviewChoices): Promise<void> => {
     setChoices(chosen);
-    const all = await run.save(message.trim(), chosen, resolution.order.after);
-    if (all === null) return;
+    const batches = await run.save(message.trim(), chosen, resolution.order.after);
+    if (batches === null) return;
     onClose();
-    toastSaved(all, proposal.done, proposal.undoable);
+    toastSaved(batches, proposal.done, proposal.undoable);
     proposal.onDone?.();
-    const [first, second] = all.flatMap(({ request }) => request ?? []);
+    const [first, second] = batches.flatMap(({ request }) => request ?? []);
     if (first !== undefined)
       router.push(second === undefined ? paths.request(first) : `${paths.requests}?show=${chosen.draft ? 'draft' : 'open'}`);
   };
@@ -66,18 +66,18 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
       title={proposal.title ?? `Review ${pluralize(remaining.length, 'change', 'changes')}`}
       lead={proposal.lead}
       edits={remaining}
-      resolution={{ ...resolution, edits: shown }}
+      resolution={{ ...resolution, edits: shownEdits }}
       rollouts={rollouts}
       split={split}
       deletes={proposal.deletes}
       notices={
         <>
           <RunFailure run={run} indivisible={proposal.indivisible === true} onRetry={() => void save(choices)} />
-          {invalid === undeletable ? null : (
+          {invalidCount === undeletable ? null : (
             <Notice
               variant="bad"
               live="polite"
-              title={`${pluralize(invalid - undeletable, 'value is', 'values are')} invalid. The reasons are in the list.`}
+              title={`${pluralize(invalidCount - undeletable, 'value is', 'values are')} invalid. The reasons are in the list.`}
             />
           )}
           {undeletable === 0 ? null : (
@@ -94,10 +94,10 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
       }
       message={message}
       submit={proposal.submit ?? (remaining.length === 0 ? 'Save' : `Save ${pluralize(remaining.length, 'change', 'changes')}`)}
-      ready={invalid === 0 && (proposal.ready ?? remaining.length + saved.length > 0)}
+      ready={invalidCount === 0 && (proposal.ready ?? remaining.length + saved.length > 0)}
       saving={outcome.kind === 'saving'}
       locked={inFlight || saved.length > 0}
-      onMessage={setTyped}
+      onMessage={setTypedMessage}
       onSkip={inFlight || proposal.indivisible === true ? undefined : run.skip}
       onStop={run.stop}
       onSubmit={(chosen) => void save(chosen)}
@@ -156,28 +156,28 @@ function RunFailure({
 /** Says which namespaces are saved and which are not. */
 function RunProgress({ run: { saved, remaining, outcome } }: { readonly run: ChangeRun }): ReactElement | null {
   if (saved.length === 0) return null;
-  const done = saved.flatMap(({ edits }) => edits);
-  const list = (all: readonly Edit[]): string =>
+  const savedEdits = saved.flatMap(({ edits }) => edits);
+  const listText = (all: readonly Edit[]): string =>
     byNamespace(all)
       .map(({ namespace, edits }) => `${namespace} (${pluralize(edits.length, 'change', 'changes')})`)
       .join(', ');
-  const rest = outcome.kind === 'unknown' ? 'Not confirmed' : 'Not saved';
+  const remainingLabel = outcome.kind === 'unknown' ? 'Not confirmed' : 'Not saved';
   const parts = [
     ['Saved', saved.flatMap(({ edits, request }) => (request ? [] : edits))],
     ['Proposed', saved.flatMap(({ edits, request }) => (request ? edits : []))],
-    [rest, remaining],
+    [remainingLabel, remaining],
   ] as const;
   return (
     <Notice
       variant="info"
       live="polite"
-      title={`${formatNumber(done.length)} of ${pluralize(done.length + remaining.length, 'change', 'changes')} saved`}
+      title={`${formatNumber(savedEdits.length)} of ${pluralize(savedEdits.length + remaining.length, 'change', 'changes')} saved`}
     >
       {outcome.kind === 'saving'
         ? null
         : parts
             .filter(([, edits]) => edits.length > 0)
-            .map(([label, edits]) => `${label}: ${list(edits)}.`)
+            .map(([label, edits]) => `${label}: ${listText(edits)}.`)
             .join(' ')}
     </Notice>
   );

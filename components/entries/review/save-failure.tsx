@@ -22,7 +22,7 @@ export function SaveFailure({ outcome, type, role, onRetry }: SaveFailureProps):
           title: 'No response in time. Check whether it was saved',
           body: 'Check again retries the save. Your change is never saved twice.',
         }
-      : refusal(outcome, type, role);
+      : describeRefusal(outcome, type, role);
   return (
     <Notice
       variant={outcome.kind === 'unknown' ? 'warn' : 'bad'}
@@ -41,7 +41,7 @@ export function SaveFailure({ outcome, type, role, onRetry }: SaveFailureProps):
   );
 }
 
-function refusal(
+function describeRefusal(
   { code, message, problem }: Extract<SaveOutcome, { kind: 'refused' }>,
   type: EntryType,
   role: Role,

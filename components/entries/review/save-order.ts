@@ -48,7 +48,7 @@ export function useSaveOrder({ edits: all, order: { after }, obstacle }: Resolut
   // A node of version 0.4.0 would publish a request whatever it waits for.
   const isMixed = hasMixedBuilds(useLive().status?.nodes ?? []);
   const [[second, first] = []] = isMixed ? waiting : [];
-  const steps = `Propose the changes of ${first?.join(', ')} first, and those of ${second} once they are published.`;
-  const unordered = first === undefined ? null : `Until all nodes are upgraded, requests cannot wait for each other. ${steps}`;
-  return { groups, namespaces: [...namespaces], waiting, obstacle: obstacle ?? unordered };
+  const advice = `Propose the changes of ${first?.join(', ')} first, and those of ${second} once they are published.`;
+  const upgradeObstacle = first === undefined ? null : `Until all nodes are upgraded, requests cannot wait for each other. ${advice}`;
+  return { groups, namespaces: [...namespaces], waiting, obstacle: obstacle ?? upgradeObstacle };
 }

@@ -6,10 +6,10 @@ import { openReview } from './proposal.ts';
 import { revertMessage } from './edit-messages.ts';
 
 /** Announces a save, and offers to undo it. */
-export function toastSaved(all: readonly SavedBatch[], title?: string, undoable = true): void {
-  const saved = all.filter(({ request }) => request === undefined);
-  if (saved.length < all.length) {
-    toast({ title: `${pluralize(all.length - saved.length, 'change request', 'change requests')} created` });
+export function toastSaved(batches: readonly SavedBatch[], title?: string, undoable = true): void {
+  const saved = batches.filter(({ request }) => request === undefined);
+  if (saved.length < batches.length) {
+    toast({ title: `${pluralize(batches.length - saved.length, 'change request', 'change requests')} created` });
     if (saved.length > 0) toastSaved(saved, undefined, undoable);
     return;
   }

@@ -52,8 +52,8 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
     const send = async <T>(call: (options: WriteOptions) => Promise<T>): Promise<T> =>
       idempotent(input, async (options) => call({ ...options, timeoutMs: TIMEOUT_MS }));
     if (isProposed || rollout !== undefined) {
-      const onlyWaits = !needsApproval(namespace, edits) && !needsRollout(namespace, edits);
-      const publication = rollout !== undefined || onlyWaits ? { whenApproved: true, rollout } : undefined;
+      const canAutoPublish = !needsApproval(namespace, edits) && !needsRollout(namespace, edits);
+      const publication = rollout !== undefined || canAutoPublish ? { whenApproved: true, rollout } : undefined;
       const confirm = confirmed.find((name) => name === namespace);
       const proposal = { namespace, operations, message, draft, publication, dependsOn };
       const { receipt, replayed, failure } = await send(async (options) => openChangeRequest(client, proposal, { ...options, confirm }));
@@ -71,9 +71,9 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
       isRestrictedKey(policyOf(namespace), revision.key) ? { ...revision, value: null, restricted: true } : revision,
     );
     // The page of a new entry shows it at once too.
-    const [only] = 'key' in data ? revisions : [];
-    if (only !== undefined)
-      queries.setQueryData<Answer<Entry>>(keys.entry(namespace, only.key), (cached) => ({ data: entryOf(only, cached?.data), meta }));
+    const [single] = 'key' in data ? revisions : [];
+    if (single !== undefined)
+      queries.setQueryData<Answer<Entry>>(keys.entry(namespace, single.key), (cached) => ({ data: entryOf(single, cached?.data), meta }));
     recordWrite(meta, { namespace, revisions });
     return {
       namespace,

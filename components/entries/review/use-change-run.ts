@@ -2,7 +2,7 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useMemo, useRef, useState } from 'react';
-import { type Edit, type SavedBatch, editId, storedOf } from '../../../lib/changes/edit.ts';
+import { type Edit, type SavedBatch, editId, storedContentOf } from '../../../lib/changes/edit.ts';
 import { batchesOf } from '../../../lib/changes/edit-batches.ts';
 import type { ReviewChoices } from './review-dialog.tsx';
 import { type SaveOutcome, outcomeOf } from './save-outcome.ts';
@@ -62,7 +62,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
       const entry = entries[at] ?? null;
       if (entry?.version !== edit.before?.version)
         next.set(editId(edit), {
-          before: entry && storedOf(entry),
+          before: entry && storedContentOf(entry),
           warning: entry === null ? DELETED_SINCE : changedSinceText(entry.updatedBy),
         });
     }
@@ -73,14 +73,16 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
     const failedOperation = isConfmanError(error)
       ? (failedOperationOf(error, edits.map(operationOf)) ?? edits.find(({ key }) => key === error.problem?.errors?.[0]?.key))
       : undefined;
-    const failed: SaveOutcome =
+    const failure: SaveOutcome =
       isConfmanError(error, 'entry-not-found') || isConfmanError(error, 'out-of-date')
         ? { kind: 'conflict', current: null }
         : outcomeOf(error);
-    setCulprit(edits.find(({ key }) => (failedOperation === undefined ? failed.kind === 'conflict' : key === failedOperation.key)) ?? null);
+    setCulprit(
+      edits.find(({ key }) => (failedOperation === undefined ? failure.kind === 'conflict' : key === failedOperation.key)) ?? null,
+    );
     try {
-      if (failed.kind === 'conflict' && proposal.indivisible !== true) await rebase(edits);
-      setOutcome(failed);
+      if (failure.kind === 'conflict' && proposal.indivisible !== true) await rebase(edits);
+      setOutcome(failure);
     } catch (readError) {
       setOutcome({ kind: 'refused', code: 'unreachable', message: String(readError), problem: null });
     }
@@ -90,7 +92,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
     stopped.current = false;
     setOutcome({ kind: 'saving' });
     let done = saved;
-    let sending: readonly Edit[] = [];
+    let editsInFlight: readonly Edit[] = [];
     try {
       const edits = await revealEdits(api.client, remaining);
       if (done.length === 0) await proposal.prepare?.((step) => setPrepared((before) => [...new Set([...before, step])]));
@@ -99,17 +101,17 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
           setOutcome({ kind: 'idle' });
           return null;
         }
-        sending = batch.edits;
+        editsInFlight = batch.edits;
         done = [...done, await submit({ ...batch, message, ...choices, dependsOn: dependenciesAmong(done, after.get(batch.namespace)) })];
         setSaved(done);
         proposal.onSettled?.(batch.edits);
       }
-      sending = [];
+      editsInFlight = [];
       await proposal.finish?.();
       proposal.onSettled?.(proposal.edits);
       return done;
     } catch (error) {
-      await fail(error, sending);
+      await fail(error, editsInFlight);
       return null;
     } finally {
       refreshAfterWrite(

@@ -64,13 +64,13 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
   const windowed = useWindowedRows(total, ROW_PX, scroller, HEAD_PX);
   const { first, end, scrollTo } = windowed;
   const [cursor, setCursor] = useState({ row: 0, column: 0 });
-  const listed = useMemo(
+  const listedValues = useMemo(
     () => items.flatMap(({ key, cells }) => cells.map(({ preview }, at) => ({ namespace: namespaces[at] ?? '', key, value: preview }))),
     [items, namespaces],
   );
   const isFocusPending = useRef(false);
-  const needed = Math.floor(first / MATRIX_STEP) * MATRIX_STEP;
-  useEffect(() => onOffset(needed), [needed, onOffset]);
+  const neededOffset = Math.floor(first / MATRIX_STEP) * MATRIX_STEP;
+  useEffect(() => onOffset(neededOffset), [neededOffset, onOffset]);
   // The row that a key moves to may have to be loaded first.
   useLayoutEffect(() => {
     const cell = isFocusPending.current
@@ -99,9 +99,9 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
     scrollTo(row);
     setCursor({ row, column: Math.max(0, Math.min(namespaces.length, cursor.column + right)) });
   };
-  const tabbable = cursor.row >= first && cursor.row < end ? cursor.row : first;
+  const tabbableRow = cursor.row >= first && cursor.row < end ? cursor.row : first;
   return (
-    <SecretsAmong entries={listed}>
+    <SecretsAmong entries={listedValues}>
       <VirtualTable
         label={`Keys of ${service}`}
         count={total}
@@ -137,7 +137,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
               proposals={proposals}
               row={row}
               index={index}
-              tabIndex={index === tabbable ? 0 : -1}
+              tabIndex={index === tabbableRow ? 0 : -1}
               onFocus={(column) => setCursor({ row: index, column })}
             />
           );
@@ -154,7 +154,7 @@ function ColumnHead({
   phoneColumn,
 }: Pick<MatrixTableProps, 'canWrite' | 'phoneColumn'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
   const needsApproval = useNeedsApproval()(namespace);
-  const promote = `Promote ${leafOf(namespace)} to ${leafOf(next ?? '')}`;
+  const promoteLabel = `Promote ${leafOf(namespace)} to ${leafOf(next ?? '')}`;
   return (
     <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1', namespace !== phoneColumn && 'max-sm:hidden')}>
       <span className="flex @container items-center gap-2">
@@ -167,8 +167,8 @@ function ColumnHead({
         {next === undefined || !canWrite(next) ? null : (
           <Link
             href={paths.compare(namespace, next)}
-            aria-label={promote}
-            title={promote}
+            aria-label={promoteLabel}
+            title={promoteLabel}
             className={cx(buttonStyle({ variant: 'quiet', size: 'sm' }), 'ml-auto')}
           >
             <span className="@max-[13rem]:hidden">Promote</span>
@@ -229,7 +229,7 @@ function MatrixRow({
     required,
     isOffered: inherited !== undefined,
   }));
-  const main = cells.find(({ stored }) => stored !== null) ?? cells.findLast(({ isOffered }) => isOffered) ?? cells.at(-1);
+  const mainCell = cells.find(({ stored }) => stored !== null) ?? cells.findLast(({ isOffered }) => isOffered) ?? cells.at(-1);
   return (
     <tr data-row={index} aria-rowindex={index + 2} className="bg-surface hover:bg-ground">
       <th
@@ -239,7 +239,7 @@ function MatrixRow({
       >
         <span className="flex items-center gap-1.5">
           <Link
-            href={paths.entry(main?.namespace ?? '', key)}
+            href={paths.entry(mainCell?.namespace ?? '', key)}
             tabIndex={tabIndex}
             title={[key, description ?? []].flat().join('\n')}
             className="min-w-0 flex-1 py-1 lg:py-0.5 hover:text-accent"

@@ -8,7 +8,7 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
-import { useMayIn } from '../../shell/permissions.ts';
+import { useRoleCheck } from '../../shell/permissions.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
@@ -45,9 +45,9 @@ export interface ServiceMatrixProps {
 /** The keys of a service across its environments. Filters and columns are part of the URL. */
 export function ServiceMatrix({ service, environments, RequestsBar, onAction }: ServiceMatrixProps): ReactElement {
   const { api } = useConsole();
-  const may = useMayIn();
+  const may = useRoleCheck();
   const { query: address, write } = useAddress();
-  const set = (field: string, value: string): void => {
+  const setParam = (field: string, value: string): void => {
     const fields = new URLSearchParams(location.search);
     if (value === '') fields.delete(field);
     else fields.set(field, value);
@@ -56,7 +56,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
   const search = address.get('filter') ?? '';
   const differences = address.get('show') === 'differences';
   const [filter, setFilter] = useState(search);
-  useDebouncedAddress(filter.trim(), search, (typed) => set('filter', typed));
+  useDebouncedAddress(filter.trim(), search, (typed) => setParam('filter', typed));
   const requestedColumns = environments.filter((namespace) => address.get('columns')?.split(',').includes(leafOf(namespace)));
   const columns = (requestedColumns.length === 0 ? environments : requestedColumns).slice(-COLUMNS_MAX);
   const phoneColumn = columns.find((namespace) => leafOf(namespace) === address.get('environment')) ?? columns.at(-1);
@@ -85,13 +85,13 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
           onChange={(event) => setFilter(event.target.value)}
           className="w-56 max-sm:flex-[1_1_10rem]"
         />
-        <PhoneColumn columns={columns} shown={phoneColumn} onChange={(name) => set('environment', name)} />
-        <CheckField checked={differences} onChange={(on) => set('show', on ? 'differences' : '')}>
+        <PhoneColumn columns={columns} shown={phoneColumn} onChange={(name) => setParam('environment', name)} />
+        <CheckField checked={differences} onChange={(on) => setParam('show', on ? 'differences' : '')}>
           Only differences
         </CheckField>
         {matrix === undefined ? null : <Counts counts={matrix.data.counts} />}
         <span className="ml-auto flex gap-2">
-          <ColumnsMenu environments={environments} columns={columns} onChange={(next) => set('columns', next.map(leafOf).join(','))} />
+          <ColumnsMenu environments={environments} columns={columns} onChange={(next) => setParam('columns', next.map(leafOf).join(','))} />
           {writable.length === 0 ? null : (
             <NewKeyButton hasEdits={hasEdits} onClick={() => onAction({ kind: 'new-key', environments: writable })} />
           )}

@@ -29,7 +29,8 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
   const list = useInfiniteQuery(options);
   const names = useNamespaceNames();
   const environments = useMemo(() => environmentsOf(service, names ?? []), [service, names]);
-  const below = list.data?.pages.flatMap(({ data }) => data.items).filter(({ namespace }) => namespace.startsWith(`${service}/`)) ?? [];
+  const descendants =
+    list.data?.pages.flatMap(({ data }) => data.items).filter(({ namespace }) => namespace.startsWith(`${service}/`)) ?? [];
   const [open, dialog] = useActionDialog(service);
   const { query, write } = useAddress();
   return (
@@ -42,9 +43,9 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
         </div>
       ) : environments.length > 0 ? (
         <ServiceMatrix service={service} environments={environments} RequestsBar={RequestsBar} onAction={open} />
-      ) : below.length > 0 ? (
+      ) : descendants.length > 0 ? (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto bg-ground p-4">
-          <ServiceCards namespaces={below} />
+          <ServiceCards namespaces={descendants} />
         </div>
       ) : (
         <EmptyState title="No namespaces yet" lead={NOTHING_READABLE} />

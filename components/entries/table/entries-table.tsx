@@ -16,7 +16,7 @@ import {
 import type { Entry } from '../../../lib/contract/model.ts';
 import { formatNumber } from '../../ui/format.ts';
 import type { ListedEntry } from '../queries/entries.ts';
-import { storedOf } from '../../../lib/changes/edit.ts';
+import { storedContentOf } from '../../../lib/changes/edit.ts';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -73,7 +73,7 @@ export interface EntriesTableProps {
 export function EntriesTable({
   namespace,
   entries,
-  columns: shown,
+  columns: shownColumns,
   sorting,
   onSort,
   editing,
@@ -81,7 +81,7 @@ export function EntriesTable({
   selection,
   onNearEnd,
 }: EntriesTableProps): ReactElement {
-  const columns = useMemo((): readonly SortColumn[] => ['key', ...shown], [shown]);
+  const columns = useMemo((): readonly SortColumn[] => ['key', ...shownColumns], [shownColumns]);
 
   const rows = useMemo(() => sortEntries(entries, sorting), [entries, sorting]);
   const proposals = useProposals();
@@ -119,10 +119,10 @@ export function EntriesTable({
   });
 
   // This number changes when more rows arrive, so the effect runs again if the end is still near.
-  const endInSight = windowed.end >= rows.length - 20 ? rows.length : null;
+  const rowCountNearEnd = windowed.end >= rows.length - 20 ? rows.length : null;
   useEffect(() => {
-    if (endInSight !== null) onNearEnd?.();
-  }, [endInSight, onNearEnd]);
+    if (rowCountNearEnd !== null) onNearEnd?.();
+  }, [rowCountNearEnd, onNearEnd]);
 
   return (
     <VirtualTable
@@ -204,21 +204,21 @@ function HeaderCell({
 
 /** Checkbox that selects all visible entries or none. */
 function SelectAll({ rows, selection }: { readonly rows: readonly Entry[]; readonly selection: Selection }): ReactElement {
-  const some = selection.chosen.size > 0;
-  const all = some && rows.every(({ key }) => selection.chosen.has(key));
+  const hasSelection = selection.chosen.size > 0;
+  const isAllSelected = hasSelection && rows.every(({ key }) => selection.chosen.has(key));
   return (
     <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken pl-4 text-left">
       <input
         type="checkbox"
         aria-label="Select all shown"
-        checked={all}
+        checked={isAllSelected}
         ref={(box) => {
-          if (box !== null) box.indeterminate = some && !all;
+          if (box !== null) box.indeterminate = hasSelection && !isAllSelected;
         }}
         onChange={() =>
           selection.onChoose(
             rows.map(({ key }) => key),
-            !all,
+            !isAllSelected,
           )
         }
         className="block accent-accent"
@@ -252,13 +252,13 @@ const EntryRow = memo(function EntryLine({
   editing,
   renderActions,
 }: EntryRowProps): ReactElement {
-  const has = (column: SortColumn): boolean => columns.includes(column);
+  const hasColumn = (column: SortColumn): boolean => columns.includes(column);
   const cell = 'h-9 truncate border-b border-line/60 px-2';
   const value: CellValue = {
     namespace: entry.namespace,
     key: entry.key,
     type: entry.type,
-    stored: entry.inherited === true ? null : storedOf(entry),
+    stored: entry.inherited === true ? null : storedContentOf(entry),
     truncated: entry.truncated === true,
   };
   const leafAt = entry.key.lastIndexOf('/') + 1;
@@ -296,7 +296,7 @@ const EntryRow = memo(function EntryLine({
           <span className="min-w-0 truncate">{entry.key.slice(leafAt)}</span>
         </RowLink>
       </td>
-      {has('value') ? (
+      {hasColumn('value') ? (
         <td className={cx(cell, cellStyles.value)}>
           <span className="flex items-center gap-2">
             <ValueCell cell={value} name={entry.key} tabIndex={tabbable ? 0 : -1} editing={editing} />
@@ -304,22 +304,24 @@ const EntryRow = memo(function EntryLine({
           </span>
         </td>
       ) : null}
-      {has('type') ? (
+      {hasColumn('type') ? (
         <td className={cx(cell, cellStyles.type)}>
           <TypeTag type={entry.type} />
         </td>
       ) : null}
-      {has('updatedAt') ? (
+      {hasColumn('updatedAt') ? (
         <td className={cx(cell, 'tnum text-ink-soft', cellStyles.updatedAt)}>
           <Ago time={entry.updatedAt} />
         </td>
       ) : null}
-      {has('updatedBy') ? (
+      {hasColumn('updatedBy') ? (
         <td className={cx(cell, 'text-ink-soft', cellStyles.updatedBy)} title={entry.updatedBy}>
           {entry.updatedBy}
         </td>
       ) : null}
-      {has('revision') ? <td className={cx(cell, 'tnum text-ink-soft', cellStyles.revision)}>{formatNumber(entry.revision)}</td> : null}
+      {hasColumn('revision') ? (
+        <td className={cx(cell, 'tnum text-ink-soft', cellStyles.revision)}>{formatNumber(entry.revision)}</td>
+      ) : null}
       <td className="border-b border-line/60">{renderActions(value, tabbable ? 0 : -1)}</td>
     </tr>
   );

@@ -1,4 +1,4 @@
-import { type Edit, storedOf } from '../../../lib/changes/edit.ts';
+import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
 import type { PolicyInForce } from '../../../lib/contract/policy.ts';
 import { isSameValue } from '../../../lib/contract/resolution.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
@@ -17,27 +17,30 @@ interface Move {
 /** Puts an own value into a source, and deletes it in all consumers that hold the same one and that the user may change. */
 export async function moveToSource(api: ConsoleApi, { namespace, key, source, canWrite, policyOf }: Move): Promise<Proposal> {
   const { consumers } = (await api.client.inheritance.reach(source, { ...LATEST, keys: [key] })).data;
-  const others = consumers.flatMap((one) =>
+  const otherConsumers = consumers.flatMap((one) =>
     one.overrides.length > 0 && one.namespace !== namespace && canWrite(one.namespace) ? one.namespace : [],
   );
-  const [offered = null, ...ownEntries] = await currentEntries(
+  const [sourceEntry = null, ...ownEntries] = await currentEntries(
     api,
-    [source, namespace, ...others].map((one) => ({ namespace: one, key })),
+    [source, namespace, ...otherConsumers].map((one) => ({ namespace: one, key })),
   );
-  const [own] = ownEntries;
-  if (own?.value === undefined) throw new Error(`${key} in ${namespace} has been deleted or restricted since.`);
-  const equal = ownEntries.flatMap((entry) => (entry !== null && isSameValue(entry, own) ? entry : []));
-  const secret = equal.some((entry) => isSecretKey(policyOf(entry.namespace), key, own.value));
+  const [movedEntry] = ownEntries;
+  if (movedEntry?.value === undefined) throw new Error(`${key} in ${namespace} has been deleted or restricted since.`);
+  const equalEntries = ownEntries.flatMap((entry) => (entry !== null && isSameValue(entry, movedEntry) ? entry : []));
+  const secret = equalEntries.some((entry) => isSecretKey(policyOf(entry.namespace), key, movedEntry.value));
   const put: Edit = {
     namespace: source,
     key,
-    before: offered && storedOf(offered),
-    after: storedOf(own),
-    description: own.description,
+    before: sourceEntry && storedContentOf(sourceEntry),
+    after: storedContentOf(movedEntry),
+    description: movedEntry.description,
     secret,
   };
   return {
-    edits: [put, ...equal.map((entry) => ({ namespace: entry.namespace, key, before: storedOf(entry), after: null, secret }))],
+    edits: [
+      put,
+      ...equalEntries.map((entry) => ({ namespace: entry.namespace, key, before: storedContentOf(entry), after: null, secret })),
+    ],
     indivisible: true,
     title: `Move ${key} to ${source}`,
     lead: 'Every namespace that inherits from there gets it, unless it keeps a value of its own.',

@@ -7,7 +7,7 @@ import { type ReactElement, type ReactNode, Suspense, useCallback, useDeferredVa
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
-import { useMay } from '../../shell/permissions.ts';
+import { useHasRole } from '../../shell/permissions.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { EntriesTable, type EntriesTableProps, EntriesTableSkeleton, type Selection } from './entries-table.tsx';
 import { COLUMN_LABELS, OPTIONAL_COLUMNS, type TableView, viewFrom, viewQuery } from './table-view.ts';
@@ -16,7 +16,7 @@ import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Menu } from '../../ui/menu.tsx';
 import type { Entry } from '../../../lib/contract/model.ts';
-import { type ListedEntry, entriesQuery, listed } from '../queries/entries.ts';
+import { type ListedEntry, entriesQuery, toListedEntry } from '../queries/entries.ts';
 import { namespaceQuery } from '../../shell/queries/namespaces.ts';
 import { PathHeader } from '../path-header.tsx';
 import { RowMenu } from './row-menu.tsx';
@@ -49,7 +49,7 @@ const LinksBar = lazyPart(async () => (await import('../../inheritance/reach.tsx
 const NoEntries = lazyPart(async () => (await import('./no-entries.tsx')).NoEntries);
 const MissingNamespace = lazyPart(async () => (await import('./no-entries.tsx')).MissingNamespace);
 
-const NONE: readonly ListedEntry[] = [];
+const NO_ENTRIES: readonly ListedEntry[] = [];
 
 export interface NamespacePageProps {
   readonly namespace: string;
@@ -67,26 +67,29 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const deferredFilter = useDeferredValue(view.filter.trim().toLowerCase());
 
   // `concat` copies whole pages, which is many times faster than `flatMap`.
-  const loaded = useMemo(() => NONE.concat(...(list.data?.pages.map(({ data }) => data.items) ?? [])), [list.data]);
+  const loaded = useMemo(() => NO_ENTRIES.concat(...(list.data?.pages.map(({ data }) => data.items) ?? [])), [list.data]);
   const inherited = useInheritedIn([namespace]);
-  const offered = list.data !== undefined && !list.hasNextPage ? inherited.entries : null;
-  const all = useMemo(() => withInherited(namespace, loaded, offered), [namespace, loaded, offered]);
-  const matching = useMemo(() => incrementalFilter(({ key }: ListedEntry) => key.toLowerCase().includes(deferredFilter)), [deferredFilter]);
-  const entries = useMemo(() => matching(all), [matching, all]);
+  const sourceEntries = list.data !== undefined && !list.hasNextPage ? inherited.entries : null;
+  const allEntries = useMemo(() => withInherited(namespace, loaded, sourceEntries), [namespace, loaded, sourceEntries]);
+  const filterKeys = useMemo(
+    () => incrementalFilter(({ key }: ListedEntry) => key.toLowerCase().includes(deferredFilter)),
+    [deferredFilter],
+  );
+  const entries = useMemo(() => filterKeys(allEntries), [filterKeys, allEntries]);
   const { inherits, sharedWith } = usePolicies().get(namespace) ?? {};
   const state = readState(list, entriesFailure);
-  const missing = readState(details, aboutFailure).failure?.code === 'namespace-not-found';
-  const canWrite = useMay('editor', namespace);
+  const isMissing = readState(details, aboutFailure).failure?.code === 'namespace-not-found';
+  const canWrite = useHasRole('editor', namespace);
 
   // Filtering, sorting and resolving need every key, so the whole list is loaded for them.
   const loadMore = useNextPage(list, deferredFilter !== '' || view.sorting !== null || inherited.entries.size > 0);
 
   const { selection, clear } = useSelection();
   const chosen = useMemo(
-    () => (selection.chosen.size === 0 ? NONE : loaded.filter(({ key }) => selection.chosen.has(key))),
+    () => (selection.chosen.size === 0 ? NO_ENTRIES : loaded.filter(({ key }) => selection.chosen.has(key))),
     [loaded, selection.chosen],
   );
-  const first = chosen[0];
+  const firstChosen = chosen[0];
   const [openAction, dialog] = useActionDialog(namespace, clear);
   const { editing, hasEdits, controls } = useCellEditing([namespace]);
   const renderActions = useCallback(
@@ -95,7 +98,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
     ),
     [openAction],
   );
-  const total = Math.max(details.data?.data.entries ?? 0, all.length);
+  const total = Math.max(details.data?.data.entries ?? 0, allEntries.length);
   return (
     <InheritedProvider value={inherited}>
       <PathHeader path={namespace} current="Keys" />
@@ -104,9 +107,9 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
         <KeyFilter
           value={view.filter}
           onChange={(event) => change({ filter: event.target.value })}
-          className={cx('w-56 max-sm:flex-[1_1_6rem]', first !== undefined && 'max-sm:hidden')}
+          className={cx('w-56 max-sm:flex-[1_1_6rem]', firstChosen !== undefined && 'max-sm:hidden')}
         />
-        {first === undefined ? (
+        {firstChosen === undefined ? (
           <TableControls
             summary={list.data === undefined ? null : countText(deferredFilter === '' ? total : entries.length, total)}
             loading={deferredFilter !== '' && list.hasNextPage ? loaded.length : null}
@@ -118,20 +121,20 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
         ) : (
           <SelectedEntries
             count={chosen.length}
-            onCopy={() => openAction({ kind: 'copy', key: first.key })}
-            onRename={() => openAction({ kind: 'rename', key: first.key })}
+            onCopy={() => openAction({ kind: 'copy', key: firstChosen.key })}
+            onRename={() => openAction({ kind: 'rename', key: firstChosen.key })}
             onExport={() => openAction({ kind: 'export', only: selection.chosen, count: chosen.length })}
             onDelete={() => openAction({ kind: 'delete', entries: chosen })}
             onClear={clear}
           />
         )}
       </div>
-      {missing ? null : (
+      {isMissing ? null : (
         <ReadNotices className="px-4 py-3" state={state} queryKey={entriesQuery(api, namespace).queryKey} data={list.data} />
       )}
       <InheritedNotices table={state} />
       {list.data !== undefined ? (
-        <SecretsAmong entries={all}>
+        <SecretsAmong entries={allEntries}>
           <Entries
             namespace={namespace}
             entries={entries}
@@ -147,7 +150,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
             onClear={() => change({ filter: '' })}
           />
         </SecretsAmong>
-      ) : missing ? (
+      ) : isMissing ? (
         <Suspense>
           <MissingNamespace namespace={namespace} />
         </Suspense>
@@ -162,10 +165,14 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   );
 }
 
-function withInherited(namespace: string, own: readonly ListedEntry[], inherited: Inherited['entries'] | null): readonly ListedEntry[] {
-  if (inherited === null || inherited.size === 0) return own;
-  const offered = Array.from(inherited.values(), (entry): ListedEntry => ({ ...listed(entry), namespace, inherited: true }));
-  return inKeyOrder(new Map([...offered, ...own].map((entry) => [entry.key, entry])).values());
+function withInherited(
+  namespace: string,
+  ownEntries: readonly ListedEntry[],
+  inherited: Inherited['entries'] | null,
+): readonly ListedEntry[] {
+  if (inherited === null || inherited.size === 0) return ownEntries;
+  const sourceEntries = Array.from(inherited.values(), (entry): ListedEntry => ({ ...toListedEntry(entry), namespace, inherited: true }));
+  return inKeyOrder(new Map([...sourceEntries, ...ownEntries].map((entry) => [entry.key, entry])).values());
 }
 
 interface TableControlsProps {
@@ -253,14 +260,14 @@ function countText(shown: number, total: number): string {
   return shown === total ? pluralize(total, 'key', 'keys') : `${formatNumber(shown)} of ${pluralize(total, 'key', 'keys')}`;
 }
 
-/** Returns a function that loads the next page of a list. With `whole`, all pages are loaded, one after the other. */
-function useNextPage({ hasNextPage, isFetching, fetchNextPage }: UseInfiniteQueryResult, whole: boolean): () => void {
+/** Returns a function that loads the next page of a list. With `shouldLoadAll`, all pages are loaded, one after the other. */
+function useNextPage({ hasNextPage, isFetching, fetchNextPage }: UseInfiniteQueryResult, shouldLoadAll: boolean): () => void {
   const loadMore = useCallback(() => {
     if (hasNextPage && !isFetching) void fetchNextPage();
   }, [hasNextPage, isFetching, fetchNextPage]);
   useEffect(() => {
-    if (whole) loadMore();
-  }, [whole, loadMore]);
+    if (shouldLoadAll) loadMore();
+  }, [shouldLoadAll, loadMore]);
   return loadMore;
 }
 
@@ -300,18 +307,18 @@ interface TableViewState {
 function useTableView(): TableViewState {
   const urlQuery = viewQuery(viewFrom(useSearchParams()));
   const [view, setView] = useState(() => viewFrom(new URLSearchParams(urlQuery)));
-  const [seen, setSeen] = useState(urlQuery);
+  const [lastUrlQuery, setLastUrlQuery] = useState(urlQuery);
   /**
    * Address that was written below, until the router reports it. Any other address from the router is older, and must not replace the view.
    */
-  const [written, setWritten] = useState<string | null>(null);
-  if (urlQuery !== seen) {
-    setSeen(urlQuery);
-    if (written === null) setView(viewFrom(new URLSearchParams(urlQuery)));
-    else if (written === urlQuery) setWritten(null);
+  const [pendingQuery, setPendingQuery] = useState<string | null>(null);
+  if (urlQuery !== lastUrlQuery) {
+    setLastUrlQuery(urlQuery);
+    if (pendingQuery === null) setView(viewFrom(new URLSearchParams(urlQuery)));
+    else if (pendingQuery === urlQuery) setPendingQuery(null);
   }
   useDebouncedAddress(viewQuery(view), urlQuery, (query) => {
-    setWritten(query);
+    setPendingQuery(query);
     window.history.replaceState(null, '', `${window.location.pathname}${query}`);
   });
   return { view, change: (part) => setView((before) => ({ ...before, ...part })) };

@@ -6,7 +6,7 @@ import { useStoredDraft } from '../../shell/use-stored-draft.ts';
 
 const byId = (edits: readonly Edit[] | null): Map<string, Edit> => new Map(edits?.map((edit) => [editId(edit), edit]));
 
-function updated(
+function updateEdits(
   stored: readonly Edit[] | null,
   added: readonly Edit[],
   dropped: readonly Pick<Edit, 'namespace' | 'key'>[],
@@ -34,8 +34,8 @@ export function usePendingEdits(): PendingEdits {
   return useMemo(
     () => ({
       edits: byId(stored),
-      add: (added) => change((all) => updated(all, added, [])),
-      drop: (dropped) => change((all) => updated(all, [], dropped)),
+      add: (added) => change((all) => updateEdits(all, added, [])),
+      drop: (dropped) => change((all) => updateEdits(all, [], dropped)),
     }),
     [stored, change],
   );

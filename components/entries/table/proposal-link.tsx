@@ -30,23 +30,23 @@ export function ProposalLink({ request, entryKey, others, tabIndex }: ProposalLi
   const change = changes.find(({ key }) => key === entryKey);
   const rollout = useQuery({ ...rolloutQuery(api, request), enabled: isRolling }).data?.data;
   const values = [change?.value, change?.base?.value];
-  const ofRequest = masksAmong(
+  const requestMasks = masksAmong(
     useEnvironment(request.namespace),
     changes.map(({ key, value }) => ({ key, value: value ?? undefined })),
   );
-  const isMasked = useMasking(request.namespace, entryKey, values).masked || isSecretKey(ofRequest, entryKey, ...values);
+  const isMasked = useMasking(request.namespace, entryKey, values).masked || isSecretKey(requestMasks, entryKey, ...values);
   const value = isMasked ? null : (change?.value ?? null);
   const target = change?.op === 'delete' ? 'deleted' : value === null ? 'pending' : previewOf(value);
   const progress = isRolling && rollout !== undefined ? `, ${rollout.counts.accepted} of ${rollout.total} instances` : '';
-  const where = `#${request.number}${progress}${others > 0 ? ` +${others}` : ''}`;
+  const requestLabel = `#${request.number}${progress}${others > 0 ? ` +${others}` : ''}`;
   return (
     <Link
       href={paths.request(request)}
       tabIndex={tabIndex}
-      title={`${request.title} (${where})`}
+      title={`${request.title} (${requestLabel})`}
       className="relative z-1 flex h-6 max-w-[75%] min-w-0 items-center gap-1 overflow-hidden rounded-sm border border-dashed border-accent/50 bg-accent-wash px-1.5 text-2xs whitespace-nowrap text-accent hover:border-solid"
     >
-      <span className="min-w-8 truncate font-mono">→ {target}</span> <span className="font-medium">{where}</span>
+      <span className="min-w-8 truncate font-mono">→ {target}</span> <span className="font-medium">{requestLabel}</span>
     </Link>
   );
 }

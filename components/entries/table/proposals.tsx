@@ -18,7 +18,7 @@ export type Proposals = (cell: Pick<Edit, 'namespace' | 'key'>, isOwn: boolean) 
 export function useProposals(): Proposals {
   const [{ entries }, policies] = [useInherited(), usePolicies()];
   const requests = useOpenRequests();
-  const open = useMemo(() => {
+  const byEditId = useMemo(() => {
     const byEntry = new Map<string, RequestSummary[]>();
     for (const request of requests)
       for (const key of request.keys ?? []) {
@@ -31,8 +31,10 @@ export function useProposals(): Proposals {
   return ({ namespace, key }, isOwn) => {
     const origin = entries.get(editId({ namespace, key }))?.namespace;
     const layers = [...(isOwn ? [] : (policies.get(namespace)?.inherits ?? [])), namespace];
-    const found = layers.slice(Math.max(0, layers.indexOf(origin ?? ''))).map((layer) => open.get(editId({ namespace: layer, key })));
-    return found.find((some) => isActive(some?.[0]?.rollout?.state)) ?? found.findLast((some) => some !== undefined);
+    const perLayer = layers
+      .slice(Math.max(0, layers.indexOf(origin ?? '')))
+      .map((layer) => byEditId.get(editId({ namespace: layer, key })));
+    return perLayer.find((some) => isActive(some?.[0]?.rollout?.state)) ?? perLayer.findLast((some) => some !== undefined);
   };
 }
 

@@ -10,8 +10,8 @@ import { afterSteps } from '../../shell/writes/after-steps.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { addPattern, updatePolicy } from '../../policies/policy-writes.ts';
-import { useMayIn } from '../../shell/permissions.ts';
-import { type Edit, editId, storedOf } from '../../../lib/changes/edit.ts';
+import { useRoleCheck } from '../../shell/permissions.ts';
+import { type Edit, editId, storedContentOf } from '../../../lib/changes/edit.ts';
 import { usePolicies, usePolicyOf } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
@@ -45,27 +45,27 @@ function action(label: string, Icon: LucideIcon, run: () => Promise<void> | void
 export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElement {
   const { path, entryKey: key, cells, onAction } = row;
   const { api } = useConsole();
-  const may = useMayIn();
-  const marks = useMarks(row);
+  const may = useRoleCheck();
+  const marks = useMarkActions(row);
   const single = cells.find(({ namespace }) => namespace === path);
   const writable = cells.filter(({ namespace, stored }) => stored !== null && may('editor', namespace));
   const inherited = useInherited().entries;
   const overriding = writable.filter((cell) => inherited.has(editId(cell)));
-  const plain = writable.filter((cell) => !overriding.includes(cell));
+  const deletable = writable.filter((cell) => !overriding.includes(cell));
   const link = single === undefined ? `${paths.service(path)}?filter=${encodeURIComponent(key)}` : paths.entry(path, key);
-  const deletions = async (chosen: readonly CellValue[]): Promise<readonly Edit[]> =>
+  const loadDeletions = async (chosen: readonly CellValue[]): Promise<readonly Edit[]> =>
     (await currentEntries(api, chosen)).flatMap((entry) =>
-      entry === null ? [] : [{ namespace: entry.namespace, key, before: storedOf(entry), after: null }],
+      entry === null ? [] : [{ namespace: entry.namespace, key, before: storedContentOf(entry), after: null }],
     );
   const remove = async (): Promise<void> => {
-    const edits = await deletions(plain);
+    const edits = await loadDeletions(deletable);
     openReview({ edits, title: deleteTitle([key]), lead: DELETE_LEAD, submit: deleteLabel(edits.length) });
   };
   const reset = async (cell: CellValue): Promise<void> => {
     const done = `${key} is inherited from ${inherited.get(editId(cell))?.namespace}`;
-    openReview({ edits: await deletions([cell]), title: `Reset ${key} to inherited`, submit: 'Reset to inherited', done });
+    openReview({ edits: await loadDeletions([cell]), title: `Reset ${key} to inherited`, submit: 'Reset to inherited', done });
   };
-  const sharing = useSharing(row, plain);
+  const sharing = useSharingActions(row, deletable);
   const parts: MenuPart[] = [
     action('Copy key', Clipboard, async () => copyText(key)),
     action('Copy link', Link2, async () => copyText(location.origin + link)),
@@ -86,24 +86,28 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
     parts.push(...sharing);
     for (const cell of overriding)
       parts.push(action(`Reset ${single === undefined ? `${leafOf(cell.namespace)} ` : ''}to inherited`, Undo2, async () => reset(cell)));
-    if (plain.length > 0)
+    if (deletable.length > 0)
       parts.push(
-        action(single === undefined ? `Delete in ${plain.map(({ namespace }) => leafOf(namespace)).join(', ')}` : 'Delete', Trash2, remove),
+        action(
+          single === undefined ? `Delete in ${deletable.map(({ namespace }) => leafOf(namespace)).join(', ')}` : 'Delete',
+          Trash2,
+          remove,
+        ),
       );
   }
   return <MenuPopup trigger={trigger} parts={parts} />;
 }
 
 /** Actions that move an own value into a source, or lead to the setting that links one. */
-function useSharing({ path, entryKey: key, cells }: RowMenuProps, own: readonly CellValue[]): readonly MenuPart[] {
+function useSharingActions({ path, entryKey: key, cells }: RowMenuProps, ownCells: readonly CellValue[]): readonly MenuPart[] {
   const { api } = useConsole();
-  const [may, policies, policyOf, router] = [useMayIn(), usePolicies(), usePolicyOf(), useRouter()];
+  const [may, policies, policyOf, router] = [useRoleCheck(), usePolicies(), usePolicyOf(), useRouter()];
   const canWrite = (namespace: string): boolean => may('editor', namespace);
   if (cells.every(({ namespace }) => (policies.get(namespace)?.inherits ?? policies.get(namespace)?.sharedWith) === undefined))
     return may('admin', path)
       ? [action('Share with other services', Share2, () => router.push(`${paths.settings(path)}#shared-values`))]
       : [];
-  return own.flatMap(({ namespace, stored }) =>
+  return ownCells.flatMap(({ namespace, stored }) =>
     (stored?.restricted === true ? [] : (policies.get(namespace)?.inherits ?? []))
       .filter(canWrite)
       .map((source) =>
@@ -115,10 +119,10 @@ function useSharing({ path, entryKey: key, cells }: RowMenuProps, own: readonly 
 }
 
 /** Actions that mark a key as secret, restricted or environment-specific in the policy of the table's path. */
-function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPart[] {
+function useMarkActions({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPart[] {
   const { api } = useConsole();
   const queries = useQueryClient();
-  const may = useMayIn();
+  const may = useRoleCheck();
   const policyOf = usePolicyOf();
   const router = useRouter();
   // A pattern cannot name such a key without matching others.
@@ -136,19 +140,21 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
   const secret = cells.every(({ namespace, stored }) => stored === null || isSecretKey(policyOf(namespace), key, stored.value));
   const markSecret = async (): Promise<void> => {
     // The nearest policy decides, so environments with a pattern of their own for this key change too.
-    const nearer = cells
+    const nearerRules = cells
       .flatMap(({ namespace }) => policyOf(namespace).secret)
       .filter(({ from, value }) => isWithin(from, path) && matchesPattern(value.replace(/^!/, ''), key));
-    const exemption = nearer.find(({ value }) => value.startsWith('!') && value !== `!${key}`);
+    const exemption = nearerRules.find(({ value }) => value.startsWith('!') && value !== `!${key}`);
     if (!secret && exemption !== undefined) throw new Error(`${key} is unmasked ${patternHint(exemption.value, exemption.from)}`);
-    await saveIn([path, ...nearer.map(({ from }) => from)], async (target) => addPattern(api, target, 'secret', secret ? `!${key}` : key));
+    await saveIn([path, ...nearerRules.map(({ from }) => from)], async (target) =>
+      addPattern(api, target, 'secret', secret ? `!${key}` : key),
+    );
   };
-  const own = cells.flatMap(({ namespace }) => policyOf(namespace).own).filter(({ value }) => matchesPattern(value, key));
-  const fixed = own.find(({ value, from }) => value !== key || from === '' || !may('admin', from));
+  const ownRules = cells.flatMap(({ namespace }) => policyOf(namespace).own).filter(({ value }) => matchesPattern(value, key));
+  const lockedRule = ownRules.find(({ value, from }) => value !== key || from === '' || !may('admin', from));
   const markOwn = async (): Promise<void> => {
-    if (own.length === 0) return saveIn([path], async (target) => addPattern(api, target, 'own', key));
+    if (ownRules.length === 0) return saveIn([path], async (target) => addPattern(api, target, 'own', key));
     return saveIn(
-      own.map(({ from }) => from),
+      ownRules.map(({ from }) => from),
       async (target) => updatePolicy(api, target, (policy) => ({ ...policy, own: policy.own?.filter((pattern) => pattern !== key) })),
     );
   };
@@ -159,9 +165,9 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
     ...(key.includes(',') || cells.every(({ namespace }) => isRestrictedKey(policyOf(namespace), key))
       ? []
       : [action('Restrict', Lock, () => router.push(paths.settings(path, key)))]),
-    fixed === undefined
-      ? action(own.length === 0 ? 'Mark as environment-specific' : 'Unmark as environment-specific', Pin, markOwn)
-      : { kind: 'note', title: 'Environment-specific', lines: [patternHint(fixed.value, fixed.from)] },
+    lockedRule === undefined
+      ? action(ownRules.length === 0 ? 'Mark as environment-specific' : 'Unmark as environment-specific', Pin, markOwn)
+      : { kind: 'note', title: 'Environment-specific', lines: [patternHint(lockedRule.value, lockedRule.from)] },
   ];
 }
 

@@ -23,11 +23,11 @@ export function useCellEditing(namespaces: readonly string[]): {
   readonly controls: ReactElement;
 } {
   const { edits, add, drop } = usePendingEdits();
-  const [open, setOpen] = useState<CellValue | null>(null);
+  const [openCell, setOpenCell] = useState<CellValue | null>(null);
   const editing = useMemo(
     (): CellEditing => ({
       pending: edits,
-      onOpen: setOpen,
+      onOpen: setOpenCell,
       onChange: ({ namespace, key, stored, type, start }, value) =>
         value === undefined || value === start
           ? drop([{ namespace, key }])
@@ -35,14 +35,16 @@ export function useCellEditing(namespaces: readonly string[]): {
     }),
     [edits, add, drop],
   );
-  const here = [...edits.values()].filter(({ namespace }) => namespaces.includes(namespace));
+  const tableEdits = [...edits.values()].filter(({ namespace }) => namespaces.includes(namespace));
   return {
     editing,
-    hasEdits: here.length > 0,
+    hasEdits: tableEdits.length > 0,
     controls: (
       <>
-        {here.length === 0 ? null : <PendingBar edits={here} />}
-        <Suspense>{open === null ? null : <ValueDialog cell={open} editing={editing} onClose={() => setOpen(null)} />}</Suspense>
+        {tableEdits.length === 0 ? null : <PendingBar edits={tableEdits} />}
+        <Suspense>
+          {openCell === null ? null : <ValueDialog cell={openCell} editing={editing} onClose={() => setOpenCell(null)} />}
+        </Suspense>
       </>
     ),
   };

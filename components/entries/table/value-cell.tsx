@@ -62,18 +62,20 @@ export interface ValueCellProps {
 }
 
 /** A value on one line that is edited in place. Secrets are shown on request. */
-export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellProps): ReactElement {
+export function ValueCell({ cell: rawCell, name, tabIndex, editing }: ValueCellProps): ReactElement {
   const container = useRef<HTMLSpanElement>(null);
   const [typing, setTyping] = useState(false);
-  const unsaved = editing?.pending.get(editId(given))?.after?.value;
-  const { cell, value, offered, secret, isRestricted, isUnknown } = useResolvedCell(given, unsaved);
-  const leave = (refocus: boolean): void => {
+  const unsaved = editing?.pending.get(editId(rawCell))?.after?.value;
+  const { cell, value, offered, secret, isRestricted, isUnknown } = useResolvedCell(rawCell, unsaved);
+  const stopTyping = (refocus: boolean): void => {
     if (!refocus) return setTyping(false);
     flushSync(() => setTyping(false));
     container.current?.querySelector('button')?.focus();
   };
   if (value === undefined && !typing && isUnknown) return <Badge className="border-dashed">Unknown</Badge>;
-  const shown = <ShownValue cell={cell} name={name} tabIndex={tabIndex} editing={editing} value={value} onType={() => setTyping(true)} />;
+  const valueView = (
+    <ShownValue cell={cell} name={name} tabIndex={tabIndex} editing={editing} value={value} onType={() => setTyping(true)} />
+  );
   return (
     <span
       ref={container}
@@ -88,13 +90,13 @@ export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellPro
           <RestrictedTag />
         </Link>
       ) : typing && editing !== undefined ? (
-        <CellInput cell={cell} name={name} unsaved={unsaved} onChange={editing.onChange} onLeave={leave} />
+        <CellInput cell={cell} name={name} unsaved={unsaved} onChange={editing.onChange} onLeave={stopTyping} />
       ) : secret && value !== undefined ? (
         <SecretLine entryKey={name} tabIndex={tabIndex}>
-          {shown}
+          {valueView}
         </SecretLine>
       ) : (
-        shown
+        valueView
       )}
       {offered === undefined || typing ? null : (
         <Suspense>
@@ -114,21 +116,21 @@ interface ResolvedCell extends Readonly<Record<'secret' | 'isRestricted' | 'isUn
   readonly offered: InheritedEntry | undefined;
 }
 
-function useResolvedCell(given: CellValue, unsaved: string | undefined): ResolvedCell {
+function useResolvedCell(rawCell: CellValue, unsaved: string | undefined): ResolvedCell {
   const { entries, unknown } = useInherited();
-  const offered = entries.get(editId(given));
-  const inherited = given.stored === null ? offered : undefined;
-  const shown = given.stored ?? inherited;
-  const value = unsaved ?? shown?.value;
-  const secret = isSecretKey(useMasks(given.namespace), given.key, value) || inherited?.secret === true;
+  const offered = entries.get(editId(rawCell));
+  const inherited = rawCell.stored === null ? offered : undefined;
+  const content = rawCell.stored ?? inherited;
+  const value = unsaved ?? content?.value;
+  const secret = isSecretKey(useMasks(rawCell.namespace), rawCell.key, value) || inherited?.secret === true;
   const start = secret ? '' : (inherited?.value ?? '');
   return {
-    cell: inherited === undefined ? given : { ...given, type: inherited.type, start, truncated: start !== previewOf(start) },
+    cell: inherited === undefined ? rawCell : { ...rawCell, type: inherited.type, start, truncated: start !== previewOf(start) },
     value,
     offered,
     secret,
-    isRestricted: shown?.restricted === true && unsaved === undefined,
-    isUnknown: shown === undefined && (unknown.includes(given.namespace) || given.isOffered === true),
+    isRestricted: content?.restricted === true && unsaved === undefined,
+    isUnknown: content === undefined && (unknown.includes(rawCell.namespace) || rawCell.isOffered === true),
   };
 }
 

@@ -3,7 +3,7 @@
 import { type ReactElement, useRef, useState } from 'react';
 import { SchemaHint } from '../editor/schema-hint.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
-import { editId, storedOf } from '../../../lib/changes/edit.ts';
+import { editId, storedContentOf } from '../../../lib/changes/edit.ts';
 import { ChangesIn } from '../../policies/environment.tsx';
 import { Secret } from '../../policies/secret.tsx';
 import { problemAtLine } from '../review/edit-messages.ts';
@@ -27,23 +27,23 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
   const { data: fullCell, notice } = useSnapshot(async (api): Promise<CellValue> => {
     if (!cell.truncated) return cell;
     const [entry] = await currentEntries(api, [cell]);
-    return { ...cell, stored: entry ? storedOf(entry) : null, type: entry?.type ?? cell.type, truncated: false };
+    return { ...cell, stored: entry ? storedContentOf(entry) : null, type: entry?.type ?? cell.type, truncated: false };
   });
-  const [typed, setTyped] = useState(editing.pending.get(editId(cell))?.after?.value);
+  const [typedValue, setTypedValue] = useState(editing.pending.get(editId(cell))?.after?.value);
   const [error, setError] = useState<ValueViolation | null>(null);
-  const keep = async (): Promise<void> => {
-    if (fullCell !== undefined && typed !== undefined) {
-      const found = await checkValue(fullCell.type, typed);
-      setError(found);
-      if (found !== null) return;
-      editing.onChange(fullCell, typed);
+  const keepEdit = async (): Promise<void> => {
+    if (fullCell !== undefined && typedValue !== undefined) {
+      const violation = await checkValue(fullCell.type, typedValue);
+      setError(violation);
+      if (violation !== null) return;
+      editing.onChange(fullCell, typedValue);
     }
     onClose();
   };
   return (
     <Dialog
       open
-      onOpenChange={() => void keep()}
+      onOpenChange={() => void keepEdit()}
       where={<ChangesIn namespace={cell.namespace} />}
       initialFocus={() => body.current?.querySelector<HTMLElement>('textarea, .cm-content') ?? body.current}
       size="medium"
@@ -56,14 +56,14 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
         ) : (
           <Secret namespace={cell.namespace} entryKey={cell.key} values={[fullCell.stored?.value]} takesFocus>
             <CodeEditor
-              value={typed ?? fullCell.stored?.value ?? fullCell.start ?? ''}
+              value={typedValue ?? fullCell.stored?.value ?? fullCell.start ?? ''}
               type={fullCell.type}
               readOnly={false}
               label="Value"
               takesFocus
-              onChange={setTyped}
+              onChange={setTypedValue}
               onValidate={setError}
-              onSave={() => void keep()}
+              onSave={() => void keepEdit()}
             />
           </Secret>
         )}
@@ -72,11 +72,11 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
         <SchemaHint
           namespace={cell.namespace}
           entryKey={cell.key}
-          content={typed === undefined ? null : { value: typed, type: cell.type }}
+          content={typedValue === undefined ? null : { value: typedValue, type: cell.type }}
         />
         <output className="mr-auto text-xs text-bad">{error === null ? null : problemAtLine(error.line, error.detail)}</output>
         <Button onClick={onClose}>Cancel</Button>
-        <Button variant="primary" onClick={() => void keep()}>
+        <Button variant="primary" onClick={() => void keepEdit()}>
           Keep for review
         </Button>
       </DialogFooter>

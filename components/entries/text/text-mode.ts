@@ -5,7 +5,7 @@ import { keyError } from '../../../lib/contract/names.ts';
 import { checkValue } from '../../../lib/values/check-value.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
 import { MASK } from '../../policies/secret-masking.tsx';
-import { type Content, type Edit, changesNothing, storedOf } from '../../../lib/changes/edit.ts';
+import { type Content, type Edit, changesNothing, storedContentOf } from '../../../lib/changes/edit.ts';
 import { DELETED_SINCE, problemAtLine } from '../review/edit-messages.ts';
 
 export function toText(entries: readonly Entry[], isSecret: (entry: Entry) => boolean): string {
@@ -64,19 +64,19 @@ export async function editsOfText(
   entries: readonly Entry[],
   inherited: readonly Entry[] = [],
 ): Promise<readonly Edit[]> {
-  const offered = new Map(inherited.map((entry) => [entry.key, entry]));
+  const inheritedByKey = new Map(inherited.map((entry) => [entry.key, entry]));
   const [oldLines, newLines] = [parse(original), parse(edited)];
-  const current = new Map(entries.map((entry) => [entry.key, entry]));
+  const entriesByKey = new Map(entries.map((entry) => [entry.key, entry]));
   const edits: Edit[] = [];
   for (const key of new Set([...newLines.keys(), ...oldLines.keys()])) {
     const line = newLines.get(key);
     if (line?.value === oldLines.get(key)?.value) continue;
-    const entry = current.get(key);
+    const entry = entriesByKey.get(key);
     edits.push({
       namespace,
       key,
-      before: entry === undefined ? null : storedOf(entry),
-      after: line === undefined ? null : await contentOf(key, line, entry ?? offered.get(key)),
+      before: entry === undefined ? null : storedContentOf(entry),
+      after: line === undefined ? null : await contentOf(key, line, entry ?? inheritedByKey.get(key)),
       warning: entry === undefined && oldLines.has(key) ? DELETED_SINCE : undefined,
     });
   }

@@ -8,7 +8,7 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useDraft } from '../editor/use-draft.ts';
-import { useMay } from '../../shell/permissions.ts';
+import { useHasRole } from '../../shell/permissions.ts';
 import type { StoredContent } from '../../../lib/changes/edit.ts';
 import { changedSinceText } from '../review/edit-messages.ts';
 import { editsOfText, toText } from './text-mode.ts';
@@ -24,8 +24,8 @@ import { toast } from '../../ui/toast.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
-import { wholeQuery } from '../queries/compare.ts';
-import { metaOf, reaches } from '../../shell/queries/newest.ts';
+import { allEntriesQuery } from '../queries/compare.ts';
+import { metaOf, reachesVersion } from '../../shell/queries/newest.ts';
 import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { pluralize } from '../../ui/format.ts';
 import { PathHeader } from '../path-header.tsx';
@@ -34,7 +34,7 @@ import { VersionLine } from '../version-line.tsx';
 /** Page that edits all entries of a namespace as one text. */
 export function TextPage({ namespace }: { readonly namespace: string }): ReactElement {
   const { api } = useConsole();
-  const options = wholeQuery(api, namespace);
+  const options = allEntriesQuery(api, namespace);
   const query = useQuery(options);
   return (
     <>
@@ -58,9 +58,9 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
   const router = useRouter();
   const policy = useEnvironment(namespace);
   const masks = useMemo(() => masksAmong(policy, entries), [policy, entries]);
-  const canWrite = useMay('editor', namespace);
-  const own = new Set(entries.map(({ key }) => key));
-  const inherited = [...useInheritedIn([namespace]).entries.values()].filter(({ key }) => !own.has(key));
+  const canWrite = useHasRole('editor', namespace);
+  const ownKeys = new Set(entries.map(({ key }) => key));
+  const inherited = [...useInheritedIn([namespace]).entries.values()].filter(({ key }) => !ownKeys.has(key));
   // The time of the newest entry serves as the version of the text: later entries are concurrent changes. Saves that were added to
   // the response do not count, because changes before them may be missing.
   const base = useMemo(
@@ -68,7 +68,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
       type: 'yaml',
       value: toText(entries, ({ key, value }) => isSecretKey(masks, key, value)),
       version: entries
-        .filter(({ version }) => metaOf(read)?.withOwnWrites !== true || reaches(read, version))
+        .filter(({ version }) => metaOf(read)?.withOwnWrites !== true || reachesVersion(read, version))
         .reduce((newest, { updatedAt }) => (updatedAt > newest ? updatedAt : newest), ''),
     }),
     [read, entries, masks],

@@ -35,9 +35,9 @@ export interface NamespaceTreeProps {
 /** All namespaces as a tree of links. Up and down move between them, and right and left open and close folders. */
 export function NamespaceTree({ namespaces, partial, selected, onOpen, action }: NamespaceTreeProps): ReactElement {
   const [filter, setFilter] = useState('');
-  const [closed, setClosed] = useState<ReadonlySet<string>>(new Set());
+  const [closedPaths, setClosedPaths] = useState<ReadonlySet<string>>(new Set());
   const deferredFilter = useDeferredValue(filter);
-  const rows = useMemo(() => treeRows(namespaces, closed, deferredFilter), [namespaces, closed, deferredFilter]);
+  const rows = useMemo(() => treeRows(namespaces, closedPaths, deferredFilter), [namespaces, closedPaths, deferredFilter]);
   const scroller = useRef<HTMLDivElement>(null);
   const windowed = useWindowedRows(rows.length, ROW_PX, scroller);
 
@@ -48,10 +48,10 @@ export function NamespaceTree({ namespaces, partial, selected, onOpen, action }:
   useEffect(() => revealSelected(selected), [selected]);
 
   const toggle = (path: string, open: boolean): void => {
-    const next = new Set(closed);
+    const next = new Set(closedPaths);
     if (open) next.delete(path);
     else next.add(path);
-    setClosed(next);
+    setClosedPaths(next);
   };
 
   const focusRow = (index: number): void => {

@@ -43,25 +43,25 @@ const byName = new Intl.Collator('en', { numeric: true }).compare;
 /**
  * Returns the visible rows of the tree, from top to bottom.
  *
- * @param closed paths whose children are hidden
+ * @param closedPaths paths whose children are hidden
  * @param filter text that a path must contain, without regard to case. With a filter, all folders are open
  */
-export function treeRows(namespaces: readonly Namespace[], closed: ReadonlySet<string>, filter: string): readonly TreeRow[] {
+export function treeRows(namespaces: readonly Namespace[], closedPaths: ReadonlySet<string>, filter: string): readonly TreeRow[] {
   const query = filter.trim().toLowerCase();
   const matching = query === '' ? namespaces : namespaces.filter(({ namespace }) => namespace.toLowerCase().includes(query));
   const rows: TreeRow[] = [];
   const walk = (branch: Branch, depth: number): void => {
     for (const child of [...branch.children.values()].toSorted((a, b) => (depth === 0 ? byName : byStage)(a.label, b.label))) {
-      let shown = child;
+      let rowBranch = child;
       let label = child.label;
-      for (let only = onlyChild(shown); only !== null; only = onlyChild(shown)) {
-        shown = only;
+      for (let only = onlyChild(rowBranch); only !== null; only = onlyChild(rowBranch)) {
+        rowBranch = only;
         label = `${label}/${only.label}`;
       }
-      const hasChildren = shown.children.size > 0;
-      const open = hasChildren && (query !== '' || !closed.has(shown.path));
-      rows.push({ path: shown.path, label, depth, namespace: shown.namespace, hasChildren, open });
-      if (open) walk(shown, depth + 1);
+      const hasChildren = rowBranch.children.size > 0;
+      const open = hasChildren && (query !== '' || !closedPaths.has(rowBranch.path));
+      rows.push({ path: rowBranch.path, label, depth, namespace: rowBranch.namespace, hasChildren, open });
+      if (open) walk(rowBranch, depth + 1);
     }
   };
   walk(buildTree(matching), 0);

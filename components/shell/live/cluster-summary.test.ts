@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterStatus, ReplicaRow } from '../../../lib/contract/cluster.ts';
 import { parseToken } from '../../../lib/contract/token.ts';
-import { appliedOn, hasCaughtUp, summarize } from './cluster-summary.ts';
+import { countApplied, hasCaughtUp, summarize } from './cluster-summary.ts';
 import { statusOf as sketched } from '../testing/status-fixture.ts';
 
 function replica(node: string, appliedIndex: number, change: Partial<ReplicaRow> = {}): ReplicaRow {
@@ -76,13 +76,13 @@ describe('the summary of a cluster', () => {
 
   test('counts voters that have applied an entry, learners not', () => {
     const members = [replica('n1', 42), replica('n2', 41), replica('n3', 42), replica('n4', 42, { role: 'learner', voter: false })];
-    expect(appliedOn(status(members), 'default', 42)).toEqual({ applied: 2, of: 3 });
-    expect(appliedOn(status(members), 'payments', 1)).toEqual({ applied: 0, of: 0 });
+    expect(countApplied(status(members), 'default', 42)).toEqual({ applied: 2, of: 3 });
+    expect(countApplied(status(members), 'payments', 1)).toEqual({ applied: 0, of: 0 });
   });
 
   test('counts every node where a store keeps the log and nobody votes', () => {
     const members = [replica('n1', 42, { voter: false }), replica('n2', 41, { voter: false })];
-    expect(appliedOn(status(members), 'default', 42)).toEqual({ applied: 1, of: 2 });
+    expect(countApplied(status(members), 'default', 42)).toEqual({ applied: 1, of: 2 });
   });
 });
 

@@ -89,7 +89,7 @@ function greatestLag(replicas: readonly ReplicaRow[]): number | null {
 /**
  * Returns how many of the group's voters are known to have applied an entry. If a store keeps the log, nobody votes, and all nodes count.
  */
-export function appliedOn(status: ClusterStatus, groupId: string, index: number): { readonly applied: number; readonly of: number } {
+export function countApplied(status: ClusterStatus, groupId: string, index: number): { readonly applied: number; readonly of: number } {
   const members = status.groups.find(({ id }) => id === groupId)?.members ?? [];
   const voters = members.filter(({ voter }) => voter);
   const counted = voters.length === 0 ? members : voters;

@@ -23,14 +23,14 @@ export interface Sample {
 }
 
 export function sampleOf(status: ClusterStatus, atMs: number): Sample {
-  const stale = new Set(status.nodes.filter(({ state, ageMs }) => state === 'unreachable' || ageMs > 0).map(({ id }) => id));
+  const staleNodes = new Set(status.nodes.filter(({ state, ageMs }) => state === 'unreachable' || ageMs > 0).map(({ id }) => id));
   return {
     atMs,
     lag: summarize(status).lag,
     replicas: status.groups.flatMap(({ id, members }) =>
       members.map(({ node, lagEntries, lagMs, ageMs }) => {
-        const known = ageMs === 0 && !stale.has(node);
-        return { group: id, node, entries: known ? lagEntries : null, ms: known ? lagMs : null };
+        const isKnown = ageMs === 0 && !staleNodes.has(node);
+        return { group: id, node, entries: isKnown ? lagEntries : null, ms: isKnown ? lagMs : null };
       }),
     ),
   };

@@ -11,21 +11,21 @@ export interface Series {
 }
 
 /** Returns the lag of some nodes in one group. Lines are interrupted where no samples arrived for a while. */
-export function seriesOf(samples: readonly Sample[], group: string, nodes: readonly string[], what: 'entries' | 'ms'): Series {
+export function seriesOf(samples: readonly Sample[], group: string, nodes: readonly string[], unit: 'entries' | 'ms'): Series {
   const times: number[] = [];
   const values = new Map<string, (number | null)[]>(nodes.map((node) => [node, []]));
-  let beforeMs: number | null = null;
+  let previousMs: number | null = null;
   for (const { atMs, replicas } of samples) {
-    if (beforeMs !== null && atMs - beforeMs > GAP_MS) {
-      times.push((beforeMs + 1) / 1000);
+    if (previousMs !== null && atMs - previousMs > GAP_MS) {
+      times.push((previousMs + 1) / 1000);
       for (const column of values.values()) column.push(null);
     }
     times.push(atMs / 1000);
     for (const [node, column] of values) {
       const replica = replicas.find((one) => one.node === node && one.group === group);
-      column.push(replica?.[what] ?? null);
+      column.push(replica?.[unit] ?? null);
     }
-    beforeMs = atMs;
+    previousMs = atMs;
   }
   return { times, values };
 }

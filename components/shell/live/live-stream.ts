@@ -53,7 +53,7 @@ export class LiveStream {
   /** State up to which the stream has reported all changes; null before it has begun. */
   #reportedUpTo: string | null = null;
   /** Whether this tab knows the state from which it receives all changes. */
-  #started = false;
+  #hasStarted = false;
 
   constructor(client: CoreClient, name: string, initial: ClusterStatus | null, nowMs: number, hooks: LiveHooks) {
     this.#client = client;
@@ -150,8 +150,8 @@ export class LiveStream {
         if (this.#reportedUpTo !== null) this.#channel?.postMessage({ type: 'from', token: this.#reportedUpTo } satisfies LiveMessage);
         return;
       case 'from':
-        if (this.#started) return;
-        this.#started = true;
+        if (this.#hasStarted) return;
+        this.#hasStarted = true;
         this.#hooks.onStart(message.token);
         return;
       case 'connection': {

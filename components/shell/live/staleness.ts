@@ -22,25 +22,31 @@ export function isSilent({ connection, statusAtMs }: Contact, nowMs: number): bo
 /**
  * Returns why the node that sends a page its changes may miss some; null if it is current.
  *
- * @param shown groups that matter; by default all
+ * @param shownGroups groups that matter; by default all
  */
-export function stalenessOf(live: Contact & Pick<LiveState, 'status'>, nowMs: number, shown?: readonly string[]): Staleness | null {
+export function stalenessOf(live: Contact & Pick<LiveState, 'status'>, nowMs: number, shownGroups?: readonly string[]): Staleness | null {
   if (live.status === null) return null;
   const { node, groups, cluster } = live.status;
-  const matters = (group: string | undefined): boolean => group === undefined || (shown?.includes(group) ?? true);
-  const own = groups.filter(({ id }) => matters(id)).flatMap(({ members }) => members.filter((member) => member.node === node));
-  const has = (codes: RegExp): boolean =>
-    cluster.reasons.some((reason) => codes.test(reason.code) && (reason.node ?? node) === node && matters(reason.group));
+  const isRelevant = (group: string | undefined): boolean => group === undefined || (shownGroups?.includes(group) ?? true);
+  const nodeReplicas = groups.filter(({ id }) => isRelevant(id)).flatMap(({ members }) => members.filter((member) => member.node === node));
+  const hasReason = (codes: RegExp): boolean =>
+    cluster.reasons.some((reason) => codes.test(reason.code) && (reason.node ?? node) === node && isRelevant(reason.group));
   const cause = isSilent(live, nowMs)
     ? 'does not respond'
-    : has(/cut-off|(?:leader|store)-unreachable/)
+    : hasReason(/cut-off|(?:leader|store)-unreachable/)
       ? 'is cut off'
-      : has(/no-leader/)
+      : hasReason(/no-leader/)
         ? 'has no leader'
-        : has(/replica-stale/) || own.some(({ lagMs }) => (lagMs ?? 0) > BEHIND_MS)
+        : hasReason(/replica-stale/) || nodeReplicas.some(({ lagMs }) => (lagMs ?? 0) > BEHIND_MS)
           ? 'is behind'
           : null;
-  const behindMs = Math.max(0, ...own.flatMap(({ lagMs, lastContactMs }) => [lagMs ?? 0, lastContactMs ?? 0]));
+  const behindMs = Math.max(0, ...nodeReplicas.flatMap(({ lagMs, lastContactMs }) => [lagMs ?? 0, lastContactMs ?? 0]));
   const ageMs = behindMs + Math.max(0, nowMs - (live.statusAtMs ?? nowMs));
-  return cause && { node, cause, ageMs: own.length === 0 || own.some(({ lastContactMs }) => lastContactMs === null) ? null : ageMs };
+  return (
+    cause && {
+      node,
+      cause,
+      ageMs: nodeReplicas.length === 0 || nodeReplicas.some(({ lastContactMs }) => lastContactMs === null) ? null : ageMs,
+    }
+  );
 }

@@ -10,9 +10,9 @@ export class Turn {
   readonly #signal: AbortSignal;
   readonly #responseMs: number;
   readonly #checkMs: number;
-  #working: AbortController | null = null;
+  #workController: AbortController | null = null;
   /** Whether another tab holds the turn, or has priority. */
-  #taken = false;
+  #isTurnTaken = false;
   #wake = (): void => undefined;
 
   constructor(channel: BroadcastChannel, signal: AbortSignal, responseMs: number, checkMs: number) {
@@ -25,25 +25,25 @@ export class Turn {
   async run(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const onMessage = ({ data }: MessageEvent<Message>): void => this.#receive(data);
     const onAbort = (): void => {
-      this.#working?.abort();
+      this.#workController?.abort();
       this.#wake();
     };
     this.#channel.addEventListener('message', onMessage);
     this.#signal.addEventListener('abort', onAbort, { once: true });
     try {
       while (!this.#signal.aborted) {
-        this.#taken = false;
+        this.#isTurnTaken = false;
         this.#broadcast('ask');
         await this.#sleep(this.#responseMs);
         if (this.#signal.aborted) break;
-        if (this.#taken) {
+        if (this.#isTurnTaken) {
           await this.#sleep(this.#checkMs);
           continue;
         }
-        this.#working = new AbortController();
+        this.#workController = new AbortController();
         this.#broadcast('held');
-        await work(this.#working.signal);
-        this.#working = null;
+        await work(this.#workController.signal);
+        this.#workController = null;
         this.#broadcast('left');
       }
     } finally {
@@ -59,12 +59,12 @@ export class Turn {
   #receive({ type, id }: Message): void {
     switch (type) {
       case 'ask':
-        if (this.#working !== null) this.#broadcast('held');
-        else if (id < this.#id) this.#taken = true;
+        if (this.#workController !== null) this.#broadcast('held');
+        else if (id < this.#id) this.#isTurnTaken = true;
         return;
       case 'held':
-        if (this.#working === null) this.#taken = true;
-        else if (id < this.#id) this.#working.abort();
+        if (this.#workController === null) this.#isTurnTaken = true;
+        else if (id < this.#id) this.#workController.abort();
         else this.#broadcast('held');
         return;
       case 'left':

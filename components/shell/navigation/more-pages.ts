@@ -1,5 +1,5 @@
 import type { Session } from '../../../lib/contract/schemas/access.ts';
-import { administers } from '../administers.ts';
+import { isClusterAdmin } from '../administers.ts';
 import { paths } from '../paths.ts';
 import type { NavPage } from './nav.ts';
 
@@ -11,21 +11,21 @@ export const CLUSTER_TABS: readonly NavPage[] = [
 
 /** Returns the pages about access that a user may open. */
 export function accessPages(session: Session): readonly NavPage[] {
-  const managed = [
+  const adminPages = [
     { href: paths.people, label: 'Users' },
     { href: paths.access, label: 'API keys', below: [] },
     { href: paths.accessRules, label: 'Access rules' },
   ];
-  const own = { href: paths.ownKeys, label: 'Personal access tokens' };
-  return [...(administers(session) ? managed : []), ...(session.actor.kind === 'person' ? [own] : [])];
+  const tokensPage = { href: paths.ownKeys, label: 'Personal access tokens' };
+  return [...(isClusterAdmin(session) ? adminPages : []), ...(session.actor.kind === 'person' ? [tokensPage] : [])];
 }
 
 /** Returns the pages in the menu Manage. */
 export function morePages(session: Session): readonly NavPage[] {
   return [
-    ...(administers(session) ? [{ href: paths.invite, label: 'Invite user' }] : []),
+    ...(isClusterAdmin(session) ? [{ href: paths.invite, label: 'Invite user' }] : []),
     ...accessPages(session),
-    ...(administers(session) ? [{ href: paths.webhooks, label: 'Webhooks' }] : []),
+    ...(isClusterAdmin(session) ? [{ href: paths.webhooks, label: 'Webhooks' }] : []),
     { href: paths.reference, label: 'API reference' },
   ];
 }

@@ -4,13 +4,13 @@ import { usePathname, useSearchParams } from 'next/navigation';
 import { useEffect, useSyncExternalStore } from 'react';
 
 /** Address that a page has written, with the one that the router reported at that time. */
-interface Written {
+interface WrittenAddress {
   readonly path: string;
   readonly known: string;
   readonly search: string;
 }
 
-let written: Written | null = null;
+let lastWrite: WrittenAddress | null = null;
 const listeners = new Set<() => void>();
 
 function subscribe(listener: () => void): () => void {
@@ -18,7 +18,7 @@ function subscribe(listener: () => void): () => void {
   return () => void listeners.delete(listener);
 }
 
-const latest = (): Written | null => (written?.search === window.location.search ? written : null);
+const currentWrite = (): WrittenAddress | null => (lastWrite?.search === window.location.search ? lastWrite : null);
 
 export interface Address {
   readonly query: Pick<URLSearchParams, 'get'>;
@@ -32,18 +32,18 @@ export interface Address {
  */
 export function useAddress(): Address {
   const path = usePathname();
-  const router = useSearchParams();
-  const known = router.toString();
-  const own = useSyncExternalStore(subscribe, latest, () => null);
+  const routerParams = useSearchParams();
+  const known = routerParams.toString();
+  const pageWrite = useSyncExternalStore(subscribe, currentWrite, () => null);
   useEffect(() => {
-    if (written !== null && (written.path !== path || written.known !== known)) written = null;
+    if (lastWrite !== null && (lastWrite.path !== path || lastWrite.known !== known)) lastWrite = null;
   }, [path, known]);
-  const isAhead = own !== null && own.path === path && own.known === known;
+  const isAhead = pageWrite !== null && pageWrite.path === path && pageWrite.known === known;
   return {
-    query: isAhead ? new URLSearchParams(own.search) : router,
+    query: isAhead ? new URLSearchParams(pageWrite.search) : routerParams,
     write: (address, how = 'replace') => {
       window.history[how === 'push' ? 'pushState' : 'replaceState'](null, '', address);
-      written = { path, known, search: window.location.search };
+      lastWrite = { path, known, search: window.location.search };
       for (const listener of listeners) listener();
     },
   };

@@ -14,23 +14,23 @@ const BEFORE_CLICKS = ['pointerdown', 'focusout', 'click'] as const;
  * Writes the state of a page into its address after a pause, or before a click. A write after the click could undo the navigation that the
  * click has started.
  *
- * @param desired query for the state that is shown
- * @param written query in the address
+ * @param desiredQuery query for the state that is shown
+ * @param writtenQuery query in the address
  */
-export function useDebouncedAddress(desired: string, written: string, write: (desired: string) => void): void {
+export function useDebouncedAddress(desiredQuery: string, writtenQuery: string, write: (desiredQuery: string) => void): void {
   const writeNow = useEffectEvent(write);
   useEffect(() => {
-    if (desired === written) return;
-    const end = (): void => {
+    if (desiredQuery === writtenQuery) return;
+    const cancel = (): void => {
       clearTimeout(timer);
       for (const event of BEFORE_CLICKS) document.removeEventListener(event, flush, { capture: true });
     };
     const flush = (): void => {
-      end();
-      writeNow(desired);
+      cancel();
+      writeNow(desiredQuery);
     };
     const timer = setTimeout(flush, DEBOUNCE_MS);
     for (const event of BEFORE_CLICKS) document.addEventListener(event, flush, { capture: true });
-    return end;
-  }, [desired, written]);
+    return cancel;
+  }, [desiredQuery, writtenQuery]);
 }

@@ -3,12 +3,12 @@
 import { type DehydratedState, HydrationBoundary, useQueryClient } from '@tanstack/react-query';
 import { type ReactElement, type ReactNode, useEffect, useEffectEvent, useMemo } from 'react';
 import { onlyNewer } from './newest.ts';
-import { type Dropped, useConsole } from '../console-provider.tsx';
+import { type DroppedVersion, useConsole } from '../console-provider.tsx';
 
 export interface HydrateProps {
   readonly state: DehydratedState;
   /** Versions that the server's render has dropped. */
-  readonly dropped: readonly Dropped[];
+  readonly dropped: readonly DroppedVersion[];
   readonly children: ReactNode;
 }
 

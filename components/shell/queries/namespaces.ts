@@ -3,10 +3,10 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { NamespaceList } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from './keys.ts';
 import type { ConsoleApi } from './console-api.ts';
-import { failuresOf } from './retry.ts';
+import { failureCount } from './retry.ts';
 
 /** Largest page that the API allows, since the tree shows all namespaces. */
-const PAGE = 1000;
+const PAGE_SIZE = 1000;
 
 /** Query for all namespaces, in pages. */
 export function namespacesQuery(api: ConsoleApi) {
@@ -14,7 +14,7 @@ export function namespacesQuery(api: ConsoleApi) {
     queryKey: keys.namespaces(),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<NamespaceList>> =>
-      api.client.namespaces.list({ ...api.options(failuresOf(client, queryKey)), limit: PAGE, cursor: pageParam, signal }).page(),
+      api.client.namespaces.list({ ...api.options(failureCount(client, queryKey)), limit: PAGE_SIZE, cursor: pageParam, signal }).page(),
     getNextPageParam: (last: Answer<NamespaceList>) => last.data.nextCursor ?? undefined,
   });
 }
@@ -24,6 +24,6 @@ export function namespaceQuery(api: ConsoleApi, namespace: string) {
   return queryOptions({
     queryKey: keys.namespace(namespace),
     queryFn: ({ client, queryKey, signal }) =>
-      api.client.namespaces.get(namespace, { ...api.options(failuresOf(client, queryKey)), signal }),
+      api.client.namespaces.get(namespace, { ...api.options(failureCount(client, queryKey)), signal }),
   });
 }

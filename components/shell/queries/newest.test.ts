@@ -1,6 +1,6 @@
 import { dehydrate, hydrate, QueryClient } from '@tanstack/react-query';
 import { describe, expect, test } from 'vitest';
-import { isNewer, isOlder, onlyNewer, reaches } from './newest.ts';
+import { isNewer, isOlder, onlyNewer, reachesVersion } from './newest.ts';
 
 const history = '0123abcd.89abcdef';
 const read = (version: string, value = version): unknown => ({
@@ -31,11 +31,11 @@ describe('merging a server render into the cache', () => {
   });
 
   test('knows whether a response has what a node lacks', () => {
-    expect(reaches(read('5:42'), `${history}/5:42`)).toBe(true);
-    expect(reaches(read('5:43'), '5:42')).toBe(true);
-    expect(reaches(read('5:41'), `${history}/5:42`)).toBe(false);
-    expect(reaches(read('5:42'), 'payments=3:1')).toBe(false);
-    expect(reaches(undefined, '5:42')).toBe(false);
+    expect(reachesVersion(read('5:42'), `${history}/5:42`)).toBe(true);
+    expect(reachesVersion(read('5:43'), '5:42')).toBe(true);
+    expect(reachesVersion(read('5:41'), `${history}/5:42`)).toBe(false);
+    expect(reachesVersion(read('5:42'), 'payments=3:1')).toBe(false);
+    expect(reachesVersion(undefined, '5:42')).toBe(false);
   });
 
   test('knows whether something may have happened since a response', () => {

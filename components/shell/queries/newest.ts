@@ -57,15 +57,15 @@ export function isNewer(a: unknown, b: unknown): boolean {
 }
 
 /** Whether a response was read from an earlier state than a token names, in some group. */
-export function isOlder(data: unknown, than: string): boolean {
-  const [read, target] = [tokenOf(data), parseToken(than)];
+export function isOlder(data: unknown, token: string): boolean {
+  const [read, target] = [tokenOf(data), parseToken(token)];
   return target.some(({ group, history, index }) =>
     read?.some((element) => element.group === group && element.history === history && element.index < index),
   );
 }
 
 /** Whether a response is at least as new as `required`, which is one element of a token. */
-export function reaches(data: unknown, required: string): boolean {
+export function reachesVersion(data: unknown, required: string): boolean {
   const [token, target] = [tokenOf(data), parseToken(required)];
   return token !== null && target.every(({ group, index }) => token.some((element) => element.group === group && element.index >= index));
 }

@@ -15,6 +15,6 @@ export function retryWhileBehind(_failures: number, error: unknown): boolean {
 }
 
 /** Returns how often the read that is under way has failed. Each further attempt gets more time. */
-export function failuresOf(client: QueryClient, queryKey: QueryKey): number {
+export function failureCount(client: QueryClient, queryKey: QueryKey): number {
   return client.getQueryState(queryKey)?.fetchFailureCount ?? 0;
 }

@@ -13,10 +13,10 @@ const PAGES_MAX = 10;
 /** Returns the open change requests that the user may see, newest first. */
 export function useOpenRequests(): readonly RequestSummary[] {
   const { data, hasNextPage, isFetching, isError, fetchNextPage } = useInfiniteQuery(requestsQuery(useConsole().api, 'open'));
-  const loaded = data?.pages.length ?? 0;
+  const pageCount = data?.pages.length ?? 0;
   useEffect(() => {
-    if (hasNextPage && !isFetching && !isError && loaded < PAGES_MAX) void fetchNextPage({ cancelRefetch: false });
-  }, [hasNextPage, isFetching, isError, loaded, fetchNextPage]);
+    if (hasNextPage && !isFetching && !isError && pageCount < PAGES_MAX) void fetchNextPage({ cancelRefetch: false });
+  }, [hasNextPage, isFetching, isError, pageCount, fetchNextPage]);
   const hydrated = useHydrated();
   return useMemo(() => (hydrated ? (data?.pages.flatMap((page) => page.data.items) ?? []) : []), [data, hydrated]);
 }

@@ -14,7 +14,7 @@ import type { OwnChange } from './own-change.ts';
 import { commitLagText } from './format-freshness.ts';
 
 /** Waiting time in milliseconds from which users notice a delay. */
-const NOTICED_MS = 100;
+const NOTICEABLE_WAIT_MS = 100;
 
 const load = () => import('./freshness-popup.tsx');
 
@@ -30,12 +30,12 @@ function warningOf({ node, cause, ageMs }: Staleness, { replicas }: ShownMeta): 
 }
 
 /** Returns which version a response has, or whether it has the user's change. */
-function versionTexts({ replicas, version }: ShownMeta, own: OwnChange | null, isAdded: boolean): readonly string[] {
-  if (own === null) return [version === null ? pluralize(replicas.length, 'group', 'groups') : `Version ${bareVersion(version)}`];
-  if (!own.included && !isAdded) return [`Does not include your change ${own.version} yet`];
+function versionTexts({ replicas, version }: ShownMeta, ownChange: OwnChange | null, isAddedLocally: boolean): readonly string[] {
+  if (ownChange === null) return [version === null ? pluralize(replicas.length, 'group', 'groups') : `Version ${bareVersion(version)}`];
+  if (!ownChange.included && !isAddedLocally) return [`Does not include your change ${ownChange.version} yet`];
   return [
-    `Includes your change ${own.version}`,
-    ...(isAdded && version !== null ? [`other values from version ${bareVersion(version)}`] : []),
+    `Includes your change ${ownChange.version}`,
+    ...(isAddedLocally && version !== null ? [`other values from version ${bareVersion(version)}`] : []),
   ];
 }
 
@@ -48,21 +48,21 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
   const [replica] = replicas;
   if (replica === undefined) return null;
   // A response from several groups is as late and as stale as its worst part.
-  const waited = Math.max(...replicas.map(({ waitedMs }) => waitedMs ?? 0));
+  const longestWaitMs = Math.max(...replicas.map(({ waitedMs }) => waitedMs ?? 0));
   // The status tells whether the page's own node is still stale. Of another node, only the response is known.
   const staleRead = replicas.find(({ stale, node }) => stale && node !== status?.node);
   const warning = staleness === null ? staleRead && `${staleRead.node} is stale` : warningOf(staleness, read);
   const stale = warning !== undefined;
   const Icon = stale ? TriangleAlert : Server;
   const lags = replicas.flatMap(({ node, lag }) => (lagOf(node) === undefined ? lag : lagOf(node)) ?? []);
-  const isAdded = own?.included === false && read.withOwnWrites === true;
-  const included = own?.included === true || isAdded;
+  const isAddedLocally = own?.included === false && read.withOwnWrites === true;
+  const isIncluded = own?.included === true || isAddedLocally;
   const summary = [
     ...(stale ? [warning] : []),
-    ...versionTexts(read, own, isAdded),
+    ...versionTexts(read, own, isAddedLocally),
     `served by ${replicas.length > 1 ? replica.node : `${replica.node} (${replica.role})`}`,
     commitLagText(lags.length < replicas.length || staleness?.cause === 'does not respond' ? null : Math.max(...lags)),
-    ...(waited >= NOTICED_MS ? [`waited ${latencyText(waited)}`] : []),
+    ...(longestWaitMs >= NOTICEABLE_WAIT_MS ? [`waited ${latencyText(longestWaitMs)}`] : []),
   ].join(' · ');
   return (
     <OnDemand
@@ -79,12 +79,12 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
             stale ? 'border border-bad/40 bg-bad-wash font-medium text-bad' : 'text-ink-faint hover:bg-ink/6 hover:text-ink',
           )}
         >
-          {included && !stale ? (
+          {isIncluded && !stale ? (
             <Check className="size-3.5 shrink-0 text-ok" aria-hidden />
           ) : (
             <Icon className="size-3 shrink-0" aria-hidden />
           )}
-          <span className={cx(own !== null && !included && !stale && 'text-warn')}>{summary}</span>
+          <span className={cx(own !== null && !isIncluded && !stale && 'text-warn')}>{summary}</span>
         </button>
       }
     />

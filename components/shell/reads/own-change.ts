@@ -9,10 +9,10 @@ export interface OwnChange {
  * Checks whether a response includes the user's saves, given newest first. Returns the first save that it lacks, or else the newest one;
  * null if no save belongs to the logs that were read, as after a restore from a backup.
  */
-export function ownChange(read: string | null, saves: readonly string[]): OwnChange | null {
+export function ownChange(readToken: string | null, saves: readonly string[]): OwnChange | null {
   try {
-    const served = parseToken(read ?? '');
-    const all = saves
+    const served = parseToken(readToken ?? '');
+    const changes = saves
       .flatMap((save) => parseToken(save))
       .flatMap((save) => {
         const log = served.find(({ group, history }) => group === save.group && history === save.history);
@@ -20,7 +20,7 @@ export function ownChange(read: string | null, saves: readonly string[]): OwnCha
           ? []
           : [{ version: formatBareToken([save]), included: log.index >= save.index }];
       });
-    return all.find(({ included }) => !included) ?? all[0] ?? null;
+    return changes.find(({ included }) => !included) ?? changes[0] ?? null;
   } catch (error) {
     if (error instanceof TokenError) return null;
     throw error;

@@ -3,7 +3,7 @@
 import { type QueryKey, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { RotateCw } from 'lucide-react';
-import { metaOf, reaches } from '../queries/newest.ts';
+import { metaOf, reachesVersion } from '../queries/newest.ts';
 import { useConsole } from '../console-provider.tsx';
 import { SESSION_ENDED } from '../labels.ts';
 import type { FirstFailure, ReadState } from './read-state.ts';
@@ -36,7 +36,7 @@ export function ReadNotices({ state, queryKey, data, className }: ReadNoticesPro
   const { waiting, failure } = state;
   const notice =
     waiting !== null ? (
-      <Waiting problem={waiting} data={data} />
+      <WaitingNotice problem={waiting} data={data} />
     ) : failure !== null ? (
       <ReadFailure failure={failure} queryKey={queryKey} />
     ) : null;
@@ -47,12 +47,12 @@ export function ReadNotices({ state, queryKey, data, className }: ReadNoticesPro
  * Notice that a node has not reached the version that this browser has already seen. It shows how far behind the node is, and offers to
  * read from the leader. Outdated data is never presented as current.
  */
-function Waiting({ problem, data }: { readonly problem: Problem; readonly data: unknown }): ReactElement {
+function WaitingNotice({ problem, data }: { readonly problem: Problem; readonly data: unknown }): ReactElement {
   const { readFromLeader, session } = useConsole();
   const report = problem.groups?.[0];
   // Content below this notice: nothing yet, an earlier state, the same with the user's saves, or the version that the node lacks.
-  const isOld = report === undefined || !reaches(data, report.required);
-  const shown = data === undefined ? 'nothing' : !isOld ? 'required' : metaOf(data)?.withOwnWrites === true ? 'saved' : 'old';
+  const isOld = report === undefined || !reachesVersion(data, report.required);
+  const shownContent = data === undefined ? 'nothing' : !isOld ? 'required' : metaOf(data)?.withOwnWrites === true ? 'saved' : 'old';
   const lagOf = useLagOf();
   const lag = report === undefined ? 0 : (lagOf(report.node) ?? 0);
   const hydrated = useHydrated();
@@ -62,7 +62,7 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
       live="polite"
       title={
         <span data-testid="waiting">
-          {shown === 'saved' || shown === 'required' ? 'Your change is saved. ' : null}
+          {shownContent === 'saved' || shownContent === 'required' ? 'Your change is saved. ' : null}
           {report?.node ?? 'This node'} is {lag > 0 ? lagText(lag) : 'behind'}
         </span>
       }
@@ -72,7 +72,7 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
         </Button>
       }
     >
-      {bodies[problem.code === 'rules-not-reached' ? 'rules' : shown]} This page updates as soon as the node has caught up.
+      {bodies[problem.code === 'rules-not-reached' ? 'rules' : shownContent]} This page updates as soon as the node has caught up.
       {report?.reason === undefined ? null : ` The node says: ${report.reason}`}
       {report && (
         <details className="text-xs">
@@ -120,23 +120,23 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
       </Notice>
     );
   if (code === 'encryption-key-missing') {
-    const toCluster = (
+    const clusterLink = (
       <a href={paths.cluster} className={buttonStyle({ size: 'sm' })}>
         Open the cluster page
       </a>
     );
     return (
-      <Notice variant="bad" live="assertive" title="These values cannot be decrypted on this node" actions={toCluster}>
+      <Notice variant="bad" live="assertive" title="These values cannot be decrypted on this node" actions={clusterLink}>
         {message}
       </Notice>
     );
   }
-  const unreachable = code === 'unreachable' || code === 'deadline';
+  const isUnreachable = code === 'unreachable' || code === 'deadline';
   return (
     <Notice
       variant="bad"
       live="assertive"
-      title={unreachable ? 'This node cannot be reached' : 'This could not be loaded'}
+      title={isUnreachable ? 'This node cannot be reached' : 'This could not be loaded'}
       actions={
         <Button size="sm" onClick={() => void queries.refetchQueries({ queryKey, exact: true })}>
           <RotateCw aria-hidden />
@@ -144,7 +144,7 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
         </Button>
       }
     >
-      {unreachable ? 'Check your network, and that the node is running. This page keeps trying.' : message}
+      {isUnreachable ? 'Check your network, and that the node is running. This page keeps trying.' : message}
       {requestId === '' ? null : <span className="mt-0.5 block font-mono text-xs">Request {requestId}</span>}
     </Notice>
   );

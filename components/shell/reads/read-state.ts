@@ -31,15 +31,15 @@ export interface QueryView {
  * Returns the state of a read, which a page shows beside its data. Until the browser has a response to its own first attempt, the server's
  * failure explains why there is no data. Therefore the first render after a refresh already shows that a node is behind.
  */
-export function readState(query: QueryView, first: FirstFailure | null): ReadState {
+export function readState(query: QueryView, firstFailure: FirstFailure | null): ReadState {
   const { data, error, failureReason, fetchStatus } = query;
   if (fetchStatus === 'fetching' && isBehind(failureReason)) return { waiting: (failureReason as ConfmanError).problem, failure: null };
   if (error !== null) return { waiting: null, failure: failureOf(error) };
-  if (data !== undefined || first === null) return { waiting: null, failure: null };
-  if (BEHIND_CODES.has(first.code)) return { waiting: first.problem, failure: null };
-  if (first.code === 'encryption-key-missing') return { waiting: null, failure: first };
+  if (data !== undefined || firstFailure === null) return { waiting: null, failure: null };
+  if (BEHIND_CODES.has(firstFailure.code)) return { waiting: firstFailure.problem, failure: null };
+  if (firstFailure.code === 'encryption-key-missing') return { waiting: null, failure: firstFailure };
   // If the failure may be temporary, the browser tries again first. Otherwise it is shown at once.
-  return { waiting: null, failure: first.problem !== null && !first.problem.retryable ? first : null };
+  return { waiting: null, failure: firstFailure.problem !== null && !firstFailure.problem.retryable ? firstFailure : null };
 }
 
 function failureOf(error: Error): FirstFailure {

@@ -1,18 +1,18 @@
 import type { ReactElement } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
-import type { Dropped } from '../console-provider.tsx';
+import type { DroppedVersion } from '../console-provider.tsx';
 
 /** Notice that versions which this browser has seen do not belong to the cluster, or no longer do. It is shown once. */
 export function RestoredNotice({
   dropped,
   onDismiss,
 }: {
-  readonly dropped: readonly Dropped[];
+  readonly dropped: readonly DroppedVersion[];
   readonly onDismiss: () => void;
 }): ReactElement {
   const versions = dropped.map(({ version }) => version).join(', ');
-  const foreign = dropped.every(({ code }) => code === 'version-of-another-cluster');
+  const isOtherCluster = dropped.every(({ code }) => code === 'version-of-another-cluster');
   return (
     <div className="px-3 pt-3 sm:px-4">
       <Notice
@@ -25,7 +25,7 @@ export function RestoredNotice({
           </Button>
         }
       >
-        {foreign
+        {isOtherCluster
           ? `This browser remembered version ${versions}, which belongs to another cluster. It has been forgotten.`
           : `Your change at version ${versions} may be lost. Check what you saved last, and save it again if it is missing.`}
       </Notice>

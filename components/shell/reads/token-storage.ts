@@ -15,29 +15,29 @@ export interface Slot {
  * @param slots storages, all of which are read and written
  */
 export function tokenStorage(slots: readonly Slot[]): SessionStorage {
-  let own: Token = [];
-  const stored = (): SessionState | null => slots.map((slot) => decodeTokenCookie(slot.read())).reduce(laterState, null);
+  let sessionToken: Token = [];
+  const loadStored = (): SessionState | null => slots.map((slot) => decodeTokenCookie(slot.read())).reduce(mergeStates, null);
   return {
     load() {
-      const state = stored();
-      own = state === null ? [] : parseToken(state.token);
+      const state = loadStored();
+      sessionToken = state === null ? [] : parseToken(state.token);
       return state;
     },
     save(state) {
       const next = parseToken(state.token);
       const retained = new Set(historiesOf(next));
-      const dropped = new Set(historiesOf(own).filter((history) => !retained.has(history)));
-      own = next;
-      const others = stored();
-      const rest = others === null ? [] : parseToken(others.token).filter(({ history }) => !dropped.has(history));
-      const merged = laterState(state, { token: formatToken(rest), clock: others?.clock ?? null });
+      const dropped = new Set(historiesOf(sessionToken).filter((history) => !retained.has(history)));
+      sessionToken = next;
+      const storedState = loadStored();
+      const rest = storedState === null ? [] : parseToken(storedState.token).filter(({ history }) => !dropped.has(history));
+      const merged = mergeStates(state, { token: formatToken(rest), clock: storedState?.clock ?? null });
       for (const slot of slots) slot.write(encodeTokenCookie(merged ?? state));
     },
   };
 }
 
 /** Merges two states. If they contradict each other, the first one counts. */
-function laterState(a: SessionState | null, b: SessionState | null): SessionState | null {
+function mergeStates(a: SessionState | null, b: SessionState | null): SessionState | null {
   if (a === null || b === null) return a ?? b;
   const clock = a.clock === null || (b.clock !== null && b.clock > a.clock) ? b.clock : a.clock;
   try {

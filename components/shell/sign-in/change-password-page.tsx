@@ -11,15 +11,15 @@ import { createClient } from '../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN } from '../../../lib/contract/users.ts';
 
-const SECRET = { type: 'password', maxLength: PASSWORD_CHARS_MAX, className: 'h-9' };
+const PASSWORD_INPUT = { type: 'password', maxLength: PASSWORD_CHARS_MAX, className: 'h-9' };
 
 /** Form with which a local user replaces their password. */
 export function ChangePassword(): ReactElement {
   const hydrated = useHydrated();
-  const first = useRef<HTMLInputElement>(null);
+  const firstField = useRef<HTMLInputElement>(null);
   const [state, setState] = useState<'editing' | 'saving' | 'saved'>('editing');
   const [error, setError] = useState<string | null>(null);
-  useFocusAtStart(first);
+  useFocusAtStart(firstField);
   const submit = async (event: SubmitEvent<HTMLFormElement>): Promise<void> => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
@@ -60,13 +60,13 @@ export function ChangePassword(): ReactElement {
       ) : (
         <>
           <Field label="Current password">
-            {(control) => <TextInput {...control} {...SECRET} ref={first} name="password" autoComplete="current-password" />}
+            {(control) => <TextInput {...control} {...PASSWORD_INPUT} ref={firstField} name="password" autoComplete="current-password" />}
           </Field>
           <Field label="New password" hint={`At least ${PASSWORD_CHARS_MIN} characters`}>
-            {(control) => <TextInput {...control} {...SECRET} name="new" autoComplete="new-password" />}
+            {(control) => <TextInput {...control} {...PASSWORD_INPUT} name="new" autoComplete="new-password" />}
           </Field>
           <Field label="Repeat password">
-            {(control) => <TextInput {...control} {...SECRET} name="repeated" autoComplete="new-password" />}
+            {(control) => <TextInput {...control} {...PASSWORD_INPUT} name="repeated" autoComplete="new-password" />}
           </Field>
           <Button type="submit" variant="primary" size="lg" disabled={!hydrated || state === 'saving'}>
             Change password

@@ -31,7 +31,7 @@ export function PasswordForm({ field, invited, pending, error, onSubmit }: Passw
     setFieldError(isNew ? validationError : null);
     if (!isNew || validationError === null) onSubmit({ username: fieldText(form, 'username'), password });
   };
-  const secret = {
+  const passwordProps = {
     type: 'password',
     maxLength: PASSWORD_CHARS_MAX,
     autoComplete: isNew ? 'new-password' : 'current-password',
@@ -53,9 +53,9 @@ export function PasswordForm({ field, invited, pending, error, onSubmit }: Passw
         )}
       </Field>
       <Field label="Password" hint={isNew ? hint : undefined} error={fieldError ?? error}>
-        {(control) => <TextInput {...control} {...secret} ref={isNew ? field : undefined} name="password" />}
+        {(control) => <TextInput {...control} {...passwordProps} ref={isNew ? field : undefined} name="password" />}
       </Field>
-      {isNew ? <Field label="Repeat password">{(control) => <TextInput {...control} {...secret} name="repeated" />}</Field> : null}
+      {isNew ? <Field label="Repeat password">{(control) => <TextInput {...control} {...passwordProps} name="repeated" />}</Field> : null}
       <Button type="submit" variant="primary" size="lg" disabled={!hydrated || pending}>
         {pending ? 'Signing in' : isNew ? 'Set password and sign in' : 'Sign in with password'}
       </Button>

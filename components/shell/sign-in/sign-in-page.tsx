@@ -50,18 +50,18 @@ export function SignIn({ next, provider, passwords, keys, problem }: SignInProps
     />
   );
   if (provider === null && !passwords) return form;
-  const start = `/api/v1/session/start?return=${encodeURIComponent(next)}`;
+  const startUrl = `/api/v1/session/start?return=${encodeURIComponent(next)}`;
   return (
     <div className="flex flex-col gap-4">
       {problem === null ? null : <SignInProblem code={problem} />}
       {/* Ordinary links, because a script cannot follow redirects over other sites. */}
       {provider === null ? null : (
-        <a ref={button} href={start} className={buttonStyle({ variant: 'primary', size: 'lg' })}>
+        <a ref={button} href={startUrl} className={buttonStyle({ variant: 'primary', size: 'lg' })}>
           {provider}
         </a>
       )}
       {provider === null || problem === null ? null : (
-        <a href={`${start}&switch=true`} className={buttonStyle({ size: 'lg' })}>
+        <a href={`${startUrl}&switch=true`} className={buttonStyle({ size: 'lg' })}>
           Use another account
         </a>
       )}
@@ -95,20 +95,20 @@ export function AcceptInvitation(): ReactElement {
   const { pending, error, signIn } = useSignIn(() => location.replace(paths.home), INVALID_INVITATION);
   const link = new URLSearchParams(useFragment());
   const [username, invitation] = [link.get('user') ?? '', link.get('token') ?? ''];
-  const [invalid, setInvalid] = useState<string | null>(null);
+  const [invalidToken, setInvalidToken] = useState<string | null>(null);
   useEffect(() => {
     if (username === '') return;
     // If the check fails, submitting the form tells why.
     createClient({ endpoints: [''] })
       .users.checkInvitation({ username, invitation })
-      .then(({ data }) => setInvalid(data.valid ? null : invitation))
+      .then(({ data }) => setInvalidToken(data.valid ? null : invitation))
       .catch(() => undefined);
   }, [username, invitation]);
   const field = useRef<HTMLInputElement>(null);
   useFocusAtStart(field);
   return (
     <div className="flex flex-col gap-4">
-      {invalid === invitation ? (
+      {invalidToken === invitation ? (
         <Notice variant="warn" live="assertive" title={INVALID_INVITATION} />
       ) : (
         <PasswordForm

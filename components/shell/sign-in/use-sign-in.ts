@@ -20,9 +20,9 @@ export interface SignInState {
  * Signs in with an API key, a link or a password. The node sets a cookie that scripts cannot read.
  *
  * @param onDone called after a successful sign-in. The form stays disabled if this opens another page
- * @param rejected text for a credential that the node rejects
+ * @param rejectionText text for a credential that the node rejects
  */
-export function useSignIn(onDone: () => void, rejected: string = WRONG_KEY): SignInState {
+export function useSignIn(onDone: () => void, rejectionText: string = WRONG_KEY): SignInState {
   const [pending, setPending] = useState(false);
   const [error, setError] = useState<string | null>(null);
   return {
@@ -36,20 +36,20 @@ export function useSignIn(onDone: () => void, rejected: string = WRONG_KEY): Sig
         await (typeof credential === 'string' ? client.signIn.signIn(credential) : client.users.signIn(credential));
         onDone();
       } catch (failure) {
-        setError(explain(failure, rejected, typeof credential !== 'string' && credential.invitation !== undefined));
+        setError(explain(failure, rejectionText, typeof credential !== 'string' && credential.invitation !== undefined));
         setPending(false);
       }
     },
   };
 }
 
-function explain(failure: unknown, rejected: string, isNewPassword: boolean): string {
+function explain(failure: unknown, rejectionText: string, isNewPassword: boolean): string {
   if (!(failure instanceof ConfmanError)) return 'Something went wrong';
   switch (failure.code) {
     case 'unauthenticated':
-      return rejected;
+      return rejectionText;
     case 'invalid-body':
-      return isNewPassword && failure.message.includes('password') ? failure.message : rejected;
+      return isNewPassword && failure.message.includes('password') ? failure.message : rejectionText;
     case 'rate-limited':
       return tooManyAttemptsText(Math.ceil((failure.retryAfterMs ?? 1) / 60_000));
     case 'origin-mismatch':

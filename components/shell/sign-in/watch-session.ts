@@ -16,12 +16,12 @@ export function watchSession(send: Fetch, onEnded: () => void): Fetch {
     }
     if (response.status !== 401 || init.method === 'GET') return response;
     onEnded();
-    const body = explained(await response.text());
+    const body = withSessionEndedDetail(await response.text());
     return { status: response.status, headers: response.headers, body: null, text: async () => body };
   };
 }
 
-function explained(body: string): string {
+function withSessionEndedDetail(body: string): string {
   try {
     return JSON.stringify({ ...(JSON.parse(body) as object), detail: 'Your session had ended. Please try again.' });
   } catch {

@@ -1,9 +1,9 @@
 /** Waits for a later step of a job. If it fails, its error begins with what the job has done already. */
-export async function afterSteps<T>(done: string, step: Promise<T>): Promise<T> {
+export async function afterSteps<T>(progressText: string, step: Promise<T>): Promise<T> {
   try {
     return await step;
   } catch (error) {
-    if (error instanceof Error && !error.message.startsWith(done)) error.message = `${done} ${error.message}`;
+    if (error instanceof Error && !error.message.startsWith(progressText)) error.message = `${progressText} ${error.message}`;
     throw error;
   }
 }

@@ -8,7 +8,7 @@ import { useConsole } from '../console-provider.tsx';
 import { summarize } from '../live/cluster-summary.ts';
 import { useLive, useStaleness } from '../live/live-provider.tsx';
 import { placementQuery } from '../queries/placement.ts';
-import { causeOf } from './outage-text.ts';
+import { outageCause } from './outage-text.ts';
 
 /** Most namespaces whose group is looked up. A change of more probably touches every group. */
 const PLACEMENTS_MAX = 12;
@@ -21,18 +21,18 @@ const PLACEMENTS_MAX = 12;
 function useOutage(namespaces: readonly string[] = []): string | null {
   const { api } = useConsole();
   const { status } = useLive();
-  const stale = useStaleness();
-  const down = status === null ? [] : summarize(status).leaderless;
-  const queried = down.length === 0 || namespaces.length > PLACEMENTS_MAX ? [] : namespaces;
+  const staleness = useStaleness();
+  const leaderlessGroups = status === null ? [] : summarize(status).leaderless;
+  const queried = leaderlessGroups.length === 0 || namespaces.length > PLACEMENTS_MAX ? [] : namespaces;
   const placements = useQueries({ queries: queried.map((namespace) => placementQuery(api, namespace)) });
-  if (stale?.cause === 'does not respond' || stale?.cause === 'is cut off') return `${stale.node} ${stale.cause}`;
+  if (staleness?.cause === 'does not respond' || staleness?.cause === 'is cut off') return `${staleness.node} ${staleness.cause}`;
   if (status?.cluster.verdict !== 'unavailable') return null;
-  if (down.length === 0) return causeOf(status);
+  if (leaderlessGroups.length === 0) return outageCause(status);
   const isNeeded = (group: string): boolean =>
     namespaces.length === 0
       ? group === DEFAULT_GROUP
       : queried.length === 0 || placements.some(({ data, isError }) => isError || data?.data.group === group);
-  const group = down.find(isNeeded);
+  const group = leaderlessGroups.find(isNeeded);
   return group === undefined ? null : `group ${group} has no leader`;
 }
 

@@ -8,21 +8,21 @@ export type Idempotent = <T>(input: unknown, send: (options: { readonly idempote
 
 /** Returns a function that sends a write. If the user retries it with the same input, it keeps its idempotency key. */
 export function useIdempotent(): Idempotent {
-  const last = useRef<{ readonly input: string; readonly idempotencyKey: string; unknown?: Error } | null>(null);
-  return async (given, send) => {
-    const input = JSON.stringify(given);
-    const sent = last.current?.input === input ? last.current : { input, idempotencyKey: systemEnvironment.uniqueId() };
-    last.current = sent;
+  const lastAttempt = useRef<{ readonly input: string; readonly idempotencyKey: string; unknown?: Error } | null>(null);
+  return async (rawInput, send) => {
+    const input = JSON.stringify(rawInput);
+    const attempt = lastAttempt.current?.input === input ? lastAttempt.current : { input, idempotencyKey: systemEnvironment.uniqueId() };
+    lastAttempt.current = attempt;
     try {
-      const result = await send({ idempotencyKey: sent.idempotencyKey });
-      last.current = null;
+      const result = await send({ idempotencyKey: attempt.idempotencyKey });
+      lastAttempt.current = null;
       return result;
     } catch (error) {
       if (!isConfmanError(error)) throw error;
-      if (error.outcomeUnknown) sent.unknown = error;
+      if (error.outcomeUnknown) attempt.unknown = error;
       // A temporary refusal says nothing about an earlier attempt. A final one would be replayed with the same key.
-      else if (error.retryable) throw sent.unknown ?? error;
-      else if (error.code !== 'unauthenticated') last.current = null;
+      else if (error.retryable) throw attempt.unknown ?? error;
+      else if (error.code !== 'unauthenticated') lastAttempt.current = null;
       throw error;
     }
   };

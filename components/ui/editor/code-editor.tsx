@@ -33,9 +33,9 @@ export function CodeEditor(props: CodeEditorProps): ReactElement {
   const container = useRef<HTMLDivElement>(null);
   const field = useRef<HTMLTextAreaElement>(null);
   const hadFocus = useRef(false);
-  const changed = useEffectEvent(onChange);
-  const validated = useEffectEvent(onValidate);
-  const saved = useEffectEvent(onSave);
+  const emitChange = useEffectEvent(onChange);
+  const emitValidation = useEffectEvent(onValidate);
+  const emitSave = useEffectEvent(onSave);
 
   const create = useEffectEvent((createEditor: typeof CodeMirror.createEditor): CodeMirror.Editor | null => {
     if (container.current === null) return null;
@@ -47,9 +47,9 @@ export function CodeEditor(props: CodeEditorProps): ReactElement {
       readOnly,
       label,
       nonce,
-      onChange: (next) => changed(next),
-      onValidate: (error) => validated(error),
-      onSave: () => saved(),
+      onChange: (next) => emitChange(next),
+      onValidate: (error) => emitValidation(error),
+      onSave: () => emitSave(),
     });
     setEditor(created);
     onReady?.(created);

@@ -79,7 +79,7 @@ function language(type: EntryType): Extension {
   return [];
 }
 
-function labelled(label: string): Extension {
+function labelAttributes(label: string): Extension {
   // An editable text is in the tab order anyway. An explicit `tabindex` also makes it count as the way into the scrolling element around it.
   return EditorView.contentAttributes.of({ 'aria-label': label, spellcheck: 'false', tabindex: '0' });
 }
@@ -94,10 +94,10 @@ const typeOver = EditorView.domEventHandlers({
     const { data } = event;
     if (event.inputType !== 'insertText' || data === null || main.empty || event.isComposing || view.composing || view.state.readOnly)
       return false;
-    const typed = (): Transaction =>
+    const buildTransaction = (): Transaction =>
       view.state.update(view.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
-    const handled = view.state.facet(EditorView.inputHandler).some((handler) => handler(view, main.from, main.to, data, typed));
-    if (!handled) view.dispatch(typed());
+    const handled = view.state.facet(EditorView.inputHandler).some((handler) => handler(view, main.from, main.to, data, buildTransaction));
+    if (!handled) view.dispatch(buildTransaction());
     event.preventDefault();
     return true;
   },
@@ -140,7 +140,7 @@ export function createEditor(options: EditorOptions): Editor {
   const lintPart = new Compartment();
   const readOnlyPart = new Compartment();
 
-  const check = (type: EntryType): Extension => [
+  const linterFor = (type: EntryType): Extension => [
     linter(
       async (view): Promise<readonly Diagnostic[]> => {
         const error = await checkValue(type, view.state.doc.toString());
@@ -184,11 +184,11 @@ export function createEditor(options: EditorOptions): Editor {
           ...lintKeymap,
           indentWithTab,
         ]),
-        labelled(options.label),
+        labelAttributes(options.label),
         theme,
         colours,
         languagePart.of(language(options.type)),
-        lintPart.of(check(options.type)),
+        lintPart.of(linterFor(options.type)),
         readOnlyPart.of(EditorState.readOnly.of(options.readOnly)),
         EditorView.updateListener.of((update) => {
           if (update.docChanged) options.onChange(update.state.sliceDoc());
@@ -210,7 +210,7 @@ export function createEditor(options: EditorOptions): Editor {
       view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: view.state.toText(value) }, annotations });
     },
     setType(type) {
-      view.dispatch({ effects: [languagePart.reconfigure(language(type)), lintPart.reconfigure(check(type))] });
+      view.dispatch({ effects: [languagePart.reconfigure(language(type)), lintPart.reconfigure(linterFor(type))] });
       forceLinting(view);
     },
     setReadOnly(readOnly) {
@@ -253,8 +253,8 @@ export function createDiff(options: DiffOptions): () => void {
   if (options.sideBySide) {
     const merge = new MergeView({
       parent: options.parent,
-      a: { doc: options.before, extensions: [common, labelled(options.beforeLabel)] },
-      b: { doc: options.after, extensions: [common, labelled(options.afterLabel)] },
+      a: { doc: options.before, extensions: [common, labelAttributes(options.beforeLabel)] },
+      b: { doc: options.after, extensions: [common, labelAttributes(options.afterLabel)] },
       collapseUnchanged: collapse,
       gutter: true,
     });
@@ -266,7 +266,7 @@ export function createDiff(options: DiffOptions): () => void {
       doc: options.after,
       extensions: [
         common,
-        labelled(options.afterLabel),
+        labelAttributes(options.afterLabel),
         unifiedMergeView({ original: options.before, mergeControls: false, collapseUnchanged: collapse, gutter: true }),
       ],
     }),

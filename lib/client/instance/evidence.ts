@@ -32,11 +32,11 @@ export function noEvidence(nowMs: number, isAfterReload: boolean): Evidence {
   return { sinceMs: nowMs, isAfterReload, uptimeAtMs: null, isProven: false, hasPassed: false, failing: null, failed: null, overdue: null };
 }
 
-export function loaded(evidence: Evidence, nowMs: number, { minUptimeMs }: EvidenceOptions): Evidence {
+export function recordLoad(evidence: Evidence, nowMs: number, { minUptimeMs }: EvidenceOptions): Evidence {
   return { ...noEvidence(evidence.sinceMs, evidence.isAfterReload), uptimeAtMs: nowMs + minUptimeMs };
 }
 
-export function checked(evidence: Evidence, { cause }: Health<Failure>, nowMs: number): Evidence {
+export function recordCheck(evidence: Evidence, { cause }: Health<Failure>, nowMs: number): Evidence {
   if (cause !== null) return { ...evidence, failing: cause };
   const isProven = nowMs >= (evidence.uptimeAtMs ?? Infinity);
   return { ...evidence, isProven, hasPassed: true, failing: null, failed: null };

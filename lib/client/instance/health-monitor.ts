@@ -13,17 +13,17 @@ export interface MonitorOptions<Cause> {
 
 export class HealthMonitor<Cause> {
   readonly #options: MonitorOptions<Cause>;
-  #running: AbortController | null = null;
+  #controller: AbortController | null = null;
   #isSuspended = false;
   /** The health before the latest check, if that began during a suspension and has not passed. */
-  #beforeDoubt: Health<Cause> | null = null;
+  #healthToResume: Health<Cause> | null = null;
 
   constructor(options: MonitorOptions<Cause>) {
     this.#options = options;
   }
 
   get isRunning(): boolean {
-    return this.#running !== null;
+    return this.#controller !== null;
   }
 
   /** Checks at once and from then on. Earlier results no longer count. @param startupMs see `beginHealth` */
@@ -34,8 +34,8 @@ export class HealthMonitor<Cause> {
   /** Like `start`, but the results add to `health`. */
   resume(health: Health<Cause>): void {
     this.stop();
-    this.#running = new AbortController();
-    void this.#run(health, this.#running.signal);
+    this.#controller = new AbortController();
+    void this.#run(health, this.#controller.signal);
   }
 
   /** The program may be restarting until `proceed`. Checks that fail meanwhile are reported, and do not count towards a verdict. */
@@ -46,25 +46,25 @@ export class HealthMonitor<Cause> {
   /** Repeats at once a check that has not counted. */
   proceed(): void {
     this.#isSuspended = false;
-    if (this.#beforeDoubt !== null) this.resume(this.#beforeDoubt);
+    if (this.#healthToResume !== null) this.resume(this.#healthToResume);
   }
 
   /** Ends the checks, and discards the result of a running one. */
   stop(): void {
-    this.#running?.abort();
-    [this.#running, this.#isSuspended, this.#beforeDoubt] = [null, false, null];
+    this.#controller?.abort();
+    [this.#controller, this.#isSuspended, this.#healthToResume] = [null, false, null];
   }
 
-  async #run(first: Health<Cause>, signal: AbortSignal): Promise<void> {
+  async #run(initialHealth: Health<Cause>, signal: AbortSignal): Promise<void> {
     const { environment, check, intervalMs, onResult } = this.#options;
-    for (let health = first; !signal.aborted;) {
+    for (let health = initialHealth; !signal.aborted;) {
       const interval = pause(environment, intervalMs(health), signal).catch(() => undefined);
-      const counts = !this.#isSuspended;
-      this.#beforeDoubt = counts ? null : health;
+      const isCounted = !this.#isSuspended;
+      this.#healthToResume = isCounted ? null : health;
       const cause = await check(signal);
       if (signal.aborted as boolean) return;
-      if (cause === null) this.#beforeDoubt = null;
-      if (counts || cause === null) health = afterCheck(health, cause, environment.now());
+      if (cause === null) this.#healthToResume = null;
+      if (isCounted || cause === null) health = afterCheck(health, cause, environment.now());
       onResult({ ...health, cause });
       await interval;
     }

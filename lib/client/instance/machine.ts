@@ -37,14 +37,14 @@ import {
   hasUsedPermit,
   haveSameCandidate,
   isFailing,
-  isNew,
+  hasNewValues,
   mustWait,
   needsStart,
   needsSwitch,
   outageWith,
   targetOf,
   andThen,
-  unready,
+  unreadyOutage,
 } from './values.ts';
 import { confirm, fail, onAbsent, onChecked, onLoadEnded, onLoaded, onNotLoaded, onReported, onWorked } from './verdicts.ts';
 
@@ -207,7 +207,7 @@ function onAllExited<W extends ProgramInput>(stopped: Supervisor<W>, nowMs: numb
   if (stopped.phase !== 'stopping') return [stopped, []];
   const state = retreatBeforeStart(stopped, options);
   const target = targetOf(state, options);
-  return state.leaving ? end(state, state.status) : andThen(claim(state, target), (next) => load(next, target, true, nowMs, options));
+  return state.leaving ? end(state, state.status) : andThen(claimPermit(state, target), (next) => load(next, target, true, nowMs, options));
 }
 
 function onOffered<W extends ProgramInput>(
@@ -240,12 +240,12 @@ function onTime<W extends ProgramInput>(state: Supervisor<W>, nowMs: number, opt
 
 /** Draws the consequences of the state, whichever event has led to it. */
 function advance<W extends ProgramInput>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
-  const confirmed = andThen(adopt(state, options), (next) => confirm(next, nowMs, options));
+  const confirmed = andThen(adoptTarget(state, options), (next) => confirm(next, nowMs, options));
   return andThen(confirmed, (next) => switchToTarget(retreat(next), nowMs, options));
 }
 
 /** If the program would get what it has, it is up to date without a switch. */
-function adopt<W extends ProgramInput>(state: Supervisor<W>, options: SupervisorOptions): Step<W> {
+function adoptTarget<W extends ProgramInput>(state: Supervisor<W>, options: SupervisorOptions): Step<W> {
   const target = targetOf(state, options);
   if (needsSwitch(state, target, options)) return [state, []];
   const { current, permit, evidence } = state;
@@ -267,7 +267,7 @@ function adopt<W extends ProgramInput>(state: Supervisor<W>, options: Supervisor
   if (failed === null || target.candidate === undefined) return adopted;
   // The program is failing with what the candidate would give it.
   const rejected = andThen(adopted, () => fail({ ...next, evidence: { ...evidence, failed: null } }, failed, options));
-  return andThen(rejected, (after) => adopt(after, options));
+  return andThen(rejected, (after) => adoptTarget(after, options));
 }
 
 /** Requests the permit, or begins the switch. */
@@ -276,9 +276,9 @@ function switchToTarget<W extends ProgramInput>(state: Supervisor<W>, nowMs: num
   const newest = targetOf(state, options);
   if (settling !== null || state.isLoading || !needsSwitch(state, newest, options)) return [state, []];
   const isPaced = current.files !== '' && options.unpaced !== true;
-  const waits = isPaced && mustWait(state);
-  const target = waits && permit?.keptUntilMs !== undefined && haveSameCandidate(permit.wanted, newest) ? permit.wanted : newest;
-  if (waits && permit?.wanted !== target) {
+  const shouldWait = isPaced && mustWait(state);
+  const target = shouldWait && permit?.keptUntilMs !== undefined && haveSameCandidate(permit.wanted, newest) ? permit.wanted : newest;
+  if (shouldWait && permit?.wanted !== target) {
     const keptUntilMs = awaitsPermit(state) ? nowMs + requestAgainMs : undefined;
     const mayServe = hasUsedPermit(state) && evidence.uptimeAtMs !== null;
     return [
@@ -286,16 +286,16 @@ function switchToTarget<W extends ProgramInput>(state: Supervisor<W>, nowMs: num
       [requestPermit(state, target, false)],
     ];
   }
-  if (waits && awaitsPermit(state)) return [state, []];
-  return andThen(isPaced ? claim(state, target) : [state, []], (claimed) => {
+  if (shouldWait && awaitsPermit(state)) return [state, []];
+  return andThen(isPaced ? claimPermit(state, target) : [state, []], (claimed) => {
     if (!needsStart(claimed, target, options)) return load(claimed, target, false, nowMs, options);
-    const outage = options.checked ? unready(claimed, undefined) : claimed.outage;
+    const outage = options.checked ? unreadyOutage(claimed, undefined) : claimed.outage;
     return [{ ...claimed, phase: 'stopping', killAtMs: nowMs + options.graceMs, outage }, [{ type: 'stop' }]];
   });
 }
 
 /** Counts as switching from now on. A program that does not serve asks for the permit only to be counted. */
-function claim<W extends ProgramInput>(state: Supervisor<W>, target: W): Step<W> {
+function claimPermit<W extends ProgramInput>(state: Supervisor<W>, target: W): Step<W> {
   const { permit, knownBad, lastKnownGood, current } = state;
   if (permit === null && knownBad !== null && target === lastKnownGood && current.candidate === undefined) return [state, []];
   const hasPermit = permit?.wanted === target && !awaitsPermit(state);
@@ -309,7 +309,7 @@ function requestPermit<W extends ProgramInput>({ current }: Supervisor<W>, to: W
 function load<W extends ProgramInput>(
   state: Supervisor<W>,
   wanted: W,
-  starts: boolean,
+  isStart: boolean,
   nowMs: number,
   options: SupervisorOptions,
 ): Step<W> {
@@ -320,10 +320,10 @@ function load<W extends ProgramInput>(
     ...state,
     phase: 'running',
     current: wanted,
-    environment: starts ? wanted.environment : (state.environment ?? wanted.environment),
-    isEnvironmentOnTrial: starts ? wanted.candidate !== undefined : state.isEnvironmentOnTrial,
+    environment: isStart ? wanted.environment : (state.environment ?? wanted.environment),
+    isEnvironmentOnTrial: isStart ? wanted.candidate !== undefined : state.isEnvironmentOnTrial,
     isLoading: options.awaitsLoads === true,
-    evidence: keepsChecks ? carriedEvidence : noEvidence(nowMs, !starts),
+    evidence: keepsChecks ? carriedEvidence : noEvidence(nowMs, !isStart),
     isAccepted: false,
     isBlamed: false,
     isHeld: state.isHeld && (wanted === current || wanted === state.origin?.ran),
@@ -332,5 +332,5 @@ function load<W extends ProgramInput>(
     settling: null,
     killAtMs: null,
   };
-  return [next, [{ type: starts ? 'start' : 'reload', wanted, isNew: isNew(next), fallback: fallbackCause(next), keepsChecks }]];
+  return [next, [{ type: isStart ? 'start' : 'reload', wanted, isNew: hasNewValues(next), fallback: fallbackCause(next), keepsChecks }]];
 }

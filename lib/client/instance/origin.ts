@@ -1,7 +1,7 @@
 /** The transitions of the machine in `machine.ts` that keep the end of a candidate from uncovering values that may be held back. */
 import { ID_SEPARATOR } from '../view/merge.ts';
 import type { Candidate, Supervisor, SupervisorOptions, ProgramInput } from './types.ts';
-import { hasUsedPermit, haveSameCandidate, isFailing, needsSwitch, same, targetOf } from './values.ts';
+import { hasUsedPermit, haveSameCandidate, isFailing, needsSwitch, isSameInput, targetOf } from './values.ts';
 
 const rolloutsOf = ({ candidate }: ProgramInput): readonly string[] => candidate?.ids.flatMap((id) => id.split(ID_SEPARATOR)) ?? [];
 
@@ -12,13 +12,13 @@ export function originAfter<W extends ProgramInput>(state: Supervisor<W>, next: 
   if (next.candidate === undefined)
     return origin?.isReturning === true && targetOf({ ...state, origin: null }, options) !== origin.ran ? origin : null;
   if (current.files === '' || options.unpaced === true || haveSameCandidate(current, next)) return origin;
-  if (current.candidate !== undefined) return betweenCandidates(state, current.candidate, next.candidate, same(current, next));
+  if (current.candidate !== undefined) return betweenCandidates(state, current.candidate, next.candidate, isSameInput(current, next));
   const { published } = next.candidate;
-  const serves = !isFailing(state) && (options.checked ? evidence.hasPassed : evidence.uptimeAtMs !== null);
-  if (serves || isAccepted || isHeld) return needsSwitch(state, published, options) ? { ran: current, isReturning: false } : null;
+  const isServing = !isFailing(state) && (options.checked ? evidence.hasPassed : evidence.uptimeAtMs !== null);
+  if (isServing || isAccepted || isHeld) return needsSwitch(state, published, options) ? { ran: current, isReturning: false } : null;
   // The candidate interrupts a switch, so the program may never have run `current`.
   const runsFallback = current === state.lastKnownGood || (state.knownBad !== null && evidence.uptimeAtMs === null);
-  return isFailing(state) && !runsFallback ? origin : lastWorking(state, published);
+  return isFailing(state) && !runsFallback ? origin : lastWorkingOrigin(state, published);
 }
 
 /** The origin of a program whose candidates change. @param keepsValues whether its values stay the same */
@@ -31,25 +31,25 @@ function betweenCandidates<W extends ProgramInput>(
   const { current, origin, isAccepted } = state;
   if (last.hidesChange?.(next.published) === true) {
     // The last candidate was published or overwritten. A return must not undo a publication, except to avoid values that never ran.
-    const isPublished = keepsValues || same(current, next.published);
+    const isPublished = keepsValues || isSameInput(current, next.published);
     return origin !== null && isPublished && next.hidesChange?.(origin.ran) !== true ? null : origin;
   }
-  const ran = (origin ?? lastWorking(state, last.published))?.ran;
+  const ran = (origin ?? lastWorkingOrigin(state, last.published))?.ran;
   // The published values have worked beneath the last candidate, except for those that it overrides.
   const haveWorked = isAccepted && !isFailing(state) && (ran === undefined || last.hidesChange?.(ran) !== true);
-  if (same(last.published, next.published)) return haveWorked ? null : origin;
-  return haveWorked ? { ran: last.published, isReturning: false } : (origin ?? lastWorking(state, next.published));
+  if (isSameInput(last.published, next.published)) return haveWorked ? null : origin;
+  return haveWorked ? { ran: last.published, isReturning: false } : (origin ?? lastWorkingOrigin(state, next.published));
 }
 
 /** A program that is held back while it has a candidate needs other values than the published ones to return to. */
 export function onDelayed<W extends ProgramInput>(state: Supervisor<W>, isHeld: boolean): Supervisor<W> {
   const { current, offered, origin } = state;
   const needsOrigin = isHeld && origin === null && current.candidate !== undefined;
-  return { ...state, isHeld, origin: needsOrigin ? lastWorking(state, offered.candidate?.published ?? offered) : origin };
+  return { ...state, isHeld, origin: needsOrigin ? lastWorkingOrigin(state, offered.candidate?.published ?? offered) : origin };
 }
 
-function lastWorking<W extends ProgramInput>({ lastKnownGood, hasWorked }: Supervisor<W>, published: W): Supervisor<W>['origin'] {
-  return hasWorked && lastKnownGood !== null && !same(lastKnownGood, published) ? { ran: lastKnownGood, isReturning: false } : null;
+function lastWorkingOrigin<W extends ProgramInput>({ lastKnownGood, hasWorked }: Supervisor<W>, published: W): Supervisor<W>['origin'] {
+  return hasWorked && lastKnownGood !== null && !isSameInput(lastKnownGood, published) ? { ran: lastKnownGood, isReturning: false } : null;
 }
 
 /** A program that is failing, or still has its permit, does not wait after a rollback. So it returns to its origin as after a rejection. */
@@ -57,7 +57,7 @@ export function retreat<W extends ProgramInput>(state: Supervisor<W>): Superviso
   const { origin, current, offered } = state;
   if (origin === null || !(isFailing(state) || hasUsedPermit(state))) return state;
   const hasEnded = rolloutsOf(current).some((id) => !rolloutsOf(offered).includes(id));
-  return hasEnded && !same(current, offered) ? { ...state, origin: { ...origin, isReturning: true } } : state;
+  return hasEnded && !isSameInput(current, offered) ? { ...state, origin: { ...origin, isReturning: true } } : state;
 }
 
 /** Like `retreat`, if the rollback comes while the program is being stopped for the candidate. */

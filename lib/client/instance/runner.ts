@@ -103,10 +103,10 @@ export class Runner<W extends ProgramInput> {
       failing,
     };
     // A switch that is not paced happens in this turn of the event loop, before anybody sees the token of its write.
-    const waits = !failing && pacedParts(change).length > 0;
-    this.#permitRequest = waits ? new AbortController() : null;
+    const shouldWait = !failing && pacedParts(change).length > 0;
+    this.#permitRequest = shouldWait ? new AbortController() : null;
     const signal = this.#permitRequest?.signal;
-    const mayServe = waits && this.#state.permit?.state === 'extending';
+    const mayServe = shouldWait && this.#state.permit?.state === 'extending';
     const acquired = this.#permits
       .acquire({ ...change, mayServe }, signal, (state) => this.dispatch({ type: 'delayed', isHeld: state === 'held' }))
       .catch(() => undefined);

@@ -2,8 +2,8 @@
 import type { Failure } from '../../contract/instances.ts';
 import { mayReachOldProcess } from './evidence.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, ProgramInput } from './types.ts';
-import { fallbackCause, hasUsedPermit, isExcused, isNew, andThen, unready } from './values.ts';
-import { fail, revoke } from './verdicts.ts';
+import { fallbackCause, hasUsedPermit, isExcused, hasNewValues, andThen, unreadyOutage } from './values.ts';
+import { fail, revokeAcceptance } from './verdicts.ts';
 
 /**
  * A supervisor's SIGTERM may be its reaction to a failure. If the values are on trial, the health check decides.
@@ -18,9 +18,10 @@ export function onShutdownRequested<W extends ProgramInput>(
 ): Step<W> {
   const state = { ...before, leaving: true };
   const { phase, current, evidence } = state;
-  const certain = evidence.overdue ?? (failure === undefined && options.checked ? null : (evidence.failing ?? failure ?? null));
-  if (certain !== null) return andThen(failure === undefined ? [state, []] : revoke(state, nowMs), (next) => blame(next, certain));
-  const isOnTrial = current.candidate !== undefined || isNew(state) || hasUsedPermit(state);
+  const knownFailure = evidence.overdue ?? (failure === undefined && options.checked ? null : (evidence.failing ?? failure ?? null));
+  if (knownFailure !== null)
+    return andThen(failure === undefined ? [state, []] : revokeAcceptance(state, nowMs), (next) => blame(next, knownFailure));
+  const isOnTrial = current.candidate !== undefined || hasNewValues(state) || hasUsedPermit(state);
   if (before.leaving || phase !== 'running' || !isOnTrial || evidence.uptimeAtMs === null || !options.checked)
     return leave(state, evidence.failed ?? (options.blamesAfterTrial === true ? evidence.failing : null), nowMs, options);
   return evidence.failing === null ? [state, [{ type: 'last-check' }]] : leave(state, evidence.failing, nowMs, options);
@@ -36,31 +37,34 @@ export function leave<W extends ProgramInput>(
   const { current, lastKnownGood, evidence } = state;
   if (!state.leaving) return [state, []];
   if (failure === null || evidence.failed !== null) return [state, [{ type: 'leave', failure }]];
-  const left = { type: 'leave', failure: null } as const;
+  const leaveEffect = { type: 'leave', failure: null } as const;
   // A deployment stops a starting program just as a liveness probe stops a broken one.
   const hasServed = evidence.isProven || (evidence.hasPassed && !mayReachOldProcess(evidence, options));
   const isStarting = state.isLoading || (!hasServed && nowMs < evidence.sinceMs + options.startupMs);
   if (current.candidate !== undefined && (isStarting || isExcused(state)))
-    return [state, [{ type: 'abandon', wanted: current, failure }, left]];
-  return isStarting && lastKnownGood !== null && !isNew(state) ? [state, [left]] : blame(state, failure);
+    return [state, [{ type: 'abandon', wanted: current, failure }, leaveEffect]];
+  return isStarting && lastKnownGood !== null && !hasNewValues(state) ? [state, [leaveEffect]] : blame(state, failure);
 }
 
 function blame<W extends ProgramInput>(state: Supervisor<W>, failure: Failure): Step<W> {
   const { current, evidence } = state;
-  const left = { type: 'leave', failure } as const;
-  if (evidence.failed !== null) return [state, [left]];
+  const leaveEffect = { type: 'leave', failure } as const;
+  if (evidence.failed !== null) return [state, [leaveEffect]];
   const verdict: SupervisorEffect<W> =
     current.candidate === undefined
-      ? { type: 'failed', values: current, failure, isNew: isNew(state), fallsBack: false }
+      ? { type: 'failed', values: current, failure, isNew: hasNewValues(state), fallsBack: false }
       : { type: 'reject', wanted: current, failure };
-  return [{ ...state, evidence: { ...evidence, failing: failure, failed: failure }, outage: unready(state, failure) }, [verdict, left]];
+  return [
+    { ...state, evidence: { ...evidence, failing: failure, failed: failure }, outage: unreadyOutage(state, failure) },
+    [verdict, leaveEffect],
+  ];
 }
 
 /** The verdict of the shutdown must not let the program pass a hold, so its values are on trial again. */
 export function onStays<W extends ProgramInput>(state: Supervisor<W>, { checked }: SupervisorOptions): Supervisor<W> {
   const { evidence } = state;
   if (evidence.failed === null) return { ...state, leaving: false };
-  const onTrial = {
+  const trialEvidence = {
     ...evidence,
     failing: null,
     failed: null,
@@ -68,7 +72,7 @@ export function onStays<W extends ProgramInput>(state: Supervisor<W>, { checked 
     isProven: false,
     uptimeAtMs: checked ? evidence.uptimeAtMs : null,
   };
-  return { ...state, leaving: false, evidence: onTrial, outage: null };
+  return { ...state, leaving: false, evidence: trialEvidence, outage: null };
 }
 
 export function onDraining<W extends ProgramInput>(
@@ -97,8 +101,8 @@ export function onEnded<W extends ProgramInput>(
   return andThen(fail({ ...before, evidence: { ...evidence, failed: null } }, failure, options), (state) => {
     // A program without a health check that exits with 0 may be a job, which must not run twice.
     const isFinished = status === 0 && !options.checked;
-    const recovers = current.candidate !== undefined || (state.knownBad !== before.knownBad && current !== state.lastKnownGood);
-    return recovers && !isFinished ? [{ ...state, ...stopping }, [{ type: 'stop' }]] : end(state, status);
+    const canRecover = current.candidate !== undefined || (state.knownBad !== before.knownBad && current !== state.lastKnownGood);
+    return canRecover && !isFinished ? [{ ...state, ...stopping }, [{ type: 'stop' }]] : end(state, status);
   });
 }
 

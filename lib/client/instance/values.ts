@@ -23,7 +23,7 @@ export function targetOf<W extends ProgramInput>(
   return isBad ? lastKnownGood : offered;
 }
 
-export function same(one: ProgramInput, other: ProgramInput): boolean {
+export function isSameInput(one: ProgramInput, other: ProgramInput): boolean {
   return (one.files === other.files && one.environment === other.environment) || one.equals?.(other) === true;
 }
 
@@ -42,13 +42,13 @@ export function needsStart<W extends ProgramInput>(state: Supervisor<W>, target:
 }
 
 /** What the program really has: a reload does not change its environment. */
-export function running<W extends ProgramInput>({ current, environment }: Supervisor<W>): W {
+export function effectiveInput<W extends ProgramInput>({ current, environment }: Supervisor<W>): W {
   return environment === null || environment === current.environment ? current : { ...current, environment };
 }
 
 /** Whether the program has published values that differ from the last known good ones. */
-export function isNew<W extends ProgramInput>(state: Supervisor<W>): boolean {
-  return state.current.candidate === undefined && state.lastKnownGood !== null && !same(running(state), state.lastKnownGood);
+export function hasNewValues<W extends ProgramInput>(state: Supervisor<W>): boolean {
+  return state.current.candidate === undefined && state.lastKnownGood !== null && !isSameInput(effectiveInput(state), state.lastKnownGood);
 }
 
 /** Why the program has older values than the published ones; null if it does not. */
@@ -88,6 +88,6 @@ export function outageWith<W extends ProgramInput>({ current, outage, downSinceM
     : outage;
 }
 
-export function unready<W extends ProgramInput>({ outage }: Supervisor<W>, failure: Failure | undefined): Outage {
+export function unreadyOutage<W extends ProgramInput>({ outage }: Supervisor<W>, failure: Failure | undefined): Outage {
   return { status: outage?.status ?? 'unready', failure: failure ?? outage?.failure };
 }

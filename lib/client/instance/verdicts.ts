@@ -1,8 +1,8 @@
 /** The transitions of the machine in `machine.ts` that evaluate values: they work, or they fail. */
-import { type Evidence, checked, failureIn, loaded, mayReachOldProcess } from './evidence.ts';
+import { type Evidence, recordCheck, failureIn, recordLoad, mayReachOldProcess } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
 import type { Step, Supervisor, SupervisorEvent, SupervisorOptions, ProgramInput } from './types.ts';
-import { fallbackCause, hasUsedPermit, isExcused, isNew, running, same, andThen, unready } from './values.ts';
+import { fallbackCause, hasUsedPermit, isExcused, hasNewValues, effectiveInput, isSameInput, andThen, unreadyOutage } from './values.ts';
 
 export function onLoaded<W extends ProgramInput>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   if (state.evidence.uptimeAtMs !== null) return [state, []];
@@ -10,7 +10,7 @@ export function onLoaded<W extends ProgramInput>(state: Supervisor<W>, nowMs: nu
   const { outage } = state;
   const next = {
     ...state,
-    evidence: loaded(state.evidence, nowMs, options),
+    evidence: recordLoad(state.evidence, nowMs, options),
     outage: outage?.failure?.source === 'apply' ? { ...outage, status: 'unready' as const } : outage,
   };
   const resumes = carriesChecks(state, options) ? state.unproven : null;
@@ -56,16 +56,18 @@ export function onChecked<W extends ProgramInput>(
   options: SupervisorOptions,
 ): Step<W> {
   const { verdict, cause, startupEndMs } = health;
-  const evidence = checked(state.evidence, health, nowMs);
+  const evidence = recordCheck(state.evidence, health, nowMs);
   if (isJoining) return [{ ...state, evidence: { ...evidence, isProven: state.evidence.isProven }, outage: { status: 'unready' } }, []];
   const unproven = verdict === 'starting' && carriesChecks(state, options) ? health : null;
   const next = { ...state, evidence, unproven, outage: outageOf(state, evidence) };
   if (cause === null) return [next, []];
   const isRestarting =
     mayReachOldProcess(evidence, options) && nowMs < Math.min(evidence.uptimeAtMs ?? 0, evidence.sinceMs + options.startupMs);
-  const isPatient =
+  const defersVerdict =
     isRestarting || isExcused(next) || (startupEndMs !== null && state.current.candidate !== undefined && !options.limitsCandidates);
-  return andThen(revoke(next, nowMs), (revoked) => (verdict === 'failed' && !isPatient ? fail(revoked, cause, options) : [revoked, []]));
+  return andThen(revokeAcceptance(next, nowMs), (revoked) =>
+    verdict === 'failed' && !defersVerdict ? fail(revoked, cause, options) : [revoked, []],
+  );
 }
 
 /** Whether the failed checks of the current values also count for the next ones. Otherwise frequent writes put off the verdict. */
@@ -75,7 +77,7 @@ function carriesChecks<W extends ProgramInput>(state: Supervisor<W>, { keepsChec
 
 function outageOf<W extends ProgramInput>(state: Supervisor<W>, evidence: Evidence): Supervisor<W>['outage'] {
   const failure = failureIn(evidence);
-  return failure === null ? null : unready(state, failure);
+  return failure === null ? null : unreadyOutage(state, failure);
 }
 
 /** Records that the program is down, or no longer is, without a verdict on its values. */
@@ -101,7 +103,7 @@ export function onWorked<W extends ProgramInput>(
   }
   // The values that stand in for the offered ones stay the same.
   const isOnFallback = state.knownBad?.wanted.files === state.offered.files;
-  return [isOnFallback ? state : remember(state, values, nowMs, options), [{ type: 'accept', wanted: values, fallback: null }]];
+  return [isOnFallback ? state : withLastKnownGood(state, values, nowMs, options), [{ type: 'accept', wanted: values, fallback: null }]];
 }
 
 /** Withdraws the report of a failure, returns the permit and accepts the values, as far as the evidence allows. */
@@ -109,7 +111,7 @@ export function confirm<W extends ProgramInput>(state: Supervisor<W>, nowMs: num
   const { evidence, current, lastKnownGood } = state;
   if (failureIn(evidence) !== null || current.files === '') return [state, []];
   // Values that have worked before need no minimum uptime. After a reload, however, the check may still have reached the old process.
-  const isBack = !options.reloads && evidence.hasPassed && lastKnownGood !== null && same(running(state), lastKnownGood);
+  const isBack = !options.reloads && evidence.hasPassed && lastKnownGood !== null && isSameInput(effectiveInput(state), lastKnownGood);
   const recovered: Step<W> = state.isBlamed && evidence.isProven ? [{ ...state, isBlamed: false }, [{ type: 'recovered' }]] : [state, []];
   const released = andThen(recovered, (next) =>
     hasUsedPermit(state) && !state.isLoading && (evidence.isProven || isBack)
@@ -123,30 +125,30 @@ export function confirm<W extends ProgramInput>(state: Supervisor<W>, nowMs: num
 function accept<W extends ProgramInput>(state: Supervisor<W>, values: W, nowMs: number, options: SupervisorOptions): Step<W> {
   const { current, lastKnownGood, knownBad } = state;
   const accepted = { ...state, isAccepted: true, hasWorked: state.hasWorked || state.outage === null };
-  const proven =
+  const provenEffects =
     accepted.hasWorked && !state.hasWorked && current.candidate === undefined ? [{ type: 'proven', wanted: current } as const] : [];
-  const effects = [{ type: 'accept', wanted: values, fallback: fallbackCause(state) } as const, ...proven];
+  const effects = [{ type: 'accept', wanted: values, fallback: fallbackCause(state) } as const, ...provenEffects];
   if (current.candidate !== undefined) return [accepted, effects];
   const settled = { ...accepted, origin: null };
   if (knownBad !== null && current === lastKnownGood) return [knownBad.isInDoubt ? { ...settled, knownBad: null } : settled, effects];
-  return [remember(settled, values === current ? running(state) : values, nowMs, options), effects];
+  return [withLastKnownGood(settled, values === current ? effectiveInput(state) : values, nowMs, options), effects];
 }
 
 /** Makes values the last known good ones. */
-function remember<W extends ProgramInput>(
+function withLastKnownGood<W extends ProgramInput>(
   state: Supervisor<W>,
   values: W,
   nowMs: number,
   { probationMs }: SupervisorOptions,
 ): Supervisor<W> {
   const { lastKnownGood: previous } = state;
-  const begins = probationMs !== undefined && previous !== null && previous !== values && state.probation?.values !== values;
-  const probation = begins ? { values, previous, endMs: nowMs + probationMs } : state.probation;
+  const startsProbation = probationMs !== undefined && previous !== null && previous !== values && state.probation?.values !== values;
+  const probation = startsProbation ? { values, previous, endMs: nowMs + probationMs } : state.probation;
   return { ...state, lastKnownGood: values, knownBad: null, probation };
 }
 
 /** A check may pass before new values have had any effect, so a failure soon afterwards takes their acceptance back. */
-export function revoke<W extends ProgramInput>(state: Supervisor<W>, nowMs: number): Step<W> {
+export function revokeAcceptance<W extends ProgramInput>(state: Supervisor<W>, nowMs: number): Step<W> {
   const { probation, current, lastKnownGood } = state;
   if (probation?.values !== current || lastKnownGood !== current || nowMs >= probation.endMs) return [state, []];
   if (fallbackCause(state) !== null) return [state, []];
@@ -162,14 +164,14 @@ export function fail<W extends ProgramInput>(before: Supervisor<W>, failure: Fai
     const origin = before.origin === null ? null : { ...before.origin, isReturning: true };
     const isSameRollout = offered.candidate?.ids.some((id) => current.candidate?.ids.includes(id)) === true;
     const published = (isSameRollout ? offered.candidate?.published : undefined) ?? offered;
-    const rejected = { ...withFailure, origin, outage: unready(before, failure), offered: published, settling: null };
+    const rejected = { ...withFailure, origin, outage: unreadyOutage(before, failure), offered: published, settling: null };
     return [rejected, [{ type: 'reject', wanted: current, failure }]];
   }
   // The values that it has skipped may be held back, so a program that fails at its origin awaits a response.
   const isHeld = before.isHeld || current === before.origin?.ran;
   const state = { ...withFailure, origin: null, isHeld, outage: { status: 'failing', failure } as const };
   const isFallback = knownBad !== null && current === lastKnownGood;
-  const areNew = !isFallback && isNew(state);
+  const areNew = !isFallback && hasNewValues(state);
   const fallsBack = options.fallback && areNew;
   const effects = [{ type: 'failed', values: current, failure, isNew: areNew, fallsBack }] as const;
   const failed = { ...state, isBlamed: true, permit: null, settling: null };
@@ -181,5 +183,8 @@ export function fail<W extends ProgramInput>(before: Supervisor<W>, failure: Fai
   }
   if (!fallsBack) return [failed, effects];
   const origin = state.isHeld && lastKnownGood !== null ? { ran: lastKnownGood, isReturning: true } : null;
-  return [{ ...failed, origin, knownBad: { wanted: running(state), failure, isInDoubt: false }, isEnvironmentOnTrial: true }, effects];
+  return [
+    { ...failed, origin, knownBad: { wanted: effectiveInput(state), failure, isInDoubt: false }, isEnvironmentOnTrial: true },
+    effects,
+  ];
 }

@@ -3,24 +3,24 @@ import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, write
 import { dirname } from 'node:path';
 import { makeDirectory } from './make-directory.ts';
 
-let drafts = 0;
+let tempFileCount = 0;
 
 /** Replaces a file. Readers find either the old text or the new one, even after a power loss. The mode is 0600. */
 export function replaceFile(path: string, text: string): void {
   makeDirectory(dirname(path), 0o700);
-  const draft = `${path}.${process.pid}.${drafts++}.tmp`;
-  const fd = openSync(draft, 'wx', 0o600);
+  const tempPath = `${path}.${process.pid}.${tempFileCount++}.tmp`;
+  const fd = openSync(tempPath, 'wx', 0o600);
   try {
     // `writeFileSync` writes the whole text or throws. A single `write` may end early on a full disk.
     writeFileSync(fd, text);
     fsyncSync(fd);
   } catch (error) {
-    rmSync(draft, { force: true });
+    rmSync(tempPath, { force: true });
     throw error;
   } finally {
     closeSync(fd);
   }
-  renameSync(draft, path);
+  renameSync(tempPath, path);
 }
 
 /** Returns the text of a file; null when there is no such file. */

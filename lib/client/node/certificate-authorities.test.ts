@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { authoritiesIn } from './certificate-authorities.ts';
+import { followAuthorities } from './certificate-authorities.ts';
 
 const pem = (label: string, body: string): string => `-----BEGIN ${label}-----\n${body}\n-----END ${label}-----\n`;
 
@@ -12,7 +12,7 @@ test('a CA file is followed whole, and its last content stays while it is empty 
   const file = join(directory, 'ca.pem');
   const [first, next] = [pem('CERTIFICATE', 'YQ==') + pem('TRUSTED CERTIFICATE', 'Yg=='), pem('TRUSTED CERTIFICATE', 'Yw==')];
   writeFileSync(file, first);
-  const current = authoritiesIn(file);
+  const current = followAuthorities(file);
   expect(current()).toBe(first);
   writeFileSync(file, '');
   expect(current()).toBe(first);

@@ -15,11 +15,11 @@ const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
 /** Returns the authorities that come with Node.js, those of this system, and those that `SSL_CERT_FILE` and `NODE_EXTRA_CA_CERTS` name. */
 export function systemAuthorities(env: Readonly<Record<string, string | undefined>> = process.env): readonly string[] {
-  const named = [env['SSL_CERT_FILE'], env['NODE_EXTRA_CA_CERTS']].flatMap((path) => certificatesIn(path));
+  const envCerts = [env['SSL_CERT_FILE'], env['NODE_EXTRA_CA_CERTS']].flatMap((path) => certificatesIn(path));
   // Node.js 22.15 and later can read the system's store, even on Windows and macOS.
-  const ofSystem = 'getCACertificates' in tls ? (tls.getCACertificates as (store: 'system') => readonly string[])('system') : [];
-  const bundled = ofSystem.length > 0 ? [] : (BUNDLES.map(certificatesIn).find((found) => found.length > 0) ?? []);
-  return [...new Set([...tls.rootCertificates, ...ofSystem, ...bundled, ...named].map((certificate) => certificate.trim()))];
+  const systemCerts = 'getCACertificates' in tls ? (tls.getCACertificates as (store: 'system') => readonly string[])('system') : [];
+  const bundleCerts = systemCerts.length > 0 ? [] : (BUNDLES.map(certificatesIn).find((found) => found.length > 0) ?? []);
+  return [...new Set([...tls.rootCertificates, ...systemCerts, ...bundleCerts, ...envCerts].map((certificate) => certificate.trim()))];
 }
 
 function certificatesIn(path: string | undefined): readonly string[] {
@@ -35,7 +35,7 @@ function certificatesIn(path: string | undefined): readonly string[] {
 export type Authorities = string | (() => string);
 
 /** Follows a file of certificates. @throws if it is missing now */
-export function authoritiesIn(file: string): () => string {
+export function followAuthorities(file: string): () => string {
   return followFile(file, readFileSync(file, 'utf8'), (text) => (/-----END [\w ]*CERTIFICATE-----/.test(text) ? text : null));
 }
 
@@ -46,7 +46,7 @@ const contexts = new Map<string, tls.SecureContext>();
  *
  * @param authorities the only authorities to trust; undefined for those of the system
  */
-export function trustOf(authorities: Authorities | undefined): tls.SecureContext {
+export function secureContextFor(authorities: Authorities | undefined): tls.SecureContext {
   const ca = typeof authorities === 'function' ? authorities() : authorities;
   const name = ca ?? `${process.env['SSL_CERT_FILE']} ${process.env['NODE_EXTRA_CA_CERTS']}`;
   let context = contexts.get(name);

@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { ConfmanClient } from '../create-client.ts';
 import { Exchange } from '../exchange.ts';
 import { LastKnownGood } from './last-known-good.ts';
-import { tokenIn } from './token-file.ts';
+import { tokenReader } from './token-file.ts';
 import { undiciFetch } from './undici-fetch.ts';
 import type { ClientOptions, CloseOptions, Notice } from '../types.ts';
 
@@ -33,7 +33,7 @@ export function createNodeClient(options: NodeClientOptions): NodeClient {
   const { fetch, close } = undiciFetch({ ca: options.ca });
   const file = options.lastKnownGoodFile;
   const tokenFile = options.tokenFile ?? (options.key === undefined ? process.env['CONFMAN_TOKEN_FILE'] || undefined : undefined);
-  const key = tokenFile === undefined ? options.key : tokenIn(tokenFile);
+  const key = tokenFile === undefined ? options.key : tokenReader(tokenFile);
   // A token is replaced from time to time, so the path of its file identifies the client instead.
   const scope = JSON.stringify([tokenFile ?? (typeof key === 'string' ? key : null), [...options.endpoints].toSorted()]);
   const onError = (error: unknown): void => {

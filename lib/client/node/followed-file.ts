@@ -7,19 +7,19 @@ import { readFileSync, statSync } from 'node:fs';
  * @param parse returns null for invalid text
  */
 export function followFile(file: string, initial: string, parse: (text: string) => string | null): () => string {
-  let known = initial;
-  let knownStamp = '';
+  let content = initial;
+  let lastStamp = '';
   return () => {
     try {
       // This runs before each request, so the file is read only when it has changed. A pipe can be read only once.
       const stats = statSync(file);
       const stamp = `${stats.ino} ${stats.size} ${stats.ctimeMs}`;
-      if (stamp === knownStamp || !stats.isFile()) return known;
-      known = parse(readFileSync(file, 'utf8')) ?? known;
-      knownStamp = stamp;
+      if (stamp === lastStamp || !stats.isFile()) return content;
+      content = parse(readFileSync(file, 'utf8')) ?? content;
+      lastStamp = stamp;
     } catch {
       // The next request tries again.
     }
-    return known;
+    return content;
   };
 }

@@ -2,7 +2,7 @@
 import { Agent as HttpAgent, type IncomingMessage, request as requestHttp } from 'node:http';
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
 import { toFetchAnswer } from './response.ts';
-import { type Authorities, trustOf } from './certificate-authorities.ts';
+import { type Authorities, secureContextFor } from './certificate-authorities.ts';
 import { untilAborted } from './until-aborted.ts';
 import type { SecureContext } from 'node:tls';
 import type { Fetch } from '../fetch.ts';
@@ -26,7 +26,7 @@ export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
   const https = new Map<SecureContext, HttpsAgent>();
   /** Returns the agent for HTTPS. It is made at the first request, because most commands make none. */
   const secureAgent = (): HttpsAgent => {
-    const secureContext = trustOf(options.ca);
+    const secureContext = secureContextFor(options.ca);
     const agent = https.get(secureContext) ?? new HttpsAgent({ ...settings, secureContext });
     https.set(secureContext, agent);
     return agent;
@@ -40,7 +40,7 @@ export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
         method,
         headers: { ...headers, ...length },
         ...(lasting === true
-          ? { agent: false, ...(secure ? { secureContext: trustOf(options.ca) } : {}) }
+          ? { agent: false, ...(secure ? { secureContext: secureContextFor(options.ca) } : {}) }
           : { agent: secure ? secureAgent() : http }),
         signal,
       });

@@ -37,7 +37,7 @@ export class LastKnownGood implements ResponseCache {
   #options: LastKnownGoodOptions;
   readonly #bytesMax: number;
   /** Responses by path, least recently used first. */
-  readonly #cached = new Map<string, CacheEntry>();
+  readonly #entries = new Map<string, CacheEntry>();
   #bytes = 0;
   #timer: NodeJS.Timeout | null = null;
 
@@ -48,7 +48,7 @@ export class LastKnownGood implements ResponseCache {
   }
 
   load(path: string): Promise<CachedResponse | null> {
-    return Promise.resolve(this.#cached.get(path)?.response ?? null);
+    return Promise.resolve(this.#entries.get(path)?.response ?? null);
   }
 
   store(response: CachedResponse): Promise<void> {
@@ -57,8 +57,8 @@ export class LastKnownGood implements ResponseCache {
     return Promise.resolve();
   }
 
-  drop(pathPrefix: string, only: (path: string) => boolean = () => true): Promise<void> {
-    const paths = [...this.#cached.keys()].filter((path) => path.startsWith(pathPrefix) && only(path));
+  drop(pathPrefix: string, shouldDrop: (path: string) => boolean = () => true): Promise<void> {
+    const paths = [...this.#entries.keys()].filter((path) => path.startsWith(pathPrefix) && shouldDrop(path));
     for (const path of paths) this.#remove(path);
     // The file is written at once, because after a crash it must not contain responses that a write has changed.
     if (paths.length > 0) this.flush();
@@ -79,7 +79,7 @@ export class LastKnownGood implements ResponseCache {
   /** Continues in another file and scope with the responses so far, after a rotation of the credential. */
   moveTo(file: string, scope: string): void {
     this.#options = { ...this.#options, file, scope };
-    if (this.#cached.size > 0) this.flush();
+    if (this.#entries.size > 0) this.flush();
   }
 
   #writeSoon(): void {
@@ -91,23 +91,23 @@ export class LastKnownGood implements ResponseCache {
   #add(response: CachedResponse): void {
     this.#remove(response.path);
     const bytes = Buffer.byteLength(JSON.stringify(response)) + 1;
-    this.#cached.set(response.path, { response, bytes });
+    this.#entries.set(response.path, { response, bytes });
     this.#bytes += bytes;
-    for (const path of this.#cached.keys()) {
+    for (const path of this.#entries.keys()) {
       if (this.#bytes <= this.#bytesMax) return;
       this.#remove(path);
     }
   }
 
   #remove(path: string): void {
-    const known = this.#cached.get(path);
-    if (known === undefined) return;
-    this.#cached.delete(path);
-    this.#bytes -= known.bytes;
+    const entry = this.#entries.get(path);
+    if (entry === undefined) return;
+    this.#entries.delete(path);
+    this.#bytes -= entry.bytes;
   }
 
   #encode(): string {
-    const responses = JSON.stringify([...this.#cached.values()].map(({ response }) => response));
+    const responses = JSON.stringify([...this.#entries.values()].map(({ response }) => response));
     return `${JSON.stringify({ format, scope: sha256(this.#options.scope), checksum: sha256(responses) })}\n${responses}\n`;
   }
 

@@ -1,7 +1,7 @@
 /** `Fetch` with undici agents. For services that make requests all the time. */
 import { Agent } from 'undici';
 import { toFetchAnswer } from './response.ts';
-import { trustOf } from './certificate-authorities.ts';
+import { secureContextFor } from './certificate-authorities.ts';
 import { untilAborted } from './until-aborted.ts';
 import type { SecureContext } from 'node:tls';
 import type { Fetch } from '../fetch.ts';
@@ -25,7 +25,7 @@ export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
    * connections.
    */
   const agentFor = (secure: boolean, lasting: boolean): Agent => {
-    const trust = secure ? trustOf(options.ca) : null;
+    const trust = secure ? secureContextFor(options.ca) : null;
     const pair = agents.get(trust) ?? { requests: agentWith(options.connectionsMax ?? 64, trust), streams: agentWith(null, trust) };
     agents.set(trust, pair);
     return lasting ? pair.streams : pair.requests;

@@ -6,7 +6,7 @@ import { onAbort } from '../../kernel/on-abort.ts';
  *
  * @param dispose releases the value of `pending` if it arrives after the abort
  */
-export async function untilAborted<T>(signal: AbortSignal, pending: Promise<T>, dispose: (late: T) => void): Promise<T> {
+export async function untilAborted<T>(signal: AbortSignal, pending: Promise<T>, dispose: (value: T) => void): Promise<T> {
   let release = (): void => undefined;
   const aborted = new Promise<never>((_, reject) => {
     release = onAbort(signal, () =>
@@ -23,7 +23,7 @@ export async function untilAborted<T>(signal: AbortSignal, pending: Promise<T>, 
   }
 }
 
-async function discard<T>(pending: Promise<T>, dispose: (late: T) => void): Promise<void> {
+async function discard<T>(pending: Promise<T>, dispose: (value: T) => void): Promise<void> {
   try {
     dispose(await pending);
   } catch {

@@ -69,8 +69,8 @@ export class Cluster {
     return this.#redact('dryRun', body, options);
   }
 
-  async #redact(flag: string, body: RedactionRequest, given: WriteOptions): Promise<Answer<Redaction>> {
-    const [path, options] = [`/api/v1/redactions?${flag}=true`, { ...given, maxWaitMs: given.maxWaitMs ?? REDACTION_WAIT_MS }];
+  async #redact(flag: string, body: RedactionRequest, callOptions: WriteOptions): Promise<Answer<Redaction>> {
+    const [path, options] = [`/api/v1/redactions?${flag}=true`, { ...callOptions, maxWaitMs: callOptions.maxWaitMs ?? REDACTION_WAIT_MS }];
     return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'dryRun', repeatable: 'always' });
   }
 

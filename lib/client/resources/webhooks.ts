@@ -58,12 +58,12 @@ export class Webhooks {
   }
 
   async test(name: string, options: WriteOptions = {}): Promise<Answer<WebhookDelivery>> {
-    const patient = { ...options, maxWaitMs: options.maxWaitMs ?? TEST_WAIT_MS };
+    const longWaitOptions = { ...options, maxWaitMs: options.maxWaitMs ?? TEST_WAIT_MS };
     return this.#exchange.call({
       kind: 'write',
       method: 'POST',
       path: `${pathOf(name)}/test`,
-      options: patient,
+      options: longWaitOptions,
       expects: 'time',
       repeatable: 'never',
     });

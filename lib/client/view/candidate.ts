@@ -12,7 +12,7 @@ interface CandidateDependencies extends TrialDependencies {
   readonly onChange: (changes: readonly EntryChange[]) => void;
 }
 
-interface Current {
+interface ActiveCandidate {
   readonly trial: Trial;
   readonly changes: readonly CandidateChange[];
   readonly entries: ReadonlyMap<string, FullEntry | undefined>;
@@ -22,13 +22,13 @@ interface Current {
 /** Time that final reports get at shutdown. */
 const leaveMs = 3000;
 /** Number of past rollouts that are remembered, in case a lagging node offers one again. */
-const pastMax = 16;
+const pastIdsMax = 16;
 
 export class Candidate {
   readonly #dependencies: CandidateDependencies;
-  readonly #unsent = new Map<AbortController, Promise<unknown>>();
-  #current: Current | null = null;
-  #past: readonly string[] = [];
+  readonly #pendingReports = new Map<AbortController, Promise<unknown>>();
+  #current: ActiveCandidate | null = null;
+  #pastIds: readonly string[] = [];
   #isLeaving = false;
 
   constructor(dependencies: CandidateDependencies) {
@@ -64,12 +64,12 @@ export class Candidate {
   }
 
   receive(event: RolloutEvent): void {
-    if (event.id === this.#current?.trial.id || (event.id !== null && this.#past.includes(event.id))) return;
+    if (event.id === this.#current?.trial.id || (event.id !== null && this.#pastIds.includes(event.id))) return;
     const { state, onChange } = this.#dependencies;
     if (this.#current !== null) onChange(this.#drop());
     if (event.id === null || !this.#matchesBase(event.changes)) return;
     const { id, changes } = event;
-    this.#past = [id, ...this.#past].slice(0, pastMax);
+    this.#pastIds = [id, ...this.#pastIds].slice(0, pastIdsMax);
     const trial = new Trial(id, this.#dependencies);
     const differences = changes.map((change) => ({
       key: change.key,
@@ -118,19 +118,19 @@ export class Candidate {
     this.#isLeaving = true;
     const trial = this.#current?.trial;
     if (trial !== undefined) this.decline(trial.id, trial.failure === null ? 'left' : 'unhealthy', trial.failure ?? undefined);
-    if (this.#unsent.size === 0) return;
+    if (this.#pendingReports.size === 0) return;
     const cancel = this.#dependencies.exchange.environment.after(leaveMs, () => {
-      for (const sending of this.#unsent.keys()) sending.abort();
+      for (const controller of this.#pendingReports.keys()) controller.abort();
     });
-    await Promise.all(this.#unsent.values());
+    await Promise.all(this.#pendingReports.values());
     cancel();
   }
 
   #finish(trial: Trial, report: TrialReport<FinalStatus>): void {
-    const sending = new AbortController();
-    this.#unsent.set(
-      sending,
-      trial.finish(report, sending.signal).finally(() => this.#unsent.delete(sending)),
+    const controller = new AbortController();
+    this.#pendingReports.set(
+      controller,
+      trial.finish(report, controller.signal).finally(() => this.#pendingReports.delete(controller)),
     );
   }
 
@@ -143,7 +143,7 @@ export class Candidate {
     if (type === null || value === null) return null;
     const { state, exchange } = this.#dependencies;
     const now = new Date(exchange.environment.now()).toISOString();
-    const unwritten = {
+    const newEntry = {
       namespace: state.head.namespace,
       key,
       revision: 0,
@@ -153,7 +153,7 @@ export class Candidate {
       updatedBy: '',
       message: '',
     };
-    return { ...(state.entries.get(key) ?? unwritten), type, value };
+    return { ...(state.entries.get(key) ?? newEntry), type, value };
   }
 
   #drop(): readonly EntryChange[] {

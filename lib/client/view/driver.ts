@@ -15,7 +15,7 @@ import type { Permits } from '../permits.ts';
 import type { Layers } from './layers.ts';
 import { type SubscribeOptions, machineOptions } from './options.ts';
 import type { UsageReport } from './reporter.ts';
-import { NO_VALUES, type Shown, type Values } from './shown.ts';
+import { NO_VALUES, type VisibleState, type Values } from './shown.ts';
 import type { SnapshotSource } from './source.ts';
 import type { Snapshot } from './state.ts';
 import { Throttle } from './throttle.ts';
@@ -25,13 +25,13 @@ interface DriverDependencies {
   readonly closed: AbortSignal;
   readonly source: SnapshotSource;
   readonly layers: Layers;
-  readonly shown: Shown;
+  readonly shown: VisibleState;
   readonly permits: Permits | null;
   readonly onFallback: (failure: Failure) => void;
   readonly onError: (error: unknown) => void;
 }
 
-interface Call {
+interface ApplyCall {
   readonly snapshot: Snapshot;
   readonly controller: AbortController;
   readonly cancelTimer: () => void;
@@ -41,21 +41,21 @@ interface Call {
 const applyTimeoutMsDefault = 60_000;
 /** A shorter first `apply` is not worth two requests. */
 const slowStartMs = 100;
-const overdue: Failure = { source: 'apply', timedOut: true };
+const applyTimedOut: Failure = { source: 'apply', timedOut: true };
 
 export class ViewDriver {
   readonly #dependencies: DriverDependencies;
   readonly #options: SubscribeOptions;
-  readonly #machine: SupervisorOptions;
+  readonly #machineOptions: SupervisorOptions;
   readonly #runner: Runner<Values>;
   readonly #throttle: Throttle;
   readonly #monitor: HealthMonitor<Failure>;
   /** Settles `open`; null afterwards. */
   #opening: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | null = null;
   /** The latest call of `apply`, until it settles. */
-  #call: Call | null = null;
+  #call: ApplyCall | null = null;
   /** Resolves when the machine has evaluated a shutdown; null until `leave`. */
-  #left: Promise<void> | null = null;
+  #leaveDone: Promise<void> | null = null;
   #onLeft: (() => void) | null = null;
 
   constructor(dependencies: DriverDependencies, options: SubscribeOptions) {
@@ -63,7 +63,7 @@ export class ViewDriver {
     const { environment } = exchange;
     this.#dependencies = dependencies;
     this.#options = options;
-    this.#machine = machineOptions(options);
+    this.#machineOptions = machineOptions(options);
     this.#throttle = new Throttle(environment);
     this.#monitor = new HealthMonitor({
       environment,
@@ -73,7 +73,7 @@ export class ViewDriver {
     });
     this.#runner = new Runner(begin(NO_VALUES, source.lastKnownGood && shown.valuesOf(source.lastKnownGood), null, environment.now()), {
       environment,
-      options: this.#machine,
+      options: this.#machineOptions,
       permits,
       snapshots: ({ snapshots }) => snapshots,
       onStep: () => {
@@ -147,14 +147,14 @@ export class ViewDriver {
   /** Takes no further part in rollouts. @param hasFailed whether the program ends because it has failed */
   async leave(hasFailed: boolean): Promise<void> {
     const { closed, permits, layers } = this.#dependencies;
-    const isFirst = this.#left === null;
-    this.#left ??= new Promise((resolve) => (this.#onLeft = resolve));
+    const isFirst = this.#leaveDone === null;
+    this.#leaveDone ??= new Promise((resolve) => (this.#onLeft = resolve));
     if (hasFailed) this.#throttle.flush();
     if (isFirst || hasFailed || closed.aborted)
       this.#runner.dispatch({ type: 'told-to-end', failure: hasFailed ? { source: 'program' } : undefined });
     // A later pass must not save the values again.
     if (hasFailed) this.#monitor.stop();
-    await this.#left;
+    await this.#leaveDone;
     await Promise.all([permits?.close(), layers.leave()]);
   }
 
@@ -168,13 +168,13 @@ export class ViewDriver {
   }
 
   #dispatchOffer(snapshot: Snapshot): void {
-    this.#runner.dispatch({ type: 'wanted', wanted: this.#dependencies.shown.offered(snapshot), random: 0 });
+    this.#runner.dispatch({ type: 'wanted', wanted: this.#dependencies.shown.offeredValues(snapshot), random: 0 });
   }
 
   /** Whether `apply` got this state last. A candidate stays the same one when other keys change beneath it. */
   #isCurrent({ rollout, token, layers }: Snapshot): boolean {
-    const [given] = this.#runner.state.current.snapshots;
-    return rollout?.id === given?.rollout?.id && (rollout !== undefined || (token === given?.token && layers === given.layers));
+    const [applied] = this.#runner.state.current.snapshots;
+    return rollout?.id === applied?.rollout?.id && (rollout !== undefined || (token === applied?.token && layers === applied.layers));
   }
 
   #scheduleAccept(work: () => void): void {
@@ -210,7 +210,7 @@ export class ViewDriver {
 
   #startChecks(resumes: Health<Failure> | null): void {
     if (this.#dependencies.closed.aborted) return;
-    if (resumes === null) this.#monitor.start(this.#machine.startupMs);
+    if (resumes === null) this.#monitor.start(this.#machineOptions.startupMs);
     else this.#monitor.resume(resumes);
   }
 
@@ -234,12 +234,12 @@ export class ViewDriver {
     const controller = new AbortController();
     const expire = (): void => this.#expire(call, new ConfmanError('deadline', `apply has not finished within ${applyTimeoutMs} ms`));
     const cancelExpiry = applyTimeoutMs === Infinity ? undefined : exchange.environment.after(applyTimeoutMs, expire);
-    const endStart = this.#opening === null ? undefined : this.#beginStart(snapshot);
+    const endStart = this.#opening === null ? undefined : this.#reportSlowStart(snapshot);
     const cancelTimer = (): void => {
       cancelExpiry?.();
       endStart?.();
     };
-    const call: Call = { snapshot, controller, cancelTimer, isOverdue: false };
+    const call: ApplyCall = { snapshot, controller, cancelTimer, isOverdue: false };
     this.#call = call;
     // The report on an earlier state must not replace that on a candidate, which is not throttled.
     if (snapshot.rollout !== undefined) this.#throttle.flush();
@@ -251,7 +251,7 @@ export class ViewDriver {
       const isCancelled = controller.signal.aborted && !call.isOverdue;
       if (!controller.signal.aborted && (this.#opening === null || fallback === true)) onError(error);
       this.#call = null;
-      this.#endLoad(isCancelled ? null : call.isOverdue ? overdue : { source: 'apply' }, null);
+      this.#endLoad(isCancelled ? null : call.isOverdue ? applyTimedOut : { source: 'apply' }, null);
       return this.#failOpening(snapshot, error);
     }
     cancelTimer();
@@ -269,7 +269,7 @@ export class ViewDriver {
    *
    * @returns a function that ends the report
    */
-  #beginStart(snapshot: Snapshot): () => void {
+  #reportSlowStart(snapshot: Snapshot): () => void {
     const { exchange, permits, closed } = this.#dependencies;
     let isReported = false;
     const cancel = exchange.environment.after(slowStartMs, () => {
@@ -282,22 +282,22 @@ export class ViewDriver {
     };
   }
 
-  #expire(call: Call, error: ConfmanError): void {
+  #expire(call: ApplyCall, error: ConfmanError): void {
     const hasFailed = this.#options.applyTimeoutMs !== undefined || this.#options.fallback === true;
     call.isOverdue = true;
     call.controller.abort(error);
     this.#dependencies.onError(error);
-    this.#endLoad(hasFailed ? overdue : null, overdue);
+    this.#endLoad(hasFailed ? applyTimedOut : null, applyTimedOut);
     if (hasFailed) void this.#failOpening(call.snapshot, error);
   }
 
   /** The machine learns first what has worked or been written meanwhile, because both decide about a fallback. */
-  #endLoad(failure: Failure | null, late: Failure | null): void {
+  #endLoad(failure: Failure | null, overdueFailure: Failure | null): void {
     if (failure !== null) this.#throttle.flush();
     this.#monitor.proceed();
     this.offer();
     if (failure !== null) this.#runner.dispatch({ type: 'not-loaded', failure });
-    this.#runner.dispatch({ type: 'load-ended', overdue: late });
+    this.#runner.dispatch({ type: 'load-ended', overdue: overdueFailure });
   }
 
   /** Makes `open` reject, unless it has settled, or `fallback` has another state to try. */
@@ -324,8 +324,8 @@ export class ViewDriver {
   }
 
   /** Whatever ends the program may have noticed a failure of the candidate since the latest check. */
-  async #checkLast(runs: boolean): Promise<void> {
-    this.#runner.dispatch({ type: 'last-check', failure: runs ? await this.#check(this.#dependencies.closed) : null });
+  async #checkLast(shouldRun: boolean): Promise<void> {
+    this.#runner.dispatch({ type: 'last-check', failure: shouldRun ? await this.#check(this.#dependencies.closed) : null });
   }
 
   #onResult(health: Health<Failure>): void {

@@ -9,7 +9,7 @@ import type { CallOptions } from '../types.ts';
 import { type Links, type LiveItem, watchLive } from '../watch.ts';
 import type { Candidate } from './candidate.ts';
 import { type Demand, Freshness } from './freshness.ts';
-import type { Loaded, SnapshotSource } from './source.ts';
+import type { LoadedSnapshot, SnapshotSource } from './source.ts';
 import type { EntryChange, NamespaceState } from './state.ts';
 
 export interface FeedDependencies {
@@ -23,7 +23,7 @@ export interface FeedDependencies {
   readonly closed: AbortSignal;
   readonly onChange: (changes: readonly EntryChange[]) => void;
   /** Called with a new list, just before it replaces the entries. */
-  readonly onList: (loaded: Loaded) => void;
+  readonly onList: (loaded: LoadedSnapshot) => void;
   /** Called when `error` or `stale` may have changed. */
   readonly onStatus: () => void;
 }
@@ -47,7 +47,7 @@ export class Feed {
    * Position of a state that was listed beneath a candidate, and the missed writes that it includes. It may include a rollback, which only
    * a stream reports, so the view keeps its earlier token until then.
    */
-  #unconfirmed: { token: string | null; readonly included: readonly Demand[] } | null = null;
+  #unconfirmedList: { token: string | null; readonly included: readonly Demand[] } | null = null;
 
   /** @param error why the first state may be out of date */
   constructor(dependencies: FeedDependencies, error: ConfmanError | null) {
@@ -75,9 +75,9 @@ export class Feed {
   }
 
   async atLeast(token: string, { signal, timeoutMs }: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
-    let reached = false;
+    let isReached = false;
     const demand = this.#freshness.demand(token, () => {
-      reached = true;
+      isReached = true;
       waiting.abort();
     });
     if (demand === null) return;
@@ -96,7 +96,7 @@ export class Feed {
     this.#freshness.demands.delete(demand);
     deadline.close();
     waiting.release();
-    if (!(reached as boolean)) throw deadline.signal.aborted ? deadline.error(failure) : failure;
+    if (!(isReached as boolean)) throw deadline.signal.aborted ? deadline.error(failure) : failure;
   }
 
   /** Waits until the state has every write that is acknowledged by now. */
@@ -133,33 +133,33 @@ export class Feed {
     const { environment, retry } = exchange;
     let mustList = state.head.fromCache;
     let links: Links | undefined;
-    // `futile` counts the lists in a row after which no stream could resume.
-    for (let [failures, futile] = [0, 0]; !signal.aborted;) {
+    // `futileLists` counts the lists in a row after which no stream could resume.
+    for (let [failures, futileLists] = [0, 0]; !signal.aborted;) {
       const stream = linkedSignal(signal);
       try {
-        if (mustList && futile++ > 1)
+        if (mustList && futileLists++ > 1)
           await pause(
             environment,
-            pauseBefore(futile, retry, null, () => environment.random()),
+            pauseBefore(futileLists, retry, null, () => environment.random()),
             signal,
           );
         if (mustList) await this.#relist(links);
         [mustList, links] = [false, undefined];
         const { namespace } = state.head;
-        const { token } = this.#unconfirmed ?? state.head;
+        const { token } = this.#unconfirmedList ?? state.head;
         const options = { namespace, prefix, restricted: source.restricted, since: token ?? undefined, minVersion: this.#streamVersion };
         const headers = { ...instanceHeaders, ...source.linkHeaders };
         for await (const item of watchLive(exchange, { ...options, via: source.via, headers, signal: stream.signal })) {
           if (stream.signal.aborted) break;
           failures = 0;
-          if (item.type === 'heartbeat') futile = 0;
+          if (item.type === 'heartbeat') futileLists = 0;
           if (item.type === 'relinked') links = item;
           this.#receive(item, stream);
           // A missed write that the stream has not delivered by now changed nothing, or the node lags. A list settles both.
           mustList =
             item.type === 'compacted' ||
             item.type === 'relinked' ||
-            (item.type === 'heartbeat' && this.#missedWrites.size > 0 && this.#unconfirmed === null);
+            (item.type === 'heartbeat' && this.#missedWrites.size > 0 && this.#unconfirmedList === null);
           if (mustList) break;
         }
       } catch (cause) {
@@ -185,7 +185,7 @@ export class Feed {
     this.#dependencies.source.adopt(loaded);
     this.#dependencies.onList(loaded);
     const { candidate, state } = this.#dependencies;
-    this.#unconfirmed = { token: snapshot.token, included };
+    this.#unconfirmedList = { token: snapshot.token, included };
     const changes = candidate.rebase(state.replace({ ...snapshot, token: this.#shownToken(snapshot.token) }));
     this.#confirm();
     [this.#error, this.#streamVersion] = [error, links?.token];
@@ -195,18 +195,18 @@ export class Feed {
 
   /** The token that the view may have, now that its published entries are at `token`. */
   #shownToken<T extends string | null>(token: T): T | string {
-    if (this.#unconfirmed === null) return token;
-    this.#unconfirmed.token = token;
+    if (this.#unconfirmedList === null) return token;
+    this.#unconfirmedList.token = token;
     return this.#dependencies.state.head.token ?? '0:0';
   }
 
   /** Gives a listed state its token, unless it has a candidate that may have been withdrawn. @returns whether there is a new snapshot */
   #confirm(isOfferKnown = false): boolean {
     const { candidate, state } = this.#dependencies;
-    if (this.#unconfirmed === null || (candidate.id !== null && !isOfferKnown)) return false;
-    state.setToken(this.#unconfirmed.token);
-    for (const demand of this.#unconfirmed.included) this.#freshness.release(demand);
-    this.#unconfirmed = null;
+    if (this.#unconfirmedList === null || (candidate.id !== null && !isOfferKnown)) return false;
+    state.setToken(this.#unconfirmedList.token);
+    for (const demand of this.#unconfirmedList.included) this.#freshness.release(demand);
+    this.#unconfirmedList = null;
     return true;
   }
 

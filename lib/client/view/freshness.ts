@@ -13,7 +13,7 @@ export interface Demand {
 
 export class Freshness {
   readonly demands = new Set<Demand>();
-  #reached: Token = [];
+  #reachedToken: Token = [];
 
   /** @returns null if the version has been reached already */
   demand(text: string, onReached: () => void): Demand | null {
@@ -25,7 +25,7 @@ export class Freshness {
 
   /** Records that the view has every change up to `token`. */
   advance(token: string | null): void {
-    this.#reached = token === null ? [] : parseToken(token);
+    this.#reachedToken = token === null ? [] : parseToken(token);
     for (const demand of this.demands) this.#check(demand);
   }
 
@@ -56,16 +56,19 @@ export class Freshness {
       ({ history, group, term, index }) =>
         group === REGISTRY_GROUP ||
         index === 0n ||
-        this.#reached.some(
-          (own) =>
-            own.group === group && own.history === (history ?? own.history) && (isVerified || own.term === term) && own.index >= index,
+        this.#reachedToken.some(
+          (reached) =>
+            reached.group === group &&
+            reached.history === (history ?? reached.history) &&
+            (isVerified || reached.term === term) &&
+            reached.index >= index,
         ),
     );
   }
 }
 
 /** Whether a state at version `reached` is known to include `token`, without asking the cluster. */
-export function includes(reached: string | null, token: string): boolean {
+export function includesVersion(reached: string | null, token: string): boolean {
   const freshness = new Freshness();
   freshness.advance(reached);
   return freshness.demand(token, () => undefined) === null;

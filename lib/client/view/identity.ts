@@ -15,18 +15,18 @@ export interface IdentityOptions {
 }
 
 /** The latest id of each client, and the namespaces for which it has been used. */
-const latest = new WeakMap<Exchange['subscriptions'], { readonly id: string; readonly namespaces: Set<string> }>();
+const latestIds = new WeakMap<Exchange['subscriptions'], { readonly id: string; readonly namespaces: Set<string> }>();
 
 /**
  * Returns an id that the views of one client share, so that rollouts of different namespaces select the same processes first. No id is used
  * twice for a namespace: those views would report for each other.
  */
 export function instanceId({ subscriptions, environment }: Exchange, namespace: string): string {
-  const shared = latest.get(subscriptions);
-  const own = shared?.namespaces.has(namespace) === false ? shared : { id: environment.uniqueId(), namespaces: new Set<string>() };
-  own.namespaces.add(namespace);
-  latest.set(subscriptions, own);
-  return own.id;
+  const previous = latestIds.get(subscriptions);
+  const identity = previous?.namespaces.has(namespace) === false ? previous : { id: environment.uniqueId(), namespaces: new Set<string>() };
+  identity.namespaces.add(namespace);
+  latestIds.set(subscriptions, identity);
+  return identity.id;
 }
 
 /** The header of the traits is never left out, because it tells this client from those of earlier releases. */

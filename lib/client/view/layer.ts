@@ -7,7 +7,7 @@ import { Feed } from './feed.ts';
 import { instanceHeaders, instanceId } from './identity.ts';
 import { type SubscribeOptions, isInstance } from './options.ts';
 import { Reporter } from './reporter.ts';
-import type { Listed, Loaded } from './source.ts';
+import type { ListedLayer, LoadedSnapshot } from './source.ts';
 import { type EntryChange, NamespaceState } from './state.ts';
 
 export interface LayerDependencies {
@@ -18,7 +18,7 @@ export interface LayerDependencies {
   readonly pacedChanges: number;
   readonly onChange: (layer: Layer, changes: readonly EntryChange[]) => void;
   /** Called with a new list, just before it replaces the entries. */
-  readonly onList: (loaded: Loaded) => void;
+  readonly onList: (loaded: LoadedSnapshot) => void;
   readonly onStatus: () => void;
   readonly onReject: (reason: RejectionReason) => void;
 }
@@ -33,7 +33,7 @@ export class Layer {
 
   constructor(
     { exchange, options, closed: viewClosed, onList, onStatus, onReject, ...dependencies }: LayerDependencies,
-    { source, loaded }: Listed,
+    { source, loaded }: ListedLayer,
   ) {
     const { namespace } = loaded.snapshot;
     const state = new NamespaceState(loaded.snapshot, dependencies.pacedChanges);

@@ -14,7 +14,7 @@ import type { CallOptions } from '../types.ts';
 import { Layer, type LayerDependencies } from './layer.ts';
 import { ID_SEPARATOR, commonToken, completeUpTo, coveringToken, isWithoutEffect, mergeLayers } from './merge.ts';
 import type { UsageReport } from './reporter.ts';
-import type { Listed, Loaded } from './source.ts';
+import type { ListedLayer, LoadedSnapshot } from './source.ts';
 import { type EntryChange, type Snapshot, differences } from './state.ts';
 import type { Trial } from './trial.ts';
 
@@ -47,7 +47,7 @@ interface Tokens {
 
 export class Layers {
   readonly #dependencies: LayersDependencies;
-  readonly #own: Layer;
+  readonly #ownLayer: Layer;
   #sources: readonly Layer[] = [];
   /** What readers see; null without sources, when that is the own layer. */
   #shown: Snapshot | null = null;
@@ -58,20 +58,20 @@ export class Layers {
   #pacedChanges = 0;
   #cachedTokens: Tokens | null = null;
 
-  constructor(dependencies: LayersDependencies, first: Listed) {
+  constructor(dependencies: LayersDependencies, first: ListedLayer) {
     this.#dependencies = dependencies;
     first.source.adopt(first.loaded);
-    this.#own = this.#open(first);
+    this.#ownLayer = this.#open(first);
     this.#sources = (first.loaded.sources ?? []).flatMap((one) => (typeof one === 'string' ? [] : this.#open(one)));
-    if (this.#sources.length > 0) this.#shown = this.#merged();
+    if (this.#sources.length > 0) this.#shown = this.#merge();
   }
 
-  get #all(): readonly Layer[] {
-    return [...this.#sources, this.#own];
+  get #allLayers(): readonly Layer[] {
+    return [...this.#sources, this.#ownLayer];
   }
 
   get namespace(): string {
-    return this.#own.namespace;
+    return this.#ownLayer.namespace;
   }
 
   get isLinked(): boolean {
@@ -79,51 +79,51 @@ export class Layers {
   }
 
   run(): void {
-    for (const { feed } of this.#all) void feed.run();
+    for (const { feed } of this.#allLayers) void feed.run();
   }
 
   /** The rollout whose candidate the view has; null if it has none. */
   get id(): string | null {
-    return this.#shown === null ? this.#own.candidate.id : (this.#shown.rollout?.id ?? null);
+    return this.#shown === null ? this.#ownLayer.candidate.id : (this.#shown.rollout?.id ?? null);
   }
 
   entry(key: string): FullEntry | undefined {
-    return this.#shown === null ? this.#own.candidate.entry(key) : this.#shown.entries.get(key);
+    return this.#shown === null ? this.#ownLayer.candidate.entry(key) : this.#shown.entries.get(key);
   }
 
   /** Returns the same object until the entries change. */
   snapshot(): Snapshot {
-    return this.#shown ?? this.#own.candidate.snapshot();
+    return this.#shown ?? this.#ownLayer.candidate.snapshot();
   }
 
   /** The snapshot without any candidate. */
   published(): Snapshot {
-    return this.#shown === null ? this.#own.state.snapshot() : (this.#shown.rollout?.published ?? this.#shown);
+    return this.#shown === null ? this.#ownLayer.state.snapshot() : (this.#shown.rollout?.published ?? this.#shown);
   }
 
   get size(): number {
-    return (this.#shown ?? this.#own.state).entries.size;
+    return (this.#shown ?? this.#ownLayer.state).entries.size;
   }
 
   /** Version of the last change of the own layer. */
   get changeToken(): string | null {
-    return this.#own.state.changeToken;
+    return this.#ownLayer.state.changeToken;
   }
 
   get head(): Pick<Snapshot, 'token' | 'confirmedAtMs'> {
-    if (this.#shown === null) return this.#own.state.head;
+    if (this.#shown === null) return this.#ownLayer.state.head;
     return { token: this.#tokens(this.#shown).token, confirmedAtMs: this.#shown.confirmedAtMs };
   }
 
   /** Version up to which every layer has all changes. */
   get completeUpTo(): string | null {
-    if (this.#shown === null) return this.#own.state.head.token;
+    if (this.#shown === null) return this.#ownLayer.state.head.token;
     return this.#tokens(this.#shown).complete;
   }
 
   /** An agent needs this at every read, so the result is cached until a layer advances. */
   #tokens(shown: Snapshot): Tokens {
-    const heads = this.#barrier === null ? this.#all.map(({ state }) => state.head.token) : [completeUpTo(shown)];
+    const heads = this.#barrier === null ? this.#allLayers.map(({ state }) => state.head.token) : [completeUpTo(shown)];
     const of = [shown.token, ...heads].join(' ');
     if (this.#cachedTokens?.of === of) return this.#cachedTokens;
     const complete = commonToken(heads);
@@ -131,16 +131,16 @@ export class Layers {
   }
 
   /** A source may learn that it is unlinked a moment before the own layer does, which then removes it. */
-  get #linked(): readonly Layer[] {
-    return this.#all.filter(({ feed }) => feed.error?.code !== 'not-linked');
+  get #linkedLayers(): readonly Layer[] {
+    return this.#allLayers.filter(({ feed }) => feed.error?.code !== 'not-linked');
   }
 
   get error(): ConfmanError | null {
-    return this.#linked.find(({ feed }) => feed.error !== null)?.feed.error ?? this.#barrier?.error ?? null;
+    return this.#linkedLayers.find(({ feed }) => feed.error !== null)?.feed.error ?? this.#barrier?.error ?? null;
   }
 
   get stale(): boolean {
-    return this.#linked.some(({ feed }) => feed.stale) || (this.#barrier?.error ?? null) !== null;
+    return this.#linkedLayers.some(({ feed }) => feed.stale) || (this.#barrier?.error ?? null) !== null;
   }
 
   /** The own layer comes first, because the version may have changed the links. @param token null for the latest version */
@@ -152,19 +152,19 @@ export class Layers {
       timeoutMs: Math.max(1, endMs - environment.now()),
     });
     const reach = async ({ feed }: Layer): Promise<void> => (token === null ? feed.catchUp(limits()) : feed.atLeast(token, limits()));
-    await reach(this.#own);
+    await reach(this.#ownLayer);
     for (let done: readonly Layer[] = []; this.#sources.some((layer) => !done.includes(layer));) {
       done = this.#sources;
-      await this.#each(done, reach);
+      await this.#forEachLayer(done, reach);
     }
     await this.#untilShown(limits());
   }
 
   /** Waits until a write of this client to one of the layers is visible, as `Feed.afterWrite` does. */
   async afterWrite(token: string, namespace: string): Promise<void> {
-    const written = this.#all.find((layer) => layer.namespace === namespace);
-    if (written === undefined) return;
-    await written.feed.afterWrite(token);
+    const writtenLayer = this.#allLayers.find((layer) => layer.namespace === namespace);
+    if (writtenLayer === undefined) return;
+    await writtenLayer.feed.afterWrite(token);
     await this.#untilShown({ timeoutMs: this.#dependencies.exchange.timeouts.beforeCacheMs }).catch((error: unknown) => {
       if (this.#barrier !== null && isConfmanError(error)) this.#fail(this.#barrier, error);
     });
@@ -173,47 +173,47 @@ export class Layers {
   /** The trials of the candidates in a snapshot, unless it has been superseded by others. */
   trials(snapshot: Snapshot | null): readonly Trial[] {
     if (snapshot?.rollout?.id !== this.id) return [];
-    return snapshot.rollout.id.split(ID_SEPARATOR).flatMap((id) => this.#all.flatMap(({ candidate }) => candidate.trial(id) ?? []));
+    return snapshot.rollout.id.split(ID_SEPARATOR).flatMap((id) => this.#allLayers.flatMap(({ candidate }) => candidate.trial(id) ?? []));
   }
 
   revokeAcceptance(): void {
-    for (const { candidate } of this.#all) candidate.trial(candidate.id ?? '')?.revoke();
+    for (const { candidate } of this.#allLayers) candidate.trial(candidate.id ?? '')?.revoke();
   }
 
-  /** @param within limits this to some layers, because rollouts that start in the same millisecond can have the same id */
-  decline(id: string, why: RejectionReason | 'unaffected' | 'left', failure?: Failure, within?: Snapshot['layers']): void {
-    const layers = this.#all.filter(({ namespace }) => within?.some((one) => one.namespace === namespace) ?? true);
+  /** @param onlyLayers limits this to some layers, because rollouts that start in the same millisecond can have the same id */
+  decline(id: string, why: RejectionReason | 'unaffected' | 'left', failure?: Failure, onlyLayers?: Snapshot['layers']): void {
+    const layers = this.#allLayers.filter(({ namespace }) => onlyLayers?.some((one) => one.namespace === namespace) ?? true);
     for (const part of id.split(ID_SEPARATOR)) for (const { candidate } of layers) candidate.decline(part, why, failure);
     this.#withdraw();
   }
 
   async leave(): Promise<void> {
     this.#isLeaving = true;
-    await Promise.all(this.#all.map(async ({ candidate }) => candidate.leave()));
+    await Promise.all(this.#allLayers.map(async ({ candidate }) => candidate.leave()));
   }
 
   /** Reports to each layer its own version in `used`. Without that, the version counts for the own layer alone. */
   report(usage: UsageReport, used?: Snapshot): void {
     if (used?.layers === undefined) {
-      this.#own.reporter.report(usage);
+      this.#ownLayer.reporter.report(usage);
       if (usage.version === '0:0' || usage.fallback !== undefined)
         for (const { reporter } of this.#sources) reporter.report({ ...usage, version: '0:0', pinned: undefined });
     }
     for (const { namespace, token } of used?.layers ?? [])
-      this.#all.find((layer) => layer.namespace === namespace)?.reporter.report({ ...usage, version: token ?? '0:0' });
+      this.#allLayers.find((layer) => layer.namespace === namespace)?.reporter.report({ ...usage, version: token ?? '0:0' });
   }
 
-  #open(listed: Listed): Layer {
-    const onChange = (layer: Layer, changes: readonly EntryChange[]): void => this.#changed(layer, changes);
+  #open(listed: ListedLayer): Layer {
+    const onChange = (layer: Layer, changes: readonly EntryChange[]): void => this.#onLayerChange(layer, changes);
     return new Layer(
       { ...this.#dependencies, pacedChanges: this.#pacedChanges, onChange, onList: (loaded) => this.#relink(loaded) },
       listed,
     );
   }
 
-  #relink({ sources }: Loaded): void {
+  #relink({ sources }: LoadedSnapshot): void {
     if (sources === undefined) return;
-    if (sources.length > 0) this.#shown ??= this.#own.candidate.snapshot();
+    if (sources.length > 0) this.#shown ??= this.#ownLayer.candidate.snapshot();
     const before = this.#sources;
     this.#sources = sources.flatMap((one) =>
       typeof one === 'string' ? before.filter(({ namespace }) => namespace === one) : this.#open(one),
@@ -223,16 +223,16 @@ export class Layers {
       layer.close();
     }
     // The new links may rely on writes that a stream has yet to deliver, and a key may have moved between the lists of two layers.
-    const isOther = before.length !== this.#sources.length || before.some((layer, at) => layer !== this.#sources[at]);
-    if (isOther && this.#sources.length > 0) this.#addToBarrier([`\0${++this.#relinks}`], this.#own);
+    const haveLinksChanged = before.length !== this.#sources.length || before.some((layer, at) => layer !== this.#sources[at]);
+    if (haveLinksChanged && this.#sources.length > 0) this.#addToBarrier([`\0${++this.#relinks}`], this.#ownLayer);
     for (const layer of this.#sources.filter((one) => !before.includes(one))) {
       if (this.#isLeaving) void layer.candidate.leave();
       void layer.feed.run();
     }
   }
 
-  #changed(layer: Layer, changes: readonly EntryChange[]): void {
-    if (layer !== this.#own && !this.#sources.includes(layer)) return;
+  #onLayerChange(layer: Layer, changes: readonly EntryChange[]): void {
+    if (layer !== this.#ownLayer && !this.#sources.includes(layer)) return;
     layer.feed.advance();
     if (this.#shown === null) return this.#dependencies.onChange(changes);
     // A key that only a withdrawn candidate had does not count, so nothing delays a rollback.
@@ -241,15 +241,15 @@ export class Layers {
       [this.#shown, this.published()].every((one) => one?.entries.get(key)?.namespace === layer.namespace);
     const deleted = [
       ...changes.filter(({ key, entry }) => entry === null && isShown(key)).map(({ key }) => key),
-      ...this.#uncovered(layer),
+      ...this.#uncoveredKeys(layer),
     ];
-    if (deleted.length > 0 && this.#sources.length > 0 && !this.#own.state.head.deleted) this.#addToBarrier(deleted, layer);
+    if (deleted.length > 0 && this.#sources.length > 0 && !this.#ownLayer.state.head.deleted) this.#addToBarrier(deleted, layer);
     if (this.#barrier === null) this.#show();
     else if (this.#barrier.error !== null) this.#withdraw();
   }
 
   /** The omitted keys that a layer has newly deleted. That is no change of its entries, but may uncover an outdated value below. */
-  #uncovered({ namespace, state }: Layer): readonly string[] {
+  #uncoveredKeys({ namespace, state }: Layer): readonly string[] {
     const { omitted = [] } = this.#shown?.layers?.find((one) => one.namespace === namespace) ?? {};
     if (omitted === state.head.omitted) return [];
     const isDeleted = (key: string): boolean => state.head.omitted?.has(key) !== true && !state.entries.has(key);
@@ -271,8 +271,8 @@ export class Layers {
    * A key that is deleted again during its round may have moved on. If only one layer deletes it, a second round proves that it was really
    * absent, so the rounds end however often that layer puts and deletes it.
    */
-  #due({ deleted }: Barrier): readonly Deletion[] {
-    const isAbsent = (key: string): boolean => !this.#all.some(({ state }) => state.entries.has(key));
+  #dueDeletions({ deleted }: Barrier): readonly Deletion[] {
+    const isAbsent = (key: string): boolean => !this.#allLayers.some(({ state }) => state.entries.has(key));
     return [...deleted]
       .filter(([key, { by, rounds, isNew }]) => isNew && (rounds === 0 || (isAbsent(key) && (rounds === 1 || by.size > 1))))
       .map(([, deletion]) => deletion);
@@ -281,10 +281,14 @@ export class Layers {
   async #catchUp(barrier: Barrier): Promise<void> {
     const { exchange, closed } = this.#dependencies;
     const { environment, retry } = exchange;
-    for (let [failures, round] = [0, this.#due(barrier)]; round.length > 0 && !closed.aborted; round = this.#due(barrier)) {
+    for (
+      let [failures, round] = [0, this.#dueDeletions(barrier)];
+      round.length > 0 && !closed.aborted;
+      round = this.#dueDeletions(barrier)
+    ) {
       for (const deletion of round) deletion.isNew = false;
       try {
-        await this.#each(this.#all, async ({ feed }) => feed.catchUp());
+        await this.#forEachLayer(this.#allLayers, async ({ feed }) => feed.catchUp());
         for (const deletion of round) deletion.rounds += 1;
       } catch (error) {
         for (const deletion of round) deletion.isNew = true;
@@ -310,7 +314,7 @@ export class Layers {
   }
 
   /** The failure of a layer that has been unlinked meanwhile does not count. */
-  async #each(layers: readonly Layer[], work: (layer: Layer) => Promise<void>): Promise<void> {
+  async #forEachLayer(layers: readonly Layer[], work: (layer: Layer) => Promise<void>): Promise<void> {
     const run = async (layer: Layer): Promise<void> =>
       work(layer).catch((error: unknown) => {
         if (!layer.isClosed || this.#dependencies.closed.aborted) throw error;
@@ -332,28 +336,28 @@ export class Layers {
     if (this.#barrier === barrier) throw deadline.error(barrier.error);
   }
 
-  #merged(): Snapshot {
+  #merge(): Snapshot {
     return mergeLayers(
       this.#sources.map(({ candidate }) => candidate.snapshot()),
-      this.#own.candidate.snapshot(),
+      this.#ownLayer.candidate.snapshot(),
       this.#shown,
     );
   }
 
   #show(): void {
-    const snapshots = this.#all.map(({ candidate }) => candidate.snapshot());
-    const idle = this.#all.find(
+    const snapshots = this.#allLayers.map(({ candidate }) => candidate.snapshot());
+    const unaffectedLayer = this.#allLayers.find(
       ({ candidate }) => candidate.id !== null && isWithoutEffect(snapshots, candidate.snapshot(), candidate.keys),
     );
     // Declining is itself a change, which calls this method again.
-    if (idle !== undefined) return idle.candidate.decline(idle.candidate.id ?? '', 'unaffected');
-    this.#switchTo(this.#merged());
+    if (unaffectedLayer !== undefined) return unaffectedLayer.candidate.decline(unaffectedLayer.candidate.id ?? '', 'unaffected');
+    this.#switchTo(this.#merge());
   }
 
   /** While a deletion waits, takes away a shown candidate that has ended. */
   #withdraw(): void {
     const rollout = this.#shown?.rollout;
-    const hasEnded = (id: string): boolean => !this.#all.some(({ candidate }) => candidate.id === id);
+    const hasEnded = (id: string): boolean => !this.#allLayers.some(({ candidate }) => candidate.id === id);
     if (rollout?.id.split(ID_SEPARATOR).some(hasEnded) === true) this.#switchTo(rollout.published);
   }
 

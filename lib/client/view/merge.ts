@@ -10,21 +10,23 @@ export const ID_SEPARATOR = '+';
 export function commonToken(tokens: readonly (string | null)[]): string | null {
   const [first = [], ...others] = tokens.map((token) => (token === null ? [] : parseToken(token)));
   const common = first.flatMap((element) => {
-    const same = others.flatMap(
+    const matches = others.flatMap(
       (token) => token.find(({ group, history }) => group === element.group && history === element.history) ?? [],
     );
-    return same.length < others.length ? [] : same.reduce((oldest, one) => (one.index < oldest.index ? one : oldest), element);
+    return matches.length < others.length ? [] : matches.reduce((oldest, one) => (one.index < oldest.index ? one : oldest), element);
   });
   return common.length === 0 ? null : formatToken(common);
 }
 
 /** The earliest version that includes all the tokens. After a restore they may contradict each other, and the last one counts. */
 export function coveringToken(tokens: readonly (string | null)[]): string | null {
-  const given = tokens.filter((token) => token !== null);
+  const presentTokens = tokens.filter((token) => token !== null);
   try {
-    return given.length === 0 ? null : formatToken(given.map((token) => parseToken(token)).reduce((all, one) => mergeTokens(all, one)));
+    return presentTokens.length === 0
+      ? null
+      : formatToken(presentTokens.map((token) => parseToken(token)).reduce((all, one) => mergeTokens(all, one)));
   } catch (error) {
-    if (error instanceof TokenError) return given.at(-1) ?? null;
+    if (error instanceof TokenError) return presentTokens.at(-1) ?? null;
     throw error;
   }
 }
@@ -49,14 +51,14 @@ function entriesOf(layers: readonly Snapshot[]): Snapshot['entries'] {
   return resolved;
 }
 
-function resolve(own: Snapshot, layers: readonly Snapshot[], rollout?: Snapshot['rollout']): Snapshot {
-  const { namespace, deleted, fromCache } = own;
+function resolve(ownLayer: Snapshot, layers: readonly Snapshot[], rollout?: Snapshot['rollout']): Snapshot {
+  const { namespace, deleted, fromCache } = ownLayer;
   return {
     namespace,
     deleted,
     fromCache,
     token: coveringToken(layers.map(({ token }) => token)),
-    entries: deleted ? own.entries : entriesOf(layers),
+    entries: deleted ? ownLayer.entries : entriesOf(layers),
     get confirmedAtMs() {
       return Math.min(...layers.map((layer) => (layer.rollout?.published ?? layer).confirmedAtMs));
     },
@@ -70,22 +72,23 @@ function hasLayers(snapshot: Snapshot, layers: readonly Snapshot[]): boolean {
 }
 
 /** @param before the last result, whose objects are reused as far as they still apply */
-export function mergeLayers(sources: readonly Snapshot[], own: Snapshot, before: Snapshot | null): Snapshot {
-  if (sources.length === 0) return own;
-  const layers = [...sources, own];
+export function mergeLayers(sources: readonly Snapshot[], ownLayer: Snapshot, before: Snapshot | null): Snapshot {
+  if (sources.length === 0) return ownLayer;
+  const layers = [...sources, ownLayer];
   if (before !== null && hasLayers(before, layers)) return before;
   const bases = layers.map((layer) => layer.rollout?.published ?? layer);
-  const known = before?.rollout?.published ?? before;
-  const published = known !== null && hasLayers(known, bases) ? known : resolve(own.rollout?.published ?? own, bases);
+  const lastPublished = before?.rollout?.published ?? before;
+  const published =
+    lastPublished !== null && hasLayers(lastPublished, bases) ? lastPublished : resolve(ownLayer.rollout?.published ?? ownLayer, bases);
   const ids = layers.flatMap(({ rollout }) => rollout?.id ?? []);
-  return ids.length === 0 ? published : resolve(own, layers, { id: ids.join(ID_SEPARATOR), published });
+  return ids.length === 0 ? published : resolve(ownLayer, layers, { id: ids.join(ID_SEPARATOR), published });
 }
 
 /** Whether the candidate of a layer changes no resolved value, because later layers override its keys or earlier ones have the same values. */
 export function isWithoutEffect(layers: readonly Snapshot[], candidate: Snapshot, keys: readonly string[]): boolean {
-  const without = layers.map((layer) => (layer === candidate ? (layer.rollout?.published ?? layer) : layer));
+  const baseLayers = layers.map((layer) => (layer === candidate ? (layer.rollout?.published ?? layer) : layer));
   return keys.every((key) => {
-    const [a, b] = [layers, without].map((all) => layerOf(all, key)?.entries.get(key));
+    const [a, b] = [layers, baseLayers].map((all) => layerOf(all, key)?.entries.get(key));
     return a?.value === b?.value && a?.type === b?.type;
   });
 }

@@ -22,13 +22,13 @@ function haveSameValues({ entries }: Snapshot, other: Snapshot | undefined): boo
   return true;
 }
 
-export class Shown {
+export class VisibleState {
   readonly #layers: Layers;
   readonly #values = new WeakMap<Snapshot, Values>();
   #serial = 0;
   #standIn: Snapshot | null = null;
   /** The published state from which the view has fallen back, and the state that the listeners know. */
-  #failed: { readonly published: Snapshot; notified: Snapshot } | null = null;
+  #failedState: { readonly published: Snapshot; notified: Snapshot } | null = null;
 
   constructor(layers: Layers) {
     this.#layers = layers;
@@ -41,7 +41,7 @@ export class Shown {
 
   /** The last known good state while readers see it in place of the published one; otherwise null. */
   get fallback(): Snapshot | null {
-    return this.#failed !== null && this.#layers.id === null ? this.#standIn : null;
+    return this.#failedState !== null && this.#layers.id === null ? this.#standIn : null;
   }
 
   entry(key: string): FullEntry | undefined {
@@ -63,7 +63,7 @@ export class Shown {
       snapshots: [snapshot],
       candidate: rollout && {
         ids: [rollout.id],
-        published: this.offered(rollout.published),
+        published: this.offeredValues(rollout.published),
         needsStart: false,
         hidesChange: (other) => hidesChange([snapshot], other.snapshots),
       },
@@ -74,8 +74,8 @@ export class Shown {
   }
 
   /** As `valuesOf`, for the latest state. A failed state stays the same one when it is listed again. */
-  offered(snapshot: Snapshot): Values {
-    return this.valuesOf(snapshot.rollout === undefined ? (this.#failed?.published ?? snapshot) : snapshot);
+  offeredValues(snapshot: Snapshot): Values {
+    return this.valuesOf(snapshot.rollout === undefined ? (this.#failedState?.published ?? snapshot) : snapshot);
   }
 
   /** Puts `good` in the place of `failed` until the published entries change. @returns false if they have changed already */
@@ -84,15 +84,15 @@ export class Shown {
     if (good === null || snapshot === undefined || published !== this.#layers.published()) return false;
     this.#standIn = { ...snapshot, fromCache: true, fallback: { failure, published } };
     this.#values.set(this.#standIn, good);
-    this.#failed = { published, notified: this.#layers.snapshot() };
+    this.#failedState = { published, notified: this.#layers.snapshot() };
     return true;
   }
 
   /** Call after every change of the published state or the candidate, and after `fallBack`. @returns the changes as a reader sees them */
   update(changes: readonly EntryChange[]): readonly EntryChange[] {
-    const failed = this.#failed;
+    const failed = this.#failedState;
     if (failed === null) return changes;
-    if (differences(failed.published.entries, this.#layers.published().entries).length > 0) this.#failed = null;
+    if (differences(failed.published.entries, this.#layers.published().entries).length > 0) this.#failedState = null;
     const before = failed.notified;
     failed.notified = this.snapshot();
     return differences(before.entries, failed.notified.entries);

@@ -38,11 +38,11 @@ function hasOrigins(layers: readonly Snapshot[], origins: Origins): boolean {
  * @param items the entries of all layers, of which later ones win
  */
 function lowestOrigins(layers: readonly Snapshot[], items: readonly Entry[], before: Origins | undefined): Origins {
-  const now = new Map(items.map(({ key, namespace }) => [key, namespace]));
+  const origins = new Map(items.map(({ key, namespace }) => [key, namespace]));
   const lowest = new Map<string, string>();
-  for (const [key, was] of before ?? now) {
-    const is = now.get(key);
-    if (is !== undefined) lowest.set(key, rankOf(layers, is) < rankOf(layers, was) ? is : was);
+  for (const [key, oldOrigin] of before ?? origins) {
+    const newOrigin = origins.get(key);
+    if (newOrigin !== undefined) lowest.set(key, rankOf(layers, newOrigin) < rankOf(layers, oldOrigin) ? newOrigin : oldOrigin);
   }
   return lowest;
 }
@@ -58,17 +58,17 @@ export interface SourceOptions extends Pick<ReadOptions, 'restricted'> {
   readonly inherit?: boolean | undefined;
 }
 
-export interface Loaded {
+export interface LoadedSnapshot {
   readonly snapshot: Snapshot;
   /** Why the snapshot may be out of date; null if it is current. */
   readonly error: ConfmanError | null;
   /** The sources of a consumer, in their order. Those that its view follows already are only named. */
-  readonly sources?: readonly (Listed | string)[] | undefined;
+  readonly sources?: readonly (ListedLayer | string)[] | undefined;
 }
 
-export interface Listed {
+export interface ListedLayer {
   readonly source: SnapshotSource;
-  readonly loaded: Loaded;
+  readonly loaded: LoadedSnapshot;
 }
 
 /** How often a list starts again when its cursor has expired. */
@@ -92,13 +92,13 @@ export class SnapshotSource {
   readonly #namespace: string;
   readonly #options: SourceOptions;
   readonly #cache: ResponseCache | null;
-  #saved: { readonly snapshot: Snapshot; readonly atMs: number } | null = null;
+  #lastSave: { readonly snapshot: Snapshot; readonly atMs: number } | null = null;
   /** The state that an earlier process has saved, until this one saves its own. */
-  #loaded: Snapshot | null = null;
+  #restoredSnapshot: Snapshot | null = null;
   /** The consumer, if this is the layer of a source. */
   readonly via: string | undefined;
   /** The sources that the view follows. */
-  #inherits: readonly string[] = [];
+  #sourceNames: readonly string[] = [];
 
   constructor(exchange: Exchange, namespace: string, options: SourceOptions, via?: string) {
     this.via = via;
@@ -114,12 +114,12 @@ export class SnapshotSource {
 
   /** The header that lets a node report a change of the sources; undefined for a layer that follows none. */
   get linkHeaders(): Readonly<Record<string, string>> | undefined {
-    return this.via !== undefined || this.#options.inherit === false ? undefined : { [INHERITS_HEADER]: formatSources(this.#inherits) };
+    return this.via !== undefined || this.#options.inherit === false ? undefined : { [INHERITS_HEADER]: formatSources(this.#sourceNames) };
   }
 
   /** Records that the view now follows the sources of a list. */
-  adopt({ sources = [] }: Loaded): void {
-    this.#inherits = sources.map((one) => (typeof one === 'string' ? one : one.loaded.snapshot.namespace));
+  adopt({ sources = [] }: LoadedSnapshot): void {
+    this.#sourceNames = sources.map((one) => (typeof one === 'string' ? one : one.loaded.snapshot.namespace));
   }
 
   get isPersistent(): boolean {
@@ -128,18 +128,18 @@ export class SnapshotSource {
 
   /** The state that was saved last. That of an earlier process counts only if the view could have started from it. */
   get lastKnownGood(): Snapshot | null {
-    return this.#saved?.snapshot ?? this.#loaded;
+    return this.#lastSave?.snapshot ?? this.#restoredSnapshot;
   }
 
   /** Reads the first snapshot. The last known good state stands in for an unavailable cluster, unless `options` demand freshness. */
-  async first(options: ReadOptions): Promise<Loaded> {
+  async first(options: ReadOptions): Promise<LoadedSnapshot> {
     const snapshot = acceptsCached(options) && this.#options.maxAgeMs !== 0 ? await this.#load() : null;
-    if (snapshot === null) return this.#freshest(options);
+    if (snapshot === null) return this.#listFreshest(options);
     const { timeouts, environment } = this.#exchange;
-    if (environment.now() - snapshot.confirmedAtMs <= (this.#options.maxAgeMs ?? Infinity)) this.#loaded = snapshot;
+    if (environment.now() - snapshot.confirmedAtMs <= (this.#options.maxAgeMs ?? Infinity)) this.#restoredSnapshot = snapshot;
     const timeoutMs = Math.min(timeouts.beforeCacheMs + (options.maxWaitMs ?? 0), options.timeoutMs ?? timeouts.totalMs);
     try {
-      return await this.#freshest({ ...options, timeoutMs });
+      return await this.#listFreshest({ ...options, timeoutMs });
     } catch (error) {
       if (!isConfmanError(error) || !error.retryable) throw error;
       const ageMs = Math.max(0, environment.now() - snapshot.confirmedAtMs);
@@ -150,7 +150,7 @@ export class SnapshotSource {
   }
 
   /** A stale node's snapshot is used only if another endpoint has no better one soon. */
-  async #freshest(options: ReadOptions): Promise<Loaded> {
+  async #listFreshest(options: ReadOptions): Promise<LoadedSnapshot> {
     const loaded = await this.list(options);
     const endpoint = loaded.error?.endpoint ?? null;
     if (endpoint === null || !this.#exchange.canFailOver) return loaded;
@@ -163,15 +163,15 @@ export class SnapshotSource {
    * Reads a snapshot from the cluster. A key that moves up between the lists of two layers is in neither, so they are compared with the
    * keys that a node resolves in one request. A key that a later such request lacks has really been deleted.
    */
-  async list(options: ReadOptions, known?: Origins): Promise<Loaded> {
+  async list(options: ReadOptions, knownOrigins?: Origins): Promise<LoadedSnapshot> {
     const loaded = await this.#listLayers(options);
     const layers = loaded.sources?.flatMap((one) => (typeof one === 'string' ? [] : one.loaded.snapshot)) ?? [];
     if (layers.length === 0) return loaded;
     layers.push(loaded.snapshot);
-    if (isOneState(layers) || (known !== undefined && hasOrigins(layers, known))) return loaded;
+    if (isOneState(layers) || (knownOrigins !== undefined && hasOrigins(layers, knownOrigins))) return loaded;
     const minVersion = coveringToken([options.minVersion ?? null, ...layers.map(({ token }) => token)]) ?? undefined;
     const { items, token } = await this.#resolvedKeys({ ...options, minVersion });
-    const origins = lowestOrigins(layers, items, known);
+    const origins = lowestOrigins(layers, items, knownOrigins);
     return hasOrigins(layers, origins) ? loaded : this.list({ ...options, minVersion: token ?? minVersion }, origins);
   }
 
@@ -193,7 +193,7 @@ export class SnapshotSource {
     }
   }
 
-  async #listLayers(options: ReadOptions, restarts = 0): Promise<Loaded> {
+  async #listLayers(options: ReadOptions, restarts = 0): Promise<LoadedSnapshot> {
     const page = async (cursor?: string): Promise<Answer<Page<FullEntry>>> =>
       this.#exchange.call({
         kind: 'read',
@@ -207,7 +207,7 @@ export class SnapshotSource {
     const { data, meta } = await page();
     const nowMs = this.#exchange.environment.now();
     const pages = [data];
-    let sources: Loaded['sources'];
+    let sources: LoadedSnapshot['sources'];
     try {
       for (let cursor = data.nextCursor; cursor !== null; cursor = pages.at(-1)?.nextCursor ?? null) pages.push((await page(cursor)).data);
       sources = await this.#listSources(meta.inherits ?? [], meta.token, options);
@@ -217,21 +217,21 @@ export class SnapshotSource {
       throw error;
     }
     const snapshot = this.#snapshotOf(pages, meta.token, nowMs);
-    const isolated = meta.replicas.find(({ stale }) => stale);
-    if (isolated === undefined) return { snapshot, error: null, sources };
+    const staleReplica = meta.replicas.find(({ stale }) => stale);
+    if (staleReplica === undefined) return { snapshot, error: null, sources };
     const lastWriteMs = [...snapshot.entries.values()].reduce((last, { updatedAt }) => Math.max(last, Date.parse(updatedAt)), 0);
-    const confirmedAtMs = isolated.contactMs === null ? lastWriteMs : nowMs - isolated.contactMs;
+    const confirmedAtMs = staleReplica.contactMs === null ? lastWriteMs : nowMs - staleReplica.contactMs;
     return { snapshot: { ...snapshot, confirmedAtMs }, error: staleReplicaError(meta.endpoint ?? undefined), sources };
   }
 
   /** Lists new sources after the layers above them, so that a key which moves down is found. @param token one that covers the links */
-  async #listSources(names: readonly string[], token: string | null, options: ReadOptions): Promise<Loaded['sources']> {
+  async #listSources(names: readonly string[], token: string | null, options: ReadOptions): Promise<LoadedSnapshot['sources']> {
     if (this.linkHeaders === undefined) return undefined;
     const minVersion = [options.minVersion ?? [], token ?? []].flat().join() || undefined;
-    const sources: (Listed | string)[] = [];
+    const sources: (ListedLayer | string)[] = [];
     for (const name of names.toReversed()) {
       const source = new SnapshotSource(this.#exchange, name, { ...this.#options, cache: null }, this.#namespace);
-      sources.unshift(this.#inherits.includes(name) ? name : { source, loaded: await source.#listLayers({ ...options, minVersion }) });
+      sources.unshift(this.#sourceNames.includes(name) ? name : { source, loaded: await source.#listLayers({ ...options, minVersion }) });
     }
     return sources;
   }
@@ -240,13 +240,13 @@ export class SnapshotSource {
    * Reads a later snapshot, which is empty if the namespace has been deleted. @param links the new sources, if the stream has reported a
    * change
    */
-  async relist(signal: AbortSignal, links?: Links): Promise<Loaded> {
+  async relist(signal: AbortSignal, links?: Links): Promise<LoadedSnapshot> {
     try {
       // A running view catches up all its layers before it shows other links.
       return await this.#listLayers({ signal, minVersion: links?.token });
     } catch (error) {
       if (!isConfmanError(error, 'namespace-not-found') || error.token === null) throw error;
-      const sources = await this.#listSources(links?.inherits ?? this.#inherits, links?.token ?? null, { signal });
+      const sources = await this.#listSources(links?.inherits ?? this.#sourceNames, links?.token ?? null, { signal });
       return { snapshot: { ...this.#snapshotOf([], error.token, this.#exchange.environment.now()), deleted: true }, error: null, sources };
     }
   }
@@ -278,14 +278,15 @@ export class SnapshotSource {
   /** Makes a snapshot the last known good state. */
   save(snapshot: Snapshot): void {
     // A state that was only loaded must not replace what another process has saved since.
-    const shouldStore = !snapshot.fromCache || (this.#saved?.snapshot === snapshot && this.#saved.atMs < snapshot.confirmedAtMs);
-    [this.#saved, this.#loaded] = [{ snapshot, atMs: snapshot.confirmedAtMs }, null];
+    const shouldStore = !snapshot.fromCache || (this.#lastSave?.snapshot === snapshot && this.#lastSave.atMs < snapshot.confirmedAtMs);
+    [this.#lastSave, this.#restoredSnapshot] = [{ snapshot, atMs: snapshot.confirmedAtMs }, null];
     if (shouldStore) void this.#cache?.store(storedSnapshot(snapshot, this.#options));
   }
 
   /** Updates the age of the saved state, if the cluster has confirmed it more than `afterMs` later. */
   refresh(afterMs: number = refreshMs): void {
-    if (this.#saved !== null && this.#saved.snapshot.confirmedAtMs - this.#saved.atMs > afterMs) this.save(this.#saved.snapshot);
+    if (this.#lastSave !== null && this.#lastSave.snapshot.confirmedAtMs - this.#lastSave.atMs > afterMs)
+      this.save(this.#lastSave.snapshot);
   }
 
   /** Loads the saved snapshot, or else the cached pages of a list, which is what earlier releases saved. */

@@ -102,7 +102,7 @@ export class NamespaceState {
     // The hybrid clock begins with the time of the write. A replayed change is only as fresh as that.
     const writtenMs = Number.parseInt(hlc, 10) || 0;
     const updatedAt = new Date(writtenMs).toISOString();
-    const written = { namespace: this.#head.namespace, version, updatedAt, updatedBy: actor, message };
+    const metadata = { namespace: this.#head.namespace, version, updatedAt, updatedBy: actor, message };
     const applied: EntryChange[] = [];
     const omitted = omittedAfter(this.#head.omitted, changes);
     for (const { op, key, type, value, revision, restricted } of changes) {
@@ -115,7 +115,7 @@ export class NamespaceState {
         const createdAt = previous?.createdAt ?? updatedAt;
         const entry =
           op === 'put' && restricted !== true
-            ? { ...previous, ...written, key, type: type ?? 'text', value: value ?? '', revision: revision ?? 0, createdAt }
+            ? { ...previous, ...metadata, key, type: type ?? 'text', value: value ?? '', revision: revision ?? 0, createdAt }
             : null;
         if (entry === null) this.#entries.delete(key);
         else this.#entries.set(key, entry);

@@ -9,20 +9,20 @@ import type { FullEntry } from '../resources/config.ts';
 import { type Conversion, type ValueSchema, convertValue } from '../typed-value.ts';
 import type { CallOptions, CloseOptions } from '../types.ts';
 import { ViewDriver } from './driver.ts';
-import { includes } from './freshness.ts';
+import { includesVersion } from './freshness.ts';
 import { Layers } from './layers.ts';
 import { completeUpTo } from './merge.ts';
 import { type SubscribeOptions, checkOptions, isPaced } from './options.ts';
 import type { UsageReport } from './reporter.ts';
-import { Shown } from './shown.ts';
-import { type Loaded, SnapshotSource } from './source.ts';
+import { VisibleState } from './shown.ts';
+import { type LoadedSnapshot, SnapshotSource } from './source.ts';
 import type { EntryChange, Snapshot } from './state.ts';
 
-const converted = new WeakMap<FullEntry, Conversion & { readonly value: unknown }>();
+const conversionCache = new WeakMap<FullEntry, Conversion & { readonly value: unknown }>();
 
 /** Converts an entry, and reuses the result for as long as the entry, the schema and the parsers stay the same. */
 function cachedValue(entry: FullEntry, { schema, parseJson, parseYaml, parseNumber }: Conversion): unknown {
-  const last = converted.get(entry);
+  const last = conversionCache.get(entry);
   if (
     last !== undefined &&
     last.schema === schema &&
@@ -34,16 +34,16 @@ function cachedValue(entry: FullEntry, { schema, parseJson, parseYaml, parseNumb
   const conversion = { schema, parseJson, parseYaml, parseNumber };
   const value = convertValue(entry, conversion);
   freeze(value);
-  converted.set(entry, { ...conversion, value });
+  conversionCache.set(entry, { ...conversion, value });
   return value;
 }
 
 /** Freezes plain data, because all callers share it. */
 function freeze(root: unknown): void {
-  for (const open = [root]; open.length > 0;) {
-    const value = open.pop();
+  for (const stack = [root]; stack.length > 0;) {
+    const value = stack.pop();
     if (Object.isFrozen(value) || !(Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype)) continue;
-    for (const member of Object.values(Object.freeze(value as object))) open.push(member);
+    for (const member of Object.values(Object.freeze(value as object))) stack.push(member);
   }
 }
 
@@ -62,7 +62,7 @@ export class View {
   readonly #exchange: Exchange;
   readonly #source: SnapshotSource;
   readonly #layers: Layers;
-  readonly #shown: Shown;
+  readonly #shown: VisibleState;
   readonly #driver: ViewDriver;
   readonly #lifetime: LinkedSignal;
   readonly #changeListeners = new Set<(changes: readonly EntryChange[]) => unknown>();
@@ -98,17 +98,23 @@ export class View {
     }
   }
 
-  private constructor(exchange: Exchange, source: SnapshotSource, first: Loaded, lifetime: LinkedSignal, options: SubscribeOptions) {
+  private constructor(
+    exchange: Exchange,
+    source: SnapshotSource,
+    first: LoadedSnapshot,
+    lifetime: LinkedSignal,
+    options: SubscribeOptions,
+  ) {
     const closed = lifetime.signal;
-    const permits = isPaced(options) ? new Permits(exchange, { service: options.service, onWait: (why) => this.#delayed(why) }) : null;
+    const permits = isPaced(options) ? new Permits(exchange, { service: options.service, onWait: (why) => this.#notifyDelay(why) }) : null;
     const layers = new Layers(
       {
         exchange,
         options: { ...options, processId: permits?.id ?? options.processId },
         closed,
-        onChange: (changes) => this.#changed(changes),
+        onChange: (changes) => this.#onLayersChange(changes),
         onStatus: () => this.#publishStatus(),
-        onReject: (reason) => void this.#call(() => options.onReject?.(reason)),
+        onReject: (reason) => void this.#runCallback(() => options.onReject?.(reason)),
       },
       { source, loaded: first },
     );
@@ -117,7 +123,7 @@ export class View {
     this.#source = source;
     this.#layers = layers;
     this.#lifetime = lifetime;
-    this.#shown = new Shown(layers);
+    this.#shown = new VisibleState(layers);
     this.#driver = new ViewDriver(
       {
         exchange,
@@ -126,8 +132,8 @@ export class View {
         closed,
         permits,
         shown: this.#shown,
-        onFallback: (failure) => this.#fellBack(failure),
-        onError: (error) => this.#callbackFailed(error),
+        onFallback: (failure) => this.#onFallback(failure),
+        onError: (error) => this.#reportCallbackError(error),
       },
       options,
     );
@@ -214,7 +220,7 @@ export class View {
    */
   async atLeast(token: string, options: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
     await this.#layers.atLeast(token, options);
-    if (this.fallback === null || includes(this.completeUpTo, token)) return;
+    if (this.fallback === null || includesVersion(this.completeUpTo, token)) return;
     const message = `the view of ${this.namespace} shows last known good values, because ${failureText(this.fallback)} with the published ones`;
     throw new ConfmanError('on-fallback', message);
   }
@@ -264,21 +270,21 @@ export class View {
     this.#lifetime.abort();
   }
 
-  #changed(underlying: readonly EntryChange[]): void {
+  #onLayersChange(underlying: readonly EntryChange[]): void {
     const changes = this.#shown.update(underlying);
-    if (changes.length > 0) for (const listener of this.#changeListeners) void this.#call(() => listener(changes));
+    if (changes.length > 0) for (const listener of this.#changeListeners) void this.#runCallback(() => listener(changes));
     this.#driver.offer();
     if (this.#status.startsWith('fallback') !== (this.fallback !== null)) this.#publishStatus();
   }
 
-  #fellBack(failure: Failure): void {
+  #onFallback(failure: Failure): void {
     const { namespace } = this;
     const message = `${failureText(failure)} with the published values of ${namespace}: returning to the last known good values`;
-    this.#changed([]);
+    this.#onLayersChange([]);
     this.#exchange.notify({ type: 'fallback', namespace, failure, message });
   }
 
-  #delayed(reason: WaitReason): void {
+  #notifyDelay(reason: WaitReason): void {
     const { namespace } = this;
     const message = `new values of ${namespace} are not applied yet: ${waitReasons[reason]}`;
     this.#exchange.notify({ type: 'apply-delayed', namespace, reason, message });
@@ -291,19 +297,19 @@ export class View {
   #publishStatus(): void {
     if (this.#status === this.#statusText()) return;
     this.#status = this.#statusText();
-    for (const listener of this.#statusListeners) void this.#call(listener);
+    for (const listener of this.#statusListeners) void this.#runCallback(listener);
   }
 
   /** Runs a callback of the program, whose failure must not stop the view. */
-  async #call(callback: () => unknown): Promise<void> {
+  async #runCallback(callback: () => unknown): Promise<void> {
     try {
       await callback();
     } catch (error) {
-      this.#callbackFailed(error);
+      this.#reportCallbackError(error);
     }
   }
 
-  #callbackFailed(error: unknown): void {
+  #reportCallbackError(error: unknown): void {
     const message = `a callback of the view of ${this.namespace} failed: ${error instanceof Error ? error.message : String(error)}`;
     this.#exchange.notify({ type: 'callback-failed', namespace: this.namespace, message, error });
   }

@@ -12,12 +12,12 @@ function isRecord(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function textIn(value: unknown): string {
+function textOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
 /** @throws SourceError when the text is not JSON */
-export function jsonOf(text: string): unknown {
+export function parseJson(text: string): unknown {
   const violation = plainViolation('json', text);
   if (violation !== null) throw new SourceError(`it is not JSON: line ${violation.line}, column ${violation.column}: ${violation.detail}`);
   return JSON.parse(text);
@@ -48,8 +48,8 @@ export function readConsul(content: unknown): FoundSettings {
   if (!isConsul(content)) throw new SourceError('it is not what "consul kv export" writes: a list of key, flags and value');
   return decodedItems(
     content.map((item) => ({
-      key: textIn(item['key'] ?? item['Key']),
-      value: textIn(item['value'] ?? item['Value']),
+      key: textOrEmpty(item['key'] ?? item['Key']),
+      value: textOrEmpty(item['value'] ?? item['Value']),
       flags: Number(item['flags'] ?? item['Flags'] ?? 0),
     })),
   );
@@ -74,7 +74,9 @@ export function readEtcd(content: unknown): FoundSettings {
   const names = items.map(({ key }) => textOfBase64(String(key)));
   const invalidIndex = names.findIndex(({ fault }) => fault !== null);
   if (invalidIndex !== -1) throw new SourceError(`the key of item ${invalidIndex + 1} cannot be read: ${names[invalidIndex]?.fault ?? ''}`);
-  return decodedItems(items.map(({ value }, at) => ({ key: (names[at]?.text ?? '').replace(/^\//, ''), value: textIn(value), flags: 0 })));
+  return decodedItems(
+    items.map(({ value }, at) => ({ key: (names[at]?.text ?? '').replace(/^\//, ''), value: textOrEmpty(value), flags: 0 })),
+  );
 }
 
 function decodedItems(items: readonly { readonly key: string; readonly value: string; readonly flags: number }[]): FoundSettings {
@@ -96,7 +98,7 @@ export function isVault(content: unknown): boolean {
 
 /** @param secret path of the secret, which the output does not contain; empty to use the names of the fields alone */
 export function readVault(text: string, secret: string): FoundSettings {
-  const content = jsonOf(text);
+  const content = parseJson(text);
   if (!isVault(content)) throw new SourceError('it is not what "vault kv get -format=json" writes: request_id and data');
   let data = memberOf(text, 'data');
   const [inner, metadata] = [memberOf(data, 'data'), memberOf(data, 'metadata')];
@@ -139,15 +141,15 @@ export function readKubernetes(text: string): FoundSettings {
   const found = { settings: [] as FoundSetting[], skipped: [] as Remark[], refused: [] as Remark[] };
   for (const object of objects)
     if (!items.includes(object))
-      found.skipped.push({ at: nameOf(object), text: `a ${textIn(object['kind'])}: only ConfigMaps and Secrets are read` });
+      found.skipped.push({ at: nameOf(object), text: `a ${textOrEmpty(object['kind'])}: only ConfigMaps and Secrets are read` });
   for (const item of items) {
-    const add = (part: string, decode: boolean): void => {
+    const add = (part: string, isBase64: boolean): void => {
       const fields = item[part];
       for (const [key, value] of Object.entries(isRecord(fields) ? fields : {})) {
         // Kubernetes lets `stringData` replace `data`.
         if (part === 'data' && isRecord(item['stringData']) && key in item['stringData']) continue;
         const path = items.length > 1 ? `${nameOf(item)}/${key}` : key;
-        const { text: plain, fault } = typeof value !== 'string' ? NO_TEXT : decode ? textOfBase64(value) : { text: value, fault: null };
+        const { text: plain, fault } = typeof value !== 'string' ? NO_TEXT : isBase64 ? textOfBase64(value) : { text: value, fault: null };
         if (plain === null || fault !== null) found.refused.push({ at: path, text: fault ?? '' });
         else found.settings.push({ at: path, path, value: plain, type: null });
       }
@@ -170,7 +172,7 @@ function objectsOf(content: unknown): readonly Fields[] {
 }
 
 function nameOf(object: Fields): string {
-  return isRecord(object['metadata']) ? textIn(object['metadata']['name']) : '';
+  return isRecord(object['metadata']) ? textOrEmpty(object['metadata']['name']) : '';
 }
 
 /** Reads the settings from output whose structure identifies the system; null for any other content. */

@@ -13,13 +13,15 @@ const ARCHIVE_FILES_MAX = 100_000;
 /** @throws SourceError when the file is not an archive, or too large */
 export function unzip({ path, bytes }: SourceFile): readonly SourceFile[] {
   let [size, files] = [0, 0];
-  const tooLarge = new SourceError(`${path} unpacks to more than ${ARCHIVE_BYTES_MAX / 1024 / 1024} MiB or ${ARCHIVE_FILES_MAX} files`);
+  const tooLargeError = new SourceError(
+    `${path} unpacks to more than ${ARCHIVE_BYTES_MAX / 1024 / 1024} MiB or ${ARCHIVE_FILES_MAX} files`,
+  );
   try {
     const found = unzipSync(bytes, {
       filter: ({ originalSize }) => {
         size += originalSize;
         files += 1;
-        if (size > ARCHIVE_BYTES_MAX || files > ARCHIVE_FILES_MAX) throw tooLarge;
+        if (size > ARCHIVE_BYTES_MAX || files > ARCHIVE_FILES_MAX) throw tooLargeError;
         return true;
       },
     });
@@ -27,7 +29,7 @@ export function unzip({ path, bytes }: SourceFile): readonly SourceFile[] {
     const items = Object.entries(found).map(([name, content]) => ({ path: name.replaceAll('\\', '/'), bytes: content }));
     return items.filter((item) => !item.path.endsWith('/')).toSorted((a, b) => (a.path < b.path ? -1 : 1));
   } catch (cause) {
-    if (cause === tooLarge) throw cause;
+    if (cause === tooLargeError) throw cause;
     throw new SourceError(`${path} is not a zip archive, or is damaged`, { cause });
   }
 }
@@ -76,8 +78,8 @@ export function readApollo(files: readonly SourceFile[]): FoundSettings {
       found.settings.push({ at: path, namespace: segments.join('/'), path: item, value, type: null });
       continue;
     }
-    const shared = item.slice(0, -'.properties'.length);
-    const namespace = [...segments, ...(shared === 'application' ? [] : [shared])].join('/');
+    const baseName = item.slice(0, -'.properties'.length);
+    const namespace = [...segments, ...(baseName === 'application' ? [] : [baseName])].join('/');
     try {
       for (const { key, value } of items ?? readProperties(text))
         found.settings.push({ at: `${path}: ${key}`, namespace, path: key, value, type: null });

@@ -5,7 +5,7 @@ import { ROOT_NAMESPACE } from '../../contract/hierarchy.ts';
 import { decodeText } from '../decode-text.ts';
 import { IMPORT_FORMATS, type ImportFormat, documentError, parseDocument } from '../documents.ts';
 import type { Shape } from '../shape.ts';
-import { jsonOf, readConsul, readEtcd, readKubernetes, readVault } from './api-output.ts';
+import { parseJson, readConsul, readEtcd, readKubernetes, readVault } from './api-output.ts';
 import { readApollo, readNacos, unzip } from './archives.ts';
 import { type FoundSettings, type FoundSetting, type Remark, SourceError, type SourceFile } from './types.ts';
 
@@ -31,7 +31,7 @@ export interface ConvertedEntry extends Omit<FoundSetting, 'path'> {
   readonly key: string;
 }
 
-export interface Converted {
+export interface Conversion {
   /** Namespace of a document, even if it is empty; null for other sources. */
   readonly namespace: string | null;
   readonly entries: readonly ConvertedEntry[];
@@ -45,23 +45,23 @@ export interface Converted {
  * @param files one file, or those of a folder for systems that keep many
  * @throws SourceError when the files are not in the format of the system
  */
-export async function convertSource(source: Source, files: readonly SourceFile[], options: ConvertOptions): Promise<Converted> {
+export async function convertSource(source: Source, files: readonly SourceFile[], options: ConvertOptions): Promise<Conversion> {
   const { found, namespace } = await readSource(source, files, options);
-  const named = options.namespace ?? namespace;
-  const target = { ...options, namespace: named === null ? null : joinedPath(options.prefix, named) };
-  if (named === null && (source === 'nacos' || source === 'kubernetes' || isFormat(source)))
+  const baseNamespace = options.namespace ?? namespace;
+  const target = { ...options, namespace: baseNamespace === null ? null : joinedPath(options.prefix, baseNamespace) };
+  if (baseNamespace === null && (source === 'nacos' || source === 'kubernetes' || isFormat(source)))
     throw new SourceError('it does not name a namespace: give --namespace');
   const entries: ConvertedEntry[] = [];
   const refused = [...found.refused];
-  const taken = new Map<string, string>();
+  const originByName = new Map<string, string>();
   for (const setting of found.settings) {
     const entryName = entryNameOf(setting, target);
     const reason = typeof entryName === 'string' ? entryName : (namespaceError(entryName.namespace) ?? keyError(entryName.key));
     if (typeof entryName === 'string' || reason !== null) refused.push({ at: setting.at, line: setting.line, text: reason ?? '' });
     else {
       const name = `${entryName.namespace} ${entryName.key}`;
-      const other = taken.get(name);
-      taken.set(name, other ?? setting.at);
+      const other = originByName.get(name);
+      originByName.set(name, other ?? setting.at);
       if (other === undefined) entries.push({ ...setting, ...entryName });
       else refused.push({ at: setting.at, text: `${other} would be the same entry, ${name}` });
     }
@@ -78,39 +78,39 @@ async function readSource(
   files: readonly SourceFile[],
   shape: Shape,
 ): Promise<{ readonly found: FoundSettings; readonly namespace: string | null }> {
-  const [only] = files;
-  if (only === undefined) throw new SourceError('there is nothing in it');
-  if (isFormat(source)) return readFormat(source, only, shape);
-  return { found: readSystem(source, files, only), namespace: source === 'spring' ? SPRING_NAMESPACE : null };
+  const [firstFile] = files;
+  if (firstFile === undefined) throw new SourceError('there is nothing in it');
+  if (isFormat(source)) return readFormat(source, firstFile, shape);
+  return { found: readSystem(source, files, firstFile), namespace: source === 'spring' ? SPRING_NAMESPACE : null };
 }
 
-function readSystem(source: Exclude<Source, ImportFormat>, files: readonly SourceFile[], only: SourceFile): FoundSettings {
+function readSystem(source: Exclude<Source, ImportFormat>, files: readonly SourceFile[], firstFile: SourceFile): FoundSettings {
   switch (source) {
     case 'consul':
-      return readConsul(jsonOf(textOf(only)));
+      return readConsul(parseJson(textOf(firstFile)));
     case 'etcd':
-      return readEtcd(jsonOf(textOf(only)));
+      return readEtcd(parseJson(textOf(firstFile)));
     case 'kubernetes':
-      return readKubernetes(textOf(only));
+      return readKubernetes(textOf(firstFile));
     case 'vault':
-      return files.length === 1 ? vaultFile(only) : joined(files.map(tryVaultFile));
+      return files.length === 1 ? readVaultFile(firstFile) : mergeSettings(files.map(tryVaultFile));
     case 'apollo':
-      return readApollo(unzip(only));
+      return readApollo(unzip(firstFile));
     case 'nacos':
-      return readNacos(unzip(only));
+      return readNacos(unzip(firstFile));
     case 'spring':
-      return joined(files.map(springFile));
+      return mergeSettings(files.map(readSpringFile));
   }
 }
 
-function vaultFile(file: SourceFile): FoundSettings {
+function readVaultFile(file: SourceFile): FoundSettings {
   return readVault(textOf(file), file.path.replace(/\.json$/i, ''));
 }
 
 /** Reads one secret of a folder. One that cannot be read is refused by its name, so that the others can be imported. */
 function tryVaultFile(file: SourceFile): FoundSettings {
   try {
-    return vaultFile(file);
+    return readVaultFile(file);
   } catch (error) {
     if (!(error instanceof SourceError)) throw error;
     return { settings: [], skipped: [], refused: [{ at: file.path, text: error.message }] };
@@ -118,7 +118,7 @@ function tryVaultFile(file: SourceFile): FoundSettings {
 }
 
 /** Keeps a file of Spring as one entry, with its comments, since Spring reads whole files. */
-function springFile({ path, bytes }: SourceFile): FoundSettings {
+function readSpringFile({ path, bytes }: SourceFile): FoundSettings {
   const { text, fault } = decodeText(bytes);
   if (text === null || fault !== null) return { settings: [], skipped: [], refused: [{ at: path, text: fault ?? '' }] };
   const note = path.includes('/')
@@ -127,7 +127,7 @@ function springFile({ path, bytes }: SourceFile): FoundSettings {
   return { settings: [{ at: path, path, value: text, type: null, note }], skipped: [], refused: [] };
 }
 
-function joined(parts: readonly FoundSettings[]): FoundSettings {
+function mergeSettings(parts: readonly FoundSettings[]): FoundSettings {
   return {
     settings: parts.flatMap(({ settings }) => settings),
     skipped: parts.flatMap(({ skipped }) => skipped),
@@ -151,12 +151,12 @@ async function readFormat(
   const unreadable = documentError(text, parsed);
   if (unreadable !== null) throw new SourceError(unreadable);
   if (parsed.kind === 'fault') throw new SourceError(parsed.message);
-  const good = parsed.entries.filter(({ fault }) => fault === undefined);
+  const validEntries = parsed.entries.filter(({ fault }) => fault === undefined);
   // Programs that read such a document take the last of equal names.
-  const last = new Map(good.map((entry) => [entry.key, entry]));
-  const repeated = good.filter((entry) => last.get(entry.key) !== entry);
+  const lastByKey = new Map(validEntries.map((entry) => [entry.key, entry]));
+  const repeated = validEntries.filter((entry) => lastByKey.get(entry.key) !== entry);
   const found = {
-    settings: [...last.values()].map(({ key, explicitType = false, ...entry }): FoundSetting => ({
+    settings: [...lastByKey.values()].map(({ key, explicitType = false, ...entry }): FoundSetting => ({
       ...entry,
       explicitType,
       at: key,
@@ -177,16 +177,19 @@ function entryNameOf(
   setting: FoundSetting,
   { namespace, prefix = null, split, existing }: ConvertOptions,
 ): { readonly namespace: string; readonly key: string } | string {
-  const below = (inner: string): string => joinedPath(namespace ?? prefix, inner);
-  if (setting.namespace !== undefined) return { namespace: below(setting.namespace), key: setting.path };
+  const qualify = (inner: string): string => joinedPath(namespace ?? prefix, inner);
+  if (setting.namespace !== undefined) return { namespace: qualify(setting.namespace), key: setting.path };
   if (split !== null) {
     const segments = setting.path.split('/');
     if (segments.length <= split) return `its path has ${segments.length} segments, and ${split} are to be the namespace: no key is left`;
-    return { namespace: below(segments.slice(0, split).join('/')), key: segments.slice(split).join('/') };
+    return { namespace: qualify(segments.slice(0, split).join('/')), key: segments.slice(split).join('/') };
   }
   if (namespace !== null) return { namespace, key: setting.path };
-  const home = newEntryNameOf(setting.path, (name) => existing.has(below(name))) ?? { namespace: ROOT_NAMESPACE, key: setting.path };
-  return { namespace: prefix !== null && home.namespace === ROOT_NAMESPACE ? prefix : below(home.namespace), key: home.key };
+  const entryName = newEntryNameOf(setting.path, (name) => existing.has(qualify(name))) ?? { namespace: ROOT_NAMESPACE, key: setting.path };
+  return {
+    namespace: prefix !== null && entryName.namespace === ROOT_NAMESPACE ? prefix : qualify(entryName.namespace),
+    key: entryName.key,
+  };
 }
 
 function joinedPath(outer: string | null | undefined, inner: string): string {

@@ -1,6 +1,6 @@
 /** INI without a dialect: the syntax that Python's configparser, PHP, git and MySQL share, and continuation lines. */
-import { type Dialect, type Setting, aroundSubsection, assignment, inQuotes, invalidLine } from './dialect.ts';
-import { continued, statementsOf } from './python.ts';
+import { type Dialect, type Setting, splitAroundSubsection, assignment, inQuotes, invalidLineError } from './dialect.ts';
+import { multilineAssignment, statementsOf } from './python.ts';
 
 const SECTION = /^\[([^\]]+)\]\s*(?:[#;].*)?$/;
 const QUOTED = /^(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:[#;].*)?$/;
@@ -16,7 +16,7 @@ function read(text: string): readonly Setting[] {
     }
     const end = head.search(/[=:]/);
     // A name alone is a switch, such as MySQL's `skip-networking`.
-    if (end === 0 || head.startsWith('[') || (end < 0 && !/^[\w.-]+$/.test(head))) throw invalidLine(line);
+    if (end === 0 || head.startsWith('[') || (end < 0 && !/^[\w.-]+$/.test(head))) throw invalidLineError(line);
     const path = [...section, end < 0 ? head : head.slice(0, end).trimEnd()];
     const first = valueOf(end < 0 ? '' : head.slice(end + 1));
     if (rest.length === 0) return [{ path, line, ...first }];
@@ -45,6 +45,6 @@ export const COMMON: Dialect = {
   title: 'INI',
   read,
   repeats: () => 'never',
-  divide: aroundSubsection,
-  spellings: (name, value) => [continued(name, String(value)), assignment(name, inQuotes(String(value)))],
+  divide: splitAroundSubsection,
+  spellings: (name, value) => [multilineAssignment(name, String(value)), assignment(name, inQuotes(String(value)))],
 };

@@ -32,11 +32,11 @@ export interface Dialect {
   readonly spellings: (name: string, value: string | boolean) => readonly string[];
 }
 
-export function invalidLine(line: number): Error {
+export function invalidLineError(line: number): Error {
   return new Error(`line ${line} is neither [section] nor name = value`);
 }
 
-export function outsideSection(line: number): Error {
+export function outsideSectionError(line: number): Error {
   return new Error(`line ${line} comes before the first [section]`);
 }
 
@@ -50,11 +50,11 @@ export function inQuotes(text: string): string {
 }
 
 /** Takes the first segment as the section, and the others as the name. */
-export function afterSection([first = '', ...others]: readonly string[], separator: string): readonly string[] {
+export function splitAfterSection([first = '', ...others]: readonly string[], separator: string): readonly string[] {
   return others.length === 0 ? [first] : [first, others.join(separator)];
 }
 
 /** Takes the segments between the first and the last as the subsection. */
-export function aroundSubsection(segments: readonly string[], separator: string): readonly string[] {
+export function splitAroundSubsection(segments: readonly string[], separator: string): readonly string[] {
   return segments.length < 3 ? segments : [segments[0] ?? '', segments.slice(1, -1).join(separator), segments.at(-1) ?? ''];
 }

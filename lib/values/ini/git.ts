@@ -1,6 +1,14 @@
 /** INI as `git config` reads it. Names keep their case, and includes are not followed. */
 import { lineFinder } from '../violation.ts';
-import { type Dialect, type Setting, aroundSubsection, assignment, inQuotes, invalidLine, outsideSection } from './dialect.ts';
+import {
+  type Dialect,
+  type Setting,
+  splitAroundSubsection,
+  assignment,
+  inQuotes,
+  invalidLineError,
+  outsideSectionError,
+} from './dialect.ts';
 
 /** Matches white space, a comment, a section header, or a name with its equals sign. */
 const STATEMENT =
@@ -15,11 +23,11 @@ function read(text: string): readonly Setting[] {
     const line = lineAt(at);
     STATEMENT.lastIndex = at;
     const [whole, outer, inner, name, equals] = STATEMENT.exec(text) ?? [];
-    if (whole === undefined) throw invalidLine(line);
+    if (whole === undefined) throw invalidLineError(line);
     at += whole.length;
     if (outer !== undefined) section = inner === undefined ? [outer] : [outer, inner.replaceAll(/\\(.)/gs, '$1')];
     if (name === undefined) continue;
-    if (section === undefined) throw outsideSection(line);
+    if (section === undefined) throw outsideSectionError(line);
     const { value, end } = equals === undefined ? { value: true, end: at } : valueAt(text, at, line);
     settings.push({ path: [...section, name], value, line });
     at = end;
@@ -30,22 +38,22 @@ function read(text: string): readonly Setting[] {
 function valueAt(text: string, start: number, line: number): { readonly value: string; readonly end: number } {
   let value = '';
   /** White space outside quotes, which counts only if something follows it. */
-  let pending = '';
+  let pendingSpace = '';
   let isQuoted = false;
   let at = start;
   for (; at < text.length && text[at] !== '\n'; at += 1) {
     const letter = text.charAt(at);
     if (!isQuoted && '#;'.includes(letter)) break;
     if (!isQuoted && ' \t\r'.includes(letter)) {
-      if (value !== '') pending += letter;
+      if (value !== '') pendingSpace += letter;
       continue;
     }
     if (letter === '"') isQuoted = !isQuoted;
     if (letter === '\\') at += 1;
     const decoded = letter === '\\' ? ESCAPED[text[at] ?? '\n'] : letter === '"' ? '' : letter;
     if (decoded === undefined) throw new Error(`line ${line} has an escape that git does not know: a backslash is written \\\\`);
-    value += pending + decoded;
-    pending = '';
+    value += pendingSpace + decoded;
+    pendingSpace = '';
   }
   if (isQuoted) throw new Error(`the quote " in line ${line} is not closed`);
   return { value, end: at };
@@ -55,7 +63,7 @@ export const GIT: Dialect = {
   title: 'git',
   read,
   repeats: () => 'may',
-  divide: aroundSubsection,
+  divide: splitAroundSubsection,
   precedence: {
     // Only a subsection is case-sensitive.
     options: (path) => [path.map((part, at) => (at === 1 && path.length === 3 ? part : part.toLowerCase())).join('.')],

@@ -6,7 +6,7 @@ import { COMMON } from './common.ts';
 import { type Dialect, type Setting, inQuotes } from './dialect.ts';
 import { GIT } from './git.ts';
 import { INCLUDE, MYSQL } from './mysql.ts';
-import { inSections, noteReordering } from './order.ts';
+import { groupBySection, noteReordering } from './order.ts';
 import { PHP } from './php.ts';
 import { PYTHON } from './python.ts';
 import type { OnNote, ParsedEntry } from '../entry.ts';
@@ -23,8 +23,8 @@ function dialectOf({ dialect }: Shape, names: string): Dialect {
 export function readIni(text: string, shape: Shape, onNote?: OnNote): readonly ParsedEntry[] {
   const dialect = dialectOf(shape, text);
   const separator = shape.separator ?? '/';
-  const read = dialect === COMMON ? withDifferences(COMMON.read(text), text, onNote) : dialect.read(text);
-  const settings = read.map((setting) => withAmbiguity(setting, dialect, separator));
+  const read = dialect === COMMON ? withDialectNotes(COMMON.read(text), text, onNote) : dialect.read(text);
+  const settings = read.map((setting) => withAmbiguityNote(setting, dialect, separator));
   const keyOf = ({ path }: Setting): string => path.join(separator);
   const groups = groupBy(settings, keyOf);
   if (dialect.precedence !== undefined && onNote !== undefined) noteReordering(groups, dialect.precedence, onNote);
@@ -42,7 +42,7 @@ export function readIni(text: string, shape: Shape, onNote?: OnNote): readonly P
 }
 
 /** Adds a note if the setting's key does not show where its section ends. */
-function withAmbiguity(setting: Setting, dialect: Dialect, separator: string): Setting {
+function withAmbiguityNote(setting: Setting, dialect: Dialect, separator: string): Setting {
   const { path, note } = setting;
   if (dialect.divide(path.join(separator).split(separator), separator).join('\n') === path.join('\n')) return setting;
   const ambiguity = `its section or name contains ${separator}, so an export would write it in another section: choose another --separator`;
@@ -55,7 +55,7 @@ function isList(dialect: Dialect, path: readonly string[], length: number): bool
 }
 
 /** Returns what a dialect reads; null if its program would refuse the text. */
-function readIn(dialect: Dialect, text: string): readonly Setting[] | null {
+function tryRead(dialect: Dialect, text: string): readonly Setting[] | null {
   try {
     return dialect.read(text);
   } catch {
@@ -64,17 +64,17 @@ function readIn(dialect: Dialect, text: string): readonly Setting[] | null {
 }
 
 /** Adds a note to each setting that is read differently by a program that accepts the file. */
-function withDifferences(settings: readonly Setting[], text: string, onNote?: OnNote): readonly Setting[] {
+function withDialectNotes(settings: readonly Setting[], text: string, onNote?: OnNote): readonly Setting[] {
   const readings = Object.entries(DIALECTS).flatMap(([name, dialect]) => {
-    const read = readIn(dialect, text);
+    const read = tryRead(dialect, text);
     return read === null ? [] : [{ name, dialect, byLine: new Map(read.map((setting) => [setting.line, setting])) }];
   });
-  const namesOf = (some: typeof readings): string => `--dialect ${some.map(({ name }) => name).join(' or ')}`;
+  const dialectFlagOf = (some: typeof readings): string => `--dialect ${some.map(({ name }) => name).join(' or ')}`;
   for (const group of groupBy(settings, ({ path }) => JSON.stringify(path)).values()) {
     const { path = [], line } = group[0] ?? {};
     const isRepeated = group.length > 1 || path.at(-1)?.endsWith('[]') === true;
-    const keeping = readings.filter(({ dialect }) => isRepeated && isList(dialect, path, group.length));
-    if (keeping.length > 0) onNote?.({ line, text: `${namesOf(keeping)} keeps all values of this name, as a list` });
+    const listReadings = readings.filter(({ dialect }) => isRepeated && isList(dialect, path, group.length));
+    if (listReadings.length > 0) onNote?.({ line, text: `${dialectFlagOf(listReadings)} keeps all values of this name, as a list` });
   }
   return settings.map((setting) => {
     const { path, value, line, note } = setting;
@@ -83,7 +83,7 @@ function withDifferences(settings: readonly Setting[], text: string, onNote?: On
       return other?.value !== value || other.note !== undefined || other.path.join('\n') !== path.join('\n');
     });
     if (others.length === 0) return setting;
-    const difference = `${others.map(({ dialect }) => dialect.title).join(' or ')} would read it differently: see ${namesOf(others)}`;
+    const difference = `${others.map(({ dialect }) => dialect.title).join(' or ')} would read it differently: see ${dialectFlagOf(others)}`;
     return { ...setting, note: note === undefined ? difference : `${note}; ${difference}` };
   });
 }
@@ -92,7 +92,7 @@ function withDifferences(settings: readonly Setting[], text: string, onNote?: On
 export function writeIni(entries: readonly ParsedEntry[], shape: Shape): string {
   const dialect = dialectOf(shape, entries.map(({ key }) => key).join('\n'));
   const separator = shape.separator ?? '/';
-  const written = entries.map((entry) => {
+  const blocks = entries.map((entry) => {
     const path = INCLUDE.test(entry.key) ? [entry.key] : dialect.divide(entry.key.split(separator), separator);
     const [outer, inner] = path.slice(0, -1);
     const header = outer === undefined ? '' : `[${outer}${inner === undefined ? '' : ` ${inQuotes(inner)}`}]\n`;
@@ -103,7 +103,7 @@ export function writeIni(entries: readonly ParsedEntry[], shape: Shape): string 
     });
     return { path, header, text: lines.join('') };
   });
-  return inSections(written)
+  return groupBySection(blocks)
     .map((members) => (members[0]?.header ?? '') + members.map(({ text }) => text).join(''))
     .join('\n');
 }
@@ -118,7 +118,7 @@ function valuesOf({ type, value }: ParsedEntry, dialect: Dialect, path: readonly
 
 function roundTrips(dialect: Dialect, text: string, path: readonly string[], value: string | boolean): boolean {
   // Programs differ in whether a carriage return ends a line, and a null character ends a string in C.
-  const [only, ...others] = text.includes('\r') || text.includes('\0') ? [] : (readIn(dialect, text) ?? []);
+  const [only, ...others] = text.includes('\r') || text.includes('\0') ? [] : (tryRead(dialect, text) ?? []);
   return others.length === 0 && only?.path.join('\n') === path.join('\n') && String(only.value) === String(value);
 }
 

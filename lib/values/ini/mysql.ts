@@ -1,5 +1,5 @@
 /** INI as MySQL and MariaDB read their option files. An include is a setting outside all sections, and is not followed. */
-import { type Dialect, type Setting, afterSection, assignment, inQuotes, invalidLine, outsideSection } from './dialect.ts';
+import { type Dialect, type Setting, splitAfterSection, assignment, inQuotes, invalidLineError, outsideSectionError } from './dialect.ts';
 
 /** Matches the name of a directive, which only this dialect has. */
 export const INCLUDE = /^(!include(?:dir)?)(?=[ \t]|$)/m;
@@ -18,12 +18,12 @@ function read(text: string): readonly Setting[] {
       return [{ path: [directive], value: content.slice(directive.length).trim(), line, note: NOT_FOLLOWED }];
     if (content.startsWith('[')) {
       section = /^\[([^\]]+)\]/.exec(content)?.[1]?.trimEnd();
-      if (section === undefined) throw invalidLine(line);
+      if (section === undefined) throw invalidLineError(line);
       return [];
     }
     const [, name, rest] = /^([\w.-]+)\s*(?:=(.*))?$/s.exec(BEFORE_COMMENT.exec(content)?.[0] ?? '') ?? [];
-    if (name === undefined) throw invalidLine(line);
-    if (section === undefined) throw outsideSection(line);
+    if (name === undefined) throw invalidLineError(line);
+    if (section === undefined) throw outsideSectionError(line);
     return [{ path: [section, name], value: rest === undefined ? true : valueOf(rest.trim()), line }];
   });
 }
@@ -45,7 +45,7 @@ export const MYSQL: Dialect = {
   title: 'MySQL',
   read,
   repeats: () => 'may',
-  divide: afterSection,
+  divide: splitAfterSection,
   precedence: { options: optionsOf, isInclude: (path) => path.length === 1 },
   spellings: (name, value) => {
     if (value === true) return [name];

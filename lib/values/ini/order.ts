@@ -5,14 +5,14 @@ import type { OnNote } from '../entry.ts';
 import type { Precedence, Setting } from './dialect.ts';
 
 /** Groups settings by their section. MySQL's includes come last, so that their files override the others. */
-export function inSections<T extends Pick<Setting, 'path'>>(settings: readonly T[]): readonly (readonly T[])[] {
+export function groupBySection<T extends Pick<Setting, 'path'>>(settings: readonly T[]): readonly (readonly T[])[] {
   const rankOf = ({ path }: T): number => (path.length > 1 ? 1 : INCLUDE.test(path[0] ?? '') ? 2 : 0);
   const sorted = settings.toSorted((a, b) => rankOf(a) - rankOf(b));
   return [...groupBy(sorted, ({ path }) => JSON.stringify(path.slice(0, -1))).values()];
 }
 
 /** A setting with its position in an export. */
-type Ranked = Setting & { readonly rank: number };
+type RankedSetting = Setting & { readonly rank: number };
 
 /**
  * Adds a note to each setting that an export would write before one that it may override.
@@ -20,10 +20,10 @@ type Ranked = Setting & { readonly rank: number };
  * @param byKey the settings of each key, in the order of the file
  */
 export function noteReordering(byKey: ReadonlyMap<string, readonly Setting[]>, { options, isInclude }: Precedence, onNote: OnNote): void {
-  const exported = inSections([...byKey.keys()].toSorted().flatMap((key) => byKey.get(key) ?? [])).flat();
+  const exported = groupBySection([...byKey.keys()].toSorted().flatMap((key) => byKey.get(key) ?? [])).flat();
   const settings = exported.map((setting, rank) => ({ ...setting, rank })).toSorted((a, b) => a.line - b.line);
   const uses = settings.flatMap((setting) => options(setting.path).map((option) => ({ option, setting })));
-  const overridden = new Map<Ranked, Ranked>();
+  const overridden = new Map<RankedSetting, RankedSetting>();
   for (const group of groupBy(uses, ({ option }) => option).values()) {
     const rivals = group.map(({ setting }) => setting);
     if (new Set(rivals.map(({ path, value }) => `${path.at(-1)}=${value}`)).size > 1) findSwaps(rivals, () => true, overridden);
@@ -36,9 +36,13 @@ export function noteReordering(byKey: ReadonlyMap<string, readonly Setting[]>, {
 }
 
 /** Maps settings to an earlier one that is exported after them, if either of the two `matters`. One that is passed is reported once. */
-function findSwaps(settings: readonly Ranked[], matters: (setting: Ranked) => boolean, swaps: Map<Ranked, Ranked>): void {
-  let last: Ranked | undefined;
-  let lastMattering: Ranked | undefined;
+function findSwaps(
+  settings: readonly RankedSetting[],
+  matters: (setting: RankedSetting) => boolean,
+  swaps: Map<RankedSetting, RankedSetting>,
+): void {
+  let last: RankedSetting | undefined;
+  let lastMattering: RankedSetting | undefined;
   for (const setting of settings) {
     const other = matters(setting) ? last : lastMattering;
     if (other !== undefined && other.rank > setting.rank) {

@@ -1,6 +1,6 @@
 /** INI as PHP reads `php.ini`. Constants, expressions and variables are not evaluated. */
 import { lineFinder } from '../violation.ts';
-import { type Dialect, type Setting, afterSection, assignment, inQuotes, invalidLine } from './dialect.ts';
+import { type Dialect, type Setting, splitAfterSection, assignment, inQuotes, invalidLineError } from './dialect.ts';
 
 /** Matches white space, a comment, a section header, or a name with its equals sign. */
 const STATEMENT = /\s+|[#;][^\n]*|\[([^\]\n]+)\]|([^=;"[\n]+(?:\[[^\]\n]*\][ \t]*)?)=[ \t]*/y;
@@ -13,7 +13,7 @@ const WORDS: readonly (readonly [RegExp, string | boolean])[] = [
 ];
 /** Matches what an export writes without quotes, so that PHP evaluates it: constants such as `E_ALL`, and bitwise operations. */
 const EXPRESSION = /^(?=.*(?:\b[A-Z]+_[A-Z]|\d *[&|^]|~\d))[A-Z\d_ &|^~!()-]+$/;
-const EVALUATED = 'it is stored as written, though PHP evaluates it';
+const EVALUATED_NOTE = 'it is stored as written, though PHP evaluates it';
 const LOOKS_EVALUATED = 'it looks like a constant of PHP, so an export writes it without its quotes';
 
 function read(text: string): readonly Setting[] {
@@ -24,7 +24,7 @@ function read(text: string): readonly Setting[] {
     const line = lineAt(at);
     STATEMENT.lastIndex = at;
     const [whole, header, name] = STATEMENT.exec(text) ?? [];
-    if (whole === undefined) throw invalidLine(line);
+    if (whole === undefined) throw invalidLineError(line);
     at += whole.length;
     if (header !== undefined) section = [header];
     if (name === undefined) continue;
@@ -46,9 +46,9 @@ function valueOf(pieces: readonly RegExpExecArray[], source: string): Pick<Setti
   const [, double, single] = pieces[0] ?? [];
   const quoted = double?.replaceAll(/\\([\\"$])/g, '$1') ?? single;
   if (quoted !== undefined)
-    return { value: quoted, note: quoted.includes('${') ? EVALUATED : isExpression(quoted) ? LOOKS_EVALUATED : undefined };
+    return { value: quoted, note: quoted.includes('${') ? EVALUATED_NOTE : isExpression(quoted) ? LOOKS_EVALUATED : undefined };
   const value = WORDS.find(([pattern]) => pattern.test(source))?.[1] ?? source;
-  return { value, note: /[&|^~!($]|(?:^|\s)[A-Z]+_[A-Z\d_]+(?:\s|$)/.test(source) ? EVALUATED : undefined };
+  return { value, note: /[&|^~!($]|(?:^|\s)[A-Z]+_[A-Z\d_]+(?:\s|$)/.test(source) ? EVALUATED_NOTE : undefined };
 }
 
 function isExpression(text: string): boolean {
@@ -58,7 +58,7 @@ function isExpression(text: string): boolean {
 /** A name has no equals sign, so `PATH=` begins a section for a directory, which reaches to the last separator. */
 function divide(segments: readonly string[], separator: string): readonly string[] {
   const isDirectory = segments.length > 1 && /^PATH=/i.test(segments[0] ?? '');
-  return isDirectory ? [segments.slice(0, -1).join(separator), ...segments.slice(-1)] : afterSection(segments, separator);
+  return isDirectory ? [segments.slice(0, -1).join(separator), ...segments.slice(-1)] : splitAfterSection(segments, separator);
 }
 
 const LIST_NAME = /^(?:zend_)?extension$|\[\]$/;

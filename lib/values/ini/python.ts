@@ -1,7 +1,7 @@
 /** INI as Python's configparser reads it with its default options. Names keep their case, and nothing is interpolated. */
-import { type Dialect, type Setting, assignment, invalidLine, outsideSection } from './dialect.ts';
+import { type Dialect, type Setting, assignment, invalidLineError, outsideSectionError } from './dialect.ts';
 
-const INTERPOLATED = 'it is stored as written, though configparser interpolates % in it';
+const INTERPOLATED_NOTE = 'it is stored as written, though configparser interpolates % in it';
 
 /** A section header or an assignment, with the lines that continue it. All of them are trimmed. */
 export interface Statement {
@@ -15,11 +15,11 @@ export function statementsOf(text: string): readonly Statement[] {
   const statements: Statement[] = [];
   let keyIndent = Number.POSITIVE_INFINITY;
   let blanks = 0;
-  for (const [at, whole] of text.split('\n').entries()) {
-    const content = whole.trim();
+  for (const [at, rawLine] of text.split('\n').entries()) {
+    const content = rawLine.trim();
     if (content === '') blanks += 1;
     if (content === '' || /^[#;]/.test(content)) continue;
-    const indent = whole.search(/\S/);
+    const indent = rawLine.search(/\S/);
     if (indent > keyIndent) statements.at(-1)?.rest.push('\n'.repeat(blanks) + content);
     else {
       statements.push({ line: at + 1, head: content, rest: [] });
@@ -30,7 +30,7 @@ export function statementsOf(text: string): readonly Statement[] {
   return statements;
 }
 
-export function continued(name: string, value: string): string {
+export function multilineAssignment(name: string, value: string): string {
   return assignment(name, value.replaceAll(/\n(?=[^\n])/g, '\n    '));
 }
 
@@ -40,13 +40,13 @@ function read(text: string): readonly Setting[] {
     const end = head.search(/[=:]/);
     if (head.startsWith('[')) {
       section = /^\[(.+)\]/s.exec(head)?.[1];
-      if (section === undefined) throw invalidLine(line);
+      if (section === undefined) throw invalidLineError(line);
       return [];
     }
-    if (end <= 0) throw invalidLine(line);
-    if (section === undefined) throw outsideSection(line);
+    if (end <= 0) throw invalidLineError(line);
+    if (section === undefined) throw outsideSectionError(line);
     const value = [head.slice(end + 1).trim(), ...rest].join('\n');
-    return [{ path: [section, head.slice(0, end).trimEnd()], value, line, note: /%[(%]/.test(value) ? INTERPOLATED : undefined }];
+    return [{ path: [section, head.slice(0, end).trimEnd()], value, line, note: /%[(%]/.test(value) ? INTERPOLATED_NOTE : undefined }];
   });
 }
 
@@ -55,5 +55,5 @@ export const PYTHON: Dialect = {
   read,
   repeats: () => 'never',
   divide: (segments, separator) => (segments.length < 3 ? segments : [segments.slice(0, -1).join(separator), segments.at(-1) ?? '']),
-  spellings: (name, value) => [continued(name, String(value))],
+  spellings: (name, value) => [multilineAssignment(name, String(value))],
 };

@@ -44,7 +44,7 @@ function hasHostList(url: string): boolean {
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value);
 const isNames = (value: unknown): boolean => Array.isArray(value) && value.every((name) => typeof name === 'string');
-const isList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
+const isNonEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
 
 function isPattern(value: unknown): boolean {
   try {
@@ -57,8 +57,8 @@ function isPattern(value: unknown): boolean {
 const SINGLE_SCHEMA = words(
   'items additionalItems unevaluatedItems contains additionalProperties unevaluatedProperties propertyNames not if then else',
 );
-const LISTS = words('allOf anyOf oneOf prefixItems');
-const MAPS = words('$defs definitions properties patternProperties dependentSchemas dependencies');
+const LIST_KEYWORDS = words('allOf anyOf oneOf prefixItems');
+const MAP_KEYWORDS = words('$defs definitions properties patternProperties dependentSchemas dependencies');
 const ANNOTATIONS = words(
   '$schema $id id $anchor $dynamicAnchor $comment $defs definitions title description default examples deprecated readOnly writeOnly contentEncoding contentMediaType contentSchema',
 );
@@ -91,8 +91,8 @@ const ARGUMENTS: readonly (readonly [ReadonlySet<string>, string, (value: unknow
   [words('required'), 'an array of property names', isNames],
   [words('dependentRequired'), 'an object of arrays of property names', (value) => isObject(value) && Object.values(value).every(isNames)],
   [words('enum'), 'an array', Array.isArray],
-  [LISTS, 'a non-empty array of schemas', isList],
-  [MAPS, 'an object of schemas', isObject],
+  [LIST_KEYWORDS, 'a non-empty array of schemas', isNonEmptyList],
+  [MAP_KEYWORDS, 'an object of schemas', isObject],
 ];
 
 function draftOf(schema: unknown): SchemaDraft | undefined {
@@ -116,7 +116,7 @@ export function targetOf({ lookup }: CompiledSchema, schema: Schema): Schema | b
 
 /** The subschemas in the argument of a keyword, each with its relative pointer. */
 function subschemasOf(keyword: string, value: unknown): readonly (readonly [string, unknown])[] {
-  if (!LISTS.has(keyword) && !MAPS.has(keyword) && !(keyword === 'items' && Array.isArray(value)))
+  if (!LIST_KEYWORDS.has(keyword) && !MAP_KEYWORDS.has(keyword) && !(keyword === 'items' && Array.isArray(value)))
     return SINGLE_SCHEMA.has(keyword) ? [['', value]] : [];
   return Object.entries(value as Record<string, unknown>)
     .filter(([, one]) => keyword !== 'dependencies' || !isNames(one))
@@ -154,9 +154,9 @@ function lintCompiled(compiled: CompiledSchema): SchemaLint {
     seen.add(schema);
     for (const [keyword, value] of Object.entries(schema)) {
       const pointer = `${at}/${escapePointer(keyword)}`;
-      const broken = ARGUMENTS.find(([keywords, , accepts]) => keywords.has(keyword) && !accepts(value, compiled.draft));
-      if (broken !== undefined) {
-        errors.push({ pointer, detail: `must be ${broken[1]}` });
+      const violatedRule = ARGUMENTS.find(([keywords, , accepts]) => keywords.has(keyword) && !accepts(value, compiled.draft));
+      if (violatedRule !== undefined) {
+        errors.push({ pointer, detail: `must be ${violatedRule[1]}` });
         continue;
       }
       const warning = warningOf(schema, keyword, compiled.draft);

@@ -9,7 +9,7 @@ export interface Instance {
   readonly data: unknown;
   /** Returns where the member at a path begins in the text. */
   readonly offsetOf: (path: readonly string[]) => number;
-  readonly inexact: readonly Inexact[];
+  readonly inexact: readonly InexactNumber[];
   /** Returns the data with each inexact number moved up (1) or down (-1) past its true value. */
   readonly shifted: (direction: 1 | -1) => unknown;
 }
@@ -19,16 +19,16 @@ function plainInstance(data: unknown): Instance {
 }
 
 function jsonOffset(text: string, path: readonly string[]): number {
-  const open: (string | number)[] = [];
+  const currentPath: (string | number)[] = [];
   let offset = 0;
   readJson(text, (kind, start, end) => {
-    const last = open.at(-1);
-    if (kind === 'name') open[open.length - 1] = JSON.parse(text.slice(start, end)) as string;
-    else if (kind === '}' || kind === ']') open.pop();
-    else if (kind === ',' && typeof last === 'number') open[open.length - 1] = last + 1;
+    const last = currentPath.at(-1);
+    if (kind === 'name') currentPath[currentPath.length - 1] = JSON.parse(text.slice(start, end)) as string;
+    else if (kind === '}' || kind === ']') currentPath.pop();
+    else if (kind === ',' && typeof last === 'number') currentPath[currentPath.length - 1] = last + 1;
     else if (kind !== ',' && kind !== ':') {
-      if (open.length === path.length && open.every((step, at) => String(step) === path[at])) offset = start;
-      if (kind === '{' || kind === '[') open.push(kind === '[' ? 0 : '');
+      if (currentPath.length === path.length && currentPath.every((step, at) => String(step) === path[at])) offset = start;
+      if (kind === '{' || kind === '[') currentPath.push(kind === '[' ? 0 : '');
     }
   });
   return offset;
@@ -49,7 +49,7 @@ function yamlOffset(document: YamlDocument, path: readonly string[]): number {
 }
 
 function jsonInstance(text: string): Instance {
-  const inexact: (Inexact & { readonly end: number })[] = [];
+  const inexact: (InexactNumber & { readonly end: number })[] = [];
   readJson(text, (kind, start, end) => {
     const source = kind === 'literal' ? text.slice(start, end) : '';
     const found = /^[-\d]/.test(source) ? inexactAt(start, source, Number(source)) : null;
@@ -75,7 +75,7 @@ function untagged(this: Readonly<Record<string, unknown>>, name: string, value: 
 function yamlInstance(document: YamlDocument): Instance {
   // Schemas describe JSON. `.nan` would satisfy every range, and becomes null.
   const toData = (): unknown => JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 }), untagged));
-  const inexact: (Inexact & { readonly node: { value: unknown } })[] = [];
+  const inexact: (InexactNumber & { readonly node: { value: unknown } })[] = [];
   visit(document, {
     Scalar(role, node) {
       const found =
@@ -105,7 +105,7 @@ export function instancesOf(type: EntryType, value: string): readonly Instance[]
 }
 
 /** A number in a document that is rounded before it is validated. */
-interface Inexact {
+interface InexactNumber {
   readonly offset: number;
   readonly rounded: number;
   readonly isInteger: boolean;
@@ -128,7 +128,7 @@ function decimalOf(source: string): { readonly digits: string; readonly power: n
  *
  * A number such as `0.1` counts as exact, because it is the shortest way to write its double.
  */
-function inexactAt(offset: number, source: string, rounded: number): Inexact | null {
+function inexactAt(offset: number, source: string, rounded: number): InexactNumber | null {
   const [written, read] = [decimalOf(source), decimalOf(String(rounded))];
   if (written === null || (written.digits === read?.digits && written.power === read.power)) return null;
   return { offset, rounded, isInteger: written.power >= 0 };

@@ -12,7 +12,7 @@ export interface Mismatch {
 }
 
 /** Messages by keyword; `%` stands for its argument. Keywords that only pass on errors of their subschemas have none. */
-const EXPECTED: Readonly<Record<string, string>> = {
+const MESSAGES: Readonly<Record<string, string>> = {
   type: 'must be of type %',
   const: 'must be %',
   enum: 'must be one of %',
@@ -78,22 +78,22 @@ function detailOf(compiled: CompiledSchema, { keyword, keywordLocation, error }:
     const name = /does not have (?:required property )?(".*")\.$/s.exec(error)?.[1];
     return name === undefined ? null : `must have the property ${name}`;
   }
-  if (!Object.hasOwn(EXPECTED, keyword)) return null;
+  if (!Object.hasOwn(MESSAGES, keyword)) return null;
   const holder = holderOf(compiled, keywordLocation) ?? {};
   // Draft 4 makes a bound exclusive with a flag beside it.
   const flag = `exclusiveM${keyword.slice(1)}`;
   const argument = holder[keyword] === undefined ? 'what the schema names' : JSON.stringify(holder[keyword]);
   const shown = argument.length > ARGUMENT_CHARS_MAX ? `${argument.slice(0, ARGUMENT_CHARS_MAX)}…` : argument;
-  return (EXPECTED[holder[flag] === true ? flag : keyword] ?? '').replace('%', () => shown);
+  return (MESSAGES[holder[flag] === true ? flag : keyword] ?? '').replace('%', () => shown);
 }
 
 function errorsOf({ schema, draft, lookup }: CompiledSchema, data: unknown): readonly OutputUnit[] {
-  const first = validate(data, schema, draft, lookup, true).errors;
+  const firstErrors = validate(data, schema, draft, lookup, true).errors;
   try {
-    return first.length === 0 ? first : validate(data, schema, draft, lookup, false).errors;
+    return firstErrors.length === 0 ? firstErrors : validate(data, schema, draft, lookup, false).errors;
   } catch (error) {
     // Very many errors overflow the validator's stack.
-    if (error instanceof RangeError) return first;
+    if (error instanceof RangeError) return firstErrors;
     throw error;
   }
 }
@@ -101,16 +101,16 @@ function errorsOf({ schema, draft, lookup }: CompiledSchema, data: unknown): rea
 /** Returns the first mismatches according to the standard. */
 export function standardMismatches(compiled: CompiledSchema, data: unknown): readonly Mismatch[] {
   const errors = errorsOf(compiled, data);
-  const found = new Map<string, Mismatch>();
+  const mismatches = new Map<string, Mismatch>();
   for (const error of errors) {
     const location = `${error.instanceLocation}/`;
     // The validator also reports a declared property that does not match as an additional one.
-    if (error.keyword === 'false' && [...found.keys()].some((known) => known.startsWith(location))) continue;
+    if (error.keyword === 'false' && [...mismatches.keys()].some((known) => known.startsWith(location))) continue;
     const detail = detailOf(compiled, error);
-    if (detail !== null) found.set(`${location} ${detail}`, { path: stepsOf(error.instanceLocation), detail });
-    if (found.size === MISMATCHES_MAX) break;
+    if (detail !== null) mismatches.set(`${location} ${detail}`, { path: stepsOf(error.instanceLocation), detail });
+    if (mismatches.size === MISMATCHES_MAX) break;
   }
-  return found.size === 0 && errors.length > 0 ? [{ path: [], detail: 'must match the schema' }] : [...found.values()];
+  return mismatches.size === 0 && errors.length > 0 ? [{ path: [], detail: 'must match the schema' }] : [...mismatches.values()];
 }
 
 const typeOf = (data: unknown): string => (data === null ? 'null' : Array.isArray(data) ? 'array' : typeof data);
@@ -137,8 +137,8 @@ function describedTypes(compiled: CompiledSchema): ReadonlySet<string> {
  * have a type that the schema describes.
  */
 export function mismatchesOf(compiled: CompiledSchema, data: unknown): readonly Mismatch[] {
-  const found = standardMismatches(compiled, data);
+  const mismatches = standardMismatches(compiled, data);
   const types = describedTypes(compiled);
-  if (found.length > 0 || types.size === 0 || types.has(typeOf(data))) return found;
+  if (mismatches.length > 0 || types.size === 0 || types.has(typeOf(data))) return mismatches;
   return [{ path: [], detail: `must be of type ${[...types].map((type) => `"${type}"`).join(' or ')}` }];
 }

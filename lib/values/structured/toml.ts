@@ -14,7 +14,7 @@ interface Table {
 
 /** @throws Error naming an entry that TOML cannot express */
 export function writeToml(members: Members): string {
-  return body(tableOf(members), []).replace(/^\n/, '');
+  return tableText(tableOf(members), []).replace(/^\n/, '');
 }
 
 /** Puts the members that become sections last. The order of entries has no meaning, unlike the order within a value. */
@@ -47,26 +47,28 @@ function isSection(data: Data): boolean {
 }
 
 /** Writes the members of a table in their order. A table before the last plain value must therefore be inline. */
-function body({ members }: Table, path: readonly string[]): string {
-  const plain = members.findLastIndex(([, data]) => !isSection(data)) + 1;
-  const lines = members.slice(0, plain).map(([name, data]) => `${nameOf(name)} = ${inline(data)}\n`);
-  const sections = members.slice(plain).map(([name, data]) => {
-    const inner = [...path, nameOf(name)];
+function tableText({ members }: Table, path: readonly string[]): string {
+  const inlineCount = members.findLastIndex(([, data]) => !isSection(data)) + 1;
+  const lines = members.slice(0, inlineCount).map(([name, data]) => `${nameOf(name)} = ${inlineText(data)}\n`);
+  const sections = members.slice(inlineCount).map(([name, data]) => {
+    const childPath = [...path, nameOf(name)];
     if (!isTable(data))
       return (typeof data === 'string' ? [] : data.items.filter(isTable))
-        .map((item) => `\n[[${inner.join('.')}]]\n${body(item, inner)}`)
+        .map((item) => `\n[[${childPath.join('.')}]]\n${tableText(item, childPath)}`)
         .join('');
-    const text = body(data, inner);
+    const text = tableText(data, childPath);
     // The header of a subtable implies this table.
-    return text.startsWith('\n') ? text : `\n[${inner.join('.')}]\n${text}`;
+    return text.startsWith('\n') ? text : `\n[${childPath.join('.')}]\n${text}`;
   });
   return [...lines, ...sections].join('');
 }
 
-function inline(data: Data): string {
+function inlineText(data: Data): string {
   if (typeof data === 'string') return data;
-  if (!isTable(data)) return `[${data.items.map(inline).join(', ')}]`;
-  return data.members.length === 0 ? '{}' : `{ ${data.members.map(([name, member]) => `${nameOf(name)} = ${inline(member)}`).join(', ')} }`;
+  if (!isTable(data)) return `[${data.items.map(inlineText).join(', ')}]`;
+  return data.members.length === 0
+    ? '{}'
+    : `{ ${data.members.map(([name, member]) => `${nameOf(name)} = ${inlineText(member)}`).join(', ')} }`;
 }
 
 function nameOf(name: string): string {

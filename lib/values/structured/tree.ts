@@ -32,25 +32,26 @@ export function unflatten(entries: readonly ParsedEntry[], { separator, lists }:
     branch.entry = entry;
   }
   const isNamed = (step: string): boolean => step.startsWith(separator);
-  const membersOf = ({ children }: Branch): Members => [...children].flatMap(([step, child]) => named(step.slice(separator.length), child));
+  const membersOf = ({ children }: Branch): Members =>
+    [...children].flatMap(([step, child]) => branchMembers(step.slice(separator.length), child));
   /** Returns the members that a branch adds to the map around it. */
-  const named = (name: string, branch: Branch): Members => {
+  const branchMembers = (name: string, branch: Branch): Members => {
     const { entry, children } = branch;
     if (entry === undefined) {
       const items = lists === undefined ? null : itemsOf(branch);
       if (items !== null) return [[name, { kind: 'list', items }]];
       if ([...children.keys()].every(isNamed)) return [[name, { kind: 'map', members: membersOf(branch) }]];
     }
-    const joined = [...children].flatMap(([step, child]) => named(name + step, child));
+    const joined = [...children].flatMap(([step, child]) => branchMembers(name + step, child));
     return entry === undefined ? joined : [[name, { kind: 'entry', entry }], ...joined];
   };
   /** Returns the items of a branch whose children are numbered from 0 without a gap, and each make one value. */
   const itemsOf = (branch: Branch): readonly Tree[] | null =>
-    isList(branch) ? indexed(branch).flatMap((child) => named('', child).map(([, tree]) => tree)) : null;
-  const indexed = ({ children }: Branch): readonly Branch[] =>
+    isList(branch) ? indexedChildren(branch).flatMap((child) => branchMembers('', child).map(([, tree]) => tree)) : null;
+  const indexedChildren = ({ children }: Branch): readonly Branch[] =>
     [...children.keys()].flatMap((_, at) => children.get(lists === 'brackets' ? `[${at}]` : separator + at) ?? []);
   const isList = (branch: Branch): boolean => {
-    const items = indexed(branch);
+    const items = indexedChildren(branch);
     return items.length === branch.children.size && items.every(isOneValue);
   };
   const isOneValue = (branch: Branch): boolean =>

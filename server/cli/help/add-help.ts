@@ -26,8 +26,8 @@ export function examplesText(commands: readonly CommandInfo[], name: string): st
 }
 
 function globalsText(unused: readonly string[]): string {
-  const some = ['endpoint', 'key', 'output', 'config'].filter((option) => !unused.includes(option)).slice(0, 3);
-  return some.length === 0 ? '' : `\nGlobal options (${some.map((option) => `--${option}`).join(', ')}, …): see ${COMMAND} --help`;
+  const examples = ['endpoint', 'key', 'output', 'config'].filter((option) => !unused.includes(option)).slice(0, 3);
+  return examples.length === 0 ? '' : `\nGlobal options (${examples.map((option) => `--${option}`).join(', ')}, …): see ${COMMAND} --help`;
 }
 
 export function addHelp(program: Command, commands: readonly CommandInfo[], io: Io, flags: () => Flags): void {

@@ -8,7 +8,7 @@ interface Usage {
   readonly reason: string;
 }
 
-const REQUEST = ['key', 'key-file', 'token-file', 'ca', 'timeout', 'node', 'max-wait', 'on-timeout', 'min-version', 'consistency'];
+const REQUEST_OPTIONS = ['key', 'key-file', 'token-file', 'ca', 'timeout', 'node', 'max-wait', 'on-timeout', 'min-version', 'consistency'];
 
 /** How each kind of command treats the global options. It obeys all that are not listed. */
 const USAGES = {
@@ -20,10 +20,10 @@ const USAGES = {
   membership: { ignores: ['consistency', 'on-timeout', 'min-version'], reason: 'the leader decides on its latest state' },
   watch: { ignores: ['timeout', 'on-timeout'], reason: 'it streams until it is interrupted' },
   download: { ignores: ['timeout'], reason: 'it streams for as long as that takes' },
-  token: { ignores: [...REQUEST, 'output'], reason: 'it only uses the local token file' },
-  server: { ignores: [...REQUEST, 'output', 'endpoint'], reason: 'it is not a client of a cluster' },
-  file: { ignores: [...REQUEST, 'endpoint'], reason: 'it only reads a file' },
-  local: { ignores: [...REQUEST, 'output', 'endpoint', 'config'], reason: 'it is not a client of a cluster' },
+  token: { ignores: [...REQUEST_OPTIONS, 'output'], reason: 'it only uses the local token file' },
+  server: { ignores: [...REQUEST_OPTIONS, 'output', 'endpoint'], reason: 'it is not a client of a cluster' },
+  file: { ignores: [...REQUEST_OPTIONS, 'endpoint'], reason: 'it only reads a file' },
+  local: { ignores: [...REQUEST_OPTIONS, 'output', 'endpoint', 'config'], reason: 'it is not a client of a cluster' },
   /** Commands with their own parser, which refuses what it does not know. */
   settings: { ignores: [], reason: '' },
 } as const satisfies Readonly<Record<string, Usage>>;

@@ -1,6 +1,6 @@
 /** Flattens declarations to the list of commands that the help and the reference show. */
 import { SECTIONS, type Section } from './sections.ts';
-import type { CommandDeclaration, Declaration, Documented } from '../declaration.ts';
+import type { CommandDeclaration, Declaration, DocumentedCommand } from '../declaration.ts';
 
 export interface CommandInfo extends Pick<CommandDeclaration, 'kind' | 'examples'> {
   /** Name with that of the parent command, such as `keys create`. */
@@ -17,12 +17,12 @@ export function listCommands(declarations: readonly Declaration[]): readonly Com
   return SECTIONS.flatMap((section) => all.filter((command) => command.section === section));
 }
 
-function inDocumentedOrder<T extends Documented>(siblings: readonly T[], after?: string): readonly T[] {
+function inDocumentedOrder<T extends DocumentedCommand>(siblings: readonly T[], after?: string): readonly T[] {
   return siblings
     .filter(({ documentedAfter }) => documentedAfter === after)
     .flatMap((sibling) => [sibling, ...inDocumentedOrder(siblings, nameOf(sibling))]);
 }
 
-function nameOf({ usage }: Documented): string {
+function nameOf({ usage }: DocumentedCommand): string {
   return usage.split(' ')[0] ?? '';
 }

@@ -1,12 +1,12 @@
 import type { Connection } from '../connect.ts';
 import { readPolicies } from '../read-policies.ts';
-import type { Written } from './preview.ts';
+import type { PlannedWrite } from './preview.ts';
 
 /** What the dry run of a command on one namespace adds to its output. The code for that is loaded only then. */
 export async function dryRunPreview(
   { client, read }: Connection,
   namespace: string,
-  operations: readonly Written['operation'][],
+  operations: readonly PlannedWrite['operation'][],
 ): Promise<{ readonly data: object; readonly text: string }> {
   const [{ readPreview }, { previewText, resolvedData }] = await Promise.all([import('./preview.ts'), import('./show-preview.ts')]);
   const preview = await readPreview(client, read, await readPolicies(client, read), { namespace, operations });

@@ -10,21 +10,21 @@ import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { readLayers } from '../inherited.ts';
 
-const AT_ONCE = 16;
+const READS_AT_ONCE = 16;
 
-export class Linked {
+export class LinkedNamespaces {
   readonly policyOf: PolicyOf;
   /** The consumers of each source that `readReach` was given. */
   readonly reach = new Map<string, Reach>();
   /** The consumers that have been read, with their sources. */
   readonly links = new Map<string, readonly string[]>();
   readonly #client: ConfmanClient;
-  readonly #read: ReadOptions;
+  readonly #readOptions: ReadOptions;
   readonly #entries = new Map<string, readonly LinkedEntry[]>();
 
   constructor(client: ConfmanClient, read: ReadOptions, policyOf: PolicyOf) {
     this.#client = client;
-    this.#read = { ...read, restricted: 'omit' };
+    this.#readOptions = { ...read, restricted: 'omit' };
     this.policyOf = policyOf;
   }
 
@@ -58,7 +58,7 @@ export class Linked {
       for (const layer of unread) claimed.add(layer);
       return unread.length === 0 ? [] : [{ namespace, unread }];
     });
-    await mapConcurrently(reads, AT_ONCE, async ({ namespace, unread }) => {
+    await mapConcurrently(reads, READS_AT_ONCE, async ({ namespace, unread }) => {
       const entries = groupBy(await this.#readLayers(namespace, unread), (entry) => entry.namespace);
       for (const layer of unread) this.#entries.set(layer, entries.get(layer) ?? []);
     });
@@ -67,8 +67,8 @@ export class Linked {
   /** Reads the consumers of changed sources, as far as the caller may. */
   async readReach(namespaces: Iterable<string>): Promise<void> {
     const sources = [...namespaces].filter((namespace) => this.policyOf(namespace)?.sharedWith !== undefined);
-    await mapConcurrently(sources, AT_ONCE, async (source) => {
-      this.reach.set(source, (await this.#client.inheritance.reach(source, { ...this.#read, keys: [] })).data);
+    await mapConcurrently(sources, READS_AT_ONCE, async (source) => {
+      this.reach.set(source, (await this.#client.inheritance.reach(source, { ...this.#readOptions, keys: [] })).data);
     });
     await this.readConsumers([...this.reach.values()].flatMap(({ consumers }) => consumers.map(({ namespace }) => namespace)));
   }
@@ -76,8 +76,8 @@ export class Linked {
   async #readLayers(namespace: string, unread: readonly string[]): Promise<readonly LinkedEntry[]> {
     try {
       if (unread.every((layer) => layer === namespace))
-        return await this.#client.config.list(namespace, { ...this.#read, limit: 1000 }).all();
-      return (await readLayers(this.#client, namespace, this.#read)).entries;
+        return await this.#client.config.list(namespace, { ...this.#readOptions, limit: 1000 }).all();
+      return (await readLayers(this.#client, namespace, this.#readOptions)).entries;
     } catch (error) {
       if (isConfmanError(error, 'namespace-not-found')) return [];
       throw error;

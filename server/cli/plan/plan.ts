@@ -2,9 +2,9 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
-import { type PlanOptions as TypeOptions, type Typed, planEntry } from '../../../lib/changes/plan-import.ts';
+import { type PlanOptions as TypeOptions, type TypedValue, planEntry } from '../../../lib/changes/plan-import.ts';
 import { valueViolation } from '../../../lib/values/value-violation.ts';
-import { unreadableFile, unreadableOver } from '../../../lib/values/unreadable-file.ts';
+import { unreadableReason, unreadableImportReason } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
 import { COMMAND } from '../../libraries/config/command-name.ts';
 import { flagOption, listOption } from '../arguments.ts';
@@ -18,7 +18,7 @@ import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { BatchOperation, Entry } from '../../../lib/contract/schemas/entries.ts';
 import type { WriteOrder } from '../../../lib/changes/write-order.ts';
 import { readPolicies } from '../read-policies.ts';
-import { Linked } from './linked.ts';
+import { LinkedNamespaces } from './linked.ts';
 import { type ResolvedRow, outcomesOf } from './preview.ts';
 import { operationOf } from '../../../lib/changes/operation.ts';
 import type { Connection } from '../connect.ts';
@@ -63,7 +63,7 @@ export interface Plan {
 
 export interface CoveringPlan extends Plan {
   readonly coverage: Coverage;
-  readonly linked: Linked;
+  readonly linked: LinkedNamespaces;
 }
 
 export interface PlanOptions extends TypeOptions, PruneOptions {
@@ -94,20 +94,20 @@ export function planReads({ read }: Connection): ReadOptions & { readonly limit:
 /** Compares a source with the cluster, and reads each namespace once. @throws ConfmanError */
 export async function makePlan(connection: Connection, readSource: SourceReader, options: PlanOptions): Promise<CoveringPlan> {
   // A list of all namespaces needs every group, so only a source that depends on it gets one.
-  const list = async (prefix?: string): Promise<readonly string[]> =>
+  const listNamespaces = async (prefix?: string): Promise<readonly string[]> =>
     (await connection.client.namespaces.list({ ...planReads(connection), prefix }).all()).map(({ namespace }) => namespace);
-  const source = await readSource(list);
-  const members = groupBy(source.entries, ({ namespace }) => namespace);
-  const covered = new Set([...members.keys(), ...source.namespaces]);
+  const source = await readSource(listNamespaces);
+  const entriesByNamespace = groupBy(source.entries, ({ namespace }) => namespace);
+  const covered = new Set([...entriesByNamespace.keys(), ...source.namespaces]);
   if (options.deletes === 'prefix' && covered.size + source.refused.length === 0)
     throw new CommandError(`there are no files, so --prune would delete everything: check the path, or use ${COMMAND} rm --recursive`);
   // The entry of an unreadable file would seem to be missing from the source.
   const deletes = source.refused.length > 0 ? 'none' : options.deletes;
-  const below = deletes === 'none' || source.prefix === null ? [] : await list(`${source.prefix}/`);
+  const nestedNamespaces = deletes === 'none' || source.prefix === null ? [] : await listNamespaces(`${source.prefix}/`);
   const plan: Plan = { namespaces: new Map(), changes: [], equal: 0, refused: [...source.refused], notes: [...source.notes] };
   const pruner = new Pruner(source, options);
   const spared: Coverage['saved']['spared'] = [];
-  await mapConcurrently([...new Set([...covered, ...below])], NAMESPACES_AT_ONCE, async (namespace) => {
+  await mapConcurrently([...new Set([...covered, ...nestedNamespaces])], NAMESPACES_AT_ONCE, async (namespace) => {
     const current = await readNamespace(connection, namespace).catch((error: unknown) => {
       // The validation of the plan reports that at the namespace's files.
       if (isConfmanError(error, 'forbidden')) return new Map<string, Entry>();
@@ -119,11 +119,11 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   const linked = await readLinked(connection, plan);
   const planNamespace = async ([namespace, { current }]: [string, PlannedNamespace], replacedBy: ReplacedBy): Promise<void> => {
     const desired = new Map<string, SourceEntry>();
-    for (const entry of members.get(namespace) ?? []) {
-      const other = desired.get(entry.key);
-      desired.set(entry.key, other ?? entry);
-      if (other === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options, replacedBy);
-      else plan.refused.push({ ...originOf(entry), reason: `${locationOf(other)} is the same entry, ${namespace} ${entry.key}` });
+    for (const entry of entriesByNamespace.get(namespace) ?? []) {
+      const duplicate = desired.get(entry.key);
+      desired.set(entry.key, duplicate ?? entry);
+      if (duplicate === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options, replacedBy);
+      else plan.refused.push({ ...originOf(entry), reason: `${locationOf(duplicate)} is the same entry, ${namespace} ${entry.key}` });
     }
     if (deletes === 'none') return;
     const { deleted, notes, refused } = pruner.prune(namespace, current.values(), (key) => desired.has(key));
@@ -141,37 +141,41 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   };
   // Consumers come last, because an override gets the type that its source will have.
   for (const isConsumer of [false, true]) {
-    const replacedBy = replacedIn(linked, plan.changes);
+    const replacedBy = replacedEntryFinder(linked, plan.changes);
     for (const one of plan.namespaces) if (linked.links.has(one[0]) === isConsumer) await planNamespace(one, replacedBy);
   }
-  if (deletes !== 'none') for (const note of pruner.unmatched()) plan.notes.push(note);
+  if (deletes !== 'none') for (const note of pruner.unmatchedNotes()) plan.notes.push(note);
   plan.changes.sort((a, b) => Number(a.namespace > b.namespace) - Number(a.namespace < b.namespace));
-  const files = [...covered].map((namespace) => ({ namespace, keys: members.get(namespace)?.map(({ key }) => key) ?? [] }));
+  const files = [...covered].map((namespace) => ({ namespace, keys: entriesByNamespace.get(namespace)?.map(({ key }) => key) ?? [] }));
   const saved = { files, prunes: deletes !== 'none', prefix: deletes === 'prefix' ? source.prefix : null, spared };
   return { ...plan, linked, coverage: new Coverage(saved, (namespace, key) => pruner.spares(namespace, key)) };
 }
 
 /** Reads the policies, and what the consumers in a plan inherit. */
-export async function readLinked(connection: Connection, { namespaces }: Plan): Promise<Linked> {
-  const linked = new Linked(connection.client, planReads(connection), await readPolicies(connection.client, planReads(connection)));
+export async function readLinked(connection: Connection, { namespaces }: Plan): Promise<LinkedNamespaces> {
+  const linked = new LinkedNamespaces(
+    connection.client,
+    planReads(connection),
+    await readPolicies(connection.client, planReads(connection)),
+  );
   for (const [namespace, { current }] of namespaces) linked.adopt(namespace, current.values());
   await linked.readConsumers(namespaces.keys());
   return linked;
 }
 
-type ReplacedBy = (namespace: string, key: string, value: string) => Typed | null;
+type ReplacedBy = (namespace: string, key: string, value: string) => TypedValue | null;
 
 /** Finds the entry whose type a new one gets: the one that it overrides, or in a source one with the same value that a consumer resolves. */
-function replacedIn(linked: Linked, changes: readonly Change[]): ReplacedBy {
+function replacedEntryFinder(linked: LinkedNamespaces, changes: readonly Change[]): ReplacedBy {
   const outcomes = outcomesOf(linked, changes);
   const consumersOf = groupBy(
     [...linked.links].flatMap(([consumer, sources]) => sources.map((source) => ({ consumer, source }))),
     ({ source }) => source,
   );
   return (namespace, key, value) => {
-    const own = outcomes.get(namespace)?.at(key);
-    const moved = (consumersOf.get(namespace) ?? []).map(({ consumer }) => outcomes.get(consumer)?.at(key).before);
-    const found = own?.after ?? own?.before ?? moved.find((one) => one?.value === value);
+    const ownChange = outcomes.get(namespace)?.at(key);
+    const consumerEntries = (consumersOf.get(namespace) ?? []).map(({ consumer }) => outcomes.get(consumer)?.at(key).before);
+    const found = ownChange?.after ?? ownChange?.before ?? consumerEntries.find((one) => one?.value === value);
     return found?.type === undefined ? null : { type: found.type, value: found.value };
   };
 }
@@ -215,7 +219,7 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   const { type, note } = mayBeText ? await typeOfFile(path, value, valueViolation) : { type: entry.type ?? typeOfName(path), note: null };
   const row = await planEntry({ ...entry, value, type }, now, options, replaced);
   const conflict = options.strict ? conflictLine(value) : null;
-  const unreadable = wholeFile ? unreadableOver(now ?? replaced, value, options.strict) : null;
+  const unreadable = wholeFile ? unreadableImportReason(now ?? replaced, value, options.strict) : null;
   if (row.kind === 'equal') plan.equal += 1;
   else if (unreadable !== null) refuse(unreadable, undefined);
   else if (row.reason !== null) refuse(row.reason, row.valueLine);
@@ -228,7 +232,7 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
 }
 
 function contentNote(value: string): string | null {
-  if (unreadableFile(value) !== null) return 'is still encrypted, and is stored as it is';
+  if (unreadableReason(value) !== null) return 'is still encrypted, and is stored as it is';
   const format = formatOfExport(value);
   return format === null ? null : `becomes one entry; for one per key, use ${COMMAND} import --from ${format}`;
 }

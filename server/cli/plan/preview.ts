@@ -10,12 +10,12 @@ import type { Secrecy } from '../../../lib/contract/secrets.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { truncateList } from '../../../lib/kernel/truncate.ts';
-import { Linked } from './linked.ts';
+import { LinkedNamespaces } from './linked.ts';
 import type { Note } from './source.ts';
 
-const LISTED_MAX = 50;
+const CONSUMERS_SHOWN_MAX = 50;
 
-export interface Written {
+export interface PlannedWrite {
   readonly namespace: string;
   /** A put without a value is one whose value may not be read. */
   readonly operation: {
@@ -43,25 +43,25 @@ export interface Preview {
   readonly notes: readonly Note[];
 }
 
-export function layerChanges(linked: Linked, written: readonly Written[]): readonly EntryChange[] {
-  const concerned = written.filter(({ namespace, operation: { op } }) => linked.concerns(namespace) && (op === 'put' || op === 'delete'));
-  const untyped = concerned.some(({ operation: { op, type } }) => op === 'put' && (type ?? null) === null);
-  const now = untyped ? resolveChanges(linked.layers, []) : null;
-  return concerned.map(({ namespace, operation: { op, key, type, value, secret } }) => {
+export function layerChanges(linked: LinkedNamespaces, writes: readonly PlannedWrite[]): readonly EntryChange[] {
+  const linkedWrites = writes.filter(({ namespace, operation: { op } }) => linked.concerns(namespace) && (op === 'put' || op === 'delete'));
+  const hasUntypedPut = linkedWrites.some(({ operation: { op, type } }) => op === 'put' && (type ?? null) === null);
+  const current = hasUntypedPut ? resolveChanges(linked.layers, []) : null;
+  return linkedWrites.map(({ namespace, operation: { op, key, type, value, secret } }) => {
     if (op === 'delete') return { op, namespace, key };
     const currentType = (): EntryType | undefined =>
-      (now?.get(namespace)?.at(key).before ?? linked.entriesOf(namespace).find((one) => one.key === key))?.type;
+      (current?.get(namespace)?.at(key).before ?? linked.entriesOf(namespace).find((one) => one.key === key))?.type;
     return { op: 'put', entry: { namespace, key, type: type ?? currentType() ?? 'text', value: value ?? undefined, secret } };
   });
 }
 
 /** The consumers that `linked` has read, before and after the writes. */
-export function outcomesOf(linked: Linked, written: readonly Written[]): ReadonlyMap<string, Outcome<LinkedEntry>> {
-  return resolveChanges(linked.layers, layerChanges(linked, written));
+export function outcomesOf(linked: LinkedNamespaces, writes: readonly PlannedWrite[]): ReadonlyMap<string, Outcome<LinkedEntry>> {
+  return resolveChanges(linked.layers, layerChanges(linked, writes));
 }
 
 function reachNotes(
-  linked: Linked,
+  linked: LinkedNamespaces,
   outcomes: ReadonlyMap<string, Outcome<LinkedEntry>>,
   source: string,
   keys: readonly string[],
@@ -70,23 +70,23 @@ function reachNotes(
   if (reach === undefined) return [];
   const consumers = reach.consumers.map((consumer) => {
     const layers = [...(linked.policyOf(consumer.namespace)?.inherits ?? []), consumer.namespace];
-    const above = layers.slice(layers.indexOf(source) + 1);
-    const overrides = keys.filter((key) => above.includes(outcomes.get(consumer.namespace)?.at(key).after?.namespace ?? ''));
+    const higherLayers = layers.slice(layers.indexOf(source) + 1);
+    const overrides = keys.filter((key) => higherLayers.includes(outcomes.get(consumer.namespace)?.at(key).after?.namespace ?? ''));
     return { ...consumer, overrides, reached: overrides.length < keys.length };
   });
   const lines = consumers.map(({ namespace, instances, overrides, reached }) => {
-    const own = overrides.length === 0 ? [] : [`overrides ${truncateList(overrides, 5).join(', ')}`];
-    return `${namespace}: ${[...(reached ? [countOf(instances, 'instance')] : []), ...own].join('; ')}`;
+    const overrideTexts = overrides.length === 0 ? [] : [`overrides ${truncateList(overrides, 5).join(', ')}`];
+    return `${namespace}: ${[...(reached ? [countOf(instances, 'instance')] : []), ...overrideTexts].join('; ')}`;
   });
   const summary = reachText({ ...reach, consumers });
-  return (summary === null ? [] : [summary, ...truncateList(lines, LISTED_MAX)]).map((text) => ({ path: source, text }));
+  return (summary === null ? [] : [summary, ...truncateList(lines, CONSUMERS_SHOWN_MAX)]).map((text) => ({ path: source, text }));
 }
 
 const idOf = ({ namespace, key }: LinkedEntry): string => `${namespace} ${key}`;
 
 /** Own entries of a consumer that stay, and whose values are put into its sources. An unreadable one counts if the source lacked the key. */
 function copiesIn(
-  linked: Linked,
+  linked: LinkedNamespaces,
   consumer: string,
   outcome: Outcome<LinkedEntry>,
   puts: readonly LinkedEntry[],
@@ -103,8 +103,8 @@ function copiesIn(
 }
 
 /** `masked` has namespace and key of the puts that some consumer masks as a whole. They must be shown nowhere else either. */
-export function previewOf(linked: Linked, written: readonly Written[]): Preview & { readonly masked: ReadonlySet<string> } {
-  const changes = layerChanges(linked, written);
+export function previewOf(linked: LinkedNamespaces, writes: readonly PlannedWrite[]): Preview & { readonly masked: ReadonlySet<string> } {
+  const changes = layerChanges(linked, writes);
   const outcomes = resolveChanges(linked.layers, changes);
   const puts = changes.flatMap((one) => (one.op === 'put' ? one.entry : []));
   const masking = new ResolvedMasking(linked.policyOf, [...linked.layers.entries, ...puts]);
@@ -112,7 +112,7 @@ export function previewOf(linked: Linked, written: readonly Written[]): Preview 
   const rows = new Map<string, ResolvedRow & { readonly namespaces: string[] }>();
   const notes: Note[] = [];
   const classify = (consumer: string, change: ResolvedChange<LinkedEntry>): Secrecy => {
-    const [{ after }, secrecy, text] = [change, masking.in(consumer, change), masking.warning(consumer, change)];
+    const [{ after }, secrecy, text] = [change, masking.secrecyIn(consumer, change), masking.warning(consumer, change)];
     if (secrecy === 'whole' && after !== null && after.version === undefined) masked.add(idOf(after));
     if (text !== null) notes.push({ path: consumer, text });
     return secrecy;
@@ -131,12 +131,12 @@ export function previewOf(linked: Linked, written: readonly Written[]): Preview 
       rows.get(name)?.namespaces.push(consumer);
     }
   }
-  const reach = [...groupBy(written, ({ namespace }) => namespace)].flatMap(([source, own]) =>
+  const reach = [...groupBy(writes, ({ namespace }) => namespace)].flatMap(([source, sourceWrites]) =>
     reachNotes(
       linked,
       outcomes,
       source,
-      own.map(({ operation }) => operation.key),
+      sourceWrites.map(({ operation }) => operation.key),
     ),
   );
   const shown = Array.from(rows.values(), (row): ResolvedRow =>
@@ -145,17 +145,17 @@ export function previewOf(linked: Linked, written: readonly Written[]): Preview 
   return { rows: shown, notes: [...reach, ...notes], masked };
 }
 
-interface Pending {
+interface PendingWrites {
   readonly namespace: string;
-  readonly operations: readonly Written['operation'][];
+  readonly operations: readonly PlannedWrite['operation'][];
   /** Changes in other namespaces that belong with these operations. */
-  readonly others?: readonly Written[] | undefined;
+  readonly others?: readonly PlannedWrite[] | undefined;
 }
 
 /** Previews operations on one namespace. Without links, that takes no request. */
-export async function readPreview(client: ConfmanClient, read: ReadOptions, policyOf: PolicyOf, pending: Pending): Promise<Preview> {
+export async function readPreview(client: ConfmanClient, read: ReadOptions, policyOf: PolicyOf, pending: PendingWrites): Promise<Preview> {
   const { namespace, operations, others = [] } = pending;
-  const linked = new Linked(client, read, policyOf);
+  const linked = new LinkedNamespaces(client, read, policyOf);
   await linked.readConsumers([namespace]);
   await linked.readReach([namespace]);
   const { rows, notes } = previewOf(linked, [...others, ...operations.map((operation) => ({ namespace, operation }))]);

@@ -14,14 +14,14 @@ export interface PruneOptions {
   readonly pruneRestricted: boolean;
 }
 
-export interface Pruned {
+export interface PruneResult {
   readonly deleted: readonly Entry[];
   readonly notes: readonly Note[];
   readonly refused: readonly Refused[];
 }
 
 const NAMES_MAX = 10;
-const EMPTY_FILE = 'the file is empty, as a failed step leaves it: to delete its entries on purpose, put a comment in it';
+const EMPTY_FILE_REASON = 'the file is empty, as a failed step leaves it: to delete its entries on purpose, put a comment in it';
 
 export function pruneOptions(run: Run): PruneOptions {
   return { keep: listOption(run, 'keep'), pruneRestricted: flagOption(run, 'pruneRestricted') };
@@ -37,7 +37,7 @@ export class Pruner {
   readonly #options: PruneOptions;
   readonly #keepRules: ReadonlyMap<string, readonly KeepRule[]>;
   /** Records of the source and patterns of `--keep` that have matched an entry. */
-  readonly #matched = new Set<KeepRule | string>();
+  readonly #matchedRules = new Set<KeepRule | string>();
 
   constructor(source: Source, options: PruneOptions) {
     this.#source = source;
@@ -45,7 +45,7 @@ export class Pruner {
     this.#keepRules = groupBy(source.kept, ({ namespace }) => namespace);
   }
 
-  prune(namespace: string, current: Iterable<Entry>, isInSource: (key: string) => boolean): Pruned {
+  prune(namespace: string, current: Iterable<Entry>, isInSource: (key: string) => boolean): PruneResult {
     const isKept = this.#matcher(namespace);
     const byOutcome = groupBy([...current], ({ key, restricted }) => {
       const kept = isKept(key);
@@ -60,44 +60,48 @@ export class Pruner {
     };
     const notes = [
       ...note('ignored', ({ length }) => `.confmanignore protects ${length} of its entries from deletion`),
-      ...note('kept', (entries) => `kept, as the files or --keep ask: ${names(entries)}`),
-      ...note('unreadable', (entries) => `kept without --prune-restricted, since you cannot read or restore them: ${names(entries)}`),
+      ...note('kept', (entries) => `kept, as the files or --keep ask: ${keyList(entries)}`),
+      ...note('unreadable', (entries) => `kept without --prune-restricted, since you cannot read or restore them: ${keyList(entries)}`),
     ];
     const deleted = byOutcome.get('deleted') ?? [];
     const empty = deleted.length === 0 ? [] : this.#source.emptyFiles.filter((file) => file.namespace === namespace);
-    return { deleted: empty.length === 0 ? deleted : [], notes, refused: empty.map((file) => ({ ...originOf(file), reason: EMPTY_FILE })) };
+    return {
+      deleted: empty.length === 0 ? deleted : [],
+      notes,
+      refused: empty.map((file) => ({ ...originOf(file), reason: EMPTY_FILE_REASON })),
+    };
   }
 
-  /** Whether an entry would be kept or ignored, if it existed. To be called after `unmatched`. */
+  /** Whether an entry would be kept or ignored, if it existed. To be called after `unmatchedNotes`. */
   spares(namespace: string, key: string): boolean {
     return this.#matcher(namespace)(key) || this.#source.ignores(namespace, key);
   }
 
   /** Returns a note for each pattern that has protected nothing. To be called after all namespaces. */
-  unmatched(): readonly Note[] {
+  unmatchedNotes(): readonly Note[] {
     return [
-      ...this.#source.kept.filter((rule) => !this.#matched.has(rule)).map(originOf),
-      ...this.#options.keep.filter((pattern) => !this.#matched.has(pattern)).map((pattern) => ({ path: `--keep ${pattern}` })),
+      ...this.#source.kept.filter((rule) => !this.#matchedRules.has(rule)).map(originOf),
+      ...this.#options.keep.filter((pattern) => !this.#matchedRules.has(pattern)).map((pattern) => ({ path: `--keep ${pattern}` })),
     ].map((origin) => ({ ...origin, text: 'no entry matches, so it keeps nothing; * stops at /, and ** does not' }));
   }
 
   #matcher(namespace: string): (key: string) => boolean {
     const rules = this.#keepRules.get(namespace) ?? [];
-    const wild = rules.filter(({ pattern }) => pattern.includes('*'));
-    const exact = groupBy(rules, ({ pattern }) => pattern);
+    const wildcardRules = rules.filter(({ pattern }) => pattern.includes('*'));
+    const exactRules = groupBy(rules, ({ pattern }) => pattern);
     return (key) => {
       const matches = [
-        ...(exact.get(key) ?? []),
-        ...wild.filter(({ pattern }) => matchesPattern(pattern, key)),
+        ...(exactRules.get(key) ?? []),
+        ...wildcardRules.filter(({ pattern }) => matchesPattern(pattern, key)),
         ...this.#options.keep.filter((pattern) => matchesPattern(pattern, key) || matchesPattern(pattern, `${namespace}/${key}`)),
       ];
-      for (const match of matches) this.#matched.add(match);
+      for (const match of matches) this.#matchedRules.add(match);
       return matches.length > 0;
     };
   }
 }
 
-function names(entries: readonly Entry[]): string {
+function keyList(entries: readonly Entry[]): string {
   const keys = entries.map(({ key }) => key);
   return joinTruncated(keys, NAMES_MAX);
 }

@@ -24,17 +24,17 @@ export function secrecyIn(policyOf: PolicyOf, { namespaces, masked }: Plan): Sec
   const cache = new Map<string, { readonly masks: Masks; readonly expanding: ReadonlySet<string> }>();
   return (change) => {
     const { namespace, operation } = change;
-    let found = cache.get(namespace);
-    if (found === undefined) {
+    let masking = cache.get(namespace);
+    if (masking === undefined) {
       const planned = namespaces.get(namespace);
       const desired = [...(planned?.desired.values() ?? [])];
       const masks = masksAmong(policyInForce(namespace, policyOf), [...(planned?.current.values() ?? []), ...desired]);
-      found = { masks, expanding: new Set([...keysExpandingSecrets(masks, desired), ...(planned?.masked ?? [])]) };
-      cache.set(namespace, found);
+      masking = { masks, expanding: new Set([...keysExpandingSecrets(masks, desired), ...(planned?.masked ?? [])]) };
+      cache.set(namespace, masking);
     }
-    return found.expanding.has(operation.key) || masked?.has(`${namespace} ${operation.key}`) === true
+    return masking.expanding.has(operation.key) || masked?.has(`${namespace} ${operation.key}`) === true
       ? 'whole'
-      : secrecyOf(found.masks, operation.key, ...sidesOf(change).map((side) => side?.value));
+      : secrecyOf(masking.masks, operation.key, ...sidesOf(change).map((side) => side?.value));
   };
 }
 

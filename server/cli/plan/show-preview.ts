@@ -6,7 +6,7 @@ import type { LinkedEntry } from '../../../lib/contract/resolved-masking.ts';
 import type { Preview, ResolvedRow } from './preview.ts';
 import { shownValues, typesText, valueLines } from './value-lines.ts';
 
-const NAMED_MAX = 10;
+const NAMES_SHOWN_MAX = 10;
 const SIGNS = { added: '+', changed: '~', removed: '-', same: '=' } as const;
 
 /** The source of an inherited entry; null for an own one. */
@@ -27,7 +27,7 @@ export function resolvedBlocks(rows: readonly ResolvedRow[]): readonly (readonly
   const shown = rows.every(({ followsSource }) => followsSource) ? [] : rows;
   return Array.from(
     groupBy(shown, ({ namespaces }) => namespaces.join(' ')),
-    ([names, same]) => [`Resolved in ${joinTruncated(names.split(' '), NAMED_MAX)}`, ...same.flatMap(rowLines)],
+    ([names, group]) => [`Resolved in ${joinTruncated(names.split(' '), NAMES_SHOWN_MAX)}`, ...group.flatMap(rowLines)],
   );
 }
 

@@ -24,7 +24,7 @@ test('abandons a transaction that an election has lost, although a read has alre
   const client = new EtcdClient({ urls: [await member(first), await member({ term: 2, status: 0 })], password: null }, 'k');
   onTestFinished(() => client.close());
   await client.get('k');
-  const lost = client.change([], []).catch(String);
+  const lost = client.transact([], []).catch(String);
   first.status = STATUS.unavailable;
   await client.get('k');
   expect(await lost).toContain('the connection was closed');
@@ -41,6 +41,6 @@ test('has no facts, and no error, from a version that shows its status and membe
     client.close();
     server.close();
   });
-  expect(await client.facts()).toEqual({ version: '(version unknown)', members: null });
+  expect(await client.clusterInfo()).toEqual({ version: '(version unknown)', members: null });
   await expect(client.get('k')).rejects.toThrow('permission denied');
 });

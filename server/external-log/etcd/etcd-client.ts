@@ -51,7 +51,7 @@ export class EtcdClient {
   /** Raft term of the last response. */
   #term = 0;
   readonly #probeKey: string;
-  readonly #probing = new Set<GrpcEndpoint>();
+  readonly #probingEndpoints = new Set<GrpcEndpoint>();
   #isClosed = false;
 
   /** @param probeKey a key that the user may read */
@@ -72,13 +72,13 @@ export class EtcdClient {
   }
 
   /** Makes all changes if all conditions hold. @returns whether the changes were made */
-  async change(conditions: readonly Condition[], changes: readonly Change[]): Promise<boolean> {
+  async transact(conditions: readonly Condition[], changes: readonly Change[]): Promise<boolean> {
     const response = await this.#call('KV/Txn', { 1: conditions.map(comparison), 2: changes.map(operation) });
     return response.number(2) === 1;
   }
 
   /** Some versions show their status, or their members too, only to root. `members` is null then. */
-  async facts(): Promise<{ readonly version: string; readonly members: number | null }> {
+  async clusterInfo(): Promise<{ readonly version: string; readonly members: number | null }> {
     const ifPermitted = async (method: string): Promise<Message | null> =>
       this.#call(method, {}).catch((error: unknown) => {
         if (error instanceof RefusedCallError && error.message.includes('permission denied')) return null;
@@ -91,15 +91,15 @@ export class EtcdClient {
   /** Calls the member that responded last. A read then tries the others; a transaction may have taken effect, so its caller decides. */
   async #call(method: string, request: Fields): Promise<Message> {
     const errors = new Set<string>();
-    for (let left = method === 'KV/Txn' ? 1 : this.#endpoints.length; left > 0; left -= 1) {
+    for (let attemptsLeft = method === 'KV/Txn' ? 1 : this.#endpoints.length; attemptsLeft > 0; attemptsLeft -= 1) {
       if (this.#isClosed) throw new UnansweredCallError('the node stops');
       const at = this.#memberIndex;
       const call = { at, term: this.#term, sinceMs: performance.now(), isRunning: true };
       const watchdog = setInterval(() => {
-        for (const other of this.#endpoints.keys()) if (other !== at) void this.#probe(other, call);
+        for (const otherIndex of this.#endpoints.keys()) if (otherIndex !== at) void this.#probe(otherIndex, call);
       }, PROBE_MS);
       try {
-        const response = await this.#authenticated(this.#endpoints[at] as GrpcEndpoint, method, request);
+        const response = await this.#callWithToken(this.#endpoints[at] as GrpcEndpoint, method, request);
         this.#term = termOf(response);
         return response;
       } catch (error) {
@@ -116,32 +116,32 @@ export class EtcdClient {
   }
 
   /** Abandons a slow call if another member has a quorum, and the call's member is silent or an election may have lost the call. */
-  async #probe(other: number, call: RunningCall): Promise<void> {
-    const [slow, endpoint] = [this.#endpoints[call.at], this.#endpoints[other]] as [GrpcEndpoint, GrpcEndpoint];
-    if (this.#probing.has(endpoint)) return;
-    this.#probing.add(endpoint);
-    const response = await this.#authenticated(endpoint, 'KV/Range', { 1: this.#probeKey }).catch(() => null);
-    this.#probing.delete(endpoint);
+  async #probe(otherIndex: number, call: RunningCall): Promise<void> {
+    const [slowEndpoint, endpoint] = [this.#endpoints[call.at], this.#endpoints[otherIndex]] as [GrpcEndpoint, GrpcEndpoint];
+    if (this.#probingEndpoints.has(endpoint)) return;
+    this.#probingEndpoints.add(endpoint);
+    const response = await this.#callWithToken(endpoint, 'KV/Range', { 1: this.#probeKey }).catch(() => null);
+    this.#probingEndpoints.delete(endpoint);
     if (response === null || !call.isRunning) return;
     this.#term = termOf(response);
-    const isSilent = performance.now() - Math.max(call.sinceMs, slow.lastDataMs) >= SILENT_MS;
+    const isSilent = performance.now() - Math.max(call.sinceMs, slowEndpoint.lastDataMs) >= SILENT_MS;
     if (!isSilent && (call.term === 0 || this.#term <= call.term)) return;
-    this.#memberIndex = other;
-    slow.close();
+    this.#memberIndex = otherIndex;
+    slowEndpoint.close();
   }
 
-  async #authenticated(endpoint: GrpcEndpoint, method: string, request: Fields, mayRetry = true): Promise<Message> {
+  async #callWithToken(endpoint: GrpcEndpoint, method: string, request: Fields, mayRetry = true): Promise<Message> {
     this.#token ??= this.#authenticate(endpoint);
-    const shared = this.#token;
-    const token = await shared;
+    const tokenPromise = this.#token;
+    const token = await tokenPromise;
     if (this.#isClosed) throw new UnansweredCallError('the node stops');
     try {
       return await endpoint.call(method, request, token, CALL_TIMEOUT_MS);
     } catch (error) {
       if (!isStaleToken(error)) throw error;
-      if (this.#token === shared) this.#token = null;
+      if (this.#token === tokenPromise) this.#token = null;
       if (!mayRetry) throw error;
-      return this.#authenticated(endpoint, method, request, false);
+      return this.#callWithToken(endpoint, method, request, false);
     }
   }
 

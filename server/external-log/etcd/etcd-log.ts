@@ -17,10 +17,10 @@ import {
   type LogIdentity,
   type LogRecord,
   type NodeDescriptor,
-  type NodeSeen,
+  type NodeWithAge,
   type ExternalLog,
   type SnapshotDescriptor,
-  type SnapshotSeen,
+  type SnapshotWithAge,
   StoreUnreachableError,
 } from '../types.ts';
 import { type Change, EtcdClient, type EtcdOptions } from './etcd-client.ts';
@@ -60,7 +60,7 @@ export class EtcdLog implements ExternalLog {
   readonly #prefix: string;
   readonly #wallMs: () => WallMs;
   /** Head of the last record that this process has appended. */
-  #last: RecordHead | null = null;
+  #lastAppended: RecordHead | null = null;
   /** Why etcd refused the last renewal of this node's descriptor. An idle node learns of a full quota or a lost permission this way. */
   #refusal: string | undefined;
 
@@ -92,7 +92,7 @@ export class EtcdLog implements ExternalLog {
     if ((await this.identity()) !== null) return 'exists';
     const first = encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)]);
     const isCreated = await this.#request((client) =>
-      client.change(
+      client.transact(
         [{ key: `${this.#prefix}log`, exists: false }],
         [{ put: `${this.#prefix}log`, value: JSON.stringify(identity) }, ...this.#appendChanges(first, first.body.byteLength)],
       ),
@@ -109,14 +109,14 @@ export class EtcdLog implements ExternalLog {
     ];
   }
 
-  async #end(): Promise<RecordHead> {
+  async #readLastHead(): Promise<RecordHead> {
     const value = await this.#client.get(`${this.#prefix}end`);
     if (value === null) throw new StoreUnreachableError('there is no log here');
     return JSON.parse(value.toString()) as RecordHead;
   }
 
   async head(): Promise<LogHead> {
-    const { term, last, writer } = await this.#request(() => this.#end());
+    const { term, last, writer } = await this.#request(() => this.#readLastHead());
     // `epoch` never changes: whichever member responds has everything that was acknowledged.
     return { term, index: last, writer, epoch: 0, refusal: this.#refusal };
   }
@@ -125,24 +125,24 @@ export class EtcdLog implements ExternalLog {
     const { byteLength } = record.body;
     if (byteLength > this.recordBytesMax) return { kind: 'refused', code: 'too-large', detail: `${byteLength} bytes` };
     try {
-      const end = this.#last !== null && endsAt(this.#last, after) ? this.#last : await this.#end();
+      const end = this.#lastAppended !== null && endsAt(this.#lastAppended, after) ? this.#lastAppended : await this.#readLastHead();
       if (!endsAt(end, after)) return { kind: 'moved' };
       const total = end.total + byteLength;
-      if (!(await this.#client.change([{ key: `${this.#prefix}at`, is: formatPosition(after) }], this.#appendChanges(record, total))))
+      if (!(await this.#client.transact([{ key: `${this.#prefix}at`, is: formatPosition(after) }], this.#appendChanges(record, total))))
         return { kind: 'moved' };
       const { first, last, term, writer } = record;
-      this.#last = { first, last, term, writer, total };
+      this.#lastAppended = { first, last, term, writer, total };
       return { kind: 'appended' };
     } catch (error) {
       const outcome = outcomeOfError(error);
       if (outcome.kind !== 'refused' || outcome.code !== 'full') return outcome;
       // etcd may apply the transaction that exceeds its quota, and still return the error.
-      const end = await this.#end().catch(() => null);
+      const end = await this.#readLastHead().catch(() => null);
       return end !== null && endsAt(end, after) ? outcome : { kind: 'unknown', detail: outcome.detail };
     }
   }
 
-  async #records(from: number, limit: number): Promise<readonly { readonly head: RecordHead; readonly body: Buffer }[]> {
+  async #readRecords(from: number, limit: number): Promise<readonly { readonly head: RecordHead; readonly body: Buffer }[]> {
     const found = await this.#request((client) =>
       client.range({ key: `${this.#prefix}r/${keyOf(from)}`, end: `${this.#prefix}r0`, limit }),
     );
@@ -153,14 +153,14 @@ export class EtcdLog implements ExternalLog {
   }
 
   async read(from: number, recordsMax: number): Promise<readonly LogRecord[]> {
-    const found = await this.#records(from, recordsMax);
+    const found = await this.#readRecords(from, recordsMax);
     return found.map(({ head: { first, last, term, writer }, body }) => ({ first, last, term, writer, body }));
   }
 
   async bytesAfter(index: number): Promise<number> {
-    const end = await this.#request(() => this.#end());
+    const end = await this.#request(() => this.#readLastHead());
     if (index >= end.last) return 0;
-    const [next] = await this.#records(index + 1, 1);
+    const [next] = await this.#readRecords(index + 1, 1);
     if (next === undefined) return 0;
     // The next record may contain the entry at `index`. Then it is not counted.
     return end.total - next.head.total + (next.head.first > index ? next.body.byteLength : 0);
@@ -169,13 +169,13 @@ export class EtcdLog implements ExternalLog {
   async trim(snapshot: string): Promise<void> {
     const [descriptor, end] = [
       await this.#request((client) => client.get(`${this.#prefix}c/${snapshot}`)),
-      await this.#request(() => this.#end()),
+      await this.#request(() => this.#readLastHead()),
     ];
     if (descriptor === null) return;
     const { position } = JSON.parse(descriptor.toString()) as SnapshotDescriptor;
     const last = Math.min(position.index, end.last - 1);
     await this.#request((client) =>
-      client.change(
+      client.transact(
         // Checks that snapshot and log are still there: etcd may have been restored from a backup since they were read.
         [
           { key: `${this.#prefix}c/${snapshot}`, exists: true },
@@ -198,13 +198,13 @@ export class EtcdLog implements ExternalLog {
     const parts = await this.#request((client) => client.range({ key: folder, end: `${this.#prefix}s0`, keysOnly: true }));
     for (const id of new Set(parts.map(({ key }) => key.slice(folder.length, key.lastIndexOf('/')))))
       await this.#request((client) =>
-        client.change([{ key: `${this.#prefix}c/${id}`, exists: false }], [{ remove: `${folder}${id}/`, end: `${folder}${id}0` }]),
+        client.transact([{ key: `${this.#prefix}c/${id}`, exists: false }], [{ remove: `${folder}${id}/`, end: `${folder}${id}0` }]),
       );
   }
 
   async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {
     if (part === 0) await this.#dropStrayParts();
-    await this.#request((client) => client.change([], [{ put: this.#partKey(snapshot, part), value: bytes }]));
+    await this.#request((client) => client.transact([], [{ put: this.#partKey(snapshot, part), value: bytes }]));
   }
 
   part(snapshot: string, part: number): Promise<Uint8Array | null> {
@@ -213,14 +213,14 @@ export class EtcdLog implements ExternalLog {
 
   async putSnapshot(descriptor: SnapshotDescriptor): Promise<boolean> {
     const { id, position, parts } = descriptor;
-    const [record] = await this.#records(position.index, 1);
+    const [record] = await this.#readRecords(position.index, 1);
     if (record === undefined || record.head.first > position.index || record.head.term !== position.term) return false;
     const found = await this.#request((client) =>
       client.range({ key: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0`, keysOnly: true }),
     );
     if (found.length !== parts) return false;
     return this.#request((client) =>
-      client.change(
+      client.transact(
         [
           { key: `${this.#prefix}r/${keyOf(record.head.last)}`, exists: true },
           { key: this.#partKey(id, 0), exists: true },
@@ -230,8 +230,8 @@ export class EtcdLog implements ExternalLog {
     );
   }
 
-  async snapshots(): Promise<readonly SnapshotSeen[]> {
-    const found = await this.#descriptors<SnapshotDescriptor & { readonly madeMs: number }>('c');
+  async snapshots(): Promise<readonly SnapshotWithAge[]> {
+    const found = await this.#readDescriptors<SnapshotDescriptor & { readonly madeMs: number }>('c');
     return found
       .map(({ madeMs, ...descriptor }) => ({ ...descriptor, ageMs: this.#ageMs(madeMs) }))
       .toSorted((a, b) => a.position.index - b.position.index);
@@ -239,7 +239,7 @@ export class EtcdLog implements ExternalLog {
 
   async dropSnapshot(id: string): Promise<void> {
     await this.#request((client) =>
-      client.change([], [{ remove: `${this.#prefix}c/${id}` }, { remove: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0` }]),
+      client.transact([], [{ remove: `${this.#prefix}c/${id}` }, { remove: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0` }]),
     );
   }
 
@@ -250,14 +250,14 @@ export class EtcdLog implements ExternalLog {
     return Math.max(0, this.#wallMs() - wallMs);
   }
 
-  async #descriptors<T>(kind: 'c' | 'n'): Promise<readonly T[]> {
+  async #readDescriptors<T>(kind: 'c' | 'n'): Promise<readonly T[]> {
     const found = await this.#request((client) => client.range({ key: `${this.#prefix}${kind}/`, end: `${this.#prefix}${kind}0` }));
     return found.map(({ value }) => JSON.parse(value.toString()) as T);
   }
 
   async facts(): Promise<LogStore> {
-    const { version, members } = await this.#request((client) => client.facts());
-    const [[first], snapshots] = [await this.#records(0, 1), await this.snapshots()];
+    const { version, members } = await this.#request((client) => client.clusterInfo());
+    const [[first], snapshots] = [await this.#readRecords(0, 1), await this.snapshots()];
     return {
       name: `etcd ${version}`,
       replicated: (members ?? 0) > 1,
@@ -271,7 +271,7 @@ export class EtcdLog implements ExternalLog {
     const value = JSON.stringify({ ...descriptor, seenMs: this.#wallMs() });
     await this.#request(async (client) => {
       try {
-        await client.change([], [{ put: `${this.#prefix}n/${descriptor.name}`, value }]);
+        await client.transact([], [{ put: `${this.#prefix}n/${descriptor.name}`, value }]);
         this.#refusal = undefined;
       } catch (error) {
         const outcome = outcomeOfError(error);
@@ -281,13 +281,13 @@ export class EtcdLog implements ExternalLog {
     });
   }
 
-  async nodes(): Promise<readonly NodeSeen[]> {
-    const found = await this.#descriptors<NodeDescriptor & { readonly seenMs: number }>('n');
+  async nodes(): Promise<readonly NodeWithAge[]> {
+    const found = await this.#readDescriptors<NodeDescriptor & { readonly seenMs: number }>('n');
     return found.map(({ seenMs, ...descriptor }) => ({ ...descriptor, ageMs: this.#ageMs(seenMs) }));
   }
 
   async forget(name: string): Promise<void> {
-    await this.#request((client) => client.change([], [{ remove: `${this.#prefix}n/${name}` }]));
+    await this.#request((client) => client.transact([], [{ remove: `${this.#prefix}n/${name}` }]));
   }
 
   async close(): Promise<void> {

@@ -68,7 +68,7 @@ export class GrpcEndpoint {
     frame.writeUInt32BE(message.byteLength, 1);
     frame.set(message, FRAME_HEAD_BYTES);
     return new Promise((resolve, reject) => {
-      const session = this.#connected();
+      const session = this.#ensureSession();
       const stream = session.request({
         ':method': 'POST',
         ':path': `/etcdserverpb.${method}`,
@@ -106,7 +106,7 @@ export class GrpcEndpoint {
     });
   }
 
-  #connected(): ClientHttp2Session {
+  #ensureSession(): ClientHttp2Session {
     if (this.#session !== null && !this.#session.closed && !this.#session.destroyed) return this.#session;
     const { protocol, host, searchParams } = this.#url;
     const file = (name: string): Buffer | undefined => {

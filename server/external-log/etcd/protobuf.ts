@@ -45,27 +45,29 @@ export class Message {
 
   /** @throws RangeError if the message ends within a field */
   constructor(bytes: Buffer) {
-    let at = 0;
-    const number = (): number => {
+    let offset = 0;
+    const readVarint = (): number => {
       let [value, scale] = [0, 1];
       for (;;) {
-        const byte = bytes.readUInt8(at);
-        at += 1;
+        const byte = bytes.readUInt8(offset);
+        offset += 1;
         value += (byte % 128) * scale;
         if (byte < 128) return value;
         scale *= 128;
       }
     };
-    const piece = (length: number): Buffer => {
-      if (at + length > bytes.byteLength) throw new RangeError('the message ends within a field');
-      at += length;
-      return bytes.subarray(at - length, at);
+    const readBytes = (length: number): Buffer => {
+      if (offset + length > bytes.byteLength) throw new RangeError('the message ends within a field');
+      offset += length;
+      return bytes.subarray(offset - length, offset);
     };
-    while (at < bytes.byteLength) {
-      const tag = number();
+    while (offset < bytes.byteLength) {
+      const tag = readVarint();
       const kind = tag % 8;
       const value =
-        kind === VARINT ? number() : piece(kind === BYTES ? number() : kind === FIXED_64 ? 8 : kind === FIXED_32 ? 4 : Infinity);
+        kind === VARINT
+          ? readVarint()
+          : readBytes(kind === BYTES ? readVarint() : kind === FIXED_64 ? 8 : kind === FIXED_32 ? 4 : Infinity);
       const field = Math.floor(tag / 8);
       this.#fields.set(field, [...(this.#fields.get(field) ?? []), value]);
     }

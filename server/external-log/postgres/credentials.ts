@@ -16,7 +16,7 @@ export function tlsAttempts({ host, sslmode }: PostgresTarget): readonly boolean
   return sslmode === 'prefer' ? [true, false] : [true];
 }
 
-function inHome(env: Environment, name: string): string | undefined {
+function homeFile(env: Environment, name: string): string | undefined {
   const path = env['HOME'] === undefined ? undefined : join(env['HOME'], name);
   return path !== undefined && existsSync(path) ? path : undefined;
 }
@@ -27,15 +27,15 @@ function read(path: string | undefined): Buffer | undefined {
 
 /** @throws Error if a file that the target names cannot be read */
 export function tlsOptions(target: PostgresTarget, env: Environment): ConnectionOptions {
-  const { host, sslmode, sslrootcert = inHome(env, '.postgresql/root.crt') } = target;
+  const { host, sslmode, sslrootcert = homeFile(env, '.postgresql/root.crt') } = target;
   const ca = read(sslrootcert === 'system' ? (env['SSL_CERT_FILE'] ?? SYSTEM_BUNDLES.find((path) => existsSync(path))) : sslrootcert);
   // Without a root certificate the public CAs of Node.js count. They sign for anybody, so the host name has to match too.
   const checksName = sslmode === 'verify-full' || ca === undefined;
   return {
     ca,
-    cert: read(target.sslcert ?? inHome(env, '.postgresql/postgresql.crt')),
-    key: read(target.sslkey ?? inHome(env, '.postgresql/postgresql.key')),
-    crl: read(target.sslcrl ?? inHome(env, '.postgresql/root.crl')),
+    cert: read(target.sslcert ?? homeFile(env, '.postgresql/postgresql.crt')),
+    key: read(target.sslkey ?? homeFile(env, '.postgresql/postgresql.key')),
+    crl: read(target.sslcrl ?? homeFile(env, '.postgresql/root.crl')),
     minVersion: target.ssl_min_protocol_version as SecureVersion | undefined,
     maxVersion: target.ssl_max_protocol_version as SecureVersion | undefined,
     rejectUnauthorized: sslmode.startsWith('verify') || (ca !== undefined && sslmode !== 'no-verify'),
@@ -45,20 +45,20 @@ export function tlsOptions(target: PostgresTarget, env: Environment): Connection
 
 const FIELD = String.raw`((?:[^:\\]|\\.)*)`;
 const PASSWORD_LINE = new RegExp(`^(?!#)${FIELD}:${FIELD}:${FIELD}:${FIELD}:${FIELD}`);
-const unescaped = (field: string): string => field.replaceAll(/\\(.)/g, '$1');
+const unescapeField = (field: string): string => field.replaceAll(/\\(.)/g, '$1');
 
 /** Returns the password from `PGPASSWORD` or the password file. @throws Error if there is none */
 export function defaultPassword(target: PostgresTarget, database: string, user: string, env: Environment): string {
   const { PGPASSWORD: password = '' } = env;
   if (password !== '') return password;
-  const { host, port, passfile = inHome(env, '.pgpass') } = target;
+  const { host, port, passfile = homeFile(env, '.pgpass') } = target;
   if (passfile !== undefined && (statSync(passfile).mode & 0o077) !== 0)
     throw new Error(`the password file ${passfile} has group or world access: run chmod 600 on it`);
   const expected = [host.startsWith('/') ? [host, 'localhost'] : [host], [port], [database], [user]];
   for (const line of read(passfile)?.toString().split(/\r?\n/) ?? []) {
     const [, ...fields] = PASSWORD_LINE.exec(line) ?? [];
-    if (expected.every((values, at) => fields[at] === '*' || values.includes(unescaped(fields[at] ?? ''))))
-      return unescaped(fields[4] ?? '');
+    if (expected.every((values, at) => fields[at] === '*' || values.includes(unescapeField(fields[at] ?? ''))))
+      return unescapeField(fields[4] ?? '');
   }
   throw new Error(`the server requires a password for ${user}: use --log-password-file, CONFMAN_LOG_PASSWORD, PGPASSWORD or ~/.pgpass`);
 }

@@ -10,10 +10,10 @@ import {
   type LogIdentity,
   type LogRecord,
   type NodeDescriptor,
-  type NodeSeen,
+  type NodeWithAge,
   type ExternalLog,
   type SnapshotDescriptor,
-  type SnapshotSeen,
+  type SnapshotWithAge,
   StandbyMissingError,
   StoreUnreachableError,
 } from '../types.ts';
@@ -27,9 +27,9 @@ export interface PostgresLogOptions extends ConnectionOptions {
 }
 
 /** SQLSTATEs of an append that lost a race. They occur if transactions are isolated more strictly than by default. */
-const LOST_RACE = new Set(['40001', '23505']);
-const FORBIDDEN = new Set(['42501', '42P01', '3F000', '25006']);
-const FULL = new Set(['53100', '53200']);
+const LOST_RACE_CODES = new Set(['40001', '23505']);
+const FORBIDDEN_CODES = new Set(['42501', '42P01', '3F000', '25006']);
+const FULL_CODES = new Set(['53100', '53200']);
 
 export class PostgresLog implements ExternalLog {
   /** Largest record. PostgreSQL could store more, but a batch of writes has at most 4 MiB. */
@@ -119,7 +119,7 @@ export class PostgresLog implements ExternalLog {
   }
 
   async bytesAfter(index: number): Promise<number> {
-    const [row] = await this.#rows(SQL.BYTES_BEHIND, [this.#requireLogId(), index]);
+    const [row] = await this.#rows(SQL.BYTES_AFTER, [this.#requireLogId(), index]);
     return numberOf(row?.['bytes']);
   }
 
@@ -144,7 +144,7 @@ export class PostgresLog implements ExternalLog {
     return (await this.#rows(SQL.PUT_SNAPSHOT, values)).length === 1;
   }
 
-  async snapshots(): Promise<readonly SnapshotSeen[]> {
+  async snapshots(): Promise<readonly SnapshotWithAge[]> {
     const rows = await this.#rows(SQL.SNAPSHOTS, [this.#requireLogId()]);
     return rows.map((row) => ({ ...(row['card'] as SnapshotDescriptor), ageMs: Number(row['age']) }));
   }
@@ -168,7 +168,7 @@ export class PostgresLog implements ExternalLog {
     await this.#rows(SQL.ANNOUNCE, [this.#requireLogId(), descriptor.name, JSON.stringify(descriptor)]);
   }
 
-  async nodes(): Promise<readonly NodeSeen[]> {
+  async nodes(): Promise<readonly NodeWithAge[]> {
     const rows = await this.#rows(SQL.NODES, [this.#requireLogId()]);
     return rows.map((row) => ({ ...(row['card'] as NodeDescriptor), ageMs: Number(row['age']) }));
   }
@@ -195,10 +195,10 @@ export class PostgresLog implements ExternalLog {
   #outcomeOfError(error: unknown): AppendResult {
     const detail = messageOf(error);
     const code = codeOf(error) ?? '';
-    if (LOST_RACE.has(code)) return { kind: 'moved' };
+    if (LOST_RACE_CODES.has(code)) return { kind: 'moved' };
     if (code !== '') this.#connection.renew();
-    if (FORBIDDEN.has(code)) return { kind: 'refused', code: 'forbidden', detail };
-    if (FULL.has(code)) return { kind: 'refused', code: 'full', detail };
+    if (FORBIDDEN_CODES.has(code)) return { kind: 'refused', code: 'forbidden', detail };
+    if (FULL_CODES.has(code)) return { kind: 'refused', code: 'full', detail };
     return { kind: 'unknown', detail };
   }
 

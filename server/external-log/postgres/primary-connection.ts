@@ -80,7 +80,7 @@ export class PrimaryConnection {
   }
 
   async #query(lane: Lane, text: string, values: readonly unknown[]): Promise<StatementResult> {
-    if (lane.busySinceMs !== null) throw this.#explain(lane.busySinceMs);
+    if (lane.busySinceMs !== null) throw this.#unreachableError(lane.busySinceMs);
     if (lane.wantsNewSession && performance.now() - (lane.session?.createdMs ?? 0) >= RENEW_MS) lane.session?.end('renewed');
     const session = lane.session?.isOpen === true ? lane.session : await this.#connect(lane);
     const sinceMs = performance.now();
@@ -88,8 +88,8 @@ export class PrimaryConnection {
     return new Promise((resolve, reject) => {
       const watchdog = setInterval(() => {
         const waitedMs = performance.now() - sinceMs;
-        if (waitedMs >= this.#timeoutMs) reject(this.#explain(sinceMs));
-        if (waitedMs >= 2 * PROBE_MS) this.#watch(session, sinceMs);
+        if (waitedMs >= this.#timeoutMs) reject(this.#unreachableError(sinceMs));
+        if (waitedMs >= 2 * PROBE_MS) this.#checkSlowStatement(session, sinceMs);
       }, PROBE_MS / 4);
       session
         .query(text, values)
@@ -102,13 +102,13 @@ export class PrimaryConnection {
   }
 
   /** Ends the session of a slow statement if waiting cannot help. */
-  #watch(session: Session, sinceMs: number): void {
-    const best = this.#best(sinceMs);
+  #checkSlowStatement(session: Session, sinceMs: number): void {
+    const best = this.#bestPrimary(sinceMs);
     // A server on an older timeline is a former primary, and the last resort.
     const isOlder = (best?.timeline ?? 0) < (this.#primary?.timeline ?? 0);
-    const own = this.#primary?.probe.since(sinceMs + this.#timeoutMs) ?? null;
-    if (best !== null && (!isOlder || own !== null)) this.#follow(best);
-    if (isPrimary(own) && own.wait === null) session.end('the server responds, but not on this connection');
+    const currentReport = this.#primary?.probe.resultSince(sinceMs + this.#timeoutMs) ?? null;
+    if (best !== null && (!isOlder || currentReport !== null)) this.#follow(best);
+    if (isPrimary(currentReport) && currentReport.wait === null) session.end('the server responds, but not on this connection');
     this.#probeAll();
   }
 
@@ -121,12 +121,12 @@ export class PrimaryConnection {
   async #connect(lane: Lane): Promise<Session> {
     const sinceMs = performance.now();
     while (!this.#isClosed) {
-      const best = this.#best(sinceMs);
+      const best = this.#bestPrimary(sinceMs);
       if (best !== null) this.#follow(best);
       // Nodes that restart, or whose connections a proxy cuts, must not add to the backends that wait for a standby.
       const isUsable = best !== null && !(best.wait?.isForStandby === true && best.wait.ms >= this.#timeoutMs);
-      if (!isUsable && this.#areAllProbed(sinceMs)) throw this.#explain(sinceMs);
-      const session = isUsable ? best.probe.take() : null;
+      if (!isUsable && this.#areAllProbed(sinceMs)) throw this.#unreachableError(sinceMs);
+      const session = isUsable ? best.probe.takeSession() : null;
       if (session !== null) {
         lane.session = session;
         lane.count += 1;
@@ -142,7 +142,7 @@ export class PrimaryConnection {
   }
 
   #areAllProbed(sinceMs: number): boolean {
-    return this.#probes.every((probe) => probe.since(sinceMs) !== null);
+    return this.#probes.every((probe) => probe.resultSince(sinceMs) !== null);
   }
 
   #isCurrent({ probe, instance }: PrimaryReport): boolean {
@@ -150,9 +150,9 @@ export class PrimaryConnection {
   }
 
   /** The primary on the newest timeline. Silent servers are waited for, unless it is the current primary or was promoted after it. */
-  #best(sinceMs: number): PrimaryReport | null {
+  #bestPrimary(sinceMs: number): PrimaryReport | null {
     const [best] = this.#probes
-      .map((probe) => probe.since(sinceMs))
+      .map((probe) => probe.resultSince(sinceMs))
       .filter(isPrimary)
       .toSorted((a, b) => (a.timeline === b.timeline ? Number(this.#isCurrent(b)) - Number(this.#isCurrent(a)) : b.timeline - a.timeline));
     if (best === undefined) return null;
@@ -169,11 +169,11 @@ export class PrimaryConnection {
     this.#primary = primary;
   }
 
-  #explain(sinceMs: number): StoreUnreachableError {
-    const best = this.#best(sinceMs);
+  #unreachableError(sinceMs: number): StoreUnreachableError {
+    const best = this.#bestPrimary(sinceMs);
     const wait = best?.wait ?? null;
     if (wait !== null) return wait.isForStandby ? new StandbyMissingError(wait.detail) : new StoreUnreachableError(wait.detail);
-    const errors = this.#probes.map((probe) => probe.since(sinceMs)).filter((result) => typeof result === 'string');
+    const errors = this.#probes.map((probe) => probe.resultSince(sinceMs)).filter((result) => typeof result === 'string');
     return new StoreUnreachableError(best === null && errors.length > 0 ? errors.join('; ') : `no response within ${this.#timeoutMs} ms`);
   }
 }

@@ -69,7 +69,7 @@ SELECT coalesce(wait_event_type || ' ' || wait_event, 'none') AS event,
  ORDER BY wait_event IS DISTINCT FROM 'SyncRep', query_start LIMIT 1`;
 
 /** Makes this commit wait for the standby, and warn if the wait is cancelled, whatever the settings of the session are. */
-const DURABLY = `set_config('client_min_messages', 'warning', true) AS messages,
+const DURABLE_COMMIT = `set_config('client_min_messages', 'warning', true) AS messages,
        CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN set_config('synchronous_commit', 'on', true) END AS forced`;
 
 /**
@@ -79,7 +79,7 @@ const DURABLY = `set_config('client_min_messages', 'warning', true) AS messages,
 export const HEAD = `
 SELECT last, term, writer, pg_is_in_recovery() AS standby, current_setting('synchronous_commit') AS durability,
        current_setting('transaction_read_only') = 'on' AS read_only, has_any_column_privilege('confman_record', 'INSERT') AS may_insert,
-       extract(epoch FROM pg_postmaster_start_time())::text AS instance, ${DURABLY},
+       extract(epoch FROM pg_postmaster_start_time())::text AS instance, ${DURABLE_COMMIT},
        CASE WHEN NOT pg_is_in_recovery() AND current_setting('synchronous_standby_names') <> ''
             THEN pg_logical_emit_message(true, 'confman', '') END
   FROM confman_record WHERE log = $1 ORDER BY first DESC LIMIT 1`;
@@ -92,14 +92,14 @@ export const APPEND = `
 INSERT INTO confman_record (log, first, last, term, writer, body)
 SELECT $1::text, $2::bigint + 1, $4::bigint, $5::bigint, $6::text, $7::bytea
  WHERE (SELECT (h.last, h.term) = ($2::bigint, $3::bigint) FROM confman_record h WHERE h.log = $1 ORDER BY h.first DESC LIMIT 1)
-ON CONFLICT (log, first) DO NOTHING RETURNING last, ${DURABLY}`;
+ON CONFLICT (log, first) DO NOTHING RETURNING last, ${DURABLE_COMMIT}`;
 
 export const READ = `
 SELECT first, last, term, writer, body FROM confman_record
  WHERE log = $1 AND first >= coalesce((SELECT max(first) FROM confman_record WHERE log = $1 AND first <= $2), 0)
  ORDER BY first LIMIT $3`;
 
-export const BYTES_BEHIND = `
+export const BYTES_AFTER = `
 SELECT coalesce(sum(octet_length(body)), 0) AS bytes FROM confman_record WHERE log = $1 AND first > $2`;
 
 /**

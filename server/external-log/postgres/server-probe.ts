@@ -27,36 +27,36 @@ export class ServerProbe {
   readonly #options: SessionOptions;
   /** Age at which a session on a standby is replaced. An open one sees a promotion without a login. */
   readonly #standbyMs: number;
-  readonly #running = new Set<Session>();
-  #idle: Session | null = null;
+  readonly #runningSessions = new Set<Session>();
+  #idleSession: Session | null = null;
   #idleTimer: NodeJS.Timeout | undefined;
   #startedMs = 0;
-  #last: { readonly startedMs: number; readonly endedMs: number; readonly result: PrimaryReport | string } | null = null;
+  #lastProbe: { readonly startedMs: number; readonly endedMs: number; readonly result: PrimaryReport | string } | null = null;
 
-  /** @param isOnly whether this is the only address, which then has to move for a failover */
-  constructor(target: PostgresTarget, options: SessionOptions, isOnly: boolean) {
-    this.#standbyMs = isOnly ? IDLE_MS : WAITING_MS;
+  /** @param isOnlyAddress whether this is the only address, which then has to move for a failover */
+  constructor(target: PostgresTarget, options: SessionOptions, isOnlyAddress: boolean) {
+    this.#standbyMs = isOnlyAddress ? IDLE_MS : WAITING_MS;
     this.#target = target;
     this.#options = options;
   }
 
   /** Newest result: a primary, or why this server is none. Null if no probe has ended since that time. */
-  since(ms: number): PrimaryReport | string | null {
-    return this.#last !== null && this.#last.endedMs >= ms ? this.#last.result : null;
+  resultSince(ms: number): PrimaryReport | string | null {
+    return this.#lastProbe !== null && this.#lastProbe.endedMs >= ms ? this.#lastProbe.result : null;
   }
 
   /** Starts a probe, unless a recent one is still running. */
   start(): void {
     // A login that is slow but under way would only get slower beside another one.
-    if ([...this.#running].some((session) => session.createdMs >= this.#startedMs && session.hasResponded)) return;
-    const { size } = this.#running;
+    if ([...this.#runningSessions].some((session) => session.createdMs >= this.#startedMs && session.hasResponded)) return;
+    const { size } = this.#runningSessions;
     if (size === 0 || (size < ATTEMPTS_MAX && performance.now() - this.#startedMs >= OVERLAP_MS)) void this.#probe();
   }
 
   /** Takes the session on which the newest result was obtained; null if it is gone or in use. */
-  take(): Session | null {
-    const session = this.#idle;
-    this.#idle = null;
+  takeSession(): Session | null {
+    const session = this.#idleSession;
+    this.#idleSession = null;
     clearTimeout(this.#idleTimer);
     return session?.isOpen === true ? session : null;
   }
@@ -66,8 +66,8 @@ export class ServerProbe {
     this.#startedMs = startedMs;
     const { host, port, connect_timeout: timeout } = this.#target;
     const seconds = Number(timeout) > 0 ? Math.min(Number(timeout), 3600) : CONNECT_SECONDS;
-    const session = this.take() ?? new Session(this.#target, this.#options);
-    this.#running.add(session);
+    const session = this.takeSession() ?? new Session(this.#target, this.#options);
+    this.#runningSessions.add(session);
     const timer = setTimeout(() => session.end(`no response within ${seconds} s`), 1000 * seconds);
     let result: PrimaryReport | string;
     try {
@@ -78,15 +78,15 @@ export class ServerProbe {
       session.end(result);
     }
     clearTimeout(timer);
-    this.#running.delete(session);
-    if (startedMs < (this.#last?.startedMs ?? 0)) return session.end('superseded');
-    this.#last = { startedMs, endedMs: performance.now(), result };
-    this.take()?.end('superseded');
+    this.#runningSessions.delete(session);
+    if (startedMs < (this.#lastProbe?.startedMs ?? 0)) return session.end('superseded');
+    this.#lastProbe = { startedMs, endedMs: performance.now(), result };
+    this.takeSession()?.end('superseded');
     // An old session would keep reporting on a server to which the address no longer leads.
     const ageMs = performance.now() - session.createdMs;
     if (typeof result === 'string' ? ageMs >= this.#standbyMs : result.wait !== null && ageMs >= WAITING_MS) return session.end('expired');
-    this.#idle = session;
-    this.#idleTimer = setTimeout(() => this.take()?.end('idle'), IDLE_MS).unref();
+    this.#idleSession = session;
+    this.#idleTimer = setTimeout(() => this.takeSession()?.end('idle'), IDLE_MS).unref();
   }
 
   async #inspect(session: Session): Promise<PrimaryReport | null> {
@@ -107,7 +107,7 @@ export class ServerProbe {
   }
 
   close(): void {
-    for (const session of [this.take(), ...this.#running]) session?.end('the node stops');
+    for (const session of [this.takeSession(), ...this.#runningSessions]) session?.end('the node stops');
   }
 }
 

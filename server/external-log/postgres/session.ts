@@ -26,7 +26,7 @@ export class Session {
   readonly #target: PostgresTarget;
   readonly #options: SessionOptions;
   #link: { readonly client: Client; readonly socket: Socket } | null = null;
-  #ended: Error | null = null;
+  #endError: Error | null = null;
   /** Rejects the running call. A race against a promise that lives as long as the session would retain every result. */
   #interrupt: ((error: Error) => void) | null = null;
   #warnings: string[] = [];
@@ -37,7 +37,7 @@ export class Session {
   }
 
   get isOpen(): boolean {
-    return this.#link !== null && this.#ended === null;
+    return this.#link !== null && this.#endError === null;
   }
 
   get hasResponded(): boolean {
@@ -55,7 +55,7 @@ export class Session {
         this.#link?.socket.destroy();
         errors.add(messageOf(error));
         if (/self.signed|unable to (?:verify|get)/i.test(messageOf(error))) errors.add('name the CA with sslrootcert=FILE in the URL');
-        if (this.#ended !== null) break;
+        if (this.#endError !== null) break;
       }
     }
     throw new Error([...errors].join('; '));
@@ -102,7 +102,7 @@ export class Session {
   }
 
   async #run<T>(call: () => Promise<T>): Promise<T> {
-    if (this.#ended !== null) throw this.#ended;
+    if (this.#endError !== null) throw this.#endError;
     try {
       return await new Promise<T>((resolve, reject) => {
         this.#interrupt = reject;
@@ -128,11 +128,11 @@ export class Session {
   }
 
   end(reason: string): void {
-    if (this.#ended !== null) return;
-    this.#ended = new Error(reason);
+    if (this.#endError !== null) return;
+    this.#endError = new Error(reason);
     // An idle session logs off, which keeps the server's log clean. A dead server would never close its side.
     if (this.#interrupt === null) this.#link?.client.end().catch(() => undefined);
-    else this.#interrupt(this.#ended);
+    else this.#interrupt(this.#endError);
     setImmediate(() => this.#link?.socket.destroy());
   }
 }

@@ -9,10 +9,10 @@ import {
   type LogIdentity,
   type LogRecord,
   type NodeDescriptor,
-  type NodeSeen,
+  type NodeWithAge,
   type ExternalLog,
   type SnapshotDescriptor,
-  type SnapshotSeen,
+  type SnapshotWithAge,
   StoreUnreachableError,
 } from '../types.ts';
 
@@ -135,7 +135,7 @@ export class MemoryLog implements ExternalLog {
     return true;
   }
 
-  async snapshots(): Promise<readonly SnapshotSeen[]> {
+  async snapshots(): Promise<readonly SnapshotWithAge[]> {
     return this.#snapshotState.snapshots.map(({ descriptor, atMs }) => ({ ...descriptor, ageMs: this.#monotonicMs() - atMs }));
   }
 
@@ -157,7 +157,7 @@ export class MemoryLog implements ExternalLog {
     this.#nodes.set(descriptor.name, { descriptor, atMs: this.#monotonicMs() });
   }
 
-  async nodes(): Promise<readonly NodeSeen[]> {
+  async nodes(): Promise<readonly NodeWithAge[]> {
     return [...this.#nodes.keys()].toSorted().map((name) => {
       const { descriptor, atMs } = must(this.#nodes.get(name), 'a card has its name');
       return { ...descriptor, ageMs: this.#monotonicMs() - atMs };

@@ -23,7 +23,7 @@ const WRITE_HEADERS = {
   'X-Confman-Clock': 'From an earlier response: the audit trail orders this write after that one, in whatever group',
 };
 
-const HEADERS_OF: Readonly<Record<RouteKind, Readonly<Record<string, string>>>> = {
+const HEADERS_BY_KIND: Readonly<Record<RouteKind, Readonly<Record<string, string>>>> = {
   read: { ...READ_HEADERS, ...WAIT_HEADERS },
   write: { ...WRITE_HEADERS, ...WAIT_HEADERS },
   node: { 'X-Confman-Node': WAIT_HEADERS['X-Confman-Node'] },
@@ -88,7 +88,7 @@ function isJson(value: unknown): value is Json {
 function parametersFor(route: AnyRoute, components: Components): Json[] {
   const path = parametersOf(route.path).map((name) => ({ name, in: 'path', required: true, schema: { type: 'string' } }));
   const query = route.query === undefined ? [] : queryParameters(components.schema(route.query, 'input'));
-  const headers = Object.entries({ ...HEADERS_OF[route.kind], ...route.headers })
+  const headers = Object.entries({ ...HEADERS_BY_KIND[route.kind], ...route.headers })
     // OpenAPI describes `Accept` by the media types of the responses.
     .filter(([name]) => name !== 'Accept')
     .map(([name, description]) => ({ name, in: 'header', required: false, description, schema: { type: 'string' } }));

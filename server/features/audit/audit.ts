@@ -4,10 +4,10 @@ import type { AuditList } from '../../../lib/contract/schemas/audit.ts';
 import type { QueryResult, Query } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { type FanOutResult, factsOf } from '../../services/lists/fan-out.ts';
+import { type FanOutResult, mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
 import { groupsOfNamespace } from '../../services/lists/needed-groups.ts';
-import { type GroupCursor, decodeGroupCursor, encodeGroupCursor, reachingGroups } from '../../services/lists/group-cursor.ts';
+import { type GroupCursor, decodeGroupCursor, encodeGroupCursor, withCursorVersions } from '../../services/lists/group-cursor.ts';
 import { disambiguateActors } from './disambiguate-actors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import type { MergedPage } from '../../services/lists/merge-pages.ts';
@@ -26,7 +26,7 @@ export interface AuditFilter {
   readonly toMs: number | null;
 }
 
-interface Position {
+interface EventSortKey {
   readonly hlc: string;
   readonly index: number;
   readonly ordinal: number;
@@ -36,7 +36,7 @@ type AuditRow = QueryResult<'audit'>['rows'][number];
 
 const EXPORT_PAGE_ROWS = 500;
 
-function isPosition(value: unknown): value is Position {
+function isSortKey(value: unknown): value is EventSortKey {
   return (
     typeof value === 'object' &&
     value !== null &&
@@ -61,23 +61,23 @@ function authorise(call: Call, { namespace }: AuditFilter): void {
 function auditQuery(
   call: Call,
   filter: AuditFilter,
-  page: { readonly before: Position | null; readonly asOf: number | null; readonly rowsMax: number },
+  page: { readonly before: EventSortKey | null; readonly asOf: number | null; readonly rowsMax: number },
 ): Query<'audit'> {
   return { type: 'audit', scope: call.principal.scope, ...filter, ...page };
 }
 
 /** Orders events from newest to oldest: by clock value, then by group, then by their order in its log. */
-function compareEvents(a: Position, groupOfA: string, b: Position, groupOfB: string): number {
+function compareEvents(a: EventSortKey, groupOfA: string, b: EventSortKey, groupOfB: string): number {
   if (a.hlc !== b.hlc) return a.hlc > b.hlc ? -1 : 1;
   if (groupOfA !== groupOfB) return groupOfA > groupOfB ? -1 : 1;
   return b.index - a.index || b.ordinal - a.ordinal;
 }
 
-const ORDER = { positionOf: ({ hlc, index, ordinal }: AuditRow): Position => ({ hlc, index, ordinal }), compare: compareEvents };
+const ORDER = { positionOf: ({ hlc, index, ordinal }: AuditRow): EventSortKey => ({ hlc, index, ordinal }), compare: compareEvents };
 
 interface Page {
   readonly parts: FanOutResult<'audit'>;
-  readonly page: MergedPage<AuditRow, Position>;
+  readonly page: MergedPage<AuditRow, EventSortKey>;
 }
 
 /**
@@ -88,7 +88,7 @@ function queryGroups(
   services: Services,
   call: Call,
   filter: AuditFilter,
-  cursor: GroupCursor<Position> | null,
+  cursor: GroupCursor<EventSortKey> | null,
   rowsMax: number,
 ): Promise<Page> {
   const queryOf = (group: string, rows: number): Query<'audit'> | null => {
@@ -96,15 +96,15 @@ function queryGroups(
     if (cursor !== null && position === undefined) return null;
     return auditQuery(call, filter, { before: position?.at ?? null, asOf: position?.asOf ?? null, rowsMax: rows });
   };
-  const archivedOf = (group: string, rows: number): Query<'audit'> | null => {
+  const archiveQueryOf = (group: string, rows: number): Query<'audit'> | null => {
     const query = queryOf(group, rows);
     // A retired group gets no new events. Only a cursor from before the end of the group names one of its states.
     return query === null ? null : { ...query, of: group, asOf: query.asOf === 0 ? null : query.asOf };
   };
-  return fanOutPage<'audit', AuditRow, Position>(services, reachingGroups(call, cursor), {
+  return fanOutPage<'audit', AuditRow, EventSortKey>(services, withCursorVersions(call, cursor), {
     groups: cursor?.positions.size ?? services.map.groups.length + services.map.archived.length,
     queryOf,
-    archivedOf,
+    archivedOf: archiveQueryOf,
     settled: false,
     among: filter.namespace === null ? undefined : groupsOfNamespace(services.map, filter.namespace, filter.subtree),
     pageOf: ({ group, data: { rows, next } }) => ({ group, rows, start: cursor?.positions.get(group)?.at ?? null, next }),
@@ -121,7 +121,7 @@ export async function listAudit(
   authorise(call, filter);
   const { namespace, subtree, key, actor, action, search, fromMs, toMs } = filter;
   const listKey = ['audit', namespace, key, actor, action, search, fromMs, toMs, call.principal.scope, ...(subtree ? [] : ['alone'])];
-  const cursor = cursorText === null ? null : decodeGroupCursor(services, listKey, cursorText, isPosition);
+  const cursor = cursorText === null ? null : decodeGroupCursor(services, listKey, cursorText, isSortKey);
   const {
     parts,
     page: { rows, next },
@@ -133,27 +133,27 @@ export async function listAudit(
     services.engine,
     rows.map(({ row }) => toEvent(row)),
   );
-  return { ...factsOf(parts), data: { items, nextCursor, oldestKept } };
+  return { ...mergeReadFacts(parts), data: { items, nextCursor, oldestKept } };
 }
 
 /** Exports all matching events as of the moment when the first page is read, page by page. */
 export async function exportAudit(services: Services, call: Call, filter: AuditFilter): Promise<ReadResult<AsyncIterable<AuditEvent>>> {
   authorise(call, filter);
-  const first = await queryGroups(services, call, filter, null, EXPORT_PAGE_ROWS);
-  const asOf = new Map(first.parts.map(({ group, applied, archived }) => [group, archived === true ? 0 : applied.index]));
-  const later: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
+  const firstPage = await queryGroups(services, call, filter, null, EXPORT_PAGE_ROWS);
+  const asOf = new Map(firstPage.parts.map(({ group, applied, archived }) => [group, archived === true ? 0 : applied.index]));
+  const nextPageCall: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
   async function* events(): AsyncGenerator<AuditEvent> {
-    let cursor: GroupCursor<Position> | null = null;
-    for (let { page }: Page = first; ; { page } = await queryGroups(services, later, filter, cursor, EXPORT_PAGE_ROWS)) {
+    let cursor: GroupCursor<EventSortKey> | null = null;
+    for (let { page }: Page = firstPage; ; { page } = await queryGroups(services, nextPageCall, filter, cursor, EXPORT_PAGE_ROWS)) {
       const { rows, next } = page;
       yield* await disambiguateActors(
         services.engine,
         rows.map(({ row }) => toEvent(row)),
       );
       if (next.size === 0) return;
-      const places = [...next].map(([group, at]) => [group, { at, asOf: asOf.get(group) ?? 0, owned: 0 }] as const);
-      cursor = { asOf: [], positions: new Map(places) };
+      const positions = [...next].map(([group, at]) => [group, { at, asOf: asOf.get(group) ?? 0, owned: 0 }] as const);
+      cursor = { asOf: [], positions: new Map(positions) };
     }
   }
-  return { ...factsOf(first.parts), data: events() };
+  return { ...mergeReadFacts(firstPage.parts), data: events() };
 }

@@ -5,13 +5,13 @@ import type { RequestSummary } from '../../../lib/contract/schemas/change-reques
 import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { type Claims, matchesRule, grantOf, grantsOf } from '../../auth/access-rules.ts';
-import { type Grant, type Principal, mayIn } from '../../auth/principal.ts';
+import { type Grant, type Principal, hasRightIn } from '../../auth/principal.ts';
 import { removedUserOf } from '../../auth/rule-table.ts';
 import type { QueryResult, Participant, PersonRow, RequestHead, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 import type { Call } from '../../services/call.ts';
-import { awaitedBy } from './dependencies.ts';
+import { pendingDependencies } from './dependencies.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { policyName } from '../../services/rules/policy-names.ts';
 
@@ -33,8 +33,8 @@ export interface ApprovalStatus {
 
 /** @param approvers names of access rules; by default editors and administrators approve */
 export function isApprover({ rules, grants }: Membership, approvers: readonly string[] | null | undefined, namespace: string): boolean {
-  if (approvers === undefined || approvers === null) return mayIn(grants, 'write', namespace);
-  return mayIn(grants, 'read', namespace) && approvers.some((name) => rules.includes(name));
+  if (approvers === undefined || approvers === null) return hasRightIn(grants, 'write', namespace);
+  return hasRightIn(grants, 'read', namespace) && approvers.some((name) => rules.includes(name));
 }
 
 /** Whether an API key or workload wrote an iteration. The user behind it is unknown, and might be one of the approvers. */
@@ -78,10 +78,10 @@ export class Approvals {
     return user === null ? { rules: [], grants: [] } : this.#match(user.issuer, JSON.parse(user.claims) as Claims);
   }
 
-  user(id: string): Membership {
-    const found = this.#users.get(id) ?? this.membershipOf(this.#services.engine.read(CLUSTER_GROUP, { type: 'person', id }).data);
-    this.#users.set(id, found);
-    return found;
+  membershipById(id: string): Membership {
+    const membership = this.#users.get(id) ?? this.membershipOf(this.#services.engine.read(CLUSTER_GROUP, { type: 'person', id }).data);
+    this.#users.set(id, membership);
+    return membership;
   }
 
   /**
@@ -99,7 +99,7 @@ export class Approvals {
   }
 
   /** Whether this very account opened a request. */
-  isOwn(keyId: string, head: RequestHead): boolean {
+  isOpenedBy(keyId: string, head: RequestHead): boolean {
     return head.author.id === keyId && !this.#isRemoved(head.author, head);
   }
 
@@ -120,13 +120,13 @@ export class Approvals {
    */
   isAuthor(principal: Principal, head: RequestHead): boolean {
     const { namespace, author, writers } = head;
-    if (this.isOwn(principal.keyId, head)) return true;
+    if (this.isOpenedBy(principal.keyId, head)) return true;
     const kind = actorKind(author.id);
     if (kind === 'person' || kind !== actorKind(principal.keyId)) return false;
-    const shared = this.aliasesOf(principal).filter((alias) => writers[0]?.aliases.includes(alias));
-    if (kind === 'key') return shared.length > 0;
-    return mayIn(
-      [...this.#accessRules].filter(([name]) => shared.includes(name)).map(([, rule]) => grantOf(rule)),
+    const sharedAliases = this.aliasesOf(principal).filter((alias) => writers[0]?.aliases.includes(alias));
+    if (kind === 'key') return sharedAliases.length > 0;
+    return hasRightIn(
+      [...this.#accessRules].filter(([name]) => sharedAliases.includes(name)).map(([, rule]) => grantOf(rule)),
       'write',
       namespace,
     );
@@ -134,15 +134,19 @@ export class Approvals {
 
   /** Whether a publication has to wait: for approvals, for the part before, or for a request that it depends on. */
   async mustWait(call: Call, row: RequestRow): Promise<boolean> {
-    return row.waitsFor !== undefined || this.statusOf(row).missing.length > 0 || (await awaitedBy(this.#services, call, row)).length > 0;
+    return (
+      row.waitsFor !== undefined ||
+      this.statusOf(row).missing.length > 0 ||
+      (await pendingDependencies(this.#services, call, row)).length > 0
+    );
   }
 
   /** Whether the caller is an approver under some policy of the keys. Without any, the editors of the namespace may review. */
   mayReview({ keyId, grants }: Principal, { namespace, keys }: Pick<RequestRow, 'namespace' | 'keys'>): boolean {
     if (actorKind(keyId) !== 'person') return false;
-    const user = this.user(keyId);
+    const user = this.membershipById(keyId);
     // A personal key that its owner has limited to reading does not approve in their name.
-    if (!mayIn(grants, mayIn(user.grants, 'write', namespace) ? 'write' : 'read', namespace)) return false;
+    if (!hasRightIn(grants, hasRightIn(user.grants, 'write', namespace) ? 'write' : 'read', namespace)) return false;
     const { review } = this.#services.rules.review(namespace, keys);
     return review.length === 0
       ? isApprover(user, null, namespace)
@@ -150,15 +154,15 @@ export class Approvals {
   }
 
   maySeeAny(principal: Principal, namespace: string): boolean {
-    if (mayIn(principal.grants, 'write', namespace)) return true;
+    if (hasRightIn(principal.grants, 'write', namespace)) return true;
     return this.mayReview(principal, { namespace, keys: ['', ...this.#services.rules.folders(namespace)] });
   }
 
   /** A viewer who approves only for some keys sees the requests with such a key. Most finished ones list no keys, so a review counts too. */
   maySee(principal: Principal, row: RequestRow): boolean {
     const { namespace, keys = [], reviews } = row;
-    if (row.isPrivate && !this.isOwn(principal.keyId, row)) return false;
-    if (mayIn(principal.grants, 'write', namespace) || this.mayReview(principal, { namespace, keys: ['', ...keys] })) return true;
+    if (row.isPrivate && !this.isOpenedBy(principal.keyId, row)) return false;
+    if (hasRightIn(principal.grants, 'write', namespace) || this.mayReview(principal, { namespace, keys: ['', ...keys] })) return true;
     return reviews.some(({ id }) => id === principal.keyId) && this.maySeeAny(principal, namespace);
   }
 
@@ -171,20 +175,22 @@ export class Approvals {
     // Of several rules with the same approvers, the strictest says all.
     const needs = new Map<string, { readonly lacking: number; readonly text: string }>();
     const requirements = review.map(({ from, value: rule }) => {
-      const given = reviews.filter(({ id, verdict }) => verdict === 'approve' && isApprover(this.user(id), rule.approvers, namespace));
-      for (const { id } of given) counted.add(id);
-      const isRaised = hasUnknownWriter(head, rule);
-      const required = rule.approvals + (isRaised ? 1 : 0);
-      const lacking = required - given.length;
+      const validApprovals = reviews.filter(
+        ({ id, verdict }) => verdict === 'approve' && isApprover(this.membershipById(id), rule.approvers, namespace),
+      );
+      for (const { id } of validApprovals) counted.add(id);
+      const needsExtra = hasUnknownWriter(head, rule);
+      const required = rule.approvals + (needsExtra ? 1 : 0);
+      const lacking = required - validApprovals.length;
       if (lacking > 0) {
         const who = rule.approvers?.join(' or ') ?? 'editors or administrators';
-        const why = isRaised ? ' (one extra, because an API key or workload wrote the request)' : '';
+        const why = needsExtra ? ' (one extra, because an API key or workload wrote the request)' : '';
         missing.push(`${policyName(from)} requires ${lacking} more ${lacking === 1 ? 'approval' : 'approvals'} from ${who}${why}`);
-        const count = countOf(lacking, given.length === 0 ? 'approval' : 'more approval');
+        const count = countOf(lacking, validApprovals.length === 0 ? 'approval' : 'more approval');
         const text = `Needs ${count}${rule.approvers === undefined ? '' : ` from ${who}`}${why}.`;
         if (lacking > (needs.get(who)?.lacking ?? 0)) needs.set(who, { lacking, text });
       }
-      return { path: from, required, given: given.length, approvers: rule.approvers ?? null };
+      return { path: from, required, given: validApprovals.length, approvers: rule.approvers ?? null };
     });
     return { requirements, counted: [...counted], missing, needs: [...objections, ...Array.from(needs.values(), ({ text }) => text)] };
   }

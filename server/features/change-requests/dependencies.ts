@@ -7,16 +7,17 @@ import { requireNamespace } from '../../services/guards.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RequestHead } from '../../state/types.ts';
 
-const NAMED_MAX = 5;
+const NAMES_SHOWN_MAX = 5;
 
 /** A request shows whether those that it depends on are published, so its writer has to be one who sees them. */
-export function requireVisibleDependencies({ principal }: Call, description: string, before = ''): void {
-  const known = new Set(dependenciesOf(before).map((one) => JSON.stringify(one)));
-  for (const one of dependenciesOf(description)) if (!known.has(JSON.stringify(one))) requireNamespace(principal, 'write', one.namespace);
+export function requireVisibleDependencies({ principal }: Call, description: string, oldDescription = ''): void {
+  const oldDependencies = new Set(dependenciesOf(oldDescription).map((one) => JSON.stringify(one)));
+  for (const one of dependenciesOf(description))
+    if (!oldDependencies.has(JSON.stringify(one))) requireNamespace(principal, 'write', one.namespace);
 }
 
 /** The dependencies that are not published, or only after an edit, which may have dropped what this request relies on. */
-export async function awaitedBy(
+export async function pendingDependencies(
   { reads }: Pick<Services, 'reads'>,
   call: Call,
   { state, description }: Pick<RequestHead, 'state' | 'description'>,
@@ -33,6 +34,6 @@ export async function awaitedBy(
 export function awaitedText(awaited: readonly Dependency[]): string {
   return joinTruncated(
     awaited.map(({ namespace, number, iteration }) => `${namespace} #${number} (iteration ${iteration})`),
-    NAMED_MAX,
+    NAMES_SHOWN_MAX,
   );
 }

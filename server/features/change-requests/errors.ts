@@ -9,17 +9,17 @@ export interface RequestName {
   readonly number: number;
 }
 
-type Facts = ConstructorParameters<typeof ServiceError>[3];
+type ErrorContext = ConstructorParameters<typeof ServiceError>[3];
 
-export function notFound({ namespace, number }: RequestName, facts?: Facts): ServiceError {
-  return new ServiceError('request-not-found', `there is no change request ${number} in ${namespace}`, {}, facts);
+export function notFound({ namespace, number }: RequestName, context?: ErrorContext): ServiceError {
+  return new ServiceError('request-not-found', `there is no change request ${number} in ${namespace}`, {}, context);
 }
 
 export function outOfDateText(keys: readonly string[]): string {
   return `${joinTruncated(keys, KEYS_NAMED_MAX)} changed in the meantime`;
 }
 
-export function outOfDate(keys: readonly string[], facts?: Facts): ServiceError {
+export function outOfDateError(keys: readonly string[], context?: ErrorContext): ServiceError {
   const errors = keys.map((key) => ({ key, detail: 'it is not at the base revision' }));
-  return new ServiceError('out-of-date', `${outOfDateText(keys)}: base the change request on the current revisions`, { errors }, facts);
+  return new ServiceError('out-of-date', `${outOfDateText(keys)}: base the change request on the current revisions`, { errors }, context);
 }

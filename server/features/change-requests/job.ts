@@ -11,14 +11,14 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { Approvals } from './approvals.ts';
-import { positionOf } from './read.ts';
+import { sortKeyOf } from './read.ts';
 import { driverCall, publishBody, stepBody, submit } from './submit.ts';
 import type { StagedPublisher } from './staged-publisher.ts';
 
 const PAGE_ROWS = 100;
 
 /** Errors that a retry would not cure. They turn `whenApproved` off, with the reason on record. */
-const PERMANENT: ReadonlySet<ProblemCode> = new Set([
+const PERMANENT_ERRORS: ReadonlySet<ProblemCode> = new Set([
   'out-of-date',
   'required-key',
   'schema-mismatch',
@@ -38,14 +38,14 @@ export class AutoPublishJob {
   readonly #rollouts: StagedPublisher;
   readonly #stopping: AbortSignal;
   readonly #groupClient: GroupClient;
-  readonly #changes: ChangeDetector;
+  readonly #changeDetector: ChangeDetector;
 
   constructor(services: Services, rollouts: StagedPublisher, stopping: AbortSignal) {
     this.#services = services;
     this.#rollouts = rollouts;
     this.#stopping = stopping;
     this.#groupClient = services.groupClient(stopping);
-    this.#changes = new ChangeDetector(services, 'commonIndex');
+    this.#changeDetector = new ChangeDetector(services, 'commonIndex');
   }
 
   leads(): boolean {
@@ -59,11 +59,11 @@ export class AutoPublishJob {
     if (!this.leads() || level < REVIEW_LEVEL) return false;
     map.refresh();
     // Plain writes approve nothing, and do not move the common index. A request may wait for one in any group.
-    const version = map.groups.map((group) => this.#changes.versionOf(group)).join();
+    const version = map.groups.map((group) => this.#changeDetector.versionOf(group)).join();
     const settled = await Promise.all(
       map.groups.map(async (group) => {
-        if (this.#changes.hasChanged(group, version) && !(await this.#publishIn(group))) return false;
-        this.#changes.markHandled(group, version);
+        if (this.#changeDetector.hasChanged(group, version) && !(await this.#publishIn(group))) return false;
+        this.#changeDetector.markHandled(group, version);
         return true;
       }),
     );
@@ -85,7 +85,7 @@ export class AutoPublishJob {
       if (page === undefined) return false;
       let approvals: Approvals | undefined;
       for (const row of page.rows) {
-        before = positionOf(row);
+        before = sortKeyOf(row);
         approvals ??= new Approvals(this.#services);
         try {
           if (!(await approvals.mustWait(driverCall(this.#stopping, null, row.namespace), row))) await this.#publish(row);
@@ -111,7 +111,7 @@ export class AutoPublishJob {
       await submit(services, call, { ...body, after }, 'open');
     } catch (error) {
       const refusal = asServiceError(error);
-      if (refusal === null || !PERMANENT.has(refusal.code)) throw error;
+      if (refusal === null || !PERMANENT_ERRORS.has(refusal.code)) throw error;
       const body = stepBody(row, iteration, { kind: 'cancel-auto-publish', text: refusal.message });
       await submit(services, driverCall(this.#stopping, null, namespace), { ...body, after }, 'open');
     }

@@ -12,13 +12,13 @@ import { checkBytes, checkKeys } from '../entries/write-batch.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { requireLevelAt } from '../../services/rules/documents.ts';
-import { overriddenBy } from '../../services/rules/resolve-write.ts';
+import { overriddenEntries } from '../../services/rules/resolve-write.ts';
 import { Approvals } from './approvals.ts';
 import { requireVisibleDependencies } from './dependencies.ts';
-import { type RequestName, outOfDate } from './errors.ts';
+import { type RequestName, outOfDateError } from './errors.ts';
 import { hasPipelineLevel } from './level.ts';
 import { findRequest } from './read.ts';
-import { type Submitted, stepBody, submit } from './submit.ts';
+import { type SubmitResult, stepBody, submit } from './submit.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
 type LiveEntry = QueryResult<'entryHeads'>[number];
@@ -43,13 +43,13 @@ async function isAtBase(
   return checks.length === 0 ? null : checks.every(Boolean);
 }
 
-/** @param existing the changes that the request has so far */
+/** @param existingChanges the changes that the request has so far */
 async function changesOf(
   services: Services,
   call: WriteCall,
   namespace: string,
   operations: NonNullable<RequestEdit['operations']>,
-  existing: readonly ProposedChange[],
+  existingChanges: readonly ProposedChange[],
 ): Promise<readonly ProposedChange[]> {
   checkKeys(operations);
   if (operations.length > 1) checkBytes(operations);
@@ -58,10 +58,10 @@ async function changesOf(
     { type: 'entryHeads', namespace, keys: operations.map(({ key }) => key) },
     linearizable(call),
   );
-  const untyped = operations.filter((one) => one.op === 'put' && one.type === undefined);
-  const overridden = await overriddenBy(services, call, { namespace, operations: untyped });
+  const untypedPuts = operations.filter((one) => one.op === 'put' && one.type === undefined);
+  const overridden = await overriddenEntries(services, call, { namespace, operations: untypedPuts });
   const changes: ProposedChange[] = [];
-  const stale: string[] = [];
+  const staleKeys: string[] = [];
   for (const [at, operation] of operations.entries()) {
     const { op, key } = operation;
     if (op === 'drop') {
@@ -69,20 +69,20 @@ async function changesOf(
       continue;
     }
     const live = read.data.find((one) => one.key === key);
-    const before = existing.find((one) => one.key === key);
+    const oldChange = existingChanges.find((one) => one.key === key);
     const isCurrent = await isAtBase(services, call, operation, at, live);
     // An edit moves a change to a newer base only if it names that base.
-    const revision = (isCurrent === null ? (before ?? live) : live)?.revision ?? 0;
-    if (isCurrent === false && (before === undefined || operation.revision !== before.revision)) stale.push(key);
+    const revision = (isCurrent === null ? (oldChange ?? live) : live)?.revision ?? 0;
+    if (isCurrent === false && (oldChange === undefined || operation.revision !== oldChange.revision)) staleKeys.push(key);
     else
       changes.push(
         await changeOf(services, call, namespace, operation, at, {
           revision: operation.revision ?? revision,
-          type: before?.type ?? live?.type ?? overridden.get(key)?.type ?? null,
+          type: oldChange?.type ?? live?.type ?? overridden.get(key)?.type ?? null,
         }),
       );
   }
-  if (stale.length > 0) throw outOfDate(stale, { read });
+  if (staleKeys.length > 0) throw outOfDateError(staleKeys, { read });
   return changes;
 }
 
@@ -111,7 +111,7 @@ function originOf({ origin, operations }: NewChangeRequest): RequestOrigin | und
   return origin ?? (isConditional ? undefined : 'manual');
 }
 
-export async function createRequest(services: Services, call: WriteCall, namespace: string, input: NewChangeRequest): Submitted {
+export async function createRequest(services: Services, call: WriteCall, namespace: string, input: NewChangeRequest): SubmitResult {
   requireNamespace(call.principal, 'write', namespace);
   await requireLevelAt(services, call, namespace, input.part === undefined ? REVIEW_LEVEL : PIPELINE_LEVEL);
   if (services.settings.strictNamespaces) {
@@ -128,7 +128,7 @@ export async function createRequest(services: Services, call: WriteCall, namespa
   return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
 }
 
-export async function editRequest(services: Services, call: WriteCall, name: RequestName, input: RequestEdit): Submitted {
+export async function editRequest(services: Services, call: WriteCall, name: RequestName, input: RequestEdit): SubmitResult {
   requireNamespace(call.principal, 'write', name.namespace);
   const { iteration, title = null, description = null, operations = [] } = input;
   const opens = input.draft === false;
@@ -142,7 +142,7 @@ export async function editRequest(services: Services, call: WriteCall, name: Req
 }
 
 /** The new request is based on what the old one published. If an entry has changed since, it is out of date instead of undoing that too. */
-export async function revertRequest(services: Services, call: WriteCall, name: RequestName): Submitted {
+export async function revertRequest(services: Services, call: WriteCall, name: RequestName): SubmitResult {
   const { namespace, number } = name;
   requireNamespace(call.principal, 'write', namespace);
   const { data, approvals } = await findRequest(services, withRestricted(linearizable(call), 'compare'), name, 'all');

@@ -8,13 +8,13 @@ import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
-import { decodeCursor, encodeVectorCursor, isRevision, isText, reachingCursor } from '../../services/lists/cursor.ts';
-import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { decodeCursor, encodeVectorCursor, isRevision, isText, withCursorVersion } from '../../services/lists/cursor.ts';
+import { mergeReadFacts, fanOut } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { timeOf } from '../../services/rows.ts';
 import { checkRequiredKeys } from '../schemas/required-keys.ts';
-import { awaitedBy } from './dependencies.ts';
+import { pendingDependencies } from './dependencies.ts';
 import { Approvals, isApprover } from './approvals.ts';
 import { type RequestName, notFound } from './errors.ts';
 import { summaryOf, toActor } from './summary.ts';
@@ -37,7 +37,7 @@ export type FoundRequest = NonNullable<QueryResult<'changeRequest'>>;
 export async function approvalsFor(services: Services, call: Call, namespace: string | null): Promise<Approvals> {
   if (namespace === null) requireRight(call.principal, 'read');
   else requireNamespace(call.principal, 'read', namespace);
-  await services.reads.ofCluster({ type: 'guard' }, call);
+  await services.reads.readCluster({ type: 'guard' }, call);
   const approvals = new Approvals(services);
   if (namespace === null || approvals.maySeeAny(call.principal, namespace)) return approvals;
   throw new ServiceError('forbidden', `only editors, administrators and approvers of ${namespace} see its change requests`);
@@ -73,11 +73,11 @@ async function violationsOf(
   services: Services,
   call: Call,
   { namespace, state, changes }: FoundRequest,
-  waits: boolean,
+  awaitsDependencies: boolean,
 ): Promise<Pick<ChangeRequest, 'schemaErrors'> & { readonly status?: string }> {
   try {
     if (state !== 'open' && state !== 'draft') return { schemaErrors: [] };
-    if (!waits) await checkRequiredKeys(services, call, namespace, changes);
+    if (!awaitsDependencies) await checkRequiredKeys(services, call, namespace, changes);
     await checkSchemas(services, call, namespace, changes, 'changes');
     return { schemaErrors: [] };
   } catch (error) {
@@ -110,7 +110,7 @@ async function withEligible(
   { requirements }: RequestSummary,
 ): Promise<RequestSummary['requirements']> {
   if (row.state !== 'open' || requirements.length === 0) return requirements;
-  const { rows, more } = (await services.reads.ofCluster({ type: 'people', after: null, rowsMax: USERS_MAX }, call, 'scan')).data;
+  const { rows, more } = (await services.reads.readCluster({ type: 'people', after: null, rowsMax: USERS_MAX }, call, 'scan')).data;
   if (more) return requirements;
   const others = rows.filter((user) => !row.writers.some(({ id }) => id === user.id)).map((user) => approvals.membershipOf(user));
   return requirements.map((one) => ({ ...one, eligible: others.filter((user) => isApprover(user, one.approvers, row.namespace)).length }));
@@ -122,7 +122,7 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
   if (asOf !== undefined) requireReadable((await findRequest(services, withRestricted(call, 'omit'), name, 'all', asOf)).data, asOf);
   const { data: row, approvals, ...read } = await findRequest(services, call, name, 'all', asOf);
   if (asOf !== undefined) requireReadable(row, asOf);
-  const awaited = await awaitedBy(services, call, row);
+  const awaited = await pendingDependencies(services, call, row);
   const summary = summaryOf(services, approvals, call.principal, row, awaited);
   const requirements = await withEligible(services, call, approvals, row, summary);
   const violations = (asOf ?? row.iteration) === row.iteration ? await violationsOf(services, call, row, awaited.length > 0) : null;
@@ -142,11 +142,11 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
   };
 }
 
-export function positionOf({ createdMs, namespace, number }: RequestRow): RequestSortKey {
+export function sortKeyOf({ createdMs, namespace, number }: RequestRow): RequestSortKey {
   return [createdMs, namespace, number];
 }
 
-function isPosition(value: unknown): value is RequestSortKey {
+function isSortKey(value: unknown): value is RequestSortKey {
   return Array.isArray(value) && value.length === 3 && isRevision(value[0]) && isText(value[1]) && isRevision(value[2]);
 }
 
@@ -162,7 +162,7 @@ interface Scan {
 
 /** @param prefix leaves out the groups without a namespace that starts with it, so they may be down */
 export async function scanRequests(services: Services, call: Call, query: Query<'changeRequests'>, prefix = ''): Promise<Scan> {
-  if (mayQueryOlderNode(services)) return { parts: [await services.reads.ofCluster({ type: 'guard' }, call)], rows: [], more: false };
+  if (mayQueryOlderNode(services)) return { parts: [await services.reads.readCluster({ type: 'guard' }, call)], rows: [], more: false };
   if (query.namespace !== null) {
     const read = await services.reads.scan(query.namespace, query, call);
     return { parts: [read], ...read.data };
@@ -188,25 +188,25 @@ export async function listRequests(services: Services, call: Call, input: ListIn
   const { principal } = call;
   const approvals = await approvalsFor(services, call, namespace);
   const listKey = ['change-requests', namespace, state, waitingFor, principal.scope, ...(prefix === '' ? [] : [prefix])];
-  const cursor = input.cursor === null ? null : decodeCursor(services.engine, listKey, input.cursor, isPosition);
+  const cursor = input.cursor === null ? null : decodeCursor(services.engine, listKey, input.cursor, isSortKey);
   const among = waitingFor !== null || state === 'open' || state === 'draft' ? 'active' : 'all';
   const items: RequestSummary[] = [];
   let before = cursor?.position ?? null;
   for (let scans = 1; ; scans += 1) {
     const query: Query<'changeRequests'> = { type: 'changeRequests', namespace, scope: principal.scope, among, before, rowsMax: SCAN_ROWS };
-    const { parts, rows, more } = await scanRequests(services, reachingCursor(call, cursor), query, prefix);
+    const { parts, rows, more } = await scanRequests(services, withCursorVersion(call, cursor), query, prefix);
     const page = (hasNext: boolean): ReadResult<RequestList> => ({
-      ...factsOf(parts),
+      ...mergeReadFacts(parts),
       data: { items, nextCursor: hasNext ? encodeVectorCursor(services.engine, listKey, parts, before) : null },
     });
     for (const row of rows) {
       const isListed = row.namespace.startsWith(prefix) && (state === null || row.state === state) && approvals.maySee(principal, row);
-      const summary = isListed ? summaryOf(services, approvals, principal, row, await awaitedBy(services, call, row)) : null;
+      const summary = isListed ? summaryOf(services, approvals, principal, row, await pendingDependencies(services, call, row)) : null;
       if (summary !== null && (waitingFor === null || summary.waitingForMe)) {
         if (items.length === limit) return page(true);
         items.push(summary);
       }
-      before = positionOf(row);
+      before = sortKeyOf(row);
     }
     if (!more || scans === SCANS_MAX) return page(more);
   }

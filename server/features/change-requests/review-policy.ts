@@ -16,18 +16,18 @@ function additions(before: readonly string[] = [], after: readonly string[] = []
 }
 
 /** Describes in which ways a change requires less review. */
-export function weakenedReview(
-  where: string,
+export function reviewWeakenings(
+  scopeName: string,
   { review: before, ...old }: PolicyContent,
   { review: after, emergency }: PolicyContent,
 ): readonly string[] {
-  const weaker = old.emergency === false && emergency !== false ? [`emergency publications become possible in ${where}`] : [];
-  if (before === undefined) return weaker;
-  if (after === undefined) return [...weaker, `changes in ${where} no longer need review`];
-  if (after.approvals < before.approvals) weaker.push(`required approvals go down from ${before.approvals} to ${after.approvals}`);
-  if (before.approvers !== undefined && after.approvers === undefined) weaker.push('every editor can approve');
+  const weakenings = old.emergency === false && emergency !== false ? [`emergency publications become possible in ${scopeName}`] : [];
+  if (before === undefined) return weakenings;
+  if (after === undefined) return [...weakenings, `changes in ${scopeName} no longer need review`];
+  if (after.approvals < before.approvals) weakenings.push(`required approvals go down from ${before.approvals} to ${after.approvals}`);
+  if (before.approvers !== undefined && after.approvers === undefined) weakenings.push('every editor can approve');
   return [
-    ...weaker,
+    ...weakenings,
     ...additions([...(before.except ?? []), ...(old.except ?? [])], after.except).map((path) => `changes in ${path} no longer need review`),
     ...additions(before.approvers, after.approvers).map((name) => `users of the access rule ${name} can approve`),
     ...additions(before.trustedProposers, after.trustedProposers).map((name) => `requests by ${name} need no extra approval`),
@@ -48,7 +48,7 @@ export async function countApprovers(services: Services, call: Call, path: strin
   let count = 0;
   for (let after: string | null = null; ;) {
     const query: Query<'people'> = { type: 'people', after, rowsMax: PAGE_ROWS };
-    const { rows, more } = (await services.reads.ofCluster(query, linearizable(call), 'scan')).data;
+    const { rows, more } = (await services.reads.readCluster(query, linearizable(call), 'scan')).data;
     const approvals = new Approvals(services);
     count += rows.filter((user) => isApprover(approvals.membershipOf(user), approvers, path)).length;
     if (!more) return count;

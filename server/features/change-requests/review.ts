@@ -17,7 +17,7 @@ import { requireNamespace } from '../../services/guards.ts';
 import type { Approvals } from './approvals.ts';
 import type { RequestName } from './errors.ts';
 import { findRequest } from './read.ts';
-import { type Submitted, publishBody, stepBody, submit } from './submit.ts';
+import { type SubmitResult, publishBody, stepBody, submit } from './submit.ts';
 
 /** Adds a step for which a right to the namespace is enough. */
 export async function addStep(
@@ -27,17 +27,17 @@ export async function addStep(
   { iteration }: RequestAction,
   step: Step,
   right: Right,
-): Submitted {
+): SubmitResult {
   requireNamespace(call.principal, right, name.namespace);
   const { data } = await findRequest(services, linearizable(call), name, 'head');
   return submit(services, call, stepBody(name, iteration ?? data.iteration, step), right);
 }
 
-export async function commentOnRequest(services: Services, call: WriteCall, name: RequestName, input: RequestComment): Submitted {
+export async function commentOnRequest(services: Services, call: WriteCall, name: RequestName, input: RequestComment): SubmitResult {
   return addStep(services, call, name, input, { kind: 'comment', key: input.key ?? null, text: input.text }, 'read');
 }
 
-export async function dismissReview(services: Services, call: WriteCall, name: RequestName, input: RequestDismissal): Submitted {
+export async function dismissReview(services: Services, call: WriteCall, name: RequestName, input: RequestDismissal): SubmitResult {
   return addStep(services, call, name, input, { kind: 'dismiss', reviewer: input.reviewer, text: input.reason }, 'admin');
 }
 
@@ -56,7 +56,7 @@ export async function reviewRequest(
   call: WriteCall,
   name: RequestName,
   { iteration, verdict, text = '' }: RequestReview,
-): Submitted {
+): SubmitResult {
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
   if (verdict !== 'withdraw') requireApprover(approvals, call.principal, data);
   return submit(services, call, stepBody(name, iteration, { kind: verdict, text }), 'read');
@@ -67,7 +67,7 @@ export async function acknowledgeEmergency(
   call: WriteCall,
   name: RequestName,
   { iteration }: RequestAction,
-): Submitted {
+): SubmitResult {
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
   requireApprover(approvals, call.principal, data);
   return submit(services, call, stepBody(name, iteration ?? data.iteration, { kind: 'acknowledge', text: '' }), 'read');
@@ -79,16 +79,16 @@ export async function publishRequest(
   call: WriteCall,
   name: RequestName,
   input: Omit<RequestPublication, 'rollout'>,
-): Submitted {
+): SubmitResult {
   const { iteration, whenApproved = false, emergency = null } = input;
   const right = emergency === null ? 'write' : 'admin';
   requireNamespace(call.principal, right, name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
-  const waits = whenApproved && data.state === 'open' && (await approvals.mustWait(linearizable(call), data));
+  const mustWait = whenApproved && data.state === 'open' && (await approvals.mustWait(linearizable(call), data));
   return submit(
     services,
     call,
-    waits ? stepBody(name, iteration, { kind: 'auto-publish', text: '' }) : publishBody(services, name, iteration, emergency),
+    mustWait ? stepBody(name, iteration, { kind: 'auto-publish', text: '' }) : publishBody(services, name, iteration, emergency),
     right,
   );
 }

@@ -6,7 +6,7 @@ import type { RequestName } from './errors.ts';
 import { createRequest, editRequest, revertRequest } from './propose.ts';
 import { getRequest, listRequests } from './read.ts';
 import { acknowledgeEmergency, addStep, commentOnRequest, dismissReview, publishRequest, reviewRequest } from './review.ts';
-import type { Submitted } from './submit.ts';
+import type { SubmitResult } from './submit.ts';
 import { supersedeRequest } from './supersede.ts';
 import { readResponse, writeResponse } from '../../http/response.ts';
 import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
@@ -30,7 +30,7 @@ export function requestNameOf({ namespace, number }: Readonly<Record<'namespace'
 
 interface Action<B, A extends ApiRuntime> extends Omit<Route<unknown, B>, 'method' | 'path' | 'kind' | 'responses' | 'handle'> {
   readonly status?: number;
-  readonly run: (services: A['services'], call: WriteCall, name: RequestName, body: B) => Submitted;
+  readonly run: (services: A['services'], call: WriteCall, name: RequestName, body: B) => SubmitResult;
 }
 
 /** A POST below one request. */
@@ -44,7 +44,8 @@ export function requestAction<B, A extends ApiRuntime = ApiRuntime>(
     kind: 'write',
     bodyBytesMax: () => TEXT_BODY_BYTES_MAX,
     responses: { [status]: { description: 'Number, iteration and state of the request', schema: schemas.RequestReceipt } },
-    handle: async ({ api, write, params, body }) => writeResponse(await run(api.services, write(), requestNameOf(params), body), status),
+    handle: async ({ api, writeCall, params, body }) =>
+      writeResponse(await run(api.services, writeCall(), requestNameOf(params), body), status),
     ...declaration,
   });
 }
@@ -97,7 +98,8 @@ export const changeRequestRoutes = [
     body: schemas.NewChangeRequest,
     bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
     responses: { 201: { description: 'Created', schema: schemas.RequestReceipt } },
-    handle: async ({ api, write, params, body }) => writeResponse(await createRequest(api.services, write(), params.namespace, body), 201),
+    handle: async ({ api, writeCall, params, body }) =>
+      writeResponse(await createRequest(api.services, writeCall(), params.namespace, body), 201),
   }),
   route<queries.RequestQuery>({
     id: 'getChangeRequest',
@@ -165,11 +167,11 @@ export const changeRequestRoutes = [
       },
       202: { description: 'The rollout has started, or starts once the request is approved', schema: schemas.RequestReceipt },
     },
-    handle: async ({ api, write, params, query, body }) => {
+    handle: async ({ api, writeCall, params, query, body }) => {
       const name = requestNameOf(params);
-      if (query.dryRun) return readResponse(await api.rollouts.dryRun(write(), name, body));
-      if (body.rollout !== undefined) return writeResponse(await api.rollouts.start(write(), name, body), 202);
-      return writeResponse(await publishRequest(api.services, write(), name, body), 200);
+      if (query.dryRun) return readResponse(await api.rollouts.dryRun(writeCall(), name, body));
+      if (body.rollout !== undefined) return writeResponse(await api.rollouts.start(writeCall(), name, body), 202);
+      return writeResponse(await publishRequest(api.services, writeCall(), name, body), 200);
     },
   }),
 ];
@@ -209,8 +211,8 @@ export const requestLifecycleRoutes = [
     body: schemas.RequestSupersession,
     bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
     responses: { 200: { description: 'Number, iteration and state of the request', schema: schemas.RequestReceipt } },
-    handle: async ({ api, write, params, body }) => {
-      const result = await supersedeRequest(api.services, write(), requestNameOf(params), body);
+    handle: async ({ api, writeCall, params, body }) => {
+      const result = await supersedeRequest(api.services, writeCall(), requestNameOf(params), body);
       return 'replayed' in result ? writeResponse(result, 200) : readResponse(result);
     },
   }),

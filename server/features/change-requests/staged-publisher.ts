@@ -5,12 +5,12 @@ import type { RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import type { StepBody } from '../../state/types.ts';
 import type { ReadResult, WriteCall } from '../../services/call.ts';
 import type { RequestName } from './errors.ts';
-import type { Submitted } from './submit.ts';
+import type { SubmitResult } from './submit.ts';
 
 export interface StagedPublisher {
   /** Returns the command that starts a rollout now. */
   startBody(call: WriteCall, name: RequestName, iteration: number, plan: Plan): Promise<StepBody>;
   /** Starts a rollout, now or once the request is approved. */
-  start(call: WriteCall, name: RequestName, publication: RequestPublication): Submitted;
+  start(call: WriteCall, name: RequestName, publication: RequestPublication): SubmitResult;
   dryRun(call: WriteCall, name: RequestName, publication: RequestPublication): Promise<ReadResult<RolloutPreview>>;
 }

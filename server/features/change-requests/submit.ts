@@ -8,13 +8,19 @@ import { writeCommand } from '../../services/write/write-command.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { type RequestName, outOfDate } from './errors.ts';
+import { type RequestName, outOfDateError } from './errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
 
-export type Submitted = Promise<WriteResult<RequestReceipt>>;
+export type SubmitResult = Promise<WriteResult<RequestReceipt>>;
 
 /** Steps that are accepted even when storage is full. */
-const STOPPING: ReadonlySet<Step['kind']> = new Set(['close', 'supersede', 'cancel-auto-publish', 'rollout-control', 'rollout-report']);
+const STOPPING_STEPS: ReadonlySet<Step['kind']> = new Set([
+  'close',
+  'supersede',
+  'cancel-auto-publish',
+  'rollout-control',
+  'rollout-report',
+]);
 
 /** A call that the driving node makes in the name of `actor`, whose permission and confirmation were checked earlier. */
 export function driverCall(stopping: AbortSignal, actor: Participant | null, confirmed: string): WriteCall {
@@ -55,16 +61,16 @@ export function publishBody(
 }
 
 /** @param right what the caller must still have if the rules change meanwhile */
-export async function submit(services: Services, call: WriteCall, body: StepBody | PublishBody, right: Right): Submitted {
+export async function submit(services: Services, call: WriteCall, body: StepBody | PublishBody, right: Right): SubmitResult {
   const { namespace } = body;
-  const frees = body.type === 'step-change' && STOPPING.has(body.step.kind);
+  const frees = body.type === 'step-change' && STOPPING_STEPS.has(body.step.kind);
   const written = await writeCommand(services, call, { namespace, body, frees, right });
   const { data } = written;
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [] });
   if (data.kind === 'request-refused')
     throw data.keys === undefined
       ? new ServiceError(data.code, data.detail, {}, { decidedAt: written })
-      : outOfDate(data.keys, { decidedAt: written });
+      : outOfDateError(data.keys, { decidedAt: written });
   if (data.kind !== 'request') throw new TypeError(`${body.type} resulted in ${data.kind}`);
   const { number, iteration, state, publishedAt } = data;
   const { group, ...position } = (body.type === 'publish-change' ? publishedAt : null) ?? { group: written.group, ...written.position };

@@ -3,7 +3,7 @@ import type { Dependency } from '../../../lib/contract/change-requests.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { type Principal, mayIn } from '../../auth/principal.ts';
+import { type Principal, hasRightIn } from '../../auth/principal.ts';
 import type { Participant, RequestRow } from '../../state/types.ts';
 import type { Services } from '../../services/context.ts';
 import { timeOf } from '../../services/rows.ts';
@@ -18,65 +18,66 @@ export function toActor({ id, name }: Participant): RequestSummary['author'] {
   return { id, name, kind: actorKind(id) };
 }
 
-function isFlagged({ published }: RequestRow): boolean {
+function isUnacknowledged({ published }: RequestRow): boolean {
   return published !== null && published.emergency !== null && published.acknowledgedBy === null;
 }
 
-function statusOf(row: RequestRow, { missing, needs, requirements }: ApprovalStatus, awaited: readonly Dependency[]): string {
+function statusText(row: RequestRow, { missing, needs, requirements }: ApprovalStatus, awaited: readonly Dependency[]): string {
   if (row.superseded === true) return 'Superseded by a later run of apply, without being published.';
   if (row.state === 'closed') return 'Closed without being published.';
-  if (row.state === 'published') return isFlagged(row) ? 'Published in an emergency: an approver has to acknowledge it.' : 'Published.';
+  if (row.state === 'published')
+    return isUnacknowledged(row) ? 'Published in an emergency: an approver has to acknowledge it.' : 'Published.';
   if (row.rollout?.state === 'running') return 'Rolling out.';
   if (row.rollout?.state === 'paused') return 'The rollout is paused.';
   if (row.outOfDate.length > 0) return `Out of date: ${outOfDateText(row.outOfDate)}.`;
   if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';
   if (missing.length === 0 && row.rollout?.state === 'rolled-back' && row.isRolloutOutdated !== true)
     return 'The last rollout was rolled back, and nothing was published.';
-  const first = row.waitsFor === undefined ? awaitedText(awaited) : `#${row.waitsFor}`;
-  const order = first === '' ? '' : ` It can be published only after ${first}.`;
-  if (missing.length > 0) return needs.join(' ') + order;
-  if (order === '') return 'Ready to publish.';
-  return requirements.length === 0 ? order.trimStart() : `Approved.${order}`;
+  const predecessors = row.waitsFor === undefined ? awaitedText(awaited) : `#${row.waitsFor}`;
+  const orderNote = predecessors === '' ? '' : ` It can be published only after ${predecessors}.`;
+  if (missing.length > 0) return needs.join(' ') + orderNote;
+  if (orderNote === '') return 'Ready to publish.';
+  return requirements.length === 0 ? orderNote.trimStart() : `Approved.${orderNote}`;
 }
 
-function allowedOf({ rules }: Pick<Services, 'rules'>, approvals: Approvals, principal: Principal, row: RequestRow): Action[] {
+function allowedActions({ rules }: Pick<Services, 'rules'>, approvals: Approvals, principal: Principal, row: RequestRow): Action[] {
   const { namespace, state } = row;
   const { keyId, grants } = principal;
-  const [writes, administers] = [mayIn(grants, 'write', namespace), mayIn(grants, 'admin', namespace)];
-  const reviews = approvals.mayReview(principal, row);
+  const [canWrite, canAdminister] = [hasRightIn(grants, 'write', namespace), hasRightIn(grants, 'admin', namespace)];
+  const canReview = approvals.mayReview(principal, row);
   const isOpen = state === 'open';
-  const edits = writes && (isOpen || state === 'draft');
+  const canEdit = canWrite && (isOpen || state === 'draft');
   const allowed: Readonly<Record<Action, boolean>> = {
-    edit: edits,
+    edit: canEdit,
     comment: true,
-    review: isOpen && reviews && !row.writers.some(({ id }) => id === keyId),
-    dismiss: isOpen && administers && row.reviews.some(({ verdict }) => verdict === 'request-changes'),
-    publish: isOpen && writes && !isActive(row.rollout?.state),
-    emergency: isOpen && administers && rules.review(namespace, row.keys).emergency,
-    acknowledge: isFlagged(row) && reviews && row.published?.by.id !== keyId,
-    close: edits,
-    reopen: writes && state === 'closed' && row.superseded !== true,
-    revert: writes && state === 'published',
+    review: isOpen && canReview && !row.writers.some(({ id }) => id === keyId),
+    dismiss: isOpen && canAdminister && row.reviews.some(({ verdict }) => verdict === 'request-changes'),
+    publish: isOpen && canWrite && !isActive(row.rollout?.state),
+    emergency: isOpen && canAdminister && rules.review(namespace, row.keys).emergency,
+    acknowledge: isUnacknowledged(row) && canReview && row.published?.by.id !== keyId,
+    close: canEdit,
+    reopen: canWrite && state === 'closed' && row.superseded !== true,
+    revert: canWrite && state === 'published',
   };
   return (Object.keys(allowed) as Action[]).filter((action) => allowed[action]);
 }
 
 /** A request waits for its author if it can be published or needs an edit, and otherwise for the users whose approval would help. */
-function waitsFor(
+function isWaitingForCaller(
   approvals: Approvals,
   { keyId }: Principal,
   row: RequestRow,
   approvalStatus: ApprovalStatus,
   allowed: readonly Action[],
-  isNext: boolean,
+  isUnblocked: boolean,
 ): boolean {
   if (row.state !== 'open') return allowed.includes('acknowledge');
   if (row.rollout?.state === 'running') return false;
   const needsEdit = row.outOfDate.length > 0 || row.reviews.some(({ verdict }) => verdict === 'request-changes');
-  if (needsEdit || approvalStatus.missing.length === 0) return approvals.isOwn(keyId, row) && (needsEdit || isNext);
+  if (needsEdit || approvalStatus.missing.length === 0) return approvals.isOpenedBy(keyId, row) && (needsEdit || isUnblocked);
   if (!allowed.includes('review') || approvals.reviewsOf(row).some(({ id }) => id === keyId)) return false;
   return approvalStatus.requirements.some(
-    (one) => one.given < one.required && isApprover(approvals.user(keyId), one.approvers, row.namespace),
+    (one) => one.given < one.required && isApprover(approvals.membershipById(keyId), one.approvers, row.namespace),
   );
 }
 
@@ -102,7 +103,7 @@ export function summaryOf(
   const { namespace, number, iteration, state, title, changeCount, commentCount, published, reverts } = row;
   const approvalStatus =
     state === 'open' || state === 'draft' ? approvals.statusOf(row) : { requirements: [], counted: [], missing: [], needs: [] };
-  const allowed = allowedOf(services, approvals, principal, row);
+  const allowed = allowedActions(services, approvals, principal, row);
   return {
     namespace,
     number,
@@ -119,7 +120,7 @@ export function summaryOf(
     requirements: approvalStatus.requirements,
     approved: state === 'open' && approvalStatus.missing.length === 0,
     outOfDate: [...row.outOfDate],
-    status: statusOf(row, approvalStatus, awaited),
+    status: statusText(row, approvalStatus, awaited),
     whenApproved: row.whenApproved === null ? null : toActor(row.whenApproved),
     ...rolloutOf(row),
     publishedVersion: published === null ? null : formatVersion(published.at.group, published.at),
@@ -130,7 +131,14 @@ export function summaryOf(
     ...(awaited.length === 0 ? {} : { waitsFor: [...awaited] }),
     ...(row.superseded === undefined ? {} : { superseded: row.superseded }),
     mine: approvals.isAuthor(principal, row),
-    waitingForMe: waitsFor(approvals, principal, row, approvalStatus, allowed, row.waitsFor === undefined && awaited.length === 0),
+    waitingForMe: isWaitingForCaller(
+      approvals,
+      principal,
+      row,
+      approvalStatus,
+      allowed,
+      row.waitsFor === undefined && awaited.length === 0,
+    ),
     allowed,
   };
 }

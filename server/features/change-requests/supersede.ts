@@ -10,7 +10,7 @@ import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RequestName } from './errors.ts';
 import { hasPipelineLevel } from './level.ts';
 import { type FoundRequest, findRequest } from './read.ts';
-import { type Submitted, stepBody, submit } from './submit.ts';
+import { type SubmitResult, stepBody, submit } from './submit.ts';
 
 function proposesExactly({ changes, outOfDate }: FoundRequest, operations: RequestSupersession['unless'] = []): boolean {
   const expected = new Map(operations.map((operation) => [operation.key, operation]));
@@ -33,18 +33,18 @@ export async function supersedeRequest(
   call: WriteCall,
   name: RequestName,
   { iteration, reason, unless }: RequestSupersession,
-): Promise<Awaited<Submitted> | ReadResult<RequestReceipt>> {
+): Promise<Awaited<SubmitResult> | ReadResult<RequestReceipt>> {
   const { namespace, number } = name;
   requireNamespace(call.principal, 'write', namespace);
-  const isFinal = hasPipelineLevel(services, namespace);
+  const canSupersede = hasPipelineLevel(services, namespace);
   const head = await findRequest(services, linearizable(call), name, 'head');
   if (!head.approvals.isAuthor(call.principal, head.data))
     throw new ServiceError('forbidden', `only its author can supersede change request ${number}: close it instead`);
   // Any other request can be reopened, which would allow another guess.
-  const restricted = isFinal && head.data.origin === 'apply' ? 'unchecked' : 'omit';
+  const restricted = canSupersede && head.data.origin === 'apply' ? 'unchecked' : 'omit';
   const { data, ...read } = await findRequest(services, withRestricted(linearizable(call), restricted), name, 'changes');
   const keeps = data.state === 'open' && data.iteration === iteration && proposesExactly(data, unless);
-  if (isFinal) return submit(services, call, stepBody(name, iteration, { kind: 'supersede', text: reason, keeps }), 'write');
+  if (canSupersede) return submit(services, call, stepBody(name, iteration, { kind: 'supersede', text: reason, keeps }), 'write');
   if (data.state === 'open' && !keeps) return submit(services, call, stepBody(name, iteration, { kind: 'close', text: reason }), 'write');
   const version = formatVersion(read.group, read.applied);
   return { ...read, data: { namespace, number, iteration: data.iteration, state: data.state, version } };

@@ -7,8 +7,8 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireSchemas } from '../schemas/match.ts';
 import { Approvals } from './approvals.ts';
-import { awaitedBy, awaitedText } from './dependencies.ts';
-import { notFound, outOfDate } from './errors.ts';
+import { pendingDependencies, awaitedText } from './dependencies.ts';
+import { notFound, outOfDateError } from './errors.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
 import { policyName, coveredPart } from '../../services/rules/policy-names.ts';
@@ -85,7 +85,7 @@ export async function readPublishable(services: Services, call: Call, body: Step
       { type: 'changeRequest', namespace, number, detail: 'changes' },
       withRestricted(linearizable(call), 'unchecked'),
     ),
-    services.reads.ofCluster({ type: 'guard' }, linearizable(call)),
+    services.reads.readCluster({ type: 'guard' }, linearizable(call)),
   ]);
   const request = read.data;
   if (request === null) throw notFound(body, { read });
@@ -99,13 +99,13 @@ export async function readPublishable(services: Services, call: Call, body: Step
       { read },
     );
   if (request.state !== 'open') throw new ServiceError('request-state', `change request ${number} is not open`, {}, { read });
-  if (request.outOfDate.length > 0) throw outOfDate(request.outOfDate, { read });
+  if (request.outOfDate.length > 0) throw outOfDateError(request.outOfDate, { read });
   return { ...read, data: request };
 }
 
 /** Returns whether the request waits for another. @throws ServiceError `request-state` if so, unless the step only turns `whenApproved` on */
 export async function checkDependencies(services: Services, call: Call, body: StepBody | PublishBody, read: RequestRead): Promise<boolean> {
-  const awaited = await awaitedBy(services, linearizable(call), read.data);
+  const awaited = await pendingDependencies(services, linearizable(call), read.data);
   if (awaited.length === 0 || (body.type === 'step-change' && body.step.kind === 'auto-publish')) return awaited.length > 0;
   throw new ServiceError(
     'request-state',
@@ -125,8 +125,8 @@ export function requireApprovals(
   const { namespace } = body;
   const { counted, missing } = new Approvals(services).statusOf({ ...read.data, keys });
   if (body.type === 'step-change' || body.emergency === null) {
-    const waits = body.type === 'step-change' && body.step.kind === 'auto-publish';
-    if (!waits && missing.length > 0) throw new ServiceError('not-approved', missing.join('; '), {}, { read });
+    const isAutoPublish = body.type === 'step-change' && body.step.kind === 'auto-publish';
+    if (!isAutoPublish && missing.length > 0) throw new ServiceError('not-approved', missing.join('; '), {}, { read });
   } else if (!services.rules.review(namespace, keys).emergency)
     throw new ServiceError('forbidden', `a policy of ${namespace} does not allow emergency publications: the request needs its approvals`);
   return counted;

@@ -31,14 +31,14 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
   } as const;
   // Applied indexes never fall, so the copies hold at least what the following reads have seen.
   const backupCall: Call = { ...call, consistency };
-  await placements.ready(tokenOfRead(backupCall), backupCall, waits.monotonicMs() + maxWaitOf(backupCall));
+  await placements.waitForGroups(tokenOfRead(backupCall), backupCall, waits.monotonicMs() + maxWaitOf(backupCall));
   const readGroup = async (group: string): Promise<ReadResult<unknown>> =>
     replicas
       .read(placements.ofGroup(group, tokenOfRead(backupCall)), { type: 'keyById', id: call.principal.keyId }, backupCall)
       .catch((error: unknown) => {
         throw error instanceof ServiceError && error.code === 'read-index-timeout' ? withEventualHint(error, engine.nodeId) : error;
       });
-  const first = await readGroup(CLUSTER_GROUP);
+  const clusterRead = await readGroup(CLUSTER_GROUP);
   for (const group of engine.groups()) if (group !== CLUSTER_GROUP) await readGroup(group);
   const outcome = await engine.backup(signal);
   switch (outcome.kind) {
@@ -91,8 +91,8 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
   });
   services.rules.epoch();
   if (services.rules.restrictions.length > 0) services.readAudit.backup(call);
-  const applied = backup.groups.find(({ group }) => group === CLUSTER_GROUP)?.applied ?? first.applied;
-  return { ...first, applied, data: backup };
+  const applied = backup.groups.find(({ group }) => group === CLUSTER_GROUP)?.applied ?? clusterRead.applied;
+  return { ...clusterRead, applied, data: backup };
 }
 
 /** A copy may be newer than a revocation that this node has not applied. So the caller is checked by the rules that each group has seen. */

@@ -48,8 +48,8 @@ export async function transferLeader(
   if (await leadsWithLatestRules(services, call)) clusterWriteEpoch(services, call);
   else await requireStillAuthorized(services, call);
   if (!engine.groups().includes(group)) {
-    const elsewhere = `${engine.nodeId} has no replica of ${group}: send the request to a member of it, or name one with X-Confman-Node (--node)`;
-    throw new ServiceError('group-not-found', services.map.groups.includes(group) ? elsewhere : `there is no group ${group}`);
+    const noReplicaText = `${engine.nodeId} has no replica of ${group}: send the request to a member of it, or name one with X-Confman-Node (--node)`;
+    throw new ServiceError('group-not-found', services.map.groups.includes(group) ? noReplicaText : `there is no group ${group}`);
   }
   if (engine.view(group).leader?.node !== node && fullNodes((await engine.status()).cluster.reasons).has(node))
     throw new ServiceError(

@@ -19,8 +19,8 @@ export const memberRoutes = [
       201: { description: 'Added: start it with --join', schema: cluster.AddMemberAnswer },
       200: { description: 'It had already been added with the same addresses, and has not caught up yet', schema: cluster.AddMemberAnswer },
     },
-    handle: async ({ api, write, body }) => {
-      const added = await addMember(api.services, write(), { body });
+    handle: async ({ api, writeCall, body }) => {
+      const added = await addMember(api.services, writeCall(), { body });
       return writeResponse(added, added.repeated ? 200 : 201);
     },
   }),
@@ -34,8 +34,8 @@ export const memberRoutes = [
     description: 'A demoted member no longer votes when this responds. A promoted one votes as soon as it has caught up.',
     body: cluster.MemberRoleRequest,
     responses: { 200: { description: 'The role is recorded', schema: cluster.MemberRole } },
-    handle: async ({ api, write, params, body }) =>
-      writeResponse(await setMemberRole(api.services, write(), { id: params.id, role: body.role })),
+    handle: async ({ api, writeCall, params, body }) =>
+      writeResponse(await setMemberRole(api.services, writeCall(), { id: params.id, role: body.role })),
   }),
   route({
     id: 'removeMember',
@@ -46,7 +46,7 @@ export const memberRoutes = [
     summary: 'Remove a member permanently',
     description: 'Responds after the commit. The process of the member stops by itself.',
     responses: { 200: { description: 'Removed', schema: cluster.RemoveMemberAnswer } },
-    handle: async ({ api, write, params }) => writeResponse(await removeMember(api.services, write(), { id: params.id })),
+    handle: async ({ api, writeCall, params }) => writeResponse(await removeMember(api.services, writeCall(), { id: params.id })),
   }),
   route<Record<string, never>, cluster.JoinRequest>({
     id: 'join',

@@ -9,7 +9,7 @@ import type {
   RemoveMemberAnswer,
 } from '../../../lib/contract/schemas/cluster.ts';
 import { READ_REPLICAS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { requireDocuments } from '../../services/rules/documents.ts';
+import { requireCommandLevel } from '../../services/rules/documents.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { responseProof, isSameProof, requestProof } from '../../auth/join-proof.ts';
 import type { SignInLimit } from '../../auth/sign-in-limit.ts';
@@ -22,7 +22,7 @@ import { noLeader, ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { placementOfWrite, writeDeadline } from '../../services/write/write-command.ts';
 
-type Done = Extract<MemberChangeOutcome, { kind: 'done' }>;
+type DoneOutcome = Extract<MemberChangeOutcome, { kind: 'done' }>;
 
 /** An added member. `repeated`: an earlier request had added it in the same way. */
 export interface AddedMember extends WriteResult<AddMemberAnswer> {
@@ -32,8 +32,8 @@ export interface AddedMember extends WriteResult<AddMemberAnswer> {
 export async function addMember(services: Services, call: WriteCall, { body }: { readonly body: AddMemberRequest }): Promise<AddedMember> {
   requireCluster(call.principal);
   const { id, peer, url, replaces = null } = body;
-  if (body.readReplica === true) await requireDocuments(services, call, READ_REPLICAS_LEVEL);
-  const done = await applyChange(services, call, {
+  if (body.readReplica === true) await requireCommandLevel(services, call, READ_REPLICAS_LEVEL);
+  const outcome = await applyChange(services, call, {
     type: 'add',
     name: id,
     peer,
@@ -41,7 +41,7 @@ export async function addMember(services: Services, call: WriteCall, { body }: {
     replaces,
     readReplica: body.readReplica === true || undefined,
   });
-  const { incarnation, readReplica } = done.member;
+  const { incarnation, readReplica } = outcome.member;
   const data: AddMemberAnswer = {
     id,
     peer,
@@ -49,9 +49,9 @@ export async function addMember(services: Services, call: WriteCall, { body }: {
     incarnation,
     replaces,
     role: readReplica === true ? 'read-replica' : 'learner',
-    version: formatVersion(CLUSTER_GROUP, done.position),
+    version: formatVersion(CLUSTER_GROUP, outcome.position),
   };
-  return { ...resultOf(done, data), repeated: done.repeated };
+  return { ...resultOf(outcome, data), repeated: outcome.repeated };
 }
 
 export async function setMemberRole(
@@ -60,9 +60,9 @@ export async function setMemberRole(
   { id, role }: Pick<MemberRole, 'id' | 'role'>,
 ): Promise<WriteResult<MemberRole>> {
   requireCluster(call.principal);
-  await requireDocuments(services, call, READ_REPLICAS_LEVEL);
-  const done = await applyChange(services, call, { type: 'role', name: id, readReplica: role === 'read-replica' });
-  return resultOf(done, { id, role, changed: !done.repeated, version: formatVersion(CLUSTER_GROUP, done.position) });
+  await requireCommandLevel(services, call, READ_REPLICAS_LEVEL);
+  const outcome = await applyChange(services, call, { type: 'role', name: id, readReplica: role === 'read-replica' });
+  return resultOf(outcome, { id, role, changed: !outcome.repeated, version: formatVersion(CLUSTER_GROUP, outcome.position) });
 }
 
 export async function removeMember(
@@ -71,18 +71,18 @@ export async function removeMember(
   { id }: { readonly id: string },
 ): Promise<WriteResult<RemoveMemberAnswer>> {
   requireCluster(call.principal);
-  const done = await applyChange(services, call, { type: 'remove', name: id });
-  return resultOf(done, { id, incarnation: done.member.incarnation, version: formatVersion(CLUSTER_GROUP, done.position) });
+  const outcome = await applyChange(services, call, { type: 'remove', name: id });
+  return resultOf(outcome, { id, incarnation: outcome.member.incarnation, version: formatVersion(CLUSTER_GROUP, outcome.position) });
 }
 
-function resultOf<T>({ position }: Done, data: T): WriteResult<T> {
+function resultOf<T>({ position }: DoneOutcome, data: T): WriteResult<T> {
   return { data, group: CLUSTER_GROUP, position, replayed: false, clock: null, clockIgnored: false };
 }
 
-async function applyChange(services: Services, call: WriteCall, change: MemberChange): Promise<Done> {
+async function applyChange(services: Services, call: WriteCall, change: MemberChange): Promise<DoneOutcome> {
   const { engine, replicas, sources } = services;
   const deadlineMs = writeDeadline(services, call);
-  await replicas.beforeWrite(await placementOfWrite(services, null, call, deadlineMs), call, deadlineMs);
+  await replicas.waitBeforeWrite(await placementOfWrite(services, null, call, deadlineMs), call, deadlineMs);
   await requireStillAuthorized(services, call);
   const { keyId, name } = call.principal;
   const by = { actor: { keyId, name }, requestId: call.requestId };
@@ -124,7 +124,7 @@ export function handleJoin(services: Services, dependencies: JoinDependencies, b
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
   const key = dependencies.joinKeys.find((one) => isSameProof(body.proof, requestProof(one, body)));
   if (key === undefined) {
-    dependencies.limit.failed(address, wallMs);
+    dependencies.limit.recordFailure(address, wallMs);
     throw new ServiceError(
       'wrong-cluster-secret',
       `${body.id} does not know the secret of this cluster: give it the cluster-secret of the other nodes`,

@@ -9,12 +9,12 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 export async function readiness({ engine, settings }: Services): Promise<Readiness> {
   const lag = Math.max(0, ...engine.groups().map((group) => lagOf(engine.view(group))));
   const checks = (await engine.health()).map(({ name, ok, detail }) => {
-    const behind = name === 'applied' && lag > settings.readyLagEntriesMax;
-    return behind
+    const isBehind = name === 'applied' && lag > settings.readyLagEntriesMax;
+    return isBehind
       ? { name, ok: false, detail: `${lag} committed entries are not applied yet; ready at ${settings.readyLagEntriesMax}` }
       : { name, ok, detail };
   });
-  return summary(engine, [...checks, ...stalenessChecks(engine, ({ group, stale }) => (stale ? `stale in group ${group}` : null))]);
+  return toReadiness(engine, [...checks, ...stalenessChecks(engine, ({ group, stale }) => (stale ? `stale in group ${group}` : null))]);
 }
 
 /** A read replica that is in contact with its leader can still be far behind. */
@@ -33,7 +33,7 @@ const READ_CHECKS: ReadonlySet<string> = new Set(['replica', 'member', 'applied'
 /** Whether this node can serve reads from its replica, which may be stale. */
 export async function readability({ engine, settings }: Services): Promise<Readiness> {
   const checks = (await engine.health()).filter(({ name }) => READ_CHECKS.has(name));
-  return summary(engine, [
+  return toReadiness(engine, [
     ...checks.map(({ name, ok, okForReads = ok, detail }) => ({ name, ok: okForReads, detail })),
     ...stalenessChecks(engine, (view) => stalenessErrorOf(view, settings.staleMsMax)),
   ]);
@@ -48,7 +48,7 @@ function keyChecks(engine: Services['engine']): Readiness['checks'] {
   return [{ name: 'encryption', ok: missing.length === 0, detail }];
 }
 
-function summary(engine: Services['engine'], health: Readiness['checks']): Readiness {
+function toReadiness(engine: Services['engine'], health: Readiness['checks']): Readiness {
   const checks = [...health, ...keyChecks(engine)];
   const failing = checks.filter((check) => !check.ok).map((check) => check.name);
   return { status: failing.length === 0 ? 'ready' : 'not-ready', node: engine.nodeId, checks, failing };

@@ -9,13 +9,13 @@ import type { Services } from '../../services/context.ts';
 import type { ReadFacts } from '../../services/errors.ts';
 import type { PollTracker } from '../../services/streams/subscribers.ts';
 import type { PathWaits } from '../../services/streams/path-waits.ts';
-import { type PathFound, type PathQuery, readPaths } from './read-paths.ts';
+import { type PathMatches, type PathQuery, readPaths } from './read-paths.ts';
 
 /** Largest random part by which a wait is extended, so that clients which began together are not all answered at once. */
 const JITTER = 1 / 16;
 
 /** The index that clients see. It is never 0, because a client that sends 0 does not wait. */
-export function shownIndex({ index }: PathFound): number {
+export function shownIndex({ index }: PathMatches): number {
   return Math.max(1, index);
 }
 
@@ -34,42 +34,42 @@ export async function blockingRead(
   query: PathQuery,
   { index, waitMs, mode: requestedMode }: { readonly index: number; readonly waitMs: number; readonly mode: ConsistencyMode },
   poller: Pick<PollTracker, 'has'>,
-): Promise<ReadResult<readonly PathFound[]>> {
+): Promise<ReadResult<readonly PathMatches[]>> {
   const { sources, map } = services;
   const deadlineMs = sources.monotonicMs() + waitMs + waitMs * JITTER * Math.random();
   const subject = query.kind === 'entry' ? { path: query.path, isPrefix: false } : { path: query.prefix, isPrefix: true };
   const wait = await waits.begin([subject]);
-  const ends = services.waits.signal(call.disconnectSignal());
+  const endSignal = services.waits.signal(call.disconnectSignal());
   /** Null if the query has to wait. A function of its own, so that the wait holds nothing that was read. */
-  const readIfChanged = async (forceLinearizable: boolean): Promise<ReadResult<readonly PathFound[]> | null> => {
+  const readIfChanged = async (forceLinearizable: boolean): Promise<ReadResult<readonly PathMatches[]> | null> => {
     // With several groups the index is a sum, which does not show which of them is behind. Only `?stale` accepts that.
     const mode: ConsistencyMode =
       forceLinearizable || (map.groups.length > 1 && requestedMode !== 'eventual') ? 'linearizable' : 'eventual';
-    const read = await readPaths(services, inMode(call, mode), [query]);
-    const seen = Math.min(...read.data.map(shownIndex));
-    if (seen > index || (seen < index && mode === 'linearizable')) return read;
-    if (seen < index) return readIfChanged(true);
-    poller.has(stateOf(read));
+    const read = await readPaths(services, withMode(call, mode), [query]);
+    const currentIndex = Math.min(...read.data.map(shownIndex));
+    if (currentIndex > index || (currentIndex < index && mode === 'linearizable')) return read;
+    if (currentIndex < index) return readIfChanged(true);
+    poller.has(readToken(read));
     return sources.monotonicMs() >= deadlineMs ? read : null;
   };
   try {
     for (;;) {
       const read = await readIfChanged(false);
       if (read !== null) return read;
-      await wait.next(Math.max(0, deadlineMs - sources.monotonicMs()), ends.signal);
+      await wait.next(Math.max(0, deadlineMs - sources.monotonicMs()), endSignal.signal);
       services.waits.throwIfEnded(call.disconnectSignal());
     }
   } finally {
-    ends.release();
+    endSignal.release();
     wait.end();
   }
 }
 
 /** The state of every group that was read. */
-export function stateOf({ group, applied, also = [] }: ReadFacts): Token {
+export function readToken({ group, applied, also = [] }: ReadFacts): Token {
   return parseToken([{ group, applied }, ...also].map((part) => formatVersion(part.group, part.applied)).join(','));
 }
 
-export function inMode<C extends Call>(call: C, mode: ConsistencyMode): C {
+export function withMode<C extends Call>(call: C, mode: ConsistencyMode): C {
   return { ...call, consistency: { ...call.consistency, mode } };
 }

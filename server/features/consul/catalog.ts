@@ -21,16 +21,16 @@ export const CATALOG_INDEX = 1;
 export class Catalog {
   readonly #api: ApiRuntime;
   /** Counted apart from the blocking queries of keys, whose room an anonymous caller must not take. */
-  #waiting = 0;
+  #waitingCount = 0;
 
   constructor(api: ApiRuntime) {
     this.#api = api;
   }
 
   /** A blocking query waits for its whole time, because a watch would otherwise repeat it without a pause. */
-  async read(json: object, query: URLSearchParams, disconnected: () => AbortSignal): Promise<ConsulResponse> {
+  async read(json: object, query: URLSearchParams, disconnectSignal: () => AbortSignal): Promise<ConsulResponse> {
     const { index, waitMs, mode } = readParameters(query);
-    if (index === CATALOG_INDEX) await this.#wait(waitMs, disconnected());
+    if (index === CATALOG_INDEX) await this.#wait(waitMs, disconnectSignal());
     return {
       status: 200,
       body: { json },
@@ -38,15 +38,15 @@ export class Catalog {
     };
   }
 
-  async #wait(ms: number, disconnected: AbortSignal): Promise<void> {
+  async #wait(ms: number, disconnectSignal: AbortSignal): Promise<void> {
     const { services, settings } = this.#api;
-    if (this.#waiting >= settings.blockingQueriesMax)
-      throw new ServiceError('too-many-waiters', `${this.#waiting} watches of the catalog are already waiting on this node`);
-    this.#waiting += 1;
+    if (this.#waitingCount >= settings.blockingQueriesMax)
+      throw new ServiceError('too-many-waiters', `${this.#waitingCount} watches of the catalog are already waiting on this node`);
+    this.#waitingCount += 1;
     try {
-      await services.waits.pause(ms, Infinity, disconnected);
+      await services.waits.pause(ms, Infinity, disconnectSignal);
     } finally {
-      this.#waiting -= 1;
+      this.#waitingCount -= 1;
     }
   }
 }

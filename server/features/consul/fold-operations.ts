@@ -1,5 +1,5 @@
 /** Evaluates the operations of a transaction in order, as Consul does, and reduces them to one effect per path. */
-import type { PathEntry, PathFound } from './read-paths.ts';
+import type { PathEntry, PathMatches } from './read-paths.ts';
 
 export type PathOperation =
   | { readonly verb: 'set'; readonly path: string; readonly value: string }
@@ -24,24 +24,24 @@ export interface Effect {
 /** Index of a value that this transaction has written. No caller can name it. */
 const UNCOMMITTED = -1;
 
-/** @param found what is stored, for each operation */
+/** @param lookups what is stored, for each operation */
 export function foldOperations(
   operations: readonly PathOperation[],
-  found: readonly PathFound[],
+  lookups: readonly PathMatches[],
 ): { readonly violations: readonly PathViolation[]; readonly effects: ReadonlyMap<string, Effect> } {
   const violations: PathViolation[] = [];
   const effects = new Map<string, Effect>();
   for (const [at, operation] of operations.entries()) {
     const { verb, path } = operation;
-    const entries = found[at]?.entries ?? [];
+    const entries = lookups[at]?.entries ?? [];
     if (verb === 'delete-tree') {
       for (const stored of entries) if (!effects.has(stored.path)) effects.set(stored.path, { stored, write: null, guarded: false });
-      for (const [each, effect] of effects) if (each.startsWith(path)) effect.write = operation;
+      for (const [otherPath, effect] of effects) if (otherPath.startsWith(path)) effect.write = operation;
     } else if (verb !== 'get-tree' && !isFolder(operation)) {
       // A tree is read without its values, so this read replaces it.
       const effect: Effect = { write: null, guarded: false, ...effects.get(path), stored: entries[0] ?? null };
       effects.set(path, effect);
-      const detail = violationOf(operation, indexOf(effect));
+      const detail = violationOf(operation, modifyIndexOf(effect));
       if (detail !== null) violations.push({ operation: at, detail });
       else if ('value' in operation || verb.startsWith('delete')) effect.write = operation;
       effect.guarded ||= verb === 'cas' || verb.startsWith('check') || (verb === 'delete-cas' && effect.stored !== null);
@@ -58,7 +58,7 @@ function isFolder(operation: PathOperation): boolean {
 }
 
 /** Returns the `ModifyIndex` that the next operation sees; 0 if there is no entry. */
-function indexOf({ stored, write }: Effect): number {
+function modifyIndexOf({ stored, write }: Effect): number {
   if (write === null) return stored?.changes.last ?? 0;
   if (!('value' in write)) return 0;
   return stored?.value === write.value ? stored.changes.last : UNCOMMITTED;

@@ -2,14 +2,14 @@
 import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { type EntryName, candidatesOf, namespacesAbove, pathOf } from '../../../lib/contract/paths.ts';
 import { ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { QueryResult, PathResult, PathLookup, PathRow, Query } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireRight } from '../../services/guards.ts';
-import { reachesLevel } from '../../services/levels.ts';
-import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { waitForLevel } from '../../services/levels.ts';
+import { mergeReadFacts, fanOut } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { narrowedCaller } from '../../services/reauthorize.ts';
 
@@ -27,7 +27,7 @@ export interface PathEntry extends PathRow {
   readonly owner: string;
 }
 
-export interface PathFound {
+export interface PathMatches {
   /** Entries in the order of their paths' bytes, each path once. */
   readonly entries: readonly PathEntry[];
   /** Index that rises with every change below the path, deletions included; 0 if there never was one. */
@@ -35,11 +35,11 @@ export interface PathFound {
 }
 
 /** @throws ServiceError `level-too-low` until every node numbers changes */
-async function requirePaths(services: Services, call: Call): Promise<void> {
+async function requirePathLevel(services: Services, call: Call): Promise<void> {
   const { engine, map } = services;
-  const behind = map.groups.filter((group) => engine.groups().includes(group) && engine.view(group).level < PEOPLE_LEVEL);
-  if (behind.length === 0) return;
-  const reached = await Promise.all(behind.map(async (group) => reachesLevel(services, call, group, PEOPLE_LEVEL)));
+  const outdatedGroups = map.groups.filter((group) => engine.groups().includes(group) && engine.view(group).level < PEOPLE_LEVEL);
+  if (outdatedGroups.length === 0) return;
+  const reached = await Promise.all(outdatedGroups.map(async (group) => waitForLevel(services, call, group, PEOPLE_LEVEL)));
   if (reached.every(Boolean)) return;
   throw new ServiceError(
     'level-too-low',
@@ -48,9 +48,13 @@ async function requirePaths(services: Services, call: Call): Promise<void> {
 }
 
 /** Runs all queries on one state of each group. */
-export async function readPaths(services: Services, call: Call, queries: readonly PathQuery[]): Promise<ReadResult<readonly PathFound[]>> {
+export async function readPaths(
+  services: Services,
+  call: Call,
+  queries: readonly PathQuery[],
+): Promise<ReadResult<readonly PathMatches[]>> {
   requireRight(call.principal, 'read');
-  await requirePaths(services, call);
+  await requirePathLevel(services, call);
   const names = queries.map((query) => (query.kind === 'entry' ? readableNames(call, query.path) : []));
   const asks = queries.map((query, at): PathLookup =>
     query.kind === 'entry' ? { names: names[at] ?? [] } : { prefix: query.prefix, values: query.values },
@@ -58,7 +62,7 @@ export async function readPaths(services: Services, call: Call, queries: readonl
   const parts = await queryGroups(services, call, { type: 'paths', asks, scope: call.principal.scope, bytesMax: PATHS_BYTES_MAX });
   const principal = narrowedCaller(services, call);
   if (principal !== null) return readPaths(services, { ...call, principal }, queries);
-  const facts = factsOf(parts);
+  const facts = mergeReadFacts(parts);
   if (parts.some(({ data }) => data.isTooLarge))
     throw new ServiceError(
       'body-too-large',
@@ -69,7 +73,7 @@ export async function readPaths(services: Services, call: Call, queries: readonl
   const isSum = services.map.epoch > 0;
   const data = queries.map((query, at) => {
     const results = parts.map((part) => ({ owner: part.group, result: part.data.answers[at] ?? { rows: [], indexes: [] } }));
-    return query.kind === 'entry' ? firstFound(results, names[at] ?? [], services.map.groups.length > 1) : allFound(results, isSum);
+    return query.kind === 'entry' ? bestMatch(results, names[at] ?? [], services.map.groups.length > 1) : allMatches(results, isSum);
   });
   return { ...facts, data };
 }
@@ -77,7 +81,7 @@ export async function readPaths(services: Services, call: Call, queries: readonl
 /** Queries every group that may have the paths. In a cluster of one group, short queries run on this thread. */
 async function queryGroups(services: Services, call: Call, query: Query<'paths'>): Promise<readonly ReadResult<QueryResult<'paths'>>[]> {
   const isShort = query.asks.every((each) => 'names' in each);
-  if (services.map.groups.length === 1 && isShort) return [await services.reads.ofCluster(query, call)];
+  if (services.map.groups.length === 1 && isShort) return [await services.reads.readCluster(query, call)];
   const prefixes = query.asks.flatMap((each) => ('names' in each ? [] : each.prefix));
   const names = query.asks.flatMap((each) =>
     'names' in each ? each.names.map(({ namespace }) => namespace) : [ROOT_NAMESPACE, ...namespacesAbove(each.prefix)],
@@ -87,7 +91,7 @@ async function queryGroups(services: Services, call: Call, query: Query<'paths'>
 
 function readableNames(call: Call, path: string): readonly EntryName[] {
   const names = candidatesOf(path);
-  const readable = names.filter(({ namespace }) => mayIn(call.principal.grants, 'read', namespace));
+  const readable = names.filter(({ namespace }) => hasRightIn(call.principal.grants, 'read', namespace));
   if (names.length > 0 && readable.length === 0)
     throw new ServiceError(
       'forbidden',
@@ -105,25 +109,25 @@ interface GroupResult {
  * The entry of a path. If several groups have one, the one in the longest namespace counts, and `cas` compares with that entry's own
  * number.
  */
-function firstFound(results: readonly GroupResult[], names: readonly EntryName[], hasGroups: boolean): PathFound {
+function bestMatch(results: readonly GroupResult[], names: readonly EntryName[], hasGroups: boolean): PathMatches {
   const found = results.flatMap(({ owner, result }) => result.rows.map((row) => entryOf(owner, row)));
   const [first] = found.toSorted((a, b) => rankIn(names, a) - rankIn(names, b));
-  if (first === undefined) return { entries: [], index: indexOf(results, hasGroups) };
-  const ofOwner = results.filter(({ owner }) => owner === first.owner);
-  return { entries: [first], index: indexOf(ofOwner, false) };
+  if (first === undefined) return { entries: [], index: combinedIndex(results, hasGroups) };
+  const ownerResults = results.filter(({ owner }) => owner === first.owner);
+  return { entries: [first], index: combinedIndex(ownerResults, false) };
 }
 
 function rankIn(names: readonly EntryName[], { namespace }: EntryName): number {
   return names.findIndex((name) => name.namespace === namespace);
 }
 
-function allFound(results: readonly GroupResult[], isSum: boolean): PathFound {
+function allMatches(results: readonly GroupResult[], isSum: boolean): PathMatches {
   const entries = results.flatMap(({ owner, result }) => result.rows.map((row) => entryOf(owner, row)));
   const inOrder = entries
     .map((entry) => ({ entry, bytes: Buffer.from(entry.path) }))
     .toSorted((a, b) => Buffer.compare(a.bytes, b.bytes) || b.entry.namespace.length - a.entry.namespace.length)
     .map(({ entry }) => entry);
-  return { entries: inOrder.filter(({ path }, at) => at === 0 || path !== inOrder[at - 1]?.path), index: indexOf(results, isSum) };
+  return { entries: inOrder.filter(({ path }, at) => at === 0 || path !== inOrder[at - 1]?.path), index: combinedIndex(results, isSum) };
 }
 
 function entryOf(owner: string, row: PathRow): PathEntry {
@@ -137,7 +141,7 @@ function entryOf(owner: string, row: PathRow): PathEntry {
  * @param isSum whether to add the numbers, even after all groups but one have ended. Otherwise the index would fall, and later repeat
  * numbers that clients have seen
  */
-function indexOf(results: readonly GroupResult[], isSum: boolean): number {
+function combinedIndex(results: readonly GroupResult[], isSum: boolean): number {
   const indexes = results.flatMap(({ result }) => result.indexes.map(({ index }) => index));
   return isSum ? indexes.reduce((sum, index) => sum + index, 0) : Math.max(0, ...indexes);
 }

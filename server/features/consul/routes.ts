@@ -8,15 +8,15 @@ import { pathError, readablePath } from '../../../lib/contract/paths.ts';
 import type { WriteCall } from '../../services/call.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { LeaderForward, type ReadFacts, ServiceError } from '../../services/errors.ts';
-import { blockingRead, inMode, shownIndex, stateOf } from './blocking-read.ts';
+import { blockingRead, withMode, shownIndex, readToken } from './blocking-read.ts';
 import { CATALOG, Catalog } from './catalog.ts';
-import { type PathEntry, type PathFound, type PathQuery, readPaths } from './read-paths.ts';
+import { type PathEntry, type PathMatches, type PathQuery, readPaths } from './read-paths.ts';
 import { kvPath, kvRead, kvResponse } from './kv-read.ts';
 import { transact } from './transact.ts';
-import { type PathWritten, deletePath, deleteTree, putPath } from './write-paths.ts';
+import { type PathWriteResult, deletePath, deleteTree, putPath } from './write-paths.ts';
 import type { ApiReply, ApiRequest } from '../../http/exchange.ts';
 import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
-import { fallbackOf, outcomeOf } from '../../http/lagging.ts';
+import { fallbackOf, errorOrForward } from '../../http/lagging.ts';
 import { relayTo } from '../../http/relay.ts';
 import { disconnectSignal } from '../../http/request-context.ts';
 import { readerName } from '../watch/reader-routes.ts';
@@ -27,7 +27,7 @@ import { parseTransaction } from './transaction.ts';
 import { decodeText, entryJson } from './value.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
 
-const NOTHING: PathFound = { entries: [], index: 0 };
+const NO_MATCHES: PathMatches = { entries: [], index: 0 };
 const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'PATCH', 'DELETE', 'OPTIONS'] as const;
 
 interface ConsulRequest {
@@ -88,7 +88,7 @@ async function serve(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Pro
   try {
     sendConsul(api, request, reply, await dispatch(consulRequest));
   } catch (failure) {
-    const error = await outcomeOf(api.services, call, request.caller, failure);
+    const error = await errorOrForward(api.services, call, request.caller, failure);
     if (!(error instanceof LeaderForward)) throw error;
     await relayTo(api, error.node, {
       request,
@@ -103,9 +103,9 @@ async function serve(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Pro
 
 async function dispatch(request: ConsulRequest): Promise<ConsulResponse> {
   const { api, method, target } = request;
-  if (target === 'kv' || target.startsWith('kv/')) return keyValue(request);
-  if (target === 'txn') return transaction(request);
-  if (method === 'GET' && target === 'agent/self') return { status: 200, body: { json: selfOf(api) } };
+  if (target === 'kv' || target.startsWith('kv/')) return handleKv(request);
+  if (target === 'txn') return handleTransaction(request);
+  if (method === 'GET' && target === 'agent/self') return { status: 200, body: { json: describeSelf(api) } };
   if (method === 'GET' && target === 'status/peers')
     return {
       status: 200,
@@ -128,7 +128,7 @@ function callOf(request: ApiRequest, reply: ApiReply, body: Buffer, resource: st
   };
 }
 
-async function keyValue(request: ConsulRequest): Promise<ConsulResponse> {
+async function handleKv(request: ConsulRequest): Promise<ConsulResponse> {
   switch (request.method) {
     case 'GET':
       return read(request);
@@ -153,7 +153,7 @@ async function read({ api, target, query, call, reader }: ConsulRequest): Promis
     read: state,
     effective: query.has('stale') ? 'stale' : query.has('consistent') ? 'consistent' : 'leader',
   };
-  return { ...kvResponse(input, found.entries.map(numbered)), facts };
+  return { ...kvResponse(input, found.entries.map(toNumberedEntry)), facts };
 }
 
 /** Reads paths, after a wait if the caller sent an index. */
@@ -162,24 +162,24 @@ async function readOrWait(
   { call, reader }: Pick<ConsulRequest, 'call' | 'reader'>,
   query: PathQuery,
   { index, waitMs, mode }: ReadParameters,
-): Promise<{ readonly state: ReadFacts; readonly found: PathFound }> {
+): Promise<{ readonly state: ReadFacts; readonly found: PathMatches }> {
   if (index === null) {
-    const { data, ...state } = await readPaths(services, inMode(call, mode), [query]);
-    return { state, found: data[0] ?? NOTHING };
+    const { data, ...state } = await readPaths(services, withMode(call, mode), [query]);
+    return { state, found: data[0] ?? NO_MATCHES };
   }
   const subject = query.kind === 'entry' ? { path: query.path, isPrefix: false } : { path: query.prefix, isPrefix: true };
-  const polling = readers.poll(reader, subject, index);
+  const pollTracker = readers.poll(reader, subject, index);
   try {
-    const { data, ...state } = await blockingRead(services, pathWaits, call, query, { index, waitMs, mode }, polling);
-    const found = data[0] ?? NOTHING;
-    polling.sent(shownIndex(found), stateOf(state));
+    const { data, ...state } = await blockingRead(services, pathWaits, call, query, { index, waitMs, mode }, pollTracker);
+    const found = data[0] ?? NO_MATCHES;
+    pollTracker.sent(shownIndex(found), readToken(state));
     return { state, found };
   } finally {
-    polling.end();
+    pollTracker.end();
   }
 }
 
-function numbered({ path, value, changes }: PathEntry): Parameters<typeof entryJson>[0] {
+function toNumberedEntry({ path, value, changes }: PathEntry): Parameters<typeof entryJson>[0] {
   return { path, value: value ?? '', created: changes.created, changed: changes.last };
 }
 
@@ -200,21 +200,24 @@ async function remove({ api, target, query, call }: ConsulRequest): Promise<Cons
   return writeResponse(recurse ? await deleteTree(api.services, call, path) : await deletePath(api.services, call, path, cas));
 }
 
-function writeResponse({ done, wrote }: PathWritten): ConsulResponse {
+function writeResponse({ done, wrote }: PathWriteResult): ConsulResponse {
   return { status: 200, body: { json: done }, wrote: wrote ?? undefined };
 }
 
-async function transaction({ api, method, query, body, call }: ConsulRequest): Promise<ConsulResponse> {
+async function handleTransaction({ api, method, query, body, call }: ConsulRequest): Promise<ConsulResponse> {
   if (method !== 'PUT') throw new ConsulFault(405, `method ${method} not allowed`);
   const { mode } = readParameters(query);
-  const outcome = await transact(api.services, inMode(call, mode), parseTransaction(decodeText(body, 'the transaction')));
+  const outcome = await transact(api.services, withMode(call, mode), parseTransaction(decodeText(body, 'the transaction')));
   if (outcome.kind === 'refused')
     return {
       status: 409,
       body: { json: { Results: null, Errors: outcome.violations.map(({ operation, detail }) => ({ OpIndex: operation, What: detail })) } },
     };
   const results = outcome.results.map(({ entry, withValue }) => ({
-    KV: 'changes' in entry ? entryJson(numbered(entry), withValue) : entryJson({ path: entry.path, value: '', created: 0, changed: 0 }),
+    KV:
+      'changes' in entry
+        ? entryJson(toNumberedEntry(entry), withValue)
+        : entryJson({ path: entry.path, value: '', created: 0, changed: 0 }),
   }));
   return { status: 200, body: { json: { Results: results, Errors: null } }, wrote: outcome.wrote ?? undefined };
 }
@@ -225,7 +228,7 @@ function leaderOf({ services }: ApiRuntime): string {
 }
 
 /** Description of this node, which some tools read first. */
-function selfOf({ services, settings }: ApiRuntime): object {
+function describeSelf({ services, settings }: ApiRuntime): object {
   const { engine, version } = services;
   return {
     Config: { Datacenter: 'dc1', NodeName: engine.nodeId, Server: true, Version: version },

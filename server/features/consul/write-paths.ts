@@ -10,60 +10,62 @@ import { putEntry } from '../entries/put-entry.ts';
 import { writeBody, writeEntries } from '../entries/write-entries.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
-import { inMode } from './blocking-read.ts';
+import { withMode } from './blocking-read.ts';
 import { type PathEntry, readPaths } from './read-paths.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
 const BATCH_MAX = 128;
 
 /** Outcome of a write by path. */
-export interface PathWritten {
+export interface PathWriteResult {
   /** Whether the write was done. False if the entry was not at the number that the caller named. */
   readonly done: boolean;
   /** The write in the log; null if nothing had to be written. */
   readonly wrote: WriteResult<unknown> | null;
 }
 
-const NOTHING_TO_DO: PathWritten = { done: true, wrote: null };
-const REFUSED: PathWritten = { done: false, wrote: null };
+const NOTHING_TO_DO: PathWriteResult = { done: true, wrote: null };
+const REFUSED: PathWriteResult = { done: false, wrote: null };
 
 /** Finds the present entry of a path; null if there is none. */
 export async function entryAt(services: Services, call: Call, path: string): Promise<PathEntry | null> {
-  const { data } = await readPaths(services, withRestricted(inMode(call, 'linearizable'), 'compare'), [{ kind: 'entry', path }]);
+  const { data } = await readPaths(services, withRestricted(withMode(call, 'linearizable'), 'compare'), [{ kind: 'entry', path }]);
   return data[0]?.entries[0] ?? null;
 }
 
 /** Namespace and key for a path that has no entry yet. */
-export async function homeAt(services: Services, call: Call, path: string): Promise<EntryName> {
+export async function nameForPath(services: Services, call: Call, path: string): Promise<EntryName> {
   const names = [...new Set(candidatesOf(path).map(({ namespace }) => namespace))];
   const found = await Promise.all(
-    names.map(async (namespace) => services.reads.read(namespace, { type: 'namespace', namespace }, inMode(call, 'linearizable'))),
+    names.map(async (namespace) => services.reads.read(namespace, { type: 'namespace', namespace }, withMode(call, 'linearizable'))),
   );
   const existing = names.filter((_, at) => found[at]?.data !== null);
-  const home = newEntryNameOf(path, (namespace) => existing.includes(namespace));
-  if (home === null) throw new ServiceError('invalid-name', keyError(path) ?? 'this path cannot be a key');
-  return home;
+  const name = newEntryNameOf(path, (namespace) => existing.includes(namespace));
+  if (name === null) throw new ServiceError('invalid-name', keyError(path) ?? 'this path cannot be a key');
+  return name;
 }
 
 /**
- * Like `homeAt`, for a value that is about to be stored. The pattern `PIN` of `shop` restricts `PIN` in `shop/qa`, but not `qa/PIN` in
+ * Like `nameForPath`, for a value that is about to be stored. The pattern `PIN` of `shop` restricts `PIN` in `shop/qa`, but not `qa/PIN` in
  * `shop`, so the value must not land there only because its namespace is missing.
  */
-export async function homeOfValue(services: Services, call: Call, path: string): Promise<EntryName> {
-  const home = await homeAt(services, call, path);
-  requireNamespace(call.principal, 'write', home.namespace);
+export async function nameForValue(services: Services, call: Call, path: string): Promise<EntryName> {
+  const name = await nameForPath(services, call, path);
+  requireNamespace(call.principal, 'write', name.namespace);
   const { restrictions } = services.rules;
-  if (isRestricted(restrictions, home.namespace, home.key)) return home;
-  const safe = candidatesOf(path).find(({ namespace, key }) => key.length < home.key.length && isRestricted(restrictions, namespace, key));
-  if (safe === undefined) return home;
+  if (isRestricted(restrictions, name.namespace, name.key)) return name;
+  const restrictedName = candidatesOf(path).find(
+    ({ namespace, key }) => key.length < name.key.length && isRestricted(restrictions, namespace, key),
+  );
+  if (restrictedName === undefined) return name;
   throw new ServiceError(
     'invalid-name',
-    `a policy restricts ${safe.key} in ${safe.namespace}, but the value would be stored unrestricted, as ${home.key} in ${home.namespace}: create the namespace ${safe.namespace} first, or restrict **/${safe.key} too`,
+    `a policy restricts ${restrictedName.key} in ${restrictedName.namespace}, but the value would be stored unrestricted, as ${name.key} in ${name.namespace}: create the namespace ${restrictedName.namespace} first, or restrict **/${restrictedName.key} too`,
   );
 }
 
 /** Precondition that the entry is still at this version, so that only one of many writers wins. */
-export function unchanged({ position, group, owner }: PathEntry): Precondition {
+export function ifUnchanged({ position, group, owner }: PathEntry): Precondition {
   return { ifMatch: { ...position, group: group ?? owner } };
 }
 
@@ -72,28 +74,34 @@ export function unchanged({ position, group, owner }: PathEntry): Precondition {
  *
  * @param cas number of the last change that the caller has seen; 0 to create only; null to write in any case
  */
-export async function putPath(services: Services, call: WriteCall, path: string, value: string, cas: number | null): Promise<PathWritten> {
+export async function putPath(
+  services: Services,
+  call: WriteCall,
+  path: string,
+  value: string,
+  cas: number | null,
+): Promise<PathWriteResult> {
   const entry = await entryAt(services, call, path);
   if (cas !== null && cas !== (entry?.changes.last ?? 0)) return REFUSED;
   if (entry !== null) {
     requireNamespace(call.principal, 'write', entry.namespace);
     if (entry.value === value) return NOTHING_TO_DO;
   }
-  const name = entry ?? (await homeOfValue(services, call, path));
-  const precondition = cas === null ? {} : entry === null ? { ifAbsent: true } : unchanged(entry);
-  return conditionally(async () => putEntry(services, call, { namespace: name.namespace, key: name.key, body: { value }, precondition }));
+  const name = entry ?? (await nameForValue(services, call, path));
+  const precondition = cas === null ? {} : entry === null ? { ifAbsent: true } : ifUnchanged(entry);
+  return tryWrite(async () => putEntry(services, call, { namespace: name.namespace, key: name.key, body: { value }, precondition }));
 }
 
-export async function deletePath(services: Services, call: WriteCall, path: string, cas: number | null): Promise<PathWritten> {
+export async function deletePath(services: Services, call: WriteCall, path: string, cas: number | null): Promise<PathWriteResult> {
   requireRight(call.principal, 'write');
   const entry = await entryAt(services, call, path);
   if (entry === null) return NOTHING_TO_DO;
   if (cas !== null && cas !== entry.changes.last) return REFUSED;
   const { namespace, key } = entry;
-  return conditionally(async () => deleteEntry(services, call, { namespace, key, precondition: cas === null ? {} : unchanged(entry) }));
+  return tryWrite(async () => deleteEntry(services, call, { namespace, key, precondition: cas === null ? {} : ifUnchanged(entry) }));
 }
 
-async function conditionally(write: () => Promise<WriteResult<unknown>>): Promise<PathWritten> {
+async function tryWrite(write: () => Promise<WriteResult<unknown>>): Promise<PathWriteResult> {
   try {
     return { done: true, wrote: await write() };
   } catch (error) {
@@ -108,11 +116,11 @@ async function conditionally(write: () => Promise<WriteResult<unknown>>): Promis
 /**
  * Deletes all entries whose path begins with the prefix, in batches. Each batch is atomic, and the whole can be repeated after a failure.
  */
-export async function deleteTree(services: Services, call: WriteCall, prefix: string): Promise<PathWritten> {
+export async function deleteTree(services: Services, call: WriteCall, prefix: string): Promise<PathWriteResult> {
   requireRight(call.principal, 'write');
   let wrote: WriteResult<unknown> | null = null;
   for (;;) {
-    const { data } = await readPaths(services, inMode(call, 'linearizable'), [{ kind: 'entries', prefix, values: false }]);
+    const { data } = await readPaths(services, withMode(call, 'linearizable'), [{ kind: 'entries', prefix, values: false }]);
     const entries = data[0]?.entries ?? [];
     if (entries.length === 0) return { done: true, wrote };
     // A source goes first, or its consumers would briefly resolve the values that they override.
@@ -126,9 +134,7 @@ export async function deleteTree(services: Services, call: WriteCall, prefix: st
     for (const { namespace, operations } of batches.slice(1))
       await services.checkWrite(services, call, { namespace, body: writeBody(services, namespace, operations, ''), attempt: 1 });
     for (const { namespace, operations } of batches) {
-      const written = await conditionally(async () =>
-        writeEntries(services, call, namespace, operations, { message: '', pointerTo: () => '' }),
-      );
+      const written = await tryWrite(async () => writeEntries(services, call, namespace, operations, { message: '', pointerTo: () => '' }));
       wrote = written.wrote ?? wrote;
     }
   }
@@ -136,16 +142,16 @@ export async function deleteTree(services: Services, call: WriteCall, prefix: st
 
 function batchesOf(entries: readonly PathEntry[]): readonly (readonly [PathEntry, ...PathEntry[]])[] {
   const batches: [PathEntry, ...PathEntry[]][] = [];
-  const open = new Map<string, [PathEntry, ...PathEntry[]]>();
+  const openBatches = new Map<string, [PathEntry, ...PathEntry[]]>();
   for (const entry of entries) {
-    const batch = open.get(entry.namespace);
+    const batch = openBatches.get(entry.namespace);
     if (batch !== undefined && batch.length < BATCH_MAX) {
       batch.push(entry);
       continue;
     }
-    const begun: [PathEntry, ...PathEntry[]] = [entry];
-    open.set(entry.namespace, begun);
-    batches.push(begun);
+    const newBatch: [PathEntry, ...PathEntry[]] = [entry];
+    openBatches.set(entry.namespace, newBatch);
+    batches.push(newBatch);
   }
   return batches;
 }

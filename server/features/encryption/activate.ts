@@ -27,10 +27,10 @@ export async function activateKey(services: Services, call: WriteCall, keyId: st
   await requireEncryptionLevel(services, call);
   const query = { type: 'encryption' } as const;
   // A retry succeeds even if a member has failed since the activation.
-  if ((await services.reads.ofCluster(query, linearizable(call))).data.keyId !== keyId) await requireDistributed(services, keyId);
+  if ((await services.reads.readCluster(query, linearizable(call))).data.keyId !== keyId) await requireDistributed(services, keyId);
   const written = await beginInDefault(services, call, { type: 'activate-key', keyId });
   // The epoch is not the position of this command if the key was active already.
-  const { epoch } = (await services.reads.ofCluster(query, linearizable(call))).data;
+  const { epoch } = (await services.reads.readCluster(query, linearizable(call))).data;
   const pending = [...(await propagateEpoch(services, call, epoch, written.deadlineMs))];
   return { ...written, data: { keyId, version: formatVersion(written.group, written.position), pending } };
 }

@@ -2,16 +2,16 @@
 import { ENCRYPTION_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { CommandBody } from '../../state/types.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
-import { type Written, writeCommand } from '../../services/write/write-command.ts';
+import { type AppliedWrite, writeCommand } from '../../services/write/write-command.ts';
 import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { requireDocuments } from '../../services/rules/documents.ts';
+import { requireCommandLevel } from '../../services/rules/documents.ts';
 
 /** @throws ServiceError `level-too-low` */
 export async function requireEncryptionLevel(services: Services, call: Call): Promise<void> {
   for (const group of services.map.groups)
-    if (services.remote.isHere(group)) await requireDocuments(services, call, ENCRYPTION_LEVEL, group);
+    if (services.remote.isHere(group)) await requireCommandLevel(services, call, ENCRYPTION_LEVEL, group);
 }
 
 /** @throws ServiceError `move-in-progress` */
@@ -19,7 +19,7 @@ export async function beginInDefault(
   services: Services,
   call: WriteCall,
   body: Extract<CommandBody, { type: 'activate-key' | 'begin-purge' }>,
-): Promise<Written> {
+): Promise<AppliedWrite> {
   const written = await writeCommand(services, call, { namespace: null, body, frees: body.type === 'begin-purge' });
   const { data } = written;
   if (data.kind === 'registry-refused')

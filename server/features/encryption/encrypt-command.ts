@@ -14,18 +14,18 @@ interface Change {
 }
 
 /** A put with a description makes no revision if its value is unchanged. `apply` has no key, so the values are compared here. */
-async function unchangedOf(
+async function findUnchanged(
   { reads }: Services,
   call: Call,
   { namespace, blind = [] }: Pick<PublishBody, 'namespace' | 'blind'>,
   changes: readonly Change[],
 ): Promise<PublishBody['unchanged']> {
-  const described = changes.filter(
+  const describedPuts = changes.filter(
     ({ key, value, description }) => typeof value === 'string' && typeof description === 'string' && !blind.includes(key),
   );
-  if (described.length === 0) return undefined;
+  if (describedPuts.length === 0) return undefined;
   const found = await Promise.all(
-    described.map(async ({ key, value }) => {
+    describedPuts.map(async ({ key, value }) => {
       try {
         const { data } = await reads.read(namespace, { type: 'entry', namespace, key }, withRestricted(linearizable(call), 'unchecked'));
         return data !== null && data.value === value ? [{ key, revision: data.revision }] : [];
@@ -42,7 +42,7 @@ async function unchangedOf(
 async function encryptBody(services: Services, call: Call, keyId: string, body: CommandBody): Promise<CommandBody> {
   if (!('namespace' in body)) return body;
   const { namespace } = body;
-  const encrypted = <C extends Change>(change: C): C => {
+  const encrypt = <C extends Change>(change: C): C => {
     const { key, value } = change;
     if (typeof value !== 'string') return change;
     return { ...change, value: '', envelope: services.engine.keyring.encrypt(keyId, { namespace, key }, value).toString('base64') };
@@ -50,13 +50,13 @@ async function encryptBody(services: Services, call: Call, keyId: string, body: 
   // No default: a new command on a namespace does not compile until it is listed here.
   switch (body.type) {
     case 'write':
-      return { ...body, operations: body.operations.map(encrypted), unchanged: await unchangedOf(services, call, body, body.operations) };
+      return { ...body, operations: body.operations.map(encrypt), unchanged: await findUnchanged(services, call, body, body.operations) };
     case 'step-change':
-      return 'changes' in body.step ? { ...body, step: { ...body.step, changes: body.step.changes.map(encrypted) } } : body;
+      return 'changes' in body.step ? { ...body, step: { ...body.step, changes: body.step.changes.map(encrypt) } } : body;
     case 'publish-change': {
       const query = { type: 'changeRequest', namespace, number: body.number, detail: 'changes' } as const;
       const { data } = await services.reads.scan(namespace, query, withRestricted(linearizable(call), 'unchecked'));
-      return { ...body, unchanged: await unchangedOf(services, call, body, data?.changes ?? []) };
+      return { ...body, unchanged: await findUnchanged(services, call, body, data?.changes ?? []) };
     }
     case 'restore':
     case 'put-namespace':

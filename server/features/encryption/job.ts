@@ -26,7 +26,7 @@ export class EncryptionJob {
   readonly #groupClient: GroupClient;
   readonly #webhooks: WebhookRewriter;
   /** Groups in which each unfinished purge is done. */
-  #purged = new Map<number, Set<string>>();
+  #purgedGroups = new Map<number, Set<string>>();
   #nextHandoverMs = 0;
 
   constructor(engine: Engine, groupClient: GroupClient) {
@@ -53,7 +53,7 @@ export class EncryptionJob {
     await this.#purge(purges, groups);
     // Previous keys are required only until the rewrite of values has finished, so webhooks come before it.
     if (await this.#webhooks.step(state)) return true;
-    if (state.cursor === null && purges.length === 0) await this.#finish(state, groups);
+    if (state.cursor === null && purges.length === 0) await this.#finishScrub(state, groups);
     // Only a recovery can start a rewrite while a move is in progress.
     if (state.cursor !== null && !isMoving(registry)) for (const group of groups) if (!(await this.#rewrite(group, state))) break;
     return true;
@@ -76,14 +76,14 @@ export class EncryptionJob {
   }
 
   async #purge(purges: QueryResult<'purges'>, groups: readonly string[]): Promise<void> {
-    this.#purged = new Map(purges.map(({ id }) => [id, this.#purged.get(id) ?? new Set()]));
+    this.#purgedGroups = new Map(purges.map(({ id }) => [id, this.#purgedGroups.get(id) ?? new Set()]));
     for (const purge of purges) {
-      const done = this.#purged.get(purge.id) ?? new Set();
+      const doneGroups = this.#purgedGroups.get(purge.id) ?? new Set();
       await drivePurge(
         this.#groupClient,
         purge,
-        groups.filter((group) => purge.groups.includes(group) && !done.has(group)),
-        (group) => done.add(group),
+        groups.filter((group) => purge.groups.includes(group) && !doneGroups.has(group)),
+        (group) => doneGroups.add(group),
       );
     }
   }
@@ -91,13 +91,13 @@ export class EncryptionJob {
   /** @returns whether all values of the group are encrypted with the active key */
   async #rewrite(group: string, { keyId, epoch }: EncryptionState): Promise<boolean> {
     const groupClient = this.#groupClient;
-    const own = await groupClient.readLatest(group, { type: 'encryption' });
-    if (own === null || keyId === null) return false;
-    let { index } = own.applied;
-    if (own.data.epoch < epoch) {
-      const begun = await groupClient.propose(group, { type: 'begin-rewrite', keyId, epoch });
-      if (begun.kind !== 'applied') return false;
-      ({ index } = begun.applied.position);
+    const groupState = await groupClient.readLatest(group, { type: 'encryption' });
+    if (groupState === null || keyId === null) return false;
+    let { index } = groupState.applied;
+    if (groupState.data.epoch < epoch) {
+      const beginOutcome = await groupClient.propose(group, { type: 'begin-rewrite', keyId, epoch });
+      if (beginOutcome.kind !== 'applied') return false;
+      ({ index } = beginOutcome.applied.position);
     }
     for (const untilMs = groupClient.monotonicMs() + ROUND_MS; groupClient.leads() && groupClient.monotonicMs() < untilMs;) {
       const page = (await groupClient.read(group, { type: 'rewritePage' }, index))?.data;
@@ -116,7 +116,7 @@ export class EncryptionJob {
     return false;
   }
 
-  async #finish({ scrubIndex }: EncryptionState, groups: readonly string[]): Promise<void> {
+  async #finishScrub({ scrubIndex }: EncryptionState, groups: readonly string[]): Promise<void> {
     const { nodes } = await this.#engine.status();
     if (nodes.some(({ encryption }) => (encryption?.scrubbed[DEFAULT_GROUP] ?? 0) < scrubIndex)) return;
     const states = new Map<string, QueryResult<'encryption'> | null>();

@@ -25,18 +25,18 @@ async function purgeGroup(groupClient: GroupClient, group: string, { id, oldestI
 
 /**
  * @param groups those of its groups that have yet to erase the values. If all of them do, the purge is recorded as finished
- * @param purged called for each group that has erased them
+ * @param onPurged called for each group that has erased them
  */
 export async function drivePurge(
   groupClient: GroupClient,
   purge: UnfinishedPurge,
   groups: readonly string[],
-  purged: (group: string, position: LogPosition) => void,
+  onPurged: (group: string, position: LogPosition) => void,
 ): Promise<void> {
   const reached = await Promise.all(
     groups.map(async (group) => {
       const position = await purgeGroup(groupClient, group, purge);
-      if (position !== null) purged(group, position);
+      if (position !== null) onPurged(group, position);
       return position !== null;
     }),
   );

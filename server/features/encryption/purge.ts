@@ -31,17 +31,17 @@ function describeDrafts(services: Services, drafts: readonly RequestHead[]): Pur
   const approvals = new Approvals(services);
   return drafts.map((draft) => {
     const { id, name } = draft.author;
-    return { number: draft.number, author: approvals.isOwn(id, draft) ? name : `${name} (removed)` };
+    return { number: draft.number, author: approvals.isOpenedBy(id, draft) ? name : `${name} (removed)` };
   });
 }
 
 /** A revision that was replaced never becomes live again, so the result still holds when the purge is applied. */
-async function planPurge(services: Services, call: Call, { namespace, key, revisions: named }: PurgeTarget): Promise<ReadResult<Plan>> {
+async function planPurge(services: Services, call: Call, { namespace, key, revisions: requested }: PurgeTarget): Promise<ReadResult<Plan>> {
   requireNamespace(call.principal, 'admin', namespace);
   await requireEncryptionLevel(services, call);
   const read = await services.reads.scan(namespace, { type: 'purgeFacts', namespace, key }, linearizable(call));
   const { newest, isLive, openRequests, finishedRequests } = must(read.data, 'a group that keeps a namespace knows its keys');
-  const revisions = [...new Set(named)].toSorted((a, b) => a - b);
+  const revisions = [...new Set(requested)].toSorted((a, b) => a - b);
   const last = revisions.at(-1) ?? 0;
   const refusal = (code: ServiceError['code'], detail: string): ServiceError => new ServiceError(code, detail, {}, { read });
   if (last > 0 && newest === 0) throw refusal('entry-not-found', `there is no entry ${key} in ${namespace}, and there never was`);
@@ -53,7 +53,11 @@ async function planPurge(services: Services, call: Call, { namespace, key, revis
   return { ...read, data: { revisions, openRequests: [...openRequests], finishedRequests: [...finishedRequests], drafts } };
 }
 
-async function sameValueAs(services: Services, call: Call, { namespace, key, revisions }: PurgeTarget): Promise<number[] | null> {
+async function revisionsWithSameValue(
+  services: Services,
+  call: Call,
+  { namespace, key, revisions }: PurgeTarget,
+): Promise<number[] | null> {
   const hashes = new Map<number, string>();
   for (let beforeRevision: number | null = null, more = true; more;) {
     const page: ReadResult<QueryResult<'history'>> = await services.reads.scan(
@@ -74,7 +78,7 @@ async function sameValueAs(services: Services, call: Call, { namespace, key, rev
 
 export async function dryRunPurge(services: Services, call: Call, input: PurgeInput): Promise<ReadResult<PurgeDryRun>> {
   const plan = await planPurge(services, call, input);
-  const sameValue = await sameValueAs(services, call, input).catch((error: unknown) => {
+  const sameValue = await revisionsWithSameValue(services, call, input).catch((error: unknown) => {
     if (error instanceof EncryptionError) return null;
     throw error;
   });
@@ -97,34 +101,34 @@ async function latestPositions(groupClient: GroupClient, groups: readonly string
 
 export async function purge(services: Services, call: WriteCall, input: PurgeInput, reason: string): Promise<WriteResult<Purged>> {
   const { waits } = services;
-  const { data: before } = await planPurge(services, call, input);
-  const target = { namespace: input.namespace, key: input.key, revisions: before.revisions };
+  const { data: firstPlan } = await planPurge(services, call, input);
+  const target = { namespace: input.namespace, key: input.key, revisions: firstPlan.revisions };
   if (call.write.confirmed !== target.namespace)
     throw new ServiceError(
       'confirmation-needed',
       `a purge cannot be undone: it needs ?confirm=${encodeURIComponent(target.namespace)}; nothing was purged`,
     );
-  const closing = input.discardDrafts ? before.drafts : [];
-  await closeDrafts(services, call, closing, target.key);
-  const plan = closing.length === 0 ? before : (await planPurge(services, call, input)).data;
-  const discarded = closing.filter(({ number }) => plan.finishedRequests.includes(number));
+  const draftsToClose = input.discardDrafts ? firstPlan.drafts : [];
+  await closeDrafts(services, call, draftsToClose, target.key);
+  const plan = draftsToClose.length === 0 ? firstPlan : (await planPurge(services, call, input)).data;
+  const discarded = draftsToClose.filter(({ number }) => plan.finishedRequests.includes(number));
   const note = `${discarded.length} ${discarded.length === 1 ? 'draft' : 'drafts'} discarded`;
   const message = discarded.length === 0 ? reason : reason === '' ? note : `${reason} (${note})`;
   const written = await beginInDefault(services, call, { type: 'begin-purge', target, message });
   const stopping = AbortSignal.timeout(Math.ceil(Math.max(1, waits.remainingMs(written.deadlineMs))));
   const groupClient = services.groupClient(stopping);
   const unfinished = (await groupClient.read(written.group, { type: 'purges' }, written.position.index))?.data;
-  const recorded = unfinished?.find(({ id }) => id === written.position.index);
-  const isFinished = unfinished !== undefined && recorded === undefined;
+  const recordedPurge = unfinished?.find(({ id }) => id === written.position.index);
+  const isFinished = unfinished !== undefined && recordedPurge === undefined;
   services.map.refresh();
-  const groups = recorded?.groups ?? services.map.groups;
-  const reached = isFinished ? await latestPositions(groupClient, groups) : new Map<string, LogPosition>();
-  if (recorded !== undefined) await drivePurge(groupClient, recorded, groups, (group, at) => reached.set(group, at));
-  const pending = isFinished ? [] : groups.filter((group) => !reached.has(group));
+  const groups = recordedPurge?.groups ?? services.map.groups;
+  const positions = isFinished ? await latestPositions(groupClient, groups) : new Map<string, LogPosition>();
+  if (recordedPurge !== undefined) await drivePurge(groupClient, recordedPurge, groups, (group, at) => positions.set(group, at));
+  const pending = isFinished ? [] : groups.filter((group) => !positions.has(group));
   // The plan of a late retry names requests that have ended since, and those keep their values.
   const finishedRequests = isFinished && written.replayed ? [] : plan.finishedRequests;
-  const position = reached.get(written.group) ?? written.position;
-  const also = [...reached].flatMap(([group, applied]) => (group === written.group ? [] : { group, applied, waitedMs: 0 }));
+  const position = positions.get(written.group) ?? written.position;
+  const also = [...positions].flatMap(([group, applied]) => (group === written.group ? [] : { group, applied, waitedMs: 0 }));
   const version = [formatVersion(written.group, position), ...also.map(({ group, applied }) => formatVersion(group, applied))].join(',');
   return {
     ...written,
@@ -150,10 +154,10 @@ async function draftsAmong({ reads }: Services, call: Call, namespace: string, n
  */
 async function closeDrafts(services: Services, call: WriteCall, drafts: readonly RequestHead[], key: string): Promise<void> {
   // The caller's idempotency key belongs to the purge itself.
-  const each = { ...call, write: { ...call.write, idempotencyKey: null } };
+  const closeCall = { ...call, write: { ...call.write, idempotencyKey: null } };
   for (const draft of drafts) {
     const body = stepBody(draft, draft.iteration, { kind: 'close', text: `Discarded to purge the values of ${key}` });
-    await submit(services, each, { ...body, after: draft.stepCount }, 'admin').catch((error: unknown) => {
+    await submit(services, closeCall, { ...body, after: draft.stepCount }, 'admin').catch((error: unknown) => {
       if (!(error instanceof ServiceError) || !['request-state', 'iteration-changed'].includes(error.code)) throw error;
     });
   }

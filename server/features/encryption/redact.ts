@@ -18,7 +18,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
-import { requireDocuments } from '../../services/rules/documents.ts';
+import { requireCommandLevel } from '../../services/rules/documents.ts';
 
 /** Most searches of one group. A publication can copy a title while it is being masked, so the last search has to find nothing. */
 const PASSES_MAX = 5;
@@ -61,7 +61,7 @@ class Tally {
   }
 }
 
-function unavailable(group: string): ServiceError {
+function unavailableError(group: string): ServiceError {
   return new ServiceError('no-leader', `the group ${group} is unavailable and may still have the text: retry when it is back`, {
     retryAfterMs: 1000,
   });
@@ -69,7 +69,7 @@ function unavailable(group: string): ServiceError {
 
 /** Reads the groups, with `default` last. A move could carry a text past the search, so none may run. */
 async function readGroups(services: Services, call: Call): Promise<ReadResult<{ readonly epoch: number; readonly groups: string[] }>> {
-  const read = await services.reads.ofCluster({ type: 'registry' }, linearizable(call));
+  const read = await services.reads.readCluster({ type: 'registry' }, linearizable(call));
   const { epoch } = read.data;
   if (isMoving(read.data))
     throw new ServiceError('move-in-progress', 'a move or the removal of a group is in progress: retry when it has finished', { epoch });
@@ -77,12 +77,12 @@ async function readGroups(services: Services, call: Call): Promise<ReadResult<{ 
   return { ...read, rendered: undefined, data: { epoch, groups: [...others, DEFAULT_GROUP] } };
 }
 
-async function begin(services: Services, call: Call): ReturnType<typeof readGroups> {
+async function prepareRedaction(services: Services, call: Call): ReturnType<typeof readGroups> {
   requireCluster(call.principal);
-  await requireDocuments(services, call, SECRETS_LEVEL);
+  await requireCommandLevel(services, call, SECRETS_LEVEL);
   await requireStillAuthorized(services, call);
   const read = await readGroups(services, call);
-  for (const group of read.data.groups) if (services.remote.isHere(group)) await requireDocuments(services, call, SECRETS_LEVEL, group);
+  for (const group of read.data.groups) if (services.remote.isHere(group)) await requireCommandLevel(services, call, SECRETS_LEVEL, group);
   return read;
 }
 
@@ -94,21 +94,21 @@ async function* search(groupClient: GroupClient, group: string, text: string): A
     const page: StateReadResult<'textRows'> | null = await (from === null
       ? groupClient.readLatest(group, query)
       : groupClient.read(group, query, index));
-    if (page === null) throw unavailable(group);
+    if (page === null) throw unavailableError(group);
     if (page.data.rows.length > 0) yield page.data.rows;
     [from, index] = [page.data.next, page.applied.index];
   } while (from !== null);
 }
 
 export async function dryRunRedaction(services: Services, call: Call, text: string): Promise<ReadResult<Redaction>> {
-  const read = await begin(services, call);
+  const read = await prepareRedaction(services, call);
   const groupClient = services.groupClient(call.disconnectSignal());
   const tally = new Tally();
   for (const group of read.data.groups) for await (const rows of search(groupClient, group, text)) tally.add(rows);
   return { ...read, data: tally.result(true) };
 }
 
-const counted = (count: number): string => `${count} ${count === 1 ? 'text' : 'texts'}`;
+const countText = (count: number): string => `${count} ${count === 1 ? 'text' : 'texts'}`;
 
 export async function redact(
   services: Services,
@@ -116,7 +116,7 @@ export async function redact(
   { text, message = '' }: RedactionRequest,
   isConfirmed: boolean,
 ): Promise<WriteResult<Redaction>> {
-  const { epoch, groups } = (await begin(services, call)).data;
+  const { epoch, groups } = (await prepareRedaction(services, call)).data;
   if (!isConfirmed)
     throw new ServiceError('confirmation-needed', 'a redaction cannot be undone: it needs ?confirm=true; nothing was redacted');
   const groupClient = services.groupClient(AbortSignal.timeout(REDACTION_MS));
@@ -124,7 +124,7 @@ export async function redact(
   const propose = async (group: string, rows: readonly TextRow[], note: string): Promise<LogPosition> => {
     markProposed(call, null);
     const outcome = await groupClient.propose(group, { type: 'redact', by, message: note, length: text.length, rows });
-    if (outcome.kind !== 'applied') throw unavailable(group);
+    if (outcome.kind !== 'applied') throw unavailableError(group);
     markProposed(call, { idempotencyKey: undefined });
     return outcome.applied.position;
   };
@@ -144,9 +144,9 @@ export async function redact(
     }
     if (group !== DEFAULT_GROUP) also.push({ group, applied: await propose(group, [], ''), waitedMs: 0 });
   }
-  const position = await propose(DEFAULT_GROUP, [], `Finished, ${counted(tally.total)}${message === '' ? '' : `: ${message}`}`);
-  const now = (await readGroups(services, call)).data;
-  if (now.epoch !== epoch)
-    throw new ServiceError('move-in-progress', 'the groups changed meanwhile, and may still have the text: retry', { epoch: now.epoch });
+  const position = await propose(DEFAULT_GROUP, [], `Finished, ${countText(tally.total)}${message === '' ? '' : `: ${message}`}`);
+  const latest = (await readGroups(services, call)).data;
+  if (latest.epoch !== epoch)
+    throw new ServiceError('move-in-progress', 'the groups changed meanwhile, and may still have the text: retry', { epoch: latest.epoch });
   return { data: tally.result(false), group: DEFAULT_GROUP, position, also, replayed: false, clock: null, clockIgnored: false };
 }

@@ -33,7 +33,7 @@ export const encryptionRoutes = [
       'Turns encryption on for good, or rotates the key. Every member must have the key. Stored values are rewritten in the background.',
     body: schemas.ActivateKeyRequest,
     responses: { 200: { description: 'New values are encrypted with the key', schema: schemas.KeyActivated } },
-    handle: async ({ api, write, body }) => writeResponse(await activateKey(api.services, write(), body.keyId)),
+    handle: async ({ api, writeCall, body }) => writeResponse(await activateKey(api.services, writeCall(), body.keyId)),
   }),
   route<BatchQuery, schemas.PurgeRequest>({
     id: 'purgeRevisions',
@@ -47,10 +47,10 @@ export const encryptionRoutes = [
     query: BatchQuery,
     body: schemas.PurgeRequest,
     responses: { 200: { description: 'Purged; with `dryRun`, what would be', schema: z.union([schemas.Purged, schemas.PurgeDryRun]) } },
-    handle: async ({ api, call, write, params: { namespace, key }, query, body: { revisions, discardDrafts = false, message = '' } }) =>
+    handle: async ({ api, call, writeCall, params: { namespace, key }, query, body: { revisions, discardDrafts = false, message = '' } }) =>
       query.dryRun
         ? readResponse(await dryRunPurge(api.services, call, { namespace, key, revisions, discardDrafts }))
-        : writeResponse(await purge(api.services, write(), { namespace, key, revisions, discardDrafts }, message)),
+        : writeResponse(await purge(api.services, writeCall(), { namespace, key, revisions, discardDrafts }, message)),
   }),
   route<RedactionQuery, RedactionRequest>({
     id: 'redactText',

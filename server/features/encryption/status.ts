@@ -9,7 +9,7 @@ import type { QueryResult, EncryptionState } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireRight } from '../../services/guards.ts';
-import { webhookRewrite } from '../webhooks/reencrypt.ts';
+import { webhookRewriteStatus } from '../webhooks/reencrypt.ts';
 
 /** The encryption state of each group; null if it could not be read. */
 export type GroupStates = ReadonlyMap<string, QueryResult<'encryption'> | null>;
@@ -45,7 +45,7 @@ function keysOf({ keyId, previousKeyIds }: EncryptionState, nodes: readonly Node
   });
 }
 
-function scrubDelay(node: NodeRow, { cluster }: ClusterStatus): string | null {
+function scrubWaitReason(node: NodeRow, { cluster }: ClusterStatus): string | null {
   const { id, encryption } = node;
   // Without a quorum, the disk of this node may hold the only copy of acknowledged writes.
   const advice = cluster.reasons.some(({ code }) => code === 'no-leader')
@@ -59,7 +59,7 @@ function scrubDelay(node: NodeRow, { cluster }: ClusterStatus): string | null {
 }
 
 /** Reads the page at which a rewrite stands, as the driver does, to find a value that stops it. */
-async function rewriteDelays(groupClient: GroupClient, call: Call, states: GroupStates): Promise<readonly string[]> {
+async function rewriteWaitReasons(groupClient: GroupClient, call: Call, states: GroupStates): Promise<readonly string[]> {
   for (const [group, state] of states) {
     try {
       if (state !== null && state.cursor !== null) await groupClient.read(group, { type: 'rewritePage' }, 0);
@@ -76,7 +76,7 @@ async function rewriteDelays(groupClient: GroupClient, call: Call, states: Group
 export async function encryptionStatus(services: Services, call: Call): Promise<ReadResult<EncryptionStatus>> {
   requireRight(call.principal, 'read');
   const { engine, reads, map } = services;
-  const read = await reads.ofCluster({ type: 'encryption' }, call);
+  const read = await reads.readCluster({ type: 'encryption' }, call);
   const { keyId, epoch, cursor, isScrubDue } = read.data;
   const isPurging = engine.read(read.group, { type: 'purges' }).data.length > 0;
   const groupClient = services.groupClient(call.disconnectSignal());
@@ -87,25 +87,25 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
     ),
   );
   const status = await engine.status();
-  const webhooks = webhookRewrite(engine, keyId);
+  const webhooks = webhookRewriteStatus(engine, keyId);
   const isRewriting = cursor !== null || isPurging || webhooks === 'due';
   const scrubOf = (node: NodeRow): EncryptionStatus['nodes'][number]['scrub'] => {
-    const own = isReachable(node) ? (node.encryption?.scrub ?? 'done') : 'done';
-    return own === 'done' && (isRewriting || !hasScrubbed(node, states)) ? 'queued' : own;
+    const reportedScrub = isReachable(node) ? (node.encryption?.scrub ?? 'done') : 'done';
+    return reportedScrub === 'done' && (isRewriting || !hasScrubbed(node, states)) ? 'queued' : reportedScrub;
   };
   const nodes = status.nodes.map((node) => {
     const { keyIds = [], reloadFailed, backupSince, asideFiles = [] } = node.encryption ?? {};
     return { id: node.id, reachable: isReachable(node), keyIds, reloadFailed, backupSince, scrub: scrubOf(node), asideFiles };
   });
-  const behind = status.nodes.filter((node) => scrubOf(node) !== 'done');
+  const unscrubbedNodes = status.nodes.filter((node) => scrubOf(node) !== 'done');
   const waitingFor = [
     ...(isScrubDue ? status.cluster.reasons.filter(({ code }) => OBSTACLES.test(code)).map(({ text }) => text) : []),
     ...[...states].flatMap(([group, state]) => (state === null ? `Group ${group} cannot be reached.` : [])),
     ...(webhooks === 'level-too-low' ? ['The URLs and signing secrets of webhooks stay unencrypted until every node is upgraded.'] : []),
-    ...(await rewriteDelays(groupClient, call, states)),
-    ...behind.flatMap((node) => scrubDelay(node, status) ?? []),
+    ...(await rewriteWaitReasons(groupClient, call, states)),
+    ...unscrubbedNodes.flatMap((node) => scrubWaitReason(node, status) ?? []),
   ];
-  const phase = isPurging ? 'purging' : isRewriting ? 'rewriting' : isScrubDue || behind.length > 0 ? 'scrubbing' : 'idle';
+  const phase = isPurging ? 'purging' : isRewriting ? 'rewriting' : isScrubDue || unscrubbedNodes.length > 0 ? 'scrubbing' : 'idle';
   const rowsLeft = [...states.values()].reduce((sum, state) => sum + (state?.rowsLeft ?? 0), 0);
   return { ...read, data: { activeKeyId: keyId, phase, rowsLeft, keys: keysOf(read.data, status.nodes), nodes, waitingFor } };
 }

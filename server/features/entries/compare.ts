@@ -16,8 +16,8 @@ import { requireNamespace } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
 import { keysIn } from '../../services/lists/read-layer.ts';
 import { readLayers } from '../../services/lists/layers.ts';
-import { withLinks } from '../../services/rules/links.ts';
-import { factsOf } from '../../services/lists/fan-out.ts';
+import { readWithLinks } from '../../services/rules/links.ts';
+import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 
 /** Most entries, and most bytes of values, that one scan returns. */
 const PAGE_ROWS = 5_000;
@@ -85,11 +85,11 @@ async function readFingerprints(services: Services, call: Call, namespace: strin
 
 /** @returns the sources if they count, and the namespace last */
 async function layersOf(services: Services, call: Call, namespace: string, input: CompareInput): Promise<ReadResult<readonly Layer[]>> {
-  const read = async (by: Call, layer: string): Promise<ReadResult<Layer>> => readFingerprints(services, by, layer, input);
-  const resolves = (): boolean => input.inherited === true && services.rules.sources(namespace).length > 0;
-  const own = resolves() ? null : await read(call, namespace);
-  if (own !== null && !resolves()) return { ...own, data: [own.data] };
-  const layers = await withLinks(services, call, namespace, async (sources) =>
+  const read = async (layerCall: Call, layer: string): Promise<ReadResult<Layer>> => readFingerprints(services, layerCall, layer, input);
+  const isResolving = (): boolean => input.inherited === true && services.rules.sources(namespace).length > 0;
+  const ownLayer = isResolving() ? null : await read(call, namespace);
+  if (ownLayer !== null && !isResolving()) return { ...ownLayer, data: [ownLayer.data] };
+  const layers = await readWithLinks(services, call, namespace, async (sources) =>
     readLayers(services, call, { consumer: namespace, namespaces: [...sources, namespace], prefix: input.prefix, read }),
   );
   return { ...layers, data: layers.data.map(({ data }) => data) };
@@ -110,8 +110,8 @@ async function sideOf(services: Services, call: Call, namespace: string, input: 
     if (keys === undefined) keysOf.set(print, [key]);
     else keys.push(key);
   }
-  const offered = input.inherited === true ? inherited.keys() : await keysIn(services, call, rules.sources(namespace));
-  const lacks = missingKeys(namespace, rules.policyOf, [...entries.keys(), ...offered]).map(({ value }) => value);
+  const inheritedKeys = input.inherited === true ? inherited.keys() : await keysIn(services, call, rules.sources(namespace));
+  const lacks = missingKeys(namespace, rules.policyOf, [...entries.keys(), ...inheritedKeys]).map(({ value }) => value);
   return { read, entries, inherited, keysOf, lacks: new Set(lacks.filter((key) => key.startsWith(input.prefix))) };
 }
 
@@ -125,11 +125,11 @@ function stateOf(cells: readonly (FingerprintRow | undefined)[]): ComparedRow['s
 }
 
 /** The key under which a namespace seems to have a value that it lacks under `key`. The other namespaces do not have that key. */
-function renamedIn(here: Side, sides: readonly Side[], key: string): string | null {
+function renamedKeyIn(side: Side, sides: readonly Side[], key: string): string | null {
   for (const other of sides) {
     const entry = other.entries.get(key);
     if (entry === undefined || entry.print === null) continue;
-    const found = here.keysOf.get(entry.print)?.find((one) => !other.entries.has(one));
+    const found = side.keysOf.get(entry.print)?.find((one) => !other.entries.has(one));
     if (found !== undefined) return found;
   }
   return null;
@@ -143,13 +143,13 @@ function cellFieldsOf(fingerprint: Fingerprint): Omit<NonNullable<ComparedCell['
 }
 
 function cellOf(side: Side, sides: readonly Side[], key: string, deletion: Deletion | undefined): ComparedCell {
-  const [entry, offered] = [side.entries.get(key), side.inherited.get(key)];
-  const inherited = offered && { origin: offered.namespace, ...cellFieldsOf(offered), secret: offered.secret };
+  const [entry, sourceEntry] = [side.entries.get(key), side.inherited.get(key)];
+  const inherited = sourceEntry && { origin: sourceEntry.namespace, ...cellFieldsOf(sourceEntry), secret: sourceEntry.secret };
   if (entry !== undefined) return { state: 'present', ...cellFieldsOf(entry), renamed: null, inherited };
   const missing = {
     state: 'missing',
     type: null,
-    renamed: renamedIn(side, sides, key),
+    renamed: renamedKeyIn(side, sides, key),
     required: side.lacks.has(key) || undefined,
     inherited,
   } as const;
@@ -175,16 +175,16 @@ async function deletionsOf(
 /** All keys, with the required ones, in the order of their UTF-8 bytes like every list of keys. */
 function allKeys(sides: readonly Side[]): readonly string[] {
   const keys = [...new Set(sides.flatMap(({ entries, inherited, lacks }) => [...entries.keys(), ...inherited.keys(), ...lacks]))];
-  const plain = keys.every((key) => /^[\x20-\x7e]*$/.test(key));
-  return plain ? keys.toSorted((a, b) => (a < b ? -1 : 1)) : keys.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
+  const isAscii = keys.every((key) => /^[\x20-\x7e]*$/.test(key));
+  return isAscii ? keys.toSorted((a, b) => (a < b ? -1 : 1)) : keys.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
 }
 
 /** One read per group: the one with the highest applied index. */
 function newestOfGroups(sides: readonly Side[]): readonly ReadResult<unknown>[] {
   const reads = new Map<string, ReadResult<unknown>>();
   for (const read of sides.flatMap((side) => [side.read, ...(side.read.also ?? []).map((one) => ({ ...side.read, ...one }))])) {
-    const known = reads.get(read.group);
-    if (known === undefined || known.applied.index < read.applied.index) reads.set(read.group, read);
+    const newest = reads.get(read.group);
+    if (newest === undefined || newest.applied.index < read.applied.index) reads.set(read.group, read);
   }
   return [...reads.values()];
 }
@@ -199,28 +199,28 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   const policies = namespaces.map((namespace) => services.rules.inForce(namespace));
 
   const counts: Comparison['counts'] = { missing: 0, type: 0, different: 0, same: 0, own: 0 };
-  const chosen: { readonly key: string; readonly state: ComparedRow['state']; readonly own: boolean }[] = [];
+  const pageRows: { readonly key: string; readonly state: ComparedRow['state']; readonly own: boolean }[] = [];
   // The cursor is compared, not looked up: its key may have been deleted since.
   const isAfterCursor = (key: string): boolean => cursor === null || Buffer.compare(Buffer.from(key), Buffer.from(cursor)) > 0;
   let total = 0;
   for (const key of allKeys(sides)) {
     const state = stateOf(sides.map(({ entries, inherited }) => entries.get(key) ?? inherited.get(key)));
     const own = policies.some((policy) => isOwnKey(policy, key));
-    const counted = own && state === 'different' ? 'own' : state;
-    counts[counted] = (counts[counted] ?? 0) + 1;
+    const category = own && state === 'different' ? 'own' : state;
+    counts[category] = (counts[category] ?? 0) + 1;
     if ((onlyDifferences && state === 'same') || !key.toLowerCase().includes(search)) continue;
     total += 1;
-    if (total > offset && chosen.length <= limit && isAfterCursor(key)) chosen.push({ key, state, own });
+    if (total > offset && pageRows.length <= limit && isAfterCursor(key)) pageRows.push({ key, state, own });
   }
-  const shown = chosen.slice(0, limit);
+  const shown = pageRows.slice(0, limit);
   const keys = shown.map(({ key }) => key);
   const deletions = await Promise.all(sides.map((side, at) => deletionsOf(services, call, namespaces[at] ?? '', side, keys)));
   const items = shown.map((row): ComparedRow => ({
     ...row,
     cells: sides.map((side, at) => cellOf(side, sides, row.key, deletions[at]?.get(row.key))),
   }));
-  const nextCursor = chosen.length > limit ? (keys.at(-1) ?? null) : null;
+  const nextCursor = pageRows.length > limit ? (keys.at(-1) ?? null) : null;
   const linked = namespaces.map((namespace) => [...services.rules.sources(namespace)]);
   const sources = linked.some(({ length }) => length > 0) ? linked : undefined;
-  return { ...factsOf(newestOfGroups(sides)), data: { namespaces: [...namespaces], sources, items, counts, total, nextCursor } };
+  return { ...mergeReadFacts(newestOfGroups(sides)), data: { namespaces: [...namespaces], sources, items, counts, total, nextCursor } };
 }

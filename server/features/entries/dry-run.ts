@@ -58,14 +58,14 @@ export async function dryRunEntries(
     throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   const entries: (EntryState | null)[] = [];
   for (const [at, operation] of inputs.entries()) {
-    const entryOf = async (as: Call): Promise<ReadResult<EntryRow | null>> =>
-      services.reads.read(namespace, { type: 'entry', namespace, key: operation.key }, withRestricted(as, 'omit'));
-    let found = await entryOf(call);
+    const readEntry = async (readCall: Call): Promise<ReadResult<EntryRow | null>> =>
+      services.reads.read(namespace, { type: 'entry', namespace, key: operation.key }, withRestricted(readCall, 'omit'));
+    let entryRead = await readEntry(call);
     // This replica may be behind. Only a linearizable read can tell whether the write itself would be refused.
-    if (refusalOf(namespace, operation, found, at) !== null) found = await entryOf(linearizable(call));
-    const refusal = refusalOf(namespace, operation, found, inputs.length > 1 ? at : undefined);
+    if (refusalOf(namespace, operation, entryRead, at) !== null) entryRead = await readEntry(linearizable(call));
+    const refusal = refusalOf(namespace, operation, entryRead, inputs.length > 1 ? at : undefined);
     if (refusal !== null) throw refusal;
-    entries.push(found.data);
+    entries.push(entryRead.data);
   }
   const resolved = await previewWrite(services, call, namespace, inputs);
   return { ...read, data: { entries, namespaceCreated: read.data === null, resolved } };

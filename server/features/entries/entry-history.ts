@@ -2,7 +2,7 @@
 import type { History } from '../../../lib/contract/schemas/entries.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { decodeCursor, encodeCursor, isRevision, reachingCursor } from '../../services/lists/cursor.ts';
+import { decodeCursor, encodeCursor, isRevision, withCursorVersion } from '../../services/lists/cursor.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toRevision } from '../../services/rows.ts';
@@ -20,7 +20,7 @@ export async function entryHistory(
   const read = await reads.scan(
     namespace,
     { type: 'history', namespace, key, beforeRevision: cursor?.position ?? null, rowsMax: limit },
-    reachingCursor(call, cursor),
+    withCursorVersion(call, cursor),
   );
   const { group } = read;
   const { rows, more, oldestKept } = read.data;

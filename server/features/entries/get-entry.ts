@@ -19,8 +19,8 @@ interface EntryName {
 export function getEntry(services: Services, call: Call, { namespace, key }: EntryName): EntryRead | Promise<EntryRead> {
   requireNamespace(call.principal, 'read', namespace);
   const query = { type: 'entry', namespace, key } as const;
-  const now = services.reads.now(namespace, query, call);
-  if (now !== null) return requireFound(now, key, namespace);
+  const immediate = services.reads.readNow(namespace, query, call);
+  if (immediate !== null) return requireFound(immediate, key, namespace);
   return services.reads.read(namespace, query, call).then((read) => requireFound(read, key, namespace));
 }
 

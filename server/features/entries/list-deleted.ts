@@ -2,7 +2,7 @@
 import type { DeletedList } from '../../../lib/contract/schemas/entries.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { decodeCursor, encodeCursor, isText, reachingCursor, requireSameLog } from '../../services/lists/cursor.ts';
+import { decodeCursor, encodeCursor, isText, withCursorVersion, requireSameLog } from '../../services/lists/cursor.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toRevision } from '../../services/rows.ts';
@@ -28,7 +28,7 @@ export async function listDeleted(services: Services, call: Call, input: ListDel
     asOf: cursor?.asOfIndex ?? null,
     rowsMax: limit,
   } as const;
-  const read = await reads.scan(namespace, query, reachingCursor(call, cursor));
+  const read = await reads.scan(namespace, query, withCursorVersion(call, cursor));
   const { group } = read;
   requireSameLog(services.map, read, namespace, cursor);
   const { rows, next, asOfGone, namespaceExists } = read.data;

@@ -1,7 +1,7 @@
 /** Lists the entries of a namespace in the order of their keys. */
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { decodeCursor, encodeCursor, isText, reachingCursor, requireSameLog } from '../../services/lists/cursor.ts';
+import { decodeCursor, encodeCursor, isText, withCursorVersion, requireSameLog } from '../../services/lists/cursor.ts';
 import { PAGE_BYTES_MAX } from '../../services/lists/read-layer.ts';
 import { ServiceError, type ReadFacts } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
@@ -30,22 +30,22 @@ export async function listEntries(services: Services, call: Call, input: ListEnt
   const { engine, reads } = services;
   const listKey = at === null ? ['entries', namespace, prefix, values] : ['entries', namespace, prefix, values, at];
   const cursor = input.cursor === null ? null : decodeCursor(engine, listKey, input.cursor, isText);
-  const past = at === null ? null : await resolvePointInTime(services, call, namespace, at);
+  const pointInTime = at === null ? null : await resolvePointInTime(services, call, namespace, at);
   const query = {
     type: 'entries',
     namespace,
     prefix,
     values,
     after: cursor?.position ?? null,
-    asOf: past?.index ?? cursor?.asOfIndex ?? null,
+    asOf: pointInTime?.index ?? cursor?.asOfIndex ?? null,
     rowsMax: limit,
     bytesMax: PAGE_BYTES_MAX,
   } as const;
-  const read = await reads.scan(namespace, query, reachingCursor(past?.call ?? call, cursor));
+  const read = await reads.scan(namespace, query, withCursorVersion(pointInTime?.call ?? call, cursor));
   const { group } = read;
   requireSameLog(services.map, read, namespace, cursor);
-  if (past !== null && (read.data.asOfGone || past.group !== group)) throw historyExpired(namespace, String(at), read);
-  checkListed(namespace, read, cursor === null, past !== null);
+  if (pointInTime !== null && (read.data.asOfGone || pointInTime.group !== group)) throw historyExpired(namespace, String(at), read);
+  checkListed(namespace, read, cursor === null, pointInTime !== null);
   const { data } = read;
   const asOf = cursor === null ? read.applied : { term: Number(cursor.asOf[0]?.term ?? 0), index: cursor.asOfIndex };
   const last = data.more ? data.rows.at(-1) : undefined;
@@ -61,12 +61,12 @@ export async function listEntries(services: Services, call: Call, input: ListEnt
 }
 
 /** @throws ServiceError if the state of the cursor has expired or the namespace does not exist */
-function checkListed(namespace: string, read: ReadResult<QueryResult<'entries'>>, isFirst: boolean, isPast: boolean): void {
+function checkListed(namespace: string, read: ReadResult<QueryResult<'entries'>>, isFirstPage: boolean, isPast: boolean): void {
   const { asOfGone, namespaceExists } = read.data;
   if (asOfGone)
     throw new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it', {}, { read });
   // A deleted namespace still has entries at times before its deletion.
-  if (!namespaceExists && isFirst && !(isPast && read.data.rows.length > 0))
+  if (!namespaceExists && isFirstPage && !(isPast && read.data.rows.length > 0))
     throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
 }
 
@@ -97,11 +97,11 @@ async function resolvePointInTime(services: Services, call: Call, namespace: str
   }
   const isDate = /^\d{4}-\d/.test(at);
   if (isDate || !/\d:\d/.test(at)) {
-    const either = 'it is a version as answers carry it, for example 5:42, or an RFC 3339 time, for example 2026-03-01T12:00:00Z';
-    const detail = isDate ? (time.error.issues[0]?.message ?? either) : either;
+    const formatHint = 'it is a version as answers carry it, for example 5:42, or an RFC 3339 time, for example 2026-03-01T12:00:00Z';
+    const detail = isDate ? (time.error.issues[0]?.message ?? formatHint) : formatHint;
     throw new ServiceError('invalid-parameter', `at: ${detail}`, { errors: [{ parameter: 'at', detail }] });
   }
   const { group, term, index } = await versionPosition(services, call, at, { parameter: 'at' });
   const asOf = [{ history: null, group, term: BigInt(term), index: BigInt(index) }];
-  return { group, index, call: reachingCursor(call, { asOf }) };
+  return { group, index, call: withCursorVersion(call, { asOf }) };
 }

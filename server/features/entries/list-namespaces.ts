@@ -4,9 +4,9 @@ import type { NamespaceList } from '../../../lib/contract/schemas/entries.ts';
 import type { NamespaceRow } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { decodeCursor, encodeVectorCursor, isText, reachingCursor } from '../../services/lists/cursor.ts';
+import { decodeCursor, encodeVectorCursor, isText, withCursorVersion } from '../../services/lists/cursor.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { factsOf } from '../../services/lists/fan-out.ts';
+import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
@@ -23,7 +23,7 @@ export async function listNamespaces(
   const listKey = ['namespaces', prefix, scope];
   // One position serves all groups, whatever has moved: each namespace is in one group and is listed as it is now.
   const cursor = cursorText === null ? null : decodeCursor(engine, listKey, cursorText, isText);
-  const { parts, page } = await fanOutPage<'namespaces', NamespaceRow, string>(services, reachingCursor(call, cursor), {
+  const { parts, page } = await fanOutPage<'namespaces', NamespaceRow, string>(services, withCursorVersion(call, cursor), {
     groups: services.map.groups.length,
     among: prefix === '' ? undefined : new GroupsOfNamespaces(services.map, [], [prefix]),
     queryOf: (_group, rowsMax) => ({ type: 'namespaces', prefix, scope, after: cursor?.position ?? null, rowsMax }),
@@ -33,7 +33,7 @@ export async function listNamespaces(
   const items = page.rows.map(({ group, row }) => toNamespace(group, row));
   const last = items.at(-1);
   const nextCursor = page.next.size > 0 && last !== undefined ? encodeVectorCursor(engine, listKey, parts, last.namespace) : null;
-  return { ...factsOf(parts), data: { items, nextCursor } };
+  return { ...mergeReadFacts(parts), data: { items, nextCursor } };
 }
 
 export async function getNamespace(

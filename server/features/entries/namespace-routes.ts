@@ -47,8 +47,8 @@ export const namespaceRoutes = [
     description: 'Omitted fields keep their values.',
     body: entries.PutNamespaceRequest,
     responses: { 200: { description: 'Changed', schema: entries.Namespace }, 201: { description: 'Created', schema: entries.Namespace } },
-    handle: async ({ api, write, params, body }) => {
-      const result = await putNamespace(api.services, write(), { namespace: params.namespace, body });
+    handle: async ({ api, writeCall, params, body }) => {
+      const result = await putNamespace(api.services, writeCall(), { namespace: params.namespace, body });
       return writeResponse({ ...result, data: result.data.namespace }, result.data.created ? 201 : 200);
     },
   }),
@@ -62,6 +62,6 @@ export const namespaceRoutes = [
     description: 'Deletes its entries too; history and audit are retained. A protected namespace needs `confirm` with its name.',
     query: queries.ConfirmQuery,
     responses: { 200: { description: 'Deleted', schema: entries.DeleteNamespaceAnswer } },
-    handle: async ({ api, write, params }) => writeResponse(await deleteNamespace(api.services, write(), params)),
+    handle: async ({ api, writeCall, params }) => writeResponse(await deleteNamespace(api.services, writeCall(), params)),
   }),
 ];

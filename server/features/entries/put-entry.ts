@@ -20,8 +20,8 @@ const POINTER = '/value';
 export async function putEntry(services: Services, call: WriteCall, input: PutEntryInput): Promise<WriteResult<WriteAnswer>> {
   const { namespace, key, body, precondition } = input;
   requireNamespace(call.principal, 'write', namespace);
-  const plain = { op: 'put', key, value: body.value, type: body.type ?? null, description: body.description } as const;
-  const operation = precondition.ifMatch === undefined && precondition.ifAbsent !== true ? plain : { ...plain, ...precondition };
+  const put = { op: 'put', key, value: body.value, type: body.type ?? null, description: body.description } as const;
+  const operation = precondition.ifMatch === undefined && precondition.ifAbsent !== true ? put : { ...put, ...precondition };
   const written = await writeEntries(services, call, namespace, [operation], { message: body.message ?? '', pointerTo: () => POINTER });
   const { group, position, replayed, clock, clockIgnored } = written;
   const data = entryWriteResponse(group, namespace, written.data.changes, written.data.namespaceCreated);

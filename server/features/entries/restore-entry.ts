@@ -43,15 +43,15 @@ async function recreateNamespace(
   const { reads } = services;
   // A version precondition cannot hold in a deleted namespace: the restore itself will be refused.
   if (precondition.ifMatch !== undefined) return;
-  const latest = linearizable(call);
-  if ((await reads.read(namespace, { type: 'namespace', namespace }, latest)).data !== null) return;
+  const latestCall = linearizable(call);
+  if ((await reads.read(namespace, { type: 'namespace', namespace }, latestCall)).data !== null) return;
   // The namespace is not created for a revision that cannot be restored.
-  const old = await reads.read(namespace, { type: 'revision', namespace, key, revision }, withRestricted(latest, 'omit'));
-  if (old.data?.purged === true)
-    throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`, {}, { read: old });
-  if (old.data === null || old.data.deleted) return;
+  const oldRead = await reads.read(namespace, { type: 'revision', namespace, key, revision }, withRestricted(latestCall, 'omit'));
+  if (oldRead.data?.purged === true)
+    throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`, {}, { read: oldRead });
+  if (oldRead.data === null || oldRead.data.deleted) return;
   await services.checkWrite(services, call, { namespace, body: restore, attempt: 1 });
   const create = { type: 'put-namespace', namespace, description: null, owner: null } as const;
-  const own: WriteCall = { ...call, write: { ...call.write, idempotencyKey: null } };
-  await writeCommand(services, own, { namespace, body: create, frees: false, right: 'write' }, deadlineMs);
+  const createCall: WriteCall = { ...call, write: { ...call.write, idempotencyKey: null } };
+  await writeCommand(services, createCall, { namespace, body: create, frees: false, right: 'write' }, deadlineMs);
 }

@@ -71,7 +71,9 @@ function handleGetEntry({
   const { accept, 'if-none-match': ifNoneMatch } = request.headers;
   if (query.revision !== null) return handleGetRevision(api, call, params, query.revision, accept, ifNoneMatch);
   const read = getEntry(api.services, call, params);
-  return read instanceof Promise ? read.then((late) => entryResponse(late, accept, ifNoneMatch)) : entryResponse(read, accept, ifNoneMatch);
+  return read instanceof Promise
+    ? read.then((entryRead) => entryResponse(entryRead, accept, ifNoneMatch))
+    : entryResponse(read, accept, ifNoneMatch);
 }
 
 async function handleGetRevision(
@@ -83,18 +85,18 @@ async function handleGetRevision(
   ifNoneMatch: string | undefined,
 ): Promise<RouteResponse> {
   const read = await getRevision(api.services, call, { namespace: params.namespace, key: params.key, revision });
-  const found = read.data;
-  if (found.restricted === true) return readResponse(read);
-  const representation = representationOf(accept, found.type);
+  const row = read.data;
+  if (row.restricted === true) return readResponse(read);
+  const representation = representationOf(accept, row.type);
   if (representation === null) throw new ServiceError('not-acceptable', 'a revision comes as application/json or text/plain', {}, { read });
-  const etag = entityTag(found.version, representation !== 'json');
+  const etag = entityTag(row.version, representation !== 'json');
   if (isUnchanged(ifNoneMatch, etag)) return { status: 304, body: { kind: 'none' }, headers: { etag }, read, wrote: null };
-  if (representation === 'json') return { status: 200, body: jsonBody(found), headers: { etag }, read, wrote: null };
-  if (found.value === null)
+  if (representation === 'json') return { status: 200, body: jsonBody(row), headers: { etag }, read, wrote: null };
+  if (row.value === null)
     throw new ServiceError('revision-not-found', `revision ${revision} deleted ${params.key}: it has no value`, {}, { read });
   return {
     status: 200,
-    body: { kind: 'text', text: found.value, contentType: VALUE_CONTENT_TYPE[representation] },
+    body: { kind: 'text', text: row.value, contentType: VALUE_CONTENT_TYPE[representation] },
     headers: { etag },
     read,
     wrote: null,
@@ -176,11 +178,11 @@ export const entryRoutes = [
       200: { description: 'Changed; with `dryRun` a DryRunAnswer', schema: WRITE_OR_DRY_RUN },
       201: { description: 'Created', schema: entries.WriteAnswer },
     },
-    handle: async ({ api, call, write, params, query, body, request }) => {
+    handle: async ({ api, call, writeCall, params, query, body, request }) => {
       const { namespace, key } = params;
       const input = { namespace, key, body, precondition: await entryPrecondition(api.services, call, request) };
-      if (query.dryRun) return readResponse(await dryRunPut(api.services, write(), input));
-      const result = await putEntry(api.services, write(), input);
+      if (query.dryRun) return readResponse(await dryRunPut(api.services, writeCall(), input));
+      const result = await putEntry(api.services, writeCall(), input);
       return writeResponse(result, result.data.created ? 201 : 200, { etag: entityTag(result.data.version, false) });
     },
   }),
@@ -194,14 +196,14 @@ export const entryRoutes = [
     description: 'Its history is retained, so it can be restored.',
     headers: WRITE_HEADERS,
     responses: { 200: { description: 'Deleted', schema: entries.DeleteEntryAnswer } },
-    handle: async ({ api, call, write, params, request }) => {
+    handle: async ({ api, call, writeCall, params, request }) => {
       const { namespace, key } = params;
       if (request.headers['if-none-match'] !== undefined)
         throw new ServiceError('invalid-parameter', 'If-None-Match: what does not exist cannot be deleted', {
           errors: [{ parameter: 'If-None-Match', detail: 'not with DELETE' }],
         });
       const precondition = await entryPrecondition(api.services, call, request);
-      return writeResponse(await deleteEntry(api.services, write(), { namespace, key, precondition }));
+      return writeResponse(await deleteEntry(api.services, writeCall(), { namespace, key, precondition }));
     },
   }),
   route<queries.PageQuery>({
@@ -228,10 +230,10 @@ export const entryRoutes = [
     body: entries.RestoreRequest,
     headers: WRITE_HEADERS,
     responses: { 200: { description: 'Restored', schema: entries.WriteAnswer } },
-    handle: async ({ api, call, write, params, body, request }) => {
+    handle: async ({ api, call, writeCall, params, body, request }) => {
       const { namespace, key } = params;
       const precondition = await entryPrecondition(api.services, call, request);
-      const result = await restoreEntry(api.services, write(), { namespace, key, body, precondition });
+      const result = await restoreEntry(api.services, writeCall(), { namespace, key, body, precondition });
       return writeResponse(result, 200, { etag: entityTag(result.data.version, false) });
     },
   }),
@@ -252,10 +254,10 @@ export const entryRoutes = [
         schema: z.union([entries.BatchAnswer, entries.BatchDryRun]),
       },
     },
-    handle: async ({ api, write, params, query, body }) =>
+    handle: async ({ api, writeCall, params, query, body }) =>
       query.dryRun
-        ? readResponse(await dryRunBatch(api.services, write(), { namespace: params.namespace, body }))
-        : writeResponse(await writeBatch(api.services, write(), { namespace: params.namespace, body })),
+        ? readResponse(await dryRunBatch(api.services, writeCall(), { namespace: params.namespace, body }))
+        : writeResponse(await writeBatch(api.services, writeCall(), { namespace: params.namespace, body })),
   }),
   route<queries.SearchQuery>({
     id: 'searchEntries',

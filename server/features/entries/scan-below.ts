@@ -2,7 +2,7 @@
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { isWithin, ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import { namespacesAbove } from '../../../lib/contract/paths.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { EntryRow } from '../../state/types.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -12,7 +12,7 @@ import { listNamespaces } from './list-namespaces.ts';
 
 const NAMESPACES_MAX = 1000;
 
-interface Scan {
+interface ScanLimits {
   readonly values: boolean;
   /** Most entries in one page. */
   readonly limit: number;
@@ -28,7 +28,9 @@ async function* namespacesOf(services: Services, call: Call, path: string): Asyn
     cursor = data.nextCursor;
   } while (cursor !== null);
   if (path === '' || path === ROOT_NAMESPACE) return;
-  yield* [...new Set([...namespacesAbove(path), ROOT_NAMESPACE])].filter((namespace) => mayIn(call.principal.grants, 'read', namespace));
+  yield* [...new Set([...namespacesAbove(path), ROOT_NAMESPACE])].filter((namespace) =>
+    hasRightIn(call.principal.grants, 'read', namespace),
+  );
 }
 
 /**
@@ -40,7 +42,7 @@ export async function scanBelow(
   services: Services,
   call: Call,
   path: string,
-  { values, limit, deadlineMs }: Scan,
+  { values, limit, deadlineMs }: ScanLimits,
   visit: (namespace: string, rows: readonly EntryRow[]) => Promise<void> | void,
 ): Promise<boolean> {
   try {

@@ -23,21 +23,21 @@ export interface ScannedPage extends MergedPage<EntryRow, EntryName> {
 }
 
 /** A slice of which the first `taken` rows are in the page. */
-interface Head extends Slice {
+interface SliceCursor extends Slice {
   taken: number;
 }
 
-/** @param first a slice of each group */
+/** @param firstSlices a slice of each group */
 export async function scanValues(
-  first: readonly Slice[],
+  firstSlices: readonly Slice[],
   { positionOf, compare, rowsMax, bytesMax = Infinity, bytesOf }: MergeOrder<EntryRow, EntryName>,
   readSlice: (group: string, after: EntryName, rowsMax: number) => Promise<QueryResult<'search'>>,
 ): Promise<ScannedPage> {
-  const heads = new Map(first.map((slice): [string, Head] => [slice.group, { ...slice, taken: 0 }]));
+  const heads = new Map(firstSlices.map((slice): [string, SliceCursor] => [slice.group, { ...slice, taken: 0 }]));
   const rows: { group: string; row: EntryRow }[] = [];
   let [scanned, bytes, slices] = [0, 0, 0];
   while (rows.length < rowsMax) {
-    let least: { head: Head; position: EntryName } | null = null;
+    let least: { head: SliceCursor; position: EntryName } | null = null;
     for (const head of heads.values()) {
       const position = head.data.rows[head.taken] ?? head.data.next;
       if (position !== null && (least === null || compare(position, head.group, least.position, least.head.group) < 0))
@@ -49,7 +49,7 @@ export async function scanValues(
     const row = head.data.rows[head.taken];
     if (row === undefined) {
       if (slices++ === SLICES_PER_PAGE) break;
-      scanned += scannedIn(head);
+      scanned += scannedCount(head);
       heads.set(group, { group, start: position, data: await readSlice(group, position, rowsMax - rows.length), taken: 0 });
     } else {
       bytes += bytesOf?.(row) ?? 0;
@@ -61,7 +61,7 @@ export async function scanValues(
   const next = new Map<string, EntryName | null>();
   for (const head of heads.values()) {
     const { group, start, data, taken } = head;
-    scanned += scannedIn(head);
+    scanned += scannedCount(head);
     if (taken < data.rows.length) next.set(group, taken === 0 ? start : positionOf(must(data.rows[taken - 1], 'a row was taken')));
     else if (data.next !== null) next.set(group, data.next);
   }
@@ -69,6 +69,6 @@ export async function scanValues(
 }
 
 /** Entries of a slice that the next page will not read again. */
-function scannedIn({ data: { rows, scanned }, taken }: Head): number {
+function scannedCount({ data: { rows, scanned }, taken }: SliceCursor): number {
   return (taken === rows.length ? scanned?.all : scanned?.upToRow[taken - 1]) ?? 0;
 }

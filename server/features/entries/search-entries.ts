@@ -4,9 +4,9 @@ import type { QueryResult, EntryRow, Query } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ClientGone, ServiceError } from '../../services/errors.ts';
-import { type FanOutResult, factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { type FanOutResult, mergeReadFacts, fanOut } from '../../services/lists/fan-out.ts';
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
-import { decodeGroupCursor, encodeGroupCursor, reachingGroups, requireSameOwners } from '../../services/lists/group-cursor.ts';
+import { decodeGroupCursor, encodeGroupCursor, withCursorVersions, requireSameOwners } from '../../services/lists/group-cursor.ts';
 import { requireRight } from '../../services/guards.ts';
 import { PAGE_BYTES_MAX } from '../../services/lists/read-layer.ts';
 import { toEntry } from '../../services/rows.ts';
@@ -69,7 +69,7 @@ export async function searchEntries(services: Services, call: Call, input: Searc
     bytesMax: PAGE_BYTES_MAX,
     bytesOf: ({ key, value = '' }) => key.length + value.length,
   };
-  const { parts, page } = await fanOutPage<'search', EntryRow, Position>(services, reachingGroups(readCall, cursor), {
+  const { parts, page } = await fanOutPage<'search', EntryRow, Position>(services, withCursorVersions(readCall, cursor), {
     groups,
     queryOf: (group, rowsMax) => {
       const position = cursor?.positions.get(group);
@@ -80,32 +80,32 @@ export async function searchEntries(services: Services, call: Call, input: Searc
     order,
   });
   requireSameOwners(cursor, parts);
-  const read = factsOf(parts);
-  const expired = (): ServiceError =>
+  const read = mergeReadFacts(parts);
+  const expiredError = (): ServiceError =>
     new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it', {}, { read });
-  if (parts.some(({ data }) => data.asOfGone)) throw expired();
+  if (parts.some(({ data }) => data.asOfGone)) throw expiredError();
   const listOf = ({ rows, next }: MergedPage<EntryRow, Position>): SearchPage => ({
     items: rows.map(({ group, row }) => toEntry(group, values ? row : { ...row, value: undefined })),
     nextCursor: encodeGroupCursor(services, listKey, cursor, parts, next),
   });
-  const first = listOf(page);
-  if (parts.every(({ data }) => data.scanned === undefined)) return { ...read, data: first };
+  const firstPage = listOf(page);
+  if (parts.every(({ data }) => data.scanned === undefined)) return { ...read, data: firstPage };
 
   // Further slices are read like further pages: as of the first states, which have already met the caller's consistency.
-  const pinned = first.nextCursor === null ? null : decodeGroupCursor(services, listKey, first.nextCursor, isPosition);
-  const later = reachingGroups({ ...readCall, consistency: { ...readCall.consistency, mode: 'eventual' } }, pinned);
+  const pinnedCursor = firstPage.nextCursor === null ? null : decodeGroupCursor(services, listKey, firstPage.nextCursor, isPosition);
+  const sliceCall = withCursorVersions({ ...readCall, consistency: { ...readCall.consistency, mode: 'eventual' } }, pinnedCursor);
   const slices = parts.map(({ group, data }) => ({ group, data, start: startOf(group) }));
   const scan = await scanValues(slices, order, async (group, after, rowsMax) => {
-    const asOf = pinned?.positions.get(group)?.asOf ?? null;
-    const [slice] = await readGroup<'search'>(services, later, group, { ...query, after, asOf, rowsMax });
-    if (slice === undefined || slice.data.asOfGone) throw expired();
-    requireSameOwners(pinned, [slice]);
+    const asOf = pinnedCursor?.positions.get(group)?.asOf ?? null;
+    const [slice] = await readGroup<'search'>(services, sliceCall, group, { ...query, after, asOf, rowsMax });
+    if (slice === undefined || slice.data.asOfGone) throw expiredError();
+    requireSameOwners(pinnedCursor, [slice]);
     return slice.data;
   });
   const { items, nextCursor } = listOf(scan);
-  const [, scannedBefore = 0, counted] = PROGRESS.exec(input.cursor ?? '') ?? [];
+  const [, scannedBefore = 0, knownTotal] = PROGRESS.exec(input.cursor ?? '') ?? [];
   const scanned = Number(scannedBefore) + scan.scanned;
-  const total = nextCursor === null ? scanned : Math.max(scanned, Number(counted ?? (await countEntries(services, later))));
+  const total = nextCursor === null ? scanned : Math.max(scanned, Number(knownTotal ?? (await countEntries(services, sliceCall))));
   return { ...read, data: { items, nextCursor: nextCursor && `${nextCursor}.${scanned}.${total}`, progress: { scanned, total } } };
 }
 

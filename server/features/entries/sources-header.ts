@@ -4,7 +4,7 @@ import { header } from '../../http/request-context.ts';
 import type { RouteContext } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
-import { afterRelink, withLinks } from '../../services/rules/links.ts';
+import { readAfterRelink, readWithLinks } from '../../services/rules/links.ts';
 
 /** For a request with the header, the sources in the response are as fresh as the read, and its token covers them. */
 export async function withSourcesHeader<T>(
@@ -12,15 +12,18 @@ export async function withSourcesHeader<T>(
   run: (call: Call) => Promise<ReadResult<T>>,
 ): Promise<{ readonly read: ReadResult<T>; readonly headers: Readonly<Record<string, string>> | null }> {
   const { map, reads, rules } = services;
-  const known = header(request.raw, INHERITS_HEADER);
-  if (known !== undefined && map.groupOf(namespace) !== CLUSTER_GROUP)
-    rules.hasReached((await reads.ofCluster({ type: 'guard' }, call)).data);
-  const isPlain = (): boolean => known === undefined || (known === formatSources([]) && rules.relinkedEpoch(namespace) === 0);
-  const plain = isPlain() ? await run(call) : null;
+  const clientSources = header(request.raw, INHERITS_HEADER);
+  if (clientSources !== undefined && map.groupOf(namespace) !== CLUSTER_GROUP)
+    rules.hasReached((await reads.readCluster({ type: 'guard' }, call)).data);
+  const canIgnoreLinks = (): boolean =>
+    clientSources === undefined || (clientSources === formatSources([]) && rules.relinkedEpoch(namespace) === 0);
+  const plainRead = canIgnoreLinks() ? await run(call) : null;
   const read =
-    plain !== null && isPlain()
-      ? plain
-      : await withLinks(services, call, namespace, async () => afterRelink(services, call, { consumer: namespace, layer: namespace }, run));
+    plainRead !== null && canIgnoreLinks()
+      ? plainRead
+      : await readWithLinks(services, call, namespace, async () =>
+          readAfterRelink(services, call, { consumer: namespace, layer: namespace }, run),
+        );
   const sources = rules.sources(namespace);
   return { read, headers: sources.length === 0 ? null : { [INHERITS_HEADER]: formatSources(sources) } };
 }

@@ -45,15 +45,15 @@ export async function validatePut(
     await checkValue(services, type, value, key, pointer);
     return put([type]);
   }
-  const known = mayGuess && services.types.isText(namespace) ? 'text' : knownType(services, namespace, key);
-  const error = await services.values.validate(known, value);
-  if (error === null) return put(known === 'text' ? ['text'] : ['text', known]);
+  const assumedType = mayGuess && services.types.isText(namespace) ? 'text' : localType(services, namespace, key);
+  const error = await services.values.validate(assumedType, value);
+  if (error === null) return put(assumedType === 'text' ? ['text'] : ['text', assumedType]);
   // This replica may be behind, so the value is refused only for the type that a linearizable read returns.
   const { data } = await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizable(call));
-  const current = data ?? 'text';
-  if (current === known) throw invalidValue(known, error, key, pointer);
-  await checkValue(services, current, value, key, pointer);
-  return put(current === 'text' ? ['text'] : ['text', current]);
+  const currentType = data ?? 'text';
+  if (currentType === assumedType) throw invalidValue(assumedType, error, key, pointer);
+  await checkValue(services, currentType, value, key, pointer);
+  return put(currentType === 'text' ? ['text'] : ['text', currentType]);
 }
 
 /** Validates a put for one more type, which the state machine has found the entry to have. */
@@ -62,7 +62,7 @@ export async function revalidatePut(services: Services, put: PutOperation, type:
   return { ...put, validFor: [...put.validFor, type] };
 }
 
-function knownType({ reads, types }: Services, namespace: string, key: string): EntryType {
+function localType({ reads, types }: Services, namespace: string, key: string): EntryType {
   const type = reads.peek(namespace, { type: 'entryType', namespace, key })?.data ?? 'text';
   types.record(namespace, type);
   return type;

@@ -45,12 +45,12 @@ export async function writeBatch(services: Services, call: WriteCall, input: Bat
 }
 
 export function checkKeys(operations: readonly { readonly key: string }[]): void {
-  const first = new Map<string, number>();
+  const firstIndexByKey = new Map<string, number>();
   const errors: ProblemDetailError[] = [];
   for (const [at, { key }] of operations.entries()) {
-    const before = first.get(key);
-    if (before === undefined) first.set(key, at);
-    else errors.push({ pointer: `/operations/${at}/key`, detail: `operation ${before} has the same key` });
+    const firstIndex = firstIndexByKey.get(key);
+    if (firstIndex === undefined) firstIndexByKey.set(key, at);
+    else errors.push({ pointer: `/operations/${at}/key`, detail: `operation ${firstIndex} has the same key` });
   }
   if (errors.length > 0)
     throw new ServiceError('duplicate-key', 'a key may occur only once in a batch, because all of it happens at once', { errors });

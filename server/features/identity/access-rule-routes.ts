@@ -82,11 +82,11 @@ export const accessRuleRoutes = [
       200: { description: 'Changed', schema: people.AccessRuleChange },
       201: { description: 'Created', schema: people.AccessRuleChange },
     },
-    handle: async ({ api, call, write, params, query, body, request }) => {
+    handle: async ({ api, call, writeCall, params, query, body, request }) => {
       checkIssuer(body.issuer, await issuersOf(api));
       const input = { name: params.name, body, expected: expectedRevision(request), confirmed: query.confirm };
       if (query.dryRun) return readResponse(await previewAccessRule(api.services, call, input));
-      const written = await putAccessRule(api.services, write(), input);
+      const written = await putAccessRule(api.services, writeCall(), input);
       return writeResponse(written, written.data.revision === 1 ? 201 : 200);
     },
   }),
@@ -101,9 +101,9 @@ export const accessRuleRoutes = [
     query: LockOutQuery,
     headers: HEADERS,
     responses: { 200: { description: 'Deleted', schema: people.AccessRuleChange } },
-    handle: async ({ api, write, params, query, request }) =>
+    handle: async ({ api, writeCall, params, query, request }) =>
       writeResponse(
-        await putAccessRule(api.services, write(), {
+        await putAccessRule(api.services, writeCall(), {
           name: params.name,
           body: null,
           expected: expectedRevision(request),

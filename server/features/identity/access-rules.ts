@@ -24,15 +24,15 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
-import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
+import { changeDocument, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
 import { requireMayGrant, requireScopeLevel } from '../../services/credential-guards.ts';
 
 const RULES_MAX = 500;
-const DOCUMENTS = { type: 'documents', kind: 'access-rule' } as const;
+const RULES_QUERY = { type: 'documents', kind: 'access-rule' } as const;
 
 export async function listAccessRules(services: Services, call: Call): Promise<ReadResult<AccessRuleList>> {
   requireCluster(call.principal);
-  const read = await services.reads.ofCluster(DOCUMENTS, call);
+  const read = await services.reads.readCluster(RULES_QUERY, call);
   return { ...read, data: { items: read.data.rows.map((row) => toDocument(services, row)) } };
 }
 
@@ -52,16 +52,19 @@ export async function accessRuleHistory(
   if (cursor !== null && !/^[1-9]\d{0,14}$/.test(cursor))
     throw new ServiceError('invalid-cursor', 'this cursor does not belong to this list');
   const beforeRevision = cursor === null ? null : Number(cursor);
-  const read = await services.reads.ofCluster({ type: 'documentHistory', kind: 'access-rule', name, beforeRevision, rowsMax: limit }, call);
+  const read = await services.reads.readCluster(
+    { type: 'documentHistory', kind: 'access-rule', name, beforeRevision, rowsMax: limit },
+    call,
+  );
   const items = read.data.rows.map((row) => ({ ...revisionOf(row), rule: row.content === null ? null : ruleOf(row) }));
   return { ...read, data: { items, nextCursor: read.data.more ? String(items.at(-1)?.revision) : null } };
 }
 
 /** Rejects a misspelling of a configured issuer. Unknown issuers pass, because a rule may be written before its issuer is set up. */
 export function checkIssuer(issuer: string, configured: readonly string[]): void {
-  const meant = configured.find((one) => isSimilarIssuer(one, issuer));
-  if (meant === undefined || configured.includes(issuer)) return;
-  const detail = `this rule would never match: the issuer has to be exactly "${meant}"`;
+  const similarIssuer = configured.find((one) => isSimilarIssuer(one, issuer));
+  if (similarIssuer === undefined || configured.includes(issuer)) return;
+  const detail = `this rule would never match: the issuer has to be exactly "${similarIssuer}"`;
   throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/issuer', detail }] });
 }
 
@@ -81,7 +84,7 @@ async function checkRule(services: Services, call: Call, rule: PutAccessRuleRequ
   if (rule?.manageRules !== true) return;
   const detail = 'manageRules needs the role admin in all namespaces';
   if (!mayAdminister([grantOf(rule)])) throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/manageRules', detail }] });
-  await requireDocuments(services, call, IDENTITY_LEVEL);
+  await requireCommandLevel(services, call, IDENTITY_LEVEL);
 }
 
 export async function putAccessRule(services: Services, call: WriteCall, input: AccessRuleInput): Promise<WriteResult<AccessRuleChange>> {
@@ -111,7 +114,7 @@ export async function previewAccessRule(services: Services, call: Call, input: A
 
 /** @returns the ways in which the change widens an existing rule */
 function validateChange(services: Services, principal: Principal, { name, body, expected, confirmed }: AccessRuleInput): string[] {
-  const rows = services.engine.read(CLUSTER_GROUP, DOCUMENTS).data.rows.map((row) => toDocument(services, row));
+  const rows = services.engine.read(CLUSTER_GROUP, RULES_QUERY).data.rows.map((row) => toDocument(services, row));
   const current = rows.find((row) => row.name === name);
   const revision = current?.revision ?? 0;
   if (body === null && current === undefined) throw new ServiceError('document-not-found', `there is no access rule ${name}`);
@@ -123,7 +126,7 @@ function validateChange(services: Services, principal: Principal, { name, body, 
   const widens = body === null || current === undefined ? [] : widenings(current, body);
   if (current === undefined || widens.length > 0) requireMayGrant(services, principal, widens[0] ?? 'the rule is new');
   const others = rows.filter((row) => row.name !== name && row.removedUser === undefined).map(({ rule }) => rule);
-  if (confirmed || mayStillChange(services, principal, body === null ? others : [...others, body])) return widens;
+  if (confirmed || remainsAdmin(services, principal, body === null ? others : [...others, body])) return widens;
   throw new ServiceError(
     'confirmation-needed',
     'with this change you could no longer change access rules yourself: an administrator’s API key could. Repeat it with ?confirm=true if you mean it',
@@ -131,17 +134,17 @@ function validateChange(services: Services, principal: Principal, { name, body, 
 }
 
 /** Whether a caller whose rights come from rules would still administer the cluster after the change. */
-function mayStillChange({ engine }: Services, principal: Principal, rules: readonly AccessRule[]): boolean {
+function remainsAdmin({ engine }: Services, principal: Principal, rules: readonly AccessRule[]): boolean {
   const { vouched, by, keyId } = principal;
   const person = by === undefined ? null : engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data;
-  const who = vouched ?? (person === null ? null : { issuer: person.issuer, claims: JSON.parse(person.claims) as Claims });
-  return who === null || mayAdminister(grantsOf(rules, who.issuer, who.claims));
+  const identity = vouched ?? (person === null ? null : { issuer: person.issuer, claims: JSON.parse(person.claims) as Claims });
+  return identity === null || mayAdminister(grantsOf(rules, identity.issuer, identity.claims));
 }
 
 /** Which rules match a person or workload, and the rights that follow. */
 export async function tryAccess(services: Services, call: Call, body: TryAccessRequest): Promise<ReadResult<TryAccessAnswer>> {
   requireCluster(call.principal);
-  const read = await services.reads.ofCluster(DOCUMENTS, call);
+  const read = await services.reads.readCluster(RULES_QUERY, call);
   const { issuer, claims } = 'person' in body ? claimsOf(services, body.person) : body;
   const documents = read.data.rows.map((row) => toDocument(services, row));
   const matching = documents.filter(({ rule, removedUser }) => removedUser === undefined && matchesRule(rule, issuer, claims));
@@ -156,7 +159,7 @@ export async function tryAccess(services: Services, call: Call, body: TryAccessR
       (removedUser !== undefined && rule.issuer === issuer ? `it was saved for the removed user ${removedUser}` : null);
     return reason === null ? [] : [{ rule: name, reason }];
   });
-  return { ...read, data: { issuer, claims, misses, rules: matching.map(({ name }) => name), grants: grants.map(copyOf) } };
+  return { ...read, data: { issuer, claims, misses, rules: matching.map(({ name }) => name), grants: grants.map(mutableGrant) } };
 }
 
 function claimsOf({ engine }: Services, id: string): { readonly issuer: string; readonly claims: Claims } {
@@ -166,7 +169,7 @@ function claimsOf({ engine }: Services, id: string): { readonly issuer: string; 
 }
 
 /** A grant with a mutable copy of its scope, as the contract's types require. */
-export function copyOf({ scope, ...grant }: Grant): Omit<Grant, 'scope'> & { scope: string[] | null } {
+export function mutableGrant({ scope, ...grant }: Grant): Omit<Grant, 'scope'> & { scope: string[] | null } {
   return { ...grant, scope: scope === null ? null : [...scope] };
 }
 

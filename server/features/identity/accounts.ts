@@ -19,26 +19,26 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import { requireMayGrant, requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
-import { type Written, writeCommand } from '../../services/write/write-command.ts';
+import { type AppliedWrite, writeCommand } from '../../services/write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError, asServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
-import { copyOf, listAccessRules, putAccessRule } from './access-rules.ts';
-import { requireDocuments, propagateEpoch } from '../../services/rules/documents.ts';
+import { mutableGrant, listAccessRules, putAccessRule } from './access-rules.ts';
+import { requireCommandLevel, propagateEpoch } from '../../services/rules/documents.ts';
 import { listOwnedResources } from './owned-resources.ts';
-import { grantsOfUser, grantsOfUserAt, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
+import { grantsOfUser, grantsOfUserAt, localUserId, requireLocalUsers, userStateOf } from './local-users.ts';
 
 function describeUser(services: Services, row: LocalUserRow): LocalUser {
   const { person: id, username, name } = row;
-  const [groups, grants] = [JSON.parse(row.groups) as string[], grantsOfUser(services, row).map(copyOf)];
-  return { id, username, name, groups, state: stateOf(row, services.sources.wallMs()), grants };
+  const [groups, grants] = [JSON.parse(row.groups) as string[], grantsOfUser(services, row).map(mutableGrant)];
+  return { id, username, name, groups, state: userStateOf(row, services.sources.wallMs()), grants };
 }
 
 async function readUser({ reads }: Services, call: Call, username: string): Promise<LocalUserRow | null> {
-  return (await reads.ofCluster({ type: 'localUser', person: localUserId(username) }, linearizable(call))).data;
+  return (await reads.readCluster({ type: 'localUser', person: localUserId(username) }, linearizable(call))).data;
 }
 
 async function findUser(services: Services, call: Call, username: string): Promise<LocalUser> {
@@ -57,22 +57,22 @@ async function ifReadable<T>(read: Promise<T>): Promise<T | undefined> {
 
 export async function listUsers(services: Services, call: Call): Promise<ReadResult<LocalUserList>> {
   requireCluster(call.principal);
-  const read = await services.reads.ofCluster({ type: 'localUsers' }, call, 'scan');
+  const read = await services.reads.readCluster({ type: 'localUsers' }, call, 'scan');
   const items = read.data.toSorted((a, b) => (a.username < b.username ? -1 : 1)).map((row) => describeUser(services, row));
   return { ...read, data: { items, enabled: services.accessRules.localUsers } };
 }
 
-/** @param withdraws whether the command begins a new epoch of the rules, which every group has to learn */
-async function write(services: Services, call: WriteCall, body: UserCommandBody, withdraws: boolean): Promise<Written> {
-  await requireDocuments(services, call, REVIEW_LEVEL);
-  const written = await writeCommand(services, call, { namespace: null, body, frees: withdraws });
+/** @param beginsEpoch whether the command begins a new epoch of the rules, which every group has to learn */
+async function writeUserCommand(services: Services, call: WriteCall, body: UserCommandBody, beginsEpoch: boolean): Promise<AppliedWrite> {
+  await requireCommandLevel(services, call, REVIEW_LEVEL);
+  const written = await writeCommand(services, call, { namespace: null, body, frees: beginsEpoch });
   if (written.data.kind === 'refused') throw await refusalOf(services, call, written, written.data, { namespace: '', keys: [] });
-  if (withdraws) await propagateEpoch(services, call, written.position.index, written.deadlineMs);
+  if (beginsEpoch) await propagateEpoch(services, call, written.position.index, written.deadlineMs);
   return written;
 }
 
 async function wasRemoved({ engine, reads }: Services, call: Call, person: string): Promise<boolean> {
-  const { data } = await reads.ofCluster({ type: 'person', id: person }, linearizable(call));
+  const { data } = await reads.readCluster({ type: 'person', id: person }, linearizable(call));
   return data !== null && engine.read(CLUSTER_GROUP, { type: 'localUser', person }).data === null;
 }
 
@@ -93,9 +93,9 @@ export async function issueInvitation(
   requireMayIssue(services, call.principal, null);
   const [person, token] = [localUserId(username), mintSecret(services.sources.randomBytes, '')];
   // Below this command level no removal is stored, so a new user would inherit from a removed one.
-  if (!reset && (await wasRemoved(services, call, person))) await requireDocuments(services, call, IDENTITY_LEVEL);
+  if (!reset && (await wasRemoved(services, call, person))) await requireCommandLevel(services, call, IDENTITY_LEVEL);
   const fields = { person, username, name: name ?? null, groups: groups ?? null, tokenHash: hashSecret(token), reset };
-  const written = await write(services, call, { type: 'invite-user', ...fields }, reset);
+  const written = await writeUserCommand(services, call, { type: 'invite-user', ...fields }, reset);
   const isStored = !written.replayed || (await ifReadable(readUser(services, call, username)))?.secretHash === fields.tokenHash;
   // The token is in the fragment, which reaches no server log.
   const url = isStored ? `${origin}/sign-in/invitation#user=${username}&token=${token}` : null;
@@ -110,38 +110,43 @@ export async function updateUser(
   { name, groups }: ResetUserRequest,
 ): Promise<WriteResult<ChangedUser>> {
   requireCluster(call.principal);
-  await requireDocuments(services, call, IDENTITY_LEVEL);
+  await requireCommandLevel(services, call, IDENTITY_LEVEL);
   const before = await findUser(services, call, username);
-  const joined = groups?.find((group) => !before.groups.includes(group));
-  if (joined !== undefined) requireMayGrant(services, call.principal, `${username} joins the group ${joined}`);
-  const written = await write(services, call, { type: 'update-user', person: before.id, name: name ?? null, groups: groups ?? null }, true);
+  const joinedGroup = groups?.find((group) => !before.groups.includes(group));
+  if (joinedGroup !== undefined) requireMayGrant(services, call.principal, `${username} joins the group ${joinedGroup}`);
+  const written = await writeUserCommand(
+    services,
+    call,
+    { type: 'update-user', person: before.id, name: name ?? null, groups: groups ?? null },
+    true,
+  );
   const user = { ...before, name: name ?? before.name, groups: groups ?? before.groups };
-  const grants = grantsOfUser(services, { username, groups: JSON.stringify(user.groups) }).map(copyOf);
+  const grants = grantsOfUser(services, { username, groups: JSON.stringify(user.groups) }).map(mutableGrant);
   return { ...written, data: { ...user, grants, version: formatVersion(CLUSTER_GROUP, written.position) } };
 }
 
 /** Makes the pending invitation of a user expire. The account stays. */
 export async function revokeInvitation(services: Services, call: WriteCall, username: string): Promise<WriteResult<ChangedUser>> {
   requireCluster(call.principal);
-  await requireDocuments(services, call, IDENTITY_LEVEL);
+  await requireCommandLevel(services, call, IDENTITY_LEVEL);
   const user = await findUser(services, call, username);
   if (user.state === 'active')
     throw new ServiceError('version-conflict', `${username} has already accepted the invitation: reset or remove the user`);
-  const written = await write(services, call, { type: 'revoke-invitation', person: user.id }, false);
+  const written = await writeUserCommand(services, call, { type: 'revoke-invitation', person: user.id }, false);
   return { ...written, data: { ...user, state: 'invitation-expired', version: formatVersion(CLUSTER_GROUP, written.position) } };
 }
 
 /** A further command of a request needs its own idempotency scope. */
-function scoped(call: WriteCall, scope: string): WriteCall {
+function withIdempotencyScope(call: WriteCall, scope: string): WriteCall {
   return { ...call, write: { ...call.write, resource: `${call.write.resource} ${scope}` } };
 }
 
-function putOwnRule(services: Services, call: WriteCall, name: string, body: AccessRule | null): ReturnType<typeof putAccessRule> {
-  return putAccessRule(services, scoped(call, 'rule'), { name, body, expected: null, confirmed: true });
+function putUserRule(services: Services, call: WriteCall, name: string, body: AccessRule | null): ReturnType<typeof putAccessRule> {
+  return putAccessRule(services, withIdempotencyScope(call, 'rule'), { name, body, expected: null, confirmed: true });
 }
 
 /** Whether an earlier request has created this user, and failed before it saved the rule. Nobody has used such an account. */
-async function isUnfinished(
+async function isInvitationUnfinished(
   services: Services,
   call: Call,
   { username, name = username, groups = [] }: InviteUserRequest,
@@ -162,24 +167,28 @@ export async function inviteUser(
   requireCluster(call.principal);
   await requireScopeLevel(services, call, namespaces, reveal);
   const name = `user-${username}`;
-  const taken =
+  const existingRule =
     role === undefined ? undefined : (await listAccessRules(services, linearizable(call))).data.items.find((one) => one.name === name);
-  if (taken !== undefined && !namedUsers(taken.rule).includes(username))
+  if (existingRule !== undefined && !namedUsers(existingRule.rule).includes(username))
     throw new ServiceError(
       'version-conflict',
       `the access rule ${name} exists for somebody else: invite without a role, and add a rule yourself`,
     );
   // Saving this rule again would make the new user an approver in place of the removed one.
-  if (taken?.removedUser !== undefined) checkRuleUnused(services, name);
-  const resumes = role !== undefined && taken === undefined && (await isUnfinished(services, call, body));
+  if (existingRule?.removedUser !== undefined) checkRuleUnused(services, name);
+  const isResuming = role !== undefined && existingRule === undefined && (await isInvitationUnfinished(services, call, body));
   // A reset changes the rules, which this node would have to apply before it can save one.
-  if (resumes) services.lag.forward(call);
-  const invited = await issueInvitation(services, resumes ? scoped(call, 'resume') : call, { ...body, reset: resumes, origin });
+  if (isResuming) services.lag.forward(call);
+  const invited = await issueInvitation(services, isResuming ? withIdempotencyScope(call, 'resume') : call, {
+    ...body,
+    reset: isResuming,
+    origin,
+  });
   const grantsAt = async ({ position }: WriteResult<unknown>): Promise<Invitation['grants']> =>
-    (await grantsOfUserAt(services, call, { username, groups: JSON.stringify(body.groups ?? []) }, position.index)).map(copyOf);
+    (await grantsOfUserAt(services, call, { username, groups: JSON.stringify(body.groups ?? []) }, position.index)).map(mutableGrant);
   if (role === undefined) return { ...invited, data: { ...invited.data, grants: await grantsAt(invited) } };
   try {
-    const savedRule = await putOwnRule(services, call, name, {
+    const savedRule = await putUserRule(services, call, name, {
       issuer: LOCAL_ISSUER,
       when: [{ claim: 'sub', is: username }],
       role,
@@ -201,19 +210,19 @@ export async function removeUser(services: Services, call: WriteCall, id: string
   // The removal changes the rules, which this node would have to apply before it can delete one.
   await requireStillAuthorized(services, call);
   services.lag.forward(call);
-  let last: WriteResult<unknown> = await write(services, call, { type: 'remove-user', person: id }, true);
+  let lastWrite: WriteResult<unknown> = await writeUserCommand(services, call, { type: 'remove-user', person: id }, true);
   const remainingRules: string[] = [];
   for (const document of (await listAccessRules(services, linearizable(call))).data.items) {
     const username = namedUsers(document.rule).find((name) => localUserId(name) === id);
     if (username === undefined) continue;
     // The removal stands even if the rule cannot be deleted, for example because a policy names it.
     const deleted =
-      document.name === `user-${username}` && !last.replayed
-        ? await putOwnRule(services, call, document.name, null).catch(() => null)
+      document.name === `user-${username}` && !lastWrite.replayed
+        ? await putUserRule(services, call, document.name, null).catch(() => null)
         : null;
     if (deleted === null) remainingRules.push(document.name);
-    else last = deleted;
+    else lastWrite = deleted;
   }
   const leftovers = (await ifReadable(listOwnedResources(services, call, id)))?.data;
-  return { ...last, data: { id, version: formatVersion(CLUSTER_GROUP, last.position), remainingRules, leftovers } };
+  return { ...lastWrite, data: { id, version: formatVersion(CLUSTER_GROUP, lastWrite.position), remainingRules, leftovers } };
 }

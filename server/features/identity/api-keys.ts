@@ -6,7 +6,7 @@ import { BACKUP_SECRET_PREFIX, hashSecret, isBackupOnly, mintKeyId, mintSecret }
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
-import { decodeCursor, encodeCursor, isText, reachingCursor } from '../../services/lists/cursor.ts';
+import { decodeCursor, encodeCursor, isText, withCursorVersion } from '../../services/lists/cursor.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
@@ -14,7 +14,7 @@ import { writeCommand, writeDeadline } from '../../services/write/write-command.
 import { propagateEpoch } from '../../services/rules/documents.ts';
 import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { Claims } from '../../auth/access-rules.ts';
-import { limitedTo, summaryOf, revealField } from '../../auth/principal.ts';
+import { limitGrants, summaryOf, revealField } from '../../auth/principal.ts';
 import type { ApiKeyRow } from '../../state/types.ts';
 import { requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
 
@@ -25,7 +25,7 @@ const NO_SUBJECT = { namespace: '', keys: [] };
 export function describeKey({ engine, accessRules }: Services, { secretHash: _secretHash, person, ...key }: ApiKeyRow): ApiKey {
   if (person === null) return isBackupOnly(key) ? { ...key, backupOnly: true } : key;
   const user = engine.read(GROUP, { type: 'person', id: person }).data;
-  const grants = user === null ? [] : limitedTo(accessRules.grants(user.issuer, JSON.parse(user.claims) as Claims), key);
+  const grants = user === null ? [] : limitGrants(accessRules.grants(user.issuer, JSON.parse(user.claims) as Claims), key);
   return {
     ...key,
     ...summaryOf(grants),
@@ -44,9 +44,9 @@ export async function listKeys(
   const { engine, reads } = services;
   const listKey = ['keys'];
   const cursor = input.cursor === null ? null : decodeCursor(engine, listKey, input.cursor, isText);
-  const read = await reads.ofCluster(
+  const read = await reads.readCluster(
     { type: 'keys', rowsMax: input.limit, after: cursor?.position ?? null },
-    reachingCursor(call, cursor),
+    withCursorVersion(call, cursor),
     'scan',
   );
   const { rows, more } = read.data;

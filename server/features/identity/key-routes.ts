@@ -35,15 +35,15 @@ export function isSecure({ api, request }: RouteContext<never, never>): boolean 
 
 async function attemptSignIn(api: IdentityRuntime, secret: string, request: LateRequest): Promise<SignedIn> {
   try {
-    const signed = await signIn(api.services, api.sessions, secret, request);
+    const signedIn = await signIn(api.services, api.sessions, secret, request);
     api.metrics.signIn('accepted');
-    const { id, name } = signed.session.actor;
-    api.signIns.signedIn({ keyId: id, name });
-    return signed;
+    const { id, name } = signedIn.session.actor;
+    api.signIns.recordSignIn({ keyId: id, name });
+    return signedIn;
   } catch (error) {
     if (error instanceof ServiceError) {
       api.metrics.signIn(error.code === 'rate-limited' ? 'limited' : 'refused');
-      api.signIns.refused(`by key, ${error.code}`);
+      api.signIns.recordRefusal(`by key, ${error.code}`);
     }
     throw error;
   }
@@ -82,7 +82,7 @@ export const keyRoutes = [
     description: 'The response is the only place where the secret appears.',
     body: access.CreateKeyRequest,
     responses: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
-    handle: async ({ api, write, body }) => writeResponse(await createKey(api.services, write(), { body }), 201),
+    handle: async ({ api, writeCall, body }) => writeResponse(await createKey(api.services, writeCall(), { body }), 201),
   }),
   identityRoute<Record<string, never>, access.RecoverKeyRequest>({
     id: 'recoverKey',
@@ -95,9 +95,9 @@ export const keyRoutes = [
     description: 'Creates an admin key in exchange for a proof of the cluster secret.',
     body: access.RecoverKeyRequest,
     responses: { 201: { description: 'Created', schema: access.RecoverKeyAnswer } },
-    handle: async ({ api, write, body, request }) => {
+    handle: async ({ api, writeCall, body, request }) => {
       const dependencies = { joinKeys: api.joinKeys, limit: api.joinLimit };
-      return writeResponse(await recoverKey(api.services, dependencies, write(), { body, address: request.ip }), 201);
+      return writeResponse(await recoverKey(api.services, dependencies, writeCall(), { body, address: request.ip }), 201);
     },
   }),
   identityRoute({
@@ -109,7 +109,7 @@ export const keyRoutes = [
     summary: 'Revoke an API key',
     description: 'Its streams and sessions end. The last admin key cannot be revoked.',
     responses: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
-    handle: async ({ api, write, params }) => writeResponse(await revokeKey(api.services, write(), { id: params.id })),
+    handle: async ({ api, writeCall, params }) => writeResponse(await revokeKey(api.services, writeCall(), { id: params.id })),
   }),
   identityRoute({
     id: 'whoAmI',
@@ -135,11 +135,11 @@ export const keyRoutes = [
     handle: async (context) => {
       const { api, body, call, request } = context;
       checkOrigin(context as never);
-      const signed = await attemptSignIn(api, body.key, { ...call, address: request.ip });
-      const cookie = setCookie(signed.cookieName, signed.cookieValue, signed.maxAgeSeconds, isSecure(context as never));
+      const signedIn = await attemptSignIn(api, body.key, { ...call, address: request.ip });
+      const cookie = setCookie(signedIn.cookieName, signedIn.cookieValue, signedIn.maxAgeSeconds, isSecure(context as never));
       return {
-        ...plainResponse(signed.session, 200, { 'set-cookie': cookie, 'cache-control': 'private, no-store' }),
-        seen: signed.applied,
+        ...plainResponse(signedIn.session, 200, { 'set-cookie': cookie, 'cache-control': 'private, no-store' }),
+        seen: signedIn.applied,
       };
     },
   }),
@@ -173,13 +173,13 @@ export const keyRoutes = [
     description: 'Removes the session cookie.',
     responses: { 200: { description: 'Signed out', schema: access.SignOutAnswer } },
     handle: async (context) => {
-      const { api, request, write } = context;
+      const { api, request, writeCall } = context;
       checkOrigin(context as never);
       const signInPage = `${publicUrlOf(api.settings, request)}/sign-in`;
       const clusterId = clusterIdOf(api.services);
-      const hint = idTokenCookie(clusterId ?? '');
-      const idToken = cookieValue(request.headers.cookie, hint.name);
-      const provider = await signOutPerson(api.services, api.people, write(), {
+      const hintCookie = idTokenCookie(clusterId ?? '');
+      const idToken = cookieValue(request.headers.cookie, hintCookie.name);
+      const provider = await signOutPerson(api.services, api.people, writeCall(), {
         principal: whoSignsOut(api, request),
         signInPage,
         idToken,
@@ -187,7 +187,7 @@ export const keyRoutes = [
       const secure = isSecure(context as never);
       const cookies = [
         ...(clusterId === null ? [] : [setCookie(sessionCookieName(clusterId), '', 0, secure)]),
-        ...(idToken === null ? [] : [setCookie(hint.name, '', 0, secure, hint.path)]),
+        ...(idToken === null ? [] : [setCookie(hintCookie.name, '', 0, secure, hintCookie.path)]),
       ];
       return { ...plainResponse({ signedOut: true, ...provider }, 200, { 'cache-control': 'private, no-store' }), cookies };
     },

@@ -18,20 +18,20 @@ export function requireLocalUsers({ accessRules }: Services): void {
   if (!accessRules.localUsers) throw new ServiceError('forbidden', 'local users are disabled: set local-users to true on every node');
 }
 
-export function stateOf({ invitedMs }: LocalUserRow, wallMs: WallMs): LocalUser['state'] {
+export function userStateOf({ invitedMs }: LocalUserRow, wallMs: WallMs): LocalUser['state'] {
   if (invitedMs === null) return 'active';
   return wallMs < invitedMs + INVITATION_MS ? 'invited' : 'invitation-expired';
 }
 
-type Member = Pick<LocalUserRow, 'username' | 'groups'>;
+type UserWithGroups = Pick<LocalUserRow, 'username' | 'groups'>;
 
-const claimsOf = ({ username, groups }: Member): Claims => ({ sub: username, groups: JSON.parse(groups) as unknown });
+const claimsOf = ({ username, groups }: UserWithGroups): Claims => ({ sub: username, groups: JSON.parse(groups) as unknown });
 
-export function grantsOfUser({ accessRules }: Services, user: Member): readonly Grant[] {
+export function grantsOfUser({ accessRules }: Services, user: UserWithGroups): readonly Grant[] {
   return accessRules.grants(LOCAL_ISSUER, claimsOf(user));
 }
 
 /** Like `grantsOfUser`, by the rules at an index that this node may not have applied. If no node can tell, this node's rules apply. */
-export async function grantsOfUserAt(services: Services, call: Call, user: Member, index: number): Promise<readonly Grant[]> {
+export async function grantsOfUserAt(services: Services, call: Call, user: UserWithGroups, index: number): Promise<readonly Grant[]> {
   return (await services.lateCredentials.grantsAt(LOCAL_ISSUER, claimsOf(user), index, call)) ?? grantsOfUser(services, user);
 }

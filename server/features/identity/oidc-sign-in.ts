@@ -21,7 +21,7 @@ import type { TrustedIssuers } from '../../auth/trusted-issuers.ts';
 import { NO_CLAIMS } from '../../../lib/contract/users.ts';
 import { propagateEpoch } from '../../services/rules/documents.ts';
 
-const FLOW_MS = 10 * 60_000;
+const FLOW_LIFETIME_MS = 10 * 60_000;
 /** Most unfinished sign-ins in one browser, each in its own tab. */
 const FLOWS_MAX = 5;
 const CLAIMS_BYTES_MAX = 32 * 1024;
@@ -52,7 +52,7 @@ export interface CookieChange {
   readonly path?: string | undefined;
 }
 
-export interface Step {
+export interface SignInRedirect {
   readonly location: string;
   readonly cookies: readonly CookieChange[];
 }
@@ -77,18 +77,18 @@ export async function beginSignIn(
     readonly switchAccount: boolean;
     readonly flows: ReadonlyMap<string, string>;
   },
-): Promise<Step> {
+): Promise<SignInRedirect> {
   const randomToken = (): string => Buffer.from(sources.randomBytes(32)).toString('base64url');
   const secrets = { state: randomToken(), nonce: randomToken(), verifier: randomToken() };
   const location = await callProvider(async () => providerOf(dependencies).begin(input.redirectUrl, secrets, input.switchAccount));
-  const flow: Flow = { ...secrets, returnTo: input.returnTo, endsAtMs: sources.wallMs() + FLOW_MS };
+  const flow: Flow = { ...secrets, returnTo: input.returnTo, endsAtMs: sources.wallMs() + FLOW_LIFETIME_MS };
   const name = `${FLOW_PREFIX}${secrets.state}`;
   const value = dependencies.sealer.sealText(name, JSON.stringify(flow));
-  const old = [...input.flows]
+  const excessFlows = [...input.flows]
     .map(([one, sealed]) => ({ name: one, endsAtMs: openFlow(dependencies, one, sealed)?.endsAtMs ?? 0 }))
     .toSorted((a, b) => b.endsAtMs - a.endsAtMs)
     .slice(FLOWS_MAX - 1);
-  return { location, cookies: [{ name, value, maxAgeSeconds: FLOW_MS / 1000 }, ...old.map(clearedCookie)] };
+  return { location, cookies: [{ name, value, maxAgeSeconds: FLOW_LIFETIME_MS / 1000 }, ...excessFlows.map(clearedCookie)] };
 }
 
 function openFlow({ sealer }: PeopleDependencies, name: string, sealed: string | undefined): Flow | null {
@@ -128,7 +128,7 @@ export async function finishSignIn(
   dependencies: PeopleDependencies,
   call: WriteCall,
   input: { readonly callback: URL; readonly flows: ReadonlyMap<string, string> },
-): Promise<Step> {
+): Promise<SignInRedirect> {
   const state = input.callback.searchParams.get('state') ?? '';
   const flowName = `${FLOW_PREFIX}${state}`;
   const flow = openFlow(dependencies, flowName, input.flows.get(flowName));
@@ -138,25 +138,29 @@ export async function finishSignIn(
   const vouched = await callProvider(async () => providerOf(dependencies).finish(input.callback, flow));
   const { issuer, subject, claims } = vouched;
   const id = subjectId('person', issuer, subject);
-  const name = (textOf(claims['name']) ?? textOf(claims['preferred_username']) ?? textOf(claims['email']) ?? subject).slice(
-    0,
-    NAME_CHARS_MAX,
-  );
-  const user = { id, issuer, subject, name, email: textOf(claims['email']), claims: JSON.stringify(claims) };
-  const refusal = (grants: readonly Grant[]): ServiceError | null => (grants.length === 0 ? new NoAccess(vouched) : oversized(claims));
-  if (refusal(dependencies.rules.grants(issuer, claims)) !== null) {
+  const name = (
+    nonEmptyText(claims['name']) ??
+    nonEmptyText(claims['preferred_username']) ??
+    nonEmptyText(claims['email']) ??
+    subject
+  ).slice(0, NAME_CHARS_MAX);
+  const user = { id, issuer, subject, name, email: nonEmptyText(claims['email']), claims: JSON.stringify(claims) };
+  const accessErrorOf = (grants: readonly Grant[]): ServiceError | null =>
+    grants.length === 0 ? new NoAccess(vouched) : claimsSizeError(claims);
+  if (accessErrorOf(dependencies.rules.grants(issuer, claims)) !== null) {
     // This node may be behind, and know neither the newest rule nor the user.
-    const { data: known, applied } = await services.reads.ofCluster({ type: 'person', id }, linearizable(call));
+    const { data: storedUser, applied } = await services.reads.readCluster({ type: 'person', id }, linearizable(call));
     const grants = await services.lateCredentials.grantsAt(issuer, claims, applied.index, call);
     if (grants === null) throw noLeader();
-    const error = refusal(grants);
+    const error = accessErrorOf(grants);
     // The claims of an earlier sign-in would keep the user's sessions and personal access tokens working. Strangers are not stored.
-    if (error !== null && known !== null && known.claims !== NO_CLAIMS) await storeUser(services, call, { ...user, claims: NO_CLAIMS });
+    if (error !== null && storedUser !== null && storedUser.claims !== NO_CLAIMS)
+      await storeUser(services, call, { ...user, claims: NO_CLAIMS });
     if (error !== null) throw error;
   }
   const session = sessionCookie(services, dependencies, await storeUser(services, call, user));
-  const fits = vouched.idToken.length + flow.returnTo.length <= REDIRECT_CHARS_MAX;
-  const hint = fits ? idTokenCookie(clusterId, vouched.idToken, session.maxAgeSeconds) : idTokenCookie(clusterId);
+  const isTokenSmallEnough = vouched.idToken.length + flow.returnTo.length <= REDIRECT_CHARS_MAX;
+  const hint = isTokenSmallEnough ? idTokenCookie(clusterId, vouched.idToken, session.maxAgeSeconds) : idTokenCookie(clusterId);
   return { location: flow.returnTo, cookies: [session, hint, clearedCookie({ name: flowName })] };
 }
 
@@ -189,7 +193,7 @@ export function sessionCookie(
   return { name, value, maxAgeSeconds: Math.floor(sessionMs / 1000) };
 }
 
-function oversized(claims: VerifiedIdentity['claims']): ServiceError | null {
+function claimsSizeError(claims: VerifiedIdentity['claims']): ServiceError | null {
   if (Buffer.byteLength(JSON.stringify(claims)) <= CLAIMS_BYTES_MAX) return null;
   const [largest] = Object.entries(claims).toSorted(([, a], [, b]) => JSON.stringify(b).length - JSON.stringify(a).length);
   return new ServiceError(
@@ -198,7 +202,7 @@ function oversized(claims: VerifiedIdentity['claims']): ServiceError | null {
   );
 }
 
-function textOf(claim: unknown): string | null {
+function nonEmptyText(claim: unknown): string | null {
   return typeof claim === 'string' && claim !== '' ? claim : null;
 }
 

@@ -18,9 +18,9 @@ import { writeCommand } from '../../services/write/write-command.ts';
 import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { requireDocuments, propagateEpoch } from '../../services/rules/documents.ts';
+import { requireCommandLevel, propagateEpoch } from '../../services/rules/documents.ts';
 import { type CookieChange, type PeopleDependencies, sessionCookie } from './oidc-sign-in.ts';
-import { grantsOfUserAt, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
+import { grantsOfUserAt, localUserId, requireLocalUsers, userStateOf } from './local-users.ts';
 
 const SALT_BYTES = 16;
 
@@ -29,7 +29,7 @@ interface SignedIn {
   readonly cookie: CookieChange;
 }
 
-function rejection({ invitation }: PasswordSignInRequest): ServiceError {
+function credentialsError({ invitation }: PasswordSignInRequest): ServiceError {
   const detail =
     invitation === undefined
       ? 'wrong username or password'
@@ -37,16 +37,16 @@ function rejection({ invitation }: PasswordSignInRequest): ServiceError {
   return new ServiceError('unauthenticated', detail);
 }
 
-function invalid(pointer: string, detail: string): ServiceError {
+function invalidFieldError(pointer: string, detail: string): ServiceError {
   return new ServiceError('invalid-body', detail, { errors: [{ pointer, detail }] });
 }
 
-function checkNew(password: string, { username, name }: LocalUserRow, pointer: string): void {
+function checkNewPassword(password: string, { username, name }: LocalUserRow, pointer: string): void {
   const error = passwordError(password, [username, name]);
-  if (error !== null) throw invalid(pointer, error);
+  if (error !== null) throw invalidFieldError(pointer, error);
 }
 
-function tooMany(waitMs: number): ServiceError {
+function tooManyAttemptsError(waitMs: number): ServiceError {
   if (waitMs === Infinity) return new ServiceError('forbidden', 'too many wrong passwords in a row: ask an administrator for a reset');
   return new ServiceError('rate-limited', `too many sign-in attempts: wait ${Math.ceil(waitMs / 60_000)} min before the next one`, {
     retryAfterMs: Math.ceil(waitMs),
@@ -71,9 +71,9 @@ export class PasswordSignIn {
   async signIn(dependencies: PeopleDependencies, call: WriteCall, body: PasswordSignInRequest, address: string): Promise<SignedIn> {
     requireLocalUsers(this.#services);
     const user = await this.#authenticate(call, body, address);
-    if (user === null) throw rejection(body);
-    if (body.invitation !== undefined) checkNew(body.password, user, '/password');
-    return this.#begin(dependencies, call, body, user, body.invitation === undefined ? null : body.password);
+    if (user === null) throw credentialsError(body);
+    if (body.invitation !== undefined) checkNewPassword(body.password, user, '/password');
+    return this.#beginSession(dependencies, call, body, user, body.invitation === undefined ? null : body.password);
   }
 
   /** Whether an invitation can still be accepted. An invalid one counts as a failed sign-in. */
@@ -90,20 +90,20 @@ export class PasswordSignIn {
     address: string,
   ): Promise<SignedIn> {
     const services = this.#services;
-    const { data: own } = await services.reads.ofCluster({ type: 'localUser', person: call.principal.keyId }, linearizable(call));
+    const { data: account } = await services.reads.readCluster({ type: 'localUser', person: call.principal.keyId }, linearizable(call));
     narrowedCaller(services, call);
-    if (own === null) throw new ServiceError('forbidden', 'only local users have a password here: sign in as one');
-    await requireDocuments(services, call, IDENTITY_LEVEL);
-    checkNew(newPassword, own, '/newPassword');
-    if (newPassword === password) throw invalid('/newPassword', 'the new password is the same as the current one');
-    const body = { username: own.username, password };
+    if (account === null) throw new ServiceError('forbidden', 'only local users have a password here: sign in as one');
+    await requireCommandLevel(services, call, IDENTITY_LEVEL);
+    checkNewPassword(newPassword, account, '/newPassword');
+    if (newPassword === password) throw invalidFieldError('/newPassword', 'the new password is the same as the current one');
+    const body = { username: account.username, password };
     const user = await this.#authenticate(call, body, address);
     // A 401 would tell clients that the session has ended.
-    if (user === null) throw invalid('/password', 'the current password is wrong');
-    return this.#begin(dependencies, call, body, user, newPassword);
+    if (user === null) throw invalidFieldError('/password', 'the current password is wrong');
+    return this.#beginSession(dependencies, call, body, user, newPassword);
   }
 
-  async #begin(
+  async #beginSession(
     dependencies: PeopleDependencies,
     call: WriteCall,
     body: PasswordSignInRequest,
@@ -117,13 +117,13 @@ export class PasswordSignIn {
     // The password authorizes the command, so it carries no grants, and no epoch that this node would have to know.
     const principal = { ...call.principal, keyId: person, name, grants: [] };
     // The hash of the request body would be stored with the command, and would be a fast hash of the password.
-    const own = { ...call, principal, write: { ...call.write, idempotencyKey: null, bodyHash: '' } };
+    const userCall = { ...call, principal, write: { ...call.write, idempotencyKey: null, bodyHash: '' } };
     const command = { type: 'local-sign-in', person, secretIndex, passwordHash, endsSessions } as const;
-    const written = await writeCommand(services, own, { namespace: null, body: command, frees: false });
+    const written = await writeCommand(services, userCall, { namespace: null, body: command, frees: false });
     const { data } = written;
     if (data.kind === 'refused')
       throw data.code === 'person-not-found'
-        ? rejection(body)
+        ? credentialsError(body)
         : await refusalOf(services, call, written, data, { namespace: '', keys: [] });
     if (data.kind !== 'person') throw new TypeError(`a sign-in returned ${data.kind}`);
     if (endsSessions && data.epoch !== undefined) await propagateEpoch(services, call, data.epoch, written.deadlineMs);
@@ -144,8 +144,8 @@ export class PasswordSignIn {
       [this.#byAccount, person],
     ] as const;
     const waitMs = Math.max(this.#passwords.isBusy ? 1000 : 0, ...limits.map(([limit, source]) => limit.waitMs(source, nowMs)));
-    if (waitMs > 0) throw tooMany(waitMs);
-    for (const [limit, source] of limits) limit.failed(source, nowMs);
+    if (waitMs > 0) throw tooManyAttemptsError(waitMs);
+    for (const [limit, source] of limits) limit.recordFailure(source, nowMs);
     let user: LocalUserRow | null | undefined;
     try {
       user = await this.#verify(call, person, body);
@@ -157,15 +157,15 @@ export class PasswordSignIn {
 
   async #verify(call: Call, person: string, { password, invitation }: PasswordSignInRequest): Promise<LocalUserRow | null> {
     const { reads, sources } = this.#services;
-    const { data: user } = await reads.ofCluster({ type: 'localUser', person }, linearizable(call));
-    const stored =
-      user !== null && stateOf(user, sources.wallMs()) === (invitation === undefined ? 'active' : 'invited') ? user.secretHash : null;
-    if (invitation !== undefined) return sameHash(stored ?? '', hashSecret(invitation)) ? user : null;
+    const { data: user } = await reads.readCluster({ type: 'localUser', person }, linearizable(call));
+    const storedHash =
+      user !== null && userStateOf(user, sources.wallMs()) === (invitation === undefined ? 'active' : 'invited') ? user.secretHash : null;
+    if (invitation !== undefined) return sameHash(storedHash ?? '', hashSecret(invitation)) ? user : null;
     const delays = user === null ? this.#unknownUserDelays : this.#delays;
     const waitMs = delays.attempt(person, user?.secretIndex ?? 0, sources.monotonicMs());
-    if (waitMs > 0) throw tooMany(waitMs);
-    if (!(await this.#passwords.verify(password, stored))) return null;
-    delays.succeeded(person);
+    if (waitMs > 0) throw tooManyAttemptsError(waitMs);
+    if (!(await this.#passwords.verify(password, storedHash))) return null;
+    delays.recordSuccess(person);
     return user;
   }
 }

@@ -6,7 +6,7 @@ import { PageQuery } from '../../../lib/contract/schemas/queries.ts';
 import { setCookie } from '../../auth/session-cookie.ts';
 import { createOwnKey, listOwnKeys, revokeOwnKey } from './personal-tokens.ts';
 import { endSessions, listPeople } from './people.ts';
-import { FLOW_PREFIX, NoAccess, type Step, beginSignIn, finishSignIn, returnPathOf } from './oidc-sign-in.ts';
+import { FLOW_PREFIX, NoAccess, type SignInRedirect, beginSignIn, finishSignIn, returnPathOf } from './oidc-sign-in.ts';
 import { type RouteResponse, readResponse, writeResponse } from '../../http/response.ts';
 import { toServiceError } from '../../http/problem-body.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
@@ -28,7 +28,7 @@ const CallbackQuery = z.looseObject({ state: z.string().optional(), code: z.stri
 type CallbackQuery = z.infer<typeof CallbackQuery>;
 
 /** Path to return to after signing in. Anything but a path on this site becomes `/`, so that nobody is sent elsewhere. */
-function safeReturn(path: string | undefined, origin: string): string {
+function safeReturnPath(path: string | undefined, origin: string): string {
   if (path === undefined || !URL.canParse(path, origin)) return '/';
   const url = new URL(path, origin);
   // "/.//host" has the path "//host", which a browser would take for another site.
@@ -39,11 +39,11 @@ function safeReturn(path: string | undefined, origin: string): string {
 /** Cookies of this browser's unfinished sign-ins, by name. */
 function flowsOf(cookies: string | undefined): ReadonlyMap<string, string> {
   const pairs = (cookies ?? '').split(';').map((pair) => pair.trim());
-  const own = pairs.filter((pair) => pair.startsWith(FLOW_PREFIX));
-  return new Map(own.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]));
+  const flowPairs = pairs.filter((pair) => pair.startsWith(FLOW_PREFIX));
+  return new Map(flowPairs.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]));
 }
 
-function redirectTo({ location, cookies }: Step, secure: boolean): RouteResponse {
+function redirectTo({ location, cookies }: SignInRedirect, secure: boolean): RouteResponse {
   return {
     status: 303,
     body: { kind: 'none' },
@@ -58,7 +58,7 @@ function redirectTo({ location, cookies }: Step, secure: boolean): RouteResponse
 function redirectToSignIn({ api, request }: RouteContext<never, never, IdentityRuntime>, cause: unknown, returnTo: string): RouteResponse {
   const error = toServiceError(cause);
   api.metrics.signIn('refused');
-  api.signIns.refused(`by account, ${error.code}`);
+  api.signIns.recordRefusal(`by account, ${error.code}`);
   api.logger.warn({ requestId: request.id, code: error.code, reason: error.message }, 'sign-in-failed');
   // Only the code is in the address, because anybody could write a text there. The page has words for each code.
   const problem = cause instanceof NoAccess && cause.groupsLeftOut ? 'groups-left-out' : error.code;
@@ -92,7 +92,7 @@ export const peopleRoutes = [
       const origin = publicUrlOf(api.settings, request);
       const input = {
         redirectUrl: `${origin}${CALLBACK}`,
-        returnTo: safeReturn(query.return, origin),
+        returnTo: safeReturnPath(query.return, origin),
         switchAccount: query.switch !== undefined,
         flows: flowsOf(request.headers.cookie),
       };
@@ -118,12 +118,12 @@ export const peopleRoutes = [
       200: { description: 'No access rule matches: a page that redirects to the sign-in page', media: ['text/html'] },
     },
     handle: async (context) => {
-      const { api, request, write } = context;
+      const { api, request, writeCall } = context;
       const origin = publicUrlOf(api.settings, request);
       const search = (request.raw.url ?? '').split('?')[1] ?? '';
       const input = { callback: new URL(`${origin}${CALLBACK}?${search}`), flows: flowsOf(request.headers.cookie) };
       try {
-        const step = await finishSignIn(api.services, api.people, write(), input);
+        const step = await finishSignIn(api.services, api.people, writeCall(), input);
         api.metrics.signIn('accepted');
         return redirectTo(step, origin.startsWith('https:'));
       } catch (error) {
@@ -152,7 +152,7 @@ export const peopleRoutes = [
     summary: 'End the sessions of a user',
     description: 'Signs the user out in every browser.',
     responses: { 200: { description: 'They have ended', schema: people.EndSessionsAnswer } },
-    handle: async ({ api, write, params }) => writeResponse(await endSessions(api.services, write(), params.id)),
+    handle: async ({ api, writeCall, params }) => writeResponse(await endSessions(api.services, writeCall(), params.id)),
   }),
   identityRoute({
     id: 'listOwnKeys',
@@ -175,7 +175,7 @@ export const peopleRoutes = [
     description: 'It acts as its owner and never has more permissions. The secret is shown once.',
     body: access.CreateOwnKeyRequest,
     responses: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
-    handle: async ({ api, write, body }) => writeResponse(await createOwnKey(api.services, write(), { body }), 201),
+    handle: async ({ api, writeCall, body }) => writeResponse(await createOwnKey(api.services, writeCall(), { body }), 201),
   }),
   identityRoute({
     id: 'revokeOwnKey',
@@ -186,6 +186,6 @@ export const peopleRoutes = [
     summary: 'Revoke a personal access token',
     description: 'Only tokens of the caller.',
     responses: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
-    handle: async ({ api, write, params }) => writeResponse(await revokeOwnKey(api.services, write(), params)),
+    handle: async ({ api, writeCall, params }) => writeResponse(await revokeOwnKey(api.services, writeCall(), params)),
   }),
 ];

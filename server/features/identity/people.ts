@@ -8,9 +8,9 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/ca
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { requireCluster } from '../../services/guards.ts';
-import { decodeCursor, encodeCursor, isText, reachingCursor } from '../../services/lists/cursor.ts';
+import { decodeCursor, encodeCursor, isText, withCursorVersion } from '../../services/lists/cursor.ts';
 import { timeOf } from '../../services/rows.ts';
-import { copyOf } from './access-rules.ts';
+import { mutableGrant } from './access-rules.ts';
 import type { PeopleDependencies } from './oidc-sign-in.ts';
 import { propagateEpoch } from '../../services/rules/documents.ts';
 
@@ -25,11 +25,11 @@ export async function listPeople(
   requireCluster(call.principal);
   const cursor = input.cursor === null ? null : decodeCursor(engine, LIST_KEY, input.cursor, isText);
   const query = { type: 'people', rowsMax: input.limit, after: cursor?.position ?? null } as const;
-  const read = await reads.ofCluster(query, reachingCursor(call, cursor), 'scan');
+  const read = await reads.readCluster(query, withCursorVersion(call, cursor), 'scan');
   const { rows, more } = read.data;
   const last = rows.at(-1);
   const items = rows.map(({ id, name, email, issuer, subject, signedInMs, claims }) => {
-    const grants = rules.grants(issuer, JSON.parse(claims) as Claims).map(copyOf);
+    const grants = rules.grants(issuer, JSON.parse(claims) as Claims).map(mutableGrant);
     return { id, name, email, issuer, subject, signedInAt: timeOf(signedInMs), grants };
   });
   const nextCursor = more && last !== undefined ? encodeCursor({ engine, map }, CLUSTER_GROUP, LIST_KEY, read.applied, last.id) : null;

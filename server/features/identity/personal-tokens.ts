@@ -29,7 +29,7 @@ function sessionOwnerOf(call: Call): string {
 
 export async function listOwnKeys(services: Services, call: Call): Promise<ReadResult<ApiKeyList>> {
   const person = ownerOf(call);
-  const read = await services.reads.ofCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
+  const read = await services.reads.readCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
   return {
     ...read,
     data: { items: read.data.rows.filter((row) => row.person === person).map((row) => describeKey(services, row)), nextCursor: null },
@@ -51,7 +51,7 @@ export async function revokeOwnKey(
   { id }: { readonly id: string },
 ): Promise<WriteResult<RevokeKeyAnswer>> {
   const person = sessionOwnerOf(call);
-  const { data } = await services.reads.ofCluster({ type: 'keyById', id }, linearizable(call));
+  const { data } = await services.reads.readCluster({ type: 'keyById', id }, linearizable(call));
   if (data?.person !== person) throw new ServiceError('key-not-found', `you have no key ${id}`);
   return revokeAndPropagate(services, call, id);
 }

@@ -5,7 +5,7 @@ import type { Engine } from '../../engine/types.ts';
 const TIMEOUT_MS = 5_000;
 
 export async function recordKeyUsage(engine: Engine, uses: KeyUsage): Promise<void> {
-  const due = uses.due();
+  const due = uses.takeDue();
   if (due.length === 0) return;
   await engine.propose(
     'default',

@@ -25,13 +25,13 @@ export async function recoverKey(
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
   const { name, secretHash, proof } = body;
   if (!dependencies.joinKeys.some((key) => isSameProof(proof, recoveryProof(key, body)))) {
-    dependencies.limit.failed(address, sources.wallMs());
+    dependencies.limit.recordFailure(address, sources.wallMs());
     throw new ServiceError('wrong-cluster-secret', 'this was not made with the secret of this cluster');
   }
   const id = mintKeyId(sources.randomBytes);
   const command = { type: 'create-key', id, name, role: 'admin', scope: null, expiresAtMs: null, secretHash } as const;
-  const actor = { ...call, principal: { ...call.principal, name: ACTOR } };
-  const written = await writeCommand(services, actor, { namespace: null, body: command, frees: false });
+  const recoveryCall = { ...call, principal: { ...call.principal, name: ACTOR } };
+  const written = await writeCommand(services, recoveryCall, { namespace: null, body: command, frees: false });
   const { data } = written;
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace: '', keys: [] });
   if (data.kind !== 'key') throw new TypeError(`a new key was answered with ${data.kind}`);

@@ -12,7 +12,7 @@ import { requireFreshEnough } from '../../services/routing/staleness.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { LateRequest } from '../../services/late-credentials.ts';
 import { timeOf } from '../../services/rows.ts';
-import { copyOf } from './access-rules.ts';
+import { mutableGrant } from './access-rules.ts';
 import type { SignInLinks } from '../../auth/sign-in-links.ts';
 
 export interface SessionTools {
@@ -38,7 +38,7 @@ export function whoAmI(services: Services, principal: Principal): Session {
   const { keyId: id, name, grants } = principal;
   return {
     actor: { id, name, kind: actorKind(id) },
-    grants: grants.map(copyOf),
+    grants: grants.map(mutableGrant),
     key: { id: principal.keyId, name: principal.name },
     role: principal.role,
     scope: principal.scope === null ? null : [...principal.scope],
@@ -78,22 +78,22 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
   const clusterId = clusterIdOf(services);
   if (clusterId === null) throw new ServiceError('node-not-ready', 'this node is not part of a cluster yet', { retryAfterMs: 1000 });
   requireFreshEnough(services.engine.view(CLUSTER_GROUP), services.staleMsMax);
-  const linked = tools.links.redeem(secret, wallMs);
-  const holder = linked === null ? null : services.refresh(linked);
+  const linkIssuer = tools.links.redeem(secret, wallMs);
+  const linkPrincipal = linkIssuer === null ? null : services.refresh(linkIssuer);
   let authentication: AuthResult =
-    holder === null
+    linkPrincipal === null
       ? tools.authenticator.bySecret(secret)
-      : ({ kind: 'known', principal: holder, applied: services.replicas.position(CLUSTER_GROUP) } as const);
+      : ({ kind: 'known', principal: linkPrincipal, applied: services.replicas.position(CLUSTER_GROUP) } as const);
   const claim =
     authentication.kind === 'known' ? null : tools.authenticator.claimOf({ authorization: undefined, apiKey: secret, cookie: undefined });
   if (claim?.kind === 'key') authentication = (await services.lateCredentials.retry(claim, request)) ?? authentication;
   if (authentication.kind === 'unseeded') throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
   if (authentication.kind !== 'known') {
-    tools.limit.failed(address, wallMs);
+    tools.limit.recordFailure(address, wallMs);
     throw new ServiceError('unauthenticated', authentication.detail);
   }
   if (authentication.principal.backupOnly === true) throw new ServiceError('forbidden', 'a backup-only key cannot sign in');
-  tools.limit.succeeded(address);
+  tools.limit.recordSuccess(address);
   const { principal, applied } = authentication;
   const expiresAtMs = Math.min(wallMs + tools.sessionMs, principal.expiresAtMs ?? Infinity);
   const cookieName = sessionCookieName(clusterId);

@@ -27,7 +27,7 @@ export class SignInAudit {
   async flush(): Promise<void> {
     if (this.#engine.view(CLUSTER_GROUP).level < PEOPLE_LEVEL) return;
     if (this.#pending === null) {
-      const body = this.#buffer.due();
+      const body = this.#buffer.takeDue();
       if (body === null) return;
       this.#pending = { scope: Buffer.from(this.#randomBytes(32)).toString('hex'), body };
     }

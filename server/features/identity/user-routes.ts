@@ -13,7 +13,7 @@ import { checkOrigin, isSecure } from './key-routes.ts';
 import { identityRoute } from './runtime.ts';
 
 const USERS = '/api/v1/users';
-const REMOVED = { 200: { description: 'Removed', schema: users.RemovedUser } };
+const REMOVAL_RESPONSES = { 200: { description: 'Removed', schema: users.RemovedUser } };
 
 function cookieHeaders({ name, value, maxAgeSeconds }: CookieChange, secure: boolean): Record<string, string> {
   return { 'set-cookie': setCookie(name, value, maxAgeSeconds, secure), 'cache-control': 'private, no-store' };
@@ -41,8 +41,8 @@ export const userRoutes = [
     description: 'Returns a single-use link at which the user sets a password. With `role`, also creates an access rule for the user.',
     body: users.InviteUserRequest,
     responses: { 201: { description: 'Invited', schema: users.Invitation } },
-    handle: async ({ api, write, body, request }) =>
-      writeResponse(await inviteUser(api.services, write(), body, publicUrlOf(api.settings, request)), 201),
+    handle: async ({ api, writeCall, body, request }) =>
+      writeResponse(await inviteUser(api.services, writeCall(), body, publicUrlOf(api.settings, request)), 201),
   }),
   identityRoute<Record<string, never>, users.ResetUserRequest>({
     id: 'resetUser',
@@ -54,9 +54,9 @@ export const userRoutes = [
     description: '`id` is the username. Ends all sessions, revokes all personal access tokens, and returns a new invitation link.',
     body: users.ResetUserRequest,
     responses: { 200: { description: 'Reset', schema: users.Invitation } },
-    handle: async ({ api, write, body, params, request }) =>
+    handle: async ({ api, writeCall, body, params, request }) =>
       writeResponse(
-        await issueInvitation(api.services, write(), {
+        await issueInvitation(api.services, writeCall(), {
           ...body,
           username: params.id,
           reset: true,
@@ -74,7 +74,7 @@ export const userRoutes = [
     description: '`id` is the username. Omitted fields are kept. Applies at once to sessions and tokens, which stay valid.',
     body: users.UpdateUserRequest,
     responses: { 200: { description: 'Changed', schema: users.ChangedUser } },
-    handle: async ({ api, write, body, params }) => writeResponse(await updateUser(api.services, write(), params.id, body)),
+    handle: async ({ api, writeCall, body, params }) => writeResponse(await updateUser(api.services, writeCall(), params.id, body)),
   }),
   identityRoute({
     id: 'revokeInvitation',
@@ -85,7 +85,7 @@ export const userRoutes = [
     summary: 'Revoke a pending invitation',
     description: '`id` is the username. The link stops working. The account stays, and a reset issues a new link.',
     responses: { 200: { description: 'Revoked', schema: users.ChangedUser } },
-    handle: async ({ api, write, params }) => writeResponse(await revokeInvitation(api.services, write(), params.id)),
+    handle: async ({ api, writeCall, params }) => writeResponse(await revokeInvitation(api.services, writeCall(), params.id)),
   }),
   identityRoute({
     id: 'listLeftovers',
@@ -108,8 +108,8 @@ export const userRoutes = [
     summary: 'Remove a local user',
     description:
       '`id` is the username. Ends all sessions, revokes all personal access tokens, voids approvals, and deletes the rule `user-USERNAME`. `leftovers` lists what stays.',
-    responses: REMOVED,
-    handle: async ({ api, write, params }) => writeResponse(await removeUser(api.services, write(), localUserId(params.id))),
+    responses: REMOVAL_RESPONSES,
+    handle: async ({ api, writeCall, params }) => writeResponse(await removeUser(api.services, writeCall(), localUserId(params.id))),
   }),
   identityRoute({
     id: 'removeAccess',
@@ -119,8 +119,8 @@ export const userRoutes = [
     kind: 'write',
     summary: 'Remove the access of a user',
     description: 'Ends all sessions and revokes all personal access tokens. An SSO user can sign in again as long as a rule matches.',
-    responses: REMOVED,
-    handle: async ({ api, write, params }) => writeResponse(await removeUser(api.services, write(), params.id)),
+    responses: REMOVAL_RESPONSES,
+    handle: async ({ api, writeCall, params }) => writeResponse(await removeUser(api.services, writeCall(), params.id)),
   }),
   identityRoute<Record<string, never>, users.PasswordSignInRequest>({
     id: 'signInWithPassword',
@@ -134,16 +134,16 @@ export const userRoutes = [
     body: users.PasswordSignInRequest,
     responses: { 200: { description: 'Signed in', schema: Session } },
     handle: async (context) => {
-      const { api, write, body, request } = context;
+      const { api, writeCall, body, request } = context;
       checkOrigin(context as never);
       try {
-        const { session, cookie } = await api.passwords.signIn(api.people, write(), body, request.ip);
+        const { session, cookie } = await api.passwords.signIn(api.people, writeCall(), body, request.ip);
         api.metrics.signIn('accepted');
         return plainResponse(session, 200, cookieHeaders(cookie, isSecure(context as never)));
       } catch (error) {
         if (error instanceof ServiceError) {
           api.metrics.signIn(error.code === 'rate-limited' ? 'limited' : 'refused');
-          api.signIns.refused(`by password, ${error.code}`);
+          api.signIns.recordRefusal(`by password, ${error.code}`);
         }
         throw error;
       }
@@ -178,8 +178,8 @@ export const userRoutes = [
     body: users.ChangePasswordRequest,
     responses: { 200: { description: 'Changed', schema: Session } },
     handle: async (context) => {
-      const { api, write, body, request } = context;
-      const { session, cookie } = await api.passwords.change(api.people, write(), body, request.ip);
+      const { api, writeCall, body, request } = context;
+      const { session, cookie } = await api.passwords.change(api.people, writeCall(), body, request.ip);
       return plainResponse(session, 200, cookieHeaders(cookie, isSecure(context as never)));
     },
   }),

@@ -5,12 +5,12 @@
 import { type PolicyOf, type ReviewRule, reviewInForce } from '../../../lib/contract/policy.ts';
 import { type Plan, rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { mayAdminister, mayIn } from '../../auth/principal.ts';
+import { mayAdminister, hasRightIn } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { policyName } from '../../services/rules/policy-names.ts';
-import { allowsMore } from '../rollouts/policy.ts';
+import { allowsMoreUnavailable } from '../rollouts/policy.ts';
 import { type LinkEdit, type LinkedFolder, linkedFolders, describeConsumers, policiesAfter } from './link-rules.ts';
 
 const PHRASES = {
@@ -31,43 +31,43 @@ export interface Delegations {
   readonly warnings: readonly string[];
 }
 
-const isSubset = (names: readonly string[], all: readonly string[] = []): boolean => names.every((name) => all.includes(name));
+const isSubset = (names: readonly string[], superset: readonly string[] = []): boolean => names.every((name) => superset.includes(name));
 
-function reviewGaps(rule: ReviewRule, offered: readonly ReviewRule[]): readonly Delegation['kind'][] {
-  const enough = offered.filter(({ approvals }) => approvals >= rule.approvals);
-  const fitting = enough.filter(({ approvers }) => rule.approvers === undefined || (approvers && isSubset(approvers, rule.approvers)));
+function reviewGaps(rule: ReviewRule, sourceRules: readonly ReviewRule[]): readonly Delegation['kind'][] {
+  const withQuorum = sourceRules.filter(({ approvals }) => approvals >= rule.approvals);
+  const fitting = withQuorum.filter(({ approvers }) => rule.approvers === undefined || (approvers && isSubset(approvers, rule.approvers)));
   // An untrusted proposer needs one approval more.
-  const isGuarded = (fitting.length > 0 ? fitting : enough).some(
+  const isGuarded = (fitting.length > 0 ? fitting : withQuorum).some(
     ({ approvals, trustedProposers = [] }) => approvals > rule.approvals || isSubset(trustedProposers, rule.trustedProposers),
   );
   return [...(fitting.length > 0 ? [] : ['approvers' as const]), ...(isGuarded ? [] : ['proposers' as const])];
 }
 
-function isLooser(offered: Plan, binding: Plan): boolean {
+function isLooser(sourcePlan: Plan, consumerPlan: Plan): boolean {
   return (
-    (binding.healthUrl !== undefined && offered.healthUrl !== binding.healthUrl) ||
-    offered.maxSilent > binding.maxSilent ||
-    allowsMore(binding.maxUnavailable, offered.maxUnavailable) ||
-    offered.stages.some((share, at) => share > (binding.stages[at] ?? 100))
+    (consumerPlan.healthUrl !== undefined && sourcePlan.healthUrl !== consumerPlan.healthUrl) ||
+    sourcePlan.maxSilent > consumerPlan.maxSilent ||
+    allowsMoreUnavailable(consumerPlan.maxUnavailable, sourcePlan.maxUnavailable) ||
+    sourcePlan.stages.some((share, at) => share > (consumerPlan.stages[at] ?? 100))
   );
 }
 
 function delegationsOf(policyOf: PolicyOf, link: LinkedFolder): readonly Delegation[] {
   const { consumer, source, folder } = link;
-  const offered = reviewInForce(source, policyOf, [folder]).review.map(({ value }) => value);
-  const found = reviewInForce(consumer, policyOf, [folder]).review.flatMap(({ value, from }) =>
-    reviewGaps(value, offered).map((kind) => ({ ...link, kind, from })),
+  const sourceRules = reviewInForce(source, policyOf, [folder]).review.map(({ value }) => value);
+  const reviewDelegations = reviewInForce(consumer, policyOf, [folder]).review.flatMap(({ value, from }) =>
+    reviewGaps(value, sourceRules).map((kind) => ({ ...link, kind, from })),
   );
   const { plan, requiredBy } = rolloutInForce(consumer, policyOf, [folder]);
   const satisfiesPlan = requiredBy === null || !isLooser(rolloutInForce(source, policyOf, [folder]).plan, plan);
-  return satisfiesPlan ? found : [...found, { ...link, kind: 'plan', from: requiredBy }];
+  return satisfiesPlan ? reviewDelegations : [...reviewDelegations, { ...link, kind: 'plan', from: requiredBy }];
 }
 
-function describeDelegations(call: Call, all: readonly Delegation[]): readonly string[] {
+function describeDelegations(call: Call, delegations: readonly Delegation[]): readonly string[] {
   const { grants } = call.principal;
   const phraseOf = ({ consumer, from, kind }: Delegation): string =>
-    PHRASES[kind](mayIn(grants, 'read', consumer) ? policyName(from) : 'a policy there');
-  return [...groupBy(all, ({ source }) => source)].flatMap(([source, ofSource]) =>
+    PHRASES[kind](hasRightIn(grants, 'read', consumer) ? policyName(from) : 'a policy there');
+  return [...groupBy(delegations, ({ source }) => source)].flatMap(([source, ofSource]) =>
     Array.from(groupBy(ofSource, phraseOf), ([phrase, same]) => {
       return `changes of ${source} reach ${describeConsumers(call, [...new Set(same.map(({ consumer }) => consumer))])} ${phrase}`;
     }),
@@ -81,18 +81,18 @@ export function checkDelegations(services: Pick<Services, 'rules'>, call: Call, 
   const isLinked = ({ consumer, source }: LinkedFolder): boolean => rules.sources(consumer).includes(source);
   const isNew = (one: Delegation): boolean =>
     !isLinked(one) || !delegationsOf(rules.policyOf, one).some(({ kind, from }) => kind === one.kind && from === one.from);
-  const all = linkedFolders(services, edit).flatMap((link) => delegationsOf(policiesAfter(services, edit), link));
-  const created = all.filter(isNew);
-  const [refused] = describeDelegations(
+  const delegations = linkedFolders(services, edit).flatMap((link) => delegationsOf(policiesAfter(services, edit), link));
+  const created = delegations.filter(isNew);
+  const [refusalText] = describeDelegations(
     call,
-    created.filter(({ from }) => !(from === '' ? mayAdminister(grants) : mayIn(grants, 'admin', from))),
+    created.filter(({ from }) => !(from === '' ? mayAdminister(grants) : hasRightIn(grants, 'admin', from))),
   );
-  if (refused !== undefined)
+  if (refusalText !== undefined)
     throw new ServiceError(
       'link-conflict',
-      `this would let ${refused}: give the source the same rule, or have an administrator of that policy make this change`,
+      `this would let ${refusalText}: give the source the same rule, or have an administrator of that policy make this change`,
     );
   const weaker = new Set(created.filter((one) => one.from !== edit.path || !isLinked(one)));
-  const others = all.filter((one) => !weaker.has(one));
+  const others = delegations.filter((one) => !weaker.has(one));
   return { weaker: describeDelegations(call, [...weaker]), warnings: describeDelegations(call, others) };
 }

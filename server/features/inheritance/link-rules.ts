@@ -6,7 +6,7 @@ import { countOf } from '../../../lib/kernel/count-of.ts';
 import { pacingInForce, planMs, rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -27,9 +27,9 @@ export function policiesAfter({ rules }: Rules, { path, after }: LinkEdit): Poli
 
 /** Names the consumers that the caller may read, and counts the others. */
 export function describeConsumers({ principal }: Call, consumers: readonly string[]): string {
-  const names = consumers.filter((one) => mayIn(principal.grants, 'read', one));
-  const hidden = consumers.length - names.length;
-  return joinTruncated([...(hidden === 0 ? [] : [`${countOf(hidden, 'namespace')} that you cannot read`]), ...names], NAMED_MAX);
+  const names = consumers.filter((one) => hasRightIn(principal.grants, 'read', one));
+  const hiddenCount = consumers.length - names.length;
+  return joinTruncated([...(hiddenCount === 0 ? [] : [`${countOf(hiddenCount, 'namespace')} that you cannot read`]), ...names], NAMED_MAX);
 }
 
 /** @throws ServiceError `link-conflict` if the namespace is a source or a consumer. A deletion would change resolved values unchecked. */
@@ -93,8 +93,8 @@ export function linkedFolders({ rules }: Rules, { path, after }: LinkEdit): read
     ...rules.folders(namespace),
     ...paths.flatMap((one) => keyPrefixBelow(one, namespace) ?? []),
   ];
-  const own = (after.inherits ?? []).map((source) => ({ consumer: path, source }));
-  return [...rules.links().filter(({ consumer }) => consumer !== path), ...own]
+  const editedLinks = (after.inherits ?? []).map((source) => ({ consumer: path, source }));
+  return [...rules.links().filter(({ consumer }) => consumer !== path), ...editedLinks]
     .filter(({ consumer, source }) => source !== path || covers(after.sharedWith ?? [], consumer))
     .filter(({ consumer, source }) => keyPrefixBelow(path, consumer) !== null || keyPrefixBelow(path, source) !== null)
     .flatMap((link) => [...new Set(['', ...foldersOf(link.consumer), ...foldersOf(link.source)])].map((folder) => ({ ...link, folder })));
@@ -106,17 +106,17 @@ export function unsharedConsumers({ rules }: Rules, { path, after }: LinkEdit): 
 }
 
 /**
- * @param unlinks whether the links of `unsharedConsumers` are removed first
+ * @param shouldUnlink whether the links of `unsharedConsumers` are removed first
  * @throws ServiceError `link-conflict`
  */
-export function requireValidLinks(services: Rules, call: Call, edit: LinkEdit, unlinks: boolean): void {
+export function requireValidLinks(services: Rules, call: Call, edit: LinkEdit, shouldUnlink: boolean): void {
   const { path, after } = edit;
   const { inherits = [], sharedWith = [] } = after;
   if (path === '' && inherits.length + sharedWith.length > 0)
     throw new ServiceError('link-conflict', 'inherits and sharedWith apply to one namespace: set them in its policy');
   const [violation] = inherits.flatMap((source) => linkViolation(services, path, source) ?? []);
   if (violation !== undefined) throw new ServiceError('link-conflict', violation);
-  const dropped = unlinks ? [] : unsharedConsumers(services, edit);
+  const dropped = shouldUnlink ? [] : unsharedConsumers(services, edit);
   if (dropped.length > 0)
     throw new ServiceError(
       'link-conflict',
@@ -124,13 +124,13 @@ export function requireValidLinks(services: Rules, call: Call, edit: LinkEdit, u
     );
   const policyOf = policiesAfter(services, edit);
   for (const { consumer, source, folder } of linkedFolders(services, edit)) {
-    const offered = requirementsOf(source, policyOf, [folder]);
-    const unmet = requirementsOf(consumer, policyOf, [folder]).find(([level], at) => level > (offered[at]?.[0] ?? 0));
+    const sourceRequirements = requirementsOf(source, policyOf, [folder]);
+    const unmet = requirementsOf(consumer, policyOf, [folder]).find(([level], at) => level > (sourceRequirements[at]?.[0] ?? 0));
     if (unmet === undefined) continue;
-    const lacking = unmet[1] + (folder === '' ? '' : ` for ${folder}`);
+    const requirementText = unmet[1] + (folder === '' ? '' : ` for ${folder}`);
     throw new ServiceError(
       'link-conflict',
-      `${describeConsumers(call, [consumer])} requires ${lacking}, and its source ${source} would not: a source has to require at least what its consumers do`,
+      `${describeConsumers(call, [consumer])} requires ${requirementText}, and its source ${source} would not: a source has to require at least what its consumers do`,
     );
   }
 }

@@ -1,7 +1,7 @@
 /** An override that states no type gets the type of the inherited entry, just as a put keeps the type of an existing entry. */
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { overriddenBy } from '../../services/rules/resolve-write.ts';
+import { overriddenEntries } from '../../services/rules/resolve-write.ts';
 import type { PointerTo } from '../../services/write/stages.ts';
 import type { CommandBody, Operation } from '../../state/types.ts';
 import { checkValue } from '../entries/validate-put.ts';
@@ -16,7 +16,7 @@ export async function withInheritedTypes(
   pointerTo: PointerTo = () => '',
 ): Promise<WriteBody> {
   const untyped = body.operations.filter((operation) => operation.op === 'put' && operation.type === null);
-  const overridden = await overriddenBy(services, call, { namespace: body.namespace, operations: untyped });
+  const overridden = await overriddenEntries(services, call, { namespace: body.namespace, operations: untyped });
   const operations: Operation[] = [];
   for (const [at, operation] of body.operations.entries()) {
     const type = overridden.get(operation.key)?.type;

@@ -1,7 +1,7 @@
 /** Finds the consumers and instances that a change of a source affects. */
 import { type LayerEntry, resolveChanges } from '../../../lib/contract/resolution.ts';
 import type { Reach } from '../../../lib/contract/schemas/inheritance.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { keysIn } from '../../services/lists/read-layer.ts';
@@ -16,30 +16,30 @@ export async function reachOf(
 ): Promise<ReadResult<Reach>> {
   const { instances: census, reads, rules } = services;
   requireNamespace(call.principal, 'read', source);
-  const read = await reads.ofCluster({ type: 'guard' }, call);
+  const read = await reads.readCluster({ type: 'guard' }, call);
   rules.hasReached(read.data);
   const reach: Reach = { consumers: [], hidden: { namespaces: 0, instances: 0 }, missing: [] };
   const consumers = rules.consumers(source);
   if (consumers.length === 0) return { ...read, rendered: undefined, data: reach };
   const keys = new Set(changedKeys ?? (await keysIn(services, call, [source])));
   const { inheriting, missing } = await census.census(call, { namespace: source, id: null });
-  const readable = consumers.filter((namespace) => mayIn(call.principal.grants, 'read', namespace));
-  for (const namespace of consumers.filter((one) => !readable.includes(one)))
+  const readableConsumers = consumers.filter((namespace) => hasRightIn(call.principal.grants, 'read', namespace));
+  for (const namespace of consumers.filter((one) => !readableConsumers.includes(one)))
     reach.hidden = { namespaces: reach.hidden.namespaces + 1, instances: reach.hidden.instances + (inheriting.get(namespace) ?? 0) };
-  const links = new Map(readable.map((namespace) => [namespace, rules.sources(namespace)]));
+  const links = new Map(readableConsumers.map((namespace) => [namespace, rules.sources(namespace)]));
   // Only a key that another layer has too can be overridden.
-  const competing = new Map<string, readonly LayerEntry[]>();
+  const competingEntries = new Map<string, readonly LayerEntry[]>();
   for (const namespace of new Set([...links].flat(2).filter((layer) => layer !== source)))
-    competing.set(
+    competingEntries.set(
       namespace,
       (await keysIn(services, call, [namespace])).filter((key) => keys.has(key)).map((key) => ({ namespace, key })),
     );
   const puts = Array.from(keys, (key) => ({ op: 'put' as const, entry: { namespace: source, key } }));
-  for (const [namespace, outcome] of resolveChanges({ links, entries: [...competing.values()].flat() }, puts)) {
-    const contested = new Set(
-      [namespace, ...rules.sources(namespace)].flatMap((layer) => competing.get(layer) ?? []).map(({ key }) => key),
+  for (const [namespace, outcome] of resolveChanges({ links, entries: [...competingEntries.values()].flat() }, puts)) {
+    const contestedKeys = new Set(
+      [namespace, ...rules.sources(namespace)].flatMap((layer) => competingEntries.get(layer) ?? []).map(({ key }) => key),
     );
-    const overrides = [...contested].filter((key) => !outcome.at(key).isReplaced);
+    const overrides = [...contestedKeys].filter((key) => !outcome.at(key).isReplaced);
     const instances = inheriting.get(namespace) ?? 0;
     reach.consumers.push({ namespace, instances, overrides, reached: keys.size === 0 || overrides.length < keys.size });
   }

@@ -2,9 +2,9 @@
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
-import { type Edit, createEmptyLayer, mayCreate, mismatchOf, needsValidation, readLinkedLayer } from './relink.ts';
+import { type RelinkEdit, createEmptyLayer, mayCreate, mismatchOf, needsValidation, readLinkedLayer } from './relink.ts';
 
-async function recheckLayer(services: Services, call: WriteCall, edit: Edit, namespace: string): Promise<readonly string[]> {
+async function recheckLayer(services: Services, call: WriteCall, edit: RelinkEdit, namespace: string): Promise<readonly string[]> {
   const { path, before, after } = edit;
   const added = (after.inherits ?? []).filter((source) => before.inherits?.includes(source) !== true);
   if (namespace === path && added.length === 0) return [];
@@ -17,7 +17,7 @@ async function recheckLayer(services: Services, call: WriteCall, edit: Edit, nam
 }
 
 /** Validates the consumer and sources of saved links again, and creates one that has been deleted. @returns warnings */
-export async function recheckLinks(services: Services, call: WriteCall, edit: Edit): Promise<readonly string[]> {
+export async function recheckLinks(services: Services, call: WriteCall, edit: RelinkEdit): Promise<readonly string[]> {
   const namespaces = needsValidation(edit) ? [edit.path, ...(edit.after.inherits ?? [])] : [];
   const warnings = namespaces.map(async (namespace) =>
     recheckLayer(services, call, edit, namespace).catch((error: unknown) => {

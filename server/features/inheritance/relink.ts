@@ -7,7 +7,7 @@ import { isRestricted } from '../../../lib/contract/restricted.ts';
 import { rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import type { LinkChange } from '../../../lib/contract/schemas/policies.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -23,9 +23,9 @@ import { type LinkEdit, policiesAfter } from './link-rules.ts';
 const LISTED_MAX = 100;
 const NAMED_MAX = 10;
 /** As many entries as a batch has, so that the same time limit fits. */
-const VALIDATED_MAX = 128;
+const VALIDATION_BATCH_SIZE = 128;
 
-export type Edit = LinkEdit & { readonly before: PolicyContent };
+export type RelinkEdit = LinkEdit & { readonly before: PolicyContent };
 
 export interface RelinkResult {
   readonly links?: LinkChange;
@@ -41,8 +41,8 @@ export async function mismatchOf(services: Services, edit: LinkEdit, { namespace
   const entries = rows().flatMap(({ key, type, value }) =>
     value === undefined || isRestricted(restrictions, edit.path, key) ? [] : { key, type, value },
   );
-  for (let at = 0; at < entries.length; at += VALIDATED_MAX) {
-    const found = await schemaErrors(services, namespace, entries.slice(at, at + VALIDATED_MAX), (key) =>
+  for (let at = 0; at < entries.length; at += VALIDATION_BATCH_SIZE) {
+    const found = await schemaErrors(services, namespace, entries.slice(at, at + VALIDATION_BATCH_SIZE), (key) =>
       schemasOfKey(edit.path, policyOf, key),
     );
     const [first] = [...found.values()].flat();
@@ -53,20 +53,25 @@ export async function mismatchOf(services: Services, edit: LinkEdit, { namespace
 }
 
 /** Whether changing keys without a request is an emergency change, by the policies before or after the edit. */
-export function emergencyFor(services: Services, edit: LinkEdit, namespace: string, keys: readonly string[]): 'no' | 'needed' | 'banned' {
+export function emergencyStatus(
+  services: Services,
+  edit: LinkEdit,
+  namespace: string,
+  keys: readonly string[],
+): 'no' | 'needed' | 'banned' {
   const states = keys.length === 0 ? [] : [services.rules.policyOf, policiesAfter(services, edit)];
-  const guarded = states.filter(
+  const statesNeedingRequest = states.filter(
     (policyOf) =>
       reviewInForce(namespace, policyOf, keys).review.length > 0 || rolloutInForce(namespace, policyOf, keys).requiredBy !== null,
   );
-  if (guarded.length === 0) return 'no';
-  return guarded.every((policyOf) => reviewInForce(namespace, policyOf, keys).emergency) ? 'needed' : 'banned';
+  if (statesNeedingRequest.length === 0) return 'no';
+  return statesNeedingRequest.every((policyOf) => reviewInForce(namespace, policyOf, keys).emergency) ? 'needed' : 'banned';
 }
 
 /** @throws ServiceError if no emergency is allowed */
 function isEmergency(services: Services, edit: LinkEdit, keys: readonly string[]): boolean {
   const { path } = edit;
-  const emergency = emergencyFor(services, edit, path, keys);
+  const emergency = emergencyStatus(services, edit, path, keys);
   if (emergency === 'banned')
     throw new ServiceError(
       'link-conflict',
@@ -82,7 +87,7 @@ async function clientWarnings({ instances }: RolloutServices, call: Call, namesp
 }
 
 /** Whether an edit changes links, or the schemas that inherited values have to match. */
-export function needsValidation({ before, after }: Edit): boolean {
+export function needsValidation({ before, after }: RelinkEdit): boolean {
   const [oldSources = [], newSources = []] = [before.inherits, after.inherits];
   return (
     oldSources.join() !== newSources.join() || (newSources.length > 0 && JSON.stringify(before.schemas) !== JSON.stringify(after.schemas))
@@ -95,7 +100,7 @@ export async function readLinkedLayer(services: Services, caller: Call, { path, 
 }
 
 export function mayCreate({ settings }: Services, { principal }: Call, namespace: string): boolean {
-  return !settings.strictNamespaces && mayIn(principal.grants, 'admin', namespace);
+  return !settings.strictNamespaces && hasRightIn(principal.grants, 'admin', namespace);
 }
 
 export async function createEmptyLayer(services: Services, call: WriteCall, namespace: string): Promise<void> {
@@ -103,31 +108,31 @@ export async function createEmptyLayer(services: Services, call: WriteCall, name
 }
 
 /** @throws ServiceError `link-conflict`, `schema-mismatch`, `required-key` */
-export async function relink(services: RolloutServices, caller: Call, edit: Edit): Promise<RelinkResult> {
+export async function planRelink(services: RolloutServices, caller: Call, edit: RelinkEdit): Promise<RelinkResult> {
   const { path, before, after } = edit;
   const [oldSources = [], newSources = []] = [before.inherits, after.inherits];
   if (!needsValidation(edit)) return { warnings: [] };
-  const added = newSources.filter((source) => !oldSources.includes(source));
+  const addedSources = newSources.filter((source) => !oldSources.includes(source));
   // Listing the clients may take seconds, in which the values could change.
-  const clients = added.length === 0 ? [] : await clientWarnings(services, caller, path);
+  const oldClientWarnings = addedSources.length === 0 ? [] : await clientWarnings(services, caller, path);
   const layers = new Map<string, Layer>();
   for (const namespace of new Set([path, ...oldSources, ...newSources]))
     layers.set(namespace, await readLinkedLayer(services, caller, edit, namespace));
-  const absent = added.length === 0 ? [] : [path, ...added].filter((namespace) => layers.get(namespace)?.exists !== true);
+  const absent = addedSources.length === 0 ? [] : [path, ...addedSources].filter((namespace) => layers.get(namespace)?.exists !== true);
   const refused = absent.find((namespace) => !mayCreate(services, caller, namespace));
   if (refused !== undefined) throw new ServiceError('link-conflict', `there is no namespace ${refused}: create it first`);
   const warnings = absent.map(
     (namespace) => `linking creates the empty namespace ${namespace}${namespace === path ? '; namespaces below it inherit nothing' : ''}`,
   );
   for (const layer of newSources.flatMap((source) => layers.get(source) ?? [])) {
-    const isNew = added.includes(layer.namespace);
+    const isNew = addedSources.includes(layer.namespace);
     const mismatch = await mismatchOf(services, edit, layer);
     if (mismatch !== null && isNew) throw new ServiceError('schema-mismatch', mismatch);
     if (mismatch !== null) warnings.push(mismatch);
-    const restricted = layer.rows().filter((row) => row.restricted === true).length;
-    if (isNew && restricted > 0)
+    const restrictedCount = layer.rows().filter((row) => row.restricted === true).length;
+    if (isNew && restrictedCount > 0)
       warnings.push(
-        `${layer.namespace} has ${countOf(restricted, 'restricted key')}: subscribers need the reveal permission, or have to skip them`,
+        `${layer.namespace} has ${countOf(restrictedCount, 'restricted key')}: subscribers need the reveal permission, or have to skip them`,
       );
   }
   if (oldSources.join() === newSources.join()) return { warnings };
@@ -135,9 +140,9 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
   const changes = resolveIn(path, { sources: oldSources, entries }, [{ op: 'link', namespace: path, sources: newSources }])
     .changes()
     .filter(({ effect }) => effect !== 'same');
-  const shown = { consumer: path, policyOf: policiesAfter(services, edit), entries, changes: changes.slice(0, LISTED_MAX) };
-  const links = { ...linkChangeOf(services, edit, changes), changes: previewChanges(services, caller, shown) };
-  return { links, warnings: [...warnings, ...clients], absent };
+  const previewInput = { consumer: path, policyOf: policiesAfter(services, edit), entries, changes: changes.slice(0, LISTED_MAX) };
+  const links = { ...linkChangeOf(services, edit, changes), changes: previewChanges(services, caller, previewInput) };
+  return { links, warnings: [...warnings, ...oldClientWarnings], absent };
 }
 
 /** @throws ServiceError `required-key`, `link-conflict` */
@@ -149,12 +154,12 @@ function linkChangeOf(services: Services, edit: LinkEdit, changes: readonly Reso
   const required = removed.find((key) => requiredBy(path, policyOf, key) !== null);
   if (required !== undefined)
     throw new ServiceError('required-key', `${path} would lose the required key ${required}: first give it an own entry`);
-  const guarded = removed.filter((key) => [services.rules.policyOf, policyOf].some((state) => isProtectedKey(path, state, key)));
+  const protectedKeys = removed.filter((key) => [services.rules.policyOf, policyOf].some((state) => isProtectedKey(path, state, key)));
   return {
     altered: altered.slice(0, LISTED_MAX),
     count: altered.length,
     lost: changes.filter(({ before }) => before !== null).length,
-    protected: guarded.length > DELETIONS_MAX || undefined,
+    protected: protectedKeys.length > DELETIONS_MAX || undefined,
     emergency: isEmergency(services, edit, altered),
   };
 }

@@ -2,7 +2,7 @@
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { groupsOfNamespace } from '../../services/lists/needed-groups.ts';
-import { afterRelink } from '../../services/rules/links.ts';
+import { readAfterRelink } from '../../services/rules/links.ts';
 import { ChangeFeed } from '../../services/streams/change-feed.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
 
@@ -21,7 +21,7 @@ export async function isCurrentSince(
     group,
     applied,
     guard = 0,
-  } = await afterRelink(services, call, { consumer, layer: source }, async (caller) =>
+  } = await readAfterRelink(services, call, { consumer, layer: source }, async (caller) =>
     reads.read(source, { type: 'namespace', namespace: source }, caller),
   );
   if (remote.isHere(group) && engine.view(group).stale && guard < rules.relinkedEpoch(consumer)) return false;

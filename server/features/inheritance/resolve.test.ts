@@ -1,7 +1,7 @@
 /** Resolved reads and views, with the layers in different groups and a node that lags in one of them. */
 import { expect, test } from 'vitest';
 import type { CachedResponse } from '../../../lib/client/cache.ts';
-import { includes } from '../../../lib/client/view/freshness.ts';
+import { includesVersion } from '../../../lib/client/view/freshness.ts';
 import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { compareWithModel, valuesOf } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
@@ -92,7 +92,7 @@ test("a view's token covers the inherited values that it shows, and `follow` kee
   const view = await client().subscribe('shop');
   const token = (await config.put('shared', 'broker', { value: 'two' })).meta.token ?? '';
   await expect.poll(() => view.get('broker')).toBe('two');
-  expect([view.token, view.snapshot().token].map((one) => includes(one, token))).toEqual([true, true]);
+  expect([view.token, view.snapshot().token].map((one) => includesVersion(one, token))).toEqual([true, true]);
   await policies.put('shared', { sharedWith: ['shop'], restricted: ['broker'] });
   const followed = client(await createKey({ role: 'viewer', scope: ['shop'] })).follow('shop');
   expect((await followed.next()).value).toMatchObject({ type: 'snapshot' });

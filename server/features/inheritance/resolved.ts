@@ -4,7 +4,7 @@ import { pathOf } from '../../../lib/contract/paths.ts';
 import { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { ResolvedQuery } from '../../../lib/contract/schemas/queries.ts';
 import { isUnchanged } from '../../http/preconditions.ts';
-import { longPollMs, waitApplied } from '../../http/prefer.ts';
+import { longPollMs, waitAppliedHeader } from '../../http/prefer.ts';
 import type { RouteResponse } from '../../http/response.ts';
 import { type RouteContext, route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
@@ -13,7 +13,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { readLayers } from '../../services/lists/layers.ts';
 import { narrowedCaller } from '../../services/reauthorize.ts';
-import { withLinks } from '../../services/rules/links.ts';
+import { readWithLinks } from '../../services/rules/links.ts';
 import type { PathWait } from '../../services/streams/path-waits.ts';
 import { type ResolvedDocument, resolvedDocument } from '../entries/resolved-document.ts';
 import { sharedReads } from './shared-reads.ts';
@@ -26,7 +26,7 @@ async function readDocument(
 ): Promise<ReadResult<ResolvedDocument>> {
   requireNamespace(call.principal, 'read', namespace);
   const shared = sharedReads(services);
-  const read = await withLinks(services, call, namespace, async (sources) =>
+  const read = await readWithLinks(services, call, namespace, async (sources) =>
     readLayers(services, call, {
       consumer: namespace,
       namespaces: [...sources, namespace],
@@ -41,7 +41,13 @@ async function readDocument(
   return { ...read, data: shared.document(layers, ['resolved', query], render) };
 }
 
-async function resolve({ api, call, params: { namespace }, query, request }: RouteContext<ResolvedQuery, null>): Promise<RouteResponse> {
+async function handleResolved({
+  api,
+  call,
+  params: { namespace },
+  query,
+  request,
+}: RouteContext<ResolvedQuery, null>): Promise<RouteResponse> {
   const { services, pathWaits } = api;
   requireNamespace(call.principal, 'read', namespace);
   const ifNoneMatch = request.headers['if-none-match'];
@@ -55,11 +61,11 @@ async function resolve({ api, call, params: { namespace }, query, request }: Rou
   const responseFor = async (caller: Call): Promise<RouteResponse | null> => {
     const read = await readDocument(services, caller, namespace, query);
     const { body, contentType, etag } = read.data;
-    const headers = wait === null ? { etag } : { etag, ...waitApplied(waitMs) };
+    const headers = wait === null ? { etag } : { etag, ...waitAppliedHeader(waitMs) };
     if (!isUnchanged(ifNoneMatch, etag))
       return { status: 200, body: { kind: 'text', text: body, contentType }, headers, read, wrote: null };
-    const waits = wait !== null && services.waits.remainingMs(deadlineMs) > 0;
-    return waits ? null : { status: 304, body: { kind: 'none' }, headers, read, wrote: null };
+    const shouldWait = wait !== null && services.waits.remainingMs(deadlineMs) > 0;
+    return shouldWait ? null : { status: 304, body: { kind: 'none' }, headers, read, wrote: null };
   };
   try {
     for (let caller = call; ; caller = { ...call, principal: narrowedCaller(services, call) ?? call.principal }) {
@@ -103,5 +109,5 @@ export const resolvedRoute = route<ResolvedQuery>({
     },
     304: { description: 'The caller already has it' },
   },
-  handle: resolve,
+  handle: handleResolved,
 });

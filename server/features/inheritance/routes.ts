@@ -11,7 +11,7 @@ import type { Services } from '../../services/context.ts';
 import { readLayers } from '../../services/lists/layers.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toEntry } from '../../services/rows.ts';
-import { throughLink, withLinks } from '../../services/rules/links.ts';
+import { throughLink, readWithLinks } from '../../services/rules/links.ts';
 import { type ResolvedDocument, documentOf } from '../entries/resolved-document.ts';
 import { rolloutRoute } from '../rollouts/runtime.ts';
 import { reachOf } from './reach.ts';
@@ -39,7 +39,7 @@ async function listInherited(
   requireNamespace(call.principal, 'read', consumer);
   const filter = { prefix: key ?? query.prefix, values, exact: key !== null };
   const shared = sharedReads(services);
-  return withLinks(services, call, consumer, async (sources) => {
+  return readWithLinks(services, call, consumer, async (sources) => {
     if (from !== null) throughLink(services, call, consumer, from);
     const read = await readLayers(services, call, {
       consumer,
@@ -47,11 +47,11 @@ async function listInherited(
       prefix: filter.prefix,
       read: async (caller, layer) => shared.layer(caller, layer, filter),
     });
-    const rest = { nextCursor: null, sources: query.layers ? [...sources] : undefined };
+    const pageFields = { nextCursor: null, sources: query.layers ? [...sources] : undefined };
     const render = (): ResolvedDocument =>
-      documentOf(JSON.stringify({ items: itemsOf(services, read.data, query), ...rest } satisfies InheritedList), JSON_TYPE);
+      documentOf(JSON.stringify({ items: itemsOf(services, read.data, query), ...pageFields } satisfies InheritedList), JSON_TYPE);
     const layers = read.data.map(({ data }) => data);
-    return { ...read, data: shared.document(layers, ['inherited', query, rest], render) };
+    return { ...read, data: shared.document(layers, ['inherited', query, pageFields], render) };
   });
 }
 

@@ -9,7 +9,7 @@ import type { LogPosition } from '../../../lib/contract/model.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { type Layer, type LayerFilter, atLeast, readLayer } from '../../services/lists/read-layer.ts';
+import { type Layer, type LayerFilter, withMinVersion, readLayer } from '../../services/lists/read-layer.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { EntryRow } from '../../state/types.ts';
@@ -22,7 +22,7 @@ const CACHE_TTL_MS = 10_000;
 /** Estimated size of a row or an item, besides its texts. */
 const OVERHEAD_BYTES = 300;
 /** A layer is read again if checking it would take more audit events than this, or than it has rows. */
-const TOUCHED_MIN = 1000;
+const AUDIT_EVENTS_MIN = 1000;
 
 /** The rows of a layer with all their values. */
 interface CachedLayer {
@@ -50,16 +50,16 @@ function createCache<T extends object>(bytesOf: (item: T) => number): LRUCache<s
 class SharedReads {
   readonly #services: Services;
   readonly #copies = createCache<CachedLayer>(({ rows }) => rows.reduce((sum, { value = '' }) => sum + OVERHEAD_BYTES + value.length, 0));
-  readonly #loading = new Map<string, Promise<unknown>>();
+  readonly #pendingLoads = new Map<string, Promise<unknown>>();
   readonly #documents = createCache<{ readonly version: string; readonly document: ResolvedDocument }>(
     ({ document }) => document.body.length,
   );
   /** By ETag, the bodies that exist. A slow client holds its body for longer than it is cached here. */
   readonly #bodies = new Map<string, WeakRef<Buffer>>();
-  readonly #collected = new FinalizationRegistry<string>((etag) => {
+  readonly #bodyFinalizer = new FinalizationRegistry<string>((etag) => {
     if (this.#bodies.get(etag)?.deref() === undefined) this.#bodies.delete(etag);
   });
-  #loads = 0;
+  #loadCount = 0;
 
   constructor(services: Services) {
     this.#services = services;
@@ -70,7 +70,7 @@ class SharedReads {
     const { gate, reads } = this.#services;
     if (filter.exact === true) return readLayer(this.#services, call, namespace, filter);
     const head = await reads.read(namespace, { type: 'namespace', namespace }, call);
-    const { id, group, guard, exists, rows, applied } = await this.#copy(call, head, namespace, filter);
+    const { id, group, guard, exists, rows, applied } = await this.#getOrLoadCopy(call, head, namespace, filter);
     // The namespace has moved in between.
     if (group !== head.group) return readLayer(this.#services, call, namespace, filter);
     const query = { type: 'entries', namespace, ...filter, after: null, asOf: null, rowsMax: 0, bytesMax: 0 } as const;
@@ -92,21 +92,21 @@ class SharedReads {
     const version = [this.#services.rules.epoch(), ...layers.map(({ id }) => id)].join();
     const cached = this.#documents.get(cacheKey);
     if (cached?.version === version) return cached.document;
-    const document = this.#interned(render());
+    const document = this.#internBody(render());
     this.#documents.set(cacheKey, { version, document });
     return document;
   }
 
-  #interned(document: ResolvedDocument): ResolvedDocument {
+  #internBody(document: ResolvedDocument): ResolvedDocument {
     const body = this.#bodies.get(document.etag)?.deref();
     if (body !== undefined) return { ...document, body };
     this.#bodies.set(document.etag, new WeakRef(document.body));
-    this.#collected.register(document.body, document.etag);
+    this.#bodyFinalizer.register(document.body, document.etag);
     return document;
   }
 
   /** A copy that is no older than `head`. One request at a time loads it, and the others wait for that. */
-  async #copy(caller: Call, head: ReadResult<unknown>, namespace: string, filter: LayerFilter): Promise<CachedLayer> {
+  async #getOrLoadCopy(caller: Call, head: ReadResult<unknown>, namespace: string, filter: LayerFilter): Promise<CachedLayer> {
     const { group, ownershipIndex, applied } = head;
     const cacheKey = JSON.stringify([
       historyOf(this.#services.engine, group),
@@ -116,24 +116,24 @@ class SharedReads {
       filter.prefix,
       filter.values,
     ]);
-    const call = atLeast(caller, head);
+    const call = withMinVersion(caller, head);
     for (;;) {
       const cached = this.#copies.get(cacheKey);
       if (cached !== undefined && (await this.#isValidAt(cached, call, namespace, applied))) return cached;
-      const running = this.#loading.get(cacheKey);
-      if (running === undefined && this.#copies.get(cacheKey) === cached) break;
+      const pendingLoad = this.#pendingLoads.get(cacheKey);
+      if (pendingLoad === undefined && this.#copies.get(cacheKey) === cached) break;
       // Another request's load may fail for a reason that concerns only that request.
-      await running?.catch(() => undefined);
+      await pendingLoad?.catch(() => undefined);
     }
-    const loading = this.#load(cacheKey, call, head, namespace, filter).finally(() => this.#loading.delete(cacheKey));
-    this.#loading.set(cacheKey, loading);
+    const loading = this.#load(cacheKey, call, head, namespace, filter).finally(() => this.#pendingLoads.delete(cacheKey));
+    this.#pendingLoads.set(cacheKey, loading);
     return loading;
   }
 
   async #load(cacheKey: string, call: Call, head: ReadResult<unknown>, namespace: string, filter: LayerFilter): Promise<CachedLayer> {
     this.#copies.delete(cacheKey);
     const { group, guard = 0, applied, data } = await readLayer(this.#services, withRestricted(call, 'unchecked'), namespace, filter);
-    const copy = { id: ++this.#loads, group, guard, exists: data.exists, rows: data.rows(), applied };
+    const copy = { id: ++this.#loadCount, group, guard, exists: data.exists, rows: data.rows(), applied };
     if (group === head.group) this.#copies.set(cacheKey, copy);
     return copy;
   }
@@ -148,7 +148,11 @@ class SharedReads {
     if (afterIndex >= toIndex) return true;
     // A node of an earlier release would not know the query.
     if (!remote.isHere(group) && engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) return false;
-    const read = await reads.read(namespace, { type: 'touched', afterIndex, toIndex, rowsMax: Math.max(TOUCHED_MIN, rows.length) }, call);
+    const read = await reads.read(
+      namespace,
+      { type: 'touched', afterIndex, toIndex, rowsMax: Math.max(AUDIT_EVENTS_MIN, rows.length) },
+      call,
+    );
     if (read.group !== group || read.data?.rows.every((row) => row.namespace !== namespace) !== true) return false;
     if (copy.applied.index < toIndex) copy.applied = position;
     return true;

@@ -7,7 +7,7 @@ import { requiredBy } from '../../../lib/contract/required.ts';
 import { type LayerEntry, resolveIn } from '../../../lib/contract/resolution.ts';
 import type { Unlinked } from '../../../lib/contract/schemas/policies.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -15,7 +15,7 @@ import { readLayer } from '../../services/lists/read-layer.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { changeDocument } from '../../services/rules/documents.ts';
 import { type LinkEdit, describeConsumers, unsharedConsumers } from './link-rules.ts';
-import { emergencyFor } from './relink.ts';
+import { emergencyStatus } from './relink.ts';
 
 const [LISTED_MAX, NAMED_MAX] = [100, 10];
 
@@ -45,7 +45,7 @@ export async function planLinkRemovals(services: Services, call: Call, edit: Lin
     const link = { op: 'link', namespace: consumer, sources: sources.filter((one) => one !== source) } as const;
     const changes = resolveIn(consumer, { sources, entries }, [link]).changes();
     const altered = changes.map(({ key }) => key);
-    const emergency = emergencyFor(services, edit, consumer, altered);
+    const emergency = emergencyStatus(services, edit, consumer, altered);
     if (emergency === 'banned' || (emergency === 'needed' && !reviewInForce(source, rules.policyOf, altered).emergency))
       throw new ServiceError(
         'link-conflict',
@@ -70,21 +70,21 @@ export function describeLinkRemovals(
   const keysOf = (field: 'altered' | 'required'): readonly string[] =>
     [...new Set(removals.flatMap((removal) => removal[field]))].toSorted();
   const [altered, required] = [keysOf('altered'), keysOf('required')];
-  const affected = describeConsumers(
+  const affectedText = describeConsumers(
     call,
     removals.flatMap((removal) => (removal.altered.length === 0 ? [] : removal.consumer)),
   );
   return {
     unlinked: {
       count: consumers.length,
-      consumers: consumers.filter((one) => mayIn(call.principal.grants, 'read', one)),
+      consumers: consumers.filter((one) => hasRightIn(call.principal.grants, 'read', one)),
       altered: altered.slice(0, LISTED_MAX),
       protected: removals.some(({ isProtected }) => isProtected) || undefined,
       emergency: removals.some(({ isEmergency }) => isEmergency),
     },
     weaker: [
       `${source} is unlinked from ${describeConsumers(call, consumers)}`,
-      ...(altered.length === 0 ? [] : [`${source} no longer gives ${joinTruncated(altered, NAMED_MAX)} to ${affected}`]),
+      ...(altered.length === 0 ? [] : [`${source} no longer gives ${joinTruncated(altered, NAMED_MAX)} to ${affectedText}`]),
       ...(required.length === 0 ? [] : [`required keys that are lost there: ${joinTruncated(required, NAMED_MAX)}`]),
     ],
   };
@@ -102,17 +102,17 @@ export async function removeLinks(
   removals: readonly LinkRemoval[],
   reason: string | null,
 ): Promise<void> {
-  const guarded = removals.flatMap(({ consumer, isProtected }) => (isProtected ? consumer : []));
-  if (guarded.length > 0 && call.write.confirmed !== source)
+  const protectedConsumers = removals.flatMap(({ consumer, isProtected }) => (isProtected ? consumer : []));
+  if (protectedConsumers.length > 0 && call.write.confirmed !== source)
     throw new ServiceError(
       'confirmation-needed',
-      `this takes more than ${DELETIONS_MAX} protected keys from ${describeConsumers(call, guarded)}: that needs ?confirm=${encodeURIComponent(source)}; nothing was saved`,
+      `this takes more than ${DELETIONS_MAX} protected keys from ${describeConsumers(call, protectedConsumers)}: that needs ?confirm=${encodeURIComponent(source)}; nothing was saved`,
     );
-  const reviewed = removals.flatMap(({ consumer, isEmergency }) => (isEmergency ? consumer : []));
-  if (reviewed.length > 0 && reason === null)
+  const reviewedConsumers = removals.flatMap(({ consumer, isEmergency }) => (isEmergency ? consumer : []));
+  if (reviewedConsumers.length > 0 && reason === null)
     throw new ServiceError(
       'emergency-required',
-      `this alters values in ${describeConsumers(call, reviewed)}, where changes need a request: give a reason for an emergency change, or first delete the keys in ${source}, by a change request`,
+      `this alters values in ${describeConsumers(call, reviewedConsumers)}, where changes need a request: give a reason for an emergency change, or first delete the keys in ${source}, by a change request`,
     );
   // Each change of the rules has to be applied here before the next.
   services.lag.forward(call);

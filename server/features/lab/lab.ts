@@ -8,25 +8,25 @@ import { requireCluster } from '../../services/guards.ts';
 
 /** The faults that are injected on this node. Only a node that was started as a laboratory can inject any. */
 export async function labState({ engine }: Services, call: Call): Promise<LabState> {
-  return copyOf(await labOf(engine, call).state());
+  return toLabState(await requireLab(engine, call).state());
 }
 
 export async function setLab({ engine }: Services, call: Call, { body }: { readonly body: LabRequest }): Promise<LabState> {
-  const lab = labOf(engine, call);
+  const lab = requireLab(engine, call);
   const change = {
     ...(body.holdApply === undefined ? {} : { holdApply: body.holdApply }),
     ...(body.dropPeers === undefined ? {} : { dropPeers: body.dropPeers }),
     ...(body.clockOffsetMs === undefined ? {} : { clockOffsetMs: body.clockOffsetMs }),
   };
-  return copyOf(await lab.set(change));
+  return toLabState(await lab.set(change));
 }
 
-function labOf(engine: Engine, call: Call): NonNullable<Engine['lab']> {
+function requireLab(engine: Engine, call: Call): NonNullable<Engine['lab']> {
   if (engine.lab === null) throw new ServiceError('not-found', 'there is no such resource');
   requireCluster(call.principal);
   return engine.lab;
 }
 
-function copyOf(state: Awaited<ReturnType<NonNullable<Engine['lab']>['state']>>): LabState {
+function toLabState(state: Awaited<ReturnType<NonNullable<Engine['lab']>['state']>>): LabState {
   return { holdApply: state.holdApply, dropPeers: [...state.dropPeers], clockOffsetMs: state.clockOffsetMs };
 }

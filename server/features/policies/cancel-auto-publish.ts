@@ -5,9 +5,9 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
-import { type PolicyEdit, weakened } from './weakened.ts';
+import { type PolicyEdit, weakeningsOf } from './weakened.ts';
 import { Approvals } from '../change-requests/approvals.ts';
-import { positionOf, scanRequests } from '../change-requests/read.ts';
+import { sortKeyOf, scanRequests } from '../change-requests/read.ts';
 import { driverCall, stepBody, submit } from '../change-requests/submit.ts';
 import { policyName } from '../../services/rules/policy-names.ts';
 
@@ -20,7 +20,7 @@ export async function releasedRequests(
   { path, before, after }: PolicyEdit,
 ): Promise<readonly RequestRow[]> {
   const reviewFields = ({ review, except }: typeof before): typeof before => ({ review, except });
-  if (weakened(path, reviewFields(before), reviewFields(after)).length === 0) return [];
+  if (weakeningsOf(path, reviewFields(before), reviewFields(after)).length === 0) return [];
   const released: RequestRow[] = [];
   for (let cursor: RequestSortKey | null = null; ;) {
     const query: Query<'changeRequests'> = {
@@ -36,7 +36,7 @@ export async function releasedRequests(
     for (const row of rows) {
       const reviewAfter = reviewInForce(row.namespace, (from) => (from === path ? after : services.rules.policyOf(from)), row.keys);
       if (approvals.statusOf(row).missing.length > 0 && approvals.statusOf(row, reviewAfter).missing.length === 0) released.push(row);
-      cursor = positionOf(row);
+      cursor = sortKeyOf(row);
     }
     if (!more) return released;
   }

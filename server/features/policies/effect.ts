@@ -7,7 +7,7 @@ import { keyPrefixBelow, policyPaths } from '../../../lib/contract/coverage.ts';
 import { countText, namesText } from '../../../lib/contract/policy-text.ts';
 import type { PolicyChange, SchemaImpact } from '../../../lib/contract/schemas/policies.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call } from '../../services/call.ts';
@@ -15,10 +15,10 @@ import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import type { Delegations } from '../inheritance/delegation.ts';
 import { readersWithoutReveal, restrictedOnlyBy } from '../restricted/policy.ts';
-import { impactOf } from '../schemas/stored-entries.ts';
+import { schemaImpactOf } from '../schemas/stored-entries.ts';
 import { type Matches, findMatches } from './pattern-matches.ts';
-import { missingWarnings } from '../schemas/required-keys.ts';
-import { type PolicyEdit, weakened } from './weakened.ts';
+import { missingKeyWarnings } from '../schemas/required-keys.ts';
+import { type PolicyEdit, weakeningsOf } from './weakened.ts';
 
 const NAMED_MAX = 50;
 
@@ -79,23 +79,23 @@ function linkWarnings({ rules }: Services, { path, before, after }: PolicyEdit):
 function requestWarnings({ principal }: Call, rows: readonly RequestRow[]): readonly string[] {
   if (rows.length === 0) return [];
   const names = rows.map(({ namespace, number }) =>
-    mayIn(principal.grants, 'read', namespace) ? `${namespace} #${number}` : 'a request in another namespace',
+    hasRightIn(principal.grants, 'read', namespace) ? `${namespace} #${number}` : 'a request in another namespace',
   );
   return [`automatic publication is turned off for requests that lack approvals: ${joinTruncated(names, NAMED_MAX)}`];
 }
 
-function ownWarnings({ before, after }: PolicyEdit): readonly string[] {
+function ownKeysWarnings({ before, after }: PolicyEdit): readonly string[] {
   const removed = (before.own ?? []).filter((pattern) => after.own?.includes(pattern) !== true);
   return removed.length === 0 ? [] : [`this policy no longer keeps promotions from overwriting ${removed.join(', ')}`];
 }
 
-/** @param released requests whose automatic publication the change turns off */
+/** @param stoppedRequests requests whose automatic publication the change turns off */
 export async function effectOf(
   services: Services,
   call: Call,
   edit: PolicyEdit,
   delegations: Delegations,
-  released: readonly RequestRow[],
+  stoppedRequests: readonly RequestRow[],
   isDryRun: boolean,
 ): Promise<Effect> {
   const { path, before, after } = edit;
@@ -104,8 +104,8 @@ export async function effectOf(
     if (isDryRun || asServiceError(error) === null) throw error;
     return ['the readers who lose access could not be listed'];
   };
-  const found = await findMatches(services, call, edit);
-  const checksValues =
+  const matches = await findMatches(services, call, edit);
+  const shouldCheckValues =
     isDryRun || (after.schemas !== undefined && !isDeepStrictEqual([before.schemas, before.except], [after.schemas, after.except]));
   const timeoutWarnings: string[] = [];
   // The CLI and the console preview every change, so a slow value must not fail a dry run either.
@@ -115,21 +115,21 @@ export async function effectOf(
     timeoutWarnings.push(problem.message);
     return { items: [], count: 0, checked: 0, complete: false };
   };
-  const mismatches = checksValues ? await impactOf(services, call, path, after).catch(onTooSlow) : undefined;
-  const patterns = found.patterns.map(({ field, pattern, count, items }) => ({ field, pattern, count, items }));
+  const mismatches = shouldCheckValues ? await schemaImpactOf(services, call, path, after).catch(onTooSlow) : undefined;
+  const patterns = matches.patterns.map(({ field, pattern, count, items }) => ({ field, pattern, count, items }));
   return {
-    weaker: [...weakened(path, before, after), ...delegations.weaker],
+    weaker: [...weakeningsOf(path, before, after), ...delegations.weaker],
     warnings: [
-      ...requestWarnings(call, released),
-      ...patternWarnings(services, found),
-      ...(await accessWarnings(services, call, edit, found).catch(onListError)),
-      ...(await missingWarnings(services, call, edit.path, edit.after)),
+      ...requestWarnings(call, stoppedRequests),
+      ...patternWarnings(services, matches),
+      ...(await accessWarnings(services, call, edit, matches).catch(onListError)),
+      ...(await missingKeyWarnings(services, call, edit.path, edit.after)),
       ...linkWarnings(services, edit),
       ...delegations.warnings,
-      ...ownWarnings(edit),
+      ...ownKeysWarnings(edit),
       ...timeoutWarnings,
     ],
-    matches: patterns.length === 0 ? undefined : { patterns, complete: found.complete },
+    matches: patterns.length === 0 ? undefined : { patterns, complete: matches.complete },
     mismatches,
   };
 }

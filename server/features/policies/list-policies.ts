@@ -11,7 +11,7 @@ export async function listPolicies(services: Services, call: Call): Promise<Read
   requireRight(call.principal, 'read');
   const { scope } = call.principal;
   const isVisible = (path: string): boolean => path === '' || scope === null || scope.some((one) => overlap(one, path) !== null);
-  const read = await services.reads.ofCluster({ type: 'documents', kind: 'policy' }, call);
+  const read = await services.reads.readCluster({ type: 'documents', kind: 'policy' }, call);
   const items = read.data.rows
     .filter(({ name }) => isVisible(name))
     .map(revisionOf)

@@ -43,28 +43,28 @@ export interface Matches {
   readonly complete: boolean;
 }
 
-function add(tally: Tally, name: EntryName): void {
+function addToTally(tally: Tally, name: EntryName): void {
   tally.count += 1;
   if (tally.items.length < LISTED_MAX) tally.items.push(name);
 }
 
-function compare({ path, after }: PolicyEdit, found: PatternTally, name: EntryName): void {
-  const { field } = found;
+function tallyIfMatching({ path, after }: PolicyEdit, tally: PatternTally, name: EntryName): void {
+  const { field } = tally;
   const { namespace, key } = name;
   if (field.endsWith('except')) {
-    if (isBelow(found.pattern, namespace, key)) add(found, name);
+    if (isBelow(tally.pattern, namespace, key)) addToTally(tally, name);
     return;
   }
   if (field === 'schemas' && after.except?.some((one) => isBelow(one, namespace, key)) === true) return;
-  const sign = field === 'secret' && found.pattern.startsWith('!') ? '!' : '';
-  const pattern = found.pattern.slice(sign.length);
+  const sign = field === 'secret' && tally.pattern.startsWith('!') ? '!' : '';
+  const pattern = tally.pattern.slice(sign.length);
   const matches = field === 'restricted' ? matchesRestricted : matchesPattern;
   if (matchesEntry(pattern, path, namespace, key, matches)) {
-    add(found, name);
-    found.byPath ||= (path !== '' && !isWithin(namespace, path)) || !matches(pattern, key);
-  } else if (found.count === 0 && found.nearMiss === undefined) {
+    addToTally(tally, name);
+    tally.byPath ||= (path !== '' && !isWithin(namespace, path)) || !matches(pattern, key);
+  } else if (tally.count === 0 && tally.nearMiss === undefined) {
     const wider = pattern.includes('*') ? pattern.replaceAll(/\*+/g, '**') : `**/${pattern}`;
-    if (matches(wider, key)) found.nearMiss = { pattern: sign + wider, key };
+    if (matches(wider, key)) tally.nearMiss = { pattern: sign + wider, key };
   }
 }
 
@@ -77,15 +77,16 @@ export async function findMatches(services: Services, call: Call, edit: PolicyEd
     .flatMap(([field, patternsOf]) =>
       [...new Set(patternsOf(after))].map((pattern): PatternTally => ({ field, pattern, count: 0, items: [] })),
     );
-  const lifted = [{ path, patterns: restrictedOnlyBy(before, after) }];
+  const liftedRestrictions = [{ path, patterns: restrictedOnlyBy(before, after) }];
   const remaining = [...services.rules.restrictions.filter((one) => one.path !== path), { path, patterns: after.restricted ?? [] }];
   const exposed: Tally = { count: 0, items: [] };
-  if (patterns.length === 0 && lifted[0]?.patterns.length === 0) return { patterns, exposed, complete: true };
+  if (patterns.length === 0 && liftedRestrictions[0]?.patterns.length === 0) return { patterns, exposed, complete: true };
   const scan = { values: false, limit: PAGE_ENTRIES, deadlineMs: services.sources.monotonicMs() + SCAN_MS_MAX };
   const complete = await scanBelow(services, call, path, scan, (namespace, rows) => {
     for (const { key } of rows) {
-      for (const found of patterns) compare(edit, found, { namespace, key });
-      if (isRestricted(lifted, namespace, key) && !isRestricted(remaining, namespace, key)) add(exposed, { namespace, key });
+      for (const tally of patterns) tallyIfMatching(edit, tally, { namespace, key });
+      if (isRestricted(liftedRestrictions, namespace, key) && !isRestricted(remaining, namespace, key))
+        addToTally(exposed, { namespace, key });
     }
   });
   return { patterns, exposed, complete };

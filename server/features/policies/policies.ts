@@ -26,16 +26,16 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster, requireNamespace, requireRight } from '../../services/guards.ts';
 import { lintSchemas } from '../schemas/policy-schemas.ts';
-import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
+import { changeDocument, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
 import { effectOf } from './effect.ts';
 import { needsServices } from '../rollouts/policy.ts';
-import { type PolicyEdit, newlyShared, weakened } from './weakened.ts';
+import { type PolicyEdit, newlyShared, weakeningsOf } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
 import { type Delegations, checkDelegations } from '../inheritance/delegation.ts';
 import { requireValidLinks } from '../inheritance/link-rules.ts';
 import { recheckLinks } from '../inheritance/recheck.ts';
-import { type RelinkResult, createEmptyLayer, relink, requireConsent } from '../inheritance/relink.ts';
+import { type RelinkResult, createEmptyLayer, planRelink, requireConsent } from '../inheritance/relink.ts';
 import { type LinkRemoval, removeLinks, describeLinkRemovals, planLinkRemovals } from '../inheritance/unshare.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
@@ -45,7 +45,7 @@ import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 const KIND = 'policy';
 
 /** Checks the caller's right to a path. The empty path stands for the cluster, whose policy may name any namespace. */
-function requirePath(call: Call, right: 'read' | 'admin', path: string): void {
+function requirePathRight(call: Call, right: 'read' | 'admin', path: string): void {
   if (path !== '') return requireNamespace(call.principal, right, path);
   if (right === 'admin') return requireCluster(call.principal);
   requireRight(call.principal, right);
@@ -67,7 +67,7 @@ export function revisionOf(row: DocumentRow): PolicyRevision {
 
 /** The policy of a path, and the rules that result there from all policies above it. */
 export async function getPolicy(services: Services, call: Call, path: string): Promise<ReadResult<PolicyAnswer>> {
-  requirePath(call, 'read', path);
+  requirePathRight(call, 'read', path);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const required = requiredInForce(path, services.rules.policyOf);
@@ -79,7 +79,7 @@ export async function getPolicy(services: Services, call: Call, path: string): P
       path,
       own,
       inForce: {
-        ...mutable(services.rules.inForce(path)),
+        ...mutablePolicy(services.rules.inForce(path)),
         schemas: [...services.rules.schemas(path)],
         required: required.length === 0 ? undefined : required,
         // Exceptions may name namespaces that the caller may not see.
@@ -91,7 +91,7 @@ export async function getPolicy(services: Services, call: Call, path: string): P
 }
 
 /** A copy with mutable lists, as the contract's types require. */
-function mutable({ label, colour, protectedBy, own, secret, restricted }: PolicyInForce): PolicyAnswer['inForce'] {
+function mutablePolicy({ label, colour, protectedBy, own, secret, restricted }: PolicyInForce): PolicyAnswer['inForce'] {
   return { label, colour, protectedBy: [...protectedBy], own: [...own], secret: [...secret], restricted };
 }
 
@@ -100,17 +100,17 @@ export async function policyHistory(
   call: Call,
   { path, limit, cursor }: { readonly path: string; readonly limit: number; readonly cursor: string | null },
 ): Promise<ReadResult<PolicyHistory>> {
-  requirePath(call, 'read', path);
+  requirePathRight(call, 'read', path);
   if (cursor !== null && !/^[1-9]\d{0,14}$/.test(cursor))
     throw new ServiceError('invalid-cursor', 'this cursor does not belong to this list');
   const beforeRevision = cursor === null ? null : Number(cursor);
-  const read = await services.reads.ofCluster({ type: 'documentHistory', kind: KIND, name: path, beforeRevision, rowsMax: limit }, call);
+  const read = await services.reads.readCluster({ type: 'documentHistory', kind: KIND, name: path, beforeRevision, rowsMax: limit }, call);
   const { rows, more } = read.data;
   const last = rows.at(-1);
   return { ...read, data: { items: rows.map(revisionOf), nextCursor: more && last !== undefined ? String(last.revision) : null } };
 }
 
-const restricts = (policy: PolicyContent | null): boolean => (policy?.restricted ?? []).length > 0;
+const hasRestrictions = (policy: PolicyContent | null): boolean => (policy?.restricted ?? []).length > 0;
 const isLinking = (policy: PolicyContent | null): boolean => policy?.inherits !== undefined || policy?.sharedWith !== undefined;
 
 interface Findings {
@@ -123,19 +123,19 @@ interface Findings {
 /** Checks that every node enforces what a policy asks for, and that its schemas are valid. */
 async function validateContent(services: Services, call: Call, { path, body }: PutPolicyInput): Promise<Findings> {
   const { schemas = [], review, emergency } = body ?? {};
-  await requireDocuments(
+  await requireCommandLevel(
     services,
     call,
     schemas.length > 0 || body?.rollout !== undefined || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
   );
-  if (review?.except !== undefined) await requireDocuments(services, call, PATHS_LEVEL);
+  if (review?.except !== undefined) await requireCommandLevel(services, call, PATHS_LEVEL);
   for (const group of (body?.required ?? []).length === 0 ? [] : services.engine.groups())
-    await requireDocuments(services, call, REQUIRED_LEVEL, group);
+    await requireCommandLevel(services, call, REQUIRED_LEVEL, group);
   for (const group of needsServices(body?.rollout) ? services.engine.groups() : [])
-    await requireDocuments(services, call, SERVICES_LEVEL, group);
-  for (const group of isLinking(body) ? services.engine.groups() : []) await requireDocuments(services, call, INHERITANCE_LEVEL, group);
-  if (restricts(body)) {
-    for (const group of services.engine.groups()) await requireDocuments(services, call, REVIEW_LEVEL, group);
+    await requireCommandLevel(services, call, SERVICES_LEVEL, group);
+  for (const group of isLinking(body) ? services.engine.groups() : []) await requireCommandLevel(services, call, INHERITANCE_LEVEL, group);
+  if (hasRestrictions(body)) {
+    for (const group of services.engine.groups()) await requireCommandLevel(services, call, REVIEW_LEVEL, group);
   }
   const warnings = await lintSchemas(services, path, schemas);
   if (review === undefined) return { warnings, shortage: null };
@@ -148,8 +148,8 @@ function checkRevision(path: string, current: DocumentRow | null, expected: numb
   if (expected === null || expected === (current?.revision ?? 0)) return;
   const where = path === '' ? 'the cluster' : path;
   if (expected === 0) throw new ServiceError('version-conflict', `${where} has a policy already, at revision ${current?.revision}`);
-  const now = current === null ? `${where} has no policy` : `the policy of ${where} is at revision ${current.revision}`;
-  throw new ServiceError('version-conflict', `${now}, not ${expected}: read it again, and change what is there now`);
+  const actualText = current === null ? `${where} has no policy` : `the policy of ${where} is at revision ${current.revision}`;
+  throw new ServiceError('version-conflict', `${actualText}, not ${expected}: read it again, and change what is there now`);
 }
 
 function checkExcept(path: string, pointer: string, except: readonly string[] = []): void {
@@ -211,44 +211,44 @@ function sharingHeadline({ before, after }: PolicyEdit, weakenings: number, user
 /** Changes or deletes the policy of a path. */
 export async function putPolicy(services: RolloutServices, call: WriteCall, input: PutPolicyInput): Promise<WriteResult<PolicyChange>> {
   const { path, body } = input;
-  requirePath(call, 'admin', path);
+  requirePathRight(call, 'admin', path);
   const { warnings, approvers, shortage } = await validateContent(services, call, input);
   let edit: PolicyEdit = { path, before: {}, after: {} };
   let relinked: RelinkResult = { warnings: [] };
   let delegations: Delegations = { weaker: [], warnings: [] };
-  const stopped: RequestRow[] = [];
+  const stoppedRequests: RequestRow[] = [];
   const removals: LinkRemoval[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, async (current) => {
     edit = validateEdit(services, call, shortage, input, current);
     delegations = checkDelegations(services, call, edit);
-    relinked = await relink(services, call, edit);
+    relinked = await planRelink(services, call, edit);
     requireConsent(call, path, relinked, input.emergency);
-    const due = input.unlink ? await planLinkRemovals(services, call, edit) : [];
-    if (due.length > 0) {
-      await removeLinks(services, call, path, due, input.emergency);
-      removals.push(...due);
+    const plannedRemovals = input.unlink ? await planLinkRemovals(services, call, edit) : [];
+    if (plannedRemovals.length > 0) {
+      await removeLinks(services, call, path, plannedRemovals, input.emergency);
+      removals.push(...plannedRemovals);
       return null;
     }
     for (const namespace of relinked.absent ?? []) await createEmptyLayer(services, call, namespace);
     const released = await releasedRequests(services, call, edit);
     await cancelAutoPublish(services, call, path, released);
-    stopped.push(...released);
+    stoppedRequests.push(...released);
     const content = body === null ? null : JSON.stringify(edit.after);
     const isEmergency = relinked.links?.emergency === true;
-    const weakenings = Number(isEmergency) + delegations.weaker.length + weakened(path, edit.before, edit.after).length;
+    const weakenings = Number(isEmergency) + delegations.weaker.length + weakeningsOf(path, edit.before, edit.after).length;
     const weakens = weakenings > 0;
     const userMessage = body?.message ?? '';
     const headline = isEmergency ? `Emergency: ${input.emergency}` : sharingHeadline(edit, weakenings, userMessage);
     const message = [headline, userMessage].filter((part) => part !== '').join('\n');
     // Like a restriction, a link has to be known to a node before it serves what was written afterwards.
-    return { content, message, weakens, restricts: restricts(body) || isLinking(body) || undefined };
+    return { content, message, weakens, restricts: hasRestrictions(body) || isLinking(body) || undefined };
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
   const recheckWarnings = await recheckLinks(services, call, edit);
   // A lagging replica would report incomplete matches as complete, so read linearizably. The exception is a group that has not confirmed
   // the change, since it may have no leader.
-  const effect = await effectOf(services, pending.length === 0 ? linearizable(call) : call, edit, delegations, stopped, false);
+  const effect = await effectOf(services, pending.length === 0 ? linearizable(call) : call, edit, delegations, stoppedRequests, false);
   const { unlinked, weaker } = describeLinkRemovals(call, path, removals);
   const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, unlinked, ...effect };
   return {
@@ -263,14 +263,14 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
 
 export async function dryRunPolicy(services: RolloutServices, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {
   const { path } = input;
-  requirePath(call, 'admin', path);
+  requirePathRight(call, 'admin', path);
   await services.lag.forwardIfBehind(call);
   const { warnings, approvers } = await validateContent(services, call, input);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const edit = validateEdit(services, call, null, input, document?.content === null ? null : document);
   const delegations = checkDelegations(services, call, edit);
-  const { links, warnings: linkWarnings } = await relink(services, call, edit);
+  const { links, warnings: linkWarnings } = await planRelink(services, call, edit);
   const { unlinked, weaker } = describeLinkRemovals(call, path, await planLinkRemovals(services, call, edit));
   const effect = await effectOf(services, call, edit, delegations, await releasedRequests(services, call, edit), true);
   const data = {

@@ -18,8 +18,8 @@ const HEADERS = {
 
 type Context<B> = RouteContext<queries.PolicyQuery, B, RolloutRuntime>;
 
-async function change(
-  { api, write, query, request }: Context<never>,
+async function handlePolicyChange(
+  { api, writeCall, query, request }: Context<never>,
   path: string,
   body: policies.PutPolicyRequest | null,
 ): Promise<RouteResponse> {
@@ -31,8 +31,8 @@ async function change(
     emergency: query.emergency,
     unlink: query.unlink,
   };
-  if (query.dryRun) return readResponse(await dryRunPolicy(api.services, write(), input));
-  const result = await putPolicy(api.services, write(), input);
+  if (query.dryRun) return readResponse(await dryRunPolicy(api.services, writeCall(), input));
+  const result = await putPolicy(api.services, writeCall(), input);
   return writeResponse(result, 200, body === null ? null : { etag: `"${result.data.revision}"` });
 }
 
@@ -71,7 +71,7 @@ function routesOf(
       bodyBytesMax: () => POLICY_BYTES_MAX,
       headers: HEADERS,
       responses: { 200: { description: 'Changed; with `dryRun` only what that would do', schema: policies.PolicyChange } },
-      handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), context.body),
+      handle: async (context) => handlePolicyChange(context as unknown as Context<never>, pathOf(context.params), context.body),
     }),
     rolloutRoute<queries.PolicyQuery>({
       id: `delete${suffix}`,
@@ -84,7 +84,7 @@ function routesOf(
       query: queries.PolicyQuery,
       headers: HEADERS,
       responses: { 200: { description: 'Deleted; with `dryRun` only what that would do', schema: policies.PolicyChange } },
-      handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), null),
+      handle: async (context) => handlePolicyChange(context as unknown as Context<never>, pathOf(context.params), null),
     }),
     route<queries.PageQuery>({
       id: `history${suffix}`,

@@ -2,12 +2,12 @@
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { covers } from '../../../lib/contract/scope.ts';
-import { weakenedReview } from '../change-requests/review-policy.ts';
+import { reviewWeakenings } from '../change-requests/review-policy.ts';
 import { restrictedOnlyBy } from '../restricted/policy.ts';
 import { weakenedRollout } from '../rollouts/policy.ts';
 import { weakenedSchemas } from '../schemas/policy-schemas.ts';
 
-const LIST = new Intl.ListFormat('en-GB');
+const LIST_FORMAT = new Intl.ListFormat('en-GB');
 
 /** A change of the policy of a path. A missing policy counts as an empty one. */
 export interface PolicyEdit {
@@ -17,25 +17,31 @@ export interface PolicyEdit {
 }
 
 /** Describes in which ways a change protects less than before. */
-export function weakened(path: string, before: PolicyContent, after: PolicyContent): readonly string[] {
+export function weakeningsOf(path: string, before: PolicyContent, after: PolicyContent): readonly string[] {
   const where = path === '' ? 'the cluster' : path;
   const weaker = [
     ...weakenedSchemas(before.schemas, after.schemas),
-    ...weakenedReview(where, before, after),
+    ...reviewWeakenings(where, before, after),
     ...weakenedRollout(where, before, after),
   ];
   if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
   weaker.push(...restrictedOnlyBy(before, after).map((pattern) => `${pattern} is no longer restricted by the policy of ${where}`));
-  weaker.push(...unmasked(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
-  const optional = (before.required ?? []).filter((key) => after.required?.includes(key) !== true);
-  weaker.push(...optional.map((key) => `${key} is no longer required by the policy of ${where}`));
-  const opened = newlyShared(before, after);
-  weaker.push(...opened.map((pattern) => `${where} is shared with ${pattern}, whose administrators can let their readers see its values`));
-  const known = before.except ?? [];
-  const lost = rulesOf(before).filter((rule) => rulesOf(after).includes(rule));
-  const excepted = lost.length === 0 ? [] : (after.except ?? []).filter((one) => !known.some((exempt) => isWithin(one, exempt)));
-  const hint = lost.length > 1 && lost.includes('review') ? '; review.except exempts a path from review alone' : '';
-  return [...weaker, ...excepted.map((one) => `${one} is exempt from ${LIST.format(lost)} in the policy of ${where}${hint}`)];
+  weaker.push(...unmaskedPatterns(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
+  const optionalKeys = (before.required ?? []).filter((key) => after.required?.includes(key) !== true);
+  weaker.push(...optionalKeys.map((key) => `${key} is no longer required by the policy of ${where}`));
+  const sharedPatterns = newlyShared(before, after);
+  weaker.push(
+    ...sharedPatterns.map((pattern) => `${where} is shared with ${pattern}, whose administrators can let their readers see its values`),
+  );
+  const oldExceptions = before.except ?? [];
+  const exemptedRules = exemptableRules(before).filter((rule) => exemptableRules(after).includes(rule));
+  const excepted =
+    exemptedRules.length === 0 ? [] : (after.except ?? []).filter((one) => !oldExceptions.some((exempt) => isWithin(one, exempt)));
+  const hint = exemptedRules.length > 1 && exemptedRules.includes('review') ? '; review.except exempts a path from review alone' : '';
+  return [
+    ...weaker,
+    ...excepted.map((one) => `${one} is exempt from ${LIST_FORMAT.format(exemptedRules)} in the policy of ${where}${hint}`),
+  ];
 }
 
 /** Patterns of `sharedWith` that reach further than before. */
@@ -44,13 +50,13 @@ export function newlyShared(before: PolicyContent, after: PolicyContent): readon
 }
 
 /** Secret patterns that a change removes, or newly exempts. */
-function unmasked({ secret: before = [] }: PolicyContent, { secret: after = [] }: PolicyContent): readonly string[] {
+function unmaskedPatterns({ secret: before = [] }: PolicyContent, { secret: after = [] }: PolicyContent): readonly string[] {
   const exempted = after.filter((one) => one.startsWith('!') && !before.includes(one)).map((one) => one.slice(1));
   return [...before.filter((one) => !one.startsWith('!') && !after.includes(one)), ...exempted];
 }
 
 /** Names the rules of a policy that `except` exempts from. */
-function rulesOf(policy: PolicyContent): readonly string[] {
+function exemptableRules(policy: PolicyContent): readonly string[] {
   const rules = {
     review: policy.review !== undefined,
     schemas: (policy.schemas ?? []).length > 0,

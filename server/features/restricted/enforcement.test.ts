@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type TestNamespace, put, reviewFixture } from '../change-requests/testing/review-fixture.ts';
 import { EventReader } from '../../http/testing/sse.ts';
-import { expectProblem, fresh } from '../../http/testing/suite-api.ts';
+import { expectProblem, uniqueName } from '../../http/testing/suite-api.ts';
 import { groupRule, signInUser } from '../identity/testing/test-users.ts';
 
 const VALUE = 'correct horse battery staple';
@@ -15,7 +15,7 @@ async function start() {
   const entry = `${shop.path}/config/password`;
   await api.put(entry, { value: VALUE });
   const keyOf = async (grant: object): Promise<{ readonly key: string }> => ({
-    key: String((await api.post('/api/v1/keys', { name: fresh('key'), role: 'viewer', ...grant })).json['secret']),
+    key: String((await api.post('/api/v1/keys', { name: uniqueName('key'), role: 'viewer', ...grant })).json['secret']),
   });
   return { shop, api, entry, keyOf };
 }

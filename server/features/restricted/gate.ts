@@ -44,8 +44,8 @@ class ValueGate implements ReadGate {
     if (!this.#rules.hasReached(epochOfValues(result, call))) return null;
     if (this.#rules.restrictions.length === 0) return result;
     const revealed: ValueName[] = [];
-    const passed = this.#redact(query, result, call, revealed);
-    return this.#audit.defer(call, revealed) ? passed : null;
+    const redacted = this.#redact(query, result, call, revealed);
+    return this.#audit.defer(call, revealed) ? redacted : null;
   }
 
   /** @throws ServiceError `reveal-required`, `rules-not-reached`, `audit-unavailable` */
@@ -56,9 +56,9 @@ class ValueGate implements ReadGate {
     if (!this.#rules.hasReached(epoch)) await this.#waitForRules(epoch, call);
     if (!hasValues) return result;
     const revealed: ValueName[] = [];
-    const passed = this.#redact(query, result, call, revealed);
+    const redacted = this.#redact(query, result, call, revealed);
     if (!this.#audit.defer(call, revealed)) await this.#audit.commit(call, revealed);
-    return passed;
+    return redacted;
   }
 
   /** A search gets the restrictions, because even its cursor would betray a match. */
@@ -79,19 +79,19 @@ class ValueGate implements ReadGate {
     if (redactor === undefined || call.restricted === 'unchecked' || restrictions.length === 0) return result;
     if (findings?.unrestrictedBy === restrictions && call.via === undefined) return result;
     let restrictedCount = 0;
-    const restricting = (namespace: string, key: string): readonly string[] =>
-      [namespace, ...(call.via ?? [])].filter((one) => this.#matches(one, key));
+    const restrictingNamespaces = (namespace: string, key: string): readonly string[] =>
+      [namespace, ...(call.via ?? [])].filter((one) => this.#isRestricted(one, key));
     const redaction: Redaction = {
       mayReveal: (namespace) => canReveal(call, namespace),
       isRestricted: (namespace, key) => {
-        const matches = call.via === undefined ? this.#matches(namespace, key) : restricting(namespace, key).length > 0;
+        const matches = call.via === undefined ? this.#isRestricted(namespace, key) : restrictingNamespaces(namespace, key).length > 0;
         if (matches) restrictedCount += 1;
         return matches;
       },
       hides: (name) => {
         if (!redaction.isRestricted(name.namespace, name.key)) return false;
         if (call.restricted === 'omit') return true;
-        const deniedIn = restricting(name.namespace, name.key).find((one) => !redaction.mayReveal(one));
+        const deniedIn = restrictingNamespaces(name.namespace, name.key).find((one) => !redaction.mayReveal(one));
         if (call.restricted === 'compare') return deniedIn !== undefined;
         if (deniedIn !== undefined) throw this.#audit.refuse(call, 'reading', deniedIn, name.key);
         revealed.push(name);
@@ -105,7 +105,7 @@ class ValueGate implements ReadGate {
     return result;
   }
 
-  #matches(namespace: string, key: string): boolean {
+  #isRestricted(namespace: string, key: string): boolean {
     const { restrictions } = this.#rules;
     if (restrictions !== this.#cachedRestrictions) this.#matchCache.clear();
     this.#cachedRestrictions = restrictions;

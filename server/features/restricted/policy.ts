@@ -42,18 +42,18 @@ export function requireMayChange(
 
 /** Names the API keys and access rules that read at a path and may not reveal. */
 export async function readersWithoutReveal({ reads, sources }: Services, call: Call, path: string): Promise<readonly string[]> {
-  const loses = (grant: Grant): boolean =>
+  const losesAccess = (grant: Grant): boolean =>
     !grantsReveal(grant) && (grant.scope?.some((one) => path === '' || overlap(one, path) !== null) ?? true);
-  const keys = await reads.ofCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
-  const accessRules = await reads.ofCluster({ type: 'documents', kind: 'access-rule' }, call);
+  const keys = await reads.readCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
+  const accessRules = await reads.readCluster({ type: 'documents', kind: 'access-rule' }, call);
   return [
     ...keys.data.rows
       .filter(({ revokedAt, expiresAt }) => revokedAt === null && (expiresAt === null || Date.parse(expiresAt) > sources.wallMs()))
-      .filter((key) => key.person === null && loses(key))
+      .filter((key) => key.person === null && losesAccess(key))
       .map(({ name }) => `API key ${name}`),
     ...accessRules.data.rows.flatMap(({ name, content }) => {
       const rule = AccessRule.safeParse(JSON.parse(content ?? 'null')).data;
-      return rule !== undefined && loses(grantOf(rule)) ? [`access rule ${name}`] : [];
+      return rule !== undefined && losesAccess(grantOf(rule)) ? [`access rule ${name}`] : [];
     }),
   ];
 }

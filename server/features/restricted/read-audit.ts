@@ -35,14 +35,15 @@ class RefusalAudit {
     nowMs: MonotonicMs,
   ): boolean {
     if (keyId === '' || this.buffer.length >= BUFFER_MAX) return false;
-    const known = this.#windows.get(keyId);
-    const window = known !== undefined && nowMs - known.sinceMs < WINDOW_MS ? known : { sinceMs: nowMs, keys: new Set<string>() };
+    const lastWindow = this.#windows.get(keyId);
+    const window =
+      lastWindow !== undefined && nowMs - lastWindow.sinceMs < WINDOW_MS ? lastWindow : { sinceMs: nowMs, keys: new Set<string>() };
     const id = `${namespace}\0${key}`;
     if (window.keys.has(id) || window.keys.size === KEYS_MAX) return false;
     window.keys.add(id);
     this.#windows.set(keyId, window);
-    const last = window.keys.size === KEYS_MAX ? '; further refusals of this caller are not recorded for up to an hour' : '';
-    const message = `No reveal permission for ${action}${last}`;
+    const limitNotice = window.keys.size === KEYS_MAX ? '; further refusals of this caller are not recorded for up to an hour' : '';
+    const message = `No reveal permission for ${action}${limitNotice}`;
     this.buffer.push({ action: 'secret.refused', actor: { keyId, name }, namespace, key, revision: null, message });
     return true;
   }
@@ -57,11 +58,11 @@ const EVENTS_MAX = 100_000;
 const COMMIT_MS = 1_000;
 
 function eventOf({ principal: { keyId, name } }: Call, value: ValueName): AuditedRead {
-  const which =
+  const origin =
     'request' in value
       ? { revision: null, message: `Change request #${value.request}, iteration ${value.iteration}` }
       : { revision: value.revision, message: '' };
-  return { action: 'secret.revealed', actor: { keyId, name }, namespace: value.namespace, key: value.key, ...which };
+  return { action: 'secret.revealed', actor: { keyId, name }, namespace: value.namespace, key: value.key, ...origin };
 }
 
 export class ReadAudit implements RevealAudit {

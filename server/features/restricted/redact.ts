@@ -17,25 +17,25 @@ export interface Redaction {
 
 type Redactor<N extends QueryName> = (data: QueryResult<N>, redaction: Redaction, query: Query<N>) => QueryResult<N>;
 
-function entry<Row extends EntryRow>(row: Row, redaction: Redaction): Row {
+function redactEntry<Row extends EntryRow>(row: Row, redaction: Redaction): Row {
   return row.value !== undefined && redaction.hides(row) ? { ...row, value: undefined, restricted: true } : row;
 }
 
-function revision(row: RevisionRow, redaction: Redaction): RevisionRow {
+function redactRevision(row: RevisionRow, redaction: Redaction): RevisionRow {
   return row.value !== null && redaction.hides(row) ? { ...row, value: null, restricted: true } : row;
 }
 
-function entries<Page extends { readonly rows: readonly EntryRow[] }>(page: Page, redaction: Redaction): Page {
-  return { ...page, rows: page.rows.map((row) => entry(row, redaction)) };
+function redactEntries<Page extends { readonly rows: readonly EntryRow[] }>(page: Page, redaction: Redaction): Page {
+  return { ...page, rows: page.rows.map((row) => redactEntry(row, redaction)) };
 }
 
 const REDACTORS: { readonly [N in ValueQueryName]: Redactor<N> } = {
-  entry: (row, redaction) => row && entry(row, redaction),
-  entries,
-  search: entries,
-  paths: (data, redaction) => ({ ...data, answers: data.answers.map((result) => entries(result, redaction)) }),
-  revision: (row, redaction) => row && revision(row, redaction),
-  history: (page, redaction) => ({ ...page, rows: page.rows.map((row) => revision(row, redaction)) }),
+  entry: (row, redaction) => row && redactEntry(row, redaction),
+  entries: redactEntries,
+  search: redactEntries,
+  paths: (data, redaction) => ({ ...data, answers: data.answers.map((result) => redactEntries(result, redaction)) }),
+  revision: (row, redaction) => row && redactRevision(row, redaction),
+  history: (page, redaction) => ({ ...page, rows: page.rows.map((row) => redactRevision(row, redaction)) }),
   // Nobody gets a preview. The hash would confirm a guess, so it needs the permission.
   prints: (page, redaction, { namespace }) => ({
     ...page,

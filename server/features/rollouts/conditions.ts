@@ -2,15 +2,15 @@
 import { failureText } from '../../../lib/contract/instances.ts';
 import type { UnavailableInstance } from '../../../lib/contract/schemas/rollouts.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { type Condition, type ConnectedInstance, firstOf } from './observation.ts';
+import { type Condition, type ConnectedInstance, nameAndMore } from './observation.ts';
 
 type NamedCondition = Pick<ConnectedInstance, 'name' | 'condition'>;
 
 /** Of several conditions of one process, the first in this order counts. */
-const ORDER: readonly Condition['state'][] = ['failing', 'held', 'waiting', 'unready', 'switching'];
+const STATE_PRIORITY: readonly Condition['state'][] = ['failing', 'held', 'waiting', 'unready', 'switching'];
 
 const byPriority = (conditions: readonly Condition[]): readonly Condition[] =>
-  conditions.toSorted((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || (a.name < b.name ? -1 : 1));
+  conditions.toSorted((a, b) => STATE_PRIORITY.indexOf(a.state) - STATE_PRIORITY.indexOf(b.state) || (a.name < b.name ? -1 : 1));
 
 /** @param namespace the namespace of the streams. Only a permit request in it shows whether they wait for its candidate */
 export function withConditions(
@@ -47,7 +47,7 @@ export function downPeersOf(queued: readonly ConnectedInstance[], conditions: re
 }
 
 /** Lists each instance once per namespace, for the longest time that it has been unavailable. */
-export function unavailableOf(conditions: readonly Condition[]): UnavailableInstance[] {
+export function unavailableInstances(conditions: readonly Condition[]): UnavailableInstance[] {
   const listed = new Map<string, UnavailableInstance>();
   for (const { process, namespace, service, name, state, forMs, failure } of byPriority(conditions)) {
     if (state === 'waiting' || state === 'held') continue;
@@ -62,6 +62,6 @@ export function unavailableOf(conditions: readonly Condition[]): UnavailableInst
 export function downText(down: readonly NamedCondition[]): string {
   const [first] = down;
   const { failure, state } = first?.condition ?? {};
-  const since = state === 'failing' && down.length === 1 ? ', independently of this rollout' : '';
-  return `${firstOf(first?.name, down.length)} ${down.length === 1 ? 'is' : 'are'} down${since}${failure === undefined ? '' : ` (${failureText(failure)})`}`;
+  const causeText = state === 'failing' && down.length === 1 ? ', independently of this rollout' : '';
+  return `${nameAndMore(first?.name, down.length)} ${down.length === 1 ? 'is' : 'are'} down${causeText}${failure === undefined ? '' : ` (${failureText(failure)})`}`;
 }

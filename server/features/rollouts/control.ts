@@ -19,11 +19,11 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { ReadResult, WriteCall } from '../../services/call.ts';
 import type { RequestName } from '../change-requests/errors.ts';
 import { findRequest } from '../change-requests/read.ts';
-import { type Submitted, stepBody, submit } from '../change-requests/submit.ts';
+import { type SubmitResult, stepBody, submit } from '../change-requests/submit.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { requireLevelAt } from '../../services/rules/documents.ts';
-import { reachesLevel } from '../../services/levels.ts';
+import { waitForLevel } from '../../services/levels.ts';
 import { needsServices } from './policy.ts';
 import { hasServices } from './tally.ts';
 import { checkHealth } from './health.ts';
@@ -45,13 +45,13 @@ type Verdict = Omit<Extract<RolloutStep, { kind: 'rollout-report' }>, 'kind' | '
  *
  * @param isComplete whether every node has sent its reports
  */
-function evaluateDeparture({ checked }: InstanceRow, last: Report | undefined, nowMs: MonotonicMs, isComplete: boolean): Verdict {
+function evaluateDeparture({ checked }: InstanceRow, lastReport: Report | undefined, nowMs: MonotonicMs, isComplete: boolean): Verdict {
   const rejected = { status: 'rejected', reason: 'unhealthy', healthy: false } as const;
-  if (isFailedCheck(last?.failure)) return { ...rejected, failure: last?.failure };
-  if (last?.status !== 'accepted' || !isComplete) return { status: 'left', reason: null };
+  if (isFailedCheck(lastReport?.failure)) return { ...rejected, failure: lastReport?.failure };
+  if (lastReport?.status !== 'accepted' || !isComplete) return { status: 'left', reason: null };
   if (checked !== undefined) return { status: 'left', reason: null, healthy: true };
   // A client that declares nothing names no failing check either. It skips its reports instead.
-  return nowMs - last.atMs > OVERDUE_MS ? rejected : { status: 'left', reason: null };
+  return nowMs - lastReport.atMs > OVERDUE_MS ? rejected : { status: 'left', reason: null };
 }
 
 export function stagedPublisher(services: RolloutServices): StagedPublisher {
@@ -66,7 +66,7 @@ export function stagedPublisher(services: RolloutServices): StagedPublisher {
 
 /** Returns the plan as the cluster can enforce it. @throws ServiceError `level-too-low` if it asks for more */
 async function enforceablePlan(services: RolloutServices, call: WriteCall, namespace: string, plan: Plan): Promise<Plan> {
-  if (!needsServices(plan) && !(await reachesLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL))) return plan;
+  if (!needsServices(plan) && !(await waitForLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL))) return plan;
   await requireLevelAt(services, call, namespace, SERVICES_LEVEL);
   return withServices(plan);
 }
@@ -91,7 +91,7 @@ async function startBody(services: RolloutServices, call: WriteCall, name: Reque
   return body;
 }
 
-async function prepare(
+async function prepareStart(
   services: RolloutServices,
   call: WriteCall,
   name: RequestName,
@@ -105,15 +105,15 @@ async function prepare(
     name.namespace,
     completePlan(rollout, services.rules.rollout(name.namespace, data.keys).plan),
   );
-  const waits = whenApproved === true && (await approvals.mustWait(linearizable(call), data));
+  const mustWait = whenApproved === true && (await approvals.mustWait(linearizable(call), data));
   return [
-    waits ? stepBody(name, iteration, { kind: 'auto-publish', text: '', plan }) : await startBody(services, call, name, iteration, plan),
+    mustWait ? stepBody(name, iteration, { kind: 'auto-publish', text: '', plan }) : await startBody(services, call, name, iteration, plan),
     plan,
   ];
 }
 
-async function startRollout(services: RolloutServices, call: WriteCall, name: RequestName, publication: RequestPublication): Submitted {
-  const [body] = await prepare(services, call, name, publication);
+async function startRollout(services: RolloutServices, call: WriteCall, name: RequestName, publication: RequestPublication): SubmitResult {
+  const [body] = await prepareStart(services, call, name, publication);
   return submit(services, call, body, 'write');
 }
 
@@ -125,7 +125,7 @@ async function dryRunRollout(
 ): Promise<ReadResult<RolloutPreview>> {
   const { namespace } = name;
   if (publication.rollout === undefined) throw new ServiceError('invalid-parameter', 'dryRun needs "rollout" in the body');
-  const [body, plan] = await prepare(services, call, name, publication);
+  const [body, plan] = await prepareStart(services, call, name, publication);
   await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'write' });
   const read = await previewRollout(services, linearizable(call), namespace);
   const { latest } = read.data;
@@ -135,12 +135,17 @@ async function dryRunRollout(
 }
 
 /** Says what to do instead of controlling a rollout that has ended. */
-function advice({ namespace, number, state, rollout }: Pick<RequestHead, 'namespace' | 'number' | 'state' | 'rollout'>): string {
+function endedRolloutAdvice({
+  namespace,
+  number,
+  state,
+  rollout,
+}: Pick<RequestHead, 'namespace' | 'number' | 'state' | 'rollout'>): string {
   if (state === 'published')
     return `it is published, and "confman requests revert ${namespace} ${number}" or Revert in the console undoes it`;
   if (isActive(rollout?.state)) return `another has started, which "confman rollout status ${namespace}" shows`;
-  const again = state === 'open' ? `, and "confman rollout start ${namespace} ${number}" tries again` : '';
-  return `it was rolled back${again}`;
+  const retryHint = state === 'open' ? `, and "confman rollout start ${namespace} ${number}" tries again` : '';
+  return `it was rolled back${retryHint}`;
 }
 
 export async function controlRollout(
@@ -148,7 +153,7 @@ export async function controlRollout(
   call: WriteCall,
   name: RequestName,
   { id, action, emergency, immediate = false }: RolloutControl,
-): Submitted {
+): SubmitResult {
   const right = emergency === undefined ? 'write' : 'admin';
   requireNamespace(call.principal, right, name.namespace);
   const read = async () => (await findRequest(services, linearizable(call), name, 'head')).data;
@@ -172,7 +177,7 @@ export async function controlRollout(
   } catch (error) {
     // The state machine's own text is stored, so it cannot change.
     if (error instanceof ServiceError && error.code === 'rollout-ended' && rollout !== undefined)
-      error.message += `: ${advice(await read())}`;
+      error.message += `: ${endedRolloutAdvice(await read())}`;
     throw error;
   }
 }
@@ -192,9 +197,9 @@ async function verdictOnLeaving(
   { namespace, id, instance }: InstanceReport,
   row: InstanceRow,
 ): Promise<Verdict> {
-  const own = instances.reportOf(namespace, id, instance);
+  const localReport = instances.reportOf(namespace, id, instance);
   const nowMs = sources.monotonicMs();
-  if (own !== undefined && nowMs - own.atMs <= OVERDUE_MS) return evaluateDeparture(row, own, nowMs, true);
+  if (localReport !== undefined && nowMs - localReport.atMs <= OVERDUE_MS) return evaluateDeparture(row, localReport, nowMs, true);
   const { reports, missing } = await instances.census(call, { namespace, id, instance });
   return evaluateDeparture(row, reports.get(instance), nowMs, missing.length === 0);
 }
@@ -223,7 +228,7 @@ export async function reportRollout(services: RolloutServices, call: WriteCall, 
   }
   const verdict =
     status === 'left' && failure === undefined ? await verdictOnLeaving(services, call, report, row) : { status, reason, failure };
-  const storable = hasServices(rollout.head.plan) ? verdict : { status: verdict.status, reason: verdict.reason };
-  const step = { kind: 'rollout-report', id, instance, ...storable } as const;
+  const storableVerdict = hasServices(rollout.head.plan) ? verdict : { status: verdict.status, reason: verdict.reason };
+  const step = { kind: 'rollout-report', id, instance, ...storableVerdict } as const;
   await submit(services, call, stepBody({ namespace, number: rollout.number }, rollout.iteration, step), 'read');
 }

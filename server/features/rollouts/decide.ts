@@ -1,9 +1,17 @@
 /** The decisions of a rollout, as a pure state machine: from the replicated state, the reports and the time to at most one command. */
 import { type Failure, failureText } from '../../../lib/contract/instances.ts';
 import { HEALTH_FAILURES_MAX, type RolloutCause, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
-import { type Decision, type Observation, type Timers, type TrackedInstance, firstOf, isFailedCheck, stop } from './observation.ts';
-import { deserted, progress, shareOf } from './progress.ts';
-import { type Service, excusedOf, hasServices, tally } from './tally.ts';
+import {
+  type Decision,
+  type Observation,
+  type Timers,
+  type TrackedInstance,
+  nameAndMore,
+  isFailedCheck,
+  stopDecision,
+} from './observation.ts';
+import { desertedServices, decideProgress, shareOf } from './progress.ts';
+import { type ServiceTally, excusedInstances, hasServices, tally } from './tally.ts';
 
 const LIFETIME_MS = 7 * 86_400_000;
 /** A longer gap between two observations is an outage, after which all timers start over. */
@@ -13,11 +21,11 @@ const RECONNECT_MS = 10_000;
 
 export function decide(before: Timers | null, observation: Observation): readonly [Timers, Decision | null] {
   const last = before?.id === observation.head.id && observation.nowMs - before.observedMs <= GAP_MS ? before : null;
-  const excused = excusedOf(observation, before?.id === observation.head.id ? before.excused : observation.excused);
+  const excused = excusedInstances(observation, before?.id === observation.head.id ? before.excused : observation.excused);
   const services = tally(observation, excused);
-  const timers = observe(last, services, excused, observation);
-  const failed = checkRollout(observation) ?? checkInstances(services, timers, observation);
-  return [timers, failed ?? (observation.head.state === 'running' ? progress(services, timers, observation) : null)];
+  const timers = updateTimers(last, services, excused, observation);
+  const rollback = checkRollout(observation) ?? checkInstances(services, timers, observation);
+  return [timers, rollback ?? (observation.head.state === 'running' ? decideProgress(services, timers, observation) : null)];
 }
 
 /** A queue moves while permits are used in time, also for a write or another rollout. */
@@ -34,9 +42,9 @@ function acceptance(
   return { hasAccepted, hasRevoked: !hasAccepted && (hadAccepted || last?.hasRevoked === true) };
 }
 
-function track(
+function trackInstances(
   before: Timers | null,
-  services: readonly Service[],
+  services: readonly ServiceTally[],
   { head, connected, reports, nowMs }: Observation,
 ): Pick<Timers, 'active' | 'silent' | 'progress'> {
   const queued = new Set(services.flatMap((service) => service.queued.map(({ instance }) => instance)));
@@ -45,65 +53,71 @@ function track(
   const silent = new Set<string>();
   for (const { instance } of services.flatMap((service) => service.active)) {
     const last = before?.active.get(instance);
-    const { sinceMs = nowMs, report: old } = last ?? {};
+    const { sinceMs = nowMs, report: oldReport } = last ?? {};
     const latest = reports.get(instance);
-    const report = old === undefined || (latest !== undefined && latest.atMs >= old.atMs) ? latest : old;
+    const report = oldReport === undefined || (latest !== undefined && latest.atMs >= oldReport.atMs) ? latest : oldReport;
     const lastSeenMs = Math.max(sinceMs, report?.atMs ?? sinceMs);
-    const accepts = report?.status === 'accepted';
+    const isAccepted = report?.status === 'accepted';
     // The time to accept begins with the permit.
     active.set(instance, {
       instance,
-      sinceMs: accepts || queued.has(instance) ? lastSeenMs : sinceMs,
+      sinceMs: isAccepted || queued.has(instance) ? lastSeenMs : sinceMs,
       report,
       ...acceptance(last, report),
     });
-    hasProgressed ||= !accepts && !queued.has(instance) && nowMs - lastSeenMs < SILENT_MS;
+    hasProgressed ||= !isAccepted && !queued.has(instance) && nowMs - lastSeenMs < SILENT_MS;
     if (nowMs - lastSeenMs >= SILENT_MS) silent.add(instance);
   }
   return { active, silent, progress: hasProgressed || before === null ? { sequence: head.sequence, atMs: nowMs } : before.progress };
 }
 
-function observe(before: Timers | null, services: readonly Service[], excused: Timers['excused'], observation: Observation): Timers {
+function updateTimers(
+  before: Timers | null,
+  services: readonly ServiceTally[],
+  excused: Timers['excused'],
+  observation: Observation,
+): Timers {
   const { head, nowMs } = observation;
   const { id, stageSequence } = head;
-  const tracked = track(before, services, observation);
+  const tracked = trackInstances(before, services, observation);
   const { active, silent } = tracked;
-  const all = [...active.values()];
-  const stage = before?.stageSequence === stageSequence ? before : null;
-  const bakes =
+  const instances = [...active.values()];
+  const stageTimers = before?.stageSequence === stageSequence ? before : null;
+  const isBaking =
     head.state === 'running' &&
-    all.length > 0 &&
-    all.every(({ instance, report }) => silent.has(instance) || report?.status === 'accepted');
-  const isSameBake = stage !== null && all.every((one) => !one.hasAccepted || stage.active.get(one.instance)?.hasAccepted === true);
-  const dueMs = Math.min(isSameBake ? stage.dueMs : nowMs + planMs(head.plan.bake), head.advanced && bakes ? nowMs : Infinity);
+    instances.length > 0 &&
+    instances.every(({ instance, report }) => silent.has(instance) || report?.status === 'accepted');
+  const isSameBake =
+    stageTimers !== null && instances.every((one) => !one.hasAccepted || stageTimers.active.get(one.instance)?.hasAccepted === true);
+  const dueMs = Math.min(isSameBake ? stageTimers.dueMs : nowMs + planMs(head.plan.bake), head.advanced && isBaking ? nowMs : Infinity);
   // A read replica is waited for once per stage. Otherwise a link that keeps failing would stall the rollout in all regions.
   const missing = [
-    ...new Set([...observation.missing, ...(stage?.missing.filter((node) => observation.readReplicas?.includes(node)) ?? [])]),
+    ...new Set([...observation.missing, ...(stageTimers?.missing.filter((node) => observation.readReplicas?.includes(node)) ?? [])]),
   ];
   const hasLostNode = missing.some((node) => before?.missing.includes(node) !== true);
   const countableMs = hasLostNode ? nowMs + SILENT_MS : (before?.countableMs ?? nowMs + (head.selected > 0 ? RECONNECT_MS : 0));
   const quotas = new Map(
     services.map((service) => {
       // This limit lasts for the whole stage, in which excused instances may recover.
-      const recovering = service.taken.filter(({ instance }) => excused.has(instance)).length;
-      const [fixed, share] = [stage?.quotas.get(service.name), shareOf(service, service.stage, { active }, observation, recovering)];
+      const recovering = service.selected.filter(({ instance }) => excused.has(instance)).length;
+      const [fixed, share] = [stageTimers?.quotas.get(service.name), shareOf(service, service.stage, { active }, observation, recovering)];
       return [service.name, fixed === undefined || nowMs < countableMs ? Math.max(fixed ?? 0, share) : fixed];
     }),
   );
-  const desertedMs = deserted(services).length === 0 ? null : (stage?.desertedMs ?? nowMs);
-  const bakeEndMs = bakes ? dueMs : null;
+  const desertedMs = desertedServices(services).length === 0 ? null : (stageTimers?.desertedMs ?? nowMs);
+  const bakeEndMs = isBaking ? dueMs : null;
   return { id, stageSequence, observedMs: nowMs, ...tracked, excused, dueMs, bakeEndMs, missing, countableMs, quotas, desertedMs };
 }
 
 function checkRollout({ head, history, healthFailures, wallMs }: Observation): Decision | null {
-  if (history !== head.history) return stop(head, 'rollback', 'restored', 'the cluster was restored');
-  if (wallMs - head.startedMs >= LIFETIME_MS) return stop(head, 'rollback', 'expired', 'the rollout did not end within 7 days');
+  if (history !== head.history) return stopDecision(head, 'rollback', 'restored', 'the cluster was restored');
+  if (wallMs - head.startedMs >= LIFETIME_MS) return stopDecision(head, 'rollback', 'expired', 'the rollout did not end within 7 days');
   if ((healthFailures ?? 0) < HEALTH_FAILURES_MAX) return null;
-  return stop(head, 'rollback', 'unhealthy', `the health URL failed ${HEALTH_FAILURES_MAX} times in a row`);
+  return stopDecision(head, 'rollback', 'unhealthy', `the health URL failed ${HEALTH_FAILURES_MAX} times in a row`);
 }
 
 function checkInstances(
-  services: readonly Service[],
+  services: readonly ServiceTally[],
   { active, silent }: Timers,
   { head, instances, reports }: Observation,
 ): Decision | null {
@@ -113,25 +127,31 @@ function checkInstances(
     if (ids.length === 0) return null;
     const failure = failureOf(ids[0]);
     const why = failure === undefined ? '' : ` (${failureText(failure)})`;
-    const decision = stop(head, 'rollback', cause, `${firstOf(instances.get(ids[0] ?? '')?.name, ids.length)} ${text}${why}`, ids);
+    const decision = stopDecision(
+      head,
+      'rollback',
+      cause,
+      `${nameAndMore(instances.get(ids[0] ?? '')?.name, ids.length)} ${text}${why}`,
+      ids,
+    );
     return hasServices(plan) ? { ...decision, failure } : decision;
   };
   const isFailing = (id: string): boolean => isFailedCheck(failureOf(id));
   // If an instance itself reported a failure when it left, that is no verdict on the candidate.
-  const left = services.flatMap((service) => service.left.flatMap(({ instance, failure }) => (failure === undefined ? instance : [])));
+  const leftIds = services.flatMap((service) => service.left.flatMap(({ instance, failure }) => (failure === undefined ? instance : [])));
   const overSilentLimit = services.flatMap((service) => {
     const ids = service.active.map(({ instance }) => instance).filter((id) => silent.has(id));
     return ids.length * 100 > service.active.length * plan.maxSilent ? ids : [];
   });
   const timeoutMs = planMs(plan.timeout);
   // Only a report from after the deadline proves that the instance is still applying.
-  const late = [...active.values()]
+  const overdueIds = [...active.values()]
     .filter(({ sinceMs, report, hasRevoked }) => report?.status === 'applying' && report.atMs - sinceMs >= timeoutMs * (hasRevoked ? 2 : 1))
     .map(({ instance }) => instance);
   return (
-    blame('rejected', left.filter(isFailing), 'shut down after a failed health check') ??
+    blame('rejected', leftIds.filter(isFailing), 'shut down after a failed health check') ??
     blame('rejected', [...silent].filter(isFailing), 'stopped reporting after a failed health check') ??
     blame('silent', overSilentLimit, `sent no report for ${SILENT_MS / 1000} s`) ??
-    blame('timeout', late, `did not accept within ${plan.timeout}`)
+    blame('timeout', overdueIds, `did not accept within ${plan.timeout}`)
   );
 }

@@ -13,7 +13,7 @@ import type { Condition, ConnectedInstance, Observation, Report, Timers } from '
 
 /** Method of the relayed request for a census. It is no HTTP method, so only nodes can send it. */
 export const CENSUS_METHOD = 'INSTANCES';
-const CENSUS_MS = 2_000;
+const CENSUS_TIMEOUT_MS = 2_000;
 /** How long, and up to which number, a node remembers the instances whose streams have ended. */
 const DISCONNECTED_MS = 300_000;
 const DISCONNECTED_MAX = 20_000;
@@ -84,29 +84,29 @@ export function instanceOf(
     throw new ServiceError('invalid-parameter', 'X-Confman-Instance must be a random id of 8 to 64 letters, digits, "-" and "_"');
   if (service !== undefined && !SERVICE_NAME.test(service))
     throw new ServiceError('invalid-parameter', 'X-Confman-Service must be 1 to 128 letters, digits and characters of "_.:@/+-"');
-  const has = (trait: Trait): boolean => (traits ?? '').split(',').some((one) => one.trim() === trait);
-  const bindToCaller = (own: string): string => hash('sha256', `${ownerId}\n${own}`, 'base64url').slice(0, 22);
+  const hasTrait = (trait: Trait): boolean => (traits ?? '').split(',').some((one) => one.trim() === trait);
+  const bindToCaller = (chosenId: string): string => hash('sha256', `${ownerId}\n${chosenId}`, 'base64url').slice(0, 22);
   return {
     instance: bindToCaller(id),
     name,
     caller,
     callerId: keyId,
     service: service ?? UNNAMED_SERVICE,
-    ...((service ?? traits) === undefined ? {} : { checked: has('health-check') }),
+    ...((service ?? traits) === undefined ? {} : { checked: hasTrait('health-check') }),
     ...(process === undefined ? {} : { process: bindToCaller(process) }),
-    ...(has('canary') ? { canary: true } : {}),
+    ...(hasTrait('canary') ? { canary: true } : {}),
   };
 }
 
 /** An instance of a consumer, as its source sees it. The services of each consumer count separately, so that each gets a canary. */
 export function inheritingInstance(instance: ConnectedInstance, consumer: string): ConnectedInstance {
   const service = `${instance.service}@${consumer}`;
-  const short = SERVICE_NAME.test(service) ? service : `${instance.service.slice(0, 100)}@${hash('sha256', service).slice(0, 12)}`;
-  return { ...instance, service: short, inherits: true };
+  const serviceName = SERVICE_NAME.test(service) ? service : `${instance.service.slice(0, 100)}@${hash('sha256', service).slice(0, 12)}`;
+  return { ...instance, service: serviceName, inherits: true };
 }
 
 /** Counts the readers that a rollout does not cover. A reader may be known to several nodes, as after a reconnect. */
-function uncovered(
+function uncoveredReaders(
   parts: readonly NodeCensus[],
   connected: readonly ConnectedInstance[],
 ): Pick<Census, 'otherReaders' | 'consulReaders' | 'disconnected' | 'departed'> {
@@ -142,7 +142,7 @@ export class Instances {
   /** What the coordinator of permits knows about the instances of a namespace and its consumers; nothing on other nodes. */
   conditionsOf: (namespace: string) => readonly Condition[] = () => [];
   readonly #engine: Engine;
-  readonly #readers: Subscribers;
+  readonly #subscribers: Subscribers;
   readonly #monotonicMs: () => MonotonicMs;
   readonly #streams = new Map<string, Set<ConnectedInstance>>();
   /** The oldest first. */
@@ -152,9 +152,9 @@ export class Instances {
   readonly #reports = new Map<string, { readonly id: string; readonly atMs: number; readonly byInstance: Map<string, Report> }>();
   readonly #excused = new Map<string, { readonly id: string; readonly instances: readonly string[] }>();
 
-  constructor(engine: Engine, readers: Subscribers, monotonicMs: () => MonotonicMs) {
+  constructor(engine: Engine, subscribers: Subscribers, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
-    this.#readers = readers;
+    this.#subscribers = subscribers;
     this.#monotonicMs = monotonicMs;
   }
 
@@ -171,7 +171,7 @@ export class Instances {
   }
 
   /** Notes a clean shutdown. The streams of the process may be on another node. */
-  stopped(namespaces: readonly string[], process: string): void {
+  recordStop(namespaces: readonly string[], process: string): void {
     for (const namespace of namespaces) this.#stopped.add({ namespace, process, atMs: this.#monotonicMs() });
     this.#prune();
   }
@@ -184,8 +184,8 @@ export class Instances {
 
   /** The last report that this node has taken from an instance. */
   reportOf(namespace: string, id: string, instance: string): Report | undefined {
-    const known = this.#reports.get(namespace);
-    return known?.id === id ? known.byInstance.get(instance) : undefined;
+    const stored = this.#reports.get(namespace);
+    return stored?.id === id ? stored.byInstance.get(instance) : undefined;
   }
 
   report(namespace: string, id: string, instance: string, status: LiveStatus, failure?: Failure): void {
@@ -213,7 +213,7 @@ export class Instances {
     const parts = [this.#localCensus(query)];
     const missing: string[] = [];
     const queryNode = async ({ node }: { readonly node: string }): Promise<void> => {
-      const outcome = await engine.relay(node, request, { timeoutMs: CENSUS_MS, signal: call.disconnectSignal() });
+      const outcome = await engine.relay(node, request, { timeoutMs: CENSUS_TIMEOUT_MS, signal: call.disconnectSignal() });
       if (outcome.kind !== 'answered' || outcome.answer.status !== 200) missing.push(node);
       else parts.push(JSON.parse(Buffer.from(outcome.answer.body).toString()) as NodeCensus);
     };
@@ -234,7 +234,7 @@ export class Instances {
       // Ages count from the start of the request, so a report never seems newer than it is.
       reports: new Map(oldestFirst.map(([instance, status, ageMs, failure]) => [instance, { status, atMs: requestedMs - ageMs, failure }])),
       missing,
-      ...uncovered(parts, connected),
+      ...uncoveredReaders(parts, connected),
       inheriting: parts
         .flatMap(({ layering }) => layering?.inheriting ?? [])
         .reduce((counts, consumer) => counts.set(consumer, (counts.get(consumer) ?? 0) + 1), new Map<string, number>()),
@@ -287,8 +287,8 @@ export class Instances {
     const conditions = this.conditionsOf(namespace);
     if (id === null) {
       const names = new Set(connected.map(({ name }) => name));
-      const others = this.#readers
-        .of(namespace)
+      const others = this.#subscribers
+        .followersOf(namespace)
         .map(({ name, pollers = 0 }) => [name, pollers] as const)
         .filter(([name, consul]) => consul > 0 || !names.has(name));
       return {
@@ -298,12 +298,12 @@ export class Instances {
         others,
         ...this.#departures(namespace, -Infinity),
         conditions,
-        layering: this.#readers.layering(namespace),
+        layering: this.#subscribers.layering(namespace),
         progress: null,
       };
     }
-    const [known, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
-    const reports = [...(known?.id === id ? known.byInstance : [])].map(([one, report]) => encodeReport(one, report));
+    const [stored, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
+    const reports = [...(stored?.id === id ? stored.byInstance : [])].map(([one, report]) => encodeReport(one, report));
     const excused = this.#exchangeExcused(query);
     const common = { connected, conditions, reports, otherReaders: 0, ...this.#departures(namespace, nowMs - SILENT_MS) };
     if (timers?.id !== id) return { ...common, excused, progress: null };

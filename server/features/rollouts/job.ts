@@ -10,7 +10,7 @@ import { driverCall, publishBody, stepBody, submit } from '../change-requests/su
 import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
 import { decide } from './decide.ts';
-import { type Decision, stop } from './observation.ts';
+import { type Decision, stopDecision } from './observation.ts';
 import { HealthMonitor } from './health.ts';
 import type { KnownRollout } from './selections.ts';
 import type { RolloutServices } from './runtime.ts';
@@ -18,7 +18,7 @@ import type { RolloutServices } from './runtime.ts';
 const OBSERVE_MS = 1_000;
 
 /** Errors of a stage or a publication that pause the rollout, because a user has to act. */
-const BLOCKING: ReadonlySet<ProblemCode> = new Set([
+const BLOCKING_CODES: ReadonlySet<ProblemCode> = new Set([
   'not-approved',
   'required-key',
   'schema-mismatch',
@@ -34,18 +34,18 @@ interface DrivenRollout {
 
 export class RolloutJob {
   readonly #services: RolloutServices;
-  readonly #stopping: AbortSignal;
+  readonly #stopSignal: AbortSignal;
   readonly #onFailure: (error: unknown) => void;
   readonly #groupClient: GroupClient;
-  readonly #changes: ChangeDetector;
-  readonly #driven = new Map<string, DrivenRollout>();
+  readonly #changeDetector: ChangeDetector;
+  readonly #rollouts = new Map<string, DrivenRollout>();
 
-  constructor(services: RolloutServices, stopping: AbortSignal, onFailure: (error: unknown) => void) {
+  constructor(services: RolloutServices, stopSignal: AbortSignal, onFailure: (error: unknown) => void) {
     this.#services = services;
-    this.#stopping = stopping;
+    this.#stopSignal = stopSignal;
     this.#onFailure = onFailure;
-    this.#groupClient = services.groupClient(stopping);
-    this.#changes = new ChangeDetector(services, 'commonIndex');
+    this.#groupClient = services.groupClient(stopSignal);
+    this.#changeDetector = new ChangeDetector(services, 'commonIndex');
   }
 
   leads(): boolean {
@@ -56,24 +56,24 @@ export class RolloutJob {
   async step(): Promise<boolean> {
     const { engine, map, instances, sources } = this.#services;
     if (!this.leads() || engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) {
-      for (const memory of [this.#changes, this.#driven, instances.timers]) memory.clear();
+      for (const memory of [this.#changeDetector, this.#rollouts, instances.timers]) memory.clear();
       return false;
     }
     map.refresh();
-    await Promise.all(map.groups.map(async (group) => this.#search(group)));
+    await Promise.all(map.groups.map(async (group) => this.#findRollouts(group)));
     // A rollout whose group has no quorum must not delay the others.
-    for (const [namespace, driven] of this.#driven) if (driven.dueMs <= sources.monotonicMs()) void this.#drive(namespace, driven);
-    return this.#driven.size > 0;
+    for (const [namespace, driven] of this.#rollouts) if (driven.dueMs <= sources.monotonicMs()) void this.#drive(namespace, driven);
+    return this.#rollouts.size > 0;
   }
 
-  async #search(group: string): Promise<void> {
-    const version = this.#changes.versionOf(group);
-    if (!this.#changes.hasChanged(group, version)) return;
+  async #findRollouts(group: string): Promise<void> {
+    const version = this.#changeDetector.versionOf(group);
+    if (!this.#changeDetector.hasChanged(group, version)) return;
     const read = await this.#groupClient.read(group, { type: 'activeRollouts' }, 0);
     if (read === null) return;
-    this.#changes.markHandled(group, version);
+    this.#changeDetector.markHandled(group, version);
     for (const { namespace } of read.data)
-      if (!this.#driven.has(namespace)) this.#driven.set(namespace, { dueMs: -Infinity, health: null });
+      if (!this.#rollouts.has(namespace)) this.#rollouts.set(namespace, { dueMs: -Infinity, health: null });
   }
 
   async #drive(namespace: string, driven: DrivenRollout): Promise<void> {
@@ -83,7 +83,7 @@ export class RolloutJob {
       if (await this.#observe(namespace, driven)) dueMs = -Infinity;
     } catch (error) {
       // A decision that was outdated or got lost is made again from the next observation.
-      if (!(error instanceof ServiceError) && !this.#stopping.aborted) this.#onFailure(error);
+      if (!(error instanceof ServiceError) && !this.#stopSignal.aborted) this.#onFailure(error);
     }
     driven.dueMs = dueMs;
   }
@@ -97,15 +97,15 @@ export class RolloutJob {
       instances.timers.delete(namespace);
       driven.health = null;
       // The next rollout may have started since the read, so the groups are searched again.
-      if (selection !== null && this.#driven.delete(namespace)) this.#changes.clear();
+      if (selection !== null && this.#rollouts.delete(namespace)) this.#changeDetector.clear();
       return false;
     }
     const { head } = rollout;
-    if (driven.health?.id !== head.id) driven.health = new HealthMonitor(this.#services, head, this.#stopping);
+    if (driven.health?.id !== head.id) driven.health = new HealthMonitor(this.#services, head, this.#stopSignal);
     const requestedMs = sources.monotonicMs();
     const before = instances.timers.get(namespace);
     const excused = before?.id === head.id ? [...before.excused] : undefined;
-    const census = await instances.census(systemCall(this.#stopping), { namespace, id: head.id, excused });
+    const census = await instances.census(systemCall(this.#stopSignal), { namespace, id: head.id, excused });
     // If this process was suspended during the census, its reports are too old to base a decision on.
     if (sources.monotonicMs() - requestedMs > REPORT_MS) return false;
     const [timers, decision] = decide(instances.timers.get(namespace) ?? null, {
@@ -123,8 +123,8 @@ export class RolloutJob {
     try {
       await this.#propose(namespace, rollout, decision);
     } catch (error) {
-      if (!(error instanceof ServiceError) || !BLOCKING.has(error.code)) throw error;
-      await this.#propose(namespace, rollout, stop(head, 'pause', 'not-allowed', error.message));
+      if (!(error instanceof ServiceError) || !BLOCKING_CODES.has(error.code)) throw error;
+      await this.#propose(namespace, rollout, stopDecision(head, 'pause', 'not-allowed', error.message));
     }
     return true;
   }
@@ -139,6 +139,6 @@ export class RolloutJob {
             silent: decision.silent,
           }
         : stepBody(name, iteration, decision);
-    await submit(this.#services, driverCall(this.#stopping, decision.kind === 'publish' ? head.by : null, namespace), body, 'open');
+    await submit(this.#services, driverCall(this.#stopSignal, decision.kind === 'publish' ? head.by : null, namespace), body, 'open');
   }
 }

@@ -113,7 +113,7 @@ export type Decision =
   | Extract<RolloutStep, { kind: 'rollout-stage' }>
   | { readonly kind: 'publish'; readonly silent: readonly string[] };
 
-export function stop(
+export function stopDecision(
   { id, sequence }: RolloutHead,
   action: 'pause' | 'rollback',
   cause: RolloutCause,
@@ -134,7 +134,7 @@ export function processCount(connected: readonly ConnectedInstance[]): number {
 }
 
 /** Such as "web-1 and 2 more". */
-export function firstOf(name: string | undefined, count: number): string {
+export function nameAndMore(name: string | undefined, count: number): string {
   return `${name}${count > 1 ? ` and ${count - 1} more` : ''}`;
 }
 

@@ -27,15 +27,15 @@ export class OfferWatch {
   readonly #groupClient: GroupClient;
   readonly #streams = new Map<string, Set<OfferStream>>();
   /** Namespaces in which a stream may have an offer, with the state that all their streams were last compared with. */
-  readonly #rolling = new Map<string, string>();
+  readonly #rolloutStates = new Map<string, string>();
   /** Per group, the index up to which no rollout has started unnoticed. */
-  readonly #searched = new Map<string, number>();
+  readonly #searchedIndexes = new Map<string, number>();
   /** Namespaces whose selection has to be read, with the streams to compare even if it has not changed. */
-  readonly #due = new Map<string, Set<OfferStream>>();
+  readonly #dueNamespaces = new Map<string, Set<OfferStream>>();
   #unlisten: (() => void) | null = null;
   #isCheckScheduled = false;
   /** Groups that are being read, and whether they have to be read again. Each has its own loop, so one without a leader delays no other. */
-  readonly #checking = new Map<string, boolean>();
+  readonly #groupsInCheck = new Map<string, boolean>();
 
   constructor(routing: Routing, dispatcher: Dispatcher, selections: Selections, groupClient: GroupClient) {
     this.#routing = routing;
@@ -51,9 +51,9 @@ export class OfferWatch {
 
   delete(stream: OfferStream): void {
     const streams = this.#streams.get(stream.namespace);
-    this.#due.get(stream.namespace)?.delete(stream);
+    this.#dueNamespaces.get(stream.namespace)?.delete(stream);
     if (streams?.delete(stream) !== true || streams.size > 0) return;
-    for (const map of [this.#streams, this.#rolling, this.#due]) map.delete(stream.namespace);
+    for (const map of [this.#streams, this.#rolloutStates, this.#dueNamespaces]) map.delete(stream.namespace);
     if (this.#streams.size > 0) return;
     this.#unlisten?.();
     this.#unlisten = null;
@@ -61,35 +61,35 @@ export class OfferWatch {
 
   /** Compares a stream with the selection again in a moment. */
   recheck(stream: OfferStream): void {
-    this.#mark(stream.namespace)?.add(stream);
+    this.#markDue(stream.namespace)?.add(stream);
     this.#scheduleCheck();
   }
 
-  #mark(namespace: string): Set<OfferStream> | undefined {
-    if (this.#streams.has(namespace) && !this.#due.has(namespace)) this.#due.set(namespace, new Set());
-    return this.#due.get(namespace);
+  #markDue(namespace: string): Set<OfferStream> | undefined {
+    if (this.#streams.has(namespace) && !this.#dueNamespaces.has(namespace)) this.#dueNamespaces.set(namespace, new Set());
+    return this.#dueNamespaces.get(namespace);
   }
 
   #onRound({ commands, hasGap }: Round): void {
-    if (hasGap) for (const namespace of this.#rolling.keys()) this.#mark(namespace);
-    for (const { changes } of this.#rolling.size === 0 ? [] : commands) {
-      for (const { namespace } of changes) if (this.#rolling.has(namespace)) this.#mark(namespace);
+    if (hasGap) for (const namespace of this.#rolloutStates.keys()) this.#markDue(namespace);
+    for (const { changes } of this.#rolloutStates.size === 0 ? [] : commands) {
+      for (const { namespace } of changes) if (this.#rolloutStates.has(namespace)) this.#markDue(namespace);
     }
     this.#check();
   }
 
   /** The index at which a rollout may have started or changed in a group; null if it has been searched, or cannot be read. */
-  #unsearched(group: string): number | null {
+  #unsearchedIndex(group: string): number | null {
     const { engine, remote } = this.#routing;
     const index = remote.isHere(group) ? engine.view(group).commonIndex : (this.#dispatcher.position?.indexIn(group) ?? 0);
-    return index === this.#searched.get(group) || this.#dispatcher.unreadable.has(group) ? null : index;
+    return index === this.#searchedIndexes.get(group) || this.#dispatcher.unreadable.has(group) ? null : index;
   }
 
   #groupsWithWork(): ReadonlySet<string> {
     const { map } = this.#routing;
     return new Set([
-      ...map.groups.filter((group) => this.#unsearched(group) !== null),
-      ...[...this.#due.keys()].map((name) => map.groupOf(name)),
+      ...map.groups.filter((group) => this.#unsearchedIndex(group) !== null),
+      ...[...this.#dueNamespaces.keys()].map((name) => map.groupOf(name)),
     ]);
   }
 
@@ -104,7 +104,7 @@ export class OfferWatch {
 
   #check(): void {
     for (const group of this.#groupsWithWork()) {
-      if (this.#checking.has(group)) this.#checking.set(group, true);
+      if (this.#groupsInCheck.has(group)) this.#groupsInCheck.set(group, true);
       else void this.#checkGroup(group);
     }
   }
@@ -113,18 +113,18 @@ export class OfferWatch {
     const { map } = this.#routing;
     try {
       do {
-        this.#checking.set(group, false);
-        const index = this.#unsearched(group);
+        this.#groupsInCheck.set(group, false);
+        const index = this.#unsearchedIndex(group);
         if (index !== null) await this.#search(group, index).catch(() => undefined);
-        const due = [...this.#due].filter(([namespace]) => map.groupOf(namespace) === group);
-        for (const [namespace] of due) this.#due.delete(namespace);
+        const due = [...this.#dueNamespaces].filter(([namespace]) => map.groupOf(namespace) === group);
+        for (const [namespace] of due) this.#dueNamespaces.delete(namespace);
         await Promise.all(due.map(async ([namespace, streams]) => this.#compare(namespace, streams)));
-      } while (this.#checking.get(group) === true);
+      } while (this.#groupsInCheck.get(group) === true);
       if (this.#groupsWithWork().size > 0) this.#scheduleCheck();
     } catch {
       // This node has no readable state, which ends its streams.
     } finally {
-      this.#checking.delete(group);
+      this.#groupsInCheck.delete(group);
     }
   }
 
@@ -135,9 +135,9 @@ export class OfferWatch {
     if (remote.isHere(group) || engine.view(CLUSTER_GROUP).level >= REVIEW_LEVEL) {
       const read = remote.isHere(group) ? engine.read(group, query) : await this.#groupClient.read(group, query, index);
       if (read === null) return;
-      for (const namespace of [...read.data.map((row) => row.namespace), ...this.#rolling.keys()]) this.#mark(namespace);
+      for (const namespace of [...read.data.map((row) => row.namespace), ...this.#rolloutStates.keys()]) this.#markDue(namespace);
     }
-    this.#searched.set(group, index);
+    this.#searchedIndexes.set(group, index);
   }
 
   async #compare(namespace: string, toRecheck: ReadonlySet<OfferStream>): Promise<void> {
@@ -145,16 +145,16 @@ export class OfferWatch {
     const streams = this.#streams.get(namespace);
     if (streams === undefined) return;
     if (selection === null) {
-      const due = this.#mark(namespace);
+      const due = this.#markDue(namespace);
       for (const stream of toRecheck) due?.add(stream);
       return;
     }
     const head = selection.rollout?.head;
     // With other rules, an instance may get a candidate that was restricted before.
     const state = isActive(head?.state) ? `${head?.id} ${head?.sequence} ${this.#routing.rules.epoch()}` : undefined;
-    const hasChanged = state !== this.#rolling.get(namespace);
-    if (state === undefined) this.#rolling.delete(namespace);
-    else this.#rolling.set(namespace, state);
+    const hasChanged = state !== this.#rolloutStates.get(namespace);
+    if (state === undefined) this.#rolloutStates.delete(namespace);
+    else this.#rolloutStates.set(namespace, state);
     for (const stream of hasChanged ? streams : toRecheck) stream.onSelection(selection);
   }
 }

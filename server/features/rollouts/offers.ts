@@ -22,7 +22,7 @@ export class Offers implements OrderedEvents, OfferStream {
   readonly #instance: string;
   readonly #disconnect: () => void;
   #selection: Selection | null = null;
-  #sent: RolloutEvent['id'] | undefined;
+  #sentRolloutId: RolloutEvent['id'] | undefined;
 
   constructor(services: RolloutServices, call: Call, stream: Pick<Subscription, 'wake'>, namespace: string, instance: ConnectedInstance) {
     this.namespace = namespace;
@@ -41,15 +41,15 @@ export class Offers implements OrderedEvents, OfferStream {
 
   /** A client that resumes may have a candidate from its last stream. */
   get mayHaveCandidate(): boolean {
-    return this.#sent !== null;
+    return this.#sentRolloutId !== null;
   }
 
   withdrawn(): void {
-    this.#sent = null;
+    this.#sentRolloutId = null;
   }
 
   onSelection({ rollout }: Selection): void {
-    if ((this.#isOffered(rollout) ? rollout.head.id : null) !== this.#sent) this.#stream.wake();
+    if ((this.#isOffered(rollout) ? rollout.head.id : null) !== this.#sentRolloutId) this.#stream.wake();
   }
 
   async read(position: StreamPosition): Promise<Selection | null> {
@@ -74,10 +74,10 @@ export class Offers implements OrderedEvents, OfferStream {
     }
     const { guard, rollout } = selection;
     const isOffered = this.#isOffered(rollout);
-    if (isOffered && rollout.head.id === this.#sent) return [];
+    if (isOffered && rollout.head.id === this.#sentRolloutId) return [];
     const data = isOffered ? await this.#offer(rollout, guard) : { id: null };
-    if (data.id === this.#sent) return [];
-    this.#sent = data.id;
+    if (data.id === this.#sentRolloutId) return [];
+    this.#sentRolloutId = data.id;
     // The rollout may have ended since it was read.
     if (data.id !== null) this.#services.offerWatch.recheck(this);
     return [{ event: 'rollout', id: position.token, data }];

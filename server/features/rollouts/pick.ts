@@ -4,22 +4,22 @@ import { SELECTED_MAX } from '../../../lib/contract/rollouts.ts';
 import type { SelectedInstance } from '../../state/types.ts';
 import { isDown } from './conditions.ts';
 import type { ConnectedInstance, Observation, Timers } from './observation.ts';
-import { type Service, hasServices, sum, totalOf } from './tally.ts';
+import { type ServiceTally, hasServices, sum, affectedCount } from './tally.ts';
 
 /** Most instances in one command, which every log store has to accept. */
 const STEP_INSTANCES_MAX = 1000;
 
 /** How many instances of a service should have the candidate, and the stage that requires them. */
 export interface Target {
-  readonly service: Service;
+  readonly service: ServiceTally;
   readonly stage: number;
   readonly quota: number;
 }
 
-const sizeOf = (service: Service): number => totalOf(service) + service.excused + service.unaffected;
+const sizeOf = (service: ServiceTally): number => affectedCount(service) + service.excused + service.unaffected;
 const compare = (a: string, b: string): number => Number(a > b) - Number(a < b);
 
-export function limitOf(service: Service, { head }: Pick<Observation, 'head'>): number {
+export function maxUnavailableOf(service: ServiceTally, { head }: Pick<Observation, 'head'>): number {
   const { maxUnavailable } = head.plan;
   return maxUnavailable === undefined ? Infinity : unavailableLimit(maxUnavailable, sizeOf(service));
 }
@@ -29,13 +29,16 @@ export function limitOf(service: Service, { head }: Pick<Observation, 'head'>): 
  * key or workload takes its turn. The rest of the order is the same for every namespace, except that the newest instance replaces one
  * that has left: a deployment stops the old ones next.
  */
-function inOrder({ spare, taken, left }: Service, elsewhere: ReadonlySet<string> | undefined): readonly ConnectedInstance[] {
+function rankUnselected(
+  { unselected, selected, left }: ServiceTally,
+  inOtherRollouts: ReadonlySet<string> | undefined,
+): readonly ConnectedInstance[] {
   const turns = new Map<string, number>();
   const turnOf = ({ callerId }: ConnectedInstance): number => turns.set(callerId, (turns.get(callerId) ?? 0) + 1).get(callerId) ?? 0;
-  for (const one of taken) turnOf(one);
+  for (const one of selected) turnOf(one);
   const ageOf = ({ connectedMs = 0 }: ConnectedInstance): number => (left.length === 0 ? 0 : -connectedMs);
-  return spare
-    .map((one) => ({ one, rank: (one.canary === true ? 0 : 2) + (elsewhere?.has(one.instance) === true ? 0 : 1) }))
+  return unselected
+    .map((one) => ({ one, rank: (one.canary === true ? 0 : 2) + (inOtherRollouts?.has(one.instance) === true ? 0 : 1) }))
     .toSorted((a, b) => a.rank - b.rank || compare(a.one.name, b.one.name) || compare(a.one.instance, b.one.instance))
     .map(({ one, rank }) => ({ one, rank, turn: turnOf(one) }))
     .toSorted((a, b) => a.rank - b.rank || ageOf(a.one) - ageOf(b.one) || a.turn - b.turn)
@@ -48,39 +51,44 @@ function inOrder({ spare, taken, left }: Service, elsewhere: ReadonlySet<string>
  *
  * @param room the limit, less the selected instances that are switching
  */
-function choose(
+function chooseInService(
   { service, stage, quota }: Target,
   room: number,
-  spare: readonly ConnectedInstance[],
+  unselected: readonly ConnectedInstance[],
   { head }: Observation,
 ): readonly ConnectedInstance[] {
   const { active, excused, down } = service;
   const needed = Math.min(quota - active.length, room);
-  const serving = spare.filter((one) => !isDown(one));
+  const serving = unselected.filter((one) => !isDown(one));
   if (serving.length > 0 && room > down.length) return serving.slice(0, Math.min(needed, room - down.length));
-  if (serving.length > 0 && room < limitOf(service, { head })) return [];
-  const share = Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (totalOf(service) + excused)) / 100);
-  return spare
+  if (serving.length > 0 && room < maxUnavailableOf(service, { head })) return [];
+  const share = Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (affectedCount(service) + excused)) / 100);
+  return unselected
     .filter(({ condition }) => condition?.state === 'failing')
     .slice(0, Math.max(0, Math.min(needed, share - active.length - excused)));
 }
 
 /** Returns as many of the missing instances as `maxUnavailable` allows. @param stage the stage of the command */
-export function pick(targets: readonly Target[], stage: number, { active, silent }: Timers, observation: Observation): SelectedInstance[] {
+export function pickInstances(
+  targets: readonly Target[],
+  stage: number,
+  { active, silent }: Timers,
+  observation: Observation,
+): SelectedInstance[] {
   const { plan, selected } = observation.head;
-  const switchingIn = ({ service }: Target): number =>
+  const switchingCount = ({ service }: Target): number =>
     service.active.filter(({ instance }) => !silent.has(instance) && active.get(instance)?.report?.status !== 'accepted').length;
   // A fleet with a service name for each host looks like many services of one instance, so those share one limit.
   const singles = targets.filter(({ service }) => sizeOf(service) === 1);
-  let singlesRoom = unavailableLimit(plan.maxUnavailable ?? 1, singles.length) - sum(singles, switchingIn);
-  let elsewhere: ReadonlySet<string> | undefined;
+  let singlesRoom = unavailableLimit(plan.maxUnavailable ?? 1, singles.length) - sum(singles, switchingCount);
+  let inOtherRollouts: ReadonlySet<string> | undefined;
   const picked: { readonly position: number; readonly one: SelectedInstance }[] = [];
   for (const target of targets.toSorted((a, b) => compare(a.service.name, b.service.name))) {
     const { service, quota } = target;
-    const room = limitOf(service, observation) - switchingIn(target);
+    const room = maxUnavailableOf(service, observation) - switchingCount(target);
     if (quota <= service.active.length || room <= 0 || (sizeOf(service) === 1 && singlesRoom <= 0)) continue;
-    elsewhere ??= observation.elsewhere?.();
-    const chosen = choose(target, room, inOrder(service, elsewhere), observation);
+    inOtherRollouts ??= observation.elsewhere?.();
+    const chosen = chooseInService(target, room, rankUnselected(service, inOtherRollouts), observation);
     if (sizeOf(service) === 1) singlesRoom -= chosen.length;
     for (const [position, { instance, name, caller, checked }] of chosen.entries()) {
       const serviceFields = hasServices(plan)

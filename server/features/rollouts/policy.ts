@@ -38,17 +38,17 @@ export function planOf(body: StepBody | PublishBody, { rollout }: RequestHead): 
 
 /** @param plan the plan by which the keys are to be published; undefined for all at once */
 export function requirePlan({ rules }: Pick<Services, 'rules'>, namespace: string, keys: readonly string[], plan: Plan | undefined): void {
-  const { plan: binding, requiredBy } = rules.rollout(namespace, keys);
+  const { plan: requiredPlan, requiredBy } = rules.rollout(namespace, keys);
   if (requiredBy === null) return;
   if (plan === undefined) throw rolloutRequired(requiredBy, namespace);
-  for (const { plan: own, requiredBy: other } of keys.map((key) => rules.rollout(namespace, [key]))) {
-    if (other !== null && !isSamePlan(own, binding))
+  for (const { plan: keyPlan, requiredBy: keyPolicy } of keys.map((key) => rules.rollout(namespace, [key]))) {
+    if (keyPolicy !== null && !isSamePlan(keyPlan, requiredPlan))
       throw new ServiceError(
         'rollout-required',
-        `${policyName(requiredBy)} and ${policyName(other)} prescribe different rollout plans: change their keys in separate requests`,
+        `${policyName(requiredBy)} and ${policyName(keyPolicy)} prescribe different rollout plans: change their keys in separate requests`,
       );
   }
-  if (!isSamePlan(plan, binding))
+  if (!isSamePlan(plan, requiredPlan))
     throw new ServiceError(
       'rollout-required',
       `${policyName(requiredBy)} prescribes another rollout plan: start the rollout without a plan of your own`,
@@ -79,7 +79,10 @@ export function needsServices(rule: Pick<RolloutRule, 'paceWrites' | (typeof SER
 }
 
 /** A number and a percentage cannot be compared, so a change from one to the other counts. */
-export function allowsMore(before: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT, after: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT): boolean {
+export function allowsMoreUnavailable(
+  before: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT,
+  after: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT,
+): boolean {
   return after !== 1 && (typeof before !== typeof after || unavailableLimit(after, 100) > unavailableLimit(before, 100));
 }
 
@@ -98,7 +101,7 @@ export function weakenedRollout(
     [`rollouts in ${where} no longer need ${minInstances} instances`]: (after.minInstances ?? 1) < minInstances,
     [`direct writes in ${where} are no longer paced`]: isLost('paceWrites'),
     [`more instances may restart at once after a direct write in ${where}`]:
-      staysSet('paceWrites') && allowsMore(before.maxUnavailable, after.maxUnavailable),
+      staysSet('paceWrites') && allowsMoreUnavailable(before.maxUnavailable, after.maxUnavailable),
   };
   return Object.keys(findings).filter((text) => findings[text]);
 }

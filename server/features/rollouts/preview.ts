@@ -8,9 +8,9 @@ import { ServiceError } from '../../services/errors.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { approvalsFor } from '../change-requests/read.ts';
-import { isDown, unavailableOf } from './conditions.ts';
+import { isDown, unavailableInstances } from './conditions.ts';
 import type { Census } from './instances.ts';
-import { type ConnectedInstance, firstOf, instancesText, processCount } from './observation.ts';
+import { type ConnectedInstance, nameAndMore, instancesText, processCount } from './observation.ts';
 import type { RolloutServices } from './runtime.ts';
 import { toPlan } from './status.ts';
 import { byService } from './tally.ts';
@@ -28,22 +28,22 @@ export function requireInstances(
   { minInstances = 1, requireHealthCheck }: Plan,
   connected: readonly ConnectedInstance[],
 ): void {
-  const instead = 'publish without a rollout (omit --rollout, or use --emergency REASON where a policy requires one)';
+  const alternativeHint = 'publish without a rollout (omit --rollout, or use --emergency REASON where a policy requires one)';
   if (connected.length === 0)
     throw new ServiceError(
       'no-instances',
-      `no instance of ${namespace} is connected: a rollout needs a program under run or render, or a client that subscribes with apply. If the published values keep them from starting, start them with --fallback, or ${instead}`,
+      `no instance of ${namespace} is connected: a rollout needs a program under run or render, or a client that subscribes with apply. If the published values keep them from starting, start them with --fallback, or ${alternativeHint}`,
     );
   if (processCount(connected) < minInstances)
     throw new ServiceError(
       'no-instances',
-      `the plan requires ${instancesText(minInstances)} of ${namespace}, and only ${processCount(connected)} connected: start more, or ${instead}`,
+      `the plan requires ${instancesText(minInstances)} of ${namespace}, and only ${processCount(connected)} connected: start more, or ${alternativeHint}`,
     );
   const unchecked = requireHealthCheck === true ? connected.filter(isUnchecked) : [];
   if (unchecked.length > 0)
     throw new ServiceError(
       'health-check-required',
-      `the plan requires health checks, and ${firstOf(unchecked[0]?.name, unchecked.length)} connected without one: give run or render a probe or --health-command, and subscribe the option healthy. Clients up to 0.2.0 declare no check, and need an upgrade`,
+      `the plan requires health checks, and ${nameAndMore(unchecked[0]?.name, unchecked.length)} connected without one: give run or render a probe or --health-command, and subscribe the option healthy. Clients up to 0.2.0 declare no check, and need an upgrade`,
     );
 }
 
@@ -60,7 +60,7 @@ function coverageOf({ connected, disconnected, consulReaders, missing }: Census)
     serviceCount: names.length,
     withoutHealthCheck: processCount(connected.filter(isUnchecked)),
     disconnected: processCount(disconnected),
-    down: unavailableOf(connected.filter(isDown).flatMap(({ condition }) => condition ?? [])).slice(0, SERVICES_LISTED_MAX),
+    down: unavailableInstances(connected.filter(isDown).flatMap(({ condition }) => condition ?? [])).slice(0, SERVICES_LISTED_MAX),
     held: processCount(connected.filter(({ condition }) => condition?.state === 'held')),
     consulReaders,
     missing: [...missing],
@@ -72,14 +72,14 @@ export async function previewRollout(services: RolloutServices, call: Call, name
   const { plan, requiredBy } = services.rules.rollout(namespace);
   const { level } = services.engine.view(CLUSTER_GROUP);
   const isPerService = level >= SERVICES_LEVEL;
-  const none = {
+  const emptyPreview = {
     plan: toPlan(isPerService ? withServices(plan) : plan),
     required: requiredBy !== null,
     instances: 0,
     otherReaders: 0,
     latest: null,
   };
-  if (level < REVIEW_LEVEL) return { ...(await services.reads.ofCluster({ type: 'guard' }, call)), data: none };
+  if (level < REVIEW_LEVEL) return { ...(await services.reads.readCluster({ type: 'guard' }, call)), data: emptyPreview };
   const read = await services.reads.scan(
     namespace,
     { type: 'rollout', namespace, number: null, known: null },
@@ -92,7 +92,7 @@ export async function previewRollout(services: RolloutServices, call: Call, name
   return {
     ...read,
     data: {
-      ...none,
+      ...emptyPreview,
       instances: processCount(census.connected),
       otherReaders: census.otherReaders,
       ...(isPerService ? { coverage: coverageOf(census) } : {}),

@@ -7,13 +7,13 @@ import {
   type Decision,
   type Observation,
   type Timers,
-  firstOf,
+  nameAndMore,
   instancesText,
   processCount,
-  stop,
+  stopDecision,
 } from './observation.ts';
-import { type Target, limitOf, pick } from './pick.ts';
-import { type Service, hasServices, ofService, sum, totalOf } from './tally.ts';
+import { type Target, maxUnavailableOf, pickInstances } from './pick.ts';
+import { type ServiceTally, hasServices, serviceSuffix, sum, affectedCount } from './tally.ts';
 
 /**
  * How often a stage replaces each canary that shut down while it was healthy. Without a health check, a liveness probe may have killed it
@@ -22,13 +22,19 @@ import { type Service, hasServices, ofService, sum, totalOf } from './tally.ts';
 const REPLACEMENTS = { checked: 3, unchecked: 1 };
 
 /** Services that the stage cannot test, because all their selected instances have left and no other is connected. */
-export function deserted(services: readonly Service[]): readonly Service[] {
-  return services.filter((service) => service.left.length > 0 && totalOf(service) === 0);
+export function desertedServices(services: readonly ServiceTally[]): readonly ServiceTally[] {
+  return services.filter((service) => service.left.length > 0 && affectedCount(service) === 0);
 }
 
 /** The number of a service's instances that a stage requires. @param extra further instances to count */
-export function shareOf(service: Service, stage: number, { active }: Pick<Timers, 'active'>, { head }: Observation, extra = 0): number {
-  const total = totalOf(service) + extra;
+export function shareOf(
+  service: ServiceTally,
+  stage: number,
+  { active }: Pick<Timers, 'active'>,
+  { head }: Observation,
+  extra = 0,
+): number {
+  const total = affectedCount(service) + extra;
   // Unaffected instances count until one accepts. Otherwise ever smaller steps would search a service that does not use the keys.
   // Unnamed instances may be of several programs, so the unaffected ones say nothing about the rest.
   const isOneProgram = hasServices(head.plan) && service.name.split('@')[0] !== UNNAMED_SERVICE;
@@ -42,17 +48,17 @@ interface ServiceProgress extends Target {
   readonly lost: number;
 }
 
-function progressOf(service: Service, timers: Timers, observation: Observation): ServiceProgress {
+function progressOf(service: ServiceTally, timers: Timers, observation: Observation): ServiceProgress {
   const { head } = observation;
   const { stage } = service;
   const isPerService = hasServices(head.plan);
-  const fixed = (isPerService ? timers.quotas.get(service.name) : head.quota) ?? Infinity;
+  const fixedQuota = (isPerService ? timers.quotas.get(service.name) : head.quota) ?? Infinity;
   const left = isPerService ? service.left.length : head.leftInStage;
-  const canaries = Math.min(shareOf(service, 1, timers, observation), Math.max(1, fixed));
-  const replaced = (checked: boolean, times: number): number =>
+  const canaries = Math.min(shareOf(service, 1, timers, observation), Math.max(1, fixedQuota));
+  const replacedCount = (checked: boolean, times: number): number =>
     Math.min(service.left.filter((row) => row.healthy === true && row.checked === checked).length, times * Math.max(1, canaries));
-  const lost = left - replaced(true, REPLACEMENTS.checked) - replaced(false, REPLACEMENTS.unchecked);
-  const share = Math.min(shareOf(service, stage, timers, observation), fixed - left);
+  const lost = left - replacedCount(true, REPLACEMENTS.checked) - replacedCount(false, REPLACEMENTS.unchecked);
+  const share = Math.min(shareOf(service, stage, timers, observation), fixedQuota - left);
   return { service, stage, lost, quota: Math.max(service.active.length, share, canaries - lost) };
 }
 
@@ -62,16 +68,16 @@ function isProbing(timers: Timers, observation: Observation): boolean {
 }
 
 /** Narrows the targets to one instance. Services that have shown not to be affected go on, or searching them would take long. */
-function probe(targets: readonly Target[]): readonly Target[] {
-  const open = targets.filter(({ service }) => service.unaffected === 0);
-  const active = sum(open, ({ service }) => service.active.length);
+function narrowToProbe(targets: readonly Target[]): readonly Target[] {
+  const openTargets = targets.filter(({ service }) => service.unaffected === 0);
+  const active = sum(openTargets, ({ service }) => service.active.length);
   if (active > 1) return targets;
-  const withQuota = open.filter(({ quota }) => quota > 0).toSorted((a, b) => (a.service.name < b.service.name ? -1 : 1));
-  const first = withQuota.find(({ service }) => service.spare.some(({ canary }) => canary === true)) ?? withQuota[0];
-  return [...targets.filter((one) => !open.includes(one)), ...(active === 0 && first !== undefined ? [{ ...first, quota: 1 }] : [])];
+  const withQuota = openTargets.filter(({ quota }) => quota > 0).toSorted((a, b) => (a.service.name < b.service.name ? -1 : 1));
+  const first = withQuota.find(({ service }) => service.unselected.some(({ canary }) => canary === true)) ?? withQuota[0];
+  return [...targets.filter((one) => !openTargets.includes(one)), ...(active === 0 && first !== undefined ? [{ ...first, quota: 1 }] : [])];
 }
 
-function select(
+function stageDecision(
   targets: readonly Target[],
   stage: number,
   timers: Timers,
@@ -87,8 +93,8 @@ function select(
       sum(targets, ({ quota }) => quota),
       timers.active.size + SELECTED_MAX - selected,
     ),
-    total: sum(targets, ({ service }) => totalOf(service)),
-    instances: pick(isProbing(timers, observation) ? probe(targets) : targets, stage, timers, observation),
+    total: sum(targets, ({ service }) => affectedCount(service)),
+    instances: pickInstances(isProbing(timers, observation) ? narrowToProbe(targets) : targets, stage, timers, observation),
   };
 }
 
@@ -96,47 +102,47 @@ function select(
 function pauseForUser(states: readonly ServiceProgress[], { head }: Observation): Decision | null {
   const depleted = states.find(({ service, lost }) => lost > service.active.length)?.service;
   if (depleted !== undefined) {
-    const who = hasServices(head.plan) ? `: ${firstOf(depleted.left[0]?.name, depleted.left.length)}` : '';
+    const who = hasServices(head.plan) ? `: ${nameAndMore(depleted.left[0]?.name, depleted.left.length)}` : '';
     const { failure } = depleted.left[0] ?? {};
     const why = failure === undefined ? '' : `, before a first passed check (${failureText(failure)})`;
-    return stop(
+    return stopDecision(
       head,
       'pause',
       'left',
-      `more than half of the selected instances${ofService(depleted)} shut down during this stage${who}${why}`,
+      `more than half of the selected instances${serviceSuffix(depleted)} shut down during this stage${who}${why}`,
     );
   }
   const held = states.flatMap(({ service }) =>
     service.queued.filter(({ condition }) => condition?.state === 'held' && condition.kind === 'candidate'),
   );
-  if (held.length > 0) return heldBack(held, head);
+  if (held.length > 0) return pauseForHold(held, head);
   if (head.plan.requireHealthCheck !== true) return null;
-  const unchecked = states.flatMap(({ service }) => service.spare.filter(({ checked }) => checked !== true));
+  const unchecked = states.flatMap(({ service }) => service.unselected.filter(({ checked }) => checked !== true));
   if (unchecked.length === 0) return null;
-  return stop(
+  return stopDecision(
     head,
     'pause',
     'not-allowed',
-    `the plan requires health checks, and ${firstOf(unchecked[0]?.name, unchecked.length)} connected without one`,
+    `the plan requires health checks, and ${nameAndMore(unchecked[0]?.name, unchecked.length)} connected without one`,
   );
 }
 
 /** The instances that are down in services which have to switch more. Call it when no further instance can be selected. */
 function blockers(targets: readonly Pick<Target, 'service' | 'quota'>[]): readonly ConnectedInstance[] {
-  return targets.flatMap(({ service: { active, spare, queued, excused, down }, quota }) =>
-    (quota > active.length && spare.length > 0) || queued.length > 0 || (excused > 0 && active.length === 0) ? down : [],
+  return targets.flatMap(({ service: { active, unselected, queued, excused, down }, quota }) =>
+    (quota > active.length && unselected.length > 0) || queued.length > 0 || (excused > 0 && active.length === 0) ? down : [],
   );
 }
 
-function heldBack(held: readonly ConnectedInstance[], head: Observation['head']): Decision | null {
-  const text = `${firstOf(held[0]?.name, held.length)} would get held values with the candidate: ${held[0]?.condition?.hold}. Write a fix or release the hold, then resume`;
-  return stop(head, 'pause', 'not-allowed', text);
+function pauseForHold(held: readonly ConnectedInstance[], head: Observation['head']): Decision | null {
+  const text = `${nameAndMore(held[0]?.name, held.length)} would get held values with the candidate: ${held[0]?.condition?.hold}. Write a fix or release the hold, then resume`;
+  return stopDecision(head, 'pause', 'not-allowed', text);
 }
 
 /** Waits, and pauses if nothing has happened for the plan's `timeout`. @param sinceMs the earliest start of that time */
-function blocked(cause: string, sinceMs: number, { progress: { atMs } }: Timers, { head, nowMs }: Observation): Decision | null {
+function pauseIfStuck(cause: string, sinceMs: number, { progress: { atMs } }: Timers, { head, nowMs }: Observation): Decision | null {
   if (nowMs - Math.max(atMs, sinceMs) < planMs(head.plan.timeout)) return null;
-  return stop(
+  return stopDecision(
     head,
     'pause',
     'unhealthy',
@@ -149,84 +155,85 @@ function isBaked({ active, silent, bakeEndMs }: Timers, { head, healthFailures }
   return [...active.values()].every(({ instance, report }) => silent.has(instance) || (report !== undefined && report.atMs > bakeEndMs));
 }
 
-function withoutInstances({ head, instances, connected }: Observation): Decision {
+function decideWithoutInstances({ head, instances, connected }: Observation): Decision {
   const isUnaffected = connected.length > 0 && connected.every(({ instance }) => instances.get(instance)?.status === 'unaffected');
-  if (!isUnaffected) return stop(head, 'pause', 'no-instances', 'no affected instance is connected');
+  if (!isUnaffected) return stopDecision(head, 'pause', 'no-instances', 'no affected instance is connected');
   return head.advanced
     ? { kind: 'publish', silent: [] }
-    : stop(head, 'pause', 'unaffected', 'no instance uses the changed keys; advance publishes them');
+    : stopDecision(head, 'pause', 'unaffected', 'no instance uses the changed keys; advance publishes them');
 }
 
 /** Begins the earliest stage that adds an instance, or publishes. Services that are further on wait for the others. */
-function afterBake(states: readonly ServiceProgress[], timers: Timers, observation: Observation): Decision | null {
+function decideAfterBake(states: readonly ServiceProgress[], timers: Timers, observation: Observation): Decision | null {
   const { head } = observation;
   const { stages, minInstances = 0 } = head.plan;
   const counted = observation.connected.filter(
     ({ instance }) =>
       observation.instances.get(instance)?.status === 'unaffected' || (timers.active.has(instance) && !timers.silent.has(instance)),
   );
-  const tested =
+  const testedCount =
     timers.active.size - timers.silent.size + sum(states, ({ service }) => service.unaffected) - (counted.length - processCount(counted));
   const nextStageOf = ({ service }: ServiceProgress): number => {
     // Publication would restart the newcomers of the last stage all at once.
-    const serving = service.spare.filter((one) => !isDown(one)).length;
-    const unavailable = serving === 0 ? service.spare.length : serving + service.down.length;
-    const repeats = service.stage === stages.length && (unavailable > limitOf(service, observation) || tested < minInstances);
-    const adds = (at: number): boolean =>
-      (at >= service.stage || (repeats && at === stages.length - 1)) &&
+    const serving = service.unselected.filter((one) => !isDown(one)).length;
+    const unavailable = serving === 0 ? service.unselected.length : serving + service.down.length;
+    const mustRepeat =
+      service.stage === stages.length && (unavailable > maxUnavailableOf(service, observation) || testedCount < minInstances);
+    const addsInstances = (at: number): boolean =>
+      (at >= service.stage || (mustRepeat && at === stages.length - 1)) &&
       shareOf(service, at + 1, timers, observation) > service.active.length;
-    return stages.findIndex((_, at) => adds(at)) + 1 || Infinity;
+    return stages.findIndex((_, at) => addsInstances(at)) + 1 || Infinity;
   };
   const nextStages = states.map(nextStageOf);
   const stage = nextStages.reduce((a, b) => Math.min(a, b), Infinity);
   if (stage === Infinity) {
-    return tested < minInstances
-      ? stop(head, 'pause', 'no-instances', `the plan requires ${instancesText(minInstances)}, and only ${tested} took part`)
+    return testedCount < minInstances
+      ? stopDecision(head, 'pause', 'no-instances', `the plan requires ${instancesText(minInstances)}, and only ${testedCount} took part`)
       : { kind: 'publish', silent: [...timers.silent] };
   }
   const targets = states.map((one, at) =>
     nextStages[at] === stage ? { ...one, stage, quota: shareOf(one.service, stage, timers, observation) } : one,
   );
-  const selection = select(targets, stage, timers, observation);
+  const selection = stageDecision(targets, stage, timers, observation);
   const down = selection.instances.length === 0 ? blockers(targets) : [];
-  if (down.length > 0) return blocked(downText(down), timers.bakeEndMs ?? 0, timers, observation);
+  if (down.length > 0) return pauseIfStuck(downText(down), timers.bakeEndMs ?? 0, timers, observation);
   return { ...selection, ...(stage === head.stage ? { repeats: true } : {}) };
 }
 
-export function progress(services: readonly Service[], timers: Timers, observation: Observation): Decision | null {
+export function decideProgress(services: readonly ServiceTally[], timers: Timers, observation: Observation): Decision | null {
   const { head, nowMs } = observation;
   const states = services.map((service) => progressOf(service, timers, observation));
-  const paused = pauseForUser(states, observation);
-  if (paused !== null) return paused;
+  const pause = pauseForUser(states, observation);
+  if (pause !== null) return pause;
   // The recovery of an excused instance frees its slot before its next report makes it count for the stage's share.
   const isRecovering = observation.connected.some((one) => timers.excused.has(one.instance) && !isDown(one));
   if (isRecovering && nowMs - timers.progress.atMs < planMs(head.plan.timeout)) return null;
-  const selection = select(states, head.stage, timers, observation);
+  const selection = stageDecision(states, head.stage, timers, observation);
   if (head.quota === null ? selection.quota > 0 : selection.instances.length > 0) return selection;
   if (nowMs < timers.countableMs) return null;
-  const [desertedService] = deserted(services);
+  const [desertedService] = desertedServices(services);
   if (desertedService !== undefined) {
     if (nowMs - (timers.desertedMs ?? nowMs) < planMs(head.plan.timeout)) return null;
-    const text = `all instances${ofService(desertedService)} shut down, and none connected within ${head.plan.timeout}; resume continues without it`;
-    return stop(head, 'pause', 'no-instances', text);
+    const text = `all instances${serviceSuffix(desertedService)} shut down, and none connected within ${head.plan.timeout}; resume continues without it`;
+    return stopDecision(head, 'pause', 'no-instances', text);
   }
   // While one instance probes a shared value, the others are not needed yet.
   const down = blockers(isProbing(timers, observation) && timers.active.size > 0 ? states.map((one) => ({ ...one, quota: 0 })) : states);
   if (down.length > 0)
-    return blocked(downText(down), timers.bakeEndMs !== null && timers.bakeEndMs <= nowMs ? timers.bakeEndMs : 0, timers, observation);
+    return pauseIfStuck(downText(down), timers.bakeEndMs !== null && timers.bakeEndMs <= nowMs ? timers.bakeEndMs : 0, timers, observation);
   const queued = services.flatMap((service) => service.queued);
   const disconnected = downPeersOf(queued, observation.conditions ?? []);
-  if (disconnected.length > 0) return blocked(downText(disconnected), 0, timers, observation);
+  if (disconnected.length > 0) return pauseIfStuck(downText(disconnected), 0, timers, observation);
   const held = queued.filter(({ condition }) => condition?.state === 'held');
-  if (held.length > 0) return nowMs - timers.progress.atMs < planMs(head.plan.timeout) ? null : heldBack(held, head);
+  if (held.length > 0) return nowMs - timers.progress.atMs < planMs(head.plan.timeout) ? null : pauseForHold(held, head);
   // Whoever has the permits takes no part in this rollout, or is a client that names no process.
   if (queued.length > 0)
-    return blocked(
-      `${firstOf(queued[0]?.name, queued.length)} got no restart permit within ${head.plan.timeout}; "confman rollout status" names who is in the way`,
+    return pauseIfStuck(
+      `${nameAndMore(queued[0]?.name, queued.length)} got no restart permit within ${head.plan.timeout}; "confman rollout status" names who is in the way`,
       0,
       timers,
       observation,
     );
-  if (timers.active.size === 0) return withoutInstances(observation);
-  return isBaked(timers, observation) ? afterBake(states, timers, observation) : null;
+  if (timers.active.size === 0) return decideWithoutInstances(observation);
+  return isBaked(timers, observation) ? decideAfterBake(states, timers, observation) : null;
 }

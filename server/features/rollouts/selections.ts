@@ -26,7 +26,7 @@ export function isSelected(rollout: KnownRollout | null, instance: string): roll
   return isActive(rollout?.head.state) && rollout?.instances.get(instance)?.status === null;
 }
 
-function merged(before: KnownRollout | null, row: RolloutRow): KnownRollout {
+function mergeRollout(before: KnownRollout | null, row: RolloutRow): KnownRollout {
   const updates = row.instances.map((one) => [one.instance, one] as const);
   if (before?.head.id !== row.head.id || !isActive(row.head.state)) return { ...row, instances: new Map(updates) };
   return {
@@ -39,8 +39,8 @@ function merged(before: KnownRollout | null, row: RolloutRow): KnownRollout {
 export class Selections {
   readonly #routing: Routing;
   readonly #groupClient: GroupClient;
-  readonly #cached = new Map<string, Selection>();
-  readonly #reading = new Map<string, Promise<Selection | null>>();
+  readonly #cache = new Map<string, Selection>();
+  readonly #pendingReads = new Map<string, Promise<Selection | null>>();
 
   constructor(routing: Routing, groupClient: GroupClient) {
     this.#routing = routing;
@@ -50,22 +50,22 @@ export class Selections {
   /**
    * The selection as this node has applied it; null if that is unknown for now, as during a move.
    *
-   * @param reached positions that the result must have if the group has no replica here
+   * @param minPositions positions that the result must have if the group has no replica here
    */
-  async current(namespace: string, reached?: ReadonlyMap<string, { readonly index: number }>): Promise<Selection | null> {
+  async current(namespace: string, minPositions?: ReadonlyMap<string, { readonly index: number }>): Promise<Selection | null> {
     const { engine, map, remote } = this.#routing;
     const group = map.groupOf(namespace);
-    const known = this.#known(namespace, group);
+    const cached = this.#cachedSelection(namespace, group);
     if (remote.isHere(group)) {
       const { appliedIndex, commonIndex } = engine.view(group);
       // A plain write can end a rollout but not start one, so without a rollout it costs no read.
-      if (known !== null && known.index >= (isActive(known.rollout?.head.state) ? appliedIndex : commonIndex)) return known;
-      return this.#store(namespace, group, known, engine.read(group, queryOf(namespace, known)));
+      if (cached !== null && cached.index >= (isActive(cached.rollout?.head.state) ? appliedIndex : commonIndex)) return cached;
+      return this.#store(namespace, group, cached, engine.read(group, queryOf(namespace, cached)));
     }
-    const index = reached?.get(group)?.index;
-    if (known !== null && known.index >= (index ?? Infinity)) return known;
-    const reading = this.#reading.get(namespace) ?? this.latest(namespace).finally(() => this.#reading.delete(namespace));
-    this.#reading.set(namespace, reading);
+    const index = minPositions?.get(group)?.index;
+    if (cached !== null && cached.index >= (index ?? Infinity)) return cached;
+    const reading = this.#pendingReads.get(namespace) ?? this.latest(namespace).finally(() => this.#pendingReads.delete(namespace));
+    this.#pendingReads.set(namespace, reading);
     const read = await reading;
     return read?.group === group && read.index >= (index ?? 0) ? read : null;
   }
@@ -77,33 +77,33 @@ export class Selections {
     const group = map.groupOf(namespace);
     // A node of the previous release would not know the query.
     if (!remote.isHere(group) && engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) return null;
-    const known = this.#known(namespace, group);
-    return this.#store(namespace, group, known, await this.#groupClient.readLatest(group, queryOf(namespace, known)));
+    const cached = this.#cachedSelection(namespace, group);
+    return this.#store(namespace, group, cached, await this.#groupClient.readLatest(group, queryOf(namespace, cached)));
   }
 
-  #known(namespace: string, group: string): Selection | null {
-    const known = this.#cached.get(namespace);
-    return known?.group === group ? known : null;
+  #cachedSelection(namespace: string, group: string): Selection | null {
+    const cached = this.#cache.get(namespace);
+    return cached?.group === group ? cached : null;
   }
 
-  #store(namespace: string, group: string, known: Selection | null, read: StateReadResult<'rollout'> | null): Selection | null {
+  #store(namespace: string, group: string, cached: Selection | null, read: StateReadResult<'rollout'> | null): Selection | null {
     if (read === null || read.data === null) return null;
-    const newest = this.#known(namespace, group);
+    const newest = this.#cachedSelection(namespace, group);
     if (newest !== null && newest.index >= read.applied.index) return newest;
     const { rollout } = read.data;
     const selection = {
       group,
       index: read.applied.index,
       guard: read.guard,
-      rollout: rollout === null ? null : merged(known?.rollout ?? null, rollout),
+      rollout: rollout === null ? null : mergeRollout(cached?.rollout ?? null, rollout),
     };
-    if (this.#cached.size >= CACHED_MAX) this.#cached.clear();
-    this.#cached.set(namespace, selection);
+    if (this.#cache.size >= CACHED_MAX) this.#cache.clear();
+    this.#cache.set(namespace, selection);
     return selection;
   }
 }
 
-function queryOf(namespace: string, known: Selection | null): Query<'rollout'> {
-  const head = known?.rollout?.head;
+function queryOf(namespace: string, cached: Selection | null): Query<'rollout'> {
+  const head = cached?.rollout?.head;
   return { type: 'rollout', namespace, number: null, known: head === undefined ? null : { id: head.id, sequence: head.sequence } };
 }

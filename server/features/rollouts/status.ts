@@ -11,16 +11,16 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { timeOf } from '../../services/rows.ts';
 import type { Census } from './instances.ts';
-import { firstOf, instancesText } from './observation.ts';
+import { nameAndMore, instancesText } from './observation.ts';
 import { downText } from './conditions.ts';
-import { deserted } from './progress.ts';
-import { type Service, byService, excusedOf, hasServices, ofService, sum, tally, totalOf } from './tally.ts';
+import { desertedServices } from './progress.ts';
+import { type ServiceTally, byService, excusedInstances, hasServices, serviceSuffix, sum, tally, affectedCount } from './tally.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RolloutServices } from './runtime.ts';
 
 /** The keys are in the order in which instances are listed. */
 const NO_COUNTS: Rollout['counts'] = { rejected: 0, silent: 0, applying: 0, selected: 0, accepted: 0, left: 0, unaffected: 0 };
-const ORDER = Object.keys(NO_COUNTS);
+const STATUS_ORDER = Object.keys(NO_COUNTS);
 
 export function toPlan(plan: Plan): Rollout['plan'] {
   return { ...plan, stages: [...plan.stages] };
@@ -28,8 +28,8 @@ export function toPlan(plan: Plan): Rollout['plan'] {
 
 function describeInstances({ cause, silent }: RolloutHead, rows: readonly InstanceRow[], census: Census | null): RolloutInstance[] {
   const failing = new Set(census?.progress?.silent ?? silent ?? cause?.blamed);
-  const otherwise = silent === undefined ? 'selected' : 'accepted';
-  const blamedAs = cause?.code === 'timeout' ? 'applying' : 'silent';
+  const defaultStatus = silent === undefined ? 'selected' : 'accepted';
+  const blamedStatus = cause?.code === 'timeout' ? 'applying' : 'silent';
   return rows
     .map(({ instance: id, name, caller, service, stage, status, reason, failure }): RolloutInstance => ({
       id,
@@ -38,33 +38,33 @@ function describeInstances({ cause, silent }: RolloutHead, rows: readonly Instan
       service,
       stage,
       reason,
-      status: status ?? (failing.has(id) ? blamedAs : (census?.reports.get(id)?.status ?? otherwise)),
+      status: status ?? (failing.has(id) ? blamedStatus : (census?.reports.get(id)?.status ?? defaultStatus)),
       failure: failure ?? (id === cause?.blamed[0] ? cause.failure : census?.reports.get(id)?.failure),
     }))
     .toSorted(
       (a, b) =>
         Number(a.failure === undefined) - Number(b.failure === undefined) ||
-        ORDER.indexOf(a.status) - ORDER.indexOf(b.status) ||
+        STATUS_ORDER.indexOf(a.status) - STATUS_ORDER.indexOf(b.status) ||
         a.stage - b.stage ||
         (a.name + a.id < b.name + b.id ? -1 : 1),
     );
 }
 
-function describeServices(services: readonly Service[], instances: readonly RolloutInstance[]): RolloutService[] {
+function describeServices(services: readonly ServiceTally[], instances: readonly RolloutInstance[]): RolloutService[] {
   const groups = byService(instances);
   return services
-    .map(({ name, stage, spare }): RolloutService => {
-      const own = groups.get(name) ?? [];
-      const count = (status: RolloutInstance['status']): number => own.filter((one) => one.status === status).length;
+    .map(({ name, stage, unselected }): RolloutService => {
+      const members = groups.get(name) ?? [];
+      const count = (status: RolloutInstance['status']): number => members.filter((one) => one.status === status).length;
       const [accepted, left, unaffected] = [count('accepted'), count('left'), count('unaffected')];
       return {
         name,
-        stage: own.length === 0 ? 0 : stage,
-        selected: own.length - left - unaffected,
+        stage: members.length === 0 ? 0 : stage,
+        selected: members.length - left - unaffected,
         accepted,
         left,
         unaffected,
-        waiting: spare.length,
+        waiting: unselected.length,
       };
     })
     .toSorted((a, b) => Number(a.accepted > 0) - Number(b.accepted > 0) || (a.name < b.name ? -1 : 1))
@@ -73,24 +73,24 @@ function describeServices(services: readonly Service[], instances: readonly Roll
 
 interface StatusDetails extends Pick<Rollout, 'counts' | 'bakeRemainingMs' | 'instances'> {
   readonly rows: readonly InstanceRow[];
-  readonly services: readonly Service[];
+  readonly services: readonly ServiceTally[];
 }
 
 /** The stage's quota, less the instances that have left and the shares of services which have turned out not to use the keys. */
 function remainingQuota(head: RolloutHead, rows: StatusDetails['rows'], services: StatusDetails['services']): number {
   const unaffected = byService(rows.filter(({ status, sequence }) => status === 'unaffected' && sequence > head.stageSequence));
-  const shareOf = ({ name, stage }: Service): number =>
+  const shareOf = ({ name, stage }: ServiceTally): number =>
     Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (unaffected.get(name)?.length ?? 0)) / 100);
-  return (head.quota ?? 0) - head.leftInStage - sum(services, (service) => (totalOf(service) === 0 ? shareOf(service) : 0));
+  return (head.quota ?? 0) - head.leftInStage - sum(services, (service) => (affectedCount(service) === 0 ? shareOf(service) : 0));
 }
 
 function waitingText(head: RolloutHead, { counts, bakeRemainingMs, instances, rows, services }: StatusDetails): string {
   const { plan } = head;
   const pending = counts.selected + counts.applying - sum(services, ({ excused }) => excused);
-  const [desertedService] = deserted(services);
-  if (pending === 0 && desertedService !== undefined) return `waiting for an instance${ofService(desertedService)} to connect`;
+  const [desertedService] = desertedServices(services);
+  if (pending === 0 && desertedService !== undefined) return `waiting for an instance${serviceSuffix(desertedService)} to connect`;
   // Between two batches of a stage, everybody has accepted. Only a shared value bakes before its first stage is full.
-  const spare = services.flatMap((service) => service.spare);
+  const spare = services.flatMap((service) => service.unselected);
   const isProbing = head.stage === 1 && spare.some(({ inherits }) => inherits === true);
   const isFilling =
     pending === 0 && spare.length > 0 && !isProbing && counts.accepted + counts.silent < remainingQuota(head, rows, services);
@@ -101,7 +101,7 @@ function waitingText(head: RolloutHead, { counts, bakeRemainingMs, instances, ro
     const down = new Set(services.flatMap((service) => service.down.map(({ instance }) => instance)));
     const failing = instances.filter(({ id, status, failure }) => failure !== undefined && status === 'applying' && !down.has(id));
     const [{ name, failure } = {}] = failing;
-    const why = failure === undefined ? '' : ` (${firstOf(name, failing.length)}: ${failureText(failure)})`;
+    const why = failure === undefined ? '' : ` (${nameAndMore(name, failing.length)}: ${failureText(failure)})`;
     return `waiting for ${instancesText(pending)} to accept${why}`;
   }
   if (bakeRemainingMs === 0 || head.advanced)
@@ -109,17 +109,17 @@ function waitingText(head: RolloutHead, { counts, bakeRemainingMs, instances, ro
   return plan.bake === 'manual' ? 'baking until somebody advances the rollout' : `baking for ${plan.bake}`;
 }
 
-function statusOf(head: RolloutHead, details: StatusDetails): string {
+function statusText(head: RolloutHead, details: StatusDetails): string {
   const { state, cause } = head;
   const { counts, rows } = details;
   if (state === 'published') return 'published';
   if (state === 'paused') return `paused: ${cause?.text}`;
   if (state === 'rolled-back') {
-    const spared = head.total - (head.selected - counts.unaffected - counts.left + head.leftInStage);
+    const sparedCount = head.total - (head.selected - counts.unaffected - counts.left + head.leftInStage);
     const recovery = rows.some(({ status, healthy }) => status === 'rejected' && healthy === undefined)
       ? ' and returns to the published one'
       : '';
-    return `rolled back: ${cause?.text}${recovery}${spared > 0 ? `; ${instancesText(spared)} never saw it` : ''}`;
+    return `rolled back: ${cause?.text}${recovery}${sparedCount > 0 ? `; ${instancesText(sparedCount)} never saw it` : ''}`;
   }
   const down = details.services.flatMap((service) => service.down);
   return `${waitingText(head, details)}${down.length === 0 ? '' : `; ${downText(down)}`}${counts.left === 0 ? '' : `; ${instancesText(counts.left)} shut down`}`;
@@ -154,7 +154,7 @@ export async function getRollout(
     connected: census?.connected ?? [],
     reports: census?.reports ?? new Map(),
   };
-  const tallied = tally(observation, excusedOf(observation));
+  const tallies = tally(observation, excusedInstances(observation));
   const end = Number(cursor) + limit;
   const data: Rollout = {
     id,
@@ -165,11 +165,11 @@ export async function getRollout(
     stage,
     stages,
     cause: head.cause?.code ?? null,
-    status: statusOf(head, { counts, bakeRemainingMs, instances, rows: row.instances, services: tallied }),
+    status: statusText(head, { counts, bakeRemainingMs, instances, rows: row.instances, services: tallies }),
     bakeRemainingMs,
     total,
     counts,
-    ...(hasServices(plan) ? { services: describeServices(tallied, instances), immediate: head.immediate === true } : {}),
+    ...(hasServices(plan) ? { services: describeServices(tallies, instances), immediate: head.immediate === true } : {}),
     startedBy: head.by.name,
     startedAt: timeOf(head.startedMs),
     publishedVersion: publishedAt === null ? null : formatVersion(publishedAt.group, publishedAt),

@@ -4,7 +4,7 @@ import type { InstanceRow } from '../../state/types.ts';
 import { isDown, isQueued } from './conditions.ts';
 import type { ConnectedInstance, Observation } from './observation.ts';
 
-export interface Service {
+export interface ServiceTally {
   readonly name: string;
   /** The latest stage that has selected one of its instances; 1 if none has. */
   stage: number;
@@ -19,9 +19,9 @@ export interface Service {
   /** Those that have shut down since the stage began or was resumed. */
   readonly left: InstanceRow[];
   /** Connected, and not selected. */
-  readonly spare: ConnectedInstance[];
+  readonly unselected: ConnectedInstance[];
   /** Connected, and selected at some time. */
-  readonly taken: ConnectedInstance[];
+  readonly selected: ConnectedInstance[];
   /** Connected, and known to be unaffected. */
   unaffected: number;
 }
@@ -32,7 +32,7 @@ export function hasServices({ maxUnavailable }: Plan): boolean {
 }
 
 /** @param before the earlier result, which lasts while an instance is disconnected or its check goes on failing */
-export function excusedOf(
+export function excusedInstances(
   { instances, connected, reports, departed = [] }: Pick<Observation, 'instances' | 'connected' | 'reports' | 'departed'>,
   before: ReadonlySet<string> = new Set(),
 ): ReadonlySet<string> {
@@ -48,11 +48,11 @@ export function excusedOf(
 export function tally(
   { head, instances, connected, reports }: Pick<Observation, 'head' | 'instances' | 'connected' | 'reports'>,
   excused: ReadonlySet<string>,
-): readonly Service[] {
+): readonly ServiceTally[] {
   const isPerService = hasServices(head.plan);
-  const services = new Map<string, Service>();
-  const serviceOf = (given = ''): Service => {
-    const name = isPerService ? given : '';
+  const services = new Map<string, ServiceTally>();
+  const serviceOf = (declaredName = ''): ServiceTally => {
+    const name = isPerService ? declaredName : '';
     let service = services.get(name);
     if (service === undefined) {
       service = {
@@ -63,8 +63,8 @@ export function tally(
         down: [],
         queued: [],
         left: [],
-        spare: [],
-        taken: [],
+        unselected: [],
+        selected: [],
         unaffected: 0,
       };
       services.set(name, service);
@@ -81,7 +81,7 @@ export function tally(
   for (const one of connected) {
     const row = instances.get(one.instance);
     const service = serviceOf((row ?? one).service);
-    (row === undefined ? service.spare : service.taken).push(one);
+    (row === undefined ? service.unselected : service.selected).push(one);
     const isActive = row?.status === null && !excused.has(one.instance);
     if (isActive && isQueued(one) && reports.get(one.instance)?.status === 'applying') service.queued.push(one);
     if (!isActive && isDown(one)) service.down.push(one);
@@ -91,8 +91,8 @@ export function tally(
 }
 
 /** Instances that the change may affect. */
-export function totalOf({ active, spare }: Service): number {
-  return active.length + spare.length;
+export function affectedCount({ active, unselected }: ServiceTally): number {
+  return active.length + unselected.length;
 }
 
 export function sum<T>(all: readonly T[], count: (one: T) => number): number {
@@ -100,7 +100,7 @@ export function sum<T>(all: readonly T[], count: (one: T) => number): number {
 }
 
 /** Such as " of the service web"; empty where all instances count as one service. */
-export function ofService({ name }: Service): string {
+export function serviceSuffix({ name }: ServiceTally): string {
   return name === '' ? '' : ` of the service ${name}`;
 }
 

@@ -3,17 +3,17 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import { type InForce, type SchemaRule } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import type { SchemaError } from '../../../lib/contract/schemas/policies.ts';
-import { textOf, toSchemaErrors } from '../../libraries/schema-match/schema-errors.ts';
+import { schemaJson, toSchemaErrors } from '../../libraries/schema-match/schema-errors.ts';
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 
 const ERRORS_MAX = 20;
 /** Stands for the path of a consumer that the caller may not read. */
-const HIDDEN = '*';
+const HIDDEN_PATH = '*';
 
 export interface TypedValue {
   readonly key: string;
@@ -26,14 +26,14 @@ export type SchemasOf = (key: string) => readonly InForce<SchemaRule>[];
 
 /** The schemas that a write has to match: those of its namespace, and those of the consumers, unless the key is restricted. */
 export function schemasOfWrite({ rules }: Pick<Services, 'rules'>, namespace: string, key: string): readonly InForce<SchemaRule>[] {
-  const own = rules.schemas(namespace, key);
+  const ownSchemas = rules.schemas(namespace, key);
   const consumers = rules.consumers(namespace);
-  if (consumers.length === 0 || isRestricted(rules.restrictions, namespace, key)) return own;
-  const byText = new Map(own.map((rule) => [textOf(rule.value), rule]));
+  if (consumers.length === 0 || isRestricted(rules.restrictions, namespace, key)) return ownSchemas;
+  const byText = new Map(ownSchemas.map((rule) => [schemaJson(rule.value), rule]));
   for (const consumer of consumers) {
-    const added = rules.schemas(consumer, key).filter(({ value }) => !byText.has(textOf(value)));
+    const added = rules.schemas(consumer, key).filter(({ value }) => !byText.has(schemaJson(value)));
     if (added.length > 0 && !isRestricted(rules.restrictions, consumer, key))
-      for (const rule of added) byText.set(textOf(rule.value), rule);
+      for (const rule of added) byText.set(schemaJson(rule.value), rule);
   }
   return [...byText.values()];
 }
@@ -46,32 +46,34 @@ export function schemasOfWrite({ rules }: Pick<Services, 'rules'>, namespace: st
 export async function schemaErrors(
   services: Pick<Services, 'rules' | 'values'>,
   namespace: string,
-  all: readonly TypedValue[],
+  typedValues: readonly TypedValue[],
   schemasOf: SchemasOf,
 ): Promise<ReadonlyMap<string, SchemaError[]>> {
-  const entries = all.map(({ key, type, value }) => ({ key, type, value, own: schemasOf(key) })).filter(({ own }) => own.length > 0);
+  const entries = typedValues
+    .map(({ key, type, value }) => ({ key, type, value, own: schemasOf(key) }))
+    .filter(({ own }) => own.length > 0);
   const errors = new Map<string, SchemaError[]>();
   if (entries.length === 0) return errors;
-  const used = [...new Map(entries.flatMap(({ own }) => own.map((rule) => [rule.value, rule] as const))).values()];
+  const usedRules = [...new Map(entries.flatMap(({ own }) => own.map((rule) => [rule.value, rule] as const))).values()];
   const results = await services.values.match(namespace, {
     kind: 'match',
-    schemas: used.map(({ value }) => textOf(value)),
+    schemas: usedRules.map(({ value }) => schemaJson(value)),
     values: entries.map(({ type, value, own }) => ({
       type,
       value,
-      schemas: own.map((rule) => used.findIndex((one) => one.value === rule.value)),
+      schemas: own.map((rule) => usedRules.findIndex((one) => one.value === rule.value)),
     })),
   });
   for (const [at, { key, type, value }] of entries.entries()) {
-    const found = results[at];
-    if (found === undefined)
+    const violations = results[at];
+    if (violations === undefined)
       throw new ServiceError(
         'schema-too-slow',
         `validation stopped at ${key} in ${namespace}; the limits are 1 s per value, 3 s per batch and 256 MiB: simplify the patterns and references of its schema, or send less at once`,
       );
-    if (found.length === 0) continue;
+    if (violations.length === 0) continue;
     const isSecret = isSecretKey(services.rules.inForce(namespace), key, value);
-    errors.set(key, toSchemaErrors({ key, type, isSecret }, found, used));
+    errors.set(key, toSchemaErrors({ key, type, isSecret }, violations, usedRules));
   }
   return errors;
 }
@@ -87,17 +89,17 @@ export async function requireSchemas(
   entries: readonly TypedValue[],
   pointerTo: (key: string) => string | undefined = () => undefined,
 ): Promise<void> {
-  const isShown = (path: string): boolean => keyPrefixBelow(path, namespace) !== null || mayIn(principal.grants, 'read', path);
-  const found = [...(await schemaErrors(services, namespace, entries, (key) => schemasOfWrite(services, namespace, key))).values()]
+  const isShown = (path: string): boolean => keyPrefixBelow(path, namespace) !== null || hasRightIn(principal.grants, 'read', path);
+  const violations = [...(await schemaErrors(services, namespace, entries, (key) => schemasOfWrite(services, namespace, key))).values()]
     .flat()
     .slice(0, ERRORS_MAX)
-    .map((error) => (isShown(error.policy) ? error : { ...error, policy: HIDDEN }));
-  const [first] = found;
+    .map((error) => (isShown(error.policy) ? error : { ...error, policy: HIDDEN_PATH }));
+  const [first] = violations;
   if (first === undefined) return;
   const { key, policy, valuePointer, detail } = first;
   throw new ServiceError(
     'schema-mismatch',
-    `${key} does not match its schema in the policy of ${policy === HIDDEN ? 'a namespace that inherits it' : policy || 'the cluster'}: ${valuePointer === '' ? 'the value' : valuePointer} ${detail}`,
-    { errors: found.map((error) => ({ ...error, pointer: pointerTo(error.key) })) },
+    `${key} does not match its schema in the policy of ${policy === HIDDEN_PATH ? 'a namespace that inherits it' : policy || 'the cluster'}: ${valuePointer === '' ? 'the value' : valuePointer} ${detail}`,
+    { errors: violations.map((error) => ({ ...error, pointer: pointerTo(error.key) })) },
   );
 }

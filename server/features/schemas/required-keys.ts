@@ -5,7 +5,7 @@ import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import { keysIn } from '../../services/lists/read-layer.ts';
 import { resolveWrite } from '../../services/rules/resolve-write.ts';
 import { scanBelow } from '../entries/scan-below.ts';
@@ -25,8 +25,10 @@ export async function checkRequiredKeys(services: Services, call: Call, namespac
   const { rules } = services;
   const isRequiredIn = (one: string, { op, key }: Operations[number]): boolean =>
     op === 'delete' && requiredBy(one, rules.policyOf, key) !== null;
-  const required = rules.sources(namespace).length === 0 ? [] : operations.filter((operation) => isRequiredIn(namespace, operation));
-  const outcome = required.length === 0 ? null : await resolveWrite(services, call, namespace, { namespace, operations: required });
+  const requiredDeletions =
+    rules.sources(namespace).length === 0 ? [] : operations.filter((operation) => isRequiredIn(namespace, operation));
+  const outcome =
+    requiredDeletions.length === 0 ? null : await resolveWrite(services, call, namespace, { namespace, operations: requiredDeletions });
   for (const [at, { op, key }] of operations.entries()) {
     const path = op === 'delete' ? requiredBy(namespace, rules.policyOf, key) : null;
     if (path !== null && (outcome?.at(key).after ?? null) === null)
@@ -35,7 +37,7 @@ export async function checkRequiredKeys(services: Services, call: Call, namespac
   for (const consumer of rules.consumers(namespace)) {
     const at = operations.findIndex((operation) => isRequiredIn(consumer, operation));
     if (at < 0) continue;
-    const who = mayIn(call.principal.grants, 'read', consumer) ? consumer : 'a namespace';
+    const who = hasRightIn(call.principal.grants, 'read', consumer) ? consumer : 'a namespace';
     throw new ServiceError('required-key', requiredInConsumerText(who, namespace, operations[at]?.key ?? ''), {
       operation: at,
     });
@@ -43,16 +45,16 @@ export async function checkRequiredKeys(services: Services, call: Call, namespac
 }
 
 /** Names the namespaces that lack a required key of a policy. */
-export async function missingWarnings(services: Services, call: Call, path: string, after: PolicyContent): Promise<readonly string[]> {
+export async function missingKeyWarnings(services: Services, call: Call, path: string, after: PolicyContent): Promise<readonly string[]> {
   if ((after.required ?? []).length === 0) return [];
   const policyOf: PolicyOf = (from) => (from === path ? after : undefined);
-  const lacking = new Map<string, string[]>();
+  const namespacesByKey = new Map<string, string[]>();
   let current = { namespace: '', keys: [] as string[] };
   const finishNamespace = (): void => {
     for (const { value } of current.namespace === '' ? [] : missingKeys(current.namespace, policyOf, current.keys)) {
-      const namespaces = lacking.get(value) ?? [];
+      const namespaces = namespacesByKey.get(value) ?? [];
       namespaces.push(current.namespace);
-      lacking.set(value, namespaces);
+      namespacesByKey.set(value, namespaces);
     }
   };
   const scan = { values: false, limit: 1000, deadlineMs: services.sources.monotonicMs() + SCAN_MS_MAX };
@@ -64,6 +66,6 @@ export async function missingWarnings(services: Services, call: Call, path: stri
     current.keys.push(...rows.map(({ key }) => key));
   });
   if (complete) finishNamespace();
-  const warnings = Array.from(lacking, ([key, all]) => `the required key ${key} is missing in ${joinTruncated(all, NAMED_MAX)}`);
+  const warnings = Array.from(namespacesByKey, ([key, all]) => `the required key ${key} is missing in ${joinTruncated(all, NAMED_MAX)}`);
   return complete ? warnings : [...warnings, 'not all namespaces could be scanned for missing required keys'];
 }

@@ -44,25 +44,25 @@ export async function checkNamespace(services: Services, call: Call, { namespace
   await readDocument(services, call, 'policy', namespace);
   const page = { namespace, cursor, prefix: '', values: true, limit: Math.min(limit, PAGE_ENTRIES_MAX) };
   const read = await listEntries(services, withRestricted(call, 'compare'), page);
-  const checked = await checkRows(services, namespace, read.data.rows, (key) => rules.schemas(namespace, key));
+  const result = await checkRows(services, namespace, read.data.rows, (key) => rules.schemas(namespace, key));
   const hasSchemas = rules.schemas(namespace).length > 0 || rules.folders(namespace).length > 0;
   // The last page also has the values of the sources, under their names.
   for (const source of hasSchemas && read.data.nextCursor === null ? rules.sources(namespace) : []) {
-    const linked = throughLink(services, withRestricted(call, 'omit'), namespace, source);
-    const rows = (await readLayer(services, linked, source, { prefix: '', values: true })).data
+    const linkedCall = throughLink(services, withRestricted(call, 'omit'), namespace, source);
+    const rows = (await readLayer(services, linkedCall, source, { prefix: '', values: true })).data
       .rows()
       .filter(({ restricted }) => restricted !== true);
     for (let at = 0; at < rows.length; at += PAGE_ENTRIES_MAX) {
-      const more = await checkRows(services, source, rows.slice(at, at + PAGE_ENTRIES_MAX), (key) => rules.schemas(namespace, key));
-      checked.items.push(...more.items);
-      checked.checked += more.checked;
+      const sourceResult = await checkRows(services, source, rows.slice(at, at + PAGE_ENTRIES_MAX), (key) => rules.schemas(namespace, key));
+      result.items.push(...sourceResult.items);
+      result.checked += sourceResult.checked;
     }
   }
-  return { ...read, data: { ...checked, nextCursor: hasSchemas ? read.data.nextCursor : null } };
+  return { ...read, data: { ...result, nextCursor: hasSchemas ? read.data.nextCursor : null } };
 }
 
 /** Validates the entries below a path against the schemas of one policy, for a bounded time. */
-export async function impactOf(services: Services, call: Call, path: string, policy: PolicyContent): Promise<SchemaImpact> {
+export async function schemaImpactOf(services: Services, call: Call, path: string, policy: PolicyContent): Promise<SchemaImpact> {
   const impact: SchemaImpact = { items: [], count: 0, checked: 0, complete: true };
   if ((policy.schemas ?? []).length === 0) return impact;
   const deadlineMs = services.sources.monotonicMs() + IMPACT_MS_MAX;

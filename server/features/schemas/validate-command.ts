@@ -26,10 +26,12 @@ export async function validateCommand(
 /** A put without a type becomes valid for the entry's present type alone, so a concurrent change of type forces a new validation. */
 async function validatePuts(services: Services, call: WriteCall, body: Body<'write'>, pointerTo: PointerTo): Promise<CommandBody> {
   const { namespace } = body;
-  const covered = new Set(body.operations.filter(({ op, key }) => op === 'put' && schemasOfWrite(services, namespace, key).length > 0));
-  if (covered.size === 0) return body;
-  const typed = async (operation: Operation, at: number): Promise<readonly [Operation, TypedValue | null]> => {
-    if (operation.op !== 'put' || !covered.has(operation)) return [operation, null];
+  const putsWithSchemas = new Set(
+    body.operations.filter(({ op, key }) => op === 'put' && schemasOfWrite(services, namespace, key).length > 0),
+  );
+  if (putsWithSchemas.size === 0) return body;
+  const resolveType = async (operation: Operation, at: number): Promise<readonly [Operation, TypedValue | null]> => {
+    if (operation.op !== 'put' || !putsWithSchemas.has(operation)) return [operation, null];
     const { key, value } = operation;
     const type =
       operation.type ?? (await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizable(call))).data ?? 'text';
@@ -39,7 +41,7 @@ async function validatePuts(services: Services, call: WriteCall, body: Body<'wri
       { key, type, value },
     ];
   };
-  const pairs = await Promise.all(body.operations.map(typed));
+  const pairs = await Promise.all(body.operations.map(resolveType));
   const entries = pairs.flatMap(([, entry]) => entry ?? []);
   await requireSchemas(services, call, namespace, entries, (key) => pointerTo(pairs.findIndex(([, entry]) => entry?.key === key)));
   return { ...body, operations: pairs.map(([operation]) => operation) };

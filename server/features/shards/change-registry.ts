@@ -28,10 +28,10 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/ca
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { factsOf } from '../../services/lists/fan-out.ts';
+import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { partsOf } from './registry.ts';
-import { type Written, writeCommand, writeDeadline } from '../../services/write/write-command.ts';
+import { type AppliedWrite, writeCommand, writeDeadline } from '../../services/write/write-command.ts';
 
 /** Most attempts at a change of the registry that other changes keep overtaking. */
 const ATTEMPTS_MAX = 4;
@@ -50,18 +50,18 @@ export async function createGroup(services: Services, call: WriteCall, body: Cre
   if (services.engine.hasOneGroup)
     throw new ServiceError('engine-unsupported', 'a store keeps the log of this cluster: all namespaces live in its one group, default');
   const { id, members } = body;
-  const known = services.engine.members().map(({ node }) => node);
-  const unknownMember = members?.find((node) => !known.includes(node));
+  const memberIds = services.engine.members().map(({ node }) => node);
+  const unknownMember = members?.find((node) => !memberIds.includes(node));
   if (unknownMember !== undefined)
-    throw new ServiceError('member-not-found', `there is no member ${unknownMember}; the members are ${known.toSorted().join(', ')}`);
-  const listed = members === undefined ? null : [...new Set(members)];
-  return change(services, call, dryRun, {
-    from: ({ epoch }) => ({ type: 'create-group', expectedEpoch: epoch, id, members: listed }),
+    throw new ServiceError('member-not-found', `there is no member ${unknownMember}; the members are ${memberIds.toSorted().join(', ')}`);
+  const uniqueMembers = members === undefined ? null : [...new Set(members)];
+  return changeRegistry(services, call, dryRun, {
+    from: ({ epoch }) => ({ type: 'create-group', expectedEpoch: epoch, id, members: uniqueMembers }),
   });
 }
 
 export async function retireGroup(services: Services, call: WriteCall, id: string, dryRun: boolean): Promise<ChangeOutcome> {
-  return change(services, call, dryRun, { from: ({ epoch }) => ({ type: 'retire-group', expectedEpoch: epoch, id }) });
+  return changeRegistry(services, call, dryRun, { from: ({ epoch }) => ({ type: 'retire-group', expectedEpoch: epoch, id }) });
 }
 
 export async function putRoute(
@@ -70,13 +70,13 @@ export async function putRoute(
   { prefix, group }: PutRouteRequest,
   dryRun: boolean,
 ): Promise<ChangeOutcome> {
-  return change(services, call, dryRun, {
+  return changeRegistry(services, call, dryRun, {
     from: ({ routes, partitions }) => ({ routes: [...routes.filter((route) => route.prefix !== prefix), { prefix, group }], partitions }),
   });
 }
 
 export async function deleteRoute(services: Services, call: WriteCall, prefix: string, dryRun: boolean): Promise<ChangeOutcome> {
-  return change(services, call, dryRun, {
+  return changeRegistry(services, call, dryRun, {
     from: ({ routes, partitions }) => {
       if (!routes.some((route) => route.prefix === prefix)) throw new ServiceError('route-not-found', `there is no route for ${prefix}`);
       return { routes: routes.filter((route) => route.prefix !== prefix), partitions };
@@ -91,7 +91,7 @@ export async function movePartitions(
   dryRun: boolean,
 ): Promise<ChangeOutcome> {
   const moved = new Set(partitions);
-  return change(services, call, dryRun, {
+  return changeRegistry(services, call, dryRun, {
     from: (registry) => ({
       routes: registry.routes,
       partitions: registry.partitions.map((group, partition) => (moved.has(partition) ? to : group)),
@@ -101,7 +101,7 @@ export async function movePartitions(
 
 /** Spreads the partitions evenly over all active groups, and moves as few as possible. */
 export async function rebalance(services: Services, call: WriteCall, dryRun: boolean): Promise<ChangeOutcome> {
-  return change(services, call, dryRun, {
+  return changeRegistry(services, call, dryRun, {
     from: ({ groups, routes, partitions }) => {
       const active = groups.filter(({ state }) => state === 'active').map(({ id }) => id);
       return { routes, partitions: balance(partitions, active) };
@@ -110,27 +110,27 @@ export async function rebalance(services: Services, call: WriteCall, dryRun: boo
 }
 
 export async function abortMove(services: Services, call: WriteCall, move: string, dryRun: boolean): Promise<ChangeOutcome> {
-  return change(services, call, dryRun, { from: () => ({ type: 'abort-move', move }) });
+  return changeRegistry(services, call, dryRun, { from: () => ({ type: 'abort-move', move }) });
 }
 
-async function change(services: Services, call: WriteCall, dryRun: boolean, { from }: Change): Promise<ChangeOutcome> {
+async function changeRegistry(services: Services, call: WriteCall, dryRun: boolean, { from }: Change): Promise<ChangeOutcome> {
   requireCluster(call.principal);
   const deadlineMs = writeDeadline(services, call);
   for (let attempt = 1; ; attempt += 1) {
     // The registry is read linearizably, because the change starts from its newest state.
-    const fresh: Call = { ...call, consistency: { ...call.consistency, mode: 'linearizable' } };
-    const read = await services.reads.ofCluster({ type: 'registry' }, fresh);
+    const linearizableCall: Call = { ...call, consistency: { ...call.consistency, mode: 'linearizable' } };
+    const read = await services.reads.readCluster({ type: 'registry' }, linearizableCall);
     const registry = read.data;
     const desired = from(registry);
     const body = 'type' in desired ? desired : routesCommand(registry, desired);
     if (dryRun) {
       await requireLevel(services);
       const refused = await predictRefusal(services, registry, body);
-      if (refused !== null) throw refusal(registry, { ...refused, epoch: registry.epoch });
+      if (refused !== null) throw refusalError(registry, { ...refused, epoch: registry.epoch });
       return { kind: 'plan', read: await planOf(services, call, { ...read, data: registry }, body) };
     }
     if (attempt === 1) await raiseLevel(services, call, deadlineMs);
-    const written = await writeCommand(services, attemptOf(call, attempt), { namespace: null, body, frees: false }, deadlineMs);
+    const written = await writeCommand(services, callForAttempt(call, attempt), { namespace: null, body, frees: false }, deadlineMs);
     const { data } = written;
     if (data.kind === 'registry') return { kind: 'done', result: toResult(written, data) };
     if (data.kind === 'refused' && data.code === 'idempotency-key-reused')
@@ -139,7 +139,7 @@ async function change(services: Services, call: WriteCall, dryRun: boolean, { fr
         'this Idempotency-Key was used with another body: use a new key for another request',
       );
     if (data.kind !== 'registry-refused') throw new TypeError(`a change of the registry was answered with ${data.kind}`);
-    if (data.code !== 'epoch-changed' || attempt === ATTEMPTS_MAX) throw refusal(registry, data);
+    if (data.code !== 'epoch-changed' || attempt === ATTEMPTS_MAX) throw refusalError(registry, data);
   }
 }
 
@@ -147,7 +147,7 @@ async function change(services: Services, call: WriteCall, dryRun: boolean, { fr
  * The call with an idempotency key for this attempt. `epoch-changed` is stored as a result too, so each attempt needs its own key, which
  * must be the same when the request is repeated.
  */
-function attemptOf(call: WriteCall, attempt: number): WriteCall {
+function callForAttempt(call: WriteCall, attempt: number): WriteCall {
   const { idempotencyKey } = call.write;
   if (idempotencyKey === null || attempt === 1) return call;
   return { ...call, write: { ...call.write, idempotencyKey: `${idempotencyKey}~${attempt}` } };
@@ -160,7 +160,7 @@ function routesCommand(registry: Registry, desired: Routing): CommandBody {
   return { type: 'change-routes', expectedEpoch: registry.epoch, routes: desired.routes, partitions: desired.partitions, moves };
 }
 
-function toResult(written: Written, { epoch, moves }: Extract<Written['data'], { kind: 'registry' }>): WriteResult<ShardChange> {
+function toResult(written: AppliedWrite, { epoch, moves }: Extract<AppliedWrite['data'], { kind: 'registry' }>): WriteResult<ShardChange> {
   const version = formatVersion(written.group, written.position);
   const announced = moves.map(({ id, from, to, range }) => ({ id, from, to, range: partsOf(range) }));
   return { ...written, data: { version, epoch, moves: announced } };
@@ -192,18 +192,20 @@ async function predictRefusal({ engine }: Services, registry: Registry, body: Co
 /** The plan of a change, with the sizes of its moves as the groups that now keep the data count them. */
 async function planOf(services: Services, call: Call, read: ReadResult<Registry>, body: CommandBody): Promise<ReadResult<ShardPlan>> {
   const moves = body.type === 'change-routes' ? body.moves : [];
-  const local: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
-  const sizes = await Promise.all(moves.map(async ({ from, range }) => services.reads.ofGroup(from, { type: 'rangeSize', range }, local)));
+  const eventualCall: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
+  const sizes = await Promise.all(
+    moves.map(async ({ from, range }) => services.reads.readGroup(from, { type: 'rangeSize', range }, eventualCall)),
+  );
   const planned = moves.map(({ from, to, range }, at) => {
     const { namespaces = 0, entries = 0, revisions = 0, bytes = 0 } = sizes[at]?.data ?? {};
     return { from, to, range: partsOf(range), namespaces, entries, rows: revisions, bytes };
   });
   const total = (count: 'rows' | 'bytes'): number => planned.reduce((sum, move) => sum + move[count], 0);
   const data: ShardPlan = { dryRun: true, epoch: read.data.epoch, moves: planned, rows: total('rows'), bytes: total('bytes') };
-  return { ...factsOf([read]), data };
+  return { ...mergeReadFacts([read]), data };
 }
 
-function refusal(registry: Registry, { code, detail, epoch }: RefusedChange & { readonly epoch: number }): ServiceError {
+function refusalError(registry: Registry, { code, detail, epoch }: RefusedChange & { readonly epoch: number }): ServiceError {
   switch (code) {
     case 'epoch-changed':
       return new ServiceError('registry-changed', detail, { epoch, retryAfterMs: 100 });
@@ -236,10 +238,12 @@ function refusal(registry: Registry, { code, detail, epoch }: RefusedChange & { 
 async function requireLevel({ engine, version }: Services): Promise<boolean> {
   if (engine.view(CLUSTER_GROUP).level >= SHARDS_LEVEL) return false;
   const { nodes } = await engine.status();
-  const other = nodes.find((node) => node.id !== engine.nodeId && node.version !== version);
-  if (other === undefined) return true;
-  const what = other.version === null ? 'cannot be reached' : `runs ${other.version}`;
-  throw new ServiceError('level-too-low', `the first group needs ${version} on every member, and ${other.id} ${what}`, { node: other.id });
+  const mismatchedNode = nodes.find((node) => node.id !== engine.nodeId && node.version !== version);
+  if (mismatchedNode === undefined) return true;
+  const what = mismatchedNode.version === null ? 'cannot be reached' : `runs ${mismatchedNode.version}`;
+  throw new ServiceError('level-too-low', `the first group needs ${version} on every member, and ${mismatchedNode.id} ${what}`, {
+    node: mismatchedNode.id,
+  });
 }
 
 /** Raises the cluster's command level before the first command about groups. */

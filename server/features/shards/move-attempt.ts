@@ -99,7 +99,7 @@ export class MoveAttempt {
     for (let pass = 1; ; pass += 1) {
       const page = await this.#copyPage(0);
       if (page === 'lost') return this.#abort();
-      if (this.#isDecided()) return this.#settle();
+      if (this.#isDecided()) return this.#flipOrUndo();
       if (page.done && (page.rows <= FENCE_ROWS_MAX || pass >= PASSES_MAX)) break;
       if (!this.#groupClient.leads()) throw new Unreached();
     }
@@ -112,7 +112,7 @@ export class MoveAttempt {
     for (;;) {
       const page = await this.#copyPage(fence.index);
       if (page === 'lost') return this.#abort();
-      if (this.#isDecided()) return this.#settle();
+      if (this.#isDecided()) return this.#flipOrUndo();
       if (!page.done) continue;
       this.#targetRecord = await this.#proposeRange(this.#move.to, {
         type: 'own-range',
@@ -123,7 +123,7 @@ export class MoveAttempt {
         restricts: fence.restricts,
       });
       // Another driver may have copied more rows meanwhile, so that the end of the range is still to come.
-      if (this.#isDecided()) return this.#settle();
+      if (this.#isDecided()) return this.#flipOrUndo();
       if (this.#hasTimedOut()) return this.#abort();
     }
   }
@@ -133,7 +133,7 @@ export class MoveAttempt {
     return this.#targetRecord?.state === 'owned' || this.#isVoided();
   }
 
-  #settle(): Promise<MoveOutcome> {
+  #flipOrUndo(): Promise<MoveOutcome> {
     return this.#targetRecord?.state === 'owned' ? this.#flip(this.#targetRecord) : this.#undo();
   }
 
@@ -174,12 +174,12 @@ export class MoveAttempt {
     }
   }
 
-  async #flip(owned: MoveRecord): Promise<MoveOutcome> {
+  async #flip(ownedRecord: MoveRecord): Promise<MoveOutcome> {
     this.#reportStep('flipping');
     const { id: move, from } = this.#move;
-    const { fromFinalIndex } = owned;
+    const { fromFinalIndex } = ownedRecord;
     if (fromFinalIndex === null) throw new TypeError(`the group that took ${move} does not know its last index before`);
-    const flipped = await this.#propose(DEFAULT_GROUP, { type: 'flip-move', move, fromFinalIndex, toStartIndex: owned.index });
+    const flipped = await this.#propose(DEFAULT_GROUP, { type: 'flip-move', move, fromFinalIndex, toStartIndex: ownedRecord.index });
     if (flipped.kind !== 'registry') throw new TypeError(`the move ${move} was done, and cannot be noted: ${JSON.stringify(flipped)}`);
     this.#reportStep('releasing');
     await this.release(from);
@@ -205,7 +205,7 @@ export class MoveAttempt {
       this.#reportStep('undone');
       return 'undone';
     }
-    return this.#settle();
+    return this.#flipOrUndo();
   }
 
   async #undo(): Promise<MoveOutcome> {
@@ -270,12 +270,12 @@ export async function cleanUpGroup(groupClient: GroupClient, group: string): Pro
   try {
     const records = (await groupClient.readLatest(group, { type: 'moves' }))?.data ?? null;
     if (records === null) return false;
-    const open = records.filter(({ state }) => state === 'fenced' || state === 'voided' || state === 'importing');
-    if (open.length === 0) return true;
+    const openRecords = records.filter(({ state }) => state === 'fenced' || state === 'voided' || state === 'importing');
+    if (openRecords.length === 0) return true;
     // The registry is read after the records, so it knows every move that they mention.
     const registry = (await groupClient.readLatest(DEFAULT_GROUP, { type: 'registry' }))?.data ?? null;
     if (registry === null) return false;
-    for (const { move, state } of open) {
+    for (const { move, state } of openRecords) {
       if (registry.moves.some(({ id, phase }) => id === move && phase === 'announced')) continue;
       const isDone = registry.ledger.some((row) => row.move === move);
       if (state === 'importing') await proposeOrThrow(groupClient, group, { type: 'void-range', move, range: [] });

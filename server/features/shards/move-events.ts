@@ -23,7 +23,7 @@ export class MovesFollower {
   }
 
   /** Whether a move is running, so that its progress has to be polled. */
-  get polls(): boolean {
+  get needsPolling(): boolean {
     return this.#hasMoves;
   }
 

@@ -19,8 +19,8 @@ function requireAllNamespaces(principal: Principal): void {
 
 /** The registry, at least as new as every version that the call demands. */
 async function currentRegistry({ placements, reads, waits }: Services, call: Call): Promise<ReadResult<Registry>> {
-  await placements.registryReady(tokenOfRead(call), call, waits.monotonicMs() + maxWaitOf(call));
-  return reads.ofCluster({ type: 'registry' }, call);
+  await placements.waitForRegistry(tokenOfRead(call), call, waits.monotonicMs() + maxWaitOf(call));
+  return reads.readCluster({ type: 'registry' }, call);
 }
 
 export async function readRegistry(services: Services, call: Call): Promise<ReadResult<RegistryAnswer>> {
@@ -63,7 +63,10 @@ export function partsOf(range: Registry['moves'][number]['range']): RegistryAnsw
 
 /** A move with what its two groups report of its progress. */
 export async function withProgress(services: Services, call: Call, move: RegistryMove): Promise<ShardMove> {
-  const [source, target] = await Promise.all([recordIn(services, call, move.from, move.id), recordIn(services, call, move.to, move.id)]);
+  const [source, target] = await Promise.all([
+    readMoveRecord(services, call, move.from, move.id),
+    readMoveRecord(services, call, move.to, move.id),
+  ]);
   const { id, from, to, epoch, phase, abort } = move;
   const summary = { id, from, to, range: partsOf(move.range), epoch, phase, abort };
   if (source === undefined || target === undefined) return { ...summary, step: null, rows: null, bytes: null };
@@ -78,10 +81,10 @@ function stepOf(phase: RegistryMove['phase'], source: MoveRecord | null, target:
 }
 
 /** A group's record of a move; null if it has none, undefined if it cannot be reached. */
-async function recordIn(services: Services, call: Call, group: string, move: string): Promise<MoveRecord | null | undefined> {
-  const local: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [], maxWaitMs: 1_000 } };
+async function readMoveRecord(services: Services, call: Call, group: string, move: string): Promise<MoveRecord | null | undefined> {
+  const eventualCall: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [], maxWaitMs: 1_000 } };
   try {
-    return (await services.reads.ofGroup(group, { type: 'move', move }, local)).data;
+    return (await services.reads.readGroup(group, { type: 'move', move }, eventualCall)).data;
   } catch (error) {
     if (error instanceof ServiceError) return undefined;
     throw error;
@@ -97,14 +100,14 @@ export async function placementOf(
   const read = await currentRegistry(services, call);
   const { map } = services;
   map.refresh();
-  const found = map.placement(namespace);
+  const placement = map.placement(namespace);
   const data: ShardPlacement = {
     namespace,
-    group: found.group,
-    by: found.by,
-    prefix: found.by === 'prefix' ? found.prefix : null,
-    partition: found.inPartition,
-    move: found.by === 'move' ? found.move : null,
+    group: placement.group,
+    by: placement.by,
+    prefix: placement.by === 'prefix' ? placement.prefix : null,
+    partition: placement.inPartition,
+    move: placement.by === 'move' ? placement.move : null,
     epoch: map.epoch,
   };
   return { ...read, data };

@@ -16,9 +16,9 @@ export async function retire(groupClient: GroupClient, group: string): Promise<b
   const sealed = await proposeArchiveStep(groupClient, group, { type: 'seal-group' });
   if (sealed === null) return false;
   const { final } = sealed;
-  const known = await groupClient.read(DEFAULT_GROUP, { type: 'archive', group }, 0);
-  if (known === null) return false;
-  let archive = known.data;
+  const archiveRead = await groupClient.read(DEFAULT_GROUP, { type: 'archive', group }, 0);
+  if (archiveRead === null) return false;
+  let archive = archiveRead.data;
   while (archive?.complete !== true) {
     if (!groupClient.leads()) return false;
     const before: number | null = archive?.cursor ?? null;

@@ -55,7 +55,8 @@ export const shardRoutes = [
     description: '`dryRun=true` returns the plan.',
     body: shards.CreateGroupRequest,
     responses: { ...RESPONSES, 201: { description: 'Created', schema: shards.ShardChange } },
-    handle: async ({ api, write, query, body }) => responseOf(await change.createGroup(api.services, write(), body, query.dryRun), 201),
+    handle: async ({ api, writeCall, query, body }) =>
+      responseOf(await change.createGroup(api.services, writeCall(), body, query.dryRun), 201),
   }),
   route<DryRunQuery>({
     ...CHANGE_ROUTE,
@@ -64,8 +65,8 @@ export const shardRoutes = [
     path: '/api/v1/cluster/groups/:group',
     summary: 'Remove a Raft group',
     description: 'Nothing may be routed to it. `dryRun=true` returns the plan.',
-    handle: async ({ api, write, params, query }) =>
-      responseOf(await change.retireGroup(api.services, write(), params.group, query.dryRun)),
+    handle: async ({ api, writeCall, params, query }) =>
+      responseOf(await change.retireGroup(api.services, writeCall(), params.group, query.dryRun)),
   }),
   route<DryRunQuery, shards.PutRouteRequest>({
     ...CHANGE_ROUTE,
@@ -75,7 +76,7 @@ export const shardRoutes = [
     summary: 'Route a prefix to a group',
     description: 'The namespaces that it covers move there. `dryRun=true` returns the plan.',
     body: shards.PutRouteRequest,
-    handle: async ({ api, write, query, body }) => responseOf(await change.putRoute(api.services, write(), body, query.dryRun)),
+    handle: async ({ api, writeCall, query, body }) => responseOf(await change.putRoute(api.services, writeCall(), body, query.dryRun)),
   }),
   route<DryRunQuery>({
     ...CHANGE_ROUTE,
@@ -84,8 +85,8 @@ export const shardRoutes = [
     path: '/api/v1/cluster/routes/:prefix',
     summary: 'Delete a route',
     description: 'Its namespaces move to where they belong without it. `dryRun=true` returns the plan.',
-    handle: async ({ api, write, params, query }) =>
-      responseOf(await change.deleteRoute(api.services, write(), params.prefix, query.dryRun)),
+    handle: async ({ api, writeCall, params, query }) =>
+      responseOf(await change.deleteRoute(api.services, writeCall(), params.prefix, query.dryRun)),
   }),
   route<DryRunQuery, shards.MovePartitionsRequest>({
     ...CHANGE_ROUTE,
@@ -95,7 +96,8 @@ export const shardRoutes = [
     summary: 'Move partitions to a group',
     description: '`dryRun=true` returns the plan.',
     body: shards.MovePartitionsRequest,
-    handle: async ({ api, write, query, body }) => responseOf(await change.movePartitions(api.services, write(), body, query.dryRun)),
+    handle: async ({ api, writeCall, query, body }) =>
+      responseOf(await change.movePartitions(api.services, writeCall(), body, query.dryRun)),
   }),
   route<DryRunQuery>({
     ...CHANGE_ROUTE,
@@ -104,7 +106,7 @@ export const shardRoutes = [
     path: '/api/v1/cluster/rebalance',
     summary: 'Rebalance partitions',
     description: 'Spreads them evenly over the groups. `dryRun=true` returns the plan.',
-    handle: async ({ api, write, query }) => responseOf(await change.rebalance(api.services, write(), query.dryRun)),
+    handle: async ({ api, writeCall, query }) => responseOf(await change.rebalance(api.services, writeCall(), query.dryRun)),
   }),
   route<DryRunQuery>({
     ...CHANGE_ROUTE,
@@ -113,6 +115,7 @@ export const shardRoutes = [
     path: '/api/v1/cluster/moves/:id',
     summary: 'Cancel a move',
     description: 'Has no effect once the move is decided.',
-    handle: async ({ api, write, params, query }) => responseOf(await change.abortMove(api.services, write(), params.id, query.dryRun)),
+    handle: async ({ api, writeCall, params, query }) =>
+      responseOf(await change.abortMove(api.services, writeCall(), params.id, query.dryRun)),
   }),
 ];

@@ -12,7 +12,7 @@ import { allGroupsBut } from '../../services/lists/needed-groups.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { Access } from '../../services/reauthorize.ts';
 import { bookmarkEvent } from '../../services/streams/change-events.ts';
-import { anyState } from '../../services/streams/change-feed.ts';
+import { eventualCall } from '../../services/streams/change-feed.ts';
 import type { Round } from '../../services/streams/dispatcher.ts';
 import type { StreamPosition } from '../../services/streams/stream-position.ts';
 import { Subscription } from '../../services/streams/subscription.ts';
@@ -51,19 +51,24 @@ export async function startEvents(
   const { dispatcher, map } = services;
   // The status is needed most while a group is down, so such a stream starts without that group.
   const isTolerant = input.topics.has('cluster') && map.groups.length > 1;
-  if (isTolerant) await dispatcher.ready();
-  const missing = new Set(isTolerant ? dispatcher.unreadable.groups : []);
-  const present = (token: Token): Token => token.filter(({ group }) => !missing.has(group));
-  const caller = { ...call, consistency: { ...call.consistency, token: present(call.consistency.token) } };
-  const { positions, ...facts } = await streamStart(services, caller, present(sinceToken(input.since)), allGroupsBut(missing));
-  return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(positions, missing) };
+  if (isTolerant) await dispatcher.ensureStarted();
+  const missingGroups = new Set(isTolerant ? dispatcher.unreadable.groups : []);
+  const withoutMissingGroups = (token: Token): Token => token.filter(({ group }) => !missingGroups.has(group));
+  const caller = { ...call, consistency: { ...call.consistency, token: withoutMissingGroups(call.consistency.token) } };
+  const { positions, ...facts } = await streamStart(
+    services,
+    caller,
+    withoutMissingGroups(sinceToken(input.since)),
+    allGroupsBut(missingGroups),
+  );
+  return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(positions, missingGroups) };
 }
 
-function gapAt({ version, token }: StreamPosition): StreamEvent {
+function compactedEvent({ version, token }: StreamPosition): StreamEvent {
   return { event: 'compacted', data: { oldest: version, token } };
 }
 
-const CHANGES = { namespacePrefix: null, keyPrefix: '', values: false };
+const CHANGES_FILTER = { namespacePrefix: null, keyPrefix: '', values: false };
 
 class ConsoleStream {
   readonly #services: Services;
@@ -73,7 +78,7 @@ class ConsoleStream {
   readonly #sink: EventSink;
   readonly #access: Access;
   readonly #alarm = new Alarm();
-  readonly #closed = new AbortController();
+  readonly #closeController = new AbortController();
   /** The latest status, until it is sent. */
   #status: ClusterStatus | null = null;
 
@@ -84,11 +89,11 @@ class ConsoleStream {
     this.#context = context;
     this.#sink = sink;
     this.#access = new Access(services, call.principal);
-    sink.onClose(() => this.#closed.abort());
+    sink.onClose(() => this.#closeController.abort());
   }
 
-  /** @param missing groups that the stream goes without. It sends a bookmark only if there are none */
-  async run(start: ReadonlyMap<string, StartPosition>, missing: ReadonlySet<string>): Promise<void> {
+  /** @param missingGroups groups that the stream goes without. It sends a bookmark only if there are none */
+  async run(start: ReadonlyMap<string, StartPosition>, missingGroups: ReadonlySet<string>): Promise<void> {
     const { topics } = this.#input;
     if (topics.has('cluster')) {
       const unsubscribe = this.#context.statuses.subscribe((status) => {
@@ -97,43 +102,43 @@ class ConsoleStream {
       });
       this.#sink.onClose(unsubscribe);
     }
-    const options = { filter: CHANGES, groups: allGroupsBut(missing), kind: 'console' } as const;
+    const options = { filter: CHANGES_FILTER, groups: allGroupsBut(missingGroups), kind: 'console' } as const;
     const changes = new Subscription(this.#services, this.#call, start, this.#sink, options);
     const hasToken = !topics.has('changes') || (await changes.feed.hasToken());
     const { position } = changes.feed;
-    if (missing.size > 0) await this.#send([gapAt(position)]);
+    if (missingGroups.size > 0) await this.#send([compactedEvent(position)]);
     else if (hasToken) await this.#send([bookmarkEvent(position)]);
-    await Promise.all([this.#sendOtherTopics(start, missing), topics.has('changes') ? changes.run() : null]);
+    await Promise.all([this.#sendOtherTopics(start, missingGroups), topics.has('changes') ? changes.run() : null]);
   }
 
   /** The position from which a new stream gets more groups than this one; null while none of them is back. */
-  #restartAt(missing: ReadonlySet<string>): StreamPosition | null {
+  #restartPosition(missingGroups: ReadonlySet<string>): StreamPosition | null {
     const { dispatcher, map } = this.#services;
     const { position, unreadable } = dispatcher;
     const isBack = (group: string): boolean => !unreadable.has(group) && (position?.groups.has(group) === true || map.isRetired(group));
-    return [...missing].some(isBack) ? position : null;
+    return [...missingGroups].some(isBack) ? position : null;
   }
 
   /** Sends everything but the changes. The dispatcher wakes this loop only for what the caller may see. */
-  async #sendOtherTopics(start: ReadonlyMap<string, StartPosition>, missing: ReadonlySet<string>): Promise<void> {
+  async #sendOtherTopics(start: ReadonlyMap<string, StartPosition>, missingGroups: ReadonlySet<string>): Promise<void> {
     const [services, call, { topics }] = [this.#services, this.#call, this.#input];
     const { dispatcher, map } = services;
-    const audit = topics.has('audit') || topics.has('requests') ? new AuditFollower(services, call, start, missing) : null;
+    const audit = topics.has('audit') || topics.has('requests') ? new AuditFollower(services, call, start, missingGroups) : null;
     const moves = topics.has('moves') ? new MovesFollower(services, call) : null;
     const readers = topics.has('readers') ? new ReadersFollower(services, this.#context.readers, call, this.#alarm) : null;
     const seen = { scope: call.principal.scope, epoch: map.epoch, isAuditDue: true };
     const unlisten = dispatcher.listen((round) => {
       const isDue = round.haveRulesChanged || (audit !== null && mayHaveAudit(services, round, seen.scope));
       seen.isAuditDue ||= isDue;
-      if (isDue || (moves !== null && map.epoch !== seen.epoch) || this.#restartAt(missing) !== null) this.#alarm.wake();
+      if (isDue || (moves !== null && map.epoch !== seen.epoch) || this.#restartPosition(missingGroups) !== null) this.#alarm.wake();
     });
     this.#sink.onClose(unlisten);
-    for (let caller = this.#caller(); caller !== null; caller = this.#caller()) {
+    for (let caller = this.#callerOrClose(); caller !== null; caller = this.#callerOrClose()) {
       // The status must not wait for a group that is unreachable.
-      dispatcher.ready().catch(() => undefined);
-      const restart = this.#restartAt(missing);
+      dispatcher.ensureStarted().catch(() => undefined);
+      const restart = this.#restartPosition(missingGroups);
       if (restart !== null) {
-        await this.#send([gapAt(restart), bookmarkEvent(restart)]);
+        await this.#send([compactedEvent(restart), bookmarkEvent(restart)]);
         return this.#sink.close();
       }
       const { isAuditDue } = seen;
@@ -142,12 +147,15 @@ class ConsoleStream {
       if (audit !== null && isAuditDue) await this.#send(await audit.next(caller, topics));
       if (moves !== null) await this.#send(await moves.next(caller));
       if (readers !== null) await this.#send(readers.next());
-      await this.#alarm.sleep(moves?.polls === true ? PROGRESS_MS : readers === null ? IDLE_MS : READERS_MS, this.#closed.signal);
+      await this.#alarm.sleep(
+        moves?.needsPolling === true ? PROGRESS_MS : readers === null ? IDLE_MS : READERS_MS,
+        this.#closeController.signal,
+      );
     }
   }
 
   /** Ends the stream if the caller has lost any permission. @returns null if the stream has ended */
-  #caller(): Principal | null {
+  #callerOrClose(): Principal | null {
     const caller = this.#sink.isClosed ? null : this.#access.current();
     if (caller === null) this.#sink.close();
     return caller;
@@ -161,7 +169,7 @@ class ConsoleStream {
 
   async #send(events: readonly StreamEvent[]): Promise<void> {
     for (const event of events) {
-      if (this.#caller() === null) return;
+      if (this.#callerOrClose() === null) return;
       this.#sink.write(framesOf(event));
       await this.#sink.flushed();
     }
@@ -169,13 +177,13 @@ class ConsoleStream {
 }
 
 /** Namespaces with audit events in a round; null if they are unknown. All consoles share the read. */
-const audited = new WeakMap<Round, readonly string[] | null>();
+const auditedNamespaces = new WeakMap<Round, readonly string[] | null>();
 
 function mayHaveAudit({ engine, remote }: Services, round: Round, scope: Scope): boolean {
   const { before, after, hasGap } = round;
   if (hasGap || before === after) return hasGap;
   if (scope === null) return true;
-  if (!audited.has(round)) {
+  if (!auditedNamespaces.has(round)) {
     const lists = [...after.groups].map(([group, { index }]) => {
       const afterIndex = before.indexIn(group);
       if (index <= afterIndex) return [];
@@ -184,9 +192,9 @@ function mayHaveAudit({ engine, remote }: Services, round: Round, scope: Scope):
       const { data } = engine.read(group, { type: 'touched', afterIndex, toIndex: index, rowsMax: TOUCHED_ROWS_MAX });
       return data?.rows.flatMap(({ namespace }) => namespace ?? []) ?? null;
     });
-    audited.set(round, lists.includes(null) ? null : [...new Set(lists.flatMap((list) => list ?? []))]);
+    auditedNamespaces.set(round, lists.includes(null) ? null : [...new Set(lists.flatMap((list) => list ?? []))]);
   }
-  return audited.get(round)?.some((namespace) => covers(scope, namespace)) ?? true;
+  return auditedNamespaces.get(round)?.some((namespace) => covers(scope, namespace)) ?? true;
 }
 
 type AuditCursor = NonNullable<QueryResult<'audit'>['next']>;
@@ -197,54 +205,55 @@ class AuditFollower {
   readonly #call: Call;
   /** Index up to which each group's events have been sent. */
   readonly #sentIndexes: Map<string, number>;
-  readonly #missing: ReadonlySet<string>;
+  readonly #missingGroups: ReadonlySet<string>;
 
-  constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, missing: ReadonlySet<string>) {
-    this.#missing = missing;
+  constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, missingGroups: ReadonlySet<string>) {
+    this.#missingGroups = missingGroups;
     this.#services = services;
-    this.#call = anyState(call);
+    this.#call = eventualCall(call);
     this.#sentIndexes = new Map([...start].map(([group, { index }]) => [group, index]));
   }
 
   /** New events in the order in which they happened, as far as the groups are known. */
   async next(principal: Principal, topics: ReadonlySet<Topic>): Promise<readonly StreamEvent[]> {
     const { map } = this.#services;
-    const fresh: AuditEvent[] = [];
-    const ended = map.archived.filter(({ id }) => this.#sentIndexes.has(id)).map(({ id }) => id);
-    for (const group of [...ended, ...map.groups]) if (!this.#missing.has(group)) fresh.push(...(await this.#ofGroup(group, principal)));
-    if (map.epoch > 0) fresh.sort((a, b) => (a.hlc === b.hlc ? 0 : a.hlc < b.hlc ? -1 : 1));
-    const named = topics.has('audit') ? await disambiguateActors(this.#services.engine, fresh) : [];
-    const requests = topics.has('requests') ? requestEvents(this.#services, principal, fresh) : [];
-    return [...named.map((data) => ({ event: 'audit', data })), ...requests];
+    const newEvents: AuditEvent[] = [];
+    const retiredGroups = map.archived.filter(({ id }) => this.#sentIndexes.has(id)).map(({ id }) => id);
+    for (const group of [...retiredGroups, ...map.groups])
+      if (!this.#missingGroups.has(group)) newEvents.push(...(await this.#newEventsOf(group, principal)));
+    if (map.epoch > 0) newEvents.sort((a, b) => (a.hlc === b.hlc ? 0 : a.hlc < b.hlc ? -1 : 1));
+    const auditEvents = topics.has('audit') ? await disambiguateActors(this.#services.engine, newEvents) : [];
+    const requests = topics.has('requests') ? requestEvents(this.#services, principal, newEvents) : [];
+    return [...auditEvents.map((data) => ({ event: 'audit', data })), ...requests];
   }
 
   /** New events of one group. Queries return the newest first; this reverses them. */
-  async #ofGroup(group: string, principal: Principal): Promise<readonly AuditEvent[]> {
+  async #newEventsOf(group: string, principal: Principal): Promise<readonly AuditEvent[]> {
     const { engine, reads, remote, map } = this.#services;
     // `default` has the events that a retired group had not sent yet.
-    const ended = map.archived.some(({ id }) => id === group);
-    const sourceGroup = ended ? DEFAULT_GROUP : group;
+    const isRetired = map.archived.some(({ id }) => id === group);
+    const sourceGroup = isRetired ? DEFAULT_GROUP : group;
     const sentIndex = this.#sentIndexes.get(group) ?? 0;
-    if (!ended && remote.isHere(group) && engine.view(group).appliedIndex <= sentIndex) return [];
-    const fresh: AuditEvent[] = [];
+    if (!isRetired && remote.isHere(group) && engine.view(group).appliedIndex <= sentIndex) return [];
+    const newEvents: AuditEvent[] = [];
     let before: AuditCursor | null = null;
-    let newest = sentIndex;
+    let newestIndex = sentIndex;
     for (let page = 0; page < AUDIT_PAGES_MAX; page += 1) {
-      const query: Query<'audit'> = { ...AUDIT, scope: principal.scope, before, ...(ended ? { of: group } : {}) };
-      const result: StateReadResult<'audit'> = await reads.ofGroup(sourceGroup, query, this.#call);
-      if (page === 0) newest = result.applied.index;
+      const query: Query<'audit'> = { ...AUDIT_QUERY, scope: principal.scope, before, ...(isRetired ? { of: group } : {}) };
+      const result: StateReadResult<'audit'> = await reads.readGroup(sourceGroup, query, this.#call);
+      if (page === 0) newestIndex = result.applied.index;
       const rows = result.data.rows.filter((row) => row.index > sentIndex);
-      for (const { index: _index, ordinal: _ordinal, ...event } of rows) fresh.push(event);
+      for (const { index: _index, ordinal: _ordinal, ...event } of rows) newEvents.push(event);
       before = result.data.next;
       if (before === null || before.index <= sentIndex || rows.length < result.data.rows.length) break;
     }
-    if (ended) this.#sentIndexes.delete(group);
-    else this.#sentIndexes.set(group, Math.max(sentIndex, newest));
-    return fresh.toReversed();
+    if (isRetired) this.#sentIndexes.delete(group);
+    else this.#sentIndexes.set(group, Math.max(sentIndex, newestIndex));
+    return newEvents.toReversed();
   }
 }
 
-const AUDIT = {
+const AUDIT_QUERY = {
   type: 'audit',
   namespace: null,
   key: null,

@@ -37,14 +37,14 @@ export async function listReaders(services: Services, readers: Subscribers, call
   else checkNames(call, namespace, key);
   // A caller's request that is relayed always has a maximum wait, and `fetchFromNode` sends none. That also holds for nodes of earlier releases.
   const isPeerRequest = call.relayed && call.consistency.maxWaitMs === null;
-  const others = isPeerRequest ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
+  const otherNodes = isPeerRequest ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
   const [restarts, entry, ...responses] = await Promise.all([
     namespace === null || isPeerRequest ? null : input.restarts?.(namespace),
     namespace === null || key === null || isPeerRequest ? null : getEntry(services, withRestricted(call, 'omit'), { namespace, key }),
-    ...others.map(async ({ node }) => ({ node, list: await fetchFromNode(services, call, node, { namespace, key }) })),
+    ...otherNodes.map(async ({ node }) => ({ node, list: await fetchFromNode(services, call, node, { namespace, key }) })),
   ]);
-  const local = namespace === null ? [] : readers.of(namespace, key);
-  const remote = responses.flatMap(({ list }) => (list === null ? [] : list.readers.map(toKnown)));
+  const local = namespace === null ? [] : readers.followersOf(namespace, key);
+  const remote = responses.flatMap(({ list }) => (list === null ? [] : list.readers.map(toSubscriber)));
   const current = entry === null ? null : toEntry(entry.group, entry.data);
   const version = current?.version ?? null;
   const all = mergeSubscribers([...local, ...remote]);
@@ -52,7 +52,7 @@ export async function listReaders(services: Services, readers: Subscribers, call
   const latest = current ?? (namespace === null || isPeerRequest ? null : await latestChange(services, call, namespace));
   // Of several conditions under one name, the first counts.
   const conditions = new Map(restarts?.instances.toReversed().map(({ name, condition, failure }) => [name, { condition, failure }]));
-  const compared = latest === null ? all.map(toRelayedRow) : await compare(services, call, latest, affected);
+  const compared = latest === null ? all.map(toRelayedRow) : await compareReaders(services, call, latest, affected);
   const rows = compared.map((row): ReaderRow => ({ ...row, ...conditions.get(row.name) }));
   const count = (state: ReaderRow['state']): number => rows.filter((row) => row.state === state).length;
   const order = (row: ReaderRow): number =>
@@ -92,7 +92,7 @@ async function fetchFromNode(services: Services, call: Call, node: string, { nam
 }
 
 /** Nodes of earlier releases send only the name and the two versions. */
-function toKnown(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<ReaderRow>): KnownSubscriber {
+function toSubscriber(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<ReaderRow>): KnownSubscriber {
   const { name, told, has, reports = [], reportedAt = null, connected = true, unaffected = false } = row;
   return {
     name,
@@ -127,9 +127,9 @@ function toRelayedRow(reader: KnownSubscriber): ReaderRow {
 }
 
 /** What readers are compared with: an entry, or the latest change of any entry in a namespace. */
-type Latest = Pick<Entry, 'namespace' | 'version' | 'updatedAt'> & Partial<Pick<Entry, 'key' | 'revision'>>;
+type LatestChange = Pick<Entry, 'namespace' | 'version' | 'updatedAt'> & Partial<Pick<Entry, 'key' | 'revision'>>;
 
-async function latestChange(services: Services, call: Call, namespace: string): Promise<Latest> {
+async function latestChange(services: Services, call: Call, namespace: string): Promise<LatestChange> {
   const unfiltered = { key: null, actor: null, action: null, search: null, fromMs: null, toMs: null, before: null, asOf: null };
   const query = { type: 'audit', scope: call.principal.scope, namespace, subtree: false, rowsMax: REVISIONS_MAX, ...unfiltered } as const;
   const { rows } = (await services.reads.scan(namespace, query, call)).data;
@@ -145,15 +145,20 @@ async function latestChange(services: Services, call: Call, namespace: string): 
 }
 
 /** Finds the state of each reader, and the revision of the entry that it runs. */
-async function compare(services: Services, call: Call, entry: Latest, readers: readonly KnownSubscriber[]): Promise<readonly ReaderRow[]> {
+async function compareReaders(
+  services: Services,
+  call: Call,
+  entry: LatestChange,
+  readers: readonly KnownSubscriber[],
+): Promise<readonly ReaderRow[]> {
   const { namespace, key } = entry;
   // After a move, a position in the new group includes all that the namespace had in the old one.
   const reaches = (token: Token, group: string, index: number): boolean =>
     token.some((element) => element.group === group && element.index >= index) ||
-    services.map.leftBy(group, namespace).some((move) => index <= move.fromFinalIndex && reaches(token, move.to, move.toStartIndex));
+    services.map.movesOutOf(group, namespace).some((move) => index <= move.fromFinalIndex && reaches(token, move.to, move.toStartIndex));
   const covers = (token: Token, { version }: Pick<Entry, 'version'>): boolean =>
     token.length > 0 && parseToken(version).every(({ group, index }) => index === 0n || reaches(token, group, Number(index)));
-  const older =
+  const olderRevisions =
     key !== undefined && readers.some(({ has }) => has.length > 0 && !covers(has, entry))
       ? (await entryHistory(services, withRestricted(call, 'omit'), { namespace, key, limit: REVISIONS_MAX, cursor: null })).data.items
       : [];
@@ -161,7 +166,7 @@ async function compare(services: Services, call: Call, entry: Latest, readers: r
   return readers.map((reader): ReaderRow => {
     const { has, told, reports } = reader;
     const state = covers(has, entry) ? 'has' : covers(told, entry) ? 'told' : 'behind';
-    const running = state === 'has' ? entry : older.find((revision) => covers(has, revision));
+    const running = state === 'has' ? entry : olderRevisions.find((revision) => covers(has, revision));
     const first = has.length === 0 ? undefined : reports.find((report) => covers(report.state, running ?? { version: formatToken(has) }));
     const dueMs = Math.max(Date.parse(entry.updatedAt), reports[0]?.atMs ?? Infinity) + STALLED_MS;
     const stalled = state !== 'has' && wallMs > dueMs;

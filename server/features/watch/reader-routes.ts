@@ -40,8 +40,8 @@ export function ownerOf(api: ApiRuntime, request: ApiRequest, { principal }: Cal
 
 /** Name of the reader: its own if that is valid, otherwise that of its API key. A bad name never fails a read. */
 export function readerName(request: ApiRequest, call: Call): string {
-  const given = header(request.raw, 'x-confman-client');
-  return given !== undefined && schemas.READER_NAME.test(given) ? given : call.principal.name;
+  const clientName = header(request.raw, 'x-confman-client');
+  return clientName !== undefined && schemas.READER_NAME.test(clientName) ? clientName : call.principal.name;
 }
 
 export const readerRoutes = [
@@ -86,13 +86,13 @@ export const readerRoutes = [
       ...FIRST_KEY_DOC,
     },
     responses: { 200: { description: 'Noted in memory; a final report on a rollout is committed', schema: schemas.ReportReaderAnswer } },
-    handle: async ({ api, call, write, body, request }) => {
+    handle: async ({ api, call, writeCall, body, request }) => {
       requireSubscriber(api.services, call, body.namespace);
       const name = readerName(request, call);
       const { namespace, rollout: id, status, reason = null, failure } = body;
       if (id !== undefined && status !== undefined) {
         const { instance } = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), name);
-        await reportRollout(api.services, write(), { namespace, id, instance, status, reason, failure });
+        await reportRollout(api.services, writeCall(), { namespace, id, instance, status, reason, failure });
         return plainResponse({ name });
       }
       try {

@@ -21,12 +21,12 @@ const EVENT_STREAM = 'text/event-stream';
 
 /** Position to resume from. The last event that a reconnecting client saw overrides the `since` in its address. */
 function sinceOf({ request }: RouteContext<never, null>, since: string | null): WatchInput['since'] {
-  const last = header(request.raw, 'last-event-id');
-  if (last !== undefined && last !== '') return { text: last, parameter: 'Last-Event-ID' };
+  const lastEventId = header(request.raw, 'last-event-id');
+  if (lastEventId !== undefined && lastEventId !== '') return { text: lastEventId, parameter: 'Last-Event-ID' };
   return since === null ? null : { text: since, parameter: 'since' };
 }
 
-async function streaming(
+async function streamResponse(
   { api, request, reply }: RouteContext<never, null>,
   start: () => Promise<ReadResult<EventStream>>,
 ): Promise<RouteResponse> {
@@ -91,7 +91,7 @@ export const streamRoutes = [
           ? undefined
           : { ...instanceOf(ownerOf(api, context.request, call), id, reader, declared), connectedMs: api.services.sources.wallMs() };
       const input: WatchInput = { ...query, reader, instance, inherits, since: sinceOf(context as never, query.since) };
-      return streaming(context as never, async () => startWatch(api.services, api.readers, call, input));
+      return streamResponse(context as never, async () => startWatch(api.services, api.readers, call, input));
     },
   }),
   route<queries.EventsQuery>({
@@ -111,7 +111,7 @@ export const streamRoutes = [
     handle: async (context) => {
       const { api, call, query } = context;
       const input = { topics: query.topics, since: sinceOf(context as never, null) };
-      return streaming(context as never, async () => startEvents(api.services, call, input, api));
+      return streamResponse(context as never, async () => startEvents(api.services, call, input, api));
     },
   }),
 ];

@@ -1,14 +1,14 @@
 /** Streams changes to consumers: one event per applied command, in log order and without gaps. */
 import { DEFAULT_GROUP, type Token, TokenError, parseToken } from '../../../lib/contract/token.ts';
 import { formatSources } from '../../../lib/contract/inheritance.ts';
-import { mayIn } from '../../auth/principal.ts';
-import { keyMissing, missingKeyIds } from '../../libraries/encryption/keyring.ts';
+import { hasRightIn } from '../../auth/principal.ts';
+import { keyMissingError, missingKeyIds } from '../../libraries/encryption/keyring.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { bookmarkEvent } from '../../services/streams/change-events.ts';
 import { startPositions } from '../../services/streams/change-feed.ts';
 import { type ReadFacts, ServiceError } from '../../services/errors.ts';
-import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { mergeReadFacts, fanOut } from '../../services/lists/fan-out.ts';
 import { type NeededGroups, groupsOfNamespace } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
@@ -66,14 +66,14 @@ export interface StreamStart extends ReadFacts {
 export async function streamStart(services: Services, call: Call, since: Token, among: NeededGroups): Promise<StreamStart> {
   const { consistency } = call;
   const mode = since.length > 0 && consistency.mode !== 'linearizable' ? 'read-your-writes' : consistency.mode;
-  const waiting: Call = { ...call, consistency: { ...consistency, mode, token: [...consistency.token, ...since] } };
-  const parts = await fanOut(services, waiting, () => ({ type: 'keyById', id: call.principal.keyId }), { settled: false, among });
-  return { ...factsOf(parts), positions: startPositions(services, since, parts) };
+  const waitingCall: Call = { ...call, consistency: { ...consistency, mode, token: [...consistency.token, ...since] } };
+  const parts = await fanOut(services, waitingCall, () => ({ type: 'keyById', id: call.principal.keyId }), { settled: false, among });
+  return { ...mergeReadFacts(parts), positions: startPositions(services, since, parts) };
 }
 
 function requireEncryptionKeys({ engine }: Services): void {
   const [missing] = missingKeyIds(engine.read(DEFAULT_GROUP, { type: 'encryption' }).data, engine.keyring.ids());
-  if (missing !== undefined) throw keyMissing(missing);
+  if (missing !== undefined) throw keyMissingError(missing);
 }
 
 /** The consumer whose links a stream relies on. */
@@ -82,7 +82,7 @@ interface FollowedLinks {
   readonly isOutdated: () => boolean;
 }
 
-function ownLinks({ rules }: Services, { namespace, via, inherits }: WatchInput): FollowedLinks | undefined {
+function followedLinks({ rules }: Services, { namespace, via, inherits }: WatchInput): FollowedLinks | undefined {
   const consumer = via ?? namespace;
   if (inherits === undefined || consumer === null) return undefined;
   return { consumer, isOutdated: () => formatSources(rules.sources(consumer)) !== inherits };
@@ -102,19 +102,23 @@ export async function startWatch(
   const { positions, ...facts } = await streamStart(services, call, sinceToken(input.since), groups);
   if (input.values) requireEncryptionKeys(services);
   if (namespace === null || via === null) {
-    const own = { ...input, links: ownLinks(services, input) };
-    return { ...facts, data: (sink) => watch(services, readers, call, own, positions, sink) };
+    const directInput = { ...input, links: followedLinks(services, input) };
+    return { ...facts, data: (sink) => watch(services, readers, call, directInput, positions, sink) };
   }
   services.rules.hasReached(services.engine.read(DEFAULT_GROUP, { type: 'guard' }).data);
-  const linked = throughLink(services, call, via, namespace);
+  const linkedCall = throughLink(services, call, via, namespace);
   const relinkedEpoch = services.rules.relinkedEpoch(via);
   const mayReplay =
-    mayIn(call.principal.grants, 'read', namespace) ||
+    hasRightIn(call.principal.grants, 'read', namespace) ||
     (await isCurrentSince(services, call, { consumer: via, source: namespace }, positions));
   // The same sources are not enough: the link may have been removed in between.
   const isOutdated = (): boolean => !mayReplay || services.rules.relinkedEpoch(via) !== relinkedEpoch;
-  const layer = { ...input, instance: input.instance && inheritingInstance(input.instance, via), links: { consumer: via, isOutdated } };
-  return { ...facts, data: (sink) => watch(services, readers, linked, layer, positions, sink) };
+  const layerInput = {
+    ...input,
+    instance: input.instance && inheritingInstance(input.instance, via),
+    links: { consumer: via, isOutdated },
+  };
+  return { ...facts, data: (sink) => watch(services, readers, linkedCall, layerInput, positions, sink) };
 }
 
 /** Sends the changes after a position, until the client leaves, loses access, or the history no longer reaches back. */
@@ -142,9 +146,9 @@ async function watch(
     if (!isRestricted && !(error instanceof StreamOutdated)) throw error;
     // Clients of every version respond to this by listing again, which tells them the reason.
     const { position } = subscription.feed;
-    const { token, version } = isRestricted ? position : position.at(DEFAULT_GROUP, services.replicas.position(DEFAULT_GROUP));
-    const why = isRestricted ? { restricted: true } : { inherits: [...services.rules.sources(consumer ?? '')] };
-    await subscription.send({ event: 'compacted', data: { oldest: version, token: token ?? version, ...why } });
+    const { token, version } = isRestricted ? position : position.withGroupAt(DEFAULT_GROUP, services.replicas.position(DEFAULT_GROUP));
+    const reasonFields = isRestricted ? { restricted: true } : { inherits: [...services.rules.sources(consumer ?? '')] };
+    await subscription.send({ event: 'compacted', data: { oldest: version, token: token ?? version, ...reasonFields } });
   } finally {
     reader.end();
     offers?.close();

@@ -10,7 +10,7 @@ import { isSubscribed, type StoredWebhook } from './model.ts';
 import { SLACK_CHARS_MAX, slackLine } from './slack.ts';
 
 /** A message, and the position after its events. */
-export interface Pending {
+export interface PendingMessage {
   readonly message: Message;
   readonly cursor: EventCursor;
 }
@@ -29,7 +29,12 @@ export function wholeCommands(events: readonly CursorEvent[]): readonly CursorEv
 }
 
 /** The messages for the subscribed ones among some events. */
-export function pendingOf(hook: StoredWebhook, group: string, events: readonly CursorEvent[], origin: string): readonly Pending[] {
+export function pendingMessages(
+  hook: StoredWebhook,
+  group: string,
+  events: readonly CursorEvent[],
+  origin: string,
+): readonly PendingMessage[] {
   const isBatched = (event: CursorEvent): boolean => hook.batch === true && isAboutEntries(event);
   const runs: { readonly events: CursorEvent[]; last: CursorEvent }[] = [];
   for (const event of events.filter((one) => isSubscribed(hook, one))) {
@@ -45,7 +50,7 @@ export function pendingOf(hook: StoredWebhook, group: string, events: readonly C
   });
 }
 
-export function jsonBatch({ message, cursor }: Pending): Batch {
+export function jsonBatch({ message, cursor }: PendingMessage): Batch {
   return { id: message.id, type: message.type, body: message, first: message, cursor };
 }
 
@@ -66,9 +71,14 @@ async function titleOf(
 }
 
 /** Combines as many messages as fit, one per line. */
-export async function slackBatch(services: Services, first: Pending, rest: readonly Pending[], signal: AbortSignal): Promise<Batch> {
+export async function slackBatch(
+  services: Services,
+  first: PendingMessage,
+  rest: readonly PendingMessage[],
+  signal: AbortSignal,
+): Promise<Batch> {
   const titles = new Map<string, string | null>();
-  const lineOf = async ({ message }: Pending): Promise<string> => {
+  const lineOf = async ({ message }: PendingMessage): Promise<string> => {
     if (!titles.has(message.data.url)) titles.set(message.data.url, await titleOf(services, message, signal));
     return slackLine(message, titles.get(message.data.url) ?? null);
   };

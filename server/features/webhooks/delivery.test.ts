@@ -109,7 +109,7 @@ test('pauses at once on 410, says so, and resumes with the refused event', async
 });
 
 test('a delivery queues the lookup of its host', async () => {
-  const queued = vi.spyOn(Lookups.prototype, 'inTurn');
+  const queued = vi.spyOn(Lookups.prototype, 'resolveQueued');
   const { received } = await subscribe();
   await write('shop');
   await received(1);

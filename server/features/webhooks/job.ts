@@ -2,20 +2,20 @@
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { WEBHOOK_DOCUMENTS } from './model.ts';
-import { type Revision, Sender, type SenderOptions } from './sender.ts';
-import { readableOf } from './storage.ts';
+import { type WebhookRevision, Sender, type SenderOptions } from './sender.ts';
+import { tryDecodeWebhook } from './storage.ts';
 
 export class WebhookJob {
   readonly #options: SenderOptions;
   readonly #groupClient: GroupClient;
   /** Senders by the id of their webhook. */
   readonly #senders = new Map<string, Sender>();
-  #cached: { readonly commonIndex: number; readonly all: readonly Revision[] } | null = null;
+  #cached: { readonly commonIndex: number; readonly all: readonly WebhookRevision[] } | null = null;
 
-  constructor(options: SenderOptions, stopping: AbortSignal) {
+  constructor(options: SenderOptions, stopSignal: AbortSignal) {
     this.#options = options;
-    this.#groupClient = options.services.groupClient(stopping);
-    stopping.addEventListener('abort', () => this.#keepOnly([]), { once: true });
+    this.#groupClient = options.services.groupClient(stopSignal);
+    stopSignal.addEventListener('abort', () => this.#keepOnly([]), { once: true });
   }
 
   leads(): boolean {
@@ -24,33 +24,33 @@ export class WebhookJob {
 
   /** @returns whether there are webhooks, for which the groups have to be checked again soon */
   async step(): Promise<boolean> {
-    const all = this.leads() ? this.#webhooks() : [];
-    this.#keepOnly(all);
-    for (const current of all) {
+    const webhooks = this.leads() ? this.#webhooks() : [];
+    this.#keepOnly(webhooks);
+    for (const current of webhooks) {
       const sender = this.#senders.get(current.hook.id) ?? new Sender(this.#options, current);
       this.#senders.set(current.hook.id, sender);
       sender.step(current).catch((error: unknown) => this.#options.warn({ webhook: current.name, error: String(error) }, 'webhook-failed'));
     }
-    return all.length > 0;
+    return webhooks.length > 0;
   }
 
-  #webhooks(): readonly Revision[] {
+  #webhooks(): readonly WebhookRevision[] {
     const { engine, map } = this.#options.services;
     const { commonIndex } = engine.view(CLUSTER_GROUP);
     if (this.#cached?.commonIndex === commonIndex) return this.#cached.all;
     map.refresh();
-    const all = engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.flatMap((row) => {
-      const hook = readableOf(engine, row);
+    const webhooks = engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.flatMap((row) => {
+      const hook = tryDecodeWebhook(engine, row);
       if (hook === null) this.#options.warn({ webhook: row.name, error: 'its stored data was altered' }, 'webhook-failed');
       return hook === null ? [] : [{ name: row.name, revision: row.revision, hook }];
     });
-    this.#cached = { commonIndex, all };
-    return all;
+    this.#cached = { commonIndex, all: webhooks };
+    return webhooks;
   }
 
-  #keepOnly(all: readonly Revision[]): void {
+  #keepOnly(webhooks: readonly WebhookRevision[]): void {
     for (const [id, sender] of this.#senders) {
-      if (all.some(({ hook }) => hook.id === id)) continue;
+      if (webhooks.some(({ hook }) => hook.id === id)) continue;
       sender.stop();
       this.#senders.delete(id);
     }

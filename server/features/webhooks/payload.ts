@@ -6,9 +6,9 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { readDocument } from '../../services/rules/documents.ts';
-import { type Batch, jsonBatch, pendingOf, slackBatch } from './batches.ts';
+import { type Batch, jsonBatch, pendingMessages, slackBatch } from './batches.ts';
 import { progressOf, type Span, type StoredWebhook } from './model.ts';
-import { storedOf } from './storage.ts';
+import { decodeWebhook } from './storage.ts';
 
 async function rebuild(services: Services, call: Call, hook: StoredWebhook, span: Span, origin: string): Promise<Batch | undefined> {
   const { group, after, last } = span;
@@ -17,7 +17,7 @@ async function rebuild(services: Services, call: Call, hook: StoredWebhook, span
   const page = await services.groupClient(call.disconnectSignal()).readLatest(isRetired ? CLUSTER_GROUP : group, query);
   if (page === null) throw new ServiceError('no-leader', `the group ${group} is unavailable`, { retryAfterMs: 1000 });
   const events = page.data.rows.filter(({ cursor }) => (cursor.index - last.index || cursor.ordinal - last.ordinal) <= 0);
-  const [first, ...rest] = pendingOf(hook, group, events, origin);
+  const [first, ...rest] = pendingMessages(hook, group, events, origin);
   if (first === undefined) return undefined;
   return hook.format === 'slack' ? slackBatch(services, first, rest, call.disconnectSignal()) : jsonBatch(rest.at(-1) ?? first);
 }
@@ -27,7 +27,7 @@ export async function getPayload(services: Services, call: Call, name: string, i
   requireCluster(call.principal);
   const { engine } = services;
   const { document } = (await readDocument(services, call, 'webhook', name)).data;
-  const hook = storedOf(engine, document);
+  const hook = decodeWebhook(engine, document);
   if (hook === null) throw new ServiceError('document-not-found', `there is no webhook ${name}`);
   const { deliveries } = progressOf(hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name }).data);
   const { span, type } = deliveries.find((one) => one.id === id) ?? {};

@@ -7,7 +7,7 @@ import type { EncryptionState } from '../../state/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Whether some webhook is not encrypted with the active key, and whether that has to wait for an upgrade. */
-export function webhookRewrite(engine: Engine, keyId: string | null): 'done' | 'due' | 'level-too-low' {
+export function webhookRewriteStatus(engine: Engine, keyId: string | null): 'done' | 'due' | 'level-too-low' {
   if (keyId === null || engine.read(DEFAULT_GROUP, { type: 'webhooksToEncrypt', keyId }).data.length === 0) return 'done';
   return engine.view(DEFAULT_GROUP).level < WEBHOOKS_LEVEL ? 'level-too-low' : 'due';
 }
@@ -16,7 +16,7 @@ export class WebhookRewriter {
   readonly #engine: Engine;
   readonly #groupClient: GroupClient;
   /** Epoch of the rules at which nothing was left. Each change of a webhook or of the key begins a new one. */
-  #doneAt: number | null = null;
+  #doneAtEpoch: number | null = null;
 
   constructor(engine: Engine, groupClient: GroupClient) {
     this.#engine = engine;
@@ -28,14 +28,14 @@ export class WebhookRewriter {
     const engine = this.#engine;
     if (keyId === null || engine.view(DEFAULT_GROUP).level < WEBHOOKS_LEVEL) return false;
     const rulesEpoch = engine.read(DEFAULT_GROUP, { type: 'guard' }).data;
-    if (rulesEpoch === this.#doneAt) return false;
+    if (rulesEpoch === this.#doneAtEpoch) return false;
     if (engine.read(DEFAULT_GROUP, { type: 'encryption' }).data.epoch !== epoch) return true;
     const rows = engine.read(DEFAULT_GROUP, { type: 'webhooksToEncrypt', keyId }).data.map(({ name, revision, content }) => ({
       name,
       revision,
       content: encryptWebhook(engine.keyring, keyId, name, decryptWebhook(engine.keyring, name, content)),
     }));
-    if (rows.length === 0) this.#doneAt = rulesEpoch;
+    if (rows.length === 0) this.#doneAtEpoch = rulesEpoch;
     else await this.#groupClient.propose(DEFAULT_GROUP, { type: 'encrypt-webhooks', epoch, rows });
     return rows.length > 0;
   }

@@ -60,8 +60,8 @@ export const webhookRoutes = [
       200: { description: 'Changed', schema: schemas.WebhookChange },
       201: { description: 'Created', schema: schemas.WebhookChange },
     },
-    handle: async ({ api, write, params, body, request }) => {
-      const written = await putWebhook(api.services, write(), { name: params.name, expected: expectedRevision(request) }, body);
+    handle: async ({ api, writeCall, params, body, request }) => {
+      const written = await putWebhook(api.services, writeCall(), { name: params.name, expected: expectedRevision(request) }, body);
       return writeResponse(written, written.data.secret === null ? 200 : 201);
     },
   }),
@@ -75,8 +75,8 @@ export const webhookRoutes = [
     description: 'Events that it has not delivered yet are dropped.',
     headers: HEADERS,
     responses: { 200: { description: 'Deleted', schema: schemas.WebhookChange } },
-    handle: async ({ api, write, params, request }) =>
-      writeResponse(await deleteWebhook(api.services, write(), { name: params.name, expected: expectedRevision(request) })),
+    handle: async ({ api, writeCall, params, request }) =>
+      writeResponse(await deleteWebhook(api.services, writeCall(), { name: params.name, expected: expectedRevision(request) })),
   }),
   route({
     id: 'rotateWebhookSecret',
@@ -87,7 +87,7 @@ export const webhookRoutes = [
     summary: 'Rotate the signing secret of a webhook',
     description: 'Returns the new secret once. For a day, deliveries are signed with the previous one too.',
     responses: { 200: { description: 'Rotated', schema: schemas.WebhookChange } },
-    handle: async ({ api, write, params }) => writeResponse(await rotateWebhookSecret(api.services, write(), params.name)),
+    handle: async ({ api, writeCall, params }) => writeResponse(await rotateWebhookSecret(api.services, writeCall(), params.name)),
   }),
   route({
     id: 'testWebhook',

@@ -10,7 +10,7 @@ import { systemCall } from '../../services/routing/group-client.ts';
 import { timeOf } from '../../services/rows.ts';
 import { deliver } from './message.ts';
 import { afterAttempt, DAY_MS, failureAt, type Progress, progressOf, stateOf, type StoredWebhook, withDelivery } from './model.ts';
-import { jsonBatch, type Batch, type Pending, pendingOf, slackBatch, wholeCommands } from './batches.ts';
+import { jsonBatch, type Batch, type PendingMessage, pendingMessages, slackBatch, wholeCommands } from './batches.ts';
 import { SLACK_PAUSE_MS } from './slack.ts';
 import { pauseAfterFailures } from './webhooks.ts';
 
@@ -24,7 +24,7 @@ export interface SenderOptions {
   readonly warn: (fields: object, event: string) => void;
 }
 
-export interface Revision {
+export interface WebhookRevision {
   readonly name: string;
   readonly revision: number;
   readonly hook: StoredWebhook;
@@ -32,54 +32,54 @@ export interface Revision {
 
 export class Sender {
   readonly #options: SenderOptions;
-  readonly #stop = new AbortController();
+  readonly #stopController = new AbortController();
   readonly #groupClient: GroupClient;
-  readonly #changes: ChangeDetector;
-  #current: Revision;
+  readonly #changeDetector: ChangeDetector;
+  #webhook: WebhookRevision;
   #progress: Progress;
-  #unrecorded: keyof typeof RECORD_MS | null = null;
+  #unrecordedProgress: keyof typeof RECORD_MS | null = null;
   #recordedMs = Number.NEGATIVE_INFINITY;
   #isRunning = false;
 
-  constructor(options: SenderOptions, current: Revision) {
+  constructor(options: SenderOptions, current: WebhookRevision) {
     const { engine, groupClient } = options.services;
     this.#options = options;
-    this.#current = current;
-    this.#groupClient = groupClient(this.#stop.signal);
-    this.#changes = new ChangeDetector(options.services, 'appliedIndex');
+    this.#webhook = current;
+    this.#groupClient = groupClient(this.#stopController.signal);
+    this.#changeDetector = new ChangeDetector(options.services, 'appliedIndex');
     this.#progress = progressOf(current.hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name: current.name }).data);
   }
 
   stop(): void {
-    this.#stop.abort();
+    this.#stopController.abort();
   }
 
   /** Records the progress if that is due, and delivers what is waiting unless an earlier call still does. */
-  async step(current: Revision): Promise<void> {
+  async step(current: WebhookRevision): Promise<void> {
     // A record for the previous revision may have come too late.
-    if (current.revision !== this.#current.revision) this.#unrecorded = 'delivered';
-    this.#current = current;
+    if (current.revision !== this.#webhook.revision) this.#unrecordedProgress = 'delivered';
+    this.#webhook = current;
     await Promise.all([this.#record(), this.#run()]);
   }
 
   async #record(): Promise<void> {
     const now = this.#groupClient.monotonicMs();
-    if (this.#unrecorded === null || now - this.#recordedMs < RECORD_MS[this.#unrecorded]) return;
-    this.#unrecorded = null;
+    if (this.#unrecordedProgress === null || now - this.#recordedMs < RECORD_MS[this.#unrecordedProgress]) return;
+    this.#unrecordedProgress = null;
     this.#recordedMs = now;
-    const { name, revision } = this.#current;
+    const { name, revision } = this.#webhook;
     const { kind } = await this.#groupClient.propose(CLUSTER_GROUP, {
       type: 'record-webhook',
       name,
       revision,
       progress: JSON.stringify(this.#progress),
     });
-    if (kind !== 'applied') this.#unrecorded = 'delivered';
+    if (kind !== 'applied') this.#unrecordedProgress = 'delivered';
   }
 
   #maySend(): boolean {
     const { engine, sources } = this.#options.services;
-    const { hook, revision } = this.#current;
+    const { hook, revision } = this.#webhook;
     const retryAtMs = failureAt(this.#progress, revision)?.retryAtMs ?? 0;
     return this.#groupClient.leads() && stateOf(hook, historyOf(engine, CLUSTER_GROUP)) === 'active' && sources.wallMs() >= retryAtMs;
   }
@@ -88,10 +88,10 @@ export class Sender {
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {
-      for (let more = true; more;) {
-        more = false;
+      for (let hasMore = true; hasMore;) {
+        hasMore = false;
         for (const { id, state } of this.#options.services.map.registry.groups)
-          if (this.#maySend() && (await this.#deliverPage(id, state === 'retired'))) more = true;
+          if (this.#maySend() && (await this.#deliverPage(id, state === 'retired'))) hasMore = true;
       }
     } finally {
       this.#isRunning = false;
@@ -100,41 +100,41 @@ export class Sender {
 
   /** Delivers one page of a group's events. @returns whether the next page can follow at once */
   async #deliverPage(group: string, isRetired: boolean): Promise<boolean> {
-    const version = isRetired ? 'retired' : this.#changes.versionOf(group);
-    if (!this.#changes.hasChanged(group, version)) return false;
+    const version = isRetired ? 'retired' : this.#changeDetector.versionOf(group);
+    if (!this.#changeDetector.hasChanged(group, version)) return false;
     const query = { type: 'eventsAfter', after: this.#cursor(group) ?? 'start', of: isRetired ? group : null } as const;
     const page = (await this.#groupClient.read(isRetired ? CLUSTER_GROUP : group, query, 0))?.data;
     if (page === undefined) return false;
     if (page.expired) this.#recordExpiry(group);
-    const whole = page.more ? wholeCommands(page.rows) : page.rows;
-    const blockedAt = whole.findIndex((event) => this.#waitsForMove(event));
-    const events = blockedAt === -1 ? whole : whole.slice(0, blockedAt);
-    const { hook, revision } = this.#current;
-    const pending = pendingOf(hook, group, events, this.#options.origin);
+    const completeEvents = page.more ? wholeCommands(page.rows) : page.rows;
+    const blockedAt = completeEvents.findIndex((event) => this.#waitsForMove(event));
+    const events = blockedAt === -1 ? completeEvents : completeEvents.slice(0, blockedAt);
+    const { hook, revision } = this.#webhook;
+    const pending = pendingMessages(hook, group, events, this.#options.origin);
     const [first, ...rest] = pending;
     if (hook.format === 'slack' && first !== undefined) return this.#postToSlack(group, first, rest);
     for (const one of pending) {
-      if (this.#current.revision !== revision) return true;
+      if (this.#webhook.revision !== revision) return true;
       if (!(await this.#deliver(group, jsonBatch(one)))) return false;
     }
     const last = events.at(-1);
     if (last !== undefined) {
       this.#advance(group, last.cursor);
-      this.#unrecorded ??= 'skipped';
+      this.#unrecordedProgress ??= 'skipped';
     }
     if (blockedAt !== -1 || page.more) return blockedAt === -1;
     this.#advance(group, page.next);
-    this.#changes.markHandled(group, version);
+    this.#changeDetector.markHandled(group, version);
     return false;
   }
 
   /** Sends one message to Slack, and waits until it accepts another. @returns whether it was delivered */
-  async #postToSlack(group: string, first: Pending, rest: readonly Pending[]): Promise<boolean> {
-    const { revision } = this.#current;
-    const batch = await slackBatch(this.#options.services, first, rest, this.#stop.signal);
-    if (this.#current.revision !== revision) return true;
+  async #postToSlack(group: string, first: PendingMessage, rest: readonly PendingMessage[]): Promise<boolean> {
+    const { revision } = this.#webhook;
+    const batch = await slackBatch(this.#options.services, first, rest, this.#stopController.signal);
+    if (this.#webhook.revision !== revision) return true;
     if (!(await this.#deliver(group, batch))) return false;
-    return sleep(SLACK_PAUSE_MS, true, { signal: this.#stop.signal }).catch(() => false);
+    return sleep(SLACK_PAUSE_MS, true, { signal: this.#stopController.signal }).catch(() => false);
   }
 
   #cursor(group: string): EventCursor | undefined {
@@ -150,16 +150,16 @@ export class Sender {
     if (action !== 'range.taken') return false;
     const { map } = this.#options.services;
     map.refresh();
-    const done = map.registry.ledger.find(({ move }) => move === id);
-    if (done === undefined) return map.registry.moves.some((move) => move.id === id && move.phase === 'announced');
-    return (this.#cursor(done.from)?.index ?? 0) < done.fromFinalIndex;
+    const finishedMove = map.registry.ledger.find(({ move }) => move === id);
+    if (finishedMove === undefined) return map.registry.moves.some((move) => move.id === id && move.phase === 'announced');
+    return (this.#cursor(finishedMove.from)?.index ?? 0) < finishedMove.fromFinalIndex;
   }
 
   #recordExpiry(group: string): void {
     const { services, warn } = this.#options;
     const id = `expired_${group}_${this.#cursor(group)?.index ?? 0}`;
     if (this.#progress.deliveries.some((delivery) => delivery.id === id)) return;
-    warn({ webhook: this.#current.name, group }, 'webhook-events-expired');
+    warn({ webhook: this.#webhook.name, group }, 'webhook-events-expired');
     const error = 'events expired from the audit log before they could be delivered';
     this.#progress = withDelivery(this.#progress, {
       id,
@@ -169,14 +169,14 @@ export class Sender {
       status: null,
       error,
     });
-    this.#unrecorded = 'delivered';
+    this.#unrecordedProgress = 'delivered';
   }
 
   async #deliver(group: string, batch: Batch): Promise<boolean> {
     if (!this.#maySend()) return false;
     const { services, warn } = this.#options;
-    const { name, hook, revision } = this.#current;
-    const { signal } = this.#stop;
+    const { name, hook, revision } = this.#webhook;
+    const { signal } = this.#stopController;
     const attempt = await deliver(services, hook, batch, signal);
     const { status, error } = attempt.delivery;
     if (signal.aborted) return false;
@@ -185,7 +185,7 @@ export class Sender {
     const span = { group, after: this.#cursor(group) ?? 'start', last: batch.cursor } as const;
     const delivery = { ...attempt.delivery, namespace: namespace ?? undefined, key: key ?? undefined, span };
     this.#progress = afterAttempt(this.#progress, { ...attempt, delivery }, revision, wallMs);
-    this.#unrecorded = 'delivered';
+    this.#unrecordedProgress = 'delivered';
     const { failure } = this.#progress;
     if (failure === null) {
       this.#advance(group, batch.cursor);

@@ -7,16 +7,17 @@ export const SLACK_PAUSE_MS = 1_000;
 export const SLACK_CHARS_MAX = 4_000;
 const KEYS_SHOWN = 10;
 
-const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+const escapeMarkup = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 /** Slack has no escape for formatting, mentions and bare links, but leaves inline code alone. */
-const literal = (text: string): string => `\`${escaped(text).replaceAll('`', "'").replaceAll(/\s+/g, ' ')}\``;
+const inlineCode = (text: string): string => `\`${escapeMarkup(text).replaceAll('`', "'").replaceAll(/\s+/g, ' ')}\``;
 
 /** @param title the title of the event's change request */
 export function slackLine({ type, data: { namespace, key, changes = [], actor, message, url } }: Message, title: string | null): string {
   const keys = changes.map((change) => change.key).filter((one) => one !== null);
-  const names = [namespace, key, ...keys.slice(0, KEYS_SHOWN), title].filter((name) => name !== null).map(literal);
+  const names = [namespace, key, ...keys.slice(0, KEYS_SHOWN), title].filter((name) => name !== null).map(inlineCode);
   const more = keys.length > KEYS_SHOWN ? [`and ${keys.length - KEYS_SHOWN} more`] : [];
   return (
-    [`<${escaped(url)}|${type}>`, ...names, ...more, `by ${literal(actor)}`].join(' ') + (message === '' ? '' : `: ${literal(message)}`)
+    [`<${escapeMarkup(url)}|${type}>`, ...names, ...more, `by ${inlineCode(actor)}`].join(' ') +
+    (message === '' ? '' : `: ${inlineCode(message)}`)
   );
 }

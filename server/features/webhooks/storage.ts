@@ -10,20 +10,20 @@ import type { StoredWebhook } from './model.ts';
 type Row = Pick<DocumentRow, 'name' | 'content'> | null | undefined;
 
 /** @returns null if there is no webhook, or its document was altered. @throws EncryptionError `encryption-key-missing` */
-export function readableOf({ keyring }: Engine, row: Row): StoredWebhook | null {
+export function tryDecodeWebhook({ keyring }: Engine, row: Row): StoredWebhook | null {
   if (typeof row?.content !== 'string') return null;
   return JSON.parse(decryptWebhook(keyring, row.name, row.content) ?? 'null') as StoredWebhook | null;
 }
 
 /** @returns null if there is no webhook. @throws EncryptionError */
-export function storedOf(engine: Engine, row: Row): StoredWebhook | null {
-  const hook = readableOf(engine, row);
+export function decodeWebhook(engine: Engine, row: Row): StoredWebhook | null {
+  const hook = tryDecodeWebhook(engine, row);
   if (hook !== null || typeof row?.content !== 'string') return hook;
   throw new EncryptionError('decryption-failed', `the stored data of the webhook ${row.name} was altered: delete it, and create it again`);
 }
 
 /** The content to store. If a key is activated meanwhile, the command is refused for its epoch. */
-export function contentOf(engine: Engine, name: string, hook: StoredWebhook): string {
+export function encodeWebhook(engine: Engine, name: string, hook: StoredWebhook): string {
   const { keyId } = engine.read(CLUSTER_GROUP, { type: 'encryption' }).data;
   const json = JSON.stringify(hook);
   return keyId === null || engine.view(CLUSTER_GROUP).level < WEBHOOKS_LEVEL ? json : encryptWebhook(engine.keyring, keyId, name, json);
@@ -32,7 +32,7 @@ export function contentOf(engine: Engine, name: string, hook: StoredWebhook): st
 /** Whether a user has paused a webhook; false if this node cannot decrypt it. */
 export function isKnownPaused(engine: Engine, row: Row): boolean {
   try {
-    return readableOf(engine, row)?.state === 'paused';
+    return tryDecodeWebhook(engine, row)?.state === 'paused';
   } catch (error) {
     if (error instanceof EncryptionError) return false;
     throw error;

@@ -16,11 +16,11 @@ import { requireCluster } from '../../services/guards.ts';
 import { urlErrorOf } from '../../services/outbound/rules.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { timeOf } from '../../services/rows.ts';
-import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
+import { changeDocument, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
 import { deliver, SECRET_PREFIX } from './message.ts';
 import { type Cursors, DAY_MS, failureAt, progressOf, stateOf, type StoredWebhook, WEBHOOK_DOCUMENTS } from './model.ts';
 import { slackLine } from './slack.ts';
-import { contentOf, readableOf, storedOf } from './storage.ts';
+import { encodeWebhook, tryDecodeWebhook, decodeWebhook } from './storage.ts';
 
 const WEBHOOKS_MAX = 50;
 
@@ -30,9 +30,9 @@ export interface WebhookTarget {
   readonly expected: number | null;
 }
 
-type Changed = Promise<WriteResult<WebhookChange>>;
+type ChangeResult = Promise<WriteResult<WebhookChange>>;
 
-function existing<T>(name: string, found: T | null | undefined): T {
+function requireFound<T>(name: string, found: T | null | undefined): T {
   if (found === null || found === undefined) throw new ServiceError('document-not-found', `there is no webhook ${name}`);
   return found;
 }
@@ -41,9 +41,9 @@ const randomId = ({ sources }: Services): string => Buffer.from(sources.randomBy
 const randomSecret = ({ sources }: Services): string => SECRET_PREFIX + Buffer.from(sources.randomBytes(32)).toString('base64');
 const invalidUrl = (detail: string): ServiceError => new ServiceError('invalid-body', detail, { errors: [{ pointer: '/url', detail }] });
 
-function viewOf({ engine }: Services, row: DocumentRow): Webhook {
+function describeWebhook({ engine }: Services, row: DocumentRow): Webhook {
   const { name, revision } = row;
-  const hook = existing(name, storedOf(engine, row));
+  const hook = requireFound(name, decodeWebhook(engine, row));
   const progress = progressOf(hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name }).data);
   const state = stateOf(hook, historyOf(engine, CLUSTER_GROUP));
   const failure = state === 'active' ? failureAt(progress, revision) : null;
@@ -66,15 +66,15 @@ function viewOf({ engine }: Services, row: DocumentRow): Webhook {
 
 export async function listWebhooks(services: Services, call: Call): Promise<ReadResult<WebhookList>> {
   requireCluster(call.principal);
-  const read = await services.reads.ofCluster(WEBHOOK_DOCUMENTS, call);
-  return { ...read, rendered: undefined, data: { items: read.data.rows.map((row) => viewOf(services, row)) } };
+  const read = await services.reads.readCluster(WEBHOOK_DOCUMENTS, call);
+  return { ...read, rendered: undefined, data: { items: read.data.rows.map((row) => describeWebhook(services, row)) } };
 }
 
 export async function getWebhook(services: Services, call: Call, name: string): Promise<ReadResult<Webhook>> {
   const read = await listWebhooks(services, call);
   return {
     ...read,
-    data: existing(
+    data: requireFound(
       name,
       read.data.items.find((item) => item.name === name),
     ),
@@ -83,15 +83,15 @@ export async function getWebhook(services: Services, call: Call, name: string): 
 
 /**
  * @param note text for the audit event, after the host
- * @param next null deletes the webhook, even if it cannot be decrypted
+ * @param update null deletes the webhook, even if it cannot be decrypted
  */
-async function change(
+async function changeWebhook(
   services: Services,
   call: WriteCall,
   { name, expected }: WebhookTarget,
   note: string,
-  next: ((current: StoredWebhook | null) => StoredWebhook) | null,
-): Changed {
+  update: ((current: StoredWebhook | null) => StoredWebhook) | null,
+): ChangeResult {
   requireCluster(call.principal);
   const written = await changeDocument(services, call, { kind: 'webhook', name }, (row) => {
     if (expected !== null && expected !== (row?.revision ?? 0))
@@ -100,11 +100,11 @@ async function change(
         row === null ? `there is no webhook ${name}` : `the webhook ${name} exists at revision ${row.revision}`,
       );
     const { engine } = services;
-    const hook = next?.(storedOf(engine, row)) ?? null;
-    const url = (hook ?? readableOf(engine, existing(name, row)))?.url;
+    const hook = update?.(decodeWebhook(engine, row)) ?? null;
+    const url = (hook ?? tryDecodeWebhook(engine, requireFound(name, row)))?.url;
     const host = url === undefined ? '' : new URL(url).host;
     return {
-      content: hook === null ? null : contentOf(engine, name, hook),
+      content: hook === null ? null : encodeWebhook(engine, name, hook),
       message: note === '' ? host : `${host}, ${note}`,
       weakens: false,
     };
@@ -112,8 +112,8 @@ async function change(
   // The secret is read back, so that a retry with an idempotency key gets the one that was stored.
   const { revision } = written.data;
   const query = { type: 'documentHistory', kind: 'webhook', name, beforeRevision: revision + 1, rowsMax: 2 } as const;
-  const [secret = null, before] = (await services.reads.ofCluster(query, linearizable(call))).data.rows.map(
-    (row) => readableOf(services.engine, row)?.secret,
+  const [secret = null, before] = (await services.reads.readCluster(query, linearizable(call))).data.rows.map(
+    (row) => tryDecodeWebhook(services.engine, row)?.secret,
   );
   return {
     ...written,
@@ -147,26 +147,29 @@ function sendsMore(before: StoredWebhook, after: StoredWebhook, history: string)
   );
 }
 
-export async function putWebhook(services: Services, call: WriteCall, target: WebhookTarget, body: PutWebhookRequest): Changed {
+export async function putWebhook(services: Services, call: WriteCall, target: WebhookTarget, body: PutWebhookRequest): ChangeResult {
   requireCluster(call.principal);
   const { engine, settings } = services;
   const validationError = body.url === undefined ? null : urlErrorOf(body.url, settings.webhookAllow);
   if (validationError !== null) throw invalidUrl(validationError);
   // An older leader would ignore these settings.
   const usesNewSettings = body.batch === true || body.events?.some((event) => (topicOf(event) ?? event) === 'secrets') === true;
-  await requireDocuments(services, call, usesNewSettings ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
-  const known = storedOf(services.engine, (await readDocument(services, linearizable(call), 'webhook', target.name)).data.document);
-  const start = known === null ? await endCursors(services, call) : null;
+  await requireCommandLevel(services, call, usesNewSettings ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
+  const storedHook = decodeWebhook(
+    services.engine,
+    (await readDocument(services, linearizable(call), 'webhook', target.name)).data.document,
+  );
+  const start = storedHook === null ? await endCursors(services, call) : null;
   const history = historyOf(engine, CLUSTER_GROUP);
   const create = (): StoredWebhook => {
     if (body.url === undefined) throw invalidUrl(`there is no webhook ${target.name}, and a new one needs a URL`);
     if (engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.length >= WEBHOOKS_MAX)
       throw new ServiceError('invalid-body', `a cluster has at most ${WEBHOOKS_MAX} webhooks`);
-    const identity = { id: randomId(services), secret: randomSecret(services), previous: null, start: existing(target.name, start) };
+    const identity = { id: randomId(services), secret: randomSecret(services), previous: null, start: requireFound(target.name, start) };
     return { ...identity, url: body.url, namespaces: [], events: [...DEFAULT_TOPICS], format: 'json', state: 'active', history };
   };
   const state = body.paused === undefined ? null : body.paused ? 'paused' : 'active';
-  return change(services, call, target, state ?? '', (current) => {
+  return changeWebhook(services, call, target, state ?? '', (current) => {
     const hook = current ?? create();
     const { url = hook.url, namespaces = hook.namespaces, events = hook.events, format = hook.format, batch = hook.batch } = body;
     const next: StoredWebhook = { ...hook, url, namespaces, events, format, batch, ...(state === null ? {} : { state, history }) };
@@ -175,20 +178,20 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
   });
 }
 
-export function deleteWebhook(services: Services, call: WriteCall, target: WebhookTarget): Changed {
-  return change(services, call, target, '', null);
+export function deleteWebhook(services: Services, call: WriteCall, target: WebhookTarget): ChangeResult {
+  return changeWebhook(services, call, target, '', null);
 }
 
-export function rotateWebhookSecret(services: Services, call: WriteCall, name: string): Changed {
-  return change(services, call, { name, expected: null }, 'secret rotated', (current) => {
-    const hook = existing(name, current);
+export function rotateWebhookSecret(services: Services, call: WriteCall, name: string): ChangeResult {
+  return changeWebhook(services, call, { name, expected: null }, 'secret rotated', (current) => {
+    const hook = requireFound(name, current);
     return { ...hook, secret: randomSecret(services), previous: { secret: hook.secret, untilMs: services.sources.wallMs() + DAY_MS } };
   });
 }
 
-export function pauseAfterFailures(services: Services, call: WriteCall, target: WebhookTarget, isGone: boolean): Changed {
-  return change(services, call, target, isGone ? 'paused after 410 Gone' : 'paused after a day of failures', (hook) => ({
-    ...existing(target.name, hook),
+export function pauseAfterFailures(services: Services, call: WriteCall, target: WebhookTarget, isGone: boolean): ChangeResult {
+  return changeWebhook(services, call, target, isGone ? 'paused after 410 Gone' : 'paused after a day of failures', (hook) => ({
+    ...requireFound(target.name, hook),
     state: 'paused-after-failures',
     isGone,
   }));
@@ -198,7 +201,7 @@ export function pauseAfterFailures(services: Services, call: WriteCall, target: 
 export async function testWebhook(services: Services, call: Call, name: string, origin: string): Promise<WebhookDelivery> {
   requireCluster(call.principal);
   await requireStillAuthorized(services, call);
-  const hook = existing(name, storedOf(services.engine, (await readDocument(services, call, 'webhook', name)).data.document));
+  const hook = requireFound(name, decodeWebhook(services.engine, (await readDocument(services, call, 'webhook', name)).data.document));
   const data = { namespace: null, key: null, actor: call.principal.name, message: name, url: `${origin}/webhooks` };
   const message = { id: `msg_${randomId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.wallMs()), data };
   const body = hook.format === 'slack' ? { text: slackLine(message, null) } : message;

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
 import type { AnyRoute } from '../route.ts';
 import { routeTable } from '../../features/route-table.ts';
-import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, uniqueName } from '../testing/suite-api.ts';
 
 const samplePath = ({ path }: AnyRoute): string =>
   path.replace(':namespace', 'a').replace(':key', 'k').replace(':group', 'default').replace(':id', 'x').replace(':name', 'x');
@@ -54,8 +54,8 @@ export function accessSuite(api: SuiteApi, target: SuiteTarget): void {
     );
 
     test('end at the namespaces that a key is limited to', async () => {
-      const root = fresh('scope');
-      const other = fresh('scope');
+      const root = uniqueName('scope');
+      const other = uniqueName('scope');
       await api.put(entryPath(`${root}/in`, 'k'), { value: 'in' });
       const outside = await api.put(entryPath(`${root}-out`, 'k'), { value: 'out' });
       await api.put(entryPath(other, 'k'), { value: 'out' });
@@ -91,9 +91,9 @@ export function accessSuite(api: SuiteApi, target: SuiteTarget): void {
 
   describe('keys', () => {
     test('are made, shown once, listed without secrets and revoked', async () => {
-      const name = fresh('key');
+      const name = uniqueName('key');
       const expiresAt = new Date(Date.now() + 3_600_000).toISOString();
-      const headers = { 'idempotency-key': fresh('key') };
+      const headers = { 'idempotency-key': uniqueName('key') };
       const request = { name, role: 'editor', scope: ['teams/a'], expiresAt };
       const made = await api.post('/api/v1/keys', request, { headers });
       expect([made.status, made.json]).toEqual([

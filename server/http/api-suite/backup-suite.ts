@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
 import { type BackupHeader, BackupReader } from '../../libraries/backup/format.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
-import { type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, uniqueName } from '../testing/suite-api.ts';
 
 interface Fetched {
   readonly response: Response;
@@ -27,7 +27,7 @@ export function backupSuite(api: SuiteApi, target: SuiteTarget): void {
 
   describe('backup', () => {
     test('is one whole file of a state with everything acknowledged before, and reports its version', async () => {
-      const [namespace, value] = [fresh('backup'), fresh('value')];
+      const [namespace, value] = [uniqueName('backup'), uniqueName('value')];
       const put = await api.put(entryPath(namespace, 'a'), { value });
       const { response, header, state } = await backup();
       const [group] = header.groups;
@@ -51,7 +51,7 @@ export function backupSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('uses the local state of a node on request, and honours versions', async () => {
-      const { token } = await api.put(entryPath(fresh('backup'), 'a'), { value: 'v' });
+      const { token } = await api.put(entryPath(uniqueName('backup'), 'a'), { value: 'v' });
       const { response } = await backup({ 'x-confman-consistency': 'eventual' });
       expect(response.headers.get('x-confman-consistency')).toBe('eventual');
       const history = token.slice(0, token.indexOf('/'));

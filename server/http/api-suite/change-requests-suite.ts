@@ -1,13 +1,13 @@
 /** Change requests and descriptions on any log. The rules of review are tested in `../change-requests/`. */
 import { describe, expect, test } from 'vitest';
 import { FIRST_KEY_ID } from '../../../lib/contract/names.ts';
-import { type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, uniqueName } from '../testing/suite-api.ts';
 
 const LATEST = '?consistency=linearizable';
 
 export function changeRequestsSuite(api: SuiteApi, target: SuiteTarget): void {
   async function proposed(): Promise<{ readonly base: string; readonly request: string }> {
-    const base = `/api/v1/namespaces/${fresh('review')}`;
+    const base = `/api/v1/namespaces/${uniqueName('review')}`;
     await api.put(`${base}/config/old`, { value: '1', type: 'number' });
     expect((await api.put(`${base}/policy?confirm=true`, { review: { approvals: 1, trustedProposers: [FIRST_KEY_ID] } })).status).toBe(200);
     const operations = [
@@ -21,7 +21,7 @@ export function changeRequestsSuite(api: SuiteApi, target: SuiteTarget): void {
 
   /** Invites a local user, and returns the headers of their session. */
   async function signedInEditor(): Promise<Record<string, string>> {
-    const [username, origin] = [fresh('user'), target.baseUrl()];
+    const [username, origin] = [uniqueName('user'), target.baseUrl()];
     const { url } = (await api.post('/api/v1/users', { username, role: 'editor' })).json;
     const invitation = new URLSearchParams(new URL(String(url)).hash.slice(1)).get('token');
     const { headers, status, text } = await api.post(
@@ -70,7 +70,7 @@ export function changeRequestsSuite(api: SuiteApi, target: SuiteTarget): void {
 
   describe('descriptions', () => {
     test('change without a revision, and outlive a deletion', async () => {
-      const base = `/api/v1/namespaces/${fresh('described')}`;
+      const base = `/api/v1/namespaces/${uniqueName('described')}`;
       const entry = `${base}/config/k`;
       const read = async (): Promise<Record<string, unknown>> => (await api.get(entry + LATEST)).json;
       const { version } = (await api.put(entry, { value: 'v', description: 'One' })).json;

@@ -1,7 +1,7 @@
 /** The hybrid clock as clients see it: a write that sends back an earlier response's clock value is ordered after it. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteResponse, type SuiteApi, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, expectProblem, uniqueName } from '../testing/suite-api.ts';
 
 const CLOCK = /^\d{13}-[0-9a-f]{4}-[A-Za-z0-9][\w.-]*$/;
 
@@ -19,7 +19,7 @@ function clockOf(response: SuiteResponse): string {
 export function clockSuite(api: SuiteApi): void {
   describe('the hybrid clock', () => {
     test('orders a write after what its writer has seen from a clock that is seconds ahead', async () => {
-      const namespace = fresh('clock');
+      const namespace = uniqueName('clock');
       const seen = ahead(5_000);
       const put = await api.put(entryPath(namespace, 'k'), { value: 'v' }, { headers: { 'x-confman-clock': seen } });
       expect(put.status).toBe(201);
@@ -40,7 +40,7 @@ export function clockSuite(api: SuiteApi): void {
     });
 
     test('follows no clock that is an hour ahead, and says so on a write that succeeds', async () => {
-      const path = entryPath(fresh('clock'), 'k');
+      const path = entryPath(uniqueName('clock'), 'k');
       const wild = ahead(3_600_000);
       const put = await api.put(path, { value: 'v' }, { headers: { 'x-confman-clock': wild } });
       expect(put.status).toBe(201);
@@ -49,7 +49,7 @@ export function clockSuite(api: SuiteApi): void {
     });
 
     test.each(['', '1794268800000', '1794268800000-zzzz-n1', 'yesterday'])('refuses %j, and does not write', async (text) => {
-      const path = entryPath(fresh('clock'), 'k');
+      const path = entryPath(uniqueName('clock'), 'k');
       const put = await api.put(path, { value: 'v' }, { headers: { 'x-confman-clock': text } });
       expectProblem(put, 'invalid-parameter');
       expect(put.status).toBe(400);

@@ -1,6 +1,6 @@
 /** Comparisons of namespaces, and lists of entries at earlier versions and times. */
 import { describe, expect, test } from 'vitest';
-import { type SuiteResponse, type SuiteApi, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, uniqueName } from '../testing/suite-api.ts';
 
 interface Cell {
   readonly state: string;
@@ -26,7 +26,7 @@ export function compareSuite(api: SuiteApi): void {
 
   describe('namespaces side by side', () => {
     test('report for each key what differs, where it is missing and since when, but no value', async () => {
-      const [staging, prod] = [fresh('staging'), fresh('prod')];
+      const [staging, prod] = [uniqueName('staging'), uniqueName('prod')];
       await write(staging, { same: 'x', other: '1', own: '1', 'db/url': LONG, gone: 'v', é: 'v' });
       const { token } = await write(prod, { same: 'x', other: '2', own: '2', 'database/url': LONG, gone: 'v', number: '1' });
       await api.put(`/api/v1/namespaces/${staging}/config/number`, { value: '1', type: 'number' });
@@ -61,7 +61,7 @@ export function compareSuite(api: SuiteApi): void {
     });
 
     test('return a window of the matching rows, with previews on request', async () => {
-      const namespace = fresh('window');
+      const namespace = uniqueName('window');
       const { token } = await write(namespace, { a: '0', 'db/a': '1', 'db/b': `${'x'.repeat(199)}𝄞`, 'db/c': '3', 'db/d': '4' });
       const { json } = await api.get(`/api/v1/compare?namespace=${namespace}&search=DB&offset=1&limit=2&previews=true`, {
         headers: { 'x-confman-min-version': token },
@@ -76,7 +76,7 @@ export function compareSuite(api: SuiteApi): void {
     });
 
     test('take one to six names, each of which must be readable', async () => {
-      const [a, b] = [fresh('a'), fresh('b')];
+      const [a, b] = [uniqueName('a'), uniqueName('b')];
       await write(a, { k: 'v' });
       await write(b, { k: 'v' });
       const { secret: key } = await api.key('viewer', [a]);
@@ -86,13 +86,13 @@ export function compareSuite(api: SuiteApi): void {
       });
       expect((await api.get(`/api/v1/compare`)).json['detail']).toContain('one to six');
       expect((await api.get(`/api/v1/compare?namespace=${a}&namespace=${a}`)).json['detail']).toContain('named twice');
-      expect((await api.get(`/api/v1/compare?namespace=${a}&namespace=${fresh('no')}`)).json['code']).toBe('namespace-not-found');
+      expect((await api.get(`/api/v1/compare?namespace=${a}&namespace=${uniqueName('no')}`)).json['code']).toBe('namespace-not-found');
     });
   });
 
   describe('a namespace as it was', () => {
     test('is listed as of a version, page by page, and as of a time', async () => {
-      const namespace = fresh('past');
+      const namespace = uniqueName('past');
       const path = `/api/v1/namespaces/${namespace}/config`;
       const first = await write(namespace, { a: '1', b: '1', c: '1' });
       await write(namespace, { b: '2', d: '1' });
@@ -113,7 +113,7 @@ export function compareSuite(api: SuiteApi): void {
     });
 
     test('says when any of its entries changed last', async () => {
-      const namespace = fresh('changed');
+      const namespace = uniqueName('changed');
       await api.put(`/api/v1/namespaces/${namespace}`, {});
       const { json } = await api.put(`/api/v1/namespaces/${namespace}/config/k`, { value: 'v' });
       const read = await api.get(`/api/v1/namespaces/${namespace}`, { headers: { 'x-confman-consistency': 'linearizable' } });

@@ -2,7 +2,7 @@
 import { request as httpRequest } from 'node:http';
 import { afterEach, describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, firstError, uniqueName } from '../testing/suite-api.ts';
 
 const HISTORY = /^[0-9a-f]{8}\.[0-9a-f]{8}\/[1-9][0-9]*:[1-9][0-9]*$/;
 
@@ -13,7 +13,7 @@ const historyOf = (response: SuiteResponse): string => response.token.split('/')
 export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
   describe('tokens', () => {
     test('come with every authenticated response, whatever its status', async () => {
-      const path = entryPath(fresh('tokens'), 'k');
+      const path = entryPath(uniqueName('tokens'), 'k');
       const responses = [
         await api.put(path, { value: 'v' }),
         await api.put(path, { value: 'v' }, { headers: { 'if-none-match': '*' } }),
@@ -21,7 +21,7 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
         await api.put(path, '{'),
         await api.get(path),
         await api.send('HEAD', path),
-        await api.get(entryPath(fresh('tokens'), 'none')),
+        await api.get(entryPath(uniqueName('tokens'), 'none')),
         await api.get('/api/v1/namespaces?limit=1'),
         await api.get('/api/v1/nothing/here'),
         await api.send('PATCH', path),
@@ -46,7 +46,7 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('let a read see the write, by whatever spelling and however often', async () => {
-      const path = entryPath(fresh('tokens'), 'k');
+      const path = entryPath(uniqueName('tokens'), 'k');
       const put = await api.put(path, { value: 'v' });
       const older = `${termOf(put)}:1`;
       for (const min of [
@@ -105,7 +105,7 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('of another cluster, lineage or history are refused at once', async () => {
-      const path = entryPath(fresh('tokens'), 'k');
+      const path = entryPath(uniqueName('tokens'), 'k');
       const put = await api.put(path, { value: 'v' });
       const [cluster, lineage] = historyOf(put).split('.');
       const otherId = cluster === 'deadbeef' ? 'deadbee0' : 'deadbeef';
@@ -132,7 +132,7 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
     test.each(['9007199254740991', '9007199254740992', '9007199254740993', '9223372036854775807'])(
       'from the future at index %s are refused at once with a history, and waited for without',
       async (index) => {
-        const path = entryPath(fresh('tokens'), 'k');
+        const path = entryPath(uniqueName('tokens'), 'k');
         const put = await api.put(path, { value: 'v' });
         const full = await api.get(path, {
           headers: { 'x-confman-min-version': `${historyOf(put)}/${termOf(put)}:${index}`, 'x-confman-max-wait': '30s' },
@@ -155,7 +155,7 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
 
   describe('modes', () => {
     test('are applied as requested, and reported', async () => {
-      const path = entryPath(fresh('modes'), 'k');
+      const path = entryPath(uniqueName('modes'), 'k');
       const put = await api.put(path, { value: 'v' });
       const mode = async (headers: Readonly<Record<string, string>>): Promise<string | null> =>
         (await api.get(path, { headers: { ...headers } })).headers.get('x-confman-consistency');
@@ -169,7 +169,7 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('reflect every acknowledged write when linearizable, on every kind of read', async () => {
-      const namespace = fresh('modes');
+      const namespace = uniqueName('modes');
       const headers = { 'x-confman-consistency': 'linearizable' };
       for (let round = 0; round < 5; round += 1) {
         const put = await api.put(entryPath(namespace, 'k'), { value: String(round) });
@@ -224,7 +224,7 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('apply to a write too, which is evaluated after the version', async () => {
-      const path = entryPath(fresh('modes'), 'k');
+      const path = entryPath(uniqueName('modes'), 'k');
       const put = await api.put(path, { value: 'v' });
       const next = await api.put(path, { value: 'w' }, { headers: { 'x-confman-min-version': put.token, 'if-match': `"${put.version}"` } });
       expect(next.status).toBe(200);
@@ -256,7 +256,7 @@ function pausedFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () =>
     test('accepts a key that was just made', async () => {
       const { url } = follower();
       await hold(true);
-      const made = await api.post('/api/v1/keys', { name: fresh('late'), role: 'viewer' });
+      const made = await api.post('/api/v1/keys', { name: uniqueName('late'), role: 'viewer' });
       const key = String(made.json['secret']);
       const getSession = async (headers: Record<string, string>) => api.get('/api/v1/session', { url, key, headers });
       expect((await getSession({ 'x-confman-min-version': made.token, 'x-confman-max-wait': '0s' })).json).toMatchObject({
@@ -269,7 +269,7 @@ function pausedFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () =>
 
     test('serves old state only to reads that allow it', async () => {
       const { url, node } = follower();
-      const path = entryPath(fresh('held'), 'k');
+      const path = entryPath(uniqueName('held'), 'k');
       const old = await api.put(path, { value: 'old' });
       expect((await api.get(path, { url, headers: { 'x-confman-min-version': old.token } })).json['value']).toBe('old');
       await hold(true);
@@ -310,7 +310,7 @@ function pausedFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () =>
 
     test('responds at once when it resumes, and decides 404, 304 and empty lists after the wait', async () => {
       const { url } = follower();
-      const namespace = fresh('held');
+      const namespace = uniqueName('held');
       const path = entryPath(namespace, 'k');
       const old = await api.put(path, { value: 'old' });
       await api.get(path, { url, headers: { 'x-confman-min-version': old.token } });
@@ -337,7 +337,7 @@ function pausedFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () =>
 
     test('lets go of reads whose clients have left', async () => {
       const { url } = follower();
-      const path = entryPath(fresh('held'), 'k');
+      const path = entryPath(uniqueName('held'), 'k');
       const old = await api.put(path, { value: 'old' });
       expect((await api.get(path, { url, headers: { 'x-confman-min-version': old.token } })).status).toBe(200);
       await hold(true);
@@ -355,7 +355,7 @@ function pausedFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () =>
 
     test('is named by the gateway and never replaced by another node', async () => {
       const { node } = follower();
-      const path = entryPath(fresh('held'), 'k');
+      const path = entryPath(uniqueName('held'), 'k');
       const put = await api.put(path, { value: 'v' });
       const there = await api.get(path, { headers: { 'x-confman-node': node, 'x-confman-min-version': put.token } });
       expect([there.status, there.json['value'], there.headers.get('x-confman-replica')?.split(';')[0]]).toEqual([200, 'v', node]);
@@ -377,7 +377,7 @@ function pausedFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () =>
     test('takes writes for the leader, or says where it is', async () => {
       const { url } = follower();
       await hold(true);
-      const path = entryPath(fresh('held'), 'k');
+      const path = entryPath(uniqueName('held'), 'k');
       const put = await api.put(path, { value: 'v' }, { url });
       expect(put.status).toBe(201);
       const never = await api.put(path, { value: 'w' }, { url, headers: { 'x-confman-forward': 'never' } });

@@ -1,7 +1,7 @@
 /** Entries: responses to writes, and what later reads return. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, firstError, uniqueName } from '../testing/suite-api.ts';
 
 const HARD_NAMES = [
   'db/url',
@@ -24,7 +24,7 @@ const VALUES = ['', ' ', '\u0000\u0001\t\r\n', '"\\', '<script>alert(1)</script>
 export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
   describe('entries', () => {
     test('creates, changes, reads and deletes with rising versions and revisions', async () => {
-      const path = entryPath(fresh('entries'), 'k');
+      const path = entryPath(uniqueName('entries'), 'k');
       const created = await api.put(path, { value: 'one', message: 'first' });
       expect(created.status).toBe(201);
       expect(created.json).toMatchObject({
@@ -57,7 +57,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('keeps the type of an entry that stands among hundreds of texts, and validates its value by it', async () => {
-      const namespace = fresh('entries');
+      const namespace = uniqueName('entries');
       const path = entryPath(namespace, 'typed');
       await api.put(path, { value: '{"a":1}', type: 'json' });
       const operations = Array.from({ length: 100 }, (_, at) => ({ op: 'put', key: `k${at}`, value: 'text' }));
@@ -70,7 +70,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test.each(HARD_NAMES)('keeps the key %j to the character', async (key) => {
-      const namespace = fresh('names');
+      const namespace = uniqueName('names');
       const put = await api.put(entryPath(namespace, key), { value: key });
       expect([put.status, put.json['key']]).toEqual([201, key]);
       const read = await api.get(entryPath(namespace, key), { headers: { 'x-confman-min-version': put.token } });
@@ -90,7 +90,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test.each(VALUES)('keeps a value to the byte', async (value) => {
-      const path = entryPath(fresh('values'), 'k');
+      const path = entryPath(uniqueName('values'), 'k');
       const put = await api.put(path, { value });
       const headers = { 'x-confman-min-version': put.token };
       expect((await api.get(path, { headers })).json['value']).toBe(value);
@@ -122,7 +122,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('responds to HEAD as to GET, without the body', async () => {
-      const path = entryPath(fresh('head'), 'k');
+      const path = entryPath(uniqueName('head'), 'k');
       const put = await api.put(path, { value: 'v' });
       const headers = { 'x-confman-min-version': put.token };
       const [get, head] = [await api.get(path, { headers }), await api.send('HEAD', path, { headers })];
@@ -139,12 +139,12 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
         expect([name, head.headers.get(name)]).toEqual([name, get.headers.get(name)]);
       }
       if (target.behindNext !== true) expect(head.headers.get('content-length')).toBe(get.headers.get('content-length'));
-      const missing = await api.send('HEAD', entryPath(fresh('head'), 'k'));
+      const missing = await api.send('HEAD', entryPath(uniqueName('head'), 'k'));
       expect([missing.status, missing.text, missing.token === '']).toEqual([404, '', false]);
     });
 
     test('returns 304 to a caller that has the version, per representation', async () => {
-      const path = entryPath(fresh('etag'), 'k');
+      const path = entryPath(uniqueName('etag'), 'k');
       const put = await api.put(path, { value: 'v' });
       const min = { 'x-confman-min-version': put.token };
       for (const tag of [`"${put.version}"`, `W/"${put.version}"`, `"1:1", "${put.version}"`, '*']) {
@@ -161,7 +161,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('chooses the representation by Accept', async () => {
-      const path = entryPath(fresh('accept'), 'k');
+      const path = entryPath(uniqueName('accept'), 'k');
       await api.put(path, { value: 'a: 1', type: 'yaml' });
       const typeOf = async (accept: string): Promise<string> =>
         (await api.get(path, { headers: { accept, 'x-confman-consistency': 'linearizable' } })).headers.get('content-type') ?? '';
@@ -178,7 +178,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('keeps the type of an entry unless another is given, and validates values against it', async () => {
-      const path = entryPath(fresh('types'), 'k');
+      const path = entryPath(uniqueName('types'), 'k');
       const put = await api.put(path, { value: '{"a":1}', type: 'json' });
       expect(put.json['type']).toBe('json');
       const sameType = await api.put(path, { value: '[]' });
@@ -199,7 +199,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('validates a large value too', async () => {
-      const path = entryPath(fresh('large'), 'k');
+      const path = entryPath(uniqueName('large'), 'k');
       const value = `[${'1,'.repeat(100_000)}1]`;
       expect((await api.put(path, { value, type: 'json' })).status).toBe(201);
       const broken = await api.put(path, { value: `${value}]` });
@@ -208,7 +208,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('validates a dry run and changes nothing', async () => {
-      const path = entryPath(fresh('dry'), 'k');
+      const path = entryPath(uniqueName('dry'), 'k');
       const dry = await api.put(`${path}?dryRun=true`, { value: '1', type: 'number' });
       expect([dry.status, dry.json]).toEqual([
         200,
@@ -232,7 +232,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
 
   describe('preconditions', () => {
     test('update only the version that is named, and say what is there instead', async () => {
-      const path = entryPath(fresh('cas'), 'k');
+      const path = entryPath(uniqueName('cas'), 'k');
       const first = await api.put(path, { value: 'one' });
       // Sends the version as a body contains it, without the quotes of an ETag.
       const second = await api.put(path, { value: 'two' }, { headers: { 'if-match': first.version } });
@@ -253,14 +253,14 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('create only where nothing is', async () => {
-      const path = entryPath(fresh('cas'), 'k');
+      const path = entryPath(uniqueName('cas'), 'k');
       const create = { headers: { 'if-none-match': '*' } };
       expect((await api.put(path, { value: 'one' }, create)).status).toBe(201);
       expect(expectProblem(await api.put(path, { value: 'two' }, create), 'version-conflict')['current']).toMatchObject({ value: 'one' });
     });
 
     test('let exactly one of many concurrent writes succeed', async () => {
-      const path = entryPath(fresh('race'), 'k');
+      const path = entryPath(uniqueName('race'), 'k');
       const responses = await Promise.all(
         Array.from({ length: 8 }, (_, at) => api.put(path, { value: String(at) }, { headers: { 'if-none-match': '*' } })),
       );
@@ -279,12 +279,12 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       ['if-none-match', '"5:42"'],
       ['if-none-match', ''],
     ])('refuse %s: %s', async (name, value) => {
-      const response = await api.put(entryPath(fresh('cas'), 'k'), { value: 'v' }, { headers: { [name]: value } });
+      const response = await api.put(entryPath(uniqueName('cas'), 'k'), { value: 'v' }, { headers: { [name]: value } });
       expect([response.status, String(response.json['code'])]).toEqual([400, expect.stringMatching(/^invalid-(parameter|version-token)$/)]);
     });
 
     test('do not confuse the neighbours of 2^53', async () => {
-      const path = entryPath(fresh('cas'), 'k');
+      const path = entryPath(uniqueName('cas'), 'k');
       const put = await api.put(path, { value: 'v' });
       for (const index of ['9007199254740991', '9007199254740992', '9007199254740993', '9223372036854775807']) {
         expectProblem(

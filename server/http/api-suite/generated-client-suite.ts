@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { generateApi } from 'swagger-typescript-api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type SuiteApi, type SuiteTarget, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, uniqueName } from '../testing/suite-api.ts';
 import { openapiViolations } from '../../features/api-reference/testing/openapi-violations.ts';
 
 const COMPILER = join(import.meta.dirname, '../../../node_modules/.bin/tsc');
@@ -202,7 +202,7 @@ export function generatedClientSuite(api: SuiteApi, target: SuiteTarget): void {
 
       const called: string[] = [];
       const program = (await import(pathToFileURL(join(directory, 'out/program.js')).href)) as Program;
-      await program.callAll(target.baseUrl(), target.adminKey(), fresh('generated'), async (url, init) => {
+      await program.callAll(target.baseUrl(), target.adminKey(), uniqueName('generated'), async (url, init) => {
         const response = await fetch(url, init);
         const { pathname } = new URL(url as string);
         called.push(`${init?.method} ${pathname}`);

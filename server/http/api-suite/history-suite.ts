@@ -1,7 +1,7 @@
 /** History, restores, batches, namespaces, search and audit. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, firstError, uniqueName } from '../testing/suite-api.ts';
 
 const BATCH_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -26,7 +26,7 @@ async function pages(api: SuiteApi, path: string): Promise<readonly (readonly Ro
 export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }: Pick<SuiteTarget, 'batchBytesMax'>): void {
   describe('history', () => {
     test('keeps every revision, deletions too, newest first and in pages', async () => {
-      const path = entryPath(fresh('history'), 'k');
+      const path = entryPath(uniqueName('history'), 'k');
       await api.put(path, { value: 'one', message: 'why one' });
       await api.put(path, { value: '2', type: 'number' });
       await api.delete(path);
@@ -38,11 +38,11 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
       ]);
       expect(history.json['oldestKept']).toBe(1);
       expect((await pages(api, `${path}/history?limit=1`)).flat().map((row) => row['revision'])).toEqual([3, 2, 1]);
-      expectProblem(await api.get(`${entryPath(fresh('history'), 'never')}/history`, LATEST), 'entry-not-found');
+      expectProblem(await api.get(`${entryPath(uniqueName('history'), 'never')}/history`, LATEST), 'entry-not-found');
     });
 
     test('returns an old revision, and reports which are retained', async () => {
-      const path = entryPath(fresh('history'), 'k');
+      const path = entryPath(uniqueName('history'), 'k');
       const first = await api.put(path, { value: 'one' });
       await api.put(path, { value: 'two' });
       const old = await api.get(`${path}?revision=1`, LATEST);
@@ -53,7 +53,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
     });
 
     test('restores an old revision as a new one, of a deleted key too', async () => {
-      const path = entryPath(fresh('restore'), 'k');
+      const path = entryPath(uniqueName('restore'), 'k');
       await api.put(path, { value: '{"a":1}', type: 'json' });
       await api.put(path, { value: 'two', type: 'text' });
       const restored = await api.post(`${path}/restore`, { revision: 1, message: 'back' });
@@ -70,17 +70,17 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
       expect((await api.get(path, LATEST)).json['value']).toBe('two');
       expectProblem(await api.post(`${path}/restore`, { revision: 99 }), 'revision-not-found');
       expectProblem(await api.post(`${path}/restore`, { revision: 1 }, { headers: { 'if-match': '"1:1"' } }), 'version-conflict');
-      expectProblem(await api.post(`${entryPath(fresh('restore'), 'k')}/restore`, { revision: 1 }), 'namespace-not-found');
+      expectProblem(await api.post(`${entryPath(uniqueName('restore'), 'k')}/restore`, { revision: 1 }), 'namespace-not-found');
     });
 
     test('brings a deleted namespace back with an entry of it', async () => {
-      const namespace = fresh('restore');
+      const namespace = uniqueName('restore');
       const path = entryPath(namespace, 'k');
       await api.put(path, { value: 'one' });
       expect((await api.delete(namespacePath(namespace))).status).toBe(200);
       expectProblem(await api.post(`${path}/restore`, { revision: 7 }), 'namespace-not-found');
       expectProblem(await api.get(namespacePath(namespace), LATEST), 'namespace-not-found');
-      const headers = { 'idempotency-key': fresh('restore') };
+      const headers = { 'idempotency-key': uniqueName('restore') };
       const restored = await api.post(`${path}/restore`, { revision: 1 }, { headers });
       expect([restored.status, restored.json['revision']]).toEqual([200, 3]);
       expect((await api.post(`${path}/restore`, { revision: 1 }, { headers })).version).toBe(restored.version);
@@ -90,7 +90,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
 
   describe('deleted keys', () => {
     test('are listed with who deleted them, in pages, and are gone from the list when they are restored', async () => {
-      const namespace = fresh('deleted');
+      const namespace = uniqueName('deleted');
       const path = `${namespacePath(namespace)}/deleted`;
       expectProblem(await api.get(path, LATEST), 'namespace-not-found');
       for (const key of ['a', 'b/1', 'b/2']) await api.put(entryPath(namespace, key), { value: key });
@@ -110,14 +110,14 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
       expect(items(await api.get(path, LATEST)).map((row) => row['key'])).toEqual(['b/1']);
       await api.delete(namespacePath(namespace));
       expect(items(await api.get(path, LATEST)).map((row) => row['key'])).toEqual(['a', 'b/1', 'b/2']);
-      const { secret } = await api.key('viewer', [fresh('deleted')]);
+      const { secret } = await api.key('viewer', [uniqueName('deleted')]);
       expectProblem(await api.get(path, { ...LATEST, key: secret }), 'forbidden');
     });
   });
 
   describe('batch', () => {
     test('does all of it with one token', async () => {
-      const namespace = fresh('batch');
+      const namespace = uniqueName('batch');
       await api.put(entryPath(namespace, 'old'), { value: 'x' });
       const batch = await api.post(`${namespacePath(namespace)}/batch`, {
         operations: [
@@ -141,7 +141,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
     });
 
     test('does nothing of it when one operation cannot be done', async () => {
-      const namespace = fresh('batch');
+      const namespace = uniqueName('batch');
       const put = await api.put(entryPath(namespace, 'k'), { value: 'x' });
       const refused = await api.post(`${namespacePath(namespace)}/batch`, {
         operations: [
@@ -171,7 +171,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
     });
 
     test('refuses a key that occurs twice, and more than 128 operations', async () => {
-      const path = `${namespacePath(fresh('batch'))}/batch`;
+      const path = `${namespacePath(uniqueName('batch'))}/batch`;
       const twice = await api.post(path, {
         operations: [
           { op: 'put', key: 'a', value: '1' },
@@ -189,7 +189,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
     });
 
     test('takes at most 4 MiB', async () => {
-      const namespace = fresh('batch');
+      const namespace = uniqueName('batch');
       const operations = (bytes: number): unknown => ({
         operations: Array.from({ length: 8 }, (_, at) => ({ op: 'put', key: `k${at}`, value: 'x'.repeat(bytes / 8 - 2) })),
       });
@@ -201,7 +201,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
 
   describe('namespaces', () => {
     test('are put, kept, listed by prefix in pages, and deleted with their entries', async () => {
-      const root = fresh('ns');
+      const root = uniqueName('ns');
       const made = await api.put(namespacePath(`${root}/a`), { description: 'what for', owner: 'team' });
       expect([made.status, made.json]).toEqual([
         201,
@@ -226,7 +226,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
 
   describe('lists', () => {
     test('page through one state, whatever happens meanwhile', async () => {
-      const namespace = fresh('list');
+      const namespace = uniqueName('list');
       await api.post(`${namespacePath(namespace)}/batch`, {
         operations: Array.from({ length: 9 }, (_, at) => ({ op: 'put', key: `k${at}`, value: String(at) })),
       });
@@ -243,7 +243,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
     });
 
     test('leave values out on request, and find by prefix', async () => {
-      const namespace = fresh('list');
+      const namespace = uniqueName('list');
       await api.put(entryPath(namespace, 'a/1'), { value: 'x' });
       await api.put(entryPath(namespace, 'b/1'), { value: 'y' });
       const list = await api.get(`${namespacePath(namespace)}/config?values=false&prefix=a/`, LATEST);
@@ -251,7 +251,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
     });
 
     test('refuse a cursor of another list, a broken one, and limits out of range', async () => {
-      const namespace = fresh('list');
+      const namespace = uniqueName('list');
       await api.post(`${namespacePath(namespace)}/batch`, { operations: ['a', 'b', 'c'].map((key) => ({ op: 'put', key, value: '' })) });
       const path = `${namespacePath(namespace)}/config`;
       const cursor = String((await api.get(`${path}?limit=1`, LATEST)).json['nextCursor']);
@@ -266,8 +266,8 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
     });
 
     test('search keys and values of what the caller may read', async () => {
-      const root = fresh('search');
-      const word = fresh('needle');
+      const root = uniqueName('search');
+      const word = uniqueName('needle');
       await api.put(entryPath(`${root}/a`, word), { value: 'x' });
       await api.put(entryPath(`${root}/b`, 'k'), { value: `with ${word} inside` });
       const found = async (query: string, key?: string): Promise<readonly unknown[]> => {
@@ -285,7 +285,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
 
   describe('audit', () => {
     test('has one event per change, filtered, paged and exported', async () => {
-      const namespace = fresh('audit');
+      const namespace = uniqueName('audit');
       const put = await api.put(entryPath(namespace, 'k'), { value: '1', message: 'why' }, { headers: { 'x-request-id': 'request-7' } });
       await api.put(entryPath(namespace, 'k'), { value: '2' });
       await api.delete(entryPath(namespace, 'k'));

@@ -1,15 +1,15 @@
 /** Writes that are repeated under one idempotency key. */
 import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteApi, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, expectProblem, uniqueName } from '../testing/suite-api.ts';
 
 export function idempotencySuite(api: SuiteApi): void {
-  const path = (): string => entryPath(fresh('once'), 'k');
+  const path = (): string => entryPath(uniqueName('once'), 'k');
 
   describe('idempotency', () => {
     test('gives the first response again, and changes nothing', async () => {
       const there = path();
-      const headers = { 'idempotency-key': fresh('once') };
+      const headers = { 'idempotency-key': uniqueName('once') };
       const first = await api.put(there, { value: 'one' }, { headers });
       await api.put(there, { value: 'two' });
       const again = await api.put(there, { value: 'one' }, { headers });
@@ -30,7 +30,7 @@ export function idempotencySuite(api: SuiteApi): void {
 
     test('remembers a refusal as well', async () => {
       const there = path();
-      const headers = { 'idempotency-key': fresh('once'), 'if-match': '"1:1"' };
+      const headers = { 'idempotency-key': uniqueName('once'), 'if-match': '"1:1"' };
       const refused = await api.put(there, { value: 'one' }, { headers });
       expectProblem(refused, 'version-conflict');
       await api.put(there, { value: 'two' });

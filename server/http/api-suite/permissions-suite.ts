@@ -1,7 +1,7 @@
 /** Rights on every route of the table: a route that is not declared open needs a key. */
 import { describe, expect, test } from 'vitest';
 import { hasRight } from '../../auth/principal.ts';
-import { type SuiteApi, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, uniqueName } from '../testing/suite-api.ts';
 import type { AnyRoute } from '../route.ts';
 import { routeTable } from '../../features/route-table.ts';
 
@@ -76,7 +76,7 @@ export function rolesSuite(api: SuiteApi): void {
     test('end where the role ends', async () => {
       const wrong: string[] = [];
       for (const role of ['viewer', 'editor'] as const) {
-        const made = await api.post('/api/v1/keys', { name: fresh(role), role });
+        const made = await api.post('/api/v1/keys', { name: uniqueName(role), role });
         const request = { key: String(made.json['secret']), headers: { 'x-confman-min-version': made.token } };
         for (const route of ROUTES) {
           if (hasRight(role, route.right)) continue;

@@ -1,6 +1,6 @@
 /** Policies of paths: their contents, where they apply, and what they prevent. */
 import { describe, expect, test } from 'vitest';
-import { type SuiteApi, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, uniqueName } from '../testing/suite-api.ts';
 
 const policyOf = (path: string): string => `/api/v1/namespaces/${encodeURIComponent(path)}/policy`;
 const LATEST = { headers: { 'x-confman-consistency': 'linearizable' } };
@@ -8,7 +8,7 @@ const LATEST = { headers: { 'x-confman-consistency': 'linearizable' } };
 export function policiesSuite(api: SuiteApi): void {
   describe('policies', () => {
     test('apply to a path and all below it, and say where they come from', async () => {
-      const path = fresh('shop');
+      const path = uniqueName('shop');
       const put = await api.put(policyOf(path), { label: 'production', colour: 'red', own: ['db/url'], message: 'why' });
       expect([put.status, put.headers.get('etag'), put.json['revision']]).toEqual([200, '"1"', 1]);
       await api.put(policyOf(`${path}/eu`), { label: 'Europe', secret: ['!**public**'] });
@@ -30,7 +30,7 @@ export function policiesSuite(api: SuiteApi): void {
     });
 
     test('are changed from the revision that was read, and keep their history', async () => {
-      const path = fresh('shop');
+      const path = uniqueName('shop');
       const first = { 'if-none-match': '*' };
       expect((await api.put(policyOf(path), { label: 'one' }, { headers: first })).status).toBe(200);
       expect((await api.put(policyOf(path), { label: 'two' }, { headers: first })).json['code']).toBe('version-conflict');
@@ -51,7 +51,7 @@ export function policiesSuite(api: SuiteApi): void {
     });
 
     test('refuse invalid fields by their name, and paths that do not lie below', async () => {
-      const path = fresh('shop');
+      const path = uniqueName('shop');
       const review = await api.put(policyOf(path), { review: { approvals: 0 } });
       expect([review.status, review.json['detail']]).toEqual([400, expect.stringContaining('approvals')]);
       const except = await api.put(policyOf(path), { protected: true, except: [path] });
@@ -60,7 +60,7 @@ export function policiesSuite(api: SuiteApi): void {
     });
 
     test('protect a namespace from being deleted without a confirmation, whoever deletes', async () => {
-      const path = fresh('shop');
+      const path = uniqueName('shop');
       const namespace = `${path}/eu`;
       const address = `/api/v1/namespaces/${encodeURIComponent(namespace)}`;
       const keys = Array.from({ length: 11 }, (_, at) => `k${at}`);
@@ -85,7 +85,7 @@ export function policiesSuite(api: SuiteApi): void {
     });
 
     test('report what they weaken before they are saved, and are audited accordingly', async () => {
-      const path = fresh('shop');
+      const path = uniqueName('shop');
       await api.put(policyOf(path), { protected: true });
       const dry = await api.put(`${policyOf(path)}?dryRun=true`, { protected: true, except: [`${path}/dev`] });
       expect(dry.json).toMatchObject({ dryRun: true, revision: 2, weaker: [expect.stringContaining(`${path}/dev`)] });

@@ -3,7 +3,7 @@ import { request as rawRequest } from 'node:http';
 import { connect } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, firstError, uniqueName } from '../testing/suite-api.ts';
 
 const MiB = 1024 * 1024;
 
@@ -30,7 +30,7 @@ async function raw(
 }
 
 export function requestsSuite(api: SuiteApi, target: SuiteTarget): void {
-  const path = (): string => entryPath(fresh('hostile'), 'k');
+  const path = (): string => entryPath(uniqueName('hostile'), 'k');
 
   describe('bodies', () => {
     test.each([
@@ -62,7 +62,9 @@ export function requestsSuite(api: SuiteApi, target: SuiteTarget): void {
       const response = await api.put(path(), { value: 'a', extra: 1, 'a/b~c': 2 });
       const errors = expectProblem(response, 'invalid-body')['errors'] as readonly Record<string, unknown>[];
       expect(errors.map((error) => String(error['pointer'])).toSorted((a, b) => a.localeCompare(b))).toEqual(['/a~1b~0c', '/extra']);
-      const batch = await api.post(`${namespacePath(fresh('hostile'))}/batch`, { operations: [{ op: 'put', key: '../x', value: '' }] });
+      const batch = await api.post(`${namespacePath(uniqueName('hostile'))}/batch`, {
+        operations: [{ op: 'put', key: '../x', value: '' }],
+      });
       expect(firstError(batch)).toMatchObject({ pointer: '/operations/0/key' });
     });
 
@@ -85,7 +87,7 @@ export function requestsSuite(api: SuiteApi, target: SuiteTarget): void {
 
     test('hold values up to the limit, and not a byte more', async () => {
       const max = target.valueBytesMax ?? MiB;
-      const namespace = fresh('hostile');
+      const namespace = uniqueName('hostile');
       const atLimit = await api.put(entryPath(namespace, 'at'), { value: 'x'.repeat(max) });
       expect(atLimit.status).toBe(201);
       const over = await api.put(entryPath(namespace, 'over'), { value: 'x'.repeat(max + 1) });

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
 import { parseDocument, TRANSFER_FORMATS } from '../../../lib/values/documents.ts';
-import { type SuiteApi, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, expectProblem, firstError, uniqueName } from '../testing/suite-api.ts';
 
 const ENTRIES = [
   { key: 'db/pool', type: 'number', value: '10' },
@@ -12,7 +12,7 @@ const LATEST = { 'x-confman-consistency': 'linearizable' };
 
 export function resolvedSuite(api: SuiteApi): void {
   async function prepared() {
-    const namespace = fresh('resolved');
+    const namespace = uniqueName('resolved');
     const { token } = await api.post(`${namespacePath(namespace)}/batch`, {
       operations: ENTRIES.map((entry) => ({ op: 'put', ...entry })),
     });

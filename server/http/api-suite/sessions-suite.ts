@@ -1,7 +1,7 @@
 /** Sessions of browsers: cookies, and from which pages they count. */
 import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
-import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteResponse, type SuiteApi, type SuiteTarget, expectProblem, uniqueName } from '../testing/suite-api.ts';
 
 export function sessionsSuite(api: SuiteApi, target: SuiteTarget): void {
   describe('sessions', () => {
@@ -19,7 +19,7 @@ export function sessionsSuite(api: SuiteApi, target: SuiteTarget): void {
       const asCookie = { key: null, headers: { cookie: `other=1; ${cookie}` } };
       expect((await api.get('/api/v1/session', asCookie)).json).toMatchObject({ via: 'cookie', role: 'admin' });
 
-      const path = entryPath(fresh('session'), 'k');
+      const path = entryPath(uniqueName('session'), 'k');
       expectProblem(await api.put(path, { value: 'v' }, asCookie), 'origin-mismatch');
       expectProblem(
         await api.put(path, { value: 'v' }, { key: null, headers: { cookie, origin: 'https://evil.example' } }),

@@ -3,7 +3,7 @@ import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { WatchEvent } from '../../../lib/contract/schemas/audit.ts';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
 import { EventReader, type Received } from '../testing/sse.ts';
-import { type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, uniqueName } from '../testing/suite-api.ts';
 
 type Change = Readonly<Record<string, unknown>>;
 
@@ -32,7 +32,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
 
   describe('watch', () => {
     test('gives one event per command, in order, with a token to go on from', async () => {
-      const namespace = fresh('watch');
+      const namespace = uniqueName('watch');
       const stream = await watch(`/api/v1/watch?namespace=${namespace}&values=true`);
       expect([stream.response.status, stream.response.headers.get('content-type'), stream.response.headers.get('cache-control')]).toEqual([
         200,
@@ -49,7 +49,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
           { op: 'delete', key: 'a' },
         ],
       });
-      await api.put(entryPath(fresh('watch'), 'elsewhere'), { value: 'x' });
+      await api.put(entryPath(uniqueName('watch'), 'elsewhere'), { value: 'x' });
       const deleted = await api.delete(namespacePath(namespace));
 
       const first = await stream.next(isChange);
@@ -72,7 +72,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('goes on after the event that was seen last, without loss', async () => {
-      const namespace = fresh('watch');
+      const namespace = uniqueName('watch');
       const tokens: string[] = [];
       for (let at = 0; at < 20; at += 1) tokens.push((await api.put(entryPath(namespace, `k${at}`), { value: String(at) })).token);
       const since = `/api/v1/watch?namespace=${namespace}&since=${encodeURIComponent(tokens[4] ?? '')}`;
@@ -104,7 +104,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
     });
 
     test('shows only what the key may read, and ends when it is revoked', async () => {
-      const root = fresh('watch');
+      const root = uniqueName('watch');
       const { id, secret } = await api.key('viewer', [root]);
       const { token } = await api.get('/api/v1/session', { headers: { 'x-confman-consistency': 'linearizable' } });
       const stream = await watch('/api/v1/watch', { 'x-confman-min-version': token, 'x-confman-consistency': 'linearizable' }, secret);
@@ -130,7 +130,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
 
   describe('events', () => {
     test('bring cluster status, changes and audit in one stream', async () => {
-      const namespace = fresh('events');
+      const namespace = uniqueName('events');
       const stream = await watch('/api/v1/events?topics=cluster,changes,audit');
       expect((await stream.next((event) => event.event === 'cluster'))?.data['groups']).toHaveLength(1);
       const put = await api.put(entryPath(namespace, 'k'), { value: 'v' });
@@ -149,7 +149,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
     test('include only the requested topics', async () => {
       const stream = await watch('/api/v1/events?topics=changes');
       await stream.next(() => true);
-      await api.put(entryPath(fresh('events'), 'k'), { value: 'v' });
+      await api.put(entryPath(uniqueName('events'), 'k'), { value: 'v' });
       expect((await stream.next((event) => event.event !== 'bookmark'))?.event).toBe('change');
       expectProblem(await api.get('/api/v1/events?topics=weather'), 'invalid-parameter');
     });

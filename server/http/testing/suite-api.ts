@@ -70,7 +70,7 @@ function checkDeclared(method: string, path: string, status: number, json: unkno
 let names = 0;
 
 /** A name that no other test uses. */
-export function fresh(prefix: string): string {
+export function uniqueName(prefix: string): string {
   names += 1;
   return `${prefix}-${randomBytes(4).toString('hex')}-${names}`;
 }
@@ -135,7 +135,7 @@ export class SuiteApi {
     role: 'viewer' | 'editor' | 'admin',
     scope: readonly string[] | null = null,
   ): Promise<{ readonly id: string; readonly secret: string }> {
-    const created = await this.post('/api/v1/keys', { name: fresh('suite'), role, ...(scope === null ? {} : { scope }) });
+    const created = await this.post('/api/v1/keys', { name: uniqueName('suite'), role, ...(scope === null ? {} : { scope }) });
     expect(created.status).toBe(201);
     return { id: String(created.json['id']), secret: String(created.json['secret']) };
   }

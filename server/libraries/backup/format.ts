@@ -130,30 +130,30 @@ export class BackupReader {
    */
   end(): BackupHeader {
     const header = this.#header;
-    if (header === null) throw this.#head.length < MAGIC.length ? notABackup() : truncated('in its header');
-    const waiting = header.groups[this.#groupIndex];
-    if (waiting !== undefined) throw truncated(`${this.#bytesLeft} bytes before the end of group ${waiting.group}`);
-    if (this.#tail.length < TAIL_BYTES) throw truncated('before its last line');
+    if (header === null) throw this.#head.length < MAGIC.length ? notABackup() : truncatedError('in its header');
+    const unfinishedGroup = header.groups[this.#groupIndex];
+    if (unfinishedGroup !== undefined) throw truncatedError(`${this.#bytesLeft} bytes before the end of group ${unfinishedGroup.group}`);
+    if (this.#tail.length < TAIL_BYTES) throw truncatedError('before its last line');
     if (!this.#tail.equals(encodeTail(this.#head)))
       throw new BackupError('damaged', 'the backup is damaged: its last line does not match its header');
     return header;
   }
 
   #takeHead(piece: Buffer): Buffer {
-    const all = Buffer.concat([this.#head, piece]);
-    checkMagic(all);
-    const first = all.indexOf(0x0a);
-    const second = first === -1 ? -1 : all.indexOf(0x0a, first + 1);
-    if (second === -1) {
-      if (all.length > HEAD_BYTES_MAX) throw new BackupError('damaged', 'the backup is damaged: its header has no end');
-      this.#head = all;
+    const bytes = Buffer.concat([this.#head, piece]);
+    checkMagic(bytes);
+    const firstLineEnd = bytes.indexOf(0x0a);
+    const secondLineEnd = firstLineEnd === -1 ? -1 : bytes.indexOf(0x0a, firstLineEnd + 1);
+    if (secondLineEnd === -1) {
+      if (bytes.length > HEAD_BYTES_MAX) throw new BackupError('damaged', 'the backup is damaged: its header has no end');
+      this.#head = bytes;
       return Buffer.alloc(0);
     }
-    this.#head = all.subarray(0, second + 1);
-    this.#header = parseHeader(all.subarray(first + 1, second));
+    this.#head = bytes.subarray(0, secondLineEnd + 1);
+    this.#header = parseHeader(bytes.subarray(firstLineEnd + 1, secondLineEnd));
     this.#bytesLeft = this.#header.groups[0]?.bytes ?? 0;
     this.#sink.header?.(this.#header);
-    return all.subarray(second + 1);
+    return bytes.subarray(secondLineEnd + 1);
   }
 
   #takeState(groups: readonly BackupGroup[], piece: Buffer): Buffer {
@@ -205,6 +205,6 @@ function notABackup(): BackupError {
   return new BackupError('foreign', 'this is not a backup made by Confman: it does not begin like one');
 }
 
-function truncated(where: string): BackupError {
+function truncatedError(where: string): BackupError {
   return new BackupError('truncated', `the backup is not complete: it ends ${where}`);
 }

@@ -16,14 +16,14 @@ export function parseFlags(table: SettingTable, argv: readonly string[]): Readon
   for (let at = 0; at < argv.length; at++) {
     const argument = argv[at] ?? '';
     const match = /^--(no-)?([a-z][a-z0-9-]*)(?:=([^]*))?$/.exec(argument);
-    const plain = match === null ? null : lookUp(table, `${match[1] ?? ''}${match[2] ?? ''}`);
-    const flag = plain ?? (match?.[1] === undefined ? null : lookUp(table, match[2] ?? ''));
-    if (match === null || flag === null || (plain === null && flag.shape !== 'switch')) {
-      errors.push(unknownFlag(table, argument));
+    const exactFlag = match === null ? null : lookUp(table, `${match[1] ?? ''}${match[2] ?? ''}`);
+    const flag = exactFlag ?? (match?.[1] === undefined ? null : lookUp(table, match[2] ?? ''));
+    if (match === null || flag === null || (exactFlag === null && flag.shape !== 'switch')) {
+      errors.push(unknownFlagMessage(table, argument));
       continue;
     }
     let text = match[3];
-    if (flag.shape === 'switch') text ??= plain === null ? 'false' : 'true';
+    if (flag.shape === 'switch') text ??= exactFlag === null ? 'false' : 'true';
     else if (text === undefined) text = argv[++at];
     if (text === undefined) errors.push(`--${flag.name} needs a value`);
     else if (flags[flag.name] === undefined) flags[flag.name] = text;
@@ -46,18 +46,18 @@ function lookUp(table: SettingTable, name: string): Flag | null {
   return name === 'config' || secret?.secret === true ? { name, shape: 'value' } : null;
 }
 
-function unknownFlag(table: SettingTable, argument: string): string {
+function unknownFlagMessage(table: SettingTable, argument: string): string {
   const name = /^--([^=]+)/.exec(argument)?.[1];
   // The message does not repeat the argument, because it may be the secret of a misspelt flag before it.
   if (name === undefined) return 'an argument does not belong to any flag: settings are given as --name value';
   const owner = ownerOfSetting(name);
   if (owner !== null) return `unknown flag --${name}: it is a setting of ${owner}`;
-  const suggestion = closest(name, [...namesOf(table), 'config']);
+  const suggestion = closestName(name, [...namesOf(table), 'config']);
   return `unknown flag --${name}${suggestion === null ? '' : ` (did you mean --${suggestion}?)`}`;
 }
 
 /** Returns the candidate that a misspelt word most likely means, or null if none is similar enough. */
-function closest(word: string, candidates: readonly string[]): string | null {
+function closestName(word: string, candidates: readonly string[]): string | null {
   let best: string | null = null;
   let bestDistance = Math.max(2, Math.floor(word.length / 3)) + 1;
   for (const candidate of candidates) {

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { generatedSecret, newSecret, readGeneratedSecret } from './generated-secret.ts';
+import { readOrCreateSecret, newSecret, readGeneratedSecret } from './generated-secret.ts';
 
 let dir = '';
 beforeEach(() => {
@@ -15,9 +15,9 @@ afterEach(() => {
 test('makes a secret once, for its owner only, and keeps it', () => {
   const file = join(dir, 'deep', 'key');
   expect(readGeneratedSecret(file)).toBeNull();
-  const made = generatedSecret(file, 'confman_');
+  const made = readOrCreateSecret(file, 'confman_');
   expect(made).toMatch(/^confman_[A-Za-z0-9_-]{43}$/);
-  expect(generatedSecret(file, 'confman_')).toBe(made);
+  expect(readOrCreateSecret(file, 'confman_')).toBe(made);
   expect(statSync(file).mode & 0o777).toBe(0o600);
   expect(readdirSync(join(dir, 'deep'))).toEqual(['key']);
 });
@@ -30,8 +30,8 @@ test('refuses a file that others may read, and an empty one', () => {
   const file = join(dir, 'key');
   writeFileSync(file, 'x'.repeat(20), { mode: 0o600 });
   chmodSync(file, 0o644);
-  expect(() => generatedSecret(file)).toThrow('chmod 600');
+  expect(() => readOrCreateSecret(file)).toThrow('chmod 600');
   chmodSync(file, 0o600);
   writeFileSync(file, '\n');
-  expect(() => generatedSecret(file)).toThrow('empty');
+  expect(() => readOrCreateSecret(file)).toThrow('empty');
 });

@@ -14,7 +14,7 @@ export function newSecret(prefix = ''): string {
  *
  * @throws Error if the file is empty, or if users other than its owner may read it
  */
-export function generatedSecret(file: string, prefix = ''): string {
+export function readOrCreateSecret(file: string, prefix = ''): string {
   const existing = readGeneratedSecret(file);
   if (existing !== null) return existing;
   makeDirectory(dirname(file), 0o700);
@@ -33,7 +33,7 @@ export function generatedSecret(file: string, prefix = ''): string {
     // Unlike a rename, a link never replaces a file that another process has just created.
     linkSync(tempFile, file);
   } catch (error) {
-    if (!isCode(error, 'EEXIST')) throw error;
+    if (!hasErrorCode(error, 'EEXIST')) throw error;
   } finally {
     rmSync(tempFile, { force: true });
   }
@@ -52,7 +52,7 @@ export function readGeneratedSecret(file: string): string | null {
   try {
     text = readFileSync(file, 'utf8').trim();
   } catch (error) {
-    if (isCode(error, 'ENOENT') || isCode(error, 'ENOTDIR')) return null;
+    if (hasErrorCode(error, 'ENOENT') || hasErrorCode(error, 'ENOTDIR')) return null;
     throw error;
   }
   if (process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0)
@@ -62,6 +62,6 @@ export function readGeneratedSecret(file: string): string | null {
 }
 
 /** Whether an error of the operating system has this code, such as `ENOENT`. */
-export function isCode(error: unknown, code: string): boolean {
+export function hasErrorCode(error: unknown, code: string): boolean {
   return error instanceof Error && 'code' in error && error.code === code;
 }

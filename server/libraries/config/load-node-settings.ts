@@ -5,7 +5,7 @@ import { allSettingNames } from './setting-names.ts';
 import { parseFlags } from './flags.ts';
 import { nodeTable } from './node-table.ts';
 import { parseSettingsYaml } from './settings-yaml.ts';
-import { type ReadText, type Resolved, SettingsError, resolveSettings } from './sources.ts';
+import { type ReadText, type ResolvedSettings, SettingsError, resolveSettings } from './sources.ts';
 import { formatHostPort, isLoopback, isWildcard } from './units.ts';
 import { parseTrustedIssuers } from '../../auth/trusted-issuers.ts';
 import type { OidcSettings } from '../../auth/oidc-settings.ts';
@@ -26,7 +26,7 @@ type NodeValues = Values<typeof nodeTable>;
 
 export interface LoadedNodeSettings {
   readonly settings: NodeSettings;
-  readonly resolved: Resolved<typeof nodeTable>;
+  readonly resolved: ResolvedSettings<typeof nodeTable>;
 }
 
 /**
@@ -82,11 +82,11 @@ function clusterErrors(values: NodeValues): readonly string[] {
       'cluster-secret: several nodes prove to each other that they belong together by a secret; give all of them the same CONFMAN_CLUSTER_SECRET or --cluster-secret-file',
     );
   }
-  return [...errors, ...logErrors(values)];
+  return [...errors, ...externalLogErrors(values)];
 }
 
 /** Checks the settings of an external log. Such a cluster is neither formed nor joined: every node that uses the log belongs to it. */
-function logErrors(values: NodeValues): readonly string[] {
+function externalLogErrors(values: NodeValues): readonly string[] {
   if (values.log.length === 0)
     return values['log-password'] === null ? [] : ['log-password is for the store: use --log to say where that is'];
   const errors: string[] = [];
@@ -178,7 +178,7 @@ function keyFileErrors({ 'encryption-key-file': file, data }: NodeValues, cwd: s
   }
 }
 
-function oidcOf(values: NodeValues, absolute: (file: string) => string): OidcSettings | null {
+function oidcOf(values: NodeValues, toAbsolute: (file: string) => string): OidcSettings | null {
   const { 'oidc-issuer': issuer, 'oidc-client-id': clientId, 'oidc-ca': ca } = values;
   if (issuer === null || clientId === null) return null;
   return {
@@ -189,21 +189,21 @@ function oidcOf(values: NodeValues, absolute: (file: string) => string): OidcSet
     scopes: values['oidc-scopes'],
     groupsClaim: values['oidc-groups-claim'],
     label: values['oidc-label'],
-    caFile: ca === null ? null : absolute(ca),
+    caFile: ca === null ? null : toAbsolute(ca),
   };
 }
 
 function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
-  const absolute = (file: string): string => resolve(cwd, file);
+  const toAbsolute = (file: string): string => resolve(cwd, file);
   const advertisePeer = advertisedPeer(values);
-  const alone = values.join.length > 0 ? [] : [{ node: values.id, peer: advertisePeer }];
-  const members = values['initial-cluster'].length > 0 ? values['initial-cluster'] : alone;
+  const defaultMembers = values.join.length > 0 ? [] : [{ node: values.id, peer: advertisePeer }];
+  const members = values['initial-cluster'].length > 0 ? values['initial-cluster'] : defaultMembers;
   const { 'tls-cert': certFile, 'tls-key': keyFile, 'peer-tls-cert': peerCert, 'peer-tls-key': peerKey, 'peer-tls-ca': peerCa } = values;
   const scheme = certFile === null ? 'http' : 'https';
   const advertiseUrl = values['advertise-url'] ?? `${scheme}://${formatHostPort(values.listen)}`;
   return {
     id: values.id,
-    data: absolute(values.data),
+    data: toAbsolute(values.data),
     listen: values.listen,
     peerListen: values['peer-listen'],
     initialMembers: members.toSorted((a, b) => (a.node < b.node ? -1 : 1)),
@@ -214,16 +214,16 @@ function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
     publicUrls: values['public-url'].length > 0 ? values['public-url'] : [advertiseUrl],
     advertisePeer,
     insecure: values.insecure,
-    tls: certFile === null || keyFile === null ? null : { certFile: absolute(certFile), keyFile: absolute(keyFile) },
+    tls: certFile === null || keyFile === null ? null : { certFile: toAbsolute(certFile), keyFile: toAbsolute(keyFile) },
     hstsMaxAgeMs: values['hsts-max-age'],
     keepAliveMs: values['keep-alive'],
     peerTls:
       peerCert === null || peerKey === null || peerCa === null
         ? null
-        : { certFile: absolute(peerCert), keyFile: absolute(peerKey), caFile: absolute(peerCa) },
-    encryptionKeyFile: values['encryption-key-file'] === null ? null : absolute(values['encryption-key-file']),
-    trustedIssuersFile: values['trusted-issuers'] === null ? null : absolute(values['trusted-issuers']),
-    oidc: oidcOf(values, absolute),
+        : { certFile: toAbsolute(peerCert), keyFile: toAbsolute(peerKey), caFile: toAbsolute(peerCa) },
+    encryptionKeyFile: values['encryption-key-file'] === null ? null : toAbsolute(values['encryption-key-file']),
+    trustedIssuersFile: values['trusted-issuers'] === null ? null : toAbsolute(values['trusted-issuers']),
+    oidc: oidcOf(values, toAbsolute),
     trustedProxies: values['trusted-proxies'],
     webhookAllow: values['webhook-allow'],
     localUsers: values['local-users'] ?? values['oidc-issuer'] === null,

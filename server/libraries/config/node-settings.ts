@@ -38,7 +38,7 @@ export interface NodeSettings {
   readonly peerTls: { readonly certFile: string; readonly keyFile: string; readonly caFile: string } | null;
   /**
    * The cluster secret. It is null only for a cluster of one node without this setting. Such a node keeps a secret of its own in its data
-   * directory (`generatedSecret`).
+   * directory (`readOrCreateSecret`).
    */
   readonly clusterSecret: string | null;
   /** Secrets that are accepted besides the cluster secret while that is rotated. */

@@ -39,7 +39,7 @@ type Parameters = Partial<Record<Name, string>>;
 export type PostgresTarget = Readonly<Parameters & Record<'host' | 'port' | 'sslmode', string>>;
 
 /** Accepted without effect: they tune what Confman does by itself. */
-const IGNORED: ReadonlySet<string> = new Set([
+const IGNORED_PARAMETERS: ReadonlySet<string> = new Set([
   'client_encoding',
   'keepalives_interval',
   'keepalives_count',
@@ -74,27 +74,27 @@ export const PASSWORD_IN_URL =
 
 /** Returns one target for each host of the URL. @throws NotationError */
 export function parsePostgresUrl(url: string, env: Readonly<Record<string, string | undefined>>): readonly PostgresTarget[] {
-  const given = parametersOf(url);
-  const all: Parameters = {};
+  const urlParams = parametersOf(url);
+  const params: Parameters = {};
   for (const [name, variable] of Object.entries(VARIABLES) as [Name, string | null][]) {
-    const value = given[name] ?? (variable === null ? undefined : env[variable]) ?? '';
+    const value = urlParams[name] ?? (variable === null ? undefined : env[variable]) ?? '';
     if (value === '') continue;
     if (CHOICES[name]?.includes(value) === false) throw new NotationError(`${name} must be one of ${CHOICES[name].join(', ')}`);
     if (/timeout$|^keepalives/.test(name) && !/^\d{1,9}$/.test(value)) throw new NotationError(`${name} must be a whole number`);
-    all[name] = value;
+    params[name] = value;
   }
-  const sslmode = all.sslmode ?? (all.sslrootcert === 'system' || all.sslnegotiation === 'direct' ? 'verify-full' : 'prefer');
-  if (all.sslrootcert === 'system' && sslmode !== 'verify-full') throw new NotationError('sslrootcert=system needs sslmode=verify-full');
-  const hosts = (all.host ?? all.hostaddr ?? '').split(',');
-  const addresses = all.hostaddr?.split(',') ?? hosts;
-  const ports = (all.port ?? '').split(',');
+  const sslmode = params.sslmode ?? (params.sslrootcert === 'system' || params.sslnegotiation === 'direct' ? 'verify-full' : 'prefer');
+  if (params.sslrootcert === 'system' && sslmode !== 'verify-full') throw new NotationError('sslrootcert=system needs sslmode=verify-full');
+  const hosts = (params.host ?? params.hostaddr ?? '').split(',');
+  const addresses = params.hostaddr?.split(',') ?? hosts;
+  const ports = (params.port ?? '').split(',');
   if (addresses.length !== hosts.length) throw new NotationError('expected one hostaddr for each host');
   if (ports.length > 1 && ports.length !== hosts.length) throw new NotationError('expected one port, or one for each host');
   return hosts.map((name, at) => {
     const port = orElse(ports[at] ?? ports[0], '5432');
     if (!/^\d+$/.test(port) || Number(port) < 1 || Number(port) > 65_535) throw new NotationError('expected a port from 1 to 65535');
     const host = orElse(name, 'localhost');
-    return { ...all, sslmode, host, hostaddr: orElse(addresses[at], host), port };
+    return { ...params, sslmode, host, hostaddr: orElse(addresses[at], host), port };
   });
 }
 
@@ -112,24 +112,24 @@ function parametersOf(url: string): Parameters {
     if (parts === null) throw new NotationError('expected host:port, with an IPv6 address in brackets');
     return { host: parts[1] ?? parts[2] ?? '', port: parts[3] ?? '' };
   });
-  const found: Parameters = {};
+  const params: Parameters = {};
   const [host, port] = [servers.map((each) => each.host).join(), servers.map((each) => each.port).join()];
   for (const [name, value] of Object.entries({ user: user.replace(/:$/, ''), dbname, host, port }))
-    if (value !== '') found[name as Name] = decode(value);
+    if (value !== '') params[name as Name] = decode(value);
   for (const pair of query.split('&').filter((each) => each !== '')) {
     const at = pair.indexOf('=');
     if (at < 0) throw new NotationError('expected parameters as name=value, separated by &');
     const [name, value] = [decode(pair.slice(0, at)), decode(pair.slice(at + 1))];
     if (name === 'password') throw new NotationError(PASSWORD_IN_URL);
     // An explicit sslmode is never weakened by the alias.
-    if (name === 'ssl') found.sslmode ??= SSL_ALIASES.get(value) ?? value;
-    else if (Object.hasOwn(VARIABLES, name)) found[name as Name] = value;
-    else if (!IGNORED.has(name))
+    if (name === 'ssl') params.sslmode ??= SSL_ALIASES.get(value) ?? value;
+    else if (Object.hasOwn(VARIABLES, name)) params[name as Name] = value;
+    else if (!IGNORED_PARAMETERS.has(name))
       throw new NotationError(
         `the parameter ${JSON.stringify(name)} is not supported; expected one of ${Object.keys(VARIABLES).join(', ')}`,
       );
   }
-  return found;
+  return params;
 }
 
 function decode(text: string): string {

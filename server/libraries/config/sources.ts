@@ -34,7 +34,7 @@ export interface Sources {
   readonly otherNames?: readonly string[] | undefined;
 }
 
-export interface Resolved<T> {
+export interface ResolvedSettings<T> {
   readonly values: Values<T>;
   readonly origins: { readonly [K in keyof T]: Origin };
   /** For each secret that was given as `<name>-file`, that file. */
@@ -77,23 +77,23 @@ export function namesOf(table: SettingTable): readonly string[] {
  *
  * @throws SettingsError with all validation errors
  */
-export function resolveSettings<T extends SettingTable>(table: T, sources: Sources): Resolved<T> {
+export function resolveSettings<T extends SettingTable>(table: T, sources: Sources): ResolvedSettings<T> {
   const readText = sources.readText ?? readTextFile;
   const errors: string[] = [];
-  const known = new Set([...namesOf(table), ...(sources.otherNames ?? []), 'config']);
-  const layers = [flagLayer(sources.flags), variableLayer(sources.env), fileLayer(sources, readText, known, errors)];
+  const knownNames = new Set([...namesOf(table), ...(sources.otherNames ?? []), 'config']);
+  const layers = [flagLayer(sources.flags), variableLayer(sources.env), fileLayer(sources, readText, knownNames, errors)];
 
   const values: Record<string, unknown> = {};
   const origins: Record<string, Origin> = {};
   const files: Record<string, string> = {};
   for (const [name, setting] of Object.entries(table)) {
-    const found = findSetting(name, setting, layers, readText, errors);
-    origins[name] = found?.origin ?? { kind: 'default' };
-    if (found?.file !== undefined) files[name] = found.file;
-    values[name] = found === null ? setting.fallback : parseSetting(name, setting, found, errors);
+    const rawSetting = findSetting(name, setting, layers, readText, errors);
+    origins[name] = rawSetting?.origin ?? { kind: 'default' };
+    if (rawSetting?.file !== undefined) files[name] = rawSetting.file;
+    values[name] = rawSetting === null ? setting.fallback : parseSetting(name, setting, rawSetting, errors);
   }
   if (errors.length > 0) throw new SettingsError(errors);
-  const variables = new Set([...known].map(variableName));
+  const variables = new Set([...knownNames].map(variableName));
   const unknownVariables = Object.keys(sources.env).filter((name) => name.startsWith('CONFMAN_') && !variables.has(name));
   // `values` and `origins` have exactly the names of `table`, from which the types are derived.
   return {
@@ -125,7 +125,7 @@ function variableLayer(env: Sources['env']): Layer {
   };
 }
 
-function fileLayer(sources: Sources, readText: ReadText, known: ReadonlySet<string>, errors: string[]): Layer {
+function fileLayer(sources: Sources, readText: ReadText, knownNames: ReadonlySet<string>, errors: string[]): Layer {
   const path = sources.flags['config'] ?? (sources.env['CONFMAN_CONFIG'] || undefined);
   if (path === undefined) return () => null;
   const fields = readFields(path, (file) => sources.parseYaml(readText(file)), errors);
@@ -133,7 +133,7 @@ function fileLayer(sources: Sources, readText: ReadText, known: ReadonlySet<stri
   for (const [field, content] of Object.entries(fields)) {
     const name = field.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     const text = fieldText(content);
-    if (!known.has(name) || name === 'config') errors.push(`${path}: there is no setting ${JSON.stringify(field)}`);
+    if (!knownNames.has(name) || name === 'config') errors.push(`${path}: there is no setting ${JSON.stringify(field)}`);
     else if (text === null) errors.push(`${path}: field ${field} must be text, a number, true or false, a list or a map of these`);
     else if (byName.has(name)) errors.push(`${path}: ${field} is set twice`);
     else byName.set(name, { text, origin: { kind: 'file', path, field } });
@@ -197,13 +197,13 @@ export function secretIn(text: string): string {
   return text.replace(/\r?\n$/, '');
 }
 
-function parseSetting(name: string, setting: Setting<unknown>, found: RawSetting, errors: string[]): unknown {
+function parseSetting(name: string, setting: Setting<unknown>, rawSetting: RawSetting, errors: string[]): unknown {
   try {
-    return setting.parse(found.text);
+    return setting.parse(rawSetting.text);
   } catch (error) {
     if (!(error instanceof NotationError)) throw error;
-    const shown = setting.secret ? '' : ` ${JSON.stringify(hidePasswords(found.text))}`;
-    errors.push(`${name}${shown}: ${error.message} (${describeOrigin(found.origin)})`);
+    const shown = setting.secret ? '' : ` ${JSON.stringify(hidePasswords(rawSetting.text))}`;
+    errors.push(`${name}${shown}: ${error.message} (${describeOrigin(rawSetting.origin)})`);
     return setting.fallback;
   }
 }

@@ -96,8 +96,8 @@ export function isWildcard(host: string): boolean {
  */
 export function parseBaseUrl(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : null;
-  const plain = url !== null && (url.protocol === 'http:' || url.protocol === 'https:') && url.pathname === '/';
-  if (!plain || url.username !== '' || url.password !== '' || url.search !== '' || url.hash !== '') {
+  const isHttpRoot = url !== null && (url.protocol === 'http:' || url.protocol === 'https:') && url.pathname === '/';
+  if (!isHttpRoot || url.username !== '' || url.password !== '' || url.search !== '' || url.hash !== '') {
     throw new NotationError('a base URL is http://host:port or https://host:port, without a path');
   }
   return url.origin;

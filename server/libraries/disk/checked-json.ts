@@ -27,7 +27,7 @@ export function writeCheckedJson(path: string, content: unknown): void {
 export function readCheckedJson<T>(path: string, parse: (content: unknown) => T): T | null {
   const text = readIfExists(path);
   if (text === null) return null;
-  const damaged = (why: string, cause?: unknown): DataDirError =>
+  const damagedError = (why: string, cause?: unknown): DataDirError =>
     new DataDirError('damaged', `${path} is damaged: ${why}; restore the data directory, or let the node join again as a new member`, {
       cause,
     });
@@ -35,23 +35,23 @@ export function readCheckedJson<T>(path: string, parse: (content: unknown) => T)
   try {
     file = JSON.parse(text);
   } catch (error) {
-    throw damaged('it is not JSON', error);
+    throw damagedError('it is not JSON', error);
   }
-  if (typeof file !== 'object' || file === null || !('format' in file)) throw damaged('it has no format');
+  if (typeof file !== 'object' || file === null || !('format' in file)) throw damagedError('it has no format');
   const { format } = file;
-  if (typeof format !== 'number') throw damaged('its format is not a number');
+  if (typeof format !== 'number') throw damagedError('its format is not a number');
   if (format > FORMAT) {
     throw new DataDirError(
       'newer-format',
       `${path} has format ${format}, this version of Confman reads ${FORMAT}; start the version that wrote ${basename(path)}`,
     );
   }
-  if (format !== FORMAT || !('sha256' in file) || !('content' in file)) throw damaged('it is incomplete');
-  if (sha256(JSON.stringify(file.content)) !== file.sha256) throw damaged('its checksum does not match');
+  if (format !== FORMAT || !('sha256' in file) || !('content' in file)) throw damagedError('it is incomplete');
+  if (sha256(JSON.stringify(file.content)) !== file.sha256) throw damagedError('its checksum does not match');
   try {
     return parse(file.content);
   } catch (error) {
-    throw damaged('its content is not as expected', error);
+    throw damagedError('its content is not as expected', error);
   }
 }
 

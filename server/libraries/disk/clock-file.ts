@@ -46,9 +46,9 @@ export class ClockFile {
       const page = Buffer.alloc(2 * SLOT_BYTES);
       const bytes = readSync(file, page, 0, page.length, 0);
       const values = [readSlot(page, 0, path), readSlot(page, SLOT_BYTES, path)];
-      const written = page.subarray(0, bytes).some((byte) => byte !== 0);
+      const hasData = page.subarray(0, bytes).some((byte) => byte !== 0);
       const [a, b] = [values[0] ?? -1, values[1] ?? -1];
-      if (written && a < 0 && b < 0) {
+      if (hasData && a < 0 && b < 0) {
         throw new DataDirError(
           'damaged',
           `${path} is damaged: neither of its slots can be read; restore the data directory, or let the node join again as a new member`,

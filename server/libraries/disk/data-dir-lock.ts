@@ -41,9 +41,13 @@ export function lockDataDir(path: string): DataDirLock {
     if (error instanceof Database.SqliteError && !isBusy(error))
       throw new DataDirError('not-writable', `the data directory ${dir} cannot be written: ${error.message}`, { cause: error });
     if (!isBusy(error)) throw error;
-    throw new DataDirError('locked', `the data directory ${dir} is in use by ${holder(dir)}; a data directory belongs to one process`, {
-      cause: error,
-    });
+    throw new DataDirError(
+      'locked',
+      `the data directory ${dir} is in use by ${describeHolder(dir)}; a data directory belongs to one process`,
+      {
+        cause: error,
+      },
+    );
   }
   writeFileSync(join(dir, HOLDER_FILE), `${process.pid}\n`, { mode: 0o600 });
   return {
@@ -57,7 +61,7 @@ function isBusy(error: unknown): boolean {
   return error instanceof Database.SqliteError && error.code.startsWith('SQLITE_BUSY');
 }
 
-function holder(dir: string): string {
+function describeHolder(dir: string): string {
   try {
     return `process ${readFileSync(join(dir, HOLDER_FILE), 'utf8').trim()}`;
   } catch {

@@ -37,13 +37,13 @@ export function readKeyText(path: string): string {
 }
 
 /**
- * @param data data directory that the file must not be in; null if there is none
+ * @param dataDir data directory that the file must not be in; null if there is none
  * @throws Error that names the file and says what is wrong
  */
-export function readKeyFile(path: string, data: string | null): readonly Buffer[] {
+export function readKeyFile(path: string, dataDir: string | null): readonly Buffer[] {
   try {
     const text = readKeyText(path);
-    if (data !== null && isInside(path, data))
+    if (dataDir !== null && isInside(path, dataDir))
       throw new Error('it is inside the data directory, so every copy of the data would include the keys: move it elsewhere');
     return parseKeyFile(text);
   } catch (error) {

@@ -33,7 +33,7 @@ function associatedData(envelope: Buffer, { namespace, key }: ValueName): Buffer
   return data;
 }
 
-export function keyMissing(id: string): EncryptionError {
+export function keyMissingError(id: string): EncryptionError {
   return new EncryptionError('encryption-key-missing', `this node lacks the encryption key ${id}: add it to its encryption-key-file`);
 }
 
@@ -61,7 +61,7 @@ export class Keyring {
 
   /** Ids of the keys, in the order of the key file. */
   ids(): readonly string[] {
-    return [...this.#current().keys()];
+    return [...this.#currentKeys().keys()];
   }
 
   /** @throws EncryptionError `encryption-key-missing` */
@@ -92,12 +92,12 @@ export class Keyring {
   }
 
   #key(id: string): Buffer {
-    const key = this.#current().get(id);
+    const key = this.#currentKeys().get(id);
     if (key !== undefined) return key;
-    throw keyMissing(id);
+    throw keyMissingError(id);
   }
 
-  #current(): ReadonlyMap<string, Buffer> {
+  #currentKeys(): ReadonlyMap<string, Buffer> {
     for (let seen = Atomics.load(this.#slots, SEQUENCE); seen !== this.#sequence; seen = Atomics.load(this.#slots, SEQUENCE)) {
       if (seen % 2 !== 0) continue;
       // If the keys are replaced during this copy, the sequence number changes, and the loop copies them again.
@@ -118,7 +118,7 @@ export function missingKeyIds(
     previousKeyIds,
     cursor,
   }: { readonly keyId: string | null; readonly previousKeyIds: readonly string[]; readonly cursor: unknown },
-  loaded: readonly string[],
+  loadedIds: readonly string[],
 ): readonly string[] {
-  return keyId === null ? [] : [keyId, ...(cursor === null ? [] : previousKeyIds)].filter((id) => !loaded.includes(id));
+  return keyId === null ? [] : [keyId, ...(cursor === null ? [] : previousKeyIds)].filter((id) => !loadedIds.includes(id));
 }

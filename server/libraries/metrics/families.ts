@@ -25,8 +25,8 @@ export function familiesOf(samples: readonly MetricSample[]): readonly MetricFam
 }
 
 /** Renders the families, and the metrics that `prom-client` keeps itself, in the text format of Prometheus. */
-export async function renderMetrics(families: readonly MetricFamily[], own: Registry): Promise<string> {
-  const registry = Registry.merge([own]);
+export async function renderMetrics(families: readonly MetricFamily[], baseRegistry: Registry): Promise<string> {
+  const registry = Registry.merge([baseRegistry]);
   // A registry renders whatever has a name and `get`, but its type lists the classes of the library.
   for (const family of families) registry.registerMetric({ name: family.name, get: () => family } as unknown as Metric);
   return registry.metrics();

@@ -28,7 +28,7 @@ export type MatchResult = readonly (readonly LocatedMismatch[])[];
 const cache = new Map<string, CompiledSchema>();
 let cachedChars = 0;
 
-function compiled(text: string): CompiledSchema {
+function compileCached(text: string): CompiledSchema {
   const cached = cache.get(text);
   if (cached !== undefined) return cached;
   cachedChars += text.length;
@@ -46,7 +46,7 @@ const CALL = new Script('work()');
 const context = createContext({});
 
 /** Returns null if the work runs out of time or stack. The timeout of `node:vm` also interrupts a regular expression. */
-function within<T>(ms: number, work: () => T): T | null {
+function runWithTimeout<T>(ms: number, work: () => T): T | null {
   context['work'] = work;
   try {
     return ms <= 0 ? null : (CALL.runInContext(context, { timeout: Math.ceil(ms) }) as T);
@@ -58,42 +58,42 @@ function within<T>(ms: number, work: () => T): T | null {
   }
 }
 
-const INEXACT = 'has too many digits to be validated exactly: round the number, or store it as a string';
+const INEXACT_DETAIL = 'has too many digits to be validated exactly: round the number, or store it as a string';
 
 /** A mismatch, with its offset in the value if no path leads to it. */
-type Found = Mismatch & { readonly offset?: number };
+type MismatchWithOffset = Mismatch & { readonly offset?: number };
 
 /** A number that a double cannot hold is accepted only if the doubles on both sides of it are. */
-function mismatchesIn(schema: CompiledSchema, text: string, { data, inexact, shifted }: Instance): readonly Found[] {
+function mismatchesIn(schema: CompiledSchema, text: string, { data, inexact, shifted }: Instance): readonly MismatchWithOffset[] {
   // Large doubles are all integers, and all even.
   const hasMultiples = inexact.length > 0 && text.includes('"multipleOf"');
-  const lost = inexact.find(
+  const lossyNumber = inexact.find(
     ({ rounded, isInteger }) => !Number.isFinite(rounded) || (Math.abs(rounded) >= 2 ** 52 && (hasMultiples || !isInteger)),
   );
-  if (lost !== undefined) return [{ path: [], detail: INEXACT, offset: lost.offset }];
-  const found = mismatchesOf(schema, data);
-  if (found.length > 0 || inexact.length === 0) return found;
+  if (lossyNumber !== undefined) return [{ path: [], detail: INEXACT_DETAIL, offset: lossyNumber.offset }];
+  const mismatches = mismatchesOf(schema, data);
+  if (mismatches.length > 0 || inexact.length === 0) return mismatches;
   const [borderline] = ([1, -1] as const).flatMap((direction) => mismatchesOf(schema, shifted(direction)));
-  return borderline === undefined ? [] : [{ path: borderline.path, detail: INEXACT }];
+  return borderline === undefined ? [] : [{ path: borderline.path, detail: INEXACT_DETAIL }];
 }
 
 export function matchValues(job: MatchJob): MatchResult {
-  const schemas = job.schemas.map(compiled);
+  const schemas = job.schemas.map(compileCached);
   const results: (readonly LocatedMismatch[])[] = [];
   let remainingMs = BATCH_MS_MAX;
   for (const { type, value, schemas: indexes } of job.values) {
-    const check = (instance: Instance): readonly (Found & { schema: number; instance: Instance })[] =>
+    const check = (instance: Instance): readonly (MismatchWithOffset & { schema: number; instance: Instance })[] =>
       indexes.flatMap((schema) =>
         mismatchesIn(schemas[schema] as CompiledSchema, job.schemas[schema] ?? '', instance).map((one) => ({ ...one, schema, instance })),
       );
     try {
       const instances = instancesOf(type, value);
       const startMs = performance.now();
-      const found = within(Math.min(VALUE_MS_MAX, remainingMs), () => instances.flatMap(check).slice(0, MISMATCHES_MAX));
+      const mismatches = runWithTimeout(Math.min(VALUE_MS_MAX, remainingMs), () => instances.flatMap(check).slice(0, MISMATCHES_MAX));
       remainingMs -= performance.now() - startMs;
-      if (found === null) break;
+      if (mismatches === null) break;
       results.push(
-        found.map(({ path, detail, offset, schema, instance }) => ({
+        mismatches.map(({ path, detail, offset, schema, instance }) => ({
           path,
           schema,
           ...violationAt(value, offset ?? instance.offsetOf(path), detail),

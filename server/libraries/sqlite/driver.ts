@@ -39,21 +39,22 @@ export function copiesOfSqlite(maps: () => string = () => readFileSync('/proc/se
  * @throws Error if the driver was deleted, or would be a second copy because its files were replaced
  */
 function loadDriver(): typeof Driver {
-  const inherited = getEnvironmentData(DRIVER_PATH_KEY) as string | undefined;
-  const path = inherited ?? load.resolve(DRIVER);
+  const inheritedPath = getEnvironmentData(DRIVER_PATH_KEY) as string | undefined;
+  const path = inheritedPath ?? load.resolve(DRIVER);
   let driver: typeof Driver;
   try {
     driver = load(path) as typeof Driver;
     // The driver looks for its binding only when a database is opened.
     new driver(':memory:').close();
   } catch (cause) {
-    if (inherited !== undefined) throw new Error(`SQLite is gone from ${path} while this process runs. Start the process again`, { cause });
+    if (inheritedPath !== undefined)
+      throw new Error(`SQLite is gone from ${path} while this process runs. Start the process again`, { cause });
     throw new Error(
       `There is no SQLite here for Node.js ${process.versions.node} on ${process.platform} (${process.arch}). Node.js 22.14 or later has it on Linux and macOS, x64 and arm64; Node.js 20 where this copy of Confman was built`,
       { cause },
     );
   }
-  if (inherited === undefined) setEnvironmentData(DRIVER_PATH_KEY, path);
+  if (inheritedPath === undefined) setEnvironmentData(DRIVER_PATH_KEY, path);
   if (copiesOfSqlite() > 1) throw new Error(`SQLite was replaced at ${path} while this process runs. Start the process again`);
   return driver;
 }

@@ -16,18 +16,18 @@ import { Recovery } from './recovery.ts';
 export { SCHEMA } from '../../external-log/postgres/schema.ts';
 
 /** Creates the log of a new cluster in the store, unless it already has a log with this name. */
-export async function createLog(settings: StoreSettings, drawId: () => string): Promise<'created' | 'exists'> {
+export async function createLog(settings: StoreSettings, generateId: () => string): Promise<'created' | 'exists'> {
   const store = await openStore(settings);
   try {
-    const lineages = [{ id: drawId(), forkIndex: null }];
-    return await store.create({ clusterId: drawId(), lineages, level: FIRST_LEVEL }, LOG_BEGINNING);
+    const lineages = [{ id: generateId(), forkIndex: null }];
+    return await store.create({ clusterId: generateId(), lineages, level: FIRST_LEVEL }, LOG_BEGINNING);
   } finally {
     await store.close();
   }
 }
 
 /** Cluster and position from which a moved log continues. */
-export interface Moved {
+export interface MovedLog {
   readonly clusterId: string;
   readonly position: LogPosition;
 }
@@ -39,7 +39,7 @@ export interface Moved {
  * @returns `exists` if there is a log with this name
  * @throws DataDirError if a node runs on the directory; RecoveryRefusedError if its state cannot continue in a store
  */
-export async function moveToLog(settings: StoreSettings, dir: string, drawId: () => string): Promise<Moved | 'exists'> {
+export async function moveToLog(settings: StoreSettings, dir: string, generateId: () => string): Promise<MovedLog | 'exists'> {
   const store = await openStore(settings);
   try {
     if ((await store.identity()) !== null) return 'exists';
@@ -47,11 +47,11 @@ export async function moveToLog(settings: StoreSettings, dir: string, drawId: ()
     const folder = mkdtempSync(join(dir, 'for-store-'));
     try {
       const path = join(folder, 'state.db');
-      const { fork, term } = recovery.copyForStore(path, drawId());
-      const identity = identityIn(path);
+      const { fork, term } = recovery.copyForStore(path, generateId());
+      const identity = readLogIdentity(path);
       if ((await store.create(identity, fork)) === 'exists') return 'exists';
       // Nodes get their first state from this snapshot, and wait until it is there.
-      await fill(store, path, fork, term, drawId());
+      await seedLog(store, path, fork, term, generateId());
       return { clusterId: identity.clusterId, position: fork };
     } finally {
       rmSync(folder, { recursive: true, force: true });
@@ -70,7 +70,7 @@ function openRecovery(dir: string): Recovery {
   return recovery;
 }
 
-function identityIn(path: string): LogIdentity {
+function readLogIdentity(path: string): LogIdentity {
   const machine = SqliteStateMachine.open(path);
   try {
     const { clusterId, lineages } = machine.identity;
@@ -81,13 +81,13 @@ function identityIn(path: string): LogIdentity {
 }
 
 /** Uploads the state, and appends an entry whose term is higher than any that the old cluster can have used. */
-async function fill(store: ExternalLog, path: string, fork: LogPosition, term: number, draw: string): Promise<void> {
+async function seedLog(store: ExternalLog, path: string, fork: LogPosition, term: number, suffix: string): Promise<void> {
   must(await store.identity(), 'the log was created');
   const snapshot = await putSnapshot(store, compression, {
     position: fork,
     chunks: createReadStream(path),
     maker: 'offline',
-    suffix: draw,
+    suffix,
   });
   must(snapshot, 'the log begins with this state');
   const result = await store.append(fork, encodeRecord(fork, raisedTerm(term), '', [new Uint8Array(0)]));

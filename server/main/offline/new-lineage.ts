@@ -20,11 +20,11 @@ export function raisedTerm(term: number): number {
   return term + TERM_RAISE + randomInt(TERM_RANDOM_RANGE);
 }
 
-/** Returns a random id of 8 lower-case hexadecimal digits that is not in `known`. */
-export function newLineageId(known: readonly string[]): string {
+/** Returns a random id of 8 lower-case hexadecimal digits that is not in `usedIds`. */
+export function newLineageId(usedIds: readonly string[]): string {
   for (;;) {
     const id = randomBytes(4).toString('hex');
-    if (!known.includes(id)) return id;
+    if (!usedIds.includes(id)) return id;
   }
 }
 

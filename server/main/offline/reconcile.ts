@@ -4,13 +4,13 @@ import { COMMAND } from '../../libraries/config/command-name.ts';
 import { findDiscrepancies } from '../../state/shards/group-discrepancies.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
 
-export interface Reconciled {
+export interface Reconciliation {
   /** Restrictions that the fork of `default` has to put back. */
   readonly restrictions: readonly Restriction[];
   readonly warnings: readonly string[];
 }
 
-export function reconcile(states: readonly { readonly group: string; readonly path: string }[]): Reconciled {
+export function reconcile(states: readonly { readonly group: string; readonly path: string }[]): Reconciliation {
   const { lifted, missingRules, missedPurges } = findDiscrepancies(
     states.find(({ group }) => group === DEFAULT_GROUP)?.path,
     states.flatMap(({ group, path }) => (group === DEFAULT_GROUP ? [] : path)),

@@ -27,7 +27,7 @@ import { describeLoss } from './describe-loss.ts';
 import { newLineageId, newMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
 import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
-import { beginStaging, isFullyStaged, dropStaging, finishStaging, isUnfinished, commitStaging } from './staging.ts';
+import { beginStaging, isFullyStaged, dropStaging, finishStaging, hasUnfinishedStaging, commitStaging } from './staging.ts';
 
 /** The data of one group on the surviving disk. */
 export interface GroupFindings {
@@ -51,7 +51,7 @@ export interface Findings {
   readonly groups: readonly GroupFindings[];
 }
 
-export interface Recovered {
+export interface RecoveryResult {
   readonly lineageId: string;
   readonly groups: readonly { readonly group: string; readonly fork: LogPosition }[];
   /** Folder that contains the old files. */
@@ -94,7 +94,7 @@ export class Recovery {
    */
   static open(dir: string): Recovery | 'went-on' {
     // The lock would create the directory.
-    if (readIdentity(dir, () => true) === null && !isUnfinished(dir)) throw notMemberError(dir);
+    if (readIdentity(dir, () => true) === null && !hasUnfinishedStaging(dir)) throw notMemberError(dir);
     const lock = lockOffline(dir);
     try {
       if (isFullyStaged(dir)) {
@@ -142,7 +142,7 @@ export class Recovery {
    * @param recreate the groups that the operator gives up, because the disk lacks them or they disagree about a move
    * @throws RecoveryRefusedError if there are others of that kind
    */
-  async run(recreate: readonly string[] = []): Promise<Recovered> {
+  async run(recreate: readonly string[] = []): Promise<RecoveryResult> {
     if (this.#identity.sharedLog !== undefined)
       throw new RecoveryRefusedError(
         `a store has kept the log of ${this.#identity.nodeId}: begin another one from its state (confman log create --from ${this.#dir}), or restore a backup`,
@@ -150,10 +150,10 @@ export class Recovery {
     const { nodeId, clusterId, clusterName, members } = this.#identity;
     const staging = beginStaging(this.#dir);
     try {
-      const known = this.#groups.flatMap(({ copy }) => copy.identity.lineages.map(({ id }) => id));
-      const lineageId = newLineageId(known);
-      const before = [...this.#groups.flatMap(({ copy }) => copy.members), ...members].find(({ name }) => name === nodeId);
-      const member = newMember(nodeId, before?.peer ?? '', before?.url ?? '');
+      const usedIds = this.#groups.flatMap(({ copy }) => copy.identity.lineages.map(({ id }) => id));
+      const lineageId = newLineageId(usedIds);
+      const oldMember = [...this.#groups.flatMap(({ copy }) => copy.members), ...members].find(({ name }) => name === nodeId);
+      const member = newMember(nodeId, oldMember?.peer ?? '', oldMember?.url ?? '');
       const message = `recovered at ${new Date().toISOString()} from the disk of ${nodeId} alone`;
       const pathOf = (group: string): string => statePath(stateDirOf(staging), group, 1);
       const onDisk = this.#groups.map((opened) => {
@@ -161,7 +161,7 @@ export class Recovery {
         copyTo(opened.path, pathOf(group));
         return { group, path: pathOf(group), ...replay(opened, pathOf(group)) };
       });
-      const lost = consentedLoss(new Map(onDisk.map(({ group, path }) => [group, path])), recreate);
+      const lost = confirmLostGroups(new Map(onDisk.map(({ group, path }) => [group, path])), recreate);
       const replayed = onDisk.filter(({ group }) => !recreate.includes(group));
       const keys = replayed.map(({ path }) => keyUseOf(path));
       const { restrictions, warnings } = reconcile(replayed);
@@ -172,11 +172,11 @@ export class Recovery {
         return { group, oldTerm, fork: lost.create(group, pathOf(group), oldTerm) };
       });
       // A group without entries would have gone on at the term of `default`.
-      const floor = onDisk.find(({ group }) => group === DEFAULT_GROUP)?.oldTerm ?? 0;
+      const minTerm = onDisk.find(({ group }) => group === DEFAULT_GROUP)?.oldTerm ?? 0;
       const starts = [...replayed, ...recreated].map(({ group, fork, oldTerm }) => ({
         group,
         fork,
-        term: raisedTerm(Math.max(oldTerm, floor)),
+        term: raisedTerm(Math.max(oldTerm, minTerm)),
       }));
       recordForks(pathOf(DEFAULT_GROUP), starts);
       for (const { group } of starts) {
@@ -216,19 +216,19 @@ export class Recovery {
       throw new RecoveryRefusedError(
         `${this.#dir} holds ${this.#groups.length} groups, and a log in a store has one: move all namespaces to default, and remove the other groups first`,
       );
-    const replayed = `${path}.replayed`;
-    copyTo(opened.path, replayed);
-    const { oldTerm } = replay(opened, replayed);
-    const [lost] = new LostGroups(new Map([[DEFAULT_GROUP, replayed]])).groups;
+    const replayedPath = `${path}.replayed`;
+    copyTo(opened.path, replayedPath);
+    const { oldTerm } = replay(opened, replayedPath);
+    const [lost] = new LostGroups(new Map([[DEFAULT_GROUP, replayedPath]])).groups;
     if (lost !== undefined) {
-      rmSync(replayed);
+      rmSync(replayedPath);
       throw new RecoveryRefusedError(
         `the cluster also has the group ${lost.group}, and a log in a store has one: move all namespaces to default, and remove the other groups first`,
       );
     }
     // The store never scrubs its first snapshot, and the replay leaves purged and rewritten values in free pages.
-    copyTo(replayed, path);
-    rmSync(replayed);
+    copyTo(replayedPath, path);
+    rmSync(replayedPath);
     const fork = forkState(path, {
       lineageId,
       member: null,
@@ -245,7 +245,7 @@ export class Recovery {
 }
 
 /** @throws RecoveryRefusedError unless the groups in `recreate` are the missing ones, and enough of those that disagree about a move */
-function consentedLoss(paths: ReadonlyMap<string, string>, recreate: readonly string[]): LostGroups {
+function confirmLostGroups(paths: ReadonlyMap<string, string>, recreate: readonly string[]): LostGroups {
   const found = new LostGroups(paths);
   const isDisputed = (group: string): boolean => found.unsettled.length > 0 && group !== DEFAULT_GROUP && paths.has(group);
   const stray = recreate.find((group) => !isDisputed(group) && !found.groups.some((lost) => lost.group === group));
@@ -255,7 +255,7 @@ function consentedLoss(paths: ReadonlyMap<string, string>, recreate: readonly st
   if (unsettled.length === 0 && groups.every(({ group }) => recreate.includes(group))) return lost;
   const disputed = [...new Set(unsettled.map(({ group }) => group))];
   const all = [...groups.map(({ group }) => group), ...disputed].join(',');
-  const otherwise = disputed.includes(DEFAULT_GROUP)
+  const giveUpAdvice = disputed.includes(DEFAULT_GROUP)
     ? ''
     : ` To give up all data of these groups, repeat this with --recreate-empty ${all}.`;
   const moves = [...new Set(unsettled.map(({ move }) => move))].join(', ');
@@ -264,7 +264,7 @@ function consentedLoss(paths: ReadonlyMap<string, string>, recreate: readonly st
       'nothing was changed, because data is missing:',
       ...groups.map((group) => `  ${describeLoss(group)}`),
       ...(moves === '' ? [] : [`  the groups on this disk disagree about the moves ${moves}, which it has received only in part.`]),
-      `Use a survivor that has every group, or restore a backup.${otherwise}`,
+      `Use a survivor that has every group, or restore a backup.${giveUpAdvice}`,
     ].join('\n'),
   );
 }
@@ -296,25 +296,28 @@ function openGroup(group: string, dir: string, { log, problem }: OpenedLog): Ope
   const path = statePath(dir, group, pointer.generation);
   const copy = verifySnapshot(path);
   const { applied } = copy;
-  const stored = log?.group(group) ?? null;
-  const logProblem = problem ?? (stored === null ? 'there is no log' : contradiction(stored, applied));
-  const found =
-    stored === null || logProblem !== null
+  const groupLog = log?.group(group) ?? null;
+  const logProblem = problem ?? (groupLog === null ? 'there is no log' : logMismatch(groupLog, applied));
+  const logRange =
+    groupLog === null || logProblem !== null
       ? null
-      : { lastIndex: stored.lastIndex(), committedIndex: Math.max(applied.index, Math.min(stored.hardState().commit, stored.lastIndex())) };
+      : {
+          lastIndex: groupLog.lastIndex(),
+          committedIndex: Math.max(applied.index, Math.min(groupLog.hardState().commit, groupLog.lastIndex())),
+        };
   return {
-    findings: { group, applied, log: found, logProblem, diverged: pointer.diverged ?? null },
+    findings: { group, applied, log: logRange, logProblem, diverged: pointer.diverged ?? null },
     copy,
     path,
-    log: logProblem === null ? stored : null,
+    log: logProblem === null ? groupLog : null,
   };
 }
 
-function contradiction(stored: GroupLog, applied: LogPosition): string | null {
-  const term = stored.term(applied.index);
+function logMismatch(groupLog: GroupLog, applied: LogPosition): string | null {
+  const term = groupLog.term(applied.index);
   if (term === applied.term) return null;
-  if (term === 'compacted') return `the log starts after ${stored.base().index}, but the state has applied only ${applied.index}`;
-  if (term === 'unavailable') return `the log ends at ${stored.lastIndex()}, but the state has applied ${applied.index}`;
+  if (term === 'compacted') return `the log starts after ${groupLog.base().index}, but the state has applied only ${applied.index}`;
+  if (term === 'unavailable') return `the log ends at ${groupLog.lastIndex()}, but the state has applied ${applied.index}`;
   return `the log has term ${term} at ${applied.index}, but the state has applied ${applied.term}:${applied.index}`;
 }
 
@@ -342,7 +345,7 @@ function applyAll(machine: SqliteStateMachine, entries: readonly Entry[]): void 
   for (const entry of entries) {
     if (entry.type === 'conf-change') {
       machine.apply(batch);
-      machine.apply([inputOf(machine, entry)]);
+      machine.apply([confChangeInput(machine, entry)]);
       batch = [];
     } else {
       batch.push({ entry });
@@ -351,7 +354,7 @@ function applyAll(machine: SqliteStateMachine, entries: readonly Entry[]): void 
   machine.apply(batch);
 }
 
-function inputOf(machine: SqliteStateMachine, entry: Entry): ApplyInput {
+function confChangeInput(machine: SqliteStateMachine, entry: Entry): ApplyInput {
   const change = decodeConfChange(entry.data);
   const outcome = changeConf(machine.confState(), change);
   const confState = outcome.kind === 'changed' ? outcome.conf : machine.confState();

@@ -16,7 +16,7 @@ import { connectWriter } from '../../state/database.ts';
 import { SqliteStateReader } from '../../state/sqlite-state-reader.ts';
 import { newMember, stateDirOf, writeNewIdentity } from './new-lineage.ts';
 import { Recovery } from './recovery.ts';
-import { type Restored, restoreBackup } from './restore-backup.ts';
+import { type RestoreResult, restoreBackup } from './restore-backup.ts';
 
 const [OLD, NEW] = [idOfKey(OLD_KEY), idOfKey(NEW_KEY)];
 
@@ -63,7 +63,7 @@ async function backUp(fixture: EncryptionFixture, before?: (group: string) => Pr
   return writeBackup(begun.header);
 }
 
-async function restore(...keys: readonly Buffer[]): Promise<Restored> {
+async function restore(...keys: readonly Buffer[]): Promise<RestoreResult> {
   writeFileSync(join(dir, 'keys'), keys.map((key) => key.toString('base64')).join('\n'));
   const argv = ['--data', 'data', ...(keys.length === 0 ? [] : ['--encryption-key-file', 'keys'])];
   return restoreBackup({ file: join(dir, 'backup'), settings: loadNodeSettings({ argv, env: {}, cwd: dir }) });

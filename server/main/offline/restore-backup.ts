@@ -22,7 +22,7 @@ import { beginStaging, dropStaging, commitStaging } from './staging.ts';
 
 const READ_BYTES = 1024 * 1024;
 /** Names that may exist in a directory that counts as empty. */
-const IGNORED = new Set(['lost+found']);
+const IGNORED_NAMES = new Set(['lost+found']);
 
 export interface RestoreOptions {
   readonly file: string;
@@ -32,7 +32,7 @@ export interface RestoreOptions {
   readonly progress?: ((done: number, total: number) => void) | undefined;
 }
 
-export interface Restored {
+export interface RestoreResult {
   readonly header: BackupHeader;
   readonly lineageId: string;
   readonly member: MemberInfo;
@@ -52,16 +52,16 @@ export class RestoreRefusedError extends Error {
  * @throws BackupError if the file is damaged or no backup, RestoreRefusedError if a key is missing, the directory is not empty or the
  *   disk too small, StateFormatError if a state has a newer format
  */
-export async function restoreBackup({ file, settings, progress = () => undefined }: RestoreOptions): Promise<Restored> {
+export async function restoreBackup({ file, settings, progress = () => undefined }: RestoreOptions): Promise<RestoreResult> {
   const { data } = settings;
   const read = { done: 0 };
   const header = await readBackup(file, {}, (bytes, total) => progress((read.done += bytes), 2 * total));
   requireKeys(header, settings);
-  const inside = existsSync(data) ? readdirSync(data).filter((name) => !IGNORED.has(name)) : [];
-  if (inside.length > 0) throw new RestoreRefusedError(`${data} is not empty: a restore needs a directory of its own`);
+  const existingNames = existsSync(data) ? readdirSync(data).filter((name) => !IGNORED_NAMES.has(name)) : [];
+  if (existingNames.length > 0) throw new RestoreRefusedError(`${data} is not empty: a restore needs a directory of its own`);
   const isNewDir = !existsSync(data);
   const lock = lockOffline(data);
-  let done = false;
+  let isRestored = false;
   try {
     const free = freeBytes(data);
     if (free < backupBytes(header))
@@ -75,11 +75,11 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     const { restrictions, warnings } = reconcile(header.groups.map(({ group }) => ({ group, path: pathOf(group) })));
     const access = restoredAccess(pathOf(DEFAULT_GROUP), Date.now());
     // A group without entries would have gone on at the term of `default`.
-    const floor = header.groups.find(({ group }) => group === DEFAULT_GROUP)?.term ?? 0;
+    const minTerm = header.groups.find(({ group }) => group === DEFAULT_GROUP)?.term ?? 0;
     const starts = header.groups.map(({ group, term, index }) => ({
       group,
       fork: { term, index },
-      term: raisedTerm(Math.max(term, floor)),
+      term: raisedTerm(Math.max(term, minTerm)),
     }));
     recordForks(pathOf(DEFAULT_GROUP), starts);
     for (const { group } of starts) forkDurably(group, stateDirOf(staging), { lineageId, member, message, restrictions });
@@ -91,7 +91,7 @@ export async function restoreBackup({ file, settings, progress = () => undefined
       starts.map(({ group }) => group),
     );
     commitStaging(data, null);
-    done = true;
+    isRestored = true;
     return { header, lineageId, member, access, warnings };
   } catch (error) {
     dropStaging(data);
@@ -99,8 +99,8 @@ export async function restoreBackup({ file, settings, progress = () => undefined
   } finally {
     lock.release();
     // After a failure, the directory is left as it was.
-    if (!done) for (const name of ['lock.db', 'lock.pid']) rmSync(join(data, name), { force: true });
-    if (!done && isNewDir) rmSync(data, { recursive: true, force: true });
+    if (!isRestored) for (const name of ['lock.db', 'lock.pid']) rmSync(join(data, name), { force: true });
+    if (!isRestored && isNewDir) rmSync(data, { recursive: true, force: true });
   }
 }
 
@@ -116,7 +116,7 @@ function requireKeys({ keyIds = [] }: BackupHeader, { encryptionKeyFile: file, d
 async function readBackup(
   path: string,
   sink: ConstructorParameters<typeof BackupReader>[0],
-  read: (bytes: number, total: number) => void,
+  onRead: (bytes: number, total: number) => void,
 ): Promise<BackupHeader> {
   const reader = new BackupReader(sink);
   const file = await open(path, 'r');
@@ -127,19 +127,19 @@ async function readBackup(
       const { bytesRead } = await file.read(chunk, 0, chunk.length, null);
       if (bytesRead === 0) return reader.end();
       reader.write(chunk.subarray(0, bytesRead));
-      read(bytesRead, size);
+      onRead(bytesRead, size);
     }
   } finally {
     await file.close();
   }
 }
 
-interface Extracted {
+interface ExtractedState {
   readonly identity: StateIdentity;
 }
 
 /** Writes every state and opens it once. This converts it to the format of this program, and checks that it is what the header says. */
-async function extract(path: string, dir: string, read: (bytes: number, total: number) => void): Promise<readonly Extracted[]> {
+async function extract(path: string, dir: string, onRead: (bytes: number, total: number) => void): Promise<readonly ExtractedState[]> {
   const chunks: { readonly group: string; readonly bytes: Buffer }[] = [];
   const files = new Map<string, FileHandle>();
   // The file has just been checked. If it has changed since, its checksums reveal that here.
@@ -157,7 +157,7 @@ async function extract(path: string, dir: string, read: (bytes: number, total: n
         files.set(group, target);
         await target.write(bytes);
       }
-      read(bytesRead, size);
+      onRead(bytesRead, size);
     }
     const header = reader.end();
     for (const file of files.values()) await file.sync();
@@ -168,7 +168,7 @@ async function extract(path: string, dir: string, read: (bytes: number, total: n
   }
 }
 
-function verifyState({ clusterId, lineageId }: BackupHeader, { group, term, index }: BackupGroup, path: string): Extracted {
+function verifyState({ clusterId, lineageId }: BackupHeader, { group, term, index }: BackupGroup, path: string): ExtractedState {
   const machine = SqliteStateMachine.open(path, { quickCheck: true });
   try {
     const { identity } = machine;

@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { beginStaging, isFullyStaged, dropStaging, finishStaging, isUnfinished, commitStaging } from './staging.ts';
+import { beginStaging, isFullyStaged, dropStaging, finishStaging, hasUnfinishedStaging, commitStaging } from './staging.ts';
 
 /** Steps that are still possible before the crash; null if there is no crash. */
 let left: number | null = null;
@@ -111,13 +111,13 @@ describe.each([
       const dir = prepared(old);
       const ended = crashesAfter(steps, () => commitStaging(dir, keepAs));
       if (ended) {
-        expect([isUnfinished(dir), read(dir)]).toEqual([false, PARTS.map(() => 'new')]);
+        expect([hasUnfinishedStaging(dir), read(dir)]).toEqual([false, PARTS.map(() => 'new')]);
         break;
       }
       crashes += 1;
       // A second crash happens at every step of `finishStaging`.
       for (let more = 0; isFullyStaged(dir) && !crashesAfter(more, () => finishStaging(dir)); more += 1);
-      if (isUnfinished(dir)) {
+      if (hasUnfinishedStaging(dir)) {
         // The crash came during the preparation, so the old files are still in place.
         expect([steps, read(dir)]).toEqual([steps, before]);
         dropStaging(dir);
@@ -126,7 +126,7 @@ describe.each([
         expect([steps, read(dir)]).toEqual([steps, PARTS.map(() => 'new')]);
         if (keepAs !== null) expect(read(join(dir, keepAs))).toEqual(before);
       }
-      expect([steps, isUnfinished(dir)]).toEqual([steps, false]);
+      expect([steps, hasUnfinishedStaging(dir)]).toEqual([steps, false]);
       dropStaging(dir);
       expect(fs.readdirSync(dir).filter((name) => name.startsWith('staging'))).toEqual([]);
     }

@@ -6,7 +6,7 @@ import { fsyncDir, writeFileDurable } from '../../libraries/disk/durable.ts';
 
 const STAGING = 'staging';
 /** Name that `staging/` gets when everything is in place, so that a crash during its removal does not look like unfinished work. */
-const ENDED = 'staging-ended';
+const STAGING_ENDED = 'staging-ended';
 /**
  * File that exists only if everything in `staging/` is complete and durable. It contains the name of the folder for the old files, or
  * nothing.
@@ -19,7 +19,7 @@ const COMPLETE_MARKER = 'whole';
 const PARTS = ['state', 'log', 'identity.json'] as const;
 
 /** Whether a restore or recovery in this data directory has not ended. No node may start on it then. */
-export function isUnfinished(dir: string): boolean {
+export function hasUnfinishedStaging(dir: string): boolean {
   return existsSync(join(dir, STAGING));
 }
 
@@ -35,20 +35,20 @@ export function beginStaging(dir: string): string {
 
 /** Discards new contents that were prepared, and removes what a crash has left of finished work. */
 export function dropStaging(dir: string): void {
-  for (const name of [STAGING, ENDED]) rmSync(join(dir, name), { recursive: true, force: true });
+  for (const name of [STAGING, STAGING_ENDED]) rmSync(join(dir, name), { recursive: true, force: true });
   fsyncDir(dir);
 }
 
 /**
  * Durably notes that everything is prepared, and puts it in place.
  *
- * @param keepAs folder within `dir` for the old contents; null if there are none
+ * @param archiveName folder within `dir` for the old contents; null if there are none
  */
-export function commitStaging(dir: string, keepAs: string | null): void {
+export function commitStaging(dir: string, archiveName: string | null): void {
   const staging = join(dir, STAGING);
   for (const part of ['state', 'log']) fsyncDir(join(staging, part));
   fsyncDir(staging);
-  writeFileDurable(join(staging, COMPLETE_MARKER), keepAs ?? '');
+  writeFileDurable(join(staging, COMPLETE_MARKER), archiveName ?? '');
   finishStaging(dir);
 }
 
@@ -60,9 +60,9 @@ export function isFullyStaged(dir: string): boolean {
 /** Makes the missing renames. Can be repeated after a crash at any of them. */
 export function finishStaging(dir: string): void {
   const staging = join(dir, STAGING);
-  const keepAs = readFileSync(join(staging, COMPLETE_MARKER), 'utf8');
-  const archiveDir = join(dir, keepAs);
-  if (keepAs !== '') {
+  const archiveName = readFileSync(join(staging, COMPLETE_MARKER), 'utf8');
+  const archiveDir = join(dir, archiveName);
+  if (archiveName !== '') {
     makeDirectory(archiveDir, 0o700);
     fsyncDir(dir);
     for (const part of PARTS) {
@@ -75,8 +75,8 @@ export function finishStaging(dir: string): void {
   }
   for (const part of PARTS) if (existsSync(join(staging, part))) renameSync(join(staging, part), join(dir, part));
   fsyncDir(dir);
-  rmSync(join(dir, ENDED), { recursive: true, force: true });
-  renameSync(staging, join(dir, ENDED));
+  rmSync(join(dir, STAGING_ENDED), { recursive: true, force: true });
+  renameSync(staging, join(dir, STAGING_ENDED));
   fsyncDir(dir);
   dropStaging(dir);
 }

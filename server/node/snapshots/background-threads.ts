@@ -33,9 +33,9 @@ const END_MS_MAX = 5_000;
 export class BackgroundThreads {
   readonly #start: () => BackgroundThread;
   readonly #idleMs: number;
-  readonly #idle = new Map<BackgroundThread, NodeJS.Timeout>();
-  readonly #working = new Set<BackgroundThread>();
-  #ended = false;
+  readonly #idleThreads = new Map<BackgroundThread, NodeJS.Timeout>();
+  readonly #busyThreads = new Set<BackgroundThread>();
+  #hasEnded = false;
 
   constructor(start: () => BackgroundThread, idleMs = IDLE_MS) {
     this.#start = start;
@@ -44,19 +44,19 @@ export class BackgroundThreads {
 
   /** Takes an idle thread, or starts one. Give it back with `release`. */
   take(): BackgroundThread {
-    if (this.#ended) throw new Error('the node stops');
+    if (this.#hasEnded) throw new Error('the node stops');
     const thread = this.#takeIdle() ?? this.#start();
-    this.#working.add(thread);
-    thread.on('exit', () => void this.#working.delete(thread));
+    this.#busyThreads.add(thread);
+    thread.on('exit', () => void this.#busyThreads.delete(thread));
     return thread;
   }
 
   #takeIdle(): BackgroundThread | null {
-    const [idle] = this.#idle;
+    const [idle] = this.#idleThreads;
     if (idle === undefined) return null;
     const [thread, timer] = idle;
     clearTimeout(timer);
-    this.#idle.delete(thread);
+    this.#idleThreads.delete(thread);
     removeListeners(thread);
     thread.ref();
     return thread;
@@ -65,13 +65,13 @@ export class BackgroundThreads {
   /** Takes back a thread that has finished its job. */
   release(thread: BackgroundThread): void {
     // `end` is terminating the thread, and has its own listeners.
-    if (this.#ended) return;
+    if (this.#hasEnded) return;
     removeListeners(thread);
-    this.#working.delete(thread);
+    this.#busyThreads.delete(thread);
     const timer = setTimeout(() => void thread.terminate(), this.#idleMs);
-    this.#idle.set(thread, timer);
+    this.#idleThreads.set(thread, timer);
     // Forget an idle thread when it times out or fails.
-    for (const event of ['error', 'exit']) thread.on(event, () => void this.#idle.delete(thread));
+    for (const event of ['error', 'exit']) thread.on(event, () => void this.#idleThreads.delete(thread));
     // Neither the timer nor the thread keeps a stopping process alive.
     timer.unref();
     thread.unref();
@@ -79,8 +79,8 @@ export class BackgroundThreads {
 
   /** Ends all threads. Resolves when they have ended, or after `END_MS_MAX`. */
   async end(): Promise<void> {
-    this.#ended = true;
-    const ended = Promise.all([...this.#working, ...this.#idle.keys()].map((thread) => thread.terminate()));
+    this.#hasEnded = true;
+    const ended = Promise.all([...this.#busyThreads, ...this.#idleThreads.keys()].map((thread) => thread.terminate()));
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise((resolve) => {
       timer = setTimeout(resolve, END_MS_MAX);

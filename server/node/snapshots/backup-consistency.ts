@@ -18,18 +18,22 @@ export interface BackupConsistency {
 
 /**
  * @param registry as applied here; null if it has never changed
- * @param applied returns the applied index of this node's replica of a group; null if nothing can be read
+ * @param appliedIndexOf returns the applied index of this node's replica of a group; null if nothing can be read
  * @param purges as in the result
  */
-export function backupConsistency(registry: Registry | null, applied: (group: string) => number | null, purges: string): BackupConsistency {
+export function backupConsistency(
+  registry: Registry | null,
+  appliedIndexOf: (group: string) => number | null,
+  purges: string,
+): BackupConsistency {
   if (registry === null) return { epoch: 0, missing: [], moving: false, purges };
   const groups = registry.groups.filter(({ state }) => state !== 'retired').map(({ id }) => id);
-  const lacks = (group: string, index: number): boolean => groups.includes(group) && (applied(group) ?? 0) < index;
-  const behind = registry.ledger.some((row) => lacks(row.to, row.toStartIndex) || lacks(row.from, row.fromFinalIndex));
+  const lacks = (group: string, index: number): boolean => groups.includes(group) && (appliedIndexOf(group) ?? 0) < index;
+  const isBehind = registry.ledger.some((row) => lacks(row.to, row.toStartIndex) || lacks(row.from, row.fromFinalIndex));
   return {
     epoch: registry.epoch,
-    missing: groups.filter((group) => applied(group) === null),
-    moving: behind || registry.moves.some(({ phase }) => phase === 'announced'),
+    missing: groups.filter((group) => appliedIndexOf(group) === null),
+    moving: isBehind || registry.moves.some(({ phase }) => phase === 'announced'),
     purges,
   };
 }

@@ -58,19 +58,19 @@ interface RunningBackup {
  * After a restore, `default` decides on rules, routes and encryption keys, so its copy has to know those of all others. The copies themselves
  * are compared, because this node's replica of `default` may lag throughout the backup.
  */
-function mismatch(copies: readonly BackupSnapshot[]): BackupStartResult | null {
+function findMismatch(copies: readonly BackupSnapshot[]): BackupStartResult | null {
   const defaultCopy = copies.find(({ identity }) => identity.group === DEFAULT_GROUP);
   if (defaultCopy === undefined) return null;
   for (const { identity, keys, epochs } of copies) {
     if (identity.group === DEFAULT_GROUP) continue;
-    const lacks = (what: string): BackupStartResult => ({
+    const missingFailure = (what: string): BackupStartResult => ({
       kind: 'failed',
       detail: `group ${identity.group}: the snapshot of ${DEFAULT_GROUP} does not record ${what}; try again, or ask another node`,
     });
-    const unknown = keys.stored.find((id) => !defaultCopy.keys.recorded.includes(id));
-    if (unknown !== undefined) return lacks(`its encryption key ${unknown}`);
-    if (keys.epoch > defaultCopy.keys.epoch) return lacks('its latest encryption key');
-    if (epochs.rules > defaultCopy.applied.index) return lacks('its latest policies and access rules');
+    const unknownKeyId = keys.stored.find((id) => !defaultCopy.keys.recorded.includes(id));
+    if (unknownKeyId !== undefined) return missingFailure(`its encryption key ${unknownKeyId}`);
+    if (keys.epoch > defaultCopy.keys.epoch) return missingFailure('its latest encryption key');
+    if (epochs.rules > defaultCopy.applied.index) return missingFailure('its latest policies and access rules');
     if (epochs.registry > defaultCopy.epochs.registry) return { kind: 'moving' };
   }
   return null;
@@ -121,7 +121,7 @@ export class Backups {
       refusal = await this.#copyAll(names, current.stop.signal, neededBytes, copies);
       const after = this.#options.consistency();
       // The copies were made at different moments. They belong together only if the registry has not changed.
-      refusal ??= after.epoch === before.epoch ? mismatch(copies) : { kind: 'moving' };
+      refusal ??= after.epoch === before.epoch ? findMismatch(copies) : { kind: 'moving' };
       if (refusal !== null || names.length === 1 || after.purges === purges || attempt === ATTEMPTS_MAX) break;
       ({ purges } = after);
       discard(copies);
@@ -141,9 +141,9 @@ export class Backups {
   }
 
   /** Ends the backup, because the client has received it or has disconnected. */
-  end(ticket: string, complete = false): void {
+  end(ticket: string, isComplete = false): void {
     if (this.#current?.ticket !== ticket) return;
-    if (complete) this.#lastSuccessMs = this.#options.wallMs();
+    if (isComplete) this.#lastSuccessMs = this.#options.wallMs();
     // `begin` cleans up once the running copy has ended.
     if (this.#current.copying) this.#current.stop.abort();
     else this.#current = null;
@@ -161,15 +161,15 @@ export class Backups {
     if (others.length > 0) {
       await Promise.all(others.map(async (group) => barrier(group, 0, signal)));
       for (const group of others) {
-        const failure = await this.#copyOf(group, signal, neededBytes, copies);
+        const failure = await this.#copyGroup(group, signal, neededBytes, copies);
         if (failure !== null) return failure;
       }
       await barrier(DEFAULT_GROUP, Math.max(...copies.map(({ epochs }) => epochs.rules)), signal);
     }
-    return this.#copyOf(DEFAULT_GROUP, signal, neededBytes, copies);
+    return this.#copyGroup(DEFAULT_GROUP, signal, neededBytes, copies);
   }
 
-  async #copyOf(group: string, signal: AbortSignal, neededBytes: number, copies: BackupSnapshot[]): Promise<BackupStartResult | null> {
+  async #copyGroup(group: string, signal: AbortSignal, neededBytes: number, copies: BackupSnapshot[]): Promise<BackupStartResult | null> {
     try {
       copies.push(await this.#options.copy(group, signal));
       return signal.aborted ? { kind: 'aborted' } : null;

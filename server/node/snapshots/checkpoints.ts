@@ -67,10 +67,10 @@ const RETRY_MS = 1000;
  * Interval between two checkpoints while the disk is short. An idle state gets them too: a long read or a follower may have kept its logs
  * from shrinking.
  */
-const SHORT_INTERVAL_MS = 1000;
+const LOW_DISK_INTERVAL_MS = 1000;
 
 /** Multiple of `walBytes` at which a write-ahead log stops growing while the disk is short. */
-const SHORT_WAL_FACTOR = 4;
+const LOW_DISK_WAL_FACTOR = 4;
 
 export interface CheckpointerOptions {
   readonly limits?: CheckpointLimits | undefined;
@@ -121,10 +121,10 @@ export class Checkpointer {
   readonly #options: CheckpointerOptions;
   readonly #limits: CheckpointLimits;
   readonly #copies = new Map<string, BackgroundCopy>();
-  readonly #last = new Map<string, CheckpointProgress>();
+  readonly #progress = new Map<string, CheckpointProgress>();
   /** Groups whose committed entries wait for disk space. */
-  readonly #waiting = new Set<string>();
-  #completed = 0;
+  readonly #diskPausedGroups = new Set<string>();
+  #completedCount = 0;
 
   constructor(options: CheckpointerOptions) {
     this.#options = options;
@@ -132,26 +132,26 @@ export class Checkpointer {
   }
 
   get completed(): number {
-    return this.#completed;
+    return this.#completedCount;
   }
 
   /** Forgets a closed group. */
   forget(group: string): void {
-    this.#last.delete(group);
-    this.#waiting.delete(group);
+    this.#progress.delete(group);
+    this.#diskPausedGroups.delete(group);
   }
 
   /** Called once per tick and group. */
   run(replica: CheckpointSubject, nowMs: MonotonicMs): void {
     if (!replica.serving) return;
     this.#limitWal(replica);
-    const running = this.#copies.get(replica.group);
-    if (running !== undefined) return this.#limitPause(replica, running, nowMs);
-    const last = this.#last.get(replica.group) ?? { ...INITIAL_PROGRESS, atMs: nowMs };
-    if (!this.#last.has(replica.group)) this.#last.set(replica.group, last);
+    const runningCopy = this.#copies.get(replica.group);
+    if (runningCopy !== undefined) return this.#limitPause(replica, runningCopy, nowMs);
+    const last = this.#progress.get(replica.group) ?? { ...INITIAL_PROGRESS, atMs: nowMs };
+    if (!this.#progress.has(replica.group)) this.#progress.set(replica.group, last);
     const applied = replica.machine.applied().index;
     if (last.overdueSinceMs !== null && nowMs - last.overdueSinceMs < RETRY_MS) return;
-    const isUrgent = nowMs - last.atMs >= SHORT_INTERVAL_MS && this.#options.isDiskShort?.() === true;
+    const isUrgent = nowMs - last.atMs >= LOW_DISK_INTERVAL_MS && this.#options.isDiskShort?.() === true;
     const isDue = isUrgent || last.overdueSinceMs !== null || (nowMs - last.atMs >= this.#limits.intervalMs && applied > last.index);
     if (!isDue && applied === last.checkedIndex) return;
     const bytes = replica.machine.walBytes();
@@ -170,10 +170,10 @@ export class Checkpointer {
    * entries wait in the log instead, where they take far less space.
    */
   #limitWal({ group, machine, applying }: CheckpointSubject): void {
-    if (this.#options.isDiskShort?.() === true && machine.walBytes() >= SHORT_WAL_FACTOR * this.#limits.walBytes) {
-      this.#waiting.add(group);
+    if (this.#options.isDiskShort?.() === true && machine.walBytes() >= LOW_DISK_WAL_FACTOR * this.#limits.walBytes) {
+      this.#diskPausedGroups.add(group);
       applying.setPaused('disk', true);
-    } else if (this.#waiting.delete(group)) this.#options.resume(group, () => applying.setPaused('disk', false));
+    } else if (this.#diskPausedGroups.delete(group)) this.#options.resume(group, () => applying.setPaused('disk', false));
   }
 
   async #syncWal({ group, machine: { path } }: CheckpointSubject, last: CheckpointProgress, bytes: number): Promise<void> {
@@ -192,23 +192,23 @@ export class Checkpointer {
     }
   }
 
-  #limitPause({ applying }: CheckpointSubject, running: BackgroundCopy, nowMs: MonotonicMs): void {
-    if (!running.isPaused) return;
-    running.pausedSinceMs ??= nowMs;
-    if (nowMs - running.pausedSinceMs >= PAUSE_MS_MAX) applying.setPaused('checkpoint', false);
+  #limitPause({ applying }: CheckpointSubject, runningCopy: BackgroundCopy, nowMs: MonotonicMs): void {
+    if (!runningCopy.isPaused) return;
+    runningCopy.pausedSinceMs ??= nowMs;
+    if (nowMs - runningCopy.pausedSinceMs >= PAUSE_MS_MAX) applying.setPaused('checkpoint', false);
   }
 
   async #backgroundCheckpoint(replica: CheckpointSubject, copy: BackgroundCheckpoint, nowMs: MonotonicMs): Promise<void> {
     const { group, machine, applying } = replica;
-    const running: BackgroundCopy = { isPaused: false, pausedSinceMs: null };
+    const runningCopy: BackgroundCopy = { isPaused: false, pausedSinceMs: null };
     let isCopied = false;
-    this.#copies.set(group, running);
+    this.#copies.set(group, runningCopy);
     try {
       await copy(group);
       // The replica has left service, or has installed a snapshot, whose state gets its own checkpoints.
       if (!replica.serving || replica.machine !== machine) return;
       if (machine.walBytes() > this.#limits.restBytes) {
-        running.isPaused = true;
+        runningCopy.isPaused = true;
         applying.setPaused('checkpoint', true);
         await copy(group);
       }
@@ -233,7 +233,7 @@ export class Checkpointer {
    * @returns false if the checkpoint has to be made now
    */
   #postpone({ group, machine }: CheckpointSubject, nowMs: MonotonicMs): boolean {
-    const last = this.#last.get(group);
+    const last = this.#progress.get(group);
     if (last === undefined || last.postponed >= POSTPONE_MAX || machine.walBytes() < this.#limits.walBytes) return false;
     last.postponed += 1;
     last.overdueSinceMs = nowMs;
@@ -243,12 +243,12 @@ export class Checkpointer {
   #complete(replica: CheckpointSubject, nowMs: MonotonicMs): void {
     const durable = replica.machine.checkpoint(this.#options.isDiskShort?.());
     if (durable === null) {
-      const last = this.#last.get(replica.group);
+      const last = this.#progress.get(replica.group);
       if (last !== undefined) last.overdueSinceMs = nowMs;
       return;
     }
-    this.#completed += 1;
-    this.#last.set(replica.group, { ...INITIAL_PROGRESS, atMs: nowMs, index: durable });
+    this.#completedCount += 1;
+    this.#progress.set(replica.group, { ...INITIAL_PROGRESS, atMs: nowMs, index: durable });
     this.#options.completed(replica.group, durable, nowMs);
   }
 }

@@ -41,7 +41,7 @@ interface CompareResponse {
 }
 
 /** Newest hash of a group's state on this node, finished or running. */
-interface Run {
+interface HashRun {
   readonly job: HashJob;
   position: LogPosition | null;
   hash: { readonly hash: string; readonly scheme: string } | null;
@@ -65,18 +65,18 @@ const CHECK_MS = 1_000;
 /** Delay of the first comparison after an election, or after the return of a node. */
 const SOON_MS = 5_000;
 /** Factor between the time that a hash takes and the shortest pause after it, so that hashing takes at most 1/20 of the time. */
-const COST_SHARE = 20;
+const PAUSE_FACTOR = 20;
 
 export class Comparisons {
   readonly #options: ComparisonsOptions;
-  readonly #runs = new Map<string, Run>();
+  readonly #runs = new Map<string, HashRun>();
   readonly #verdicts = new Map<string, CompareVerdict>();
   /** Time of this node's next comparison of each group as its leader; null while it does not lead. */
-  readonly #next = new Map<string, number | null>();
-  readonly #requested = new Set<string>();
+  readonly #nextCompareMs = new Map<string, number | null>();
+  readonly #requestedGroups = new Set<string>();
   /** Groups that are being compared. There is at most one, because a comparison takes a thread on every member. */
-  readonly #running = new Set<string>();
-  #completed = 0;
+  readonly #runningGroups = new Set<string>();
+  #completedCount = 0;
   #nextCheckMs = 0;
 
   constructor(options: ComparisonsOptions) {
@@ -85,7 +85,7 @@ export class Comparisons {
 
   /** Number of comparisons that this node has led to a verdict. */
   get completed(): number {
-    return this.#completed;
+    return this.#completedCount;
   }
 
   verdict(group: string): CompareVerdict | null {
@@ -101,29 +101,29 @@ export class Comparisons {
       const view = host.view(group);
       if (view.condition !== 'ok') continue;
       if (view.role !== 'leader') {
-        this.#next.set(group, null);
+        this.#nextCompareMs.set(group, null);
         if (view.leader !== null && view.appliedIndex >= view.commitIndex) this.#requestOnce(group, view.leader);
         continue;
       }
-      this.#requested.add(group);
-      const next = this.#next.get(group) ?? null;
-      if (next === null) this.#next.set(group, runtime.monotonicMs() + Math.min(SOON_MS, everyMs));
-      else if (runtime.monotonicMs() >= next && this.#running.size === 0) void this.#lead(group);
+      this.#requestedGroups.add(group);
+      const next = this.#nextCompareMs.get(group) ?? null;
+      if (next === null) this.#nextCompareMs.set(group, runtime.monotonicMs() + Math.min(SOON_MS, everyMs));
+      else if (runtime.monotonicMs() >= next && this.#runningGroups.size === 0) void this.#lead(group);
     }
   }
 
   /** Asks the leader to compare the group soon. Done once per process. */
   #requestOnce(group: string, leader: string): void {
-    if (this.#requested.has(group)) return;
-    this.#requested.add(group);
+    if (this.#requestedGroups.has(group)) return;
+    this.#requestedGroups.add(group);
     void this.#request(leader, { phase: 'ask', group });
   }
 
   /** Brings the next comparison of a group forward, if this node leads it. @returns false if comparisons are turned off */
-  soon(group: string, withinMs: number = SOON_MS): boolean {
-    const next = this.#next.get(group) ?? null;
-    const soon = this.#options.runtime.monotonicMs() + Math.min(withinMs, this.#options.everyMs);
-    if (next !== null && next > soon) this.#next.set(group, soon);
+  compareSoon(group: string, withinMs: number = SOON_MS): boolean {
+    const next = this.#nextCompareMs.get(group) ?? null;
+    const soonMs = this.#options.runtime.monotonicMs() + Math.min(withinMs, this.#options.everyMs);
+    if (next !== null && next > soonMs) this.#nextCompareMs.set(group, soonMs);
     return this.#options.everyMs > 0;
   }
 
@@ -131,15 +131,16 @@ export class Comparisons {
 
   async #lead(group: string): Promise<void> {
     const { runtime, everyMs, logger } = this.#options;
-    this.#running.add(group);
+    this.#runningGroups.add(group);
     let tookMs = 0;
     try {
       tookMs = await this.#compare(group);
     } catch (error) {
       logger('warn', 'states-not-compared', { group, error: String(error) });
     }
-    this.#running.delete(group);
-    if (this.#next.get(group) !== null) this.#next.set(group, runtime.monotonicMs() + Math.max(everyMs, COST_SHARE * tookMs));
+    this.#runningGroups.delete(group);
+    if (this.#nextCompareMs.get(group) !== null)
+      this.#nextCompareMs.set(group, runtime.monotonicMs() + Math.max(everyMs, PAUSE_FACTOR * tookMs));
   }
 
   /** @returns the time that the longest hash took */
@@ -148,26 +149,26 @@ export class Comparisons {
     const { voters, others: learners } = host.holders(group);
     const members = [...voters, ...learners];
     if (members.length < 2) return 0;
-    const armed: string[] = [];
+    const armedNodes: string[] = [];
     await Promise.all(
       members.map(async (name) => {
-        if ((await this.#request(name, { phase: 'arm', group }))?.armed === true) armed.push(name);
+        if ((await this.#request(name, { phase: 'arm', group }))?.armed === true) armedNodes.push(name);
       }),
     );
-    const index = armed.length < 2 ? null : host.proposeMarker(group);
+    const index = armedNodes.length < 2 ? null : host.proposeMarker(group);
     if (index === null) {
       this.#end(group);
       return 0;
     }
-    const responses = await this.#reports(group, armed, runtime.monotonicMs() + HASH_MS_MAX);
+    const responses = await this.#collectReports(group, armedNodes, runtime.monotonicMs() + HASH_MS_MAX);
     const reports = responses.flatMap(({ report }) => report ?? []);
     const tookMs = Math.max(0, ...responses.map((response) => response.tookMs ?? 0));
     const verdict = compareHashes(reports, index, voters);
     if (verdict === null) {
-      logger('info', 'states-not-compared', { group, index, armed: armed.length, reports: reports.length });
+      logger('info', 'states-not-compared', { group, index, armed: armedNodes.length, reports: reports.length });
       return tookMs;
     }
-    this.#completed += 1;
+    this.#completedCount += 1;
     // This node gets the verdict last, because it stops leading if its own state is wrong.
     const others = members.filter((name) => name !== this.#options.self);
     await Promise.all(others.map(async (name) => this.#request(name, { phase: 'verdict', group, verdict })));
@@ -175,10 +176,10 @@ export class Comparisons {
     return tookMs;
   }
 
-  async #reports(group: string, armed: readonly string[], deadlineMs: number): Promise<readonly CompareResponse[]> {
+  async #collectReports(group: string, armedNodes: readonly string[], deadlineMs: number): Promise<readonly CompareResponse[]> {
     const { runtime } = this.#options;
     const responses = await Promise.all(
-      armed.map(async (name) => {
+      armedNodes.map(async (name) => {
         while (runtime.monotonicMs() < deadlineMs) {
           const response = await this.#request(name, { phase: 'hash', group });
           if (response?.report !== undefined) return response;
@@ -211,12 +212,12 @@ export class Comparisons {
       case 'arm':
         return { armed: await this.#arm(group) };
       case 'hash':
-        return this.#hashOf(group);
+        return this.#hashResponse(group);
       case 'verdict':
         this.#applyVerdict(group, request.verdict);
         return {};
       case 'ask':
-        this.soon(group);
+        this.compareSoon(group);
         return {};
     }
   }
@@ -228,7 +229,7 @@ export class Comparisons {
     const applying = host.applying(group);
     if (applying === null || host.view(group).condition !== 'ok') return false;
     const job = await hashes.prepare(group);
-    const run: Run = { job, position: null, hash: null, tookMs: 0, ended: false };
+    const run: HashRun = { job, position: null, hash: null, tookMs: 0, ended: false };
     this.#end(group);
     this.#runs.set(group, run);
     applying.atMarker(() => this.#begin(group, run));
@@ -239,7 +240,7 @@ export class Comparisons {
   }
 
   /** Called right after the empty entry. Applying pauses until the hashing thread has begun its read transaction. */
-  #begin(group: string, run: Run): void {
+  #begin(group: string, run: HashRun): void {
     const { host, runtime } = this.#options;
     const applying = host.applying(group);
     const resume = (): void => {
@@ -253,12 +254,12 @@ export class Comparisons {
     });
   }
 
-  /** @param begun called in every case, once applying may continue */
-  async #hash(group: string, run: Run, begun: () => void): Promise<void> {
+  /** @param onBegun called in every case, once applying may continue */
+  async #hash(group: string, run: HashRun, onBegun: () => void): Promise<void> {
     const { host, runtime, logger } = this.#options;
     const cancel = runtime.after(HASH_MS_MAX, () => this.#endRun(group, run));
     try {
-      const position = await run.job.begin().finally(begun);
+      const position = await run.job.begin().finally(onBegun);
       const startedMs = runtime.monotonicMs();
       run.position = position;
       const hash = await run.job.result;
@@ -272,7 +273,7 @@ export class Comparisons {
     run.ended = true;
   }
 
-  #hashOf(group: string): CompareResponse {
+  #hashResponse(group: string): CompareResponse {
     const run = this.#runs.get(group);
     if (run === undefined || (run.ended && run.hash === null)) return { state: 'none' };
     if (run.hash === null || run.position === null) return { state: 'pending' };
@@ -285,7 +286,7 @@ export class Comparisons {
     if (run !== undefined) this.#endRun(group, run);
   }
 
-  #endRun(group: string, run: Run): void {
+  #endRun(group: string, run: HashRun): void {
     if (!run.ended) run.job.cancel();
     run.ended = true;
     if (this.#runs.get(group) !== run) return;

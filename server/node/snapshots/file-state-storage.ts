@@ -45,20 +45,20 @@ const QUICK_CHECK_BYTES_MAX = 256 * 1024 * 1024;
 
 export class FileStateStorage implements StateStorage {
   readonly #dir: string;
-  readonly #copies: SnapshotThread;
+  readonly #snapshotThread: SnapshotThread;
   /**
    * Highest generation of each group in this process. No number is used twice, not even after the group was removed, because another thread
    * may still be about to open the old file by its name.
    */
   readonly #generations = new Map<string, number>();
-  readonly #live = new Map<string, { readonly machine: SqliteStateMachine; scrubbedIndex: number | undefined }>();
+  readonly #liveStates = new Map<string, { readonly machine: SqliteStateMachine; scrubbedIndex: number | undefined }>();
   /** Settles when the running copy is done. Copies are made one after the other. */
-  #copying: Promise<unknown> = Promise.resolve();
+  #lastCopy: Promise<unknown> = Promise.resolve();
 
   /** @param dir an existing directory, locked by this process */
-  constructor(dir: string, copies: SnapshotThread) {
+  constructor(dir: string, snapshotThread: SnapshotThread) {
     this.#dir = dir;
-    this.#copies = copies;
+    this.#snapshotThread = snapshotThread;
     // Unfinished copies of an earlier process are of no use.
     for (const name of readdirSync(dir)) if (name.startsWith('side-')) rmSync(join(dir, name), { force: true });
   }
@@ -79,16 +79,16 @@ export class FileStateStorage implements StateStorage {
     if (pointer.diverged !== undefined) throw new StateCorruptionError(pointer.diverged);
     const path = this.#path(group, pointer.generation);
     if (!existsSync(path)) throw new StateCorruptionError(`${path} is missing`);
-    this.#removeOthers(group, pointer.generation);
-    return this.#opened(group, pointer);
+    this.#removeOtherGenerations(group, pointer.generation);
+    return this.#openGeneration(group, pointer);
   }
 
-  #opened(group: string, pointer: StatePointer): OpenedState {
+  #openGeneration(group: string, pointer: StatePointer): OpenedState {
     const path = this.#path(group, pointer.generation);
     this.#generations.set(group, pointer.generation);
     const machine = SqliteStateMachine.open(path);
     if (machine.sizeBytes() <= QUICK_CHECK_BYTES_MAX) machine.quickCheck();
-    this.#live.set(group, { machine, scrubbedIndex: pointer.scrubbedIndex });
+    this.#liveStates.set(group, { machine, scrubbedIndex: pointer.scrubbedIndex });
     return { machine, generation: pointer.generation, installedAt: pointer.installedAt };
   }
 
@@ -114,9 +114,9 @@ export class FileStateStorage implements StateStorage {
   }
 
   async copy(group: string): Promise<OutgoingSnapshot> {
-    this.#requireSpace(group, this.#live.get(group)?.machine.usedBytes() ?? 0, 'sender');
+    this.#requireSpace(group, this.#liveStates.get(group)?.machine.usedBytes() ?? 0, 'sender');
     const tempPath = join(this.#dir, `side-out-${group}-${randomBytes(6).toString('hex')}.db`);
-    const { applied, confState } = await this.#enqueue(() => this.#copies.copy(this.livePath(group), tempPath));
+    const { applied, confState } = await this.#enqueue(() => this.#snapshotThread.copy(this.livePath(group), tempPath));
     const { size } = await stat(tempPath);
     return { position: applied, confState, sizeBytes: size, chunks: () => fileChunks(tempPath), dispose: () => removeDatabase(tempPath) };
   }
@@ -132,7 +132,7 @@ export class FileStateStorage implements StateStorage {
       const facts = await this.#enqueue(async () => {
         const pointer = readStatePointer(this.#dir, group);
         if (pointer === null) throw new Error(`group ${group} has no state to copy`);
-        return this.#copies.backup(this.#path(group, pointer.generation), tempPath, signal);
+        return this.#snapshotThread.backup(this.#path(group, pointer.generation), tempPath, signal);
       });
       return { ...facts, path: tempPath };
     } catch (error) {
@@ -159,8 +159,8 @@ export class FileStateStorage implements StateStorage {
   }
 
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#copying.then(work, work);
-    this.#copying = turn.catch(() => undefined);
+    const turn = this.#lastCopy.then(work, work);
+    this.#lastCopy = turn.catch(() => undefined);
     return turn;
   }
 
@@ -175,7 +175,7 @@ export class FileStateStorage implements StateStorage {
       } finally {
         await file.close();
       }
-      const found = await this.#copies.verify(path);
+      const found = await this.#snapshotThread.verify(path);
       if (found.identity.group !== group || found.applied.index !== expected.index || found.applied.term !== expected.term) {
         throw new StateFormatError(
           `the copy is of group ${found.identity.group} at ${found.applied.term}:${found.applied.index}, not of ${group} at ${expected.term}:${expected.index}`,
@@ -189,12 +189,12 @@ export class FileStateStorage implements StateStorage {
     return staged;
   }
 
-  install(group: string, staged: StagedState, old: OpenedState, switched?: (state: OpenedState) => void): OpenedState {
+  install(group: string, staged: StagedState, old: OpenedState, onSwitched?: (state: OpenedState) => void): OpenedState {
     const { path, position } = staged as StagedFile;
     const pointer: StatePointer = {
       format: 1,
       generation: this.#nextGeneration(group),
-      scrubbedIndex: this.#live.get(group)?.scrubbedIndex,
+      scrubbedIndex: this.#liveStates.get(group)?.scrubbedIndex,
       installedAt: { term: position.term, index: position.index },
     };
     const target = this.#path(group, pointer.generation);
@@ -203,9 +203,9 @@ export class FileStateStorage implements StateStorage {
     renameSync(path, target);
     fsyncDir(this.#dir);
     writeStatePointer(this.#dir, group, pointer);
-    const opened = this.#opened(group, pointer);
-    switched?.(opened);
-    this.#removeOthers(group, pointer.generation);
+    const opened = this.#openGeneration(group, pointer);
+    onSwitched?.(opened);
+    this.#removeOtherGenerations(group, pointer.generation);
     return opened;
   }
 
@@ -215,25 +215,25 @@ export class FileStateStorage implements StateStorage {
    */
   switchToFreshCopy(group: string, { switched, fatal }: StateSwitch): Promise<void> {
     return this.#enqueue(async () => {
-      const { machine } = must(this.#live.get(group), `group ${group} is open`);
+      const { machine } = must(this.#liveStates.get(group), `group ${group} is open`);
       const tempPath = join(this.#dir, `side-scrub-${group}-${randomBytes(6).toString('hex')}.db`);
       const generation = this.#nextGeneration(group);
       const path = this.#path(group, generation);
       const catchUp = new CatchUp(machine);
       let copy: SqliteStateMachine | null = null;
       try {
-        await this.#copies.copy(this.livePath(group), tempPath);
-        await this.#copies.verify(tempPath);
+        await this.#snapshotThread.copy(this.livePath(group), tempPath);
+        await this.#snapshotThread.verify(tempPath);
         if (!machine.isUsable) throw new Error('the state was closed or replaced meanwhile');
         renameSync(tempPath, path);
         fsyncDir(this.#dir);
-        const fresh = SqliteStateMachine.open(path);
-        copy = fresh;
-        await catchUp.run(fresh, () => {
+        const freshCopy = SqliteStateMachine.open(path);
+        copy = freshCopy;
+        await catchUp.run(freshCopy, () => {
           const pointer = { ...must(readStatePointer(this.#dir, group), 'an open state has a pointer'), generation };
           try {
             writeStatePointer(this.#dir, group, pointer);
-            machine.switchTo(fresh);
+            machine.switchTo(freshCopy);
             switched(group, { machine, generation, installedAt: pointer.installedAt });
           } catch (error) {
             fatal(`group ${group} could not switch to its scrubbed state`, error as Error);
@@ -254,51 +254,52 @@ export class FileStateStorage implements StateStorage {
   /** Removes the files of replaced states. @returns false if a copy for a snapshot or backup is left, which may be as old */
   async removeStale(group: string): Promise<boolean> {
     const pointer = readStatePointer(this.#dir, group);
-    for (const path of pointer === null ? [] : this.#others(group, pointer.generation)) await rm(path, { force: true });
+    for (const path of pointer === null ? [] : this.#otherGenerationPaths(group, pointer.generation)) await rm(path, { force: true });
     fsyncDir(this.#dir);
     return !readdirSync(this.#dir).some((name) => new RegExp(`^side-[a-z]+-${group}-[0-9a-f]{12}\\.db$`).test(name));
   }
 
   scrubbedIndex(group: string): number {
-    return this.#live.get(group)?.scrubbedIndex ?? 0;
+    return this.#liveStates.get(group)?.scrubbedIndex ?? 0;
   }
 
   markScrubbed(group: string, scrubbedIndex: number): void {
-    const [live, pointer] = [this.#live.get(group), readStatePointer(this.#dir, group)];
+    const [live, pointer] = [this.#liveStates.get(group), readStatePointer(this.#dir, group)];
     if (live === undefined || pointer === null) return;
     writeStatePointer(this.#dir, group, { ...pointer, scrubbedIndex });
     live.scrubbedIndex = scrubbedIndex;
   }
 
   remove(group: string): void {
-    this.#live.delete(group);
+    this.#liveStates.delete(group);
     removeStatePointer(this.#dir, group);
     // A state file without a pointer counts as absent. If a crash leaves one, the next start removes it.
-    this.#removeOthers(group, null);
+    this.#removeOtherGenerations(group, null);
     fsyncDir(this.#dir);
   }
 
   setAside(group: string, note: AsideNote): void {
     const pointer = pointerIfValid(this.#dir, group);
-    const aside = join(this.#dir, `aside-${group}.db`);
-    removeDatabase(aside);
+    const asidePath = join(this.#dir, `aside-${group}.db`);
+    removeDatabase(asidePath);
     // The note is written first, so that a crash cannot hide a loss.
-    this.noteAside(group, note);
+    this.updateAside(group, note);
     removeStatePointer(this.#dir, group);
     if (pointer === null) return;
     this.#generations.set(group, Math.max(pointer.generation, this.#generations.get(group) ?? 0));
     const path = this.#path(group, pointer.generation);
-    for (const suffix of [...SIDE_SUFFIXES, '']) if (existsSync(`${path}${suffix}`)) renameSync(`${path}${suffix}`, `${aside}${suffix}`);
-    this.#removeOthers(group, null);
+    for (const suffix of [...SIDE_SUFFIXES, ''])
+      if (existsSync(`${path}${suffix}`)) renameSync(`${path}${suffix}`, `${asidePath}${suffix}`);
+    this.#removeOtherGenerations(group, null);
     fsyncDir(this.#dir);
   }
 
-  aside(group: string): AsideNote | null {
+  asideNote(group: string): AsideNote | null {
     const path = asideNotePath(this.#dir, group);
     return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as AsideNote) : null;
   }
 
-  noteAside(group: string, note: AsideNote | null): void {
+  updateAside(group: string, note: AsideNote | null): void {
     const path = asideNotePath(this.#dir, group);
     if (note !== null) return writeFileDurable(path, `${JSON.stringify(note)}\n`);
     removeDatabase(join(this.#dir, `aside-${group}.db`));
@@ -306,14 +307,14 @@ export class FileStateStorage implements StateStorage {
   }
 
   /** Removes older generations. Readers that have one open can read on until they close it. */
-  #removeOthers(group: string, generation: number | null): void {
-    for (const path of this.#others(group, generation)) rmSync(path, { force: true });
+  #removeOtherGenerations(group: string, generation: number | null): void {
+    for (const path of this.#otherGenerationPaths(group, generation)) rmSync(path, { force: true });
   }
 
-  #others(group: string, generation: number | null): readonly string[] {
-    const ours = new RegExp(`^state-${group}-(\\d+)\\.db(-find)?(${SIDE_SUFFIXES.join('|')})?$`);
+  #otherGenerationPaths(group: string, generation: number | null): readonly string[] {
+    const filePattern = new RegExp(`^state-${group}-(\\d+)\\.db(-find)?(${SIDE_SUFFIXES.join('|')})?$`);
     return readdirSync(this.#dir).flatMap((name) => {
-      const match = ours.exec(name);
+      const match = filePattern.exec(name);
       return match !== null && Number(match[1]) !== generation ? join(this.#dir, name) : [];
     });
   }

@@ -35,7 +35,7 @@ export interface ScrubberOptions extends StateSwitch {
   readonly signal: AbortSignal;
 }
 
-interface Due {
+interface DueScrub {
   readonly group: string;
   readonly index: number;
   readonly sizeBytes: number;
@@ -51,7 +51,7 @@ export class Scrubber {
   readonly #options: ScrubberOptions;
   readonly #shrinker: Shrinker;
   /** Scrub index up to which each group's state file is clean, in this process. */
-  readonly #copied = new Map<string, number>();
+  readonly #copiedIndexes = new Map<string, number>();
   #step: Pick<NodeEncryption, 'scrub' | 'detail'> = { scrub: 'queued', detail: null };
 
   constructor(options: ScrubberOptions) {
@@ -63,10 +63,10 @@ export class Scrubber {
   report(): Pick<NodeEncryption, 'scrub' | 'detail' | 'scrubbed'> {
     const { node, storage } = this.#options;
     const scrubbed = Object.fromEntries((node()?.groups.groups() ?? []).map((group) => [group, storage.scrubbedIndex(group)]));
-    return { ...(this.#due().length === 0 ? { scrub: 'done', detail: null } : this.#step), scrubbed };
+    return { ...(this.#dueScrubs().length === 0 ? { scrub: 'done', detail: null } : this.#step), scrubbed };
   }
 
-  #due(): readonly Due[] {
+  #dueScrubs(): readonly DueScrub[] {
     const { node, storage } = this.#options;
     const groups = node()?.groups;
     return (groups?.groups() ?? []).flatMap((group) => {
@@ -99,13 +99,13 @@ export class Scrubber {
 
   async #round(): Promise<void> {
     const { node, storage, signal } = this.#options;
-    const [due, log] = [this.#due(), node()?.log];
+    const [due, log] = [this.#dueScrubs(), node()?.log];
     if (due.length === 0 || log === undefined) return;
-    for (const one of due) if ((this.#copied.get(one.group) ?? 0) < one.index && !(await this.#copy(one))) return;
+    for (const one of due) if ((this.#copiedIndexes.get(one.group) ?? 0) < one.index && !(await this.#copy(one))) return;
     if (this.#step.scrub !== 'cleaning-log') this.#enter('cleaning-log');
     for (const { group, index } of due) {
-      const awaited = (await storage.removeStale(group)) ? await log.dropThrough(group, index) : 'a snapshot or backup in progress';
-      if (awaited !== null) return this.#enter('cleaning-log', `it waits for ${awaited}`);
+      const blocker = (await storage.removeStale(group)) ? await log.dropThrough(group, index) : 'a snapshot or backup in progress';
+      if (blocker !== null) return this.#enter('cleaning-log', `it waits for ${blocker}`);
     }
     await log.erase();
     signal.throwIfAborted();
@@ -115,7 +115,7 @@ export class Scrubber {
   }
 
   /** @returns false if the copy has to wait */
-  async #copy({ group, index, sizeBytes }: Due): Promise<boolean> {
+  async #copy({ group, index, sizeBytes }: DueScrub): Promise<boolean> {
     const { storage, freeBytes, reserveBytes, node } = this.#options;
     if (freeBytes() < sizeBytes + reserveBytes) {
       const needed = `${mebibytes(sizeBytes)} for a copy of group ${group} besides the disk-reserve of ${mebibytes(reserveBytes)}`;
@@ -130,7 +130,7 @@ export class Scrubber {
       if (error instanceof StateCorruptionError) node()?.groups.quarantine(group, error.message);
       throw error;
     }
-    this.#copied.set(group, index);
+    this.#copiedIndexes.set(group, index);
     return true;
   }
 
@@ -138,11 +138,11 @@ export class Scrubber {
   async #hasTurn(): Promise<boolean> {
     const { self, status } = this.#options;
     if (this.#step.scrub !== 'queued') this.#enter('queued');
-    const ahead = (await status()).nodes.find(
+    const nodeAhead = (await status()).nodes.find(
       ({ id, ageMs, encryption }) =>
         id !== self && ageMs === 0 && (encryption?.scrub === 'copying' || (encryption?.scrub === 'queued' && id < self)),
     );
-    if (ahead !== undefined) this.#enter('queued', `it waits for its turn after ${ahead.id}`);
-    return ahead === undefined;
+    if (nodeAhead !== undefined) this.#enter('queued', `it waits for its turn after ${nodeAhead.id}`);
+    return nodeAhead === undefined;
   }
 }

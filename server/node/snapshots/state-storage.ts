@@ -62,9 +62,9 @@ export interface StateStorage {
   /** Takes the state of a group out of use, and keeps its file for analysis. An older file is replaced. The state must not be open. */
   setAside(group: string, note: AsideNote): void;
   /** Returns the reason why a state of the group was set aside; null if there is none, or if somebody has removed it. */
-  aside(group: string): AsideNote | null;
+  asideNote(group: string): AsideNote | null;
   /** Replaces the note on the state that was set aside; null removes the state, because nobody needs it. */
-  noteAside(group: string, note: AsideNote | null): void;
+  updateAside(group: string, note: AsideNote | null): void;
   /** Copies the live state on another thread. The caller sees to it that a node makes one copy at a time. */
   copy(group: string): Promise<OutgoingSnapshot>;
   /**
@@ -77,7 +77,7 @@ export interface StateStorage {
   /**
    * Puts a staged copy in force, atomically and durably, in place of `old`, which is closed.
    *
-   * @param switched notifies other threads of the new state. It is called before the old file is removed, which they may be about to open
+   * @param onSwitched notifies other threads of the new state. It is called before the old file is removed, which they may be about to open
    */
-  install(group: string, staged: StagedState, old: OpenedState, switched?: (state: OpenedState) => void): OpenedState;
+  install(group: string, staged: StagedState, old: OpenedState, onSwitched?: (state: OpenedState) => void): OpenedState;
 }

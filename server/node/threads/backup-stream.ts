@@ -35,11 +35,11 @@ export async function startBackup({ begin, end }: BackupRequests, signal: AbortS
 /**
  * Opens the copies and unlinks them, so that they disappear when their handles are closed.
  *
- * @param ended called once, when the backup was read or given up
+ * @param onEnded called once, when the backup was read or given up
  */
 async function openBackup(
   { header, paths }: Pick<Extract<BackupStartResult, { kind: 'ready' }>, 'header' | 'paths'>,
-  ended: (complete: boolean) => void,
+  onEnded: (complete: boolean) => void,
 ): Promise<Backup> {
   const files: FileHandle[] = [];
   let isOpen = true;
@@ -48,7 +48,7 @@ async function openBackup(
     if (!isOpen) return;
     isOpen = false;
     await Promise.all(files.map((file) => file.close()));
-    ended(isComplete);
+    onEnded(isComplete);
   };
   try {
     for (const path of paths) {

@@ -62,7 +62,7 @@ export class EngineClient implements Engine {
   readonly #pending = new NumberMap<PendingRequest>();
   #nodes: readonly NodeAddress[] = [];
   #nextId = 1;
-  #stopped = false;
+  #isStopped = false;
   #relayHandler: ((request: RelayRequest) => Promise<RelayResponse>) | null = null;
 
   constructor(options: EngineClientOptions) {
@@ -94,11 +94,11 @@ export class EngineClient implements Engine {
       case 'wake':
         return this.#groups.wake(message.slot);
       case 'opened':
-        if (this.#groups.opened(message.opened)) this.#groupsChanged();
+        if (this.#groups.addOrReplace(message.opened)) this.#notifyGroupListeners();
         return;
       case 'closed':
-        this.#groups.closed(message.group);
-        return this.#groupsChanged();
+        this.#groups.remove(message.group);
+        return this.#notifyGroupListeners();
       case 'nodes':
         this.#nodes = message.nodes;
         return;
@@ -115,7 +115,7 @@ export class EngineClient implements Engine {
   }
 
   #request<O extends Operation>(op: O, args: Operations[O]['request']): Promise<Operations[O]['response']> {
-    if (this.#stopped) return Promise.reject(new ReplicaUnavailableError('stopping'));
+    if (this.#isStopped) return Promise.reject(new ReplicaUnavailableError('stopping'));
     const id = this.#nextId;
     this.#nextId += 1;
     return new Promise((resolve, reject) => {
@@ -135,7 +135,7 @@ export class EngineClient implements Engine {
     this.#out.send({ type: 'relay-answer', id, answer: response });
   }
 
-  #groupsChanged(): void {
+  #notifyGroupListeners(): void {
     for (const listener of this.#groupListeners) listener();
   }
 
@@ -151,8 +151,8 @@ export class EngineClient implements Engine {
   }
 
   view(group: string): GroupView {
-    const open = this.#groups.get(group);
-    if (open === undefined)
+    const openGroup = this.#groups.get(group);
+    if (openGroup === undefined)
       return {
         group,
         condition: 'joining',
@@ -166,12 +166,12 @@ export class EngineClient implements Engine {
         contactMs: null,
         stale: true,
       };
-    const row = this.#sharedStatus.read(open.opened.slot);
+    const row = this.#sharedStatus.read(openGroup.opened.slot);
     const leader = row.leader === null ? undefined : this.#nodes[row.leader];
     const contactMs = row.contactAtMs === null ? null : Math.max(0, Math.round(processNowMs() - row.contactAtMs));
     return {
       group,
-      condition: conditionOf(open, row.condition),
+      condition: conditionOf(openGroup, row.condition),
       role: row.role,
       term: row.term,
       commitIndex: row.commitIndex,
@@ -198,8 +198,8 @@ export class EngineClient implements Engine {
 
   /** Command level of a group. */
   #levelOf(group: string): number {
-    const open = this.#groups.get(group);
-    return open === undefined ? 1 : Math.max(1, this.#sharedStatus.level(open.opened.slot));
+    const openGroup = this.#groups.get(group);
+    return openGroup === undefined ? 1 : Math.max(1, this.#sharedStatus.level(openGroup.opened.slot));
   }
 
   // ------------------------------------------------------------------------------------------------------- writes and requests
@@ -279,7 +279,7 @@ export class EngineClient implements Engine {
   // ------------------------------------------------------------------------------------------------------- waiting
 
   waitApplied(group: string, index: number, options: WaitOptions): Promise<WaitOutcome> {
-    return this.#stopped ? Promise.resolve({ kind: 'stopping' }) : this.#groups.waitApplied(group, index, options);
+    return this.#isStopped ? Promise.resolve({ kind: 'stopping' }) : this.#groups.waitApplied(group, index, options);
   }
 
   onApplied(group: string, listener: (appliedIndex: number) => void): () => void {
@@ -288,12 +288,12 @@ export class EngineClient implements Engine {
 
   // ------------------------------------------------------------------------------------------------------- reads
 
-  #readable(group: string): StateReader {
-    if (this.#stopped) throw new ReplicaUnavailableError('stopping');
-    const open = this.#groups.get(group);
-    if (open === undefined) throw new ReplicaUnavailableError('joining');
-    const condition = conditionOf(open, this.#sharedStatus.condition(open.opened.slot));
-    const reader = condition === 'ok' ? this.#tryOpen(group, open) : null;
+  #requireReader(group: string): StateReader {
+    if (this.#isStopped) throw new ReplicaUnavailableError('stopping');
+    const openGroup = this.#groups.get(group);
+    if (openGroup === undefined) throw new ReplicaUnavailableError('joining');
+    const condition = conditionOf(openGroup, this.#sharedStatus.condition(openGroup.opened.slot));
+    const reader = condition === 'ok' ? this.#tryOpen(group, openGroup) : null;
     if (reader === null) throw new ReplicaUnavailableError(condition === 'ok' ? 'joining' : condition);
     return reader;
   }
@@ -301,27 +301,27 @@ export class EngineClient implements Engine {
   /**
    * Opens the reader of a group. Null if the state file was replaced and removed meanwhile; the message about the new one is on its way.
    */
-  #tryOpen(group: string, open: OpenGroup): StateReader | null {
+  #tryOpen(group: string, openGroup: OpenGroup): StateReader | null {
     try {
-      return this.#groups.reader(open);
+      return this.#groups.reader(openGroup);
     } catch (error) {
-      this.#damaged(group, error);
+      this.#reportIfDamaged(group, error);
       return null;
     }
   }
 
   read<N extends QueryName>(group: string, query: Query<N>): StateReadResult<N> {
-    const reader = this.#readable(group);
+    const reader = this.#requireReader(group);
     return this.#reportingDamage(group, () => reader.read(query));
   }
 
   termAt(group: string, index: number): number | 'below-floor' | 'not-applied' {
-    const reader = this.#readable(group);
+    const reader = this.#requireReader(group);
     return this.#reportingDamage(group, () => reader.termAt(index));
   }
 
   async scan<N extends QueryName>(group: string, query: Query<N>): Promise<StateReadResult<N>> {
-    this.#readable(group);
+    this.#requireReader(group);
     const opened = this.#groups.get(group)?.opened;
     if (opened === undefined || opened.path === null) throw new ReplicaUnavailableError('joining');
     try {
@@ -329,8 +329,8 @@ export class EngineClient implements Engine {
       if (!this.#groups.isReplaced(opened)) return result;
     } catch (error) {
       // A replica that leaves service may lose its file before the reader thread has opened it.
-      this.#readable(group);
-      if (!this.#groups.isReplaced(opened)) throw this.#damaged(group, error);
+      this.#requireReader(group);
+      if (!this.#groups.isReplaced(opened)) throw this.#reportIfDamaged(group, error);
     }
     return this.scan(group, query);
   }
@@ -339,12 +339,12 @@ export class EngineClient implements Engine {
     try {
       return run();
     } catch (error) {
-      throw this.#damaged(group, error);
+      throw this.#reportIfDamaged(group, error);
     }
   }
 
   /** Reports damage that a read has found. The whole replica then leaves service. */
-  #damaged(group: string, error: unknown): unknown {
+  #reportIfDamaged(group: string, error: unknown): unknown {
     if (!(error instanceof StateCorruptionError)) return error;
     this.#out.send({ type: 'damage', group, detail: error.message });
     return new ReplicaUnavailableError('quarantined');
@@ -352,8 +352,8 @@ export class EngineClient implements Engine {
 
   /** Ends every wait. Nothing is answered after that. */
   close(): void {
-    if (this.#stopped) return;
-    this.#stopped = true;
+    if (this.#isStopped) return;
+    this.#isStopped = true;
     this.#groups.close();
     for (const [, pending] of this.#pending.entries()) pending.reject(new ReplicaUnavailableError('stopping'));
     this.#pending.clear();
@@ -366,18 +366,18 @@ export class EngineClient implements Engine {
 const GRACE_MS = 250;
 
 /** Ends the wait for the consensus thread at the caller's deadline, or when the caller gives up. */
-function withDeadline<T>(pending: Promise<T>, options: WaitOptions, timedOut: T, stopping: T, aborted: T = timedOut): Promise<T> {
+function withDeadline<T>(pending: Promise<T>, options: WaitOptions, ifTimedOut: T, ifStopping: T, ifAborted: T = ifTimedOut): Promise<T> {
   return new Promise((resolve, reject) => {
     const finish = (value: T): void => {
       clearTimeout(timer);
       options.signal?.removeEventListener('abort', onAbort);
       resolve(value);
     };
-    const onAbort = (): void => finish(aborted);
-    const timer = setTimeout(() => finish(timedOut), options.timeoutMs + GRACE_MS);
+    const onAbort = (): void => finish(ifAborted);
+    const timer = setTimeout(() => finish(ifTimedOut), options.timeoutMs + GRACE_MS);
     options.signal?.addEventListener('abort', onAbort, { once: true });
     pending.then(finish, (error: unknown) => {
-      if (error instanceof ReplicaUnavailableError) return finish(stopping);
+      if (error instanceof ReplicaUnavailableError) return finish(ifStopping);
       clearTimeout(timer);
       return reject(error instanceof Error ? error : new Error(String(error)));
     });

@@ -43,7 +43,7 @@ export class EngineHost {
   /** Clients by their index in the shared status; null if the thread has exited and its index is free. */
   readonly #clients: (Client | null)[] = [];
   readonly #slots = new Map<string, number>();
-  readonly #opened = new Map<string, GroupOpened>();
+  readonly #openedGroups = new Map<string, GroupOpened>();
   /** Known nodes. The list only grows, because the shared status refers to positions in it. */
   #nodes: readonly NodeAddress[] = [];
   readonly #relays = new Map<
@@ -76,16 +76,16 @@ export class EngineHost {
     });
     port.on('close', () => {
       for (const ticket of client.backups) this.#options.backups.end(ticket);
-      this.#disconnected(index, client);
+      this.#removeClient(index, client);
     });
     client.out.send({ type: 'nodes', nodes: this.#nodes });
-    for (const opened of this.#opened.values()) client.out.send({ type: 'opened', opened });
+    for (const opened of this.#openedGroups.values()) client.out.send({ type: 'opened', opened });
     const { nodeId, hasOneGroup, lab, staleAfterMs, waitersMax } = this.#options;
     return { nodeId, client: index, sharedStatus: this.#sharedStatus.buffer, hasOneGroup, lab, staleAfterMs, waitersMax };
   }
 
   /** Forgets a thread that has ended. Requests that wait for its responses end at once. */
-  #disconnected(index: number, client: Client): void {
+  #removeClient(index: number, client: Client): void {
     if (this.#clients[index] !== client) return;
     this.#clients[index] = null;
     for (const slot of this.#slots.values()) this.#sharedStatus.wakeAt(slot, index, null);
@@ -103,7 +103,7 @@ export class EngineHost {
    *
    * @param state null for a group that exists but has nothing to read
    */
-  opened(group: string, state: OpenedState | null): void {
+  publishOpened(group: string, state: OpenedState | null): void {
     const opened: GroupOpened = {
       group,
       slot: this.#slot(group),
@@ -111,13 +111,13 @@ export class EngineHost {
       generation: state?.generation ?? 0,
       identity: state?.machine.identity ?? null,
     };
-    this.#opened.set(group, opened);
+    this.#openedGroups.set(group, opened);
     this.#broadcast({ type: 'opened', opened });
   }
 
   /** Publishes that a group was removed. Its slot stays empty, so that no thread takes another group's numbers for its. */
-  closed(group: string): void {
-    if (this.#opened.delete(group)) this.#broadcast({ type: 'closed', group });
+  publishClosed(group: string): void {
+    if (this.#openedGroups.delete(group)) this.#broadcast({ type: 'closed', group });
   }
 
   #slot(group: string): number {
@@ -127,7 +127,7 @@ export class EngineHost {
     return slot;
   }
 
-  membersChanged(members: readonly Pick<MemberInfo, 'name' | 'url' | 'peer' | 'readReplica'>[]): void {
+  publishMembers(members: readonly Pick<MemberInfo, 'name' | 'url' | 'peer' | 'readReplica'>[]): void {
     const addresses = new Map(
       members.map(({ name, url, peer, readReplica }) => [name, { node: name, url, peer, readReplica, member: true }]),
     );
@@ -143,7 +143,7 @@ export class EngineHost {
     const slot = this.#slot(group);
     const leader = view.leader === null ? -1 : this.#nodes.findIndex(({ node }) => node === view.leader);
     const contactAtMs = view.contactMs === null ? null : this.#options.runtime.monotonicMs() - view.contactMs;
-    const generation = this.#opened.get(group)?.generation ?? 0;
+    const generation = this.#openedGroups.get(group)?.generation ?? 0;
     const { term, commitIndex, appliedIndex, commonIndex, role, condition, level } = view;
     const row = {
       term,
@@ -165,8 +165,8 @@ export class EngineHost {
   }
 
   /** Whether any thread waits for entries of a group that are not applied yet. */
-  awaited(group: string): boolean {
-    return this.#sharedStatus.awaited(this.#slot(group));
+  hasWaiters(group: string): boolean {
+    return this.#sharedStatus.hasWaiters(this.#slot(group));
   }
 
   // ------------------------------------------------------------------------------------------------------- requests
@@ -195,7 +195,7 @@ export class EngineHost {
   #handleRequest(client: Client, message: Extract<ClientMessage, { type: 'ask' }>): void {
     const respond = (value: Operations[keyof Operations]['response']): void =>
       client.out.send({ type: 'answer', id: message.id, value, error: null });
-    const failed = (error: unknown): void =>
+    const fail = (error: unknown): void =>
       client.out.send({ type: 'answer', id: message.id, value: null, error: error instanceof Error ? error.message : String(error) });
     const { services, runtime } = this.#options;
     switch (message.op) {
@@ -215,9 +215,9 @@ export class EngineHost {
           settle: (outcome: ReadIndexOutcome) => respond(outcome),
         });
       case 'status':
-        return void services.status().then(respond, failed);
+        return void services.status().then(respond, fail);
       case 'health':
-        return void services.health().then(respond, failed);
+        return void services.health().then(respond, fail);
       case 'metrics':
         return void services
           .status()
@@ -226,20 +226,20 @@ export class EngineHost {
             ...this.#options.certificateMetrics(),
             ...statusSamples(status, this.#options.backups.lastSuccessMs),
           ])
-          .then(respond, failed);
+          .then(respond, fail);
       case 'relay':
         return void services
           .relay(message.node, message.request, message.timeoutMs)
-          .then((outcome: RelayOutcome) => respond(outcome), failed);
+          .then((outcome: RelayOutcome) => respond(outcome), fail);
       case 'transfer':
-        return void services.transfer(message.group, message.node, message.timeoutMs).then(respond, failed);
+        return void services.transfer(message.group, message.node, message.timeoutMs).then(respond, fail);
       case 'journal':
         return respond(this.#options.journal(message.group, message.index));
       case 'backup':
         client.backups.add(message.ticket);
-        return void this.#options.backups.begin(message.ticket).then(respond, failed);
+        return void this.#options.backups.begin(message.ticket).then(respond, fail);
       case 'changeMembers':
-        return void services.changeMembers(message.change, message.by, message.timeoutMs).then(respond, failed);
+        return void services.changeMembers(message.change, message.by, message.timeoutMs).then(respond, fail);
       case 'labState':
         return respond(services.labState());
       case 'labSet':

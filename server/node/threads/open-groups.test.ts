@@ -32,7 +32,7 @@ test('a listener that is added before its group is notified of what is applied t
   const { open, apply } = groups();
   const listener = vi.fn<(index: number) => void>();
   const end = open.onApplied('default', listener);
-  open.opened(OPENED);
+  open.addOrReplace(OPENED);
   listener.mockClear();
   apply(5);
   expect(listener.mock.calls).toEqual([[5]]);
@@ -43,10 +43,10 @@ test('a listener that is added before its group is notified of what is applied t
 
 test('a listener goes on when the state of its group is replaced', () => {
   const { open, apply } = groups();
-  open.opened(OPENED);
+  open.addOrReplace(OPENED);
   const listener = vi.fn<(index: number) => void>();
   open.onApplied('default', listener);
-  open.opened({ ...OPENED, generation: 1 });
+  open.addOrReplace({ ...OPENED, generation: 1 });
   listener.mockClear();
   apply(7);
   expect(listener.mock.calls).toEqual([[7]]);
@@ -54,15 +54,15 @@ test('a listener goes on when the state of its group is replaced', () => {
 
 test('the consensus thread learns that a request waits, or would have had to', async () => {
   const { sharedStatus, open, apply } = groups();
-  open.opened(OPENED);
-  expect(sharedStatus.awaited(0)).toBe(false);
+  open.addOrReplace(OPENED);
+  expect(sharedStatus.hasWaiters(0)).toBe(false);
   expect(await open.waitApplied('default', 3, { timeoutMs: 0 })).toEqual({ kind: 'timeout' });
-  expect(sharedStatus.awaited(0)).toBe(true);
+  expect(sharedStatus.hasWaiters(0)).toBe(true);
   apply(3);
-  expect(sharedStatus.awaited(0)).toBe(false);
+  expect(sharedStatus.hasWaiters(0)).toBe(false);
   const waiting = open.waitApplied('default', 4, { timeoutMs: 1_000 });
-  expect(sharedStatus.awaited(0)).toBe(true);
+  expect(sharedStatus.hasWaiters(0)).toBe(true);
   apply(4);
   expect(await waiting).toEqual({ kind: 'applied' });
-  expect(sharedStatus.awaited(0)).toBe(false);
+  expect(sharedStatus.hasWaiters(0)).toBe(false);
 });

@@ -33,7 +33,7 @@ export class OpenGroups {
   readonly #bySlot = new Map<number, string>();
   /** Listeners of each group. They may come before the group does. */
   readonly #listeners = new Map<string, Set<AppliedListener>>();
-  #waiting = 0;
+  #waiterCount = 0;
 
   constructor(options: OpenGroupsOptions) {
     this.#options = options;
@@ -49,7 +49,7 @@ export class OpenGroups {
 
   /** Number of requests that wait in this thread, over all groups. */
   get waiting(): number {
-    return this.#waiting;
+    return this.#waiterCount;
   }
 
   // ------------------------------------------------------------------------------------------------------- opening and closing
@@ -59,7 +59,7 @@ export class OpenGroups {
    *
    * @returns whether the group is new here
    */
-  opened(opened: GroupOpened): boolean {
+  addOrReplace(opened: GroupOpened): boolean {
     const before = this.#groups.get(opened.group);
     before?.reader?.close();
     this.#groups.set(opened.group, {
@@ -73,13 +73,13 @@ export class OpenGroups {
   }
 
   /** Ends all waits for a group that was removed from this node. */
-  closed(group: string): void {
-    const open = this.#groups.get(group);
-    if (open === undefined) return;
+  remove(group: string): void {
+    const openGroup = this.#groups.get(group);
+    if (openGroup === undefined) return;
     this.#groups.delete(group);
-    this.#bySlot.delete(open.opened.slot);
-    open.reader?.close();
-    for (const waiter of open.waiters.takeAll()) waiter.settle({ kind: 'timeout' });
+    this.#bySlot.delete(openGroup.opened.slot);
+    openGroup.reader?.close();
+    for (const waiter of openGroup.waiters.takeAll()) waiter.settle({ kind: 'timeout' });
   }
 
   /**
@@ -87,25 +87,25 @@ export class OpenGroups {
    *
    * @throws the error of opening the file
    */
-  reader(open: OpenGroup): StateReader | null {
-    if (open.opened.path === null) return null;
-    let { path } = open.opened;
+  reader(openGroup: OpenGroup): StateReader | null {
+    if (openGroup.opened.path === null) return null;
+    let { path } = openGroup.opened;
     // The shared status announces a new file before the message does. The old one lacks what the shared status says is applied.
-    const generation = this.#options.sharedStatus.generation(open.opened.slot);
-    if (generation > open.opened.generation) {
-      path = statePath(dirname(path), open.opened.group, generation);
-      open.opened = { ...open.opened, path, generation };
-      open.reader?.close();
-      open.reader = null;
+    const generation = this.#options.sharedStatus.generation(openGroup.opened.slot);
+    if (generation > openGroup.opened.generation) {
+      path = statePath(dirname(path), openGroup.opened.group, generation);
+      openGroup.opened = { ...openGroup.opened, path, generation };
+      openGroup.reader?.close();
+      openGroup.reader = null;
     }
-    if (open.reader !== null) return open.reader;
+    if (openGroup.reader !== null) return openGroup.reader;
     try {
-      open.reader = this.#options.openReader(path);
+      openGroup.reader = this.#options.openReader(path);
     } catch (error) {
-      if (!this.isReplaced(open.opened)) throw error;
+      if (!this.isReplaced(openGroup.opened)) throw error;
     }
     // The file may have been replaced meanwhile.
-    return this.reader(open);
+    return this.reader(openGroup);
   }
 
   /** Whether a state file has a successor. If it was opened during its removal, it may lack its WAL, and look stale or damaged. */
@@ -115,30 +115,31 @@ export class OpenGroups {
 
   /** Ends every wait. */
   close(): void {
-    for (const open of this.#groups.values()) {
-      for (const waiter of open.waiters.takeAll()) waiter.settle({ kind: 'stopping' });
-      open.reader?.close();
+    for (const openGroup of this.#groups.values()) {
+      for (const waiter of openGroup.waiters.takeAll()) waiter.settle({ kind: 'stopping' });
+      openGroup.reader?.close();
     }
   }
 
   // ------------------------------------------------------------------------------------------------------- waiting
 
   waitApplied(group: string, index: number, options: WaitOptions): Promise<WaitOutcome> {
-    const open = this.#groups.get(group);
-    if (open !== undefined && this.#options.sharedStatus.applied(open.opened.slot) >= index) return Promise.resolve({ kind: 'applied' });
+    const openGroup = this.#groups.get(group);
+    if (openGroup !== undefined && this.#options.sharedStatus.applied(openGroup.opened.slot) >= index)
+      return Promise.resolve({ kind: 'applied' });
     if (options.signal?.aborted === true) return Promise.resolve({ kind: 'aborted' });
-    if (open === undefined) return Promise.resolve({ kind: 'timeout' });
+    if (openGroup === undefined) return Promise.resolve({ kind: 'timeout' });
     if (options.timeoutMs <= 0) {
       this.#requestWake(group, index);
       return Promise.resolve({ kind: 'timeout' });
     }
-    if (this.#waiting >= this.#options.waitersMax) return Promise.resolve({ kind: 'too-many' });
-    return new Promise((resolve) => this.#addWaiter(group, open.waiters, index, options, resolve));
+    if (this.#waiterCount >= this.#options.waitersMax) return Promise.resolve({ kind: 'too-many' });
+    return new Promise((resolve) => this.#addWaiter(group, openGroup.waiters, index, options, resolve));
   }
 
   #addWaiter(group: string, waiters: Waiters, index: number, options: WaitOptions, resolve: (outcome: WaitOutcome) => void): void {
     const settle = (outcome: WaitOutcome): void => {
-      this.#waiting -= 1;
+      this.#waiterCount -= 1;
       clearTimeout(timer);
       options.signal?.removeEventListener('abort', onAbort);
       resolve(outcome);
@@ -151,7 +152,7 @@ export class OpenGroups {
     const onAbort = (): void => end('aborted');
     const timer = setTimeout(() => end('timeout'), options.timeoutMs);
     options.signal?.addEventListener('abort', onAbort, { once: true });
-    this.#waiting += 1;
+    this.#waiterCount += 1;
     waiters.add(waiter);
     this.#requestWake(group);
   }
@@ -170,15 +171,15 @@ export class OpenGroups {
    * Records in the shared status the smallest index that this thread waits for. Then it checks once more what is applied, because an index
    * that was applied in between wakes nobody.
    *
-   * @param missed index that a request would have needed that does not wait
+   * @param missedIndex index that a request would have needed that does not wait
    */
-  #requestWake(group: string, missed: number | null = null): void {
-    const open = this.#groups.get(group);
-    if (open === undefined) return;
+  #requestWake(group: string, missedIndex: number | null = null): void {
+    const openGroup = this.#groups.get(group);
+    if (openGroup === undefined) return;
     const { sharedStatus, client } = this.#options;
-    const { slot } = open.opened;
-    const seen = sharedStatus.applied(slot);
-    const next = this.#listeners.has(group) ? seen + 1 : (open.waiters.next() ?? missed);
+    const { slot } = openGroup.opened;
+    const appliedIndex = sharedStatus.applied(slot);
+    const next = this.#listeners.has(group) ? appliedIndex + 1 : (openGroup.waiters.next() ?? missedIndex);
     sharedStatus.wakeAt(slot, client, next);
     if (next !== null && sharedStatus.applied(slot) >= next) setImmediate(() => this.wake(slot));
   }
@@ -186,10 +187,10 @@ export class OpenGroups {
   /** Ends the waits that a group's applied index has reached. Called when the shared status wakes this thread. */
   wake(slot: number): void {
     const group = this.#bySlot.get(slot);
-    const open = group === undefined ? undefined : this.#groups.get(group);
-    if (group === undefined || open === undefined) return;
+    const openGroup = group === undefined ? undefined : this.#groups.get(group);
+    if (group === undefined || openGroup === undefined) return;
     const applied = this.#options.sharedStatus.applied(slot);
-    for (const waiter of open.waiters.takeUpTo(applied)) waiter.settle({ kind: 'applied' });
+    for (const waiter of openGroup.waiters.takeUpTo(applied)) waiter.settle({ kind: 'applied' });
     for (const listener of this.#listeners.get(group) ?? []) listener(applied);
     this.#requestWake(group);
   }

@@ -34,11 +34,11 @@ export class ScanClient {
     this.#port = port;
     this.#out = new PortBatch(port);
     port.on('message', (responses: readonly ScanResponse[]) => {
-      for (const response of responses) this.#received(response);
+      for (const response of responses) this.#onResponse(response);
     });
   }
 
-  #received({ id, answer, error }: ScanResponse): void {
+  #onResponse({ id, answer, error }: ScanResponse): void {
     const pending = this.#pending.get(id);
     this.#pending.delete(id);
     if (error === null) pending?.resolve(answer as never);
@@ -91,7 +91,7 @@ export class ScanServer {
   readonly #exists: (path: string) => boolean;
   readonly #hasSpace: () => boolean;
   readonly #readers = new Map<string, StateReader>();
-  #advancing: NodeJS.Timeout | null = null;
+  #indexTimer: NodeJS.Timeout | null = null;
   /** Sum of the newest revisions of all states when they were last checked, and the time of that. */
   #lastCheck = { newest: 0, atMs: 0 };
 
@@ -107,8 +107,8 @@ export class ScanServer {
   }
 
   /** Continues the indexes in short portions, so that no request has to wait for long. */
-  #advance(): void {
-    this.#advancing = null;
+  #advanceIndexes(): void {
+    this.#indexTimer = null;
     const startedMs = performance.now();
     const isOver = (): boolean => performance.now() - startedMs > INDEX_MS;
     // An open connection would keep the disk blocks of a removed state and of its index.
@@ -126,11 +126,11 @@ export class ScanServer {
     }
     const perSecond = ((newest - this.#lastCheck.newest) * 1_000) / (startedMs - this.#lastCheck.atMs);
     this.#lastCheck = { newest, atMs: startedMs };
-    this.#scheduleIndexing(isMore ? pauseAt(perSecond) : INDEX_IDLE_MS);
+    this.#scheduleIndexing(isMore ? indexPauseMs(perSecond) : INDEX_IDLE_MS);
   }
 
   #scheduleIndexing(ms: number): void {
-    if (this.#advancing === null) this.#advancing = setTimeout(() => this.#advance(), ms).unref();
+    if (this.#indexTimer === null) this.#indexTimer = setTimeout(() => this.#advanceIndexes(), ms).unref();
   }
 
   serve(port: MessagePort): void {
@@ -165,17 +165,17 @@ export class ScanServer {
   }
 
   #reader(path: string): StateReader {
-    const open = this.#readers.get(path);
-    if (open !== undefined) {
+    const cachedReader = this.#readers.get(path);
+    if (cachedReader !== undefined) {
       // The map's order is the order of use.
       this.#readers.delete(path);
-      this.#readers.set(path, open);
-      return open;
+      this.#readers.set(path, cachedReader);
+      return cachedReader;
     }
-    for (const known of this.#readers.keys()) {
+    for (const openPath of this.#readers.keys()) {
       // A new generation is a new file, so the connection to the older one is not needed any more.
-      const older = withoutGeneration(known) === withoutGeneration(path);
-      if (older || this.#readers.size >= READERS_MAX) this.#close(known);
+      const isOlder = withoutGeneration(openPath) === withoutGeneration(path);
+      if (isOlder || this.#readers.size >= READERS_MAX) this.#close(openPath);
     }
     const reader = this.#openReader(path);
     this.#readers.set(path, reader);
@@ -194,7 +194,7 @@ function withoutGeneration(path: string): string {
 }
 
 /** Pause before an index that is behind continues, for a rate of changes. */
-function pauseAt(perSecond: number): number {
+function indexPauseMs(perSecond: number): number {
   if (perSecond > BUSY_CHANGES_PER_SECOND) return INDEX_BUSY_PAUSE_MS;
   return perSecond > 0 ? INDEX_PAUSE_MS : INDEX_CALM_PAUSE_MS;
 }

@@ -19,10 +19,10 @@ const SHORT = { role: 0, condition: 1, leader: 2, generation: 3, level: 4, seque
 export const CLIENTS_MAX = 8;
 /** Most groups that one process can have had, removed ones included. */
 export const GROUPS_MAX = 1024;
-const LONGS = 16;
-const SHORTS = 8;
+const LONGS_PER_SLOT = 16;
+const SHORTS_PER_SLOT = 8;
 /** First offset in a slot of the indexes that threads wait for, one per thread. */
-const AWAITED = 5;
+const AWAITED_OFFSET = 5;
 const NONE = -1n;
 
 export interface SharedStatusRow {
@@ -46,30 +46,30 @@ export class SharedStatus {
   readonly #longs: BigInt64Array;
   readonly #shorts: Int32Array;
   /** Last row written to each slot. Most fields stay the same, and comparing them is cheaper than storing them. */
-  readonly #written = new Map<number, SharedStatusRow>();
+  readonly #writtenRows = new Map<number, SharedStatusRow>();
   /** Last row read from each slot. It is valid while the slot's sequence number stays the same, which is odd during a write (a seqlock). */
-  readonly #cached: ({ readonly sequence: number; readonly row: SharedStatusRow } | undefined)[] = [];
+  readonly #cachedRows: ({ readonly sequence: number; readonly row: SharedStatusRow } | undefined)[] = [];
 
-  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(GROUPS_MAX * (LONGS * 8 + SHORTS * 4))) {
+  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(GROUPS_MAX * (LONGS_PER_SLOT * 8 + SHORTS_PER_SLOT * 4))) {
     this.buffer = buffer;
-    this.#longs = new BigInt64Array(buffer, 0, GROUPS_MAX * LONGS);
-    this.#shorts = new Int32Array(buffer, GROUPS_MAX * LONGS * 8);
+    this.#longs = new BigInt64Array(buffer, 0, GROUPS_MAX * LONGS_PER_SLOT);
+    this.#shorts = new Int32Array(buffer, GROUPS_MAX * LONGS_PER_SLOT * 8);
   }
 
   #long(slot: number, at: number): number {
-    return Number(Atomics.load(this.#longs, slot * LONGS + at));
+    return Number(Atomics.load(this.#longs, slot * LONGS_PER_SLOT + at));
   }
 
   #short(slot: number, at: number): number {
-    return Atomics.load(this.#shorts, slot * SHORTS + at);
+    return Atomics.load(this.#shorts, slot * SHORTS_PER_SLOT + at);
   }
 
   #storeLong(slot: number, at: number, value: number): void {
-    Atomics.store(this.#longs, slot * LONGS + at, BigInt(Math.trunc(value)));
+    Atomics.store(this.#longs, slot * LONGS_PER_SLOT + at, BigInt(Math.trunc(value)));
   }
 
   #storeShort(slot: number, at: number, value: number): void {
-    Atomics.store(this.#shorts, slot * SHORTS + at, value);
+    Atomics.store(this.#shorts, slot * SHORTS_PER_SLOT + at, value);
   }
 
   applied(slot: number): number {
@@ -90,10 +90,10 @@ export class SharedStatus {
 
   read(slot: number): SharedStatusRow {
     const sequence = this.#short(slot, SHORT.sequence);
-    const cached = this.#cached[slot];
+    const cached = this.#cachedRows[slot];
     if (cached?.sequence === sequence) return cached.row;
     const row = this.#load(slot);
-    if (sequence % 2 === 0) this.#cached[slot] = { sequence, row };
+    if (sequence % 2 === 0) this.#cachedRows[slot] = { sequence, row };
     return row;
   }
 
@@ -115,9 +115,9 @@ export class SharedStatus {
 
   /** @returns whether the applied index has changed, so that threads may have to be woken */
   write(slot: number, row: SharedStatusRow): boolean {
-    const last = this.#written.get(slot);
-    this.#written.set(slot, row);
-    Atomics.add(this.#shorts, slot * SHORTS + SHORT.sequence, 1);
+    const last = this.#writtenRows.get(slot);
+    this.#writtenRows.set(slot, row);
+    Atomics.add(this.#shorts, slot * SHORTS_PER_SLOT + SHORT.sequence, 1);
     if (last?.term !== row.term) this.#storeLong(slot, LONG.term, row.term);
     if (last?.commitIndex !== row.commitIndex) this.#storeLong(slot, LONG.commit, row.commitIndex);
     if (last?.role !== row.role) this.#storeShort(slot, SHORT.role, ROLES.indexOf(row.role));
@@ -130,7 +130,7 @@ export class SharedStatus {
     if (last?.commonIndex !== row.commonIndex) this.#storeLong(slot, LONG.common, row.commonIndex);
     const hasApplied = last?.appliedIndex !== row.appliedIndex;
     if (hasApplied) this.#storeLong(slot, LONG.applied, row.appliedIndex);
-    Atomics.add(this.#shorts, slot * SHORTS + SHORT.sequence, 1);
+    Atomics.add(this.#shorts, slot * SHORTS_PER_SLOT + SHORT.sequence, 1);
     return hasApplied;
   }
 
@@ -139,22 +139,22 @@ export class SharedStatus {
    * between.
    */
   wakeAt(slot: number, client: number, index: number | null): void {
-    Atomics.store(this.#longs, slot * LONGS + AWAITED + client, index === null ? NONE : BigInt(index));
+    Atomics.store(this.#longs, slot * LONGS_PER_SLOT + AWAITED_OFFSET + client, index === null ? NONE : BigInt(index));
   }
 
   /** Whether any thread waits for an index of this group. */
-  awaited(slot: number): boolean {
+  hasWaiters(slot: number): boolean {
     for (let client = 0; client < CLIENTS_MAX; client += 1)
-      if (Atomics.load(this.#longs, slot * LONGS + AWAITED + client) > 0n) return true;
+      if (Atomics.load(this.#longs, slot * LONGS_PER_SLOT + AWAITED_OFFSET + client) > 0n) return true;
     return false;
   }
 
   /** Threads whose awaited index is applied. Each is returned once. To be called by the consensus thread after `write`. */
   takeWakes(slot: number): readonly number[] {
-    const applied = Atomics.load(this.#longs, slot * LONGS + LONG.applied);
+    const applied = Atomics.load(this.#longs, slot * LONGS_PER_SLOT + LONG.applied);
     const wakes: number[] = [];
     for (let client = 0; client < CLIENTS_MAX; client += 1) {
-      const at = slot * LONGS + AWAITED + client;
+      const at = slot * LONGS_PER_SLOT + AWAITED_OFFSET + client;
       const awaited = Atomics.load(this.#longs, at);
       if (awaited > 0n && awaited <= applied && Atomics.compareExchange(this.#longs, at, awaited, NONE) === awaited) wakes.push(client);
     }

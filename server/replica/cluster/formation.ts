@@ -90,8 +90,8 @@ export class Formation {
   async run(): Promise<FormationOutcome> {
     while (!this.#options.signal.aborted) {
       if (this.#identity.stage === 'formed') return { kind: 'formed', identity: this.#identity };
-      const refused = this.#refusal();
-      if (refused !== null) return refused;
+      const refusal = this.#refusal();
+      if (refusal !== null) return refusal;
       await this.#round();
       if (this.#stage() === 'formed') continue;
       await this.#options.pause(ROUND_MS);
@@ -119,7 +119,7 @@ export class Formation {
   }
 
   /** Records that a formed node of `clusterId` was met. */
-  metFormed(clusterId: string): void {
+  noteFormedPeer(clusterId: string): void {
     this.#finish(clusterId);
   }
 
@@ -131,7 +131,7 @@ export class Formation {
    * Reason why this node may not form a cluster: its handshakes have shown one that this disk does not belong to. Null if there is none.
    */
   #refusal(): FormationOutcome | null {
-    for (const { name } of this.#others()) {
+    for (const { name } of this.#otherMembers()) {
       const state = this.#options.transport.state(name);
       const hello = state?.hello ?? null;
       if (hello?.formed === true && hello.clusterId !== null && hello.clusterId === this.#identity.clusterId) this.#finish(hello.clusterId);
@@ -154,12 +154,12 @@ export class Formation {
     return null;
   }
 
-  #others(): readonly InitialMember[] {
+  #otherMembers(): readonly InitialMember[] {
     return this.#options.list.filter(({ name }) => name !== this.#options.self.name);
   }
 
   async #round(): Promise<void> {
-    const responses = await Promise.all(this.#others().map(async ({ name }) => ({ name, state: await this.#requestState(name) })));
+    const responses = await Promise.all(this.#otherMembers().map(async ({ name }) => ({ name, state: await this.#requestState(name) })));
     for (const { state } of responses) if (state?.stage === 'formed' && state.clusterId !== null) this.#finish(state.clusterId);
     if (this.#identity.stage === 'formed' || !this.#isCoordinator()) return;
     const missing = responses.filter(({ state }) => state === null).map(({ name }) => name);
@@ -186,7 +186,7 @@ export class Formation {
   }
 
   #isCoordinator(): boolean {
-    return this.#others().every(({ name }) => this.#options.self.name < name);
+    return this.#otherMembers().every(({ name }) => this.#options.self.name < name);
   }
 
   #createDraft(others: readonly FormState['member'][]): void {
@@ -207,29 +207,29 @@ export class Formation {
     const { clusterId, clusterName, lineageId, members } = this.#identity;
     const draft: Draft = { clusterId: clusterId ?? '', clusterName, lineageId: lineageId ?? '', members };
     const accepted = await Promise.all(
-      this.#others().map(async ({ name }) => {
+      this.#otherMembers().map(async ({ name }) => {
         const response = await this.#request(name, METHOD_FORM_DRAFT, packEnvelope(draft));
         return response !== null && (unpackEnvelope(response).header as { accepted: boolean }).accepted;
       }),
     );
     if (!accepted.every(Boolean)) return;
     this.#finish(draft.clusterId);
-    for (const { name } of this.#others()) void this.#request(name, METHOD_FORM_DONE, packEnvelope({ clusterId: draft.clusterId }));
+    for (const { name } of this.#otherMembers()) void this.#request(name, METHOD_FORM_DONE, packEnvelope({ clusterId: draft.clusterId }));
   }
 
   /** Makes the draft durable, unless this disk already belongs to another cluster. */
   #acceptDraft(draft: Draft): boolean {
-    const mine = draft.members.find(({ name }) => name === this.#options.self.name);
-    if (mine === undefined) return false;
+    const ownMember = draft.members.find(({ name }) => name === this.#options.self.name);
+    if (ownMember === undefined) return false;
     if (this.#identity.stage !== 'empty')
-      return this.#identity.clusterId === draft.clusterId && this.#identity.incarnation === mine.incarnation;
+      return this.#identity.clusterId === draft.clusterId && this.#identity.incarnation === ownMember.incarnation;
     this.#save({
-      nodeId: mine.name,
+      nodeId: ownMember.name,
       stage: 'draft',
       clusterId: draft.clusterId,
       clusterName: draft.clusterName,
       lineageId: draft.lineageId,
-      incarnation: mine.incarnation,
+      incarnation: ownMember.incarnation,
       began: false,
       members: draft.members,
     });

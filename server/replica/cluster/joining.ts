@@ -61,7 +61,7 @@ const REQUEST_TIMEOUT_MS = 6000;
 const LOOK_UP_ROUNDS = 10;
 
 /** The claim of this disk. It is generated once and stored. */
-export function claimOf(store: IdentityStore, drawId: () => string): string {
+export function loadOrCreateClaim(store: IdentityStore, drawId: () => string): string {
   const identity = store.load();
   if (identity.claim !== undefined) return identity.claim;
   const claim = Array.from({ length: 4 }, drawId).join('');
@@ -82,7 +82,7 @@ export class Joining {
   async run(): Promise<NodeIdentity | null> {
     const { signal, pause } = this.#options;
     for (let round = 0; !signal.aborted; round += 1) {
-      if (round % LOOK_UP_ROUNDS === 0) await this.#lookUp();
+      if (round % LOOK_UP_ROUNDS === 0) await this.#lookUpPeers();
       const welcome = await this.#requestJoin();
       if (welcome !== null) return this.#saveIdentity(welcome);
       await pause(ROUND_MS);
@@ -90,7 +90,7 @@ export class Joining {
     return null;
   }
 
-  async #lookUp(): Promise<void> {
+  async #lookUpPeers(): Promise<void> {
     const { find, transport, self, signal } = this.#options;
     try {
       this.#peers = (await find(signal)).filter(({ name }) => name !== self.name);
@@ -103,7 +103,7 @@ export class Joining {
   /** Asks the reachable peers one after the other. Each passes the request on to the leader. */
   async #requestJoin(): Promise<Extract<JoinReply, { kind: 'welcome' }> | null> {
     const { transport, self, store, drawId, signal } = this.#options;
-    const request: JoinRequest = { ...self, claim: claimOf(store, drawId) };
+    const request: JoinRequest = { ...self, claim: loadOrCreateClaim(store, drawId) };
     let waitReason = this.#refusal();
     for (const { name } of this.#peers) {
       if (transport.state(name)?.bulkConnected !== true) continue;

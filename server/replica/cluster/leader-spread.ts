@@ -50,12 +50,12 @@ export function nextTransfer({
     if (leader === null) return null;
     counts.set(leader, (counts.get(leader) ?? 0) + 1);
   }
-  const led = (node: string): number => counts.get(node) ?? 0;
-  const order = [...counts.keys()].toSorted((a, b) => led(a) - led(b) || (a < b ? -1 : 1));
-  const busiest = order.find((node) => led(node) === Math.max(...counts.values()));
+  const ledCount = (node: string): number => counts.get(node) ?? 0;
+  const order = [...counts.keys()].toSorted((a, b) => ledCount(a) - ledCount(b) || (a < b ? -1 : 1));
+  const busiest = order.find((node) => ledCount(node) === Math.max(...counts.values()));
   if (busiest !== self) return null;
   for (const to of order) {
-    if (led(self) - led(to) < 2) return null;
+    if (ledCount(self) - ledCount(to) < 2) return null;
     const group = movable.find((one) => leaders.get(one) === self && canLead(one, to));
     if (group !== undefined) return { group, to };
   }
@@ -66,7 +66,7 @@ export class LeaderSpread {
   readonly #options: LeaderSpreadOptions;
   #lastLeaders = '';
   #quietSinceMs: number;
-  #nextMs = 0;
+  #nextPollMs = 0;
 
   constructor(options: LeaderSpreadOptions) {
     this.#options = options;
@@ -77,8 +77,8 @@ export class LeaderSpread {
   tick(): void {
     const { host, runtime, mainGroup } = this.#options;
     const now = runtime.monotonicMs();
-    if (now < this.#nextMs) return;
-    this.#nextMs = now + POLL_MS;
+    if (now < this.#nextPollMs) return;
+    this.#nextPollMs = now + POLL_MS;
     const groups = host.groups();
     if (groups.length < 2) return;
     const leaders = new Map(groups.map((group) => [group, host.view(group).leader]));

@@ -10,9 +10,9 @@ import type { MemberInfo } from '../../state/member-info.ts';
 import type { GroupReplica } from '../group/group-replica.ts';
 import type { ReplicaHost } from '../loop/host.ts';
 
-type Advertised = Pick<Hello, 'peerAddress' | 'url'>;
+type AdvertisedAddresses = Pick<Hello, 'peerAddress' | 'url'>;
 
-export interface MemberAddressesOptions extends Advertised {
+export interface MemberAddressesOptions extends AdvertisedAddresses {
   readonly host: ReplicaHost;
   readonly transport: Pick<PeerTransport, 'state' | 'probe'>;
   readonly runtime: Runtime;
@@ -28,13 +28,13 @@ interface Probe {
 
 const CHECK_MS = 250;
 /** Time for which the result of a probe is valid. */
-const PROBE_MS = 5_000;
+const PROBE_VALID_MS = 5_000;
 
 export class MemberAddresses {
   readonly #options: MemberAddressesOptions;
   /** Latest probe of each member, by name. */
   readonly #probes = new Map<string, Probe>();
-  #nextMs = 0;
+  #nextCheckMs = 0;
 
   constructor(options: MemberAddressesOptions) {
     this.#options = options;
@@ -43,8 +43,8 @@ export class MemberAddresses {
   /** Called at every tick of the node. */
   tick(): void {
     const { host, runtime } = this.#options;
-    if (runtime.monotonicMs() < this.#nextMs) return;
-    this.#nextMs = runtime.monotonicMs() + CHECK_MS;
+    if (runtime.monotonicMs() < this.#nextCheckMs) return;
+    this.#nextCheckMs = runtime.monotonicMs() + CHECK_MS;
     for (const group of host.groups()) {
       const replica = host.leads(group) ? host.replica(group) : null;
       if (replica !== null) for (const member of replica.machine.members()) this.#record(replica, member);
@@ -54,23 +54,23 @@ export class MemberAddresses {
   /** Reports that this node's addresses differ from the recorded ones. */
   reasons(): readonly Reason[] {
     const { host, peerAddress, url } = this.#options;
-    const own = host.members().find(({ id }) => id === host.self);
-    if (own === undefined || (own.peer === peerAddress && own.url === url)) return [];
+    const ownMember = host.members().find(({ id }) => id === host.self);
+    if (ownMember === undefined || (ownMember.peer === peerAddress && ownMember.url === url)) return [];
     return [
       {
         code: 'address-not-recorded',
-        node: own.name,
-        text: `Node ${own.name} advertises ${peerAddress} and ${url}, but the cluster has recorded ${own.peer} and ${own.url}.`,
+        node: ownMember.name,
+        text: `Node ${ownMember.name} advertises ${peerAddress} and ${url}, but the cluster has recorded ${ownMember.peer} and ${ownMember.url}.`,
         help: 'The leader records new addresses once it reaches the node there. If this persists, check advertise-peer, the firewall and the names in the peer certificate.',
       },
     ];
   }
 
   #record(replica: GroupReplica, member: MemberInfo): void {
-    const advertised = this.#advertised(member);
+    const advertised = this.#advertisedAddresses(member);
     if (advertised === null) return;
     const { peerAddress, url } = advertised;
-    const reached = peerAddress === member.peer || this.#reached(member.name, peerAddress);
+    const reached = peerAddress === member.peer || this.#isReachable(member.name, peerAddress);
     if (reached === null) return;
     const peer = reached ? peerAddress : member.peer;
     if (peer === member.peer && url === member.url) return;
@@ -82,7 +82,7 @@ export class MemberAddresses {
   }
 
   /** Addresses in the settings of a member's running process; null if it is not connected. */
-  #advertised({ id, name, incarnation }: MemberInfo): Advertised | null {
+  #advertisedAddresses({ id, name, incarnation }: MemberInfo): AdvertisedAddresses | null {
     const { host, transport } = this.#options;
     if (id === host.self) return this.#options;
     const state = transport.state(name);
@@ -90,12 +90,12 @@ export class MemberAddresses {
   }
 
   /** Whether a member was reached at an address; null until that is known. */
-  #reached(name: string, address: string): boolean | null {
+  #isReachable(name: string, address: string): boolean | null {
     const { host, transport, runtime } = this.#options;
     // Nobody depends on the old address of the only member.
     if (host.members().length === 1) return true;
     const last = this.#probes.get(name);
-    if (last?.address === address && (last.reached === null || runtime.monotonicMs() - last.atMs < PROBE_MS)) return last.reached;
+    if (last?.address === address && (last.reached === null || runtime.monotonicMs() - last.atMs < PROBE_VALID_MS)) return last.reached;
     const probe: Probe = { address, atMs: runtime.monotonicMs(), reached: null };
     this.#probes.set(name, probe);
     void transport.probe({ name, address }).then((reached) => Object.assign(probe, { reached, atMs: runtime.monotonicMs() }));

@@ -57,7 +57,7 @@ export function describeChange(change: MemberChange | GroupChange): string {
 export class MemberChanges {
   readonly #options: MemberChangesOptions;
   /** Running changes of administrators, by group. */
-  readonly #running = new Map<string, string>();
+  readonly #runningChanges = new Map<string, string>();
   readonly #catchUpTargets = new Map<string, CatchUpTarget>();
   /**
    * Monotonic time at which the core last reported a member as active, by group and id. The core itself forgets this at every election
@@ -78,10 +78,10 @@ export class MemberChanges {
    * @param by author of the audit event; null for none
    */
   async change(group: string, change: GroupChange, by: ChangeAuthor | null, deadlineMs: number): Promise<GroupChangeOutcome> {
-    const other = this.#running.get(group);
-    if (other !== undefined)
-      return { kind: 'refused', code: 'member-change-pending', detail: `${other}: one change at a time, ask again when that is done` };
-    this.#running.set(group, describeChange(change));
+    const running = this.#runningChanges.get(group);
+    if (running !== undefined)
+      return { kind: 'refused', code: 'member-change-pending', detail: `${running}: one change at a time, ask again when that is done` };
+    this.#runningChanges.set(group, describeChange(change));
     try {
       const plan = (view: MembershipView): MembershipPlan => {
         // Another group only follows the main one, which has checked the limit.
@@ -91,7 +91,7 @@ export class MemberChanges {
       };
       return await this.#execute(group, plan, by, deadlineMs);
     } finally {
-      this.#running.delete(group);
+      this.#runningChanges.delete(group);
     }
   }
 
@@ -118,29 +118,33 @@ export class MemberChanges {
     // It takes a while to know which members are alive: the leader may be new, or a member may just have died.
     const requestedMs = runtime.monotonicMs();
     const livenessKnownMs = requestedMs + 2.5 * electionTicks * tickIntervalMs;
-    let waitsFor = 'an earlier change of the members is not complete';
+    let waitReason = 'an earlier change of the members is not complete';
     for (; !this.#options.signal.aborted; await pause(POLL_MS)) {
       const now = runtime.monotonicMs();
       const replica = host.replica(group);
       if (replica === null || !replica.serving || replica.raft.role !== 'leader') return { kind: 'not-leader' };
-      const late = now >= deadlineMs;
+      const isPastDeadline = now >= deadlineMs;
       if (!isJoint(replica.raft.confState)) {
         const plan = planFor(this.#view(replica, requestedMs));
         if (plan.kind === 'done') return { ...plan, position: replica.machine.applied(), repeated: true };
-        if (plan.kind === 'refused' && (late || now >= livenessKnownMs || !mayBeTemporary(plan))) return plan;
+        if (plan.kind === 'refused' && (isPastDeadline || now >= livenessKnownMs || !mayBeTemporary(plan))) return plan;
         if (plan.kind === 'refused') continue;
         if (plan.kind === 'hand-over') {
           replica.transferLeader(plan.to);
-          waitsFor = 'leadership could not be handed over';
+          waitReason = 'leadership could not be handed over';
         } else {
           const result = replica.proposeMembers(plan.changes, { members: plan.members, by });
           if (result.kind === 'accepted') return this.#waitForApplied(replica, result, plan.member, deadlineMs);
           if (result.reason === 'not-leader' || result.reason === 'removed') return { kind: 'not-leader' };
-          waitsFor = WAITS_FOR[result.reason] ?? waitsFor;
+          waitReason = WAIT_REASONS[result.reason] ?? waitReason;
         }
       }
-      if (late)
-        return { kind: 'refused', code: 'member-change-pending', detail: `${waitsFor}: nothing was changed, ask again when that is done` };
+      if (isPastDeadline)
+        return {
+          kind: 'refused',
+          code: 'member-change-pending',
+          detail: `${waitReason}: nothing was changed, ask again when that is done`,
+        };
     }
     return { kind: 'not-leader' };
   }
@@ -200,16 +204,16 @@ export class MemberChanges {
     const { term, commit, confState } = replica.raft;
     const { progress } = replica.status();
     const view = this.#view(replica, this.#options.runtime.monotonicMs());
-    let busy = this.#running.has(group);
-    const due = replica.machine.members().filter(({ id, replaces }) => confState.learners.includes(id) || replaces !== undefined);
-    for (const { id } of due) {
+    let isBusy = this.#runningChanges.has(group);
+    const candidates = replica.machine.members().filter(({ id, replaces }) => confState.learners.includes(id) || replaces !== undefined);
+    for (const { id } of candidates) {
       const key = `${group} ${id}`;
       const target = this.#catchUpTargets.get(key);
       this.#catchUpTargets.set(key, { term, commit });
       const follower = progress?.get(id);
       const caughtUp = target?.term === term && follower?.state === 'replicate' && view.alive(id) && follower.match >= target.commit;
-      if (!caughtUp || busy) continue;
-      busy = this.#makeVoter(replica, view, id);
+      if (!caughtUp || isBusy) continue;
+      isBusy = this.#makeVoter(replica, view, id);
     }
   }
 
@@ -232,7 +236,7 @@ function mayBeTemporary({ code }: Extract<MembershipPlan, { kind: 'refused' }>):
   return code === 'quorum-at-risk' || code === 'member-alive';
 }
 
-const WAITS_FOR: Readonly<Partial<Record<Extract<ProposeResult, { kind: 'refused' }>['reason'], string>>> = {
+const WAIT_REASONS: Readonly<Partial<Record<Extract<ProposeResult, { kind: 'refused' }>['reason'], string>>> = {
   'change-pending': 'an earlier change of the members is not complete',
   'in-joint': 'an earlier change of the members is not complete',
   'no-entry-of-own-term': 'the leader has just been elected and has not committed anything yet',

@@ -50,8 +50,8 @@ export class MemberSync {
   readonly #options: MemberSyncOptions;
   /** The present difference of each group, and the time since when it has lasted. */
   readonly #differences = new Map<string, { readonly what: string; readonly ms: number }>();
-  #nextMs = 0;
-  #busy = false;
+  #nextPollMs = 0;
+  #isBusy = false;
 
   constructor(options: MemberSyncOptions) {
     this.#options = options;
@@ -60,8 +60,8 @@ export class MemberSync {
   /** Called at every tick of the node. */
   tick(): void {
     const now = this.#options.runtime.monotonicMs();
-    if (now < this.#nextMs || this.#busy) return;
-    this.#nextMs = now + POLL_MS;
+    if (now < this.#nextPollMs || this.#isBusy) return;
+    this.#nextPollMs = now + POLL_MS;
     const main = this.#currentMembers();
     if (main === null) return this.#differences.clear();
     for (const listed of this.#options.groups()) this.#checkGroup(listed, main, now);
@@ -78,19 +78,19 @@ export class MemberSync {
 
   #checkGroup({ id, members }: ListedGroup, main: readonly MemberInfo[], now: number): void {
     const replica = this.#options.host.replica(id);
-    const leads = replica?.serving === true && replica.raft.role === 'leader' && !isJoint(replica.raft.confState);
-    const change = leads ? nextChange(main, replica.machine.members(), members) : null;
+    const isLeader = replica?.serving === true && replica.raft.role === 'leader' && !isJoint(replica.raft.confState);
+    const change = isLeader ? nextChange(main, replica.machine.members(), members) : null;
     if (change === null) return void this.#differences.delete(id);
     const what = describeChange(change);
     const previous = this.#differences.get(id);
     if (previous?.what !== what) this.#differences.set(id, { what, ms: now });
-    else if (now - previous.ms >= SETTLE_MS && !this.#busy) void this.#applyChange(id, change);
+    else if (now - previous.ms >= SETTLE_MS && !this.#isBusy) void this.#applyChange(id, change);
   }
 
   async #applyChange(group: string, change: GroupChange): Promise<void> {
     const { changes, runtime, logger } = this.#options;
     const what = describeChange(change);
-    this.#busy = true;
+    this.#isBusy = true;
     try {
       const { kind } = await changes.change(group, change, null, runtime.monotonicMs() + CHANGE_MS);
       logger(kind === 'done' ? 'info' : 'warn', 'members-followed', { group, change: what, outcome: kind });
@@ -98,7 +98,7 @@ export class MemberSync {
       // The group's own turn reports its failures. The difference is checked again later.
       logger('warn', 'members-followed', { group, change: what, outcome: String(error) });
     } finally {
-      this.#busy = false;
+      this.#isBusy = false;
       this.#differences.delete(group);
     }
   }

@@ -68,13 +68,14 @@ export class Members {
     const refusal = replaces === null || replaces === change.name ? null : this.#validateReplacement(replaces, change.name);
     if (refusal !== null) return refusal;
     const requested: GroupChange = change.type === 'add' ? { type: change.type, member: newMember(change, drawId), replaces } : change;
-    const first = await this.#changeGroup(mainGroup, requested, by, deadlineMs);
-    if (first.kind !== 'done') return first;
+    const mainOutcome = await this.#changeGroup(mainGroup, requested, by, deadlineMs);
+    if (mainOutcome.kind !== 'done') return mainOutcome;
     // The other groups add the member exactly as the main group has recorded it.
-    const recorded: GroupChange = requested.type === 'add' ? { ...requested, member: { ...requested.member, ...first.member } } : requested;
+    const recorded: GroupChange =
+      requested.type === 'add' ? { ...requested, member: { ...requested.member, ...mainOutcome.member } } : requested;
     for (const { id, members, removed } of groups())
       if (!removed && (members === null || members.includes(change.name))) await this.#changeGroup(id, recorded, null, deadlineMs, members);
-    return first;
+    return mainOutcome;
   }
 
   /**
@@ -103,13 +104,13 @@ export class Members {
   /**
    * Refuses to replace a node that a group has chosen by name. Nobody takes its place in such a group, so its other members must suffice.
    */
-  #validateReplacement(old: string, name: string): MemberChangeOutcome | null {
+  #validateReplacement(oldName: string, name: string): MemberChangeOutcome | null {
     const { host, groups } = this.#options;
     const present = new Set(host.members().flatMap((member) => (member.readReplica === true ? [] : member.name)));
     for (const { id, members, removed } of groups()) {
       const replicas = members?.filter((member) => present.has(member)) ?? [];
-      if (removed || !replicas.includes(old) || 2 * (replicas.length - 1) > replicas.length) continue;
-      const detail = `the group ${id} is on ${replicas.join(' and ')} only, and cannot do without ${old}: add ${name} without replacing anybody, and remove ${old} then`;
+      if (removed || !replicas.includes(oldName) || 2 * (replicas.length - 1) > replicas.length) continue;
+      const detail = `the group ${id} is on ${replicas.join(' and ')} only, and cannot do without ${oldName}: add ${name} without replacing anybody, and remove ${oldName} then`;
       return { kind: 'refused', code: 'quorum-at-risk', detail };
     }
     return null;
@@ -164,13 +165,13 @@ export class Members {
   }
 
   /** Answers a node that asks to join. Any member may be asked; the leader of the main group decides. */
-  async join(body: Uint8Array, forwarded: boolean): Promise<JoinReply> {
+  async join(body: Uint8Array, isForwarded: boolean): Promise<JoinReply> {
     const { host, transport, mainGroup } = this.#options;
     const { leader } = host.view(mainGroup);
     const wait = (detail: string): JoinReply => ({ kind: 'wait', detail });
     if (leader === null) return wait('The cluster has no leader now.');
     if (leader === host.name) return this.#admit(unpackEnvelope(body).header as JoinRequest);
-    if (forwarded) return wait('Leadership has just changed.');
+    if (isForwarded) return wait('Leadership has just changed.');
     try {
       const response = await transport.request(leader, METHOD_JOIN, body, { timeoutMs: CLAIM_MS });
       return unpackEnvelope(response).header as JoinReply;

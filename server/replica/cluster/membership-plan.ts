@@ -67,53 +67,54 @@ function validateQuorum(
 }
 
 /**
- * @param added the new member, with its own incarnation
+ * @param newMember the new member, with its own incarnation
  * @param replaces name of the member that it replaces, or null
  */
-export function planAdd(view: MembershipView, added: MemberInfo, replaces: string | null): MembershipPlan {
+export function planAdd(view: MembershipView, newMember: MemberInfo, replaces: string | null): MembershipPlan {
   const { members } = view;
-  const same = members.find(({ id }) => id === added.id);
-  if (same !== undefined) return { kind: 'done', member: same };
+  const sameId = members.find(({ id }) => id === newMember.id);
+  if (sameId !== undefined) return { kind: 'done', member: sameId };
   const old = replaces === null ? undefined : members.find(({ name }) => name === replaces);
   if (replaces !== null && old === undefined) return refused('member-not-found', `there is no member ${replaces} to replace`);
-  const named = members.find(({ name }) => name === added.name);
-  if (named !== undefined && isAwaited(view, named) && named.peer === added.peer && named.url === added.url) {
+  const sameName = members.find(({ name }) => name === newMember.name);
+  if (sameName !== undefined && isAwaited(view, sameName) && sameName.peer === newMember.peer && sameName.url === newMember.url) {
     if (
       old === undefined
-        ? named.replaces === undefined && named.readReplica === added.readReplica
-        : old.id === named.id || old.id === named.replaces
+        ? sameName.replaces === undefined && sameName.readReplica === newMember.readReplica
+        : old.id === sameName.id || old.id === sameName.replaces
     )
-      return { kind: 'done', member: named };
+      return { kind: 'done', member: sameName };
   }
-  if (named !== undefined && named.id !== old?.id)
+  if (sameName !== undefined && sameName.id !== old?.id)
     return refused(
       'member-exists',
-      `${named.name} is a member already, at ${named.peer} and ${named.url}: take another id, or replace or remove it`,
+      `${sameName.name} is a member already, at ${sameName.peer} and ${sameName.url}: take another id, or replace or remove it`,
     );
-  const clash = addressClash(members, added, old, named);
+  const clash = addressClash(members, newMember, old, sameName);
   if (clash !== null) return clash;
-  if (old === undefined) return propose([{ type: 'add-learner', id: added.id }], { ...added, claim: null });
-  const successor = old.readReplica === true ? { ...added, readReplica: old.readReplica } : added;
-  return named === undefined ? planSuccessor(members, successor, old) : planNewDisk(view, successor, old);
+  if (old === undefined) return proposalPlan([{ type: 'add-learner', id: newMember.id }], { ...newMember, claim: null });
+  const successor = old.readReplica === true ? { ...newMember, readReplica: old.readReplica } : newMember;
+  return sameName === undefined ? planSuccessor(members, successor, old) : planNewDisk(view, successor, old);
 }
 
 function addressClash(
   members: readonly MemberInfo[],
-  added: MemberInfo,
+  newMember: MemberInfo,
   old: MemberInfo | undefined,
-  named: MemberInfo | undefined,
+  sameName: MemberInfo | undefined,
 ): MembershipPlan | null {
-  const clash = members.find((one) => one.id !== named?.id && (one.peer === added.peer || one.url === added.url));
+  const clash = members.find((one) => one.id !== sameName?.id && (one.peer === newMember.peer || one.url === newMember.url));
   if (clash === undefined) return null;
-  const address = clash.peer === added.peer ? clash.peer : clash.url;
+  const address = clash.peer === newMember.peer ? clash.peer : clash.url;
   const advice = clash.id === old?.id ? `; a new disk for ${clash.name} is asked for under its own id` : '';
   return refused('member-exists', `${clash.name} has the address ${address}: two members cannot share one${advice}`);
 }
 
 /** Replaces a member by another node. The member keeps its vote until the new one has caught up. */
-function planSuccessor(members: readonly MemberInfo[], added: MemberInfo, old: MemberInfo): MembershipPlan {
+function planSuccessor(members: readonly MemberInfo[], newMember: MemberInfo, old: MemberInfo): MembershipPlan {
   const rival = members.find(({ replaces }) => replaces === old.id);
-  if (rival === undefined) return propose([{ type: 'add-learner', id: added.id }], { ...added, claim: null, replaces: old.id });
+  if (rival === undefined)
+    return proposalPlan([{ type: 'add-learner', id: newMember.id }], { ...newMember, claim: null, replaces: old.id });
   return refused(
     'member-change-pending',
     `${rival.name} is to take the place of ${old.name} already: wait for it, or remove ${rival.name}`,
@@ -121,7 +122,7 @@ function planSuccessor(members: readonly MemberInfo[], added: MemberInfo, old: M
 }
 
 /** Replaces a member by the same node with an empty disk. The old member is removed at once. */
-function planNewDisk(view: MembershipView, added: MemberInfo, old: MemberInfo): MembershipPlan {
+function planNewDisk(view: MembershipView, newMember: MemberInfo, old: MemberInfo): MembershipPlan {
   const { voters } = view.conf;
   if (old.id === view.self || view.alive(old.id))
     return refused('member-alive', `${old.name} is alive, with the disk that it has: stop it before it gets a new one`);
@@ -129,9 +130,9 @@ function planNewDisk(view: MembershipView, added: MemberInfo, old: MemberInfo): 
   if (refusal !== null) return refusal;
   const changes: readonly ConfChangeSingle[] = [
     { type: 'remove', id: old.id },
-    { type: 'add-learner', id: added.id },
+    { type: 'add-learner', id: newMember.id },
   ];
-  return propose(changes, { ...added, claim: null });
+  return proposalPlan(changes, { ...newMember, claim: null });
 }
 
 /** Whether a member was added and has not joined yet. */
@@ -139,7 +140,7 @@ function isAwaited({ conf }: MembershipView, member: MemberInfo): boolean {
   return member.claim === null && conf.learners.includes(member.id);
 }
 
-function propose(changes: readonly ConfChangeSingle[], member: MemberInfo): MembershipPlan {
+function proposalPlan(changes: readonly ConfChangeSingle[], member: MemberInfo): MembershipPlan {
   return { kind: 'propose', changes, members: [member], member };
 }
 
@@ -150,11 +151,11 @@ function without(ids: readonly PeerId[], id: PeerId): readonly PeerId[] {
 export function planRemove(view: MembershipView, name: string): MembershipPlan {
   const member = view.members.find((one) => one.name === name);
   if (member === undefined) return refused('member-not-found', `there is no member ${name}`);
-  return withoutVote(view, member, { kind: 'propose', changes: [{ type: 'remove', id: member.id }], members: [], member });
+  return planVoteRemoval(view, member, { kind: 'propose', changes: [{ type: 'remove', id: member.id }], members: [], member });
 }
 
 /** Returns a plan that takes a member's vote away, if the other voters can do without it. */
-function withoutVote(view: MembershipView, { id, name }: MemberInfo, plan: MembershipPlan): MembershipPlan {
+function planVoteRemoval(view: MembershipView, { id, name }: MemberInfo, plan: MembershipPlan): MembershipPlan {
   const { conf, members, self } = view;
   if (!conf.voters.includes(id)) return plan;
   const rest = without(conf.voters, id);
@@ -163,11 +164,11 @@ function withoutVote(view: MembershipView, { id, name }: MemberInfo, plan: Membe
     const waiting = futureVoters.length > 0 ? `: wait until ${names(view, futureVoters)} has caught up and votes` : '';
     return refused('last-voter', `${name} is the only voter, and without one there is no cluster${waiting}`);
   }
-  return validateQuorum(view, rest, view.responds) ?? (id === self ? handOver(view, rest) : plan);
+  return validateQuorum(view, rest, view.responds) ?? (id === self ? planHandOver(view, rest) : plan);
 }
 
 /** Learners whose promotion will add a voter. One that replaces a voter takes over its seat. */
-function awaitingSeats({ conf, members }: MembershipView): readonly PeerId[] {
+function pendingVoters({ conf, members }: MembershipView): readonly PeerId[] {
   return members
     .filter(({ id, readReplica, replaces = '' }) => conf.learners.includes(id) && readReplica !== true && !conf.voters.includes(replaces))
     .map(({ id }) => id);
@@ -178,23 +179,23 @@ export function planRole(view: MembershipView, name: string, readReplica: boolea
   const { conf, members } = view;
   const member = members.find((one) => one.name === name);
   if (member === undefined) return refused('member-not-found', `there is no member ${name}`);
-  const { id, readReplica: was = false, ...rest } = member;
-  if (was === readReplica) return { kind: 'done', member };
+  const { id, readReplica: wasReadReplica = false, ...rest } = member;
+  if (wasReadReplica === readReplica) return { kind: 'done', member };
   if (members.some((one) => one.replaces === id || one.id === member.replaces))
     return refused('member-change-pending', `${name} takes part in a replacement: wait until that is complete`);
   const changes = [{ type: 'add-learner', id }] as const;
-  if (readReplica) return withoutVote(view, member, propose(changes, { ...member, readReplica }));
-  const waiting = awaitingSeats(view);
+  if (readReplica) return planVoteRemoval(view, member, proposalPlan(changes, { ...member, readReplica }));
+  const waiting = pendingVoters(view);
   if (conf.voters.length + waiting.length >= votersMax) {
     const more = waiting.length === 0 ? '' : `, and ${names(view, waiting)} will vote once caught up`;
     return refused('too-many-voters', `there are ${conf.voters.length} voters${more}: demote or remove one first, or raise max-voters`);
   }
   if (!view.responds(id)) return refused('quorum-at-risk', `${name} cannot be reached, so its vote would count against the quorum`);
-  return validateQuorum(view, [...conf.voters, id], view.responds) ?? propose(changes, { id, ...rest });
+  return validateQuorum(view, [...conf.voters, id], view.responds) ?? proposalPlan(changes, { id, ...rest });
 }
 
 /** Transfers leadership to the voter with the longest log. */
-function handOver(view: MembershipView, voters: readonly PeerId[]): MembershipPlan {
+function planHandOver(view: MembershipView, voters: readonly PeerId[]): MembershipPlan {
   const [to] = voters.filter((id) => id !== view.self && view.alive(id)).toSorted((a, b) => view.match(b) - view.match(a));
   if (to === undefined) return refused('quorum-at-risk', 'no other voter can be reached that could lead');
   return { kind: 'hand-over', to };
@@ -212,25 +213,25 @@ export function planPromotion(
 ): Exclude<MembershipPlan, { kind: 'done' | 'refused' }> | null {
   const { conf, members, self } = view;
   const member = members.find((one) => one.id === id);
-  const votes = conf.voters.includes(id);
-  if (member === undefined || !(votes || conf.learners.includes(id))) return null;
+  const isVoter = conf.voters.includes(id);
+  if (member === undefined || !(isVoter || conf.learners.includes(id))) return null;
   const { replaces, ...updated } = member;
   const old = members.find((one) => one.id === replaces)?.id;
   if (member.readReplica === true)
     return old === undefined || conf.voters.includes(old)
       ? null
       : { kind: 'propose', changes: [{ type: 'remove', id: old }], members: [updated], member: updated };
-  if (votes && old === undefined) return null;
+  if (isVoter && old === undefined) return null;
   const rest = old === undefined ? conf.voters : without(conf.voters, old);
-  const voters = votes ? rest : [...rest, id];
+  const voters = isVoter ? rest : [...rest, id];
   if (voters.length > votersMax && voters.length > conf.voters.length) return null;
   if (validateQuorum(view, voters, view.alive) !== null) return null;
-  const additions: readonly ConfChangeSingle[] = votes ? [] : [{ type: 'add-voter', id }];
+  const additions: readonly ConfChangeSingle[] = isVoter ? [] : [{ type: 'add-voter', id }];
   if (old === self) {
     // Only a voter can lead. If the member to be removed is the only one, the new member becomes a voter first, takes over leadership, and
     // then removes it.
     if (rest.length === 0) return { kind: 'propose', changes: additions, members: [], member };
-    const plan = handOver(view, rest);
+    const plan = planHandOver(view, rest);
     return plan.kind === 'hand-over' ? plan : null;
   }
   const removals: readonly ConfChangeSingle[] = old === undefined ? [] : [{ type: 'remove', id: old }];

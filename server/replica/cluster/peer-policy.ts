@@ -16,26 +16,26 @@ export interface KnownMembers {
  *
  * A joining node is accepted unless a member of its name has joined already. The leader decides whether to let it in.
  */
-export function checkPeer(own: NodeIdentity, { members, appliedIndex }: KnownMembers, remote: Hello): 'accept' | PeerRefusal {
-  if (own.stage !== 'formed') return checkWhileForming(own, remote);
-  const known = members.find(({ name }) => name === remote.name);
+export function checkPeer(identity: NodeIdentity, { members, appliedIndex }: KnownMembers, remote: Hello): 'accept' | PeerRefusal {
+  if (identity.stage !== 'formed') return checkWhileForming(identity, remote);
+  const member = members.find(({ name }) => name === remote.name);
   if (!remote.formed && remote.clusterId === null) {
-    if (remote.claim !== undefined) return known === undefined || mayJoin(known, remote.claim) ? 'accept' : 'wiped-node';
-    return known === undefined ? 'wrong-cluster' : 'wiped-node';
+    if (remote.claim !== undefined) return member === undefined || mayJoin(member, remote.claim) ? 'accept' : 'wiped-node';
+    return member === undefined ? 'wrong-cluster' : 'wiped-node';
   }
-  if (remote.clusterId !== own.clusterId) return 'wrong-cluster';
-  if (remote.lineageId !== own.lineageId) return 'wrong-lineage';
-  if (known?.incarnation === remote.incarnation) return 'accept';
-  if (remote.memberSince === undefined) return known === undefined ? 'accept' : 'wrong-incarnation';
+  if (remote.clusterId !== identity.clusterId) return 'wrong-cluster';
+  if (remote.lineageId !== identity.lineageId) return 'wrong-lineage';
+  if (member?.incarnation === remote.incarnation) return 'accept';
+  if (remote.memberSince === undefined) return member === undefined ? 'accept' : 'wrong-incarnation';
   return appliedIndex >= remote.memberSince ? 'removed' : 'accept';
 }
 
-function mayJoin({ claim }: MemberInfo, offered: string): boolean {
-  return claim === null || claim === offered;
+function mayJoin({ claim }: MemberInfo, offeredClaim: string): boolean {
+  return claim === null || claim === offeredClaim;
 }
 
 /** Accepts every peer while this node belongs to no cluster. Their answers decide whether a new cluster may be formed. */
-function checkWhileForming(own: NodeIdentity, remote: Hello): 'accept' | PeerRefusal {
-  const isOtherCluster = own.stage === 'draft' && remote.clusterId !== null && remote.clusterId !== own.clusterId;
+function checkWhileForming(identity: NodeIdentity, remote: Hello): 'accept' | PeerRefusal {
+  const isOtherCluster = identity.stage === 'draft' && remote.clusterId !== null && remote.clusterId !== identity.clusterId;
   return isOtherCluster && !remote.formed ? 'wrong-cluster' : 'accept';
 }

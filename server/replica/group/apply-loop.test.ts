@@ -69,7 +69,7 @@ test('a backlog of large batches is applied in turns that end, however long each
     applied: () => undefined,
     confChanged: () => undefined,
   });
-  loop.committed(BATCHES);
+  loop.markCommitted(BATCHES);
   const turns: number[] = [];
   while (loop.due) {
     const startMs = nowMs;

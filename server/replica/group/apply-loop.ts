@@ -46,7 +46,7 @@ export class ApplyLoop implements ApplyControl {
   #onMarker: (() => void) | null = null;
   /** Whether applying pauses after an empty entry, until `resume`. */
   #pausedAtMarker = false;
-  #count = 0;
+  #appliedCount = 0;
 
   constructor(options: ApplyLoopOptions) {
     this.#options = options;
@@ -55,7 +55,7 @@ export class ApplyLoop implements ApplyControl {
 
   /** Number of entries applied since the start. */
   get count(): number {
-    return this.#count;
+    return this.#appliedCount;
   }
 
   setPaused(reason: PauseReason, paused: boolean): void {
@@ -63,15 +63,15 @@ export class ApplyLoop implements ApplyControl {
     else this.#pauseReasons.delete(reason);
   }
 
-  atMarker(reached: (() => void) | null): void {
-    this.#onMarker = reached;
+  atMarker(onReached: (() => void) | null): void {
+    this.#onMarker = onReached;
   }
 
   resume(): void {
     this.#pausedAtMarker = false;
   }
 
-  committed(index: number): void {
+  markCommitted(index: number): void {
     this.#committedTo = Math.max(this.#committedTo, index);
   }
 
@@ -137,10 +137,10 @@ export class ApplyLoop implements ApplyControl {
     this.#applyBatch(batch);
   }
 
-  #stopAtMarker(reached: () => void): void {
+  #stopAtMarker(onReached: () => void): void {
     this.#onMarker = null;
     this.#pausedAtMarker = true;
-    reached();
+    onReached();
   }
 
   #confChangeInput(entry: Entry): ApplyInput {
@@ -156,7 +156,7 @@ export class ApplyLoop implements ApplyControl {
     if (last === undefined) return;
     const results = this.#options.machine().apply(batch);
     this.#options.core.appliedTo(last.entry.index);
-    this.#count += batch.length;
+    this.#appliedCount += batch.length;
     for (const result of results) this.#options.applied(result);
   }
 }

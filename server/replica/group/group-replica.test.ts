@@ -34,8 +34,8 @@ const storage: StateStorage = {
   create: () => undefined,
   remove: () => undefined,
   setAside: () => undefined,
-  aside: () => null,
-  noteAside: () => undefined,
+  asideNote: () => null,
+  updateAside: () => undefined,
   copy: () => Promise.reject(new Error('no copies here')),
   stage: () => Promise.reject(new Error('no copies here')),
   install: () => {
@@ -139,7 +139,7 @@ function elected(proposals: readonly Proposal[]): { readonly replica: GroupRepli
     for (const { number, write } of writes.splice(0)) {
       if (write !== null) append(write);
       for (const { data } of write?.entries ?? []) if (data.byteLength > 0) logged.push(data);
-      replica.persisted(number, 1);
+      replica.onPersisted(number, 1);
     }
   }
   machine.close();
@@ -189,7 +189,7 @@ test('a leader applies and acknowledges entries only when they are committed', (
   const store = (): void => {
     for (const { number, write } of writes.splice(0)) {
       if (write !== null) append(write);
-      replica.persisted(number, 1);
+      replica.onPersisted(number, 1);
     }
   };
   for (let turns = 0; turns < 5; turns += 1) {
@@ -228,7 +228,7 @@ test('a follower leaves entries that come in a row for later, but not those that
       replica.collect();
       for (const { number, write } of writes.splice(0)) {
         if (write !== null) append(write);
-        replica.persisted(number, 1);
+        replica.onPersisted(number, 1);
       }
     }
     replica.applySome(1);

@@ -26,7 +26,7 @@ import { ApplyPace } from './apply-pace.ts';
 import { type ConfContext, encodeConfContext } from './conf-context.ts';
 import { Freshness } from './freshness.ts';
 import { stampsAfter } from './log-stamps.ts';
-import { admitted } from '../../node/admission.ts';
+import { admitProposals } from '../../node/admission.ts';
 import { type Proposal, ProposalQueue } from '../../node/proposal-queue.ts';
 import { type PendingRead, ReadIndexQueue } from '../../node/read-index-queue.ts';
 import { ReplicaRaftStorage } from './raft-storage.ts';
@@ -121,7 +121,7 @@ export class GroupReplica {
   #writesOutstanding = 0;
   readonly applying: ApplyLoop;
   readonly #pace: ApplyPace;
-  #staged: StagedState | null = null;
+  #stagedSnapshot: StagedState | null = null;
   /** Time at which this replica last heard from its leader; null if it never has. */
   #leaderContactMs: number | null = null;
   /** Time at which this replica last had applied everything that it knew to be committed. */
@@ -151,7 +151,7 @@ export class GroupReplica {
       machine: () => this.machine,
       monotonicMs: () => this.#runtime.monotonicMs(),
       applied: (result) => this.#settleProposal(result),
-      confChanged: (input) => this.#confChanged(input),
+      confChanged: (input) => this.#onConfChanged(input),
     });
     this.#pace = new ApplyPace(this.#runtime, () => this.#callbacks.wake());
     this.#caughtUpMs = this.#runtime.monotonicMs();
@@ -244,13 +244,13 @@ export class GroupReplica {
 
   /**
    * @param ticks number of ticks that were due; more than one after this process was stopped
-   * @param heartbeats whether to send heartbeats, as for the core's `tick`
+   * @param isHeartbeatDue whether to send heartbeats, as for the core's `tick`
    */
-  tick(ticks: number, heartbeats = true): void {
+  tick(ticks: number, isHeartbeatDue = true): void {
     if (!this.serving) return;
     // Missed time counts towards stepping down, never towards standing for election (rule T2).
     const due = Math.min(ticks, 2 * this.#timing.electionTicks);
-    this.#core.tick(heartbeats);
+    this.#core.tick(isHeartbeatDue);
     for (let missed = 1; missed < due && this.#core.role === 'leader'; missed += 1) this.#core.tick();
     const { isReadReplica } = this;
     const request = isReadReplica ? this.#freshness.nextRequest(this.#runtime.monotonicMs(), this.machine.applied().index) : null;
@@ -306,7 +306,7 @@ export class GroupReplica {
       staged.discard();
       return;
     }
-    this.#staged = staged;
+    this.#stagedSnapshot = staged;
     this.step([message]);
     // The core's decision is read at once, because another snapshot may arrive before the next turn. A snapshot that is not needed is
     // discarded.
@@ -316,8 +316,8 @@ export class GroupReplica {
   }
 
   #dropStaged(): void {
-    this.#staged?.discard();
-    this.#staged = null;
+    this.#stagedSnapshot?.discard();
+    this.#stagedSnapshot = null;
   }
 
   /** Proposes an empty entry, which changes nothing and has the same index on every replica. */
@@ -353,10 +353,10 @@ export class GroupReplica {
     this.#raiseStamps();
     const { proposals } = this;
     const wallMs = this.#runtime.wallMs();
-    const batch = admitted(proposals.take(PROPOSALS_MAX, PROPOSED_BYTES_MAX), this.machine, storageFull);
+    const batch = admitProposals(proposals.take(PROPOSALS_MAX, PROPOSED_BYTES_MAX), this.machine, storageFull);
     if (batch.length === 0) return;
     const result = this.#core.propose(batch.map((proposal) => this.#stamper.stamp(proposal.bytes, wallMs)));
-    if (result.kind === 'accepted') proposals.accepted(result.term, result.firstIndex, batch);
+    if (result.kind === 'accepted') proposals.markAccepted(result.term, result.firstIndex, batch);
     // The uncommitted part of the log is full, or leadership is being transferred. The proposals stay in the queue until their deadline.
     else proposals.putBack(batch);
   }
@@ -383,17 +383,17 @@ export class GroupReplica {
   collect(): void {
     if (!this.serving || !this.#core.hasReady()) return;
     const ready = this.#core.ready();
-    for (const request of ready.readsLost) this.reads.lost(request);
-    for (const { requestId, index } of ready.readStates) this.reads.confirmed(requestId, index, this.#core.term);
+    for (const request of ready.readsLost) this.reads.retryRound(request);
+    for (const { requestId, index } of ready.readStates) this.reads.confirmRound(requestId, index, this.#core.term);
     this.#send(this.#acks.filter(ready.messages, ready.committedEntries.length > 0));
     const installed = ready.snapshot === undefined || this.#install(ready.snapshot);
     if (installed) this.#persist(ready);
     const last = ready.committedEntries.at(-1);
-    if (last !== undefined) this.applying.committed(last.index);
-    if (ready.softState !== undefined) this.#roleChanged(ready.softState.role);
+    if (last !== undefined) this.applying.markCommitted(last.index);
+    if (ready.softState !== undefined) this.#onRoleChanged(ready.softState.role);
   }
 
-  #roleChanged(role: string): void {
+  #onRoleChanged(role: string): void {
     if (role === 'candidate' && this.#lastRole !== 'candidate') this.#counters.elections += 1;
     this.#lastRole = role;
     this.#counters.leaderChanges += 1;
@@ -427,16 +427,16 @@ export class GroupReplica {
    * it.
    */
   #install(snapshot: SnapshotMetadata): boolean {
-    const staged = this.#staged;
+    const staged = this.#stagedSnapshot;
     assert(
       staged !== null && staged.position.index === snapshot.index && staged.position.term === snapshot.term,
       () => `group ${this.group}: no staged copy for snapshot ${snapshot.term}:${snapshot.index}`,
     );
-    this.#staged = null;
+    this.#stagedSnapshot = null;
     this.#storage.install(this.group, staged, this.#state, (state) => {
       this.#state = state;
-      this.applying.committed(snapshot.index);
-      this.proposals.skippedTo(snapshot.index);
+      this.applying.markCommitted(snapshot.index);
+      this.proposals.skipTo(snapshot.index);
       this.#core.appliedTo(snapshot.index);
       this.#stamper.raise(this.machine.lastStamp());
       this.#callbacks.membersChanged();
@@ -471,7 +471,7 @@ export class GroupReplica {
   }
 
   /** Records that every write up to `number` is durable. */
-  persisted(number: number, count: number): void {
+  onPersisted(number: number, count: number): void {
     this.#writesOutstanding -= count;
     assert(this.#writesOutstanding >= 0, `group ${this.group}: more writes confirmed than handed out`);
     if (this.serving) this.#core.onPersisted(number);
@@ -479,13 +479,13 @@ export class GroupReplica {
 
   /** Applies committed entries, within this group's share of the turn. A follower may leave them for a later turn. */
   applySome(share: number): void {
-    if (!this.serving || this.#delaysApply()) return;
+    if (!this.serving || this.#shouldDelayApply()) return;
     this.applying.run(share);
     if (this.machine.applied().index >= this.#core.commit) this.#caughtUpMs = this.#runtime.monotonicMs();
   }
 
   /** Whether committed entries are left for a later turn. A leader applies at once, because its clients wait for the results. */
-  #delaysApply(): boolean {
+  #shouldDelayApply(): boolean {
     if (!this.applying.due || this.#core.role === 'leader') {
       this.#pace.endDelay();
       return false;
@@ -495,10 +495,10 @@ export class GroupReplica {
   }
 
   #settleProposal(applied: Applied): void {
-    this.proposals.applied(applied.position.index, applied.position.term)?.settle({ kind: 'applied', applied });
+    this.proposals.takeApplied(applied.position.index, applied.position.term)?.settle({ kind: 'applied', applied });
   }
 
-  #confChanged({ entry, confState }: ApplyInput): void {
+  #onConfChanged({ entry, confState }: ApplyInput): void {
     this.#counters.configurationsApplied += 1;
     this.#logger('info', 'configuration-applied', { group: this.group, index: entry.index, confState });
     this.#callbacks.membersChanged();

@@ -7,30 +7,30 @@ import type { AppRespMessage, Message } from '../../raft/types.ts';
 
 export class RepeatedAcks {
   /** Newest acknowledgement, whether it was sent or delayed. */
-  #last: AppRespMessage | null = null;
-  #delayed: AppRespMessage | null = null;
+  #lastAck: AppRespMessage | null = null;
+  #delayedAck: AppRespMessage | null = null;
 
   /**
    * Messages to send now, in their order.
    *
-   * @param committed whether this turn has learnt of a higher commit index; only then may an acknowledgement wait, because otherwise a
+   * @param hasNewCommit whether this turn has learnt of a higher commit index; only then may an acknowledgement wait, because otherwise a
    * leader may be searching for the position from which it can continue
    */
-  filter(messages: readonly Message[], committed: boolean): readonly Message[] {
+  filter(messages: readonly Message[], hasNewCommit: boolean): readonly Message[] {
     const outgoing: Message[] = [];
     for (const message of messages) {
-      if (message.type === 'app-resp' && this.#isRepeated(message) && committed) this.#delayed = message;
+      if (message.type === 'app-resp' && this.#isRepeated(message) && hasNewCommit) this.#delayedAck = message;
       else outgoing.push(message);
     }
-    if (outgoing.length === 0 || this.#delayed === null) return outgoing;
-    outgoing.push(this.#delayed);
-    this.#delayed = null;
+    if (outgoing.length === 0 || this.#delayedAck === null) return outgoing;
+    outgoing.push(this.#delayedAck);
+    this.#delayedAck = null;
     return outgoing;
   }
 
   #isRepeated(message: AppRespMessage): boolean {
-    const last = this.#last;
-    this.#last = message;
+    const last = this.#lastAck;
+    this.#lastAck = message;
     return (
       !message.rejected && last?.rejected === false && last.to === message.to && last.term === message.term && last.index === message.index
     );

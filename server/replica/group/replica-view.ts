@@ -30,13 +30,13 @@ export function viewOf(group: string, replica: GroupReplica | null, condition: R
       leader: null,
     };
   const { role: raftRole, leader, term, commit, confState, removed } = replica.raft;
-  const passive = replica.isReadReplica ? 'read-replica' : confState.learners.includes(context.self) ? 'learner' : 'follower';
+  const passiveRole = replica.isReadReplica ? 'read-replica' : confState.learners.includes(context.self) ? 'learner' : 'follower';
   // A replica out of service leads nobody, whatever role its core had last.
   const role = replica.serving ? raftRole : 'follower';
   return {
     group,
     condition: removed && replica.condition === 'ok' ? 'removed' : condition,
-    role: role === 'leader' ? 'leader' : role !== 'follower' ? 'candidate' : passive,
+    role: role === 'leader' ? 'leader' : role !== 'follower' ? 'candidate' : passiveRole,
     term,
     commitIndex: commit,
     appliedIndex: replica.machine.applied().index,
@@ -56,6 +56,6 @@ function contactMs(replica: GroupReplica, { self, transport, nowMs }: ViewContex
     const lastSeenMs = transport.lastHeardMs(nameOfPeer(peer));
     return lastSeenMs === null ? Number.POSITIVE_INFINITY : nowMs - lastSeenMs;
   });
-  const quorum = ages.toSorted((a, b) => a - b)[Math.floor(ages.length / 2)] ?? 0;
-  return Number.isFinite(quorum) ? quorum : null;
+  const quorumAgeMs = ages.toSorted((a, b) => a - b)[Math.floor(ages.length / 2)] ?? 0;
+  return Number.isFinite(quorumAgeMs) ? quorumAgeMs : null;
 }

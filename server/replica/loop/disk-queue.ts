@@ -1,6 +1,6 @@
 import type { GroupWrite, LogStore } from '../../log/types.ts';
 
-interface Item {
+interface QueuedWrite {
   readonly group: string;
   readonly number: number;
   readonly write: GroupWrite | null;
@@ -20,22 +20,22 @@ interface StandaloneWrite {
  */
 export class DiskQueue {
   readonly #log: LogStore;
-  readonly #persisted: (group: string, number: number, count: number) => void;
-  readonly #failed: (error: Error) => void;
-  #queued: Item[] = [];
+  readonly #onPersisted: (group: string, number: number, count: number) => void;
+  readonly #onFailed: (error: Error) => void;
+  #queued: QueuedWrite[] = [];
   #standalone: StandaloneWrite[] = [];
-  #writing = false;
+  #isWriting = false;
   #wantsTrim = false;
   #counters = { appends: 0, entries: 0 };
 
   /**
-   * @param persisted called when everything of the group up to `number` is durable, with the number of `Ready`s since the last call
-   * @param failed called when the log accepts nothing more; the process has to end (rules D5, D6)
+   * @param onPersisted called when everything of the group up to `number` is durable, with the number of `Ready`s since the last call
+   * @param onFailed called when the log accepts nothing more; the process has to end (rules D5, D6)
    */
-  constructor(log: LogStore, persisted: (group: string, number: number, count: number) => void, failed: (error: Error) => void) {
+  constructor(log: LogStore, onPersisted: (group: string, number: number, count: number) => void, onFailed: (error: Error) => void) {
     this.#log = log;
-    this.#persisted = persisted;
-    this.#failed = failed;
+    this.#onPersisted = onPersisted;
+    this.#onFailed = onFailed;
   }
 
   get counters(): Readonly<{ appends: number; entries: number }> {
@@ -43,7 +43,7 @@ export class DiskQueue {
   }
 
   get idle(): boolean {
-    return !this.#writing && this.#queued.length === 0 && this.#standalone.length === 0;
+    return !this.#isWriting && this.#queued.length === 0 && this.#standalone.length === 0;
   }
 
   /** Queues a write. If `write` is null, nothing is written, but the confirmation still comes after those of earlier writes. */
@@ -82,7 +82,7 @@ export class DiskQueue {
 
   /** Starts an append with everything queued, unless one is under way. */
   start(): void {
-    if (this.#writing || (this.#queued.length === 0 && this.#standalone.length === 0)) return;
+    if (this.#isWriting || (this.#queued.length === 0 && this.#standalone.length === 0)) return;
     const items = this.#queued;
     const standalone = this.#standalone;
     [this.#queued, this.#standalone] = [[], []];
@@ -98,27 +98,27 @@ export class DiskQueue {
       this.#confirm(items, standalone);
       return;
     }
-    this.#writing = true;
+    this.#isWriting = true;
     this.#counters.appends += 1;
     for (const write of writes) this.#counters.entries += write.entries?.length ?? 0;
     this.#log.append(
       writes,
       () => {
-        this.#writing = false;
+        this.#isWriting = false;
         this.#confirm(items, standalone);
         // Writes without a core wake no turn, so they are started here.
         if (this.#standalone.length > 0) this.start();
       },
-      (error) => this.#failed(error),
+      (error) => this.#onFailed(error),
       // The log may skip the sync for a commit index alone. Entries, snapshots, terms and votes are always synced.
       { sync: false, trim },
     );
   }
 
-  #confirm(items: readonly Item[], standalone: readonly StandaloneWrite[]): void {
+  #confirm(items: readonly QueuedWrite[], standalone: readonly StandaloneWrite[]): void {
     const last = new Map<string, { number: number; count: number }>();
     for (const { group, number } of items) last.set(group, { number, count: (last.get(group)?.count ?? 0) + 1 });
-    for (const [group, { number, count }] of last) this.#persisted(group, number, count);
+    for (const [group, { number, count }] of last) this.#onPersisted(group, number, count);
     for (const { done } of standalone) done();
   }
 }

@@ -45,15 +45,15 @@ export interface GroupLister {
 }
 
 /** Reads the groups from the registry. A cluster whose registry has never changed has the main group alone. */
-export const LISTER: GroupLister = {
+export const REGISTRY_LISTER: GroupLister = {
   epoch: (main) => main.registry()?.epoch ?? 0,
   list: (main) => {
     const registry = main.registry();
-    return registry === null ? { epoch: 0, groups: [] } : listed(registry);
+    return registry === null ? { epoch: 0, groups: [] } : groupListOf(registry);
   },
 };
 
-function listed({ epoch, groups }: Registry): ReturnType<GroupLister['list']> {
+function groupListOf({ epoch, groups }: Registry): ReturnType<GroupLister['list']> {
   return {
     epoch,
     groups: groups
@@ -80,11 +80,11 @@ export interface GroupManagerOptions {
 export class GroupManager {
   readonly #options: GroupManagerOptions;
   /** Groups that this process has opened or quarantined. */
-  readonly #open = new Set<string>();
+  readonly #openGroups = new Set<string>();
   /** Epoch of the list that was last acted on. */
   #epoch = -1;
   #list: readonly ListedGroup[] = [];
-  #working = false;
+  #isWorking = false;
 
   constructor(options: GroupManagerOptions) {
     this.#options = options;
@@ -94,7 +94,7 @@ export class GroupManager {
   async start(): Promise<void> {
     const { identity, signal } = this.#options;
     // Opening a group calls `poll`. The registry is checked only once all groups are open.
-    this.#working = true;
+    this.#isWorking = true;
     await this.#completeRemovals();
     const { members } = identity.current;
     await this.#openOne(DEFAULT_GROUP, { members, level: 1 });
@@ -115,12 +115,12 @@ export class GroupManager {
 
   /** Acts on the registry if it has changed. Called often. */
   poll(): void {
-    if (this.#working || this.#options.signal.aborted || this.#listedEpoch() === this.#epoch) return;
+    if (this.#isWorking || this.#options.signal.aborted || this.#listedEpoch() === this.#epoch) return;
     this.#catchUp().catch((error: unknown) => this.#options.fatal('the groups of this node cannot be kept', asError(error)));
   }
 
   /** The groups besides the main one, as this node last acted on them. */
-  listed(): readonly ListedGroup[] {
+  listedGroups(): readonly ListedGroup[] {
     return this.#list;
   }
 
@@ -131,7 +131,7 @@ export class GroupManager {
 
   async #catchUp(): Promise<void> {
     const { host, lister, signal } = this.#options;
-    this.#working = true;
+    this.#isWorking = true;
     while (!signal.aborted && this.#listedEpoch() !== this.#epoch) {
       const main = host.replica(DEFAULT_GROUP);
       if (main === null) break;
@@ -139,14 +139,14 @@ export class GroupManager {
       for (const group of groups) if (!signal.aborted) await this.#reconcile(group);
       [this.#epoch, this.#list] = [epoch, groups];
     }
-    this.#working = false;
+    this.#isWorking = false;
   }
 
   async #reconcile(group: ListedGroup): Promise<void> {
     const { identity, host, name } = this.#options;
     const { id, members, first, level, removed } = group;
     if (removed) return this.#remove(id);
-    if (this.#open.has(id) || identity.current.gone?.includes(id) === true) return;
+    if (this.#openGroups.has(id) || identity.current.gone?.includes(id) === true) return;
     const isFirstMember = first.some((member) => member.id === host.self);
     if (!isFirstMember && members?.includes(name) === false && !hasBegun(identity.current, id)) return;
     await this.#openOne(id, isFirstMember ? { members: first, level } : null);
@@ -154,7 +154,7 @@ export class GroupManager {
 
   async #openOne(group: string, first: FirstState | null): Promise<void> {
     const { host, identity, log, storage, logger, signal, changed } = this.#options;
-    if (this.#open.size >= GROUPS_MAX) {
+    if (this.#openGroups.size >= GROUPS_MAX) {
       logger('error', 'too-many-groups', {
         group,
         max: GROUPS_MAX,
@@ -162,7 +162,7 @@ export class GroupManager {
       });
       return;
     }
-    this.#open.add(group);
+    this.#openGroups.add(group);
     try {
       await beginGroup(group, first, { log, storage, identity, append: host.append });
       if (!signal.aborted) await host.open(group);
@@ -177,7 +177,7 @@ export class GroupManager {
   async #remove(group: string): Promise<void> {
     const { identity, host, logger, changed } = this.#options;
     if (identity.current.gone?.includes(group) === true) return;
-    const wasOpen = this.#open.has(group);
+    const wasOpen = this.#openGroups.has(group);
     // The mark is written first. From then on this disk never votes in the group again, whatever else is lost.
     identity.update(({ begun = [], awaiting = [], gone = [], ...rest }) => ({
       ...rest,

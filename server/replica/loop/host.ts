@@ -30,7 +30,7 @@ import { type CoreLimits, type GroupCallbacks, GroupReplica, type ReplicaTiming 
 import { LOG_TAIL_LIMITS, LogCompactor, type LogTailLimits } from './log-compactor.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { Journal } from './journal.ts';
-import { endOfLog, openGroup } from './open-group.ts';
+import { emptyLogWrite, openGroup } from './open-group.ts';
 import type { Proposal } from '../../node/proposal-queue.ts';
 import { SnapshotSender, type SnapshotSenderOptions } from './snapshots.ts';
 import { Stamper } from '../../node/stamper.ts';
@@ -93,7 +93,7 @@ export class ReplicaHost implements NodeGroups {
   readonly #options: HostOptions;
   readonly #replicas = new Map<string, GroupReplica>();
   /** Reason why each damaged group is out of service. */
-  readonly #quarantined = new Map<string, string>();
+  readonly #quarantineReasons = new Map<string, string>();
   readonly #journals = new Map<string, Journal>();
   readonly #disk: DiskQueue;
   readonly #forwarder: Forwarder;
@@ -102,24 +102,24 @@ export class ReplicaHost implements NodeGroups {
   readonly #checkpointer: Checkpointer;
   readonly #compactor: LogCompactor;
   /** Number of the write, by group, that moves the start of the log to an installed snapshot. */
-  readonly #installing = new Map<string, number>();
+  readonly #installWrites = new Map<string, number>();
   /** Groups with input since the last turn, in the order of its arrival. */
-  readonly #due = new Set<string>();
+  readonly #dueGroups = new Set<string>();
   /** Ticks since idle groups last sent their heartbeats. */
   #ticksSinceHeartbeat = 0;
-  #scheduled = false;
-  #turning = false;
-  #stopped = false;
+  #isScheduled = false;
+  #isInTurn = false;
+  #isStopped = false;
 
   constructor(options: HostOptions) {
     this.#options = options;
     this.#disk = new DiskQueue(
       options.log,
       (group, number, count) => {
-        this.#journals.get(group)?.durable(number);
+        this.#journals.get(group)?.recordDurable(number);
         this.#runStep(group, () => {
           this.#noteInstalled(group, number);
-          this.#replicas.get(group)?.persisted(number, count);
+          this.#replicas.get(group)?.onPersisted(number, count);
         });
         // If writes are queued, the next turn starts the next append, together with everything that has arrived since.
         if (this.#disk.idle) this.#wakeIfDue(group);
@@ -160,12 +160,12 @@ export class ReplicaHost implements NodeGroups {
   async open(group: string): Promise<void> {
     const { log, storage, self, runtime, timing, limits, clock, reserve, logger, name } = this.#options;
     const opening = await openGroup(group, log, storage, this.append);
-    if (this.#stopped) {
+    if (this.#isStopped) {
       if (opening.kind === 'ok') opening.state.machine.close();
       return;
     }
     if (opening.kind === 'quarantined') {
-      this.#quarantined.set(group, opening.reason);
+      this.#quarantineReasons.set(group, opening.reason);
       logger('error', 'replica-quarantined', { group, reason: opening.reason });
       return;
     }
@@ -221,15 +221,15 @@ export class ReplicaHost implements NodeGroups {
       for (const sender of this.#snapshots) sender.forget(group);
       this.#checkpointer.forget(group);
       this.#compactor.forget(group);
-      this.#installing.delete(group);
+      this.#installWrites.delete(group);
       this.#replicas.delete(group);
       replica.machine.close();
     }
-    this.#quarantined.delete(group);
+    this.#quarantineReasons.delete(group);
     this.#journals.delete(group);
     observer.closed(group);
     storage.remove(group);
-    await this.#disk.writeStandalone(group, () => endOfLog(log, group));
+    await this.#disk.writeStandalone(group, () => emptyLogWrite(log, group));
   }
 
   #callbacks(group: string): GroupCallbacks {
@@ -243,8 +243,8 @@ export class ReplicaHost implements NodeGroups {
         this.#snapshots[receiver?.readReplica === true ? 1 : 0].send(group, message);
       },
       write: (number, write) => {
-        if (write?.snapshot !== undefined) this.#installing.set(group, number);
-        if (write?.entries !== undefined) this.#journals.get(group)?.received(number, write.entries);
+        if (write?.snapshot !== undefined) this.#installWrites.set(group, number);
+        if (write?.entries !== undefined) this.#journals.get(group)?.recordReceived(number, write.entries);
         this.#disk.push(group, number, write);
       },
       forward: (leader, proposals) => this.#forwarder.forward(group, leader, proposals),
@@ -271,10 +271,10 @@ export class ReplicaHost implements NodeGroups {
    * Records an installed snapshot as received once the start of its log is durable. If the process ends before that, the next start
    * completes the installation.
    */
-  #noteInstalled(group: string, durable: number): void {
-    const installing = this.#installing.get(group);
-    if (installing === undefined || installing > durable) return;
-    this.#installing.delete(group);
+  #noteInstalled(group: string, durableWrite: number): void {
+    const installing = this.#installWrites.get(group);
+    if (installing === undefined || installing > durableWrite) return;
+    this.#installWrites.delete(group);
     this.#options.received(group);
   }
 
@@ -299,7 +299,7 @@ export class ReplicaHost implements NodeGroups {
   }
 
   groups(): readonly string[] {
-    return [...this.#replicas.keys(), ...this.#quarantined.keys()].toSorted();
+    return [...this.#replicas.keys(), ...this.#quarantineReasons.keys()].toSorted();
   }
 
   replica(group: string): GroupReplica | null {
@@ -374,7 +374,7 @@ export class ReplicaHost implements NodeGroups {
   /** Takes a snapshot that has arrived completely. */
   onSnapshot(group: string, message: SnapMessage, staged: StagedState): void {
     const replica = this.#replicas.get(group);
-    if (replica === undefined || this.#stopped) staged.discard();
+    if (replica === undefined || this.#isStopped) staged.discard();
     else this.#runStep(group, () => replica.stepSnapshot(message, staged));
   }
 
@@ -386,7 +386,7 @@ export class ReplicaHost implements NodeGroups {
 
   propose(group: string, proposal: Proposal): void {
     const replica = this.#replicas.get(group);
-    if (replica === undefined || this.#stopped) proposal.settle({ kind: 'refused', code: this.#stopped ? 'stopping' : 'not-ready' });
+    if (replica === undefined || this.#isStopped) proposal.settle({ kind: 'refused', code: this.#isStopped ? 'stopping' : 'not-ready' });
     else replica.propose(proposal);
     this.wake(group);
   }
@@ -395,32 +395,32 @@ export class ReplicaHost implements NodeGroups {
   tick(ticks: number): void {
     const now = this.#options.runtime.monotonicMs();
     this.#ticksSinceHeartbeat += ticks;
-    const heartbeats = this.#ticksSinceHeartbeat >= Math.floor(this.#options.timing.electionTicks / IDLE_HEARTBEATS);
-    if (heartbeats) this.#ticksSinceHeartbeat = 0;
+    const isHeartbeatDue = this.#ticksSinceHeartbeat >= Math.floor(this.#options.timing.electionTicks / IDLE_HEARTBEATS);
+    if (isHeartbeatDue) this.#ticksSinceHeartbeat = 0;
     for (const [group, replica] of this.#replicas) {
       this.#runStep(group, () => {
-        replica.tick(ticks, heartbeats);
+        replica.tick(ticks, isHeartbeatDue);
         if (replica.serving) this.#compactor.trackFollowers(replica, now);
         this.#checkpointer.run(replica, now);
       });
       // Waiting requests may be waiting for a leader. A leader that is alone in its group sends nothing, but its contact time has to be
       // published.
-      if (replica.due || replica.proposals.queued + replica.reads.size > 0 || (heartbeats && replica.raft.role === 'leader'))
+      if (replica.due || replica.proposals.queued + replica.reads.size > 0 || (isHeartbeatDue && replica.raft.role === 'leader'))
         this.wake(group);
     }
   }
 
   /** Schedules a turn for one group, or for all. */
   wake(group: string | null = null): void {
-    if (group === null) for (const one of this.#replicas.keys()) this.#due.add(one);
-    else this.#due.add(group);
-    if (this.#scheduled || this.#stopped) return;
-    this.#scheduled = true;
+    if (group === null) for (const one of this.#replicas.keys()) this.#dueGroups.add(one);
+    else this.#dueGroups.add(group);
+    if (this.#isScheduled || this.#isStopped) return;
+    this.#isScheduled = true;
     const { runtime } = this.#options;
     const turn = (): void => this.#turn();
     // A turn begins at once if the disk waits for it. While the disk works, more input can come together. What a turn leaves for the next one
     // waits for input as well: otherwise a group with much to apply would hold up the ticks.
-    if (this.#turning || !this.#disk.idle) runtime.defer(turn);
+    if (this.#isInTurn || !this.#disk.idle) runtime.defer(turn);
     else runtime.soon(turn);
   }
 
@@ -433,21 +433,21 @@ export class ReplicaHost implements NodeGroups {
 
   /** Makes one turn. Only groups with input take part, so idle groups cost a busy one nothing. */
   #turn(): void {
-    this.#scheduled = false;
-    if (this.#stopped) return;
-    this.#turning = true;
-    this.#turnDue();
-    this.#turning = false;
+    this.#isScheduled = false;
+    if (this.#isStopped) return;
+    this.#isInTurn = true;
+    this.#runDueGroups();
+    this.#isInTurn = false;
   }
 
-  #turnDue(): void {
+  #runDueGroups(): void {
     const full = this.#options.storageFull();
     const due: GroupReplica[] = [];
-    for (const group of this.#due) {
+    for (const group of this.#dueGroups) {
       const replica = this.#replicas.get(group);
       if (replica !== undefined) due.push(replica);
     }
-    this.#due.clear();
+    this.#dueGroups.clear();
     for (const replica of due) {
       this.#runStep(replica.group, () => {
         replica.drain(full, full && this.#options.awaitsHandover?.(replica.group));
@@ -463,7 +463,7 @@ export class ReplicaHost implements NodeGroups {
       this.#runStep(group, () => {
         replica.applySome(share);
         this.#wakeIfDue(group);
-        this.#journals.get(group)?.reached(replica.raft.commit, replica.machine.applied().index);
+        this.#journals.get(group)?.recordProgress(replica.raft.commit, replica.machine.applied().index);
       });
       this.#options.observer.published(group);
     }
@@ -483,8 +483,8 @@ export class ReplicaHost implements NodeGroups {
   }
 
   quarantine(group: string, reason: string): void {
-    if (this.#quarantined.has(group)) return;
-    this.#quarantined.set(group, reason);
+    if (this.#quarantineReasons.has(group)) return;
+    this.#quarantineReasons.set(group, reason);
     this.#options.logger('error', 'replica-quarantined', { group, reason });
     this.#recordEvent(group, 'quarantined');
     this.#replicas.get(group)?.leaveService('quarantined', reason);
@@ -492,7 +492,7 @@ export class ReplicaHost implements NodeGroups {
   }
 
   quarantineReason(group: string): string | null {
-    return this.#quarantined.get(group) ?? null;
+    return this.#quarantineReasons.get(group) ?? null;
   }
 
   // ------------------------------------------------------------------------------------------------------- views
@@ -508,7 +508,7 @@ export class ReplicaHost implements NodeGroups {
   }
 
   condition(group: string): ReplicaCondition {
-    if (this.#quarantined.has(group)) return 'quarantined';
+    if (this.#quarantineReasons.has(group)) return 'quarantined';
     const replica = this.#replicas.get(group);
     if (replica === undefined) return 'joining';
     // A joining member has nothing to read until it has received the state, whose index is above 0.
@@ -532,13 +532,13 @@ export class ReplicaHost implements NodeGroups {
 
   /** Ends every wait and accepts nothing more. The caller waits for writes that the disk has not completed. */
   stop(): void {
-    if (this.#stopped) return;
+    if (this.#isStopped) return;
     for (const replica of this.#replicas.values()) replica.leaveService('stopping', 'the node stops');
     for (const sender of this.#snapshots) sender.stop();
-    this.#stopped = true;
+    this.#isStopped = true;
     for (const [group, replica] of this.#replicas) {
       // A damaged state may be closed already, or unable to make a checkpoint.
-      if (!this.#quarantined.has(group)) replica.machine.checkpoint();
+      if (!this.#quarantineReasons.has(group)) replica.machine.checkpoint();
       replica.machine.close();
     }
   }

@@ -21,11 +21,11 @@ const entries = (from: number, to: number, term: number) => Array.from({ length:
 describe('the steps of an entry', () => {
   test('are reported as durations, each as soon as it was taken and not before', () => {
     const { time, journal } = started();
-    journal.received(1, entries(6, 7, 2));
+    journal.recordReceived(1, entries(6, 7, 2));
     time.now = 1002;
-    journal.durable(1);
+    journal.recordDurable(1);
     time.now = 1005;
-    journal.reached(7, 6);
+    journal.recordProgress(7, 6);
     time.now = 1010;
     expect(journal.report(6).entry).toEqual({
       index: 6,
@@ -36,38 +36,38 @@ describe('the steps of an entry', () => {
       appliedAgoMs: 5,
     });
     expect(journal.report(7).entry).toMatchObject({ committedAgoMs: 5, appliedAgoMs: null });
-    journal.reached(7, 7);
+    journal.recordProgress(7, 7);
     time.now = 1011;
     expect(journal.report(7).entry).toMatchObject({ committedAgoMs: 6, appliedAgoMs: 1 });
   });
 
   test('are durable only up to the write that the disk has confirmed', () => {
     const { journal } = started();
-    journal.received(1, entries(1, 2, 1));
-    journal.received(2, entries(3, 3, 1));
-    journal.durable(1);
+    journal.recordReceived(1, entries(1, 2, 1));
+    journal.recordReceived(2, entries(3, 3, 1));
+    journal.recordDurable(1);
     expect(journal.report(2).entry?.durableAgoMs).toBe(0);
     expect(journal.report(3).entry?.durableAgoMs).toBeNull();
-    journal.durable(2);
+    journal.recordDurable(2);
     expect(journal.report(3).entry?.durableAgoMs).toBe(0);
   });
 
   test('begin anew when a leader overwrites the entry', () => {
     const { time, journal } = started();
-    journal.received(1, entries(1, 3, 1));
-    journal.durable(1);
+    journal.recordReceived(1, entries(1, 3, 1));
+    journal.recordDurable(1);
     time.now = 1500;
-    journal.received(2, entries(2, 2, 2));
+    journal.recordReceived(2, entries(2, 2, 2));
     expect(journal.report(2).entry).toMatchObject({ term: 2, receivedAgoMs: 0, durableAgoMs: null });
-    journal.durable(2);
+    journal.recordDurable(2);
     expect(journal.report(2).entry).toMatchObject({ durableAgoMs: 0 });
     expect(journal.report(1).entry).toMatchObject({ term: 1, durableAgoMs: 500 });
   });
 
   test('are not reported for an entry that is unknown, or forgotten', () => {
     const { journal } = started();
-    journal.received(1, entries(1, ENTRIES_MAX + 1, 1));
-    journal.reached(ENTRIES_MAX + 1, ENTRIES_MAX + 1);
+    journal.recordReceived(1, entries(1, ENTRIES_MAX + 1, 1));
+    journal.recordProgress(ENTRIES_MAX + 1, ENTRIES_MAX + 1);
     expect(journal.report(1).entry).toBeNull();
     expect(journal.report(2).entry).not.toBeNull();
     expect(journal.report(ENTRIES_MAX + 2).entry).toBeNull();

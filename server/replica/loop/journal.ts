@@ -38,7 +38,7 @@ export class Journal {
   /** Times of the steps. Row `index % ENTRIES_MAX` belongs to the index in its first column. */
   readonly #rows = new Float64Array(ENTRIES_MAX * COLUMNS);
   /** Writes under way: their numbers, and the last index of each. */
-  #writing: { readonly number: number; readonly lastIndex: number }[] = [];
+  #pendingWrites: { readonly number: number; readonly lastIndex: number }[] = [];
   #lastIndex = 0;
   #durableTo = 0;
   #committedTo = 0;
@@ -82,7 +82,7 @@ export class Journal {
   }
 
   /** Records entries that are being written, in place of those of an older term at the same indexes. */
-  received(number: number, entries: readonly { readonly index: number; readonly term: number }[]): void {
+  recordReceived(number: number, entries: readonly { readonly index: number; readonly term: number }[]): void {
     const now = this.#runtime.monotonicMs();
     for (const { index, term } of entries) {
       const row = (index % ENTRIES_MAX) * COLUMNS;
@@ -95,13 +95,13 @@ export class Journal {
     if (first === undefined || last === undefined) return;
     this.#durableTo = Math.min(this.#durableTo, first.index - 1);
     this.#lastIndex = last.index;
-    this.#writing.push({ number, lastIndex: last.index });
+    this.#pendingWrites.push({ number, lastIndex: last.index });
   }
 
   /** Records that all writes up to `number` are on disk. */
-  durable(number: number): void {
+  recordDurable(number: number): void {
     let to = -1;
-    this.#writing = this.#writing.filter((write) => {
+    this.#pendingWrites = this.#pendingWrites.filter((write) => {
       if (write.number > number) return true;
       to = write.lastIndex;
       return false;
@@ -110,7 +110,7 @@ export class Journal {
   }
 
   /** Records the time of newly committed and applied entries. Called once per turn. */
-  reached(committed: number, applied: number): void {
+  recordProgress(committed: number, applied: number): void {
     if (committed > this.#committedTo) this.#committedTo = this.#stamp(COMMITTED, this.#committedTo, committed);
     if (applied > this.#appliedTo) this.#appliedTo = this.#stamp(APPLIED, this.#appliedTo, applied);
   }

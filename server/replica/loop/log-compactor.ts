@@ -79,14 +79,14 @@ export class LogCompactor {
   }
 
   /**
-   * @param durable applied index of the checkpoint that has just been completed
+   * @param durableIndex applied index of the checkpoint that has just been completed
    * @param cause why less than usual is kept
    */
-  compact(replica: CompactedReplica, durable: number, nowMs: MonotonicMs, cause?: 'disk-short' | 'scrub'): void {
+  compact(replica: CompactedReplica, durableIndex: number, nowMs: MonotonicMs, cause?: 'disk-short' | 'scrub'): void {
     const log = this.#log.group(replica.group);
     const { tailEntries, followerEntriesMax } = this.#limits;
     const tailBytes = cause === 'disk-short' ? SHORT_TAIL_BYTES : bytesFor(tailEntries);
-    const tail = cause === 'scrub' ? durable : Math.max(durable - tailEntries, log.tailStart(durable, tailBytes));
+    const tail = cause === 'scrub' ? durableIndex : Math.max(durableIndex - tailEntries, log.tailStart(durableIndex, tailBytes));
     let keepFrom = tail;
     const { progress, lastIndex } = replica.status();
     for (const [id, { state, match, pendingSnapshot }] of progress ?? []) {
@@ -100,10 +100,11 @@ export class LogCompactor {
       }
       // Its backlog may exceed the bound in bytes, and grows while the snapshot is installed. Compacting it would cause snapshots without
       // end.
-      const inBytes = log.tailStart(lastIndex, bytesFor(followerEntriesMax));
-      const needs = state === 'snapshot' ? pendingSnapshot : Math.max(match, Math.min(inBytes, lastIndex - 2 * follower.backlog));
+      const byteLimitIndex = log.tailStart(lastIndex, bytesFor(followerEntriesMax));
+      const neededIndex =
+        state === 'snapshot' ? pendingSnapshot : Math.max(match, Math.min(byteLimitIndex, lastIndex - 2 * follower.backlog));
       // On a short disk that backlog would keep the leader from accepting writes, for as long as the follower takes.
-      keepFrom = Math.min(keepFrom, Math.max(needs, lastIndex - followerEntriesMax, cause === 'disk-short' ? inBytes : 0));
+      keepFrom = Math.min(keepFrom, Math.max(neededIndex, lastIndex - followerEntriesMax, cause === 'disk-short' ? byteLimitIndex : 0));
     }
     // An installed snapshot may be in force while its mark in the log is not durable yet. Until then the log does not belong to this state.
     const { index, term: appliedTerm } = replica.machine.applied();

@@ -57,7 +57,7 @@ test('a leader that was stopped steps down for the time it missed, and stands fo
       replica.collect();
       for (const { number, write } of writes.splice(0)) {
         if (write !== null) append(write);
-        replica.persisted(number, 1);
+        replica.onPersisted(number, 1);
       }
       replica.collect();
     }

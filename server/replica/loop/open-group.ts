@@ -26,19 +26,19 @@ export async function openGroup(
     const state = storage.open(group);
     if (state === null) return { kind: 'quarantined', reason: `the state database of group ${group} is missing` };
     const applied = state.machine.applied();
-    const stored = log.group(group);
-    if (applied.index < stored.base().index) {
+    const groupLog = log.group(group);
+    if (applied.index < groupLog.base().index) {
       state.machine.close();
       return {
         kind: 'quarantined',
-        reason: `the log of group ${group} starts after ${stored.base().index}, but its state has applied only ${applied.index}`,
+        reason: `the log of group ${group} starts after ${groupLog.base().index}, but its state has applied only ${applied.index}`,
       };
     }
-    if (stored.term(applied.index) !== applied.term) {
+    if (groupLog.term(applied.index) !== applied.term) {
       const { installedAt } = state;
       if (installedAt?.index !== applied.index || installedAt.term !== applied.term) {
         state.machine.close();
-        return { kind: 'quarantined', reason: contradiction(group, stored, applied) };
+        return { kind: 'quarantined', reason: describeMismatch(group, groupLog, applied) };
       }
       // The log may even be longer than the snapshot. Its further entries were never committed and have to be removed.
       await completeInstall(group, log, state, append);
@@ -50,10 +50,10 @@ export async function openGroup(
   }
 }
 
-function contradiction(group: string, stored: GroupLog, applied: LogPosition): string {
-  const term = stored.term(applied.index);
+function describeMismatch(group: string, groupLog: GroupLog, applied: LogPosition): string {
+  const term = groupLog.term(applied.index);
   if (term === 'unavailable')
-    return `the log of group ${group} ends at ${stored.lastIndex()}, but its state has applied ${applied.index}: the log has lost entries`;
+    return `the log of group ${group} ends at ${groupLog.lastIndex()}, but its state has applied ${applied.index}: the log has lost entries`;
   return `the log of group ${group} has term ${term} at ${applied.index}, but its state has applied ${applied.term}:${applied.index}`;
 }
 
@@ -77,11 +77,11 @@ export function appendDurably(log: LogStore, write: Parameters<LogStore['append'
  *
  * @returns null if there is nothing left to end
  */
-export function endOfLog(log: LogStore, group: string): GroupWrite | null {
+export function emptyLogWrite(log: LogStore, group: string): GroupWrite | null {
   if (!log.groups().includes(group)) return null;
-  const stored = log.group(group);
-  const index = stored.lastIndex();
-  const term = stored.term(index);
-  if (index === stored.base().index || typeof term !== 'number') return null;
+  const groupLog = log.group(group);
+  const index = groupLog.lastIndex();
+  const term = groupLog.term(index);
+  if (index === groupLog.base().index || typeof term !== 'number') return null;
   return { group, snapshot: { index, term, confState: emptyConfState } };
 }

@@ -38,59 +38,59 @@ export interface SnapshotSenderOptions {
 export class SnapshotSender {
   readonly #options: SnapshotSenderOptions;
   /** Snapshots that are to be sent, one per group and peer. Invariant: at most one is being copied or sent. */
-  readonly #waiting = new Map<string, { readonly group: string; readonly message: SnapMessage }>();
-  #busy = false;
+  readonly #queue = new Map<string, { readonly group: string; readonly message: SnapMessage }>();
+  #isBusy = false;
   readonly #stop = new AbortController();
-  #sent = 0;
+  #sentCount = 0;
 
   constructor(options: SnapshotSenderOptions) {
     this.#options = options;
   }
 
   get sent(): number {
-    return this.#sent;
+    return this.#sentCount;
   }
 
   get busy(): boolean {
-    return this.#busy;
+    return this.#isBusy;
   }
 
   send(group: string, message: SnapMessage): void {
-    this.#waiting.set(`${group} ${message.to}`, { group, message });
-    void this.#next();
+    this.#queue.set(`${group} ${message.to}`, { group, message });
+    void this.#sendNext();
   }
 
   /** Drops the waiting snapshots of a closed group. */
   forget(group: string): void {
-    for (const [key, waiting] of this.#waiting) if (waiting.group === group) this.#waiting.delete(key);
+    for (const [key, waiting] of this.#queue) if (waiting.group === group) this.#queue.delete(key);
   }
 
   stop(): void {
     this.#stop.abort();
-    this.#waiting.clear();
+    this.#queue.clear();
   }
 
-  async #next(): Promise<void> {
-    if (this.#busy) return;
-    const first = this.#waiting.entries().next();
+  async #sendNext(): Promise<void> {
+    if (this.#isBusy) return;
+    const first = this.#queue.entries().next();
     if (first.done === true) return;
     const [key, { group, message }] = first.value;
-    this.#waiting.delete(key);
-    this.#busy = true;
+    this.#queue.delete(key);
+    this.#isBusy = true;
     let retryMs: number | null = null;
     try {
       await this.#copyAndSend(group, message);
-      this.#sent += 1;
+      this.#sentCount += 1;
       // The core has asked again in a later term. It will ask once more if the peer still needs a snapshot.
-      this.#waiting.delete(key);
+      this.#queue.delete(key);
     } catch (error) {
       this.#options.logger('warn', 'snapshot-not-sent', { group, to: message.to, error: String(error) });
       retryMs = error instanceof PeerError && error.code === 'no-space' ? NO_SPACE_RETRY_MS : RETRY_MS;
     }
-    this.#busy = false;
+    this.#isBusy = false;
     if (this.#stop.signal.aborted) return;
     this.#report(key, group, message.to, retryMs);
-    void this.#next();
+    void this.#sendNext();
   }
 
   /** @param retryMs null if the snapshot has arrived */
@@ -98,7 +98,7 @@ export class SnapshotSender {
     const { runtime, done } = this.#options;
     if (retryMs === null) return done(group, peer, true);
     // If another snapshot is waiting for this peer, only that one is reported.
-    if (this.#waiting.has(key)) return;
+    if (this.#queue.has(key)) return;
     // A receiver that refuses a snapshot would also refuse the next one, a heartbeat later, and each attempt copies the whole state.
     runtime.after(retryMs, () => done(group, peer, false));
   }
@@ -113,7 +113,7 @@ export class SnapshotSender {
       const message = {
         ...requested,
         snapshot: { term, index, confState: copy.confState },
-        term: termOf(term, requested.term, leads(group)),
+        term: messageTerm(term, requested.term, leads(group)),
       };
       const header: SnapshotStreamHeader = { kind: 'snapshot', group, message, sizeBytes: copy.sizeBytes };
       logger('info', 'snapshot-sending', { group, to: message.to, index, term, bytes: copy.sizeBytes });
@@ -131,7 +131,7 @@ export class SnapshotSender {
  *
  * @throws Error if the copy has entries of a later term and this node does not lead; the new leader sends a copy of its own
  */
-function termOf(copyTerm: number, requestedTerm: number, leaderTerm: number | null): number {
+function messageTerm(copyTerm: number, requestedTerm: number, leaderTerm: number | null): number {
   if (leaderTerm !== null) return leaderTerm;
   if (copyTerm > requestedTerm) throw new Error(`the copy is of term ${copyTerm}, but this node leads no more since term ${requestedTerm}`);
   return requestedTerm;

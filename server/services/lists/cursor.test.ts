@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { TestCluster } from '../../engine/testing/test-cluster.ts';
 import type { TestEngine } from '../../engine/testing/test-engine.ts';
-import { decodeCursor, encodeCursor, isText, reachingCursor } from './cursor.ts';
+import { decodeCursor, encodeCursor, isText, withCursorVersion } from './cursor.ts';
 import type { Call } from '../call.ts';
 
 const LIST_KEY = ['entries', 'a', '', true];
@@ -36,7 +36,7 @@ test('round-trips, and makes the next request wait for its state', () => {
   const cursor = decodeCursor(engine, LIST_KEY, text, isText);
   expect([cursor.position, cursor.asOfIndex]).toEqual(['größe/1', 7]);
   for (const mode of ['eventual', null] as const) {
-    const { consistency } = reachingCursor(call(mode), cursor);
+    const { consistency } = withCursorVersion(call(mode), cursor);
     expect(consistency.token).toEqual([{ history: '0a0b0c0d.00000001', group: 'default', term: 1n, index: 7n }]);
     expect(consistency.mode).toBe(mode === 'eventual' ? 'read-your-writes' : null);
   }

@@ -110,7 +110,7 @@ function readState(text: string): Token | null {
 }
 
 /** The call, changed to wait for the state of the cursor as well. */
-export function reachingCursor(call: Call, cursor: Pick<Cursor<unknown>, 'asOf'> | null): Call {
+export function withCursorVersion(call: Call, cursor: Pick<Cursor<unknown>, 'asOf'> | null): Call {
   if (cursor === null) return call;
   const { consistency } = call;
   const mode = consistency.mode === 'eventual' ? 'read-your-writes' : consistency.mode;
@@ -130,7 +130,7 @@ export function reachingCursor(call: Call, cursor: Pick<Cursor<unknown>, 'asOf'>
  * @throws ServiceError `cursor-expired` if the namespace has moved to another group since
  */
 export function requireSameLog(map: ShardMap, read: ReadFacts, namespace: string, cursor: Cursor<unknown> | null): void {
-  if (cursor === null || (cursor.group === read.group && map.startIn(read.group, namespace) <= cursor.asOfIndex)) return;
+  if (cursor === null || (cursor.group === read.group && map.startIndexIn(read.group, namespace) <= cursor.asOfIndex)) return;
   throw new ServiceError(
     'cursor-expired',
     `${namespace} has moved to another group since this cursor was made: start again without it`,

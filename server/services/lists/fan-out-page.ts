@@ -7,7 +7,7 @@ import type { QueryResult, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { type FanOutResult, fanOut } from './fan-out.ts';
-import { type GroupPage, type MergedPage, type MergeOrder, mergePages, shareOf, shortOf } from './merge-pages.ts';
+import { type GroupPage, type MergedPage, type MergeOrder, mergePages, rowsPerGroup, groupsToRequery } from './merge-pages.ts';
 import type { NeededGroups } from './needed-groups.ts';
 
 export interface PageRequest<N extends QueryName, R, P> {
@@ -31,22 +31,22 @@ export async function fanOutPage<N extends QueryName, R, P>(
 ): Promise<{ readonly parts: FanOutResult<N>; readonly page: MergedPage<R, P> }> {
   const { groups, queryOf, archivedOf = () => null, settled, among, pageOf, order } = request;
   const { rowsMax } = order;
-  const share = shareOf(rowsMax, groups);
-  const wholePages = (parts: FanOutResult<N>): ReadonlyMap<string, Query<N>> => {
-    const whole = new Map<string, Query<N>>();
-    if (share === rowsMax) return whole;
-    const short = shortOf(parts.map(pageOf), order, share);
+  const share = rowsPerGroup(rowsMax, groups);
+  const fullPageQueries = (parts: FanOutResult<N>): ReadonlyMap<string, Query<N>> => {
+    const queries = new Map<string, Query<N>>();
+    if (share === rowsMax) return queries;
+    const short = groupsToRequery(parts.map(pageOf), order, share);
     for (const { group, archived } of parts) {
       const query = short.has(group) ? (archived === true ? archivedOf : queryOf)(group, rowsMax) : null;
-      if (query !== null) whole.set(group, query);
+      if (query !== null) queries.set(group, query);
     }
-    return whole;
+    return queries;
   };
   const parts = await fanOut(services, call, (group) => queryOf(group, share), {
     settled,
     among,
     archivedOf: (group) => archivedOf(group, share),
-    requery: wholePages,
+    requery: fullPageQueries,
   });
   return { parts, page: mergePages(parts.map(pageOf), order) };
 }

@@ -3,7 +3,7 @@
  * the same moment, but each range that is moving is in exactly one of the results.
  */
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import { disagreement } from '../../shards/agreement.ts';
+import { findInconsistentMove } from '../../shards/agreement.ts';
 import type { MoveRecord } from '../../shards/import.ts';
 import type { Registry } from '../../shards/registry.ts';
 import type { ConsistencyMode } from '../../../lib/contract/model.ts';
@@ -19,7 +19,7 @@ import type { NeededGroups } from './needed-groups.ts';
 const RETRY_MS = 15;
 
 /** Moves that each group has reported, with the index at which they last changed. */
-const recordsOf = new WeakMap<Services, Map<string, { readonly at: number; readonly records: readonly MoveRecord[] }>>();
+const moveCaches = new WeakMap<Services, Map<string, { readonly at: number; readonly records: readonly MoveRecord[] }>>();
 
 export type FanOutResult<N extends QueryName> = readonly ReadResult<QueryResult<N>>[];
 
@@ -50,10 +50,10 @@ export async function fanOut<N extends QueryName>(
   const needs = (group: string): boolean => among?.needs(group) ?? true;
   const startedMs = sources.monotonicMs();
   const deadlineMs = startedMs + maxWaitOf(call);
-  await placements.ready(tokenOfRead(call), call, deadlineMs);
+  await placements.waitForGroups(tokenOfRead(call), call, deadlineMs);
   // A version of another group may be from after a move that makes it needed.
   const others = tokenOfRead(call).filter(({ group }) => map.groups.includes(group) && !needs(group));
-  if (others.length > 0) await placements.registryReady(others, call, deadlineMs);
+  if (others.length > 0) await placements.waitForRegistry(others, call, deadlineMs);
   for (let isRetry = false; ; isRetry = true) {
     const { groups, epoch } = map;
     const needed = groups.filter(needs);
@@ -64,21 +64,23 @@ export async function fanOut<N extends QueryName>(
     const attemptCall = isRetry ? withRemainingTime() : call;
     const read = async (group: string, query: Query<N>, groupCall: Call): Promise<ReadResult<QueryResult<N>>> =>
       groups.includes(group)
-        ? reads.ofGroup(group, query, groupCall)
-        : { ...(await reads.ofGroup(DEFAULT_GROUP, query, groupCall)), group, archived: true };
-    const first = new Map<string, Query<N>>();
-    for (const group of needed) addTo(first, group, queryOf(group));
-    for (const { id } of map.archived) addTo(first, id, archivedOf(id));
-    const results = await readAll(first, (group, query) => read(group, query, attemptCall));
-    const better = results.failed === null ? requery(results.parts) : new Map<string, Query<N>>();
+        ? reads.readGroup(group, query, groupCall)
+        : { ...(await reads.readGroup(DEFAULT_GROUP, query, groupCall)), group, archived: true };
+    const queries = new Map<string, Query<N>>();
+    for (const group of needed) addTo(queries, group, queryOf(group));
+    for (const { id } of map.archived) addTo(queries, id, archivedOf(id));
+    const results = await readAll(queries, (group, query) => read(group, query, attemptCall));
+    const requeries = results.failed === null ? requery(results.parts) : new Map<string, Query<N>>();
     const { failed, parts: reread } =
-      better.size === 0 ? { ...results, parts: [] } : await readAll(better, (group, query) => read(group, query, withRemainingTime()));
+      requeries.size === 0
+        ? { ...results, parts: [] }
+        : await readAll(requeries, (group, query) => read(group, query, withRemainingTime()));
     const parts = results.parts.map((part) => reread.find(({ group }) => group === part.group) ?? part);
     map.refresh();
     const hasRetired = map.epoch !== epoch && groups.some((group) => !map.groups.includes(group));
     if (failed !== null && !hasRetired) throw failed.reason;
     const isComplete = !hasRetired && (among === undefined || map.groups.every((group) => needed.includes(group) || !needs(group)));
-    if (isComplete && (!settled || (await agree(services, attemptCall, parts)))) return parts;
+    if (isComplete && (!settled || (await agreeOnMoves(services, attemptCall, parts)))) return parts;
     if (!(await waits.pause(RETRY_MS, deadlineMs, call.disconnectSignal()))) throw movedError(null, map.epoch);
   }
 }
@@ -105,44 +107,44 @@ async function readAll<N extends QueryName>(
 }
 
 /** The last states that were found to agree about all moves. They still do while neither the registry nor a group reports a newer move. */
-const agreed = new WeakMap<Services, { readonly registry: Registry; readonly states: string }>();
+const lastAgreement = new WeakMap<Services, { readonly registry: Registry; readonly states: string }>();
 
-async function agree(services: Services, call: Call, parts: readonly ReadResult<unknown>[]): Promise<boolean> {
+async function agreeOnMoves(services: Services, call: Call, parts: readonly ReadResult<unknown>[]): Promise<boolean> {
   if (parts.every(({ ownershipIndex = 0 }) => ownershipIndex === 0)) return true;
   const { registry } = services.map;
   const states = parts.map(({ group, ownershipIndex = 0 }) => `${group}:${ownershipIndex}`).join();
-  const last = agreed.get(services);
+  const last = lastAgreement.get(services);
   if (last?.registry === registry && last.states === states) return true;
-  const agreeing = await compare(services, call, parts, registry);
-  if (agreeing) agreed.set(services, { registry, states });
+  const agreeing = await compareMoves(services, call, parts, registry);
+  if (agreeing) lastAgreement.set(services, { registry, states });
   return agreeing;
 }
 
-async function compare(
+async function compareMoves(
   services: Services,
   call: Call,
   parts: readonly ReadResult<unknown>[],
   { moves, ledger }: Registry,
 ): Promise<boolean> {
-  const known = await Promise.all(
+  const groupMoves = await Promise.all(
     parts.map(async ({ group, ownershipIndex = 0 }) => ({ group, records: await movesOf(services, call, group, ownershipIndex) })),
   );
-  const reported = known.flatMap(({ group, records }) => (records === null ? [] : [{ group, records }]));
-  if (reported.length < known.length) return false;
+  const reported = groupMoves.flatMap(({ group, records }) => (records === null ? [] : [{ group, records }]));
+  if (reported.length < groupMoves.length) return false;
   const partiesOf = (move: string): { readonly from: string; readonly to: string } | null =>
     moves.find(({ id }) => id === move) ?? ledger.find((row) => row.move === move) ?? null;
-  return disagreement(reported, partiesOf) === null;
+  return findInconsistentMove(reported, partiesOf) === null;
 }
 
 /** Moves that a group knew in the state that it answered from; null if it knows of newer ones by now. */
 async function movesOf(services: Services, call: Call, group: string, at: number): Promise<readonly MoveRecord[] | null> {
   if (at === 0) return [];
-  const cache = recordsOf.get(services) ?? new Map<string, { readonly at: number; readonly records: readonly MoveRecord[] }>();
-  recordsOf.set(services, cache);
+  const cache = moveCaches.get(services) ?? new Map<string, { readonly at: number; readonly records: readonly MoveRecord[] }>();
+  moveCaches.set(services, cache);
   const found = cache.get(group);
   if (found?.at === at) return found.records;
-  const local: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
-  const { data, ownershipIndex = 0 } = await services.reads.ofGroup(group, { type: 'moves' }, local);
+  const localCall: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
+  const { data, ownershipIndex = 0 } = await services.reads.readGroup(group, { type: 'moves' }, localCall);
   cache.set(group, { at: ownershipIndex, records: data });
   return ownershipIndex === at ? data : null;
 }
@@ -153,7 +155,7 @@ const STRENGTH: Readonly<Record<ConsistencyMode, number>> = { eventual: 0, 'read
  * Combines the facts of several reads. `default` comes first, and the strongest mode counts: groups that the token does not name have
  * honoured it as well.
  */
-export function factsOf(parts: readonly ReadResult<unknown>[]): ReadFacts {
+export function mergeReadFacts(parts: readonly ReadResult<unknown>[]): ReadFacts {
   const live = parts.filter(({ archived }) => archived !== true);
   const [first, ...others] = live.length > 0 ? live : parts.slice(0, 1).map((part) => ({ ...part, group: DEFAULT_GROUP }));
   if (first === undefined) throw new ServiceError('internal-error', 'no group was asked');

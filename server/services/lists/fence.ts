@@ -10,35 +10,35 @@ export interface Cause {
   readonly number: number;
 }
 
-type Parts = Pick<Services, 'engine' | 'map' | 'remote'>;
+type FenceServices = Pick<Services, 'engine' | 'map' | 'remote'>;
 
 /** By a group and the name of a cause, the number after which the replica here has caught up with its leader. */
-const passed = new WeakMap<Parts['engine'], Map<string, number>>();
+const passedFences = new WeakMap<FenceServices['engine'], Map<string, number>>();
 
 /**
  * Reads a namespace with everything that was written to it before the causes. The read is linearizable, unless an earlier one has done that,
  * or the replica is stale and says so in its response.
  */
-export async function fenced<T>(
-  { engine, map, remote }: Parts,
+export async function fencedRead<T>(
+  { engine, map, remote }: FenceServices,
   call: Call,
   namespace: string,
   causes: readonly Cause[],
   run: (call: Call) => Promise<ReadResult<T>>,
 ): Promise<ReadResult<T>> {
   const group = map.groupOf(namespace);
-  const known = passed.get(engine) ?? new Map<string, number>();
-  passed.set(engine, known);
-  const due = causes.filter(({ name, number }) => number > (known.get(`${group} ${name}`) ?? 0));
+  const fences = passedFences.get(engine) ?? new Map<string, number>();
+  passedFences.set(engine, fences);
+  const dueCauses = causes.filter(({ name, number }) => number > (fences.get(`${group} ${name}`) ?? 0));
   const isStale = (): boolean => remote.isHere(group) && engine.view(group).stale;
-  if (due.length === 0 || isStale()) return run(call);
+  if (dueCauses.length === 0 || isStale()) return run(call);
   const { mode, token, maxWaitMs } = call.consistency;
   try {
     // A caller that will not wait for a version still gets the time of a round trip.
     const read = await run(linearizable({ ...call, consistency: { ...call.consistency, maxWaitMs: maxWaitMs === 0 ? null : maxWaitMs } }));
-    for (const { name, number } of due)
+    for (const { name, number } of dueCauses)
       if (remote.isHere(group) && read.replica === undefined && read.group === group && number < Infinity)
-        known.set(`${group} ${name}`, number);
+        fences.set(`${group} ${name}`, number);
     return { ...read, mode: mode ?? (token.length > 0 ? 'read-your-writes' : 'eventual') };
   } catch (error) {
     if (isStale()) return run(call);

@@ -2,7 +2,7 @@
 import { mergeTokens, type Token } from '../../../lib/contract/token.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
-import { type ListKey, decodeCursor, encodeVectorCursor, reachingCursor } from './cursor.ts';
+import { type ListKey, decodeCursor, encodeVectorCursor, withCursorVersion } from './cursor.ts';
 import { ServiceError } from '../errors.ts';
 
 /** Position at which a list continues in one group. */
@@ -21,7 +21,7 @@ export interface GroupCursor<P> {
 }
 
 /** One group in the cursor: `[group, at, owned]`. The indexes of the states are in the token. */
-type Line<P> = readonly [string, P | null, number];
+type CursorEntry<P> = readonly [string, P | null, number];
 
 /** Decodes a cursor. Also takes one that was made while the cluster had a single group. */
 export function decodeGroupCursor<P>(
@@ -30,18 +30,18 @@ export function decodeGroupCursor<P>(
   text: string,
   isRowPosition: (value: unknown) => value is P,
 ): GroupCursor<P> {
-  const isLine = (value: unknown): value is Line<P> =>
+  const isEntry = (value: unknown): value is CursorEntry<P> =>
     Array.isArray(value) &&
     value.length === 3 &&
     typeof value[0] === 'string' &&
     (value[1] === null || isRowPosition(value[1])) &&
     Number.isSafeInteger(value[2]);
-  const isPosition = (value: unknown): value is P | readonly Line<P>[] =>
-    isRowPosition(value) || (Array.isArray(value) && value.every(isLine));
+  const isPosition = (value: unknown): value is P | readonly CursorEntry<P>[] =>
+    isRowPosition(value) || (Array.isArray(value) && value.every(isEntry));
   const { asOf, position } = decodeCursor(engine, listKey, text, isPosition);
-  const lines: readonly Line<P>[] = isRowPosition(position) ? [['default', position, 0]] : position;
+  const entries: readonly CursorEntry<P>[] = isRowPosition(position) ? [['default', position, 0]] : position;
   const positions = new Map<string, GroupPosition<P>>();
-  for (const [group, at, owned] of lines) {
+  for (const [group, at, owned] of entries) {
     const index = asOf.find((element) => element.group === group)?.index ?? 0n;
     positions.set(group, { at, asOf: Number(index), owned });
   }
@@ -52,19 +52,19 @@ export function decodeGroupCursor<P>(
 export function encodeGroupCursor<P>(
   { engine }: Services,
   listKey: ListKey,
-  before: GroupCursor<P> | null,
+  previousCursor: GroupCursor<P> | null,
   parts: readonly ReadResult<unknown>[],
   next: ReadonlyMap<string, P | null>,
 ): string | null {
   if (next.size === 0) return null;
-  const lines: Line<P>[] = [];
+  const entries: CursorEntry<P>[] = [];
   for (const [group, at] of next) {
     const part = parts.find((one) => one.group === group);
-    lines.push([group, at, before?.positions.get(group)?.owned ?? part?.ownershipIndex ?? 0]);
+    entries.push([group, at, previousCursor?.positions.get(group)?.owned ?? part?.ownershipIndex ?? 0]);
   }
   const live = parts.filter(({ archived }) => archived !== true);
-  const states = before?.asOf ?? live.map(({ group, applied }) => ({ group, applied }));
-  return encodeVectorCursor(engine, listKey, states, lines);
+  const states = previousCursor?.asOf ?? live.map(({ group, applied }) => ({ group, applied }));
+  return encodeVectorCursor(engine, listKey, states, entries);
 }
 
 /**
@@ -82,6 +82,6 @@ export function requireSameOwners(cursor: GroupCursor<unknown> | null, parts: re
 }
 
 /** The call, changed to wait for the states of the cursor as well. */
-export function reachingGroups(call: Call, cursor: GroupCursor<unknown> | null): Call {
-  return cursor === null ? call : reachingCursor(call, { asOf: mergeTokens(cursor.asOf) });
+export function withCursorVersions(call: Call, cursor: GroupCursor<unknown> | null): Call {
+  return cursor === null ? call : withCursorVersion(call, { asOf: mergeTokens(cursor.asOf) });
 }

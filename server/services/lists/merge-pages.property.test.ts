@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type GroupPage, mergePages, shareOf, shortOf } from './merge-pages.ts';
+import { type GroupPage, mergePages, rowsPerGroup, groupsToRequery } from './merge-pages.ts';
 
 /** Each group has its own list of numbers. A group may search more rows than it returns, or end a page early. */
 test('pages of several groups are one list in order, without a gap or a repetition, whatever the pages', () => {
@@ -62,9 +62,9 @@ test('a page is the same when whole pages are asked only of the groups whose sha
           return { group: String(group), rows: own.slice(0, rows), start: null, next: own.length > rows ? (own[rows - 1] ?? null) : null };
         };
         const groups = Array.from({ length: 8 }, (_, at) => at);
-        const share = shareOf(rowsMax, groups.length);
+        const share = rowsPerGroup(rowsMax, groups.length);
         const shares = groups.map((group) => page(group, share));
-        const short = shortOf(shares, order, share);
+        const short = groupsToRequery(shares, order, share);
         requeries += groups.length;
         whole += short.size;
         const mended = shares.map((one) => (short.has(one.group) ? page(Number(one.group), rowsMax) : one));

@@ -32,7 +32,7 @@ interface Candidate<R, P> {
   readonly position: P;
 }
 
-function inOrder<R, P>(pages: readonly GroupPage<R, P>[], { positionOf, compare }: MergeOrder<R, P>): Candidate<R, P>[] {
+function sortedCandidates<R, P>(pages: readonly GroupPage<R, P>[], { positionOf, compare }: MergeOrder<R, P>): Candidate<R, P>[] {
   const candidates = pages.flatMap(({ group, rows }) => rows.map((row) => ({ group, row, position: positionOf(row) })));
   return candidates.sort((a, b) => compare(a.position, a.group, b.position, b.group));
 }
@@ -41,7 +41,7 @@ function inOrder<R, P>(pages: readonly GroupPage<R, P>[], { positionOf, compare 
  * Number of rows that each group is asked for first: its share of a page of `rowsMax`, plus about as many as chance may add for one group.
  * Asking a few groups again costs less than asking all of them for more.
  */
-export function shareOf(rowsMax: number, groups: number): number {
+export function rowsPerGroup(rowsMax: number, groups: number): number {
   const mean = rowsMax / Math.max(1, groups);
   return groups <= 1 ? rowsMax : Math.min(rowsMax, Math.ceil(mean + Math.sqrt(mean)) + 1);
 }
@@ -50,11 +50,11 @@ export function shareOf(rowsMax: number, groups: number): number {
  * Groups that may have more rows for this page, but were asked for only `requested`. Once they have sent a whole page, no group is short any
  * more.
  */
-export function shortOf<R, P>(pages: readonly GroupPage<R, P>[], order: MergeOrder<R, P>, requested: number): ReadonlySet<string> {
+export function groupsToRequery<R, P>(pages: readonly GroupPage<R, P>[], order: MergeOrder<R, P>, requested: number): ReadonlySet<string> {
   // A group that sent fewer rows than it was asked for has reached its limit of rows to search: asking again would not help.
-  const open = pages.filter(({ rows, next }) => next !== null && rows.length >= requested);
-  const last = open.length === 0 ? undefined : inOrder(pages, order)[order.rowsMax - 1];
-  const short = open.filter(
+  const fullPages = pages.filter(({ rows, next }) => next !== null && rows.length >= requested);
+  const last = fullPages.length === 0 ? undefined : sortedCandidates(pages, order)[order.rowsMax - 1];
+  const short = fullPages.filter(
     ({ group, next }) => last === undefined || (next !== null && order.compare(last.position, last.group, next, group) > 0),
   );
   return new Set(short.map(({ group }) => group));
@@ -63,20 +63,20 @@ export function shortOf<R, P>(pages: readonly GroupPage<R, P>[], order: MergeOrd
 /** Merges pages in order. The page ends where a group may still have an earlier row that it has not sent. */
 export function mergePages<R, P>(pages: readonly GroupPage<R, P>[], order: MergeOrder<R, P>): MergedPage<R, P> {
   const { compare, rowsMax, bytesMax = Infinity, bytesOf } = order;
-  const candidates = inOrder(pages, order);
-  const given = new Map<string, { count: number; last: P }>();
+  const candidates = sortedCandidates(pages, order);
+  const takenByGroup = new Map<string, { count: number; last: P }>();
   const rows: { readonly group: string; readonly row: R }[] = [];
   let bytes = 0;
   for (const { group, row, position } of candidates) {
-    const hidden = pages.some((page) => page.next !== null && compare(position, group, page.next, page.group) > 0);
+    const maySkipRows = pages.some((page) => page.next !== null && compare(position, group, page.next, page.group) > 0);
     bytes += bytesOf?.(row) ?? 0;
-    if (hidden || rows.length === rowsMax || (bytes > bytesMax && rows.length > 0)) break;
+    if (maySkipRows || rows.length === rowsMax || (bytes > bytesMax && rows.length > 0)) break;
     rows.push({ group, row });
-    given.set(group, { count: (given.get(group)?.count ?? 0) + 1, last: position });
+    takenByGroup.set(group, { count: (takenByGroup.get(group)?.count ?? 0) + 1, last: position });
   }
   const next = new Map<string, P | null>();
   for (const page of pages) {
-    const taken = given.get(page.group);
+    const taken = takenByGroup.get(page.group);
     if ((taken?.count ?? 0) < page.rows.length) next.set(page.group, taken?.last ?? page.start);
     else if (page.next !== null) next.set(page.group, page.next);
   }

@@ -36,7 +36,7 @@ export class GroupsOfNamespaces implements NeededGroups {
   readonly #map: ShardMap;
   readonly #names: readonly string[];
   readonly #prefixes: readonly string[];
-  #known: { readonly registry: Registry; readonly groups: ReadonlySet<string> } | null = null;
+  #cache: { readonly registry: Registry; readonly groups: ReadonlySet<string> } | null = null;
 
   /** @param prefixes texts with which the names of further namespaces start */
   constructor(map: ShardMap, names: readonly string[], prefixes: readonly string[]) {
@@ -48,11 +48,11 @@ export class GroupsOfNamespaces implements NeededGroups {
   needs(group: string): boolean {
     if (group === DEFAULT_GROUP) return true;
     const { registry } = this.#map;
-    if (this.#known?.registry !== registry) {
+    if (this.#cache?.registry !== registry) {
       const moves = [...registry.ledger, ...registry.moves].filter(({ range }) => this.concerns(range));
-      this.#known = { registry, groups: new Set(moves.map(({ to }) => to)) };
+      this.#cache = { registry, groups: new Set(moves.map(({ to }) => to)) };
     }
-    return this.#known.groups.has(group);
+    return this.#cache.groups.has(group);
   }
 
   concerns(range: ShardRange): boolean {

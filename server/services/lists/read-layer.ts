@@ -27,7 +27,7 @@ export interface LayerFilter {
 }
 
 /** The call for reading a state that is no older than an earlier read of the same group. */
-export function atLeast(call: Call, { group, applied }: Pick<ReadResult<unknown>, 'group' | 'applied'>): Call {
+export function withMinVersion(call: Call, { group, applied }: Pick<ReadResult<unknown>, 'group' | 'applied'>): Call {
   const token = [{ history: null, group, term: BigInt(applied.term), index: BigInt(applied.index) }];
   return { ...call, consistency: { ...call.consistency, mode: 'read-your-writes', token } };
 }
@@ -50,12 +50,12 @@ export async function readLayer(
   const first = await reads.scan(namespace, { ...query, after: null, asOf: null }, call);
   const pages: ReadResult<QueryResult<'entries'>>[] = [first];
   const { group, applied } = first;
-  const later = atLeast(call, first);
+  const pageCall = withMinVersion(call, first);
   for (let [page, chars] = [first, 0]; page.data.more; pages.push(page)) {
     for (const { key, value } of page.data.rows) chars += key.length + (value?.length ?? 0);
     if (chars > CHARS_MAX)
       throw new ServiceError('body-too-large', `${namespace} has more than 64 MiB: list its entries in pages`, {}, { read: first });
-    page = await reads.scan(namespace, { ...query, after: page.data.rows.at(-1)?.key ?? null, asOf: applied.index }, later);
+    page = await reads.scan(namespace, { ...query, after: page.data.rows.at(-1)?.key ?? null, asOf: applied.index }, pageCall);
     if (page.group === group && !page.data.asOfGone) continue;
     if (restarts < RESTARTS_MAX) return readLayer(services, call, namespace, filter, restarts + 1);
     throw new ServiceError('cursor-expired', `${namespace} moved or changed too much while it was read: retry`, {}, { read: page });

@@ -14,13 +14,14 @@ test('hosts whose DNS hangs take one lookup at a time, and hold up neither addre
     });
   });
   const [ended, open] = [new AbortController(), new AbortController()];
-  const resolve = (host: string, { signal }: AbortController): Promise<unknown> => lookups.inTurn(host, signal).catch(() => 'failed');
+  const resolve = (host: string, { signal }: AbortController): Promise<unknown> =>
+    lookups.resolveQueued(host, signal).catch(() => 'failed');
   const results = [resolve('a.test', ended), resolve('b.test', ended), resolve('c.test', ended), resolve('c.test', open)];
   await turn();
   ended.abort();
   results.push(resolve('a.test', open));
   expect(await resolve('192.0.2.1', open)).toEqual(FOUND);
-  void lookups.now('health.test');
+  void lookups.resolveNow('health.test');
   await turn();
   expect(calls).toEqual(['a.test', 'health.test']);
 

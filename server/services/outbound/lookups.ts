@@ -21,7 +21,7 @@ export class Lookups {
   }
 
   /** Resolves a host without waiting for other hosts. */
-  now(host: string): Promise<Addresses> {
+  resolveNow(host: string): Promise<Addresses> {
     const family = isIP(host);
     if (family !== 0) return Promise.resolve([{ address: host, family }]);
     const result = this.#unfinished.get(host) ?? this.#lookup(host).finally(() => this.#unfinished.delete(host));
@@ -30,8 +30,8 @@ export class Lookups {
   }
 
   /** Resolves one host at a time. A host is skipped if all its requests have ended before its turn. */
-  inTurn(host: string, signal: AbortSignal): Promise<Addresses> {
-    if (isIP(host) !== 0 || this.#unfinished.has(host)) return this.now(host);
+  resolveQueued(host: string, signal: AbortSignal): Promise<Addresses> {
+    if (isIP(host) !== 0 || this.#unfinished.has(host)) return this.resolveNow(host);
     const waiting = this.#queued.get(host);
     waiting?.signals.push(signal);
     if (waiting !== undefined) return waiting.result;
@@ -39,7 +39,7 @@ export class Lookups {
     const result = this.#queue.then(async () => {
       this.#queued.delete(host);
       if (signals.every(({ aborted }) => aborted)) signal.throwIfAborted();
-      return this.now(host);
+      return this.resolveNow(host);
     });
     this.#queued.set(host, { signals, result });
     this.#queue = result.catch(() => null);

@@ -37,14 +37,14 @@ export interface Network {
 const lookups = new Lookups((host) => lookup(host, { all: true }));
 
 export const SYSTEM_NETWORK: Network = {
-  resolve: (host, { isQueued, signal }) => (isQueued === true ? lookups.inTurn(host, signal) : lookups.now(host)),
+  resolve: (host, { isQueued, signal }) => (isQueued === true ? lookups.resolveQueued(host, signal) : lookups.resolveNow(host)),
   connect: ({ url, method, headers, body, signal }, addresses) =>
     new Promise((resolve, reject) => {
       // A second lookup could return an address that was not checked (DNS rebinding).
-      const checked: LookupFunction = (_host, { all }, done) =>
+      const pinnedLookup: LookupFunction = (_host, { all }, done) =>
         setImmediate(() => (all === true ? done(null, [...addresses]) : done(null, addresses[0]?.address ?? '', addresses[0]?.family)));
       const open = new URL(url).protocol === 'https:' ? httpsRequest : httpRequest;
-      const request = open(url, { method, headers, signal, agent: false, lookup: checked }, (response) => {
+      const request = open(url, { method, headers, signal, agent: false, lookup: pinnedLookup }, (response) => {
         resolve({ status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'] });
         response.destroy();
       });
@@ -75,8 +75,8 @@ export async function send(request: OutboundRequest, network: Network = SYSTEM_N
 
 async function attempt(request: OutboundRequest, network: Network): Promise<OutboundResult> {
   const { allow, listedOnly, signal } = request;
-  const invalid = urlErrorOf(request.url, allow, listedOnly);
-  if (invalid !== null) return { error: invalid };
+  const urlError = urlErrorOf(request.url, allow, listedOnly);
+  if (urlError !== null) return { error: urlError };
   const url = new URL(request.url);
   const addresses = await network.resolve(hostOf(url), request);
   signal.throwIfAborted();

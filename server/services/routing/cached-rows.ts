@@ -40,38 +40,38 @@ function rowOf(group: string, entry: Entry): EntryRow {
 }
 
 /** Handler of a proxy that behaves like a plain object, and computes the fields that its target lacks when one is first needed. */
-class Completion<T extends object> implements ProxyHandler<T> {
+class LazyFieldsHandler<T extends object> implements ProxyHandler<T> {
   #complete: (() => T) | null;
 
   constructor(complete: () => T) {
     this.#complete = complete;
   }
 
-  #whole(target: T): T {
+  #fill(target: T): T {
     if (this.#complete !== null) Object.assign(target, this.#complete());
     this.#complete = null;
     return target;
   }
 
   get(target: T, field: string | symbol): unknown {
-    return (field in target ? target : this.#whole(target))[field as keyof T];
+    return (field in target ? target : this.#fill(target))[field as keyof T];
   }
 
   has(target: T, field: string | symbol): boolean {
-    return field in this.#whole(target);
+    return field in this.#fill(target);
   }
 
   ownKeys(target: T): (string | symbol)[] {
-    return Reflect.ownKeys(this.#whole(target));
+    return Reflect.ownKeys(this.#fill(target));
   }
 
   getOwnPropertyDescriptor(target: T, field: string | symbol): PropertyDescriptor | undefined {
-    return Reflect.getOwnPropertyDescriptor(this.#whole(target), field);
+    return Reflect.getOwnPropertyDescriptor(this.#fill(target), field);
   }
 }
 
-function lazy<T extends object>(known: Partial<T>, complete: () => T): T {
-  return new Proxy(known as T, new Completion(complete));
+function lazy<T extends object>(knownFields: Partial<T>, complete: () => T): T {
+  return new Proxy(knownFields as T, new LazyFieldsHandler(complete));
 }
 
 /** Inverse of `entryJson`. The fields that a JSON response needs for its headers are available without parsing. */
@@ -85,9 +85,9 @@ export function parseEntry(group: string, json: Json): EntryRow {
 
 /** Inverse of `listJson`. */
 export function parseList(group: string, json: Json, namespaceExists: boolean): QueryResult<'entries'> {
-  const known = { more: false, asOfGone: false, namespaceExists };
-  return lazy<QueryResult<'entries'>>({ ...known }, () => ({
-    ...known,
+  const knownFields = { more: false, asOfGone: false, namespaceExists };
+  return lazy<QueryResult<'entries'>>({ ...knownFields }, () => ({
+    ...knownFields,
     rows: (JSON.parse(json.toString()) as EntryList).items.map((item) => rowOf(group, item)),
   }));
 }

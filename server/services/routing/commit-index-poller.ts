@@ -5,7 +5,7 @@
 import type { TokenElement } from '../../../lib/contract/token.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Refusal } from '../../consistency/token-check.ts';
-import { type Waiter, afterEvent, isCommitted } from '../../consistency/waiter.ts';
+import { type Waiter, nextWaiterState, isCommitted } from '../../consistency/waiter.ts';
 import type { Engine } from '../../engine/types.ts';
 
 const POLL_INTERVAL_MS = 20;
@@ -23,9 +23,9 @@ export class CommitIndexPoller {
   readonly #engine: Engine;
   readonly #group: string;
   readonly #monotonicMs: () => MonotonicMs;
-  readonly #waiting = new Set<Registration>();
-  #tickets = 0;
-  #polling = false;
+  readonly #registrations = new Set<Registration>();
+  #lastTicket = 0;
+  #isPolling = false;
   #polledAtMs = -Infinity;
   #intervalMs = POLL_INTERVAL_MS;
   #timer: NodeJS.Timeout | null = null;
@@ -38,23 +38,23 @@ export class CommitIndexPoller {
 
   /** Adds a read that waits for `element`. `onRefusal` is called at most once, and never after `unregister`. */
   register(element: TokenElement, onRefusal: (refusal: Refusal) => void): Registration {
-    this.#tickets += 1;
-    const registration: Registration = { waiter: { element, ticket: this.#tickets, commitIndex: null }, onRefusal };
-    this.#waiting.add(registration);
+    this.#lastTicket += 1;
+    const registration: Registration = { waiter: { element, ticket: this.#lastTicket, commitIndex: null }, onRefusal };
+    this.#registrations.add(registration);
     this.#intervalMs = POLL_INTERVAL_MS;
     this.#schedule();
     return registration;
   }
 
   unregister(registration: Registration): void {
-    this.#waiting.delete(registration);
-    if (this.#waiting.size > 0 || this.#timer === null) return;
+    this.#registrations.delete(registration);
+    if (this.#registrations.size > 0 || this.#timer === null) return;
     clearTimeout(this.#timer);
     this.#timer = null;
   }
 
   #schedule(): void {
-    if (this.#polling) return;
+    if (this.#isPolling) return;
     const waitMs = this.#polledAtMs + this.#intervalMs - this.#monotonicMs();
     if (waitMs <= 0) {
       void this.#poll();
@@ -70,30 +70,30 @@ export class CommitIndexPoller {
   async #poll(): Promise<void> {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
-    this.#polling = true;
+    this.#isPolling = true;
     this.#polledAtMs = this.#monotonicMs();
-    this.#tickets += 1;
-    const requestTicket = this.#tickets;
+    this.#lastTicket += 1;
+    const requestTicket = this.#lastTicket;
     // A failed request counts as no response: waiting reads end at their own deadlines.
     const outcome = await this.#engine.readIndex(this.#group, { timeoutMs: POLL_TIMEOUT_MS }).catch(() => null);
-    this.#polling = false;
+    this.#isPolling = false;
     if (outcome?.kind === 'stopping') return;
     if (outcome?.kind === 'ok') this.#evaluateWaiters(requestTicket, outcome.index);
-    const open = [...this.#waiting].filter(({ waiter }) => !isCommitted(waiter));
-    if (open.length === 0) return;
+    const uncommittedReads = [...this.#registrations].filter(({ waiter }) => !isCommitted(waiter));
+    if (uncommittedReads.length === 0) return;
     // Reads that registered after the request was sent need another one soon; the others can wait longer.
-    const slower = Math.min(this.#intervalMs * 2, POLL_INTERVAL_MS_MAX);
-    this.#intervalMs = open.some(({ waiter }) => waiter.ticket > requestTicket) ? POLL_INTERVAL_MS : slower;
+    const backoffIntervalMs = Math.min(this.#intervalMs * 2, POLL_INTERVAL_MS_MAX);
+    this.#intervalMs = uncommittedReads.some(({ waiter }) => waiter.ticket > requestTicket) ? POLL_INTERVAL_MS : backoffIntervalMs;
     this.#schedule();
   }
 
   #evaluateWaiters(requestTicket: number, commitIndex: number): void {
-    for (const registration of this.#waiting) {
-      const outcome = afterEvent(registration.waiter, { type: 'commit-index', requestTicket, commitIndex });
+    for (const registration of this.#registrations) {
+      const outcome = nextWaiterState(registration.waiter, { type: 'commit-index', requestTicket, commitIndex });
       if (outcome.kind === 'waiting') {
         registration.waiter = outcome.waiter;
       } else if (outcome.kind === 'refuse') {
-        this.#waiting.delete(registration);
+        this.#registrations.delete(registration);
         registration.onRefusal(outcome);
       }
     }

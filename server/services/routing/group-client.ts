@@ -13,7 +13,7 @@ import type { GroupClient } from '../../jobs/group-client.ts';
 const PROPOSE_MS = 5_000;
 const WAIT_MS = 2_000;
 /** Commands that are accepted when storage is nearly full. */
-const FREEING: ReadonlySet<CommandBody['type']> = new Set([
+const SPACE_FREEING_COMMANDS: ReadonlySet<CommandBody['type']> = new Set([
   'release-range',
   'lift-fence',
   'void-range',
@@ -86,7 +86,7 @@ export class EngineGroupClient implements GroupClient {
 
   async propose(group: string, body: CommandBody): Promise<ProposeOutcome> {
     const command = { actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body };
-    const frees = FREEING.has(body.type);
+    const frees = SPACE_FREEING_COMMANDS.has(body.type);
     const options = { timeoutMs: PROPOSE_MS, forward: 'always', frees, after: null, signal: this.#call.disconnectSignal() } as const;
     try {
       if (this.#remote.isHere(group)) return await this.#engine.propose(group, command, options);

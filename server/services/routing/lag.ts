@@ -19,7 +19,7 @@ export class ReplicaBehind extends Error {
 export class Lag {
   readonly #engine: Pick<Engine, 'nodeId' | 'view' | 'waitApplied'>;
   /** By group, the last index that was not applied in time. Until it is, nobody waits for that replica again. */
-  readonly #missed = new Map<string, number>();
+  readonly #missedIndexes = new Map<string, number>();
 
   constructor(engine: Pick<Engine, 'nodeId' | 'view' | 'waitApplied'>) {
     this.#engine = engine;
@@ -35,11 +35,11 @@ export class Lag {
   async isBehind(group: string, index: number, signal: AbortSignal): Promise<boolean> {
     const { appliedIndex, commitIndex } = this.#engine.view(group);
     if (appliedIndex >= index || this.otherLeader(group) === null) return false;
-    if (appliedIndex < (this.#missed.get(group) ?? 0)) return true;
+    if (appliedIndex < (this.#missedIndexes.get(group) ?? 0)) return true;
     const { kind } = await this.#engine.waitApplied(group, index, { timeoutMs: CATCH_UP_MS, signal });
     if (kind !== 'timeout') return false;
     // The index may come from a token, and never be committed.
-    this.#missed.set(group, Math.min(index, commitIndex));
+    this.#missedIndexes.set(group, Math.min(index, commitIndex));
     return this.otherLeader(group) !== null;
   }
 

@@ -13,7 +13,7 @@ const GENESIS_INDEX = 1;
 
 export type LineageSource = Pick<Engine, 'view' | 'identity' | 'termAt'>;
 
-interface Read {
+interface ReadTarget {
   readonly group: string;
   /** Null for everything that the group keeps. */
   readonly namespace: string | null;
@@ -23,30 +23,30 @@ interface Read {
 export class LostVersions {
   readonly #engine: LineageSource;
   /** Forks as the logs here show them, by group and index. Applied entries never change. */
-  readonly #logged = new Map<string, readonly GroupFork[]>();
+  readonly #loggedForks = new Map<string, readonly GroupFork[]>();
 
   constructor(engine: LineageSource) {
     this.#engine = engine;
   }
 
   /** @throws ServiceError `version-lost-in-restore`, or the refusal of an element of an unknown lineage */
-  refuse(token: Token, registry: Registry, { group, namespace, partitionOf }: Read): void {
+  refuseIfLost(token: Token, registry: Registry, { group, namespace, partitionOf }: ReadTarget): void {
     const ancestry = this.#engine.identity(DEFAULT_GROUP);
     if (ancestry === null || ancestry.lineages.length === 1) return;
     // A move that a recovery repeats may have been finished in the lost history.
-    const open = registry.moves.map((move) => ({ ...move, fromFinalIndex: Infinity, toStartIndex: Infinity }));
-    const rows = [...registry.ledger, ...open].filter(({ to, range }) =>
+    const openMoves = registry.moves.map((move) => ({ ...move, fromFinalIndex: Infinity, toStartIndex: Infinity }));
+    const rows = [...registry.ledger, ...openMoves].filter(({ to, range }) =>
       namespace === null ? to === group : covers(range, namespace, () => partitionOf(namespace)),
     );
     const lost = findLostElement(token, registry, rows, namespace === null);
     if (lost !== null) throw lostError(lost.element, `the data of the group ${lost.group} was lost in a recovery since then`);
     for (const element of token) {
-      const named = registry.groups.find(({ id }) => id === element.group);
-      if (named === undefined) continue;
+      const elementGroup = registry.groups.find(({ id }) => id === element.group);
+      if (elementGroup === undefined) continue;
       // The replica that responds checks the forks of its own group.
-      const forks = named.id === group ? [] : this.#forksOf(named, ancestry);
-      if (this.#isOfNamesake(element, named, ancestry) || isCutOff(element, forks))
-        throw lostError(element, `the cluster was restored since then, and has not kept that version of the group ${named.id}`);
+      const forks = elementGroup.id === group ? [] : this.#forksOf(elementGroup, ancestry);
+      if (this.#isOfNamesake(element, elementGroup, ancestry) || isCutOff(element, forks))
+        throw lostError(element, `the cluster was restored since then, and has not kept that version of the group ${elementGroup.id}`);
     }
   }
 
@@ -68,11 +68,11 @@ export class LostVersions {
   /** Returns the term that follows an index, as a fork; none if this node does not know it. */
   #forkAt(group: string, index: number): readonly GroupFork[] {
     const key = `${group} ${index}`;
-    const known = this.#logged.get(key);
-    if (known !== undefined) return known;
+    const cached = this.#loggedForks.get(key);
+    if (cached !== undefined) return cached;
     const term = this.#engine.view(group).condition === 'ok' ? this.#engine.termAt(group, index + 1) : 'not-applied';
     const forks = typeof term === 'number' ? [{ index, term }] : [];
-    if (term !== 'not-applied') this.#logged.set(key, forks);
+    if (term !== 'not-applied') this.#loggedForks.set(key, forks);
     return forks;
   }
 }

@@ -52,13 +52,13 @@ export class PlacementResolver {
   readonly #map: ShardMap;
   readonly #waits: Waits;
   readonly #lag: Lag;
-  readonly #remote: Pick<RemoteGroups, 'committed'>;
+  readonly #remote: Pick<RemoteGroups, 'knownCommitIndex'>;
   /** Index per group up to which the registry here knows every move by which the group took something over. */
   readonly #movesKnownTo = new Map<string, { readonly index: number; readonly ownershipIndex: number }>();
   /** Commit index of each group when the registry was last confirmed: the registry here covers every version up to it. */
-  readonly #confirmed = new Map<string, number>();
+  readonly #confirmedIndexes = new Map<string, number>();
 
-  constructor({ engine, map, waits, lag }: RegistryParts, remote: Pick<RemoteGroups, 'committed'>) {
+  constructor({ engine, map, waits, lag }: RegistryParts, remote: Pick<RemoteGroups, 'knownCommitIndex'>) {
     this.#engine = engine;
     this.#map = map;
     this.#waits = waits;
@@ -67,7 +67,7 @@ export class PlacementResolver {
   }
 
   /** The placement of a namespace by the registry as it is here; null if the token may name something newer. */
-  now(namespace: string, token: Token): RequestPlacement | null {
+  findNow(namespace: string, token: Token): RequestPlacement | null {
     const placement = this.#resolveNow(namespace, token);
     return placement?.unexplained.length === 0 ? placement : null;
   }
@@ -78,13 +78,13 @@ export class PlacementResolver {
     // If this node has replicas of all unexplained groups, they will explain the versions within milliseconds; meanwhile a quorum of the
     // chosen group is asked instead.
     if (current?.unexplained.every((element) => this.#hasReplica(element.group)) === true) return current;
-    await this.#confirm(token, call, deadlineMs, () => this.now(namespace, token) !== null);
+    await this.#confirm(token, call, deadlineMs, () => this.findNow(namespace, token) !== null);
     // Elements that are still unexplained belong to other namespaces, unless the namespace is just arriving in their group.
     return this.#resolve(namespace, token, (element) => this.#areMovesKnown(element) || !this.#map.isArriving(namespace, element.group));
   }
 
   /** Waits for a registry that places the namespace elsewhere, after `placement` has responded that it does not own it. */
-  async findAgain(namespace: string, placement: RequestPlacement, token: Token, call: Call, deadlineMs: number): Promise<void> {
+  async waitForOtherGroup(namespace: string, placement: RequestPlacement, token: Token, call: Call, deadlineMs: number): Promise<void> {
     await this.#confirm(token, call, deadlineMs, () => this.#map.groupOf(namespace) !== placement.group);
   }
 
@@ -105,22 +105,22 @@ export class PlacementResolver {
   }
 
   /** Records that the registry here has every move by which a group had taken over a range at an index. */
-  explained(group: string, index: number): void {
-    if (index > (this.#confirmed.get(group) ?? 0)) this.#confirmed.set(group, index);
+  markExplained(group: string, index: number): void {
+    if (index > (this.#confirmedIndexes.get(group) ?? 0)) this.#confirmedIndexes.set(group, index);
   }
 
-  /** The placement of a whole group. Call `ready` first. */
+  /** The placement of a whole group. Call `waitForGroups` first. */
   ofGroup(group: string, token: Token): RequestPlacement {
     return { group, namespace: null, ...this.#map.demand(group, null, token), unexplained: EMPTY_TOKEN };
   }
 
   /** Waits until the registry here has the epoch and the groups that the token names. */
-  async ready(token: Token, call: Call, deadlineMs: number): Promise<void> {
+  async waitForGroups(token: Token, call: Call, deadlineMs: number): Promise<void> {
     if (!this.#map.admits(token)) await this.#confirm(token, call, deadlineMs, () => this.#map.admits(token));
   }
 
   /** Waits until the registry here is as new as every element of the token. Only reads of the registry itself need that. */
-  async registryReady(token: Token, call: Call, deadlineMs: number): Promise<void> {
+  async waitForRegistry(token: Token, call: Call, deadlineMs: number): Promise<void> {
     const isReady = (): boolean =>
       this.#map.admits(token) &&
       this.#map.demand(CLUSTER_GROUP, null, token).unexplained.every((element) => this.#isExplained(null, element));
@@ -161,7 +161,7 @@ export class PlacementResolver {
     if (this.#areMovesKnown(element) || this.#map.isRetired(group)) return true;
     // A group keeps a range that it takes over a moment before the registry says so.
     const isArriving = namespace !== null && this.#map.isArriving(namespace, group);
-    if (index <= BigInt(this.#confirmed.get(group) ?? 0) && !isArriving) return true;
+    if (index <= BigInt(this.#confirmedIndexes.get(group) ?? 0) && !isArriving) return true;
     return (
       this.#hasReplica(group) &&
       index <= BigInt(this.#engine.view(group).appliedIndex) &&
@@ -180,17 +180,17 @@ export class PlacementResolver {
     const { applied, ownershipIndex = 0 } = this.#engine.read(group, { type: 'move', move: '' });
     if (ownershipIndex !== (this.#movesKnownTo.get(group)?.ownershipIndex ?? 0)) {
       const { data } = this.#engine.read(group, { type: 'moves' });
-      if (!data.every(({ state, move }) => state !== 'owned' || this.#map.hasDone(move))) return false;
+      if (!data.every(({ state, move }) => state !== 'owned' || this.#map.isMoveDone(move))) return false;
     }
     this.#movesKnownTo.set(group, { index: applied.index, ownershipIndex });
     return true;
   }
 
   async #confirm(token: Token, call: Call, deadlineMs: number, settled: () => boolean, about = token): Promise<void> {
-    const known = token.map(({ group }) => [group, this.#remote.committed(group)] as const);
+    const commitIndexes = token.map(({ group }) => [group, this.#remote.knownCommitIndex(group)] as const);
     const parts = { engine: this.#engine, map: this.#map, waits: this.#waits, lag: this.#lag };
-    const isConfirmed = await this.#waits.counted(() => confirmRegistry(parts, { token, about, call, deadlineMs, settled }));
-    if (isConfirmed) for (const [group, index] of known) this.#confirmed.set(group, index);
+    const isConfirmed = await this.#waits.runAsWaiter(() => confirmRegistry(parts, { token, about, call, deadlineMs, settled }));
+    if (isConfirmed) for (const [group, index] of commitIndexes) this.#confirmedIndexes.set(group, index);
   }
 }
 

@@ -10,7 +10,7 @@ import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
 import type { ReadCacheUsage } from '../../libraries/metrics/api-metrics.ts';
 import type { QueryResult, EntryRow, Query, QueryName, StateReadResult } from '../../state/types.ts';
-import type { Rendered, SharedFindings } from '../call.ts';
+import type { RenderedBody, SharedFindings } from '../call.ts';
 import { entryJson, listJson, parseEntry, parseList } from './cached-rows.ts';
 import { type Linked, RecencyList } from './recency-list.ts';
 import { type Chain, TextStore, storedBytes } from './text-store.ts';
@@ -34,7 +34,7 @@ const ITEMS_PER_TOUCHED = 4;
 /** A full cache admits one miss in this many. Hot entries still get in, and a pass over cold ones does not evict them. */
 const ADMIT_EVERY = 16;
 
-export type CachedResult<N extends QueryName> = StateReadResult<N> & { readonly rendered?: Rendered | undefined };
+export type CachedResult<N extends QueryName> = StateReadResult<N> & { readonly rendered?: RenderedBody | undefined };
 type Source = Pick<Engine, 'identity' | 'read' | 'scan'>;
 type View = Pick<GroupView, 'group' | 'appliedIndex' | 'condition'>;
 
@@ -64,7 +64,7 @@ interface Item extends Linked<Item>, SharedFindings, Pick<StateReadResult<QueryN
 type CacheKey = Pick<Bucket, 'group' | 'namespace'> & Pick<Item, 'key' | 'variant'>;
 
 /** The state up to which a group's changes have been invalidated. */
-interface Checked {
+interface Checkpoint {
   readonly identity: ReturnType<Engine['identity']>;
   readonly index: number;
   /** Null if the term is unknown, which is only so directly after the group was cleared. */
@@ -74,7 +74,7 @@ interface Checked {
 }
 
 /** Copies a string. A slice would keep the whole URL of its request alive. */
-function detached(text: string): string {
+function copyString(text: string): string {
   return JSON.parse(JSON.stringify(text)) as string;
 }
 
@@ -83,13 +83,13 @@ export class ReadCache {
   readonly #bytesMax: number;
   readonly #itemsMax: number;
   readonly #buckets = new Map<string, Map<string, Bucket>>();
-  readonly #recent = new RecencyList<Item>();
-  readonly #checked = new Map<string, Checked>();
+  readonly #recency = new RecencyList<Item>();
+  readonly #checkpoints = new Map<string, Checkpoint>();
   /** Unfinished scans of lists, by group, applied index and query. */
-  readonly #scans = new Map<string, { readonly identity: Checked['identity']; readonly result: Promise<StateReadResult<QueryName>> }>();
+  readonly #scans = new Map<string, { readonly identity: Checkpoint['identity']; readonly result: Promise<StateReadResult<QueryName>> }>();
   #texts: TextStore | null = null;
   #bytes = 0;
-  #refused = 0;
+  #refusedCount = 0;
   #hits = 0;
   #misses = 0;
 
@@ -101,21 +101,21 @@ export class ReadCache {
   }
 
   usage(): ReadCacheUsage {
-    return { hits: this.#hits, misses: this.#misses, items: this.#recent.size, bytes: this.#bytes, bytesMax: this.#bytesMax };
+    return { hits: this.#hits, misses: this.#misses, items: this.#recency.size, bytes: this.#bytes, bytesMax: this.#bytesMax };
   }
 
   /** As `Engine.read`. @param view the group's view, taken in this turn */
   read<N extends QueryName>(view: View, query: Query<N>): CachedResult<N> {
     const { group } = view;
-    if (query.type !== 'entry' || !this.#serves(view)) return this.#engine.read(group, query);
+    if (query.type !== 'entry' || !this.#canServe(view)) return this.#engine.read(group, query);
     const { namespace, key } = query as Query<'entry'>;
-    const checked = this.#catchUp(view);
+    const checkpoint = this.#catchUp(view);
     const found = this.#find(group, namespace, key);
-    if (found?.variant === '' && found.applied !== null) return this.#hit(found, found.applied, checked);
+    if (found?.variant === '' && found.applied !== null) return this.#hit(found, found.applied, checkpoint);
     this.#misses += 1;
     const result = this.#engine.read(group, query);
     const row = result.data as EntryRow | null;
-    if (!this.#admits(view, result, row === null ? [] : [row], false)) return result;
+    if (!this.#shouldAdmit(view, result, row === null ? [] : [row], false)) return result;
     return this.#store({ group, namespace, key, variant: '' }, result, row !== null, row === null ? null : entryJson(group, row));
   }
 
@@ -125,19 +125,19 @@ export class ReadCache {
     if (query.type === 'entry') return this.read(view, query);
     if (query.type !== 'entries' || view.condition !== 'ok') return this.#engine.scan(group, query);
     const { namespace, values, after, asOf } = query as Query<'entries'>;
-    if (!values || after !== null || asOf !== null || !this.#serves(view)) return this.#sharedScan(view, query);
-    const checked = this.#catchUp(view);
+    if (!values || after !== null || asOf !== null || !this.#canServe(view)) return this.#sharedScan(view, query);
+    const checkpoint = this.#catchUp(view);
     const cacheKey = { group, namespace, key: '', variant: JSON.stringify(query) };
     const found = this.#find(group, namespace, '');
-    if (found?.variant === cacheKey.variant && found.applied !== null) return this.#hit(found, found.applied, checked);
+    if (found?.variant === cacheKey.variant && found.applied !== null) return this.#hit(found, found.applied, checkpoint);
     this.#misses += 1;
     // Changes that are invalidated during the scan remove this placeholder, and the result is then not stored.
-    const pending = found?.applied === null ? found : this.#add(cacheKey, null, false, 0);
+    const placeholder = found?.applied === null ? found : this.#add(cacheKey, null, false, 0);
     const result = await this.#sharedScan(view, query);
     const { data } = result as StateReadResult<'entries'>;
-    if (data.more || this.#find(group, namespace, '') !== pending) return result;
+    if (data.more || this.#find(group, namespace, '') !== placeholder) return result;
     // The placeholder of an earlier miss shows that the list is in demand.
-    if (!this.#admits(view, result, data.rows, pending === found)) return result;
+    if (!this.#shouldAdmit(view, result, data.rows, placeholder === found)) return result;
     return this.#store(cacheKey, result, data.namespaceExists, listJson(group, data.rows));
   }
 
@@ -152,7 +152,7 @@ export class ReadCache {
     return result;
   }
 
-  #serves(view: View): boolean {
+  #canServe(view: View): boolean {
     return view.condition === 'ok' && this.#bytesMax > 0;
   }
 
@@ -161,14 +161,14 @@ export class ReadCache {
   }
 
   /** A text in blocks is copied at once, because they may be reused before the response is sent. */
-  #hit<N extends QueryName>(item: Item, readAt: LogPosition, checked: Checked): CachedResult<N> {
+  #hit<N extends QueryName>(item: Item, readAt: LogPosition, checkpoint: Checkpoint): CachedResult<N> {
     this.#hits += 1;
-    this.#recent.remove(item);
-    this.#recent.add(item);
+    this.#recency.remove(item);
+    this.#recency.add(item);
     const { json, ownershipIndex } = item;
-    const position = readAt.index < checked.index ? checked.position : null;
+    const position = readAt.index < checkpoint.index ? checkpoint.position : null;
     const applied = position ?? readAt;
-    const guard = position === null ? item.guard : checked.guard;
+    const guard = position === null ? item.guard : checkpoint.guard;
     if (json === null) return { applied, data: null, ownershipIndex, guard };
     const [text, bytes] = Buffer.isBuffer(json) ? [json, json.length] : [this.#blocks().read(json), json.bytes];
     const { group } = item.bucket;
@@ -177,17 +177,17 @@ export class ReadCache {
   }
 
   #hasRoom(size: number): boolean {
-    return this.#bytes + size <= this.#bytesMax && this.#recent.size < this.#itemsMax;
+    return this.#bytes + size <= this.#bytesMax && this.#recency.size < this.#itemsMax;
   }
 
-  #admits(view: View, result: StateReadResult<QueryName>, rows: readonly EntryRow[], isHot: boolean): boolean {
+  #shouldAdmit(view: View, result: StateReadResult<QueryName>, rows: readonly EntryRow[], isHot: boolean): boolean {
     // Just after a snapshot, this thread may still read the previous state file.
     if (result.moved === true || result.applied.index < view.appliedIndex) return false;
     // An estimate, because a result that is refused need not be rendered.
     const size = rows.reduce((sum, { value = '' }) => sum + ROW_BYTES + value.length, ITEM_BYTES + ROW_BYTES);
     if (isHot || this.#hasRoom(size)) return true;
-    this.#refused = (this.#refused + 1) % ADMIT_EVERY;
-    return this.#refused === 0;
+    this.#refusedCount = (this.#refusedCount + 1) % ADMIT_EVERY;
+    return this.#refusedCount === 0;
   }
 
   #store<N extends QueryName>(cacheKey: CacheKey, result: StateReadResult<N>, exists: boolean, text: string | null): CachedResult<N> {
@@ -210,13 +210,13 @@ export class ReadCache {
     const size = ITEM_BYTES + 2 * (namespace.length + key.length + variant.length) + storedBytes(bytes);
     if (size > this.#bytesMax * ITEM_SHARE) return null;
     this.#drop(group, namespace, key);
-    while (this.#recent.oldest !== null && !this.#hasRoom(size + BUCKET_BYTES)) this.#remove(this.#recent.oldest);
+    while (this.#recency.oldest !== null && !this.#hasRoom(size + BUCKET_BYTES)) this.#remove(this.#recency.oldest);
     const buckets = this.#buckets.get(group) ?? new Map<string, Bucket>();
-    const bucket = buckets.get(namespace) ?? { group, namespace: detached(namespace), items: new Map() };
+    const bucket = buckets.get(namespace) ?? { group, namespace: copyString(namespace), items: new Map() };
     const { applied = null, ownershipIndex, guard } = result ?? {};
     const item: Item = {
       bucket,
-      key: detached(key),
+      key: copyString(key),
       variant,
       applied,
       ownershipIndex,
@@ -231,7 +231,7 @@ export class ReadCache {
     this.#bytes += size + (bucket.items.size === 0 ? BUCKET_BYTES : 0);
     bucket.items.set(item.key, item);
     this.#buckets.set(group, buckets.set(bucket.namespace, bucket));
-    this.#recent.add(item);
+    this.#recency.add(item);
     return item;
   }
 
@@ -241,7 +241,7 @@ export class ReadCache {
 
   /** Returns the memory of the blocks to the system, which is only possible for all of them at once. */
   #dropBlocks(): void {
-    for (let item = this.#recent.oldest; item !== null;) {
+    for (let item = this.#recency.oldest; item !== null;) {
       const { newer, json } = item;
       if (json !== null && !Buffer.isBuffer(json)) this.#remove(item);
       item = newer;
@@ -251,7 +251,7 @@ export class ReadCache {
 
   #remove(item: Item): void {
     const { bucket, key, json, size } = item;
-    this.#recent.remove(item);
+    this.#recency.remove(item);
     if (json !== null && !Buffer.isBuffer(json)) this.#blocks().remove(json);
     bucket.items.delete(key);
     this.#bytes -= size + (bucket.items.size === 0 ? BUCKET_BYTES : 0);
@@ -267,12 +267,12 @@ export class ReadCache {
     for (const item of bucket?.items.values() ?? []) this.#remove(item);
   }
 
-  #catchUp({ group, appliedIndex: index }: View): Checked {
-    const before = this.#checked.get(group);
+  #catchUp({ group, appliedIndex: index }: View): Checkpoint {
+    const before = this.#checkpoints.get(group);
     const identity = this.#engine.identity(group);
     const isSameState = before !== undefined && before.identity === identity;
     if (isSameState && before.index === index) return before;
-    const rowsMax = Math.max(TOUCHED_MIN, Math.ceil(this.#recent.size / ITEMS_PER_TOUCHED));
+    const rowsMax = Math.max(TOUCHED_MIN, Math.ceil(this.#recency.size / ITEMS_PER_TOUCHED));
     const touched =
       isSameState && before.index < index
         ? this.#engine.read(group, { type: 'touched', afterIndex: before.index, toIndex: index, rowsMax })
@@ -286,8 +286,8 @@ export class ReadCache {
       this.#drop(group, namespace, '');
       if (key !== null) this.#drop(group, namespace, key);
     }
-    const checked = { identity, index, position, guard: touched?.guard };
-    this.#checked.set(group, checked);
-    return checked;
+    const checkpoint = { identity, index, position, guard: touched?.guard };
+    this.#checkpoints.set(group, checkpoint);
+    return checkpoint;
   }
 }

@@ -21,7 +21,7 @@ export function refusalError(element: TokenElement, refusal: Refusal): ServiceEr
 }
 
 /** The problem `node-not-ready`: this node has no readable replica of the group. */
-export function notReady(group: string, view: GroupView): ServiceError {
+export function notReadyError(group: string, view: GroupView): ServiceError {
   return new ServiceError('node-not-ready', `the replica of ${group} on this node cannot serve requests now: ${view.condition}`, {
     retryAfterMs: 1000,
   });
@@ -32,7 +32,7 @@ export function stoppingError(): ServiceError {
 }
 
 /** The problem `version-not-reached`: names the version that was demanded and how far the replica had come. */
-export function notReached(
+export function notReachedError(
   engine: Engine,
   group: string,
   position: LogPosition,
@@ -62,13 +62,13 @@ export function notReached(
 }
 
 /** The problem `version-not-reached` for a version that was written in the group that the namespace came from. */
-export function movedNotReached(engine: Engine, group: string, position: LogPosition, appliedMin: number): ServiceError {
+export function movedNotReachedError(engine: Engine, group: string, position: LogPosition, appliedMin: number): ServiceError {
   const { term } = position;
-  const history = 'what was asked for was written in another group; this replica has not taken it over yet';
-  return notReached(engine, group, position, [{ history: null, group, term: BigInt(term), index: BigInt(appliedMin) }], history);
+  const reason = 'what was asked for was written in another group; this replica has not taken it over yet';
+  return notReachedError(engine, group, position, [{ history: null, group, term: BigInt(term), index: BigInt(appliedMin) }], reason);
 }
 
-export function quorumNotReached(engine: Engine, group: string): ServiceError {
+export function noQuorumError(engine: Engine, group: string): ServiceError {
   const leader = engine.view(group).leader?.node ?? null;
   const what = leader === null ? 'no leader was known' : `the leader ${leader} did not confirm it`;
   const detail = engine.hasOneGroup
@@ -82,7 +82,7 @@ export function quorumNotReached(engine: Engine, group: string): ServiceError {
 }
 
 /** The problem of a linearizable read whose index the leader has confirmed, but this node has not applied. */
-export function quorumBehind(engine: Engine, group: string): ServiceError {
+export function behindQuorumError(engine: Engine, group: string): ServiceError {
   const { nodeId: node } = engine;
   const detail = `${node} is behind in ${group}, and did not catch up in time for a linearizable read: use another node`;
   return new ServiceError('read-index-timeout', detail, {
@@ -96,7 +96,7 @@ export function quorumBehind(engine: Engine, group: string): ServiceError {
  * The end of a read at its deadline: `failure`, or the leader's address if `On-Timeout` asks for it. A relayed request is not sent on
  * again, nor is one that has written: it would be applied twice.
  */
-export function afterTimeout(engine: Engine, group: string, call: Call, failure: ServiceError): Error {
+export function timeoutError(engine: Engine, group: string, call: Call, failure: ServiceError): Error {
   const onTimeout = call.fallback?.action === 'read-remotely' ? 'fail' : call.consistency.onTimeout;
   const { leader } = engine.view(group);
   if (onTimeout === 'fail' || leader === null || leader.node === engine.nodeId) return failure;

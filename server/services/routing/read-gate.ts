@@ -6,7 +6,7 @@ import type { Call, ReadResult } from '../call.ts';
 import type { Rules } from '../rules/rules.ts';
 import { ServiceError } from '../errors.ts';
 import type { Lag } from './lag.ts';
-import { afterTimeout } from './read-errors.ts';
+import { timeoutError } from './read-errors.ts';
 import { maxWaitOf } from './replica-reads.ts';
 import type { Waits } from './waits.ts';
 
@@ -17,8 +17,8 @@ type HasValue<T> = T extends readonly (infer Item)[]
     : never;
 
 /** Deletions have no value, and the rows of moves, archives and rewrites go to no caller. */
-type Exempt = 'deleted' | 'lastDeletions' | 'rangeRows' | 'archiveRows' | 'rewritePage';
-export type ValueQueryName = Exclude<{ [N in QueryName]: true extends HasValue<QueryResult<N>> ? N : never }[QueryName], Exempt>;
+type ExemptQueryName = 'deleted' | 'lastDeletions' | 'rangeRows' | 'archiveRows' | 'rewritePage';
+export type ValueQueryName = Exclude<{ [N in QueryName]: true extends HasValue<QueryResult<N>> ? N : never }[QueryName], ExemptQueryName>;
 
 export type GatedResult<N extends QueryName> = Pick<ReadResult<QueryResult<N>>, 'data' | 'guard' | 'rendered' | 'restricted'> &
   Partial<Pick<ReadResult<QueryResult<N>>, 'group'>>;
@@ -47,16 +47,16 @@ export async function waitForRules(
 ): Promise<void> {
   await lag.forwardIfBehind(call, epoch);
   // A request that has written can only add details to its response.
-  const givesUp = call.fallback?.action === 'read-remotely' && (await lag.isBehind(DEFAULT_GROUP, epoch, call.disconnectSignal()));
-  const timeoutMs = givesUp ? 0 : maxWaitOf(call);
+  const shouldGiveUp = call.fallback?.action === 'read-remotely' && (await lag.isBehind(DEFAULT_GROUP, epoch, call.disconnectSignal()));
+  const timeoutMs = shouldGiveUp ? 0 : maxWaitOf(call);
   const wait = waits.signal(call.disconnectSignal());
   try {
-    await waits.counted(async () => engine.waitApplied(DEFAULT_GROUP, epoch, { timeoutMs, signal: wait.signal }));
+    await waits.runAsWaiter(async () => engine.waitApplied(DEFAULT_GROUP, epoch, { timeoutMs, signal: wait.signal }));
   } finally {
     wait.release();
   }
   waits.throwIfEnded(call.disconnectSignal());
   if (rules.hasReached(epoch)) return;
   const detail = `${engine.nodeId} has not applied the latest policies and revocations yet: retry, or use another node`;
-  throw afterTimeout(engine, DEFAULT_GROUP, call, new ServiceError('rules-not-reached', detail, { retryAfterMs: 100 }));
+  throw timeoutError(engine, DEFAULT_GROUP, call, new ServiceError('rules-not-reached', detail, { retryAfterMs: 100 }));
 }

@@ -36,10 +36,10 @@ export class Reads {
   }
 
   /** Reads a namespace if that is possible without waiting, and returns null otherwise. This is the hot path. */
-  now<N extends QueryName>(namespace: string, query: Query<N>, call: Call): ReadResult<QueryResult<N>> | null {
+  readNow<N extends QueryName>(namespace: string, query: Query<N>, call: Call): ReadResult<QueryResult<N>> | null {
     const { gate, placements, remote, replicas } = this.#dependencies;
-    const placement = placements.now(namespace, tokenOfRead(call));
-    const read = placement !== null && remote.isHere(placement.group) ? replicas.now(placement, query, call) : null;
+    const placement = placements.findNow(namespace, tokenOfRead(call));
+    const read = placement !== null && remote.isHere(placement.group) ? replicas.readNow(placement, query, call) : null;
     return read === null ? null : gate.now(query, read, call);
   }
 
@@ -70,7 +70,7 @@ export class Reads {
         return { ...read, waitedMs: waits.monotonicMs() - startedMs };
       } catch (error) {
         if (!(error instanceof GroupMoved)) throw error;
-        if (placement.unexplained.length > 0) await placements.findAgain(namespace, placement, token, call, deadlineMs);
+        if (placement.unexplained.length > 0) await placements.waitForOtherGroup(namespace, placement, token, call, deadlineMs);
         await placements.waitForMove(namespace, error, call, deadlineMs);
       }
     }
@@ -103,15 +103,15 @@ export class Reads {
   }
 
   /** Reads a whole group. The caller has waited for the registry with `PlacementResolver.waitForGroups`. */
-  async ofGroup<N extends QueryName>(group: string, query: Query<N>, call: Call): Promise<ReadResult<QueryResult<N>>> {
+  async readGroup<N extends QueryName>(group: string, query: Query<N>, call: Call): Promise<ReadResult<QueryResult<N>>> {
     return this.#readAt(this.#dependencies.placements.ofGroup(group, tokenOfRead(call)), 'scan', query, call);
   }
 
   /** Reads what belongs to the whole cluster, which every node has a replica of. */
-  async ofCluster<N extends QueryName>(query: Query<N>, call: Call, method: ReadMethod = 'read'): Promise<ReadResult<QueryResult<N>>> {
+  async readCluster<N extends QueryName>(query: Query<N>, call: Call, method: ReadMethod = 'read'): Promise<ReadResult<QueryResult<N>>> {
     const { placements, waits } = this.#dependencies;
     const token = tokenOfRead(call);
-    await placements.ready(token, call, waits.monotonicMs() + maxWaitOf(call));
+    await placements.waitForGroups(token, call, waits.monotonicMs() + maxWaitOf(call));
     return this.#readAt(placements.ofGroup(CLUSTER_GROUP, token), method, query, call);
   }
 

@@ -5,7 +5,7 @@ import type { Engine } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import { ClientGone, type ServiceError } from '../errors.ts';
 import type { Lag } from './lag.ts';
-import { afterTimeout, lostError, notReached, notReady, refusalError, stoppingError } from './read-errors.ts';
+import { timeoutError, lostError, notReachedError, notReadyError, refusalError, stoppingError } from './read-errors.ts';
 import type { ShardMap } from './shard-map.ts';
 import type { Waits } from './waits.ts';
 
@@ -62,14 +62,14 @@ export async function confirmRegistry(
     }
     if (settled()) return false;
     if (await waits.pause(RETRY_MS, deadlineMs, signal)) continue;
-    throw afterTimeout(engine, DEFAULT_GROUP, call, notReachedIn(engine, map, about, confirmed.kind === 'ok'));
+    throw timeoutError(engine, DEFAULT_GROUP, call, registryBehindError(engine, map, about, confirmed.kind === 'ok'));
   }
 }
 
 /** Refuses elements that were issued by another cluster or an unknown lineage. */
 function refuseForeign(engine: Engine, token: Token): void {
   const ancestry = engine.identity(DEFAULT_GROUP);
-  if (ancestry === null) throw notReady(DEFAULT_GROUP, engine.view(DEFAULT_GROUP));
+  if (ancestry === null) throw notReadyError(DEFAULT_GROUP, engine.view(DEFAULT_GROUP));
   for (const element of token) {
     // Only the history is checked here: the index counts in another group's log.
     const foreign = checkHistory({ ...element, index: 0n }, ancestry);
@@ -79,8 +79,8 @@ function refuseForeign(engine: Engine, token: Token): void {
 
 /** Refuses groups and epochs that are unknown although the registry here is as new as the leader's. */
 function refuseUnknown(engine: Engine, map: ShardMap, token: Token): void {
-  const current = historyOf(engine, DEFAULT_GROUP);
-  const lost = token.find((element) => (element.history ?? current) !== current && !map.admits([element]));
+  const currentHistory = historyOf(engine, DEFAULT_GROUP);
+  const lost = token.find((element) => (element.history ?? currentHistory) !== currentHistory && !map.admits([element]));
   if (lost !== undefined)
     throw lostError(lost, 'the cluster was restored since then, to a time before that change of its groups or routes');
   const unknown = token.find(({ group }) => group !== REGISTRY_GROUP && !map.knows(group));
@@ -101,9 +101,9 @@ function isAhead(map: ShardMap, { group, index }: TokenElement): boolean {
 }
 
 /** The problem of a registry that stays behind. It names the unknown elements, or all that may be newer if there are none. */
-function notReachedIn(engine: Engine, map: ShardMap, elements: Token, isConfirmed: boolean): ServiceError {
+function registryBehindError(engine: Engine, map: ShardMap, elements: Token, isConfirmed: boolean): ServiceError {
   const missing = elements.filter((element) => isAhead(map, element) || (element.group !== REGISTRY_GROUP && !map.knows(element.group)));
   const reason = isConfirmed ? 'its registry of groups and routes may be older' : 'no quorum confirmed how far the registry is';
   const required = missing.length > 0 ? missing : elements.filter(({ group }) => group !== DEFAULT_GROUP);
-  return notReached(engine, REGISTRY_GROUP, { term: 0, index: map.epoch }, required.length > 0 ? required : elements, reason);
+  return notReachedError(engine, REGISTRY_GROUP, { term: 0, index: map.epoch }, required.length > 0 ? required : elements, reason);
 }

@@ -18,15 +18,15 @@ import { proposeHere } from '../write/write-command.ts';
 /**
  * Handles one relayed request.
  *
- * @param describe returns the member of `X-Confman-Replica` for a group of this node
+ * @param describeReplica returns the member of `X-Confman-Replica` for a group of this node
  */
 export async function handleRemote(
   services: Services,
   { body, principal }: Pick<RelayRequest, 'body' | 'principal'>,
-  describe: (group: string, waitedMs: number, readIndex: number) => string,
+  describeReplica: (group: string, waitedMs: number, readIndex: number) => string,
 ): Promise<RelayResponse> {
   const request = JSON.parse(Buffer.from(body ?? new Uint8Array()).toString('utf8')) as RemoteRequest;
-  const response = await respond(services, request, principal, describe);
+  const response = await respond(services, request, principal, describeReplica);
   return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(response)) };
 }
 
@@ -34,7 +34,7 @@ async function respond(
   services: Services,
   { target, requestId, consistency, query, propose }: RemoteRequest,
   principal: string,
-  describe: (group: string, waitedMs: number, readIndex: number) => string,
+  describeReplica: (group: string, waitedMs: number, readIndex: number) => string,
 ): Promise<RemoteResponse> {
   const { engine, remote, replicas, staleMsMax } = services;
   if (!remote.isHere(target.group) || stalenessErrorOf(engine.view(target.group), staleMsMax) !== null) return { kind: 'not-here' };
@@ -51,7 +51,7 @@ async function respond(
       const { rendered: _, ...read } = await replicas.scan(await placementOf(services, target, call), query, call);
       // A caller who has lost only some permissions is checked by the requesting node, once that has the rules that this state has seen.
       narrowedCaller(services, call);
-      return { kind: 'read', read: { ...read, replica: describe(target.group, read.waitedMs, read.applied.index) } };
+      return { kind: 'read', read: { ...read, replica: describeReplica(target.group, read.waitedMs, read.applied.index) } };
     }
     if (propose === undefined) throw new TypeError('neither a query nor a command was relayed');
     const deadlineMs = services.sources.monotonicMs() + propose.options.timeoutMs;
@@ -73,7 +73,7 @@ async function respond(
 async function placementOf({ placements, map, waits }: Services, target: RemoteRequest['target'], call: Call): Promise<RequestPlacement> {
   const { group, namespace, appliedMin } = target;
   const { token } = call.consistency;
-  if (appliedMin === undefined) await placements.ready(token, call, waits.monotonicMs() + maxWaitOf(call));
+  if (appliedMin === undefined) await placements.waitForGroups(token, call, waits.monotonicMs() + maxWaitOf(call));
   const demand = map.demand(group, namespace, call.consistency.mode === 'eventual' ? [] : token);
   return { group, namespace, ...demand, appliedMin: appliedMin ?? demand.appliedMin, unexplained: [] };
 }

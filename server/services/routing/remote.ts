@@ -58,11 +58,11 @@ export class RemoteGroups {
   }
 
   /** Lower bound of a group's commit index that is known without asking anybody; 0 if nothing is known. */
-  committed(group: string): number {
+  knownCommitIndex(group: string): number {
     const { condition, commitIndex } = this.#engine.view(group);
     if (condition === 'ok') return commitIndex;
     // Refreshes the status for later calls, without waiting for it.
-    void this.#cluster().catch(() => null);
+    void this.#clusterStatus().catch(() => null);
     return Math.max(commitIndex, this.#status?.of.groups.find(({ id }) => id === group)?.commitIndex ?? 0);
   }
 
@@ -80,7 +80,7 @@ export class RemoteGroups {
         : { ...call, consistency: { ...consistency, mode: 'linearizable', maxWaitMs: Math.max(1, maxWaitOf(call)) } };
     const response = await this.#send(placement, remoteCall, { query: query as Query }, maxWaitOf(call) + SLACK_MS);
     if (response?.kind === 'read') return response.read as ReadResult<QueryResult<N>>;
-    throw response === null ? this.#unreachable(placement.group) : failureOf(response, placement.group);
+    throw response === null ? this.#unreachableError(placement.group) : failureOf(response, placement.group);
   }
 
   /** Proposes through another node. The outcome is as certain as that of a proposal made here. */
@@ -120,12 +120,12 @@ export class RemoteGroups {
       const response = JSON.parse(Buffer.from(outcome.answer.body).toString('utf8')) as RemoteResponse;
       if (response.kind !== 'not-here') return response;
     }
-    throw this.#unreachable(group);
+    throw this.#unreachableError(group);
   }
 
   /** Nodes that should have a replica of the group: live ones first, among those read replicas last, and the leader first or last. */
   async #candidates(group: string, leaderFirst: boolean): Promise<readonly string[]> {
-    const status = await this.#cluster();
+    const status = await this.#clusterStatus();
     const row = this.#map.registry.groups.find(({ id }) => id === group);
     const leader = status.groups.find(({ id }) => id === group)?.leader ?? null;
     const nodes = row?.members ?? this.#engine.members().map(({ node }) => node);
@@ -136,13 +136,13 @@ export class RemoteGroups {
     return nodes.filter((node) => node !== this.#engine.nodeId).toSorted((a, b) => rank(a) - rank(b));
   }
 
-  async #cluster(): Promise<ClusterStatus> {
+  async #clusterStatus(): Promise<ClusterStatus> {
     const nowMs = this.#monotonicMs();
     if (this.#status === null || nowMs - this.#status.atMs > STATUS_MS) this.#status = { of: await this.#engine.status(), atMs: nowMs };
     return this.#status.of;
   }
 
-  #unreachable(group: string): ServiceError {
+  #unreachableError(group: string): ServiceError {
     const { nodeId } = this.#engine;
     return new ServiceError('group-unreachable', `${nodeId} has no replica of the group ${group} in service, and could not reach one`, {
       group,

@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { formatElement, parseToken } from '../../../lib/contract/token.ts';
-import { listenersOf } from '../../../lib/kernel/on-abort.ts';
+import { listenerCount } from '../../../lib/kernel/on-abort.ts';
 import type { ConsistencyRequest } from '../../consistency/request.ts';
 import { TestCluster } from '../../engine/testing/test-cluster.ts';
 import type { TestEngine } from '../../engine/testing/test-engine.ts';
@@ -84,7 +84,7 @@ function call(min: string | null, more: Partial<ConsistencyRequest> = {}, discon
 function leakCount(signal: AbortSignal): number {
   const symbol = Object.getOwnPropertySymbols(signal).find(({ description }) => description === 'kDependantSignals');
   const followers = symbol === undefined ? 0 : ((signal as unknown as Record<symbol, Set<unknown> | undefined>)[symbol]?.size ?? 0);
-  return Math.max(0, getEventListeners(signal, 'abort').length - 1) + listenersOf(signal) + followers;
+  return Math.max(0, getEventListeners(signal, 'abort').length - 1) + listenerCount(signal) + followers;
 }
 
 async function failure(promise: Promise<unknown>): Promise<ServiceError> {
@@ -99,9 +99,9 @@ async function failure(promise: Promise<unknown>): Promise<ServiceError> {
 describe('reads of a replica', () => {
   test('answers a version that is applied at once, and reports the state that it read', async () => {
     const version = write('one');
-    const now = access.reads.now('a', QUERY, call(version));
+    const now = access.reads.readNow('a', QUERY, call(version));
     expect([now?.data?.value, now?.mode, now?.applied]).toEqual(['one', 'read-your-writes', { term: 1, index: cluster.commitIndex }]);
-    expect((await access.reads.ofCluster(QUERY, call(version))).data?.value).toBe('one');
+    expect((await access.reads.readCluster(QUERY, call(version))).data?.value).toBe('one');
     expect(cluster.readIndexRequests).toBe(0);
   });
 
@@ -109,8 +109,8 @@ describe('reads of a replica', () => {
     write('one');
     follower.pauseApply(true);
     const version = write('two');
-    expect(access.reads.now('a', QUERY, call(version))).toBeNull();
-    const waiting = Array.from({ length: 50 }, () => access.reads.ofCluster(QUERY, call(version)));
+    expect(access.reads.readNow('a', QUERY, call(version))).toBeNull();
+    const waiting = Array.from({ length: 50 }, () => access.reads.readCluster(QUERY, call(version)));
     await expect.poll(() => access.waits.count).toBe(50);
     // The first poll was sent for the first waiter. One more may follow for the waiters that came after it.
     expect(cluster.readIndexRequests).toBeLessThanOrEqual(2);
@@ -126,12 +126,12 @@ describe('reads of a replica', () => {
       release = resolve;
     });
     const future = `${HISTORY}/1:${cluster.commitIndex + 1}`;
-    const first = access.reads.ofCluster(QUERY, call(future));
+    const first = access.reads.readCluster(QUERY, call(future));
     await expect.poll(() => cluster.readIndexRequests).toBe(1);
     // The version is committed after the poll was sent, so the late response says nothing about it.
     const version = write('late');
     expect(`${HISTORY}/${version}`).toBe(future);
-    const second = access.reads.ofCluster(QUERY, call(future));
+    const second = access.reads.readCluster(QUERY, call(future));
     cluster.readIndexDelay = null;
     release();
     expect((await failure(first)).code).toBe('version-from-the-future');
@@ -142,21 +142,21 @@ describe('reads of a replica', () => {
 
   test('keeps waiting for a bare version from the future, and serves it when it comes', async () => {
     const future = `1:${cluster.commitIndex + 1}`;
-    const waiting = access.reads.ofCluster(QUERY, call(future));
+    const waiting = access.reads.readCluster(QUERY, call(future));
     await expect.poll(() => cluster.readIndexRequests).toBeGreaterThan(1);
     write('came');
     expect((await waiting).data?.value).toBe('came');
   });
 
   test('refuses the version after the wait when another entry took its place', async () => {
-    const waiting = access.reads.ofCluster(QUERY, call(`7:${cluster.commitIndex + 1}`));
+    const waiting = access.reads.readCluster(QUERY, call(`7:${cluster.commitIndex + 1}`));
     await expect.poll(() => access.waits.count).toBe(1);
     write('of term 1');
     expect((await failure(waiting)).code).toBe('version-of-another-history');
   });
 
   test('is woken by entries of any kind', async () => {
-    const waiting = access.reads.ofCluster(QUERY, call(`2:${cluster.commitIndex + 1}`));
+    const waiting = access.reads.readCluster(QUERY, call(`2:${cluster.commitIndex + 1}`));
     await expect.poll(() => access.waits.count).toBe(1);
     cluster.newTerm(2);
     expect((await waiting).applied).toEqual({ term: 2, index: cluster.commitIndex });
@@ -165,32 +165,32 @@ describe('reads of a replica', () => {
   test('ends with the report of what was asked and how far it was', async () => {
     follower.pauseApply(true);
     const version = write('two');
-    const error = await failure(access.reads.ofCluster(QUERY, call(version, { maxWaitMs: 30 })));
+    const error = await failure(access.reads.readCluster(QUERY, call(version, { maxWaitMs: 30 })));
     expect(error.code).toBe('version-not-reached');
     expect(error.extras.groups).toEqual([{ group: 'default', required: version, applied: '1:1', commit: 2, leader: 'n1', node: 'n2' }]);
-    const zero = await failure(access.reads.ofCluster(QUERY, call(version, { maxWaitMs: 0 })));
+    const zero = await failure(access.reads.readCluster(QUERY, call(version, { maxWaitMs: 0 })));
     expect(zero.code).toBe('version-not-reached');
   });
 
   test('sends the caller to the leader, or lets it answer, once time is over', async () => {
     follower.pauseApply(true);
     const version = write('two');
-    await expect(access.reads.ofCluster(QUERY, call(version, { maxWaitMs: 1, onTimeout: 'redirect' }))).rejects.toBeInstanceOf(
+    await expect(access.reads.readCluster(QUERY, call(version, { maxWaitMs: 1, onTimeout: 'redirect' }))).rejects.toBeInstanceOf(
       LeaderRedirect,
     );
-    await expect(access.reads.ofCluster(QUERY, call(version, { maxWaitMs: 1, onTimeout: 'forward' }))).rejects.toBeInstanceOf(
+    await expect(access.reads.readCluster(QUERY, call(version, { maxWaitMs: 1, onTimeout: 'forward' }))).rejects.toBeInstanceOf(
       LeaderForward,
     );
     expect(
-      (await failure(access.reads.ofCluster(QUERY, { ...call(version, { maxWaitMs: 1, onTimeout: 'forward' }), relayed: true }))).code,
+      (await failure(access.reads.readCluster(QUERY, { ...call(version, { maxWaitMs: 1, onTimeout: 'forward' }), relayed: true }))).code,
     ).toBe('version-not-reached');
     cluster.leader = 'n2';
-    expect((await failure(access.reads.ofCluster(QUERY, call(version, { maxWaitMs: 1, onTimeout: 'redirect' })))).code).toBe(
+    expect((await failure(access.reads.readCluster(QUERY, call(version, { maxWaitMs: 1, onTimeout: 'redirect' })))).code).toBe(
       'version-not-reached',
     );
     cluster.leader = null;
     for (const onTimeout of ['redirect', 'forward'] as const) {
-      expect((await failure(access.reads.ofCluster(QUERY, call(version, { maxWaitMs: 1, onTimeout })))).extras.leader).toBeNull();
+      expect((await failure(access.reads.readCluster(QUERY, call(version, { maxWaitMs: 1, onTimeout })))).extras.leader).toBeNull();
     }
   });
 
@@ -198,8 +198,8 @@ describe('reads of a replica', () => {
     follower.pauseApply(true);
     const version = write('two');
     const disconnect = new AbortController();
-    const left = access.reads.ofCluster(QUERY, call(version, {}, disconnect));
-    const stays = access.reads.ofCluster(QUERY, call(version));
+    const left = access.reads.readCluster(QUERY, call(version, {}, disconnect));
+    const stays = access.reads.readCluster(QUERY, call(version));
     await expect.poll(() => access.waits.count).toBe(2);
     disconnect.abort();
     await expect(left).rejects.toBeInstanceOf(ClientGone);
@@ -241,10 +241,10 @@ describe('reads of a replica', () => {
     access = routingWith({ waitersMax: 2 });
     follower.pauseApply(true);
     const version = write('two');
-    const waiting = [access.reads.ofCluster(QUERY, call(version)), access.reads.ofCluster(QUERY, call(version))];
-    expect((await failure(access.reads.ofCluster(QUERY, call(version)))).code).toBe('too-many-waiters');
+    const waiting = [access.reads.readCluster(QUERY, call(version)), access.reads.readCluster(QUERY, call(version))];
+    expect((await failure(access.reads.readCluster(QUERY, call(version)))).code).toBe('too-many-waiters');
     // Reads that need no wait are still answered.
-    expect((await access.reads.ofCluster(QUERY, call(null))).mode).toBe('eventual');
+    expect((await access.reads.readCluster(QUERY, call(null))).mode).toBe('eventual');
     follower.pauseApply(false);
     await Promise.all(waiting);
   });
@@ -254,18 +254,18 @@ describe('reads of a replica', () => {
     follower.pauseApply(true);
     write('two');
     const linear = call(null, { mode: 'linearizable' });
-    const waiting = access.reads.ofCluster(QUERY, linear);
+    const waiting = access.reads.readCluster(QUERY, linear);
     await expect.poll(() => access.waits.count).toBe(1);
     follower.pauseApply(false);
     const result = await waiting;
     expect([result.data?.value, result.mode]).toEqual(['two', 'linearizable']);
     cluster.quorum = false;
-    expect((await failure(access.reads.ofCluster(QUERY, call(null, { mode: 'linearizable', maxWaitMs: 30 })))).code).toBe(
+    expect((await failure(access.reads.readCluster(QUERY, call(null, { mode: 'linearizable', maxWaitMs: 30 })))).code).toBe(
       'read-index-timeout',
     );
     cluster.quorum = true;
     cluster.leader = null;
-    expect((await failure(access.reads.ofCluster(QUERY, call(null, { mode: 'linearizable', maxWaitMs: 30 })))).code).toBe(
+    expect((await failure(access.reads.readCluster(QUERY, call(null, { mode: 'linearizable', maxWaitMs: 30 })))).code).toBe(
       'read-index-timeout',
     );
   });
@@ -273,7 +273,7 @@ describe('reads of a replica', () => {
   test('waits for a leader that comes in time', async () => {
     write('one');
     cluster.leader = null;
-    const waiting = access.reads.ofCluster(QUERY, call(null, { mode: 'linearizable' }));
+    const waiting = access.reads.readCluster(QUERY, call(null, { mode: 'linearizable' }));
     await expect.poll(() => cluster.readIndexRequests).toBeGreaterThan(1);
     cluster.leader = 'n1';
     expect((await waiting).data?.value).toBe('one');
@@ -282,27 +282,29 @@ describe('reads of a replica', () => {
   test("uses the node's default mode if the request names none", async () => {
     write('one');
     access = routingWith({ defaultConsistency: 'linearizable' });
-    expect((await access.reads.ofCluster(QUERY, call(null))).mode).toBe('linearizable');
-    expect((await access.reads.ofCluster(QUERY, call('1:1'))).mode).toBe('linearizable');
-    expect(access.reads.now('a', QUERY, call(null))).toBeNull();
+    expect((await access.reads.readCluster(QUERY, call(null))).mode).toBe('linearizable');
+    expect((await access.reads.readCluster(QUERY, call('1:1'))).mode).toBe('linearizable');
+    expect(access.reads.readNow('a', QUERY, call(null))).toBeNull();
     access = routingWith({ defaultConsistency: 'read-your-writes' });
-    expect((await access.reads.ofCluster(QUERY, call(null))).mode).toBe('eventual');
+    expect((await access.reads.readCluster(QUERY, call(null))).mode).toBe('eventual');
   });
 
   test('waits for a registry that it does not have, and refuses a group that there is not', async () => {
     write('one');
-    const ahead = await failure(access.reads.ofCluster(QUERY, call('registry=0:9', { maxWaitMs: 50 })));
+    const ahead = await failure(access.reads.readCluster(QUERY, call('registry=0:9', { maxWaitMs: 50 })));
     expect(ahead).toMatchObject({ code: 'version-not-reached', extras: { groups: [{ group: 'registry', required: 'registry=0:9' }] } });
     const full = `${HISTORY}/registry=0:9`;
-    expect((await failure(access.reads.ofCluster(QUERY, call(full)))).code).toBe('version-from-the-future');
-    expect((await access.reads.ofCluster(QUERY, call(full, { mode: 'eventual' }))).mode).toBe('eventual');
-    expect((await failure(access.reads.ofCluster(QUERY, call('payments=1:1')))).code).toBe('version-of-unknown-group');
-    expect((await failure(access.reads.ofCluster(QUERY, call('deadbeef.00000001/payments=1:1')))).code).toBe('version-of-another-cluster');
+    expect((await failure(access.reads.readCluster(QUERY, call(full)))).code).toBe('version-from-the-future');
+    expect((await access.reads.readCluster(QUERY, call(full, { mode: 'eventual' }))).mode).toBe('eventual');
+    expect((await failure(access.reads.readCluster(QUERY, call('payments=1:1')))).code).toBe('version-of-unknown-group');
+    expect((await failure(access.reads.readCluster(QUERY, call('deadbeef.00000001/payments=1:1')))).code).toBe(
+      'version-of-another-cluster',
+    );
   });
 
   test('serves nothing while the replica is out of service', async () => {
     follower.condition = 'quarantined';
-    expect((await failure(access.reads.ofCluster(QUERY, call(null)))).code).toBe('node-not-ready');
+    expect((await failure(access.reads.readCluster(QUERY, call(null)))).code).toBe('node-not-ready');
   });
 
   test('honours tokens of earlier lineages up to the fork, and none above it', async () => {
@@ -313,7 +315,7 @@ describe('reads of a replica', () => {
     const restored = new TestCluster({ lineages });
     const local = routingWith({ waitersMax: 10 }, restored.engine('n1'));
     for (let at = 0; at < 5; at += 1) restored.newTerm(1);
-    const read = async (min: string): Promise<unknown> => local.reads.ofCluster(QUERY, call(min));
+    const read = async (min: string): Promise<unknown> => local.reads.readCluster(QUERY, call(min));
     await expect(read('0a0b0c0d.00000001/1:3')).resolves.toMatchObject({ mode: 'read-your-writes' });
     expect((await failure(read('0a0b0c0d.00000001/1:4'))).code).toBe('version-lost-in-restore');
     await expect(read('0a0b0c0d.00000002/1:4')).resolves.toMatchObject({ mode: 'read-your-writes' });
@@ -322,14 +324,14 @@ describe('reads of a replica', () => {
   });
 
   test('names the element that it refuses, and its history', async () => {
-    const error = await failure(access.reads.ofCluster(QUERY, call(`1:1, deadbeef.00000001/1:1`)));
+    const error = await failure(access.reads.readCluster(QUERY, call(`1:1, deadbeef.00000001/1:1`)));
     const [, second] = parseToken('1:1, deadbeef.00000001/1:1');
     expect(error.extras).toMatchObject({ version: second === undefined ? '' : formatElement(second), history: 'deadbeef.00000001' });
   });
 });
 
 async function beforeWrite(request: Call, deadlineMs: number): Promise<void> {
-  await access.replicas.beforeWrite(await placementOfWrite(access, null, request, deadlineMs), request, deadlineMs);
+  await access.replicas.waitBeforeWrite(await placementOfWrite(access, null, request, deadlineMs), request, deadlineMs);
 }
 
 describe('waitBeforeWrite', () => {

@@ -8,7 +8,7 @@ import type { Token, TokenElement } from '../../../lib/contract/token.ts';
 import { type Refusal, checkApplied, checkHistory } from '../../consistency/token-check.ts';
 import { selectMode } from '../../consistency/mode.ts';
 import { checkWait } from '../../consistency/request.ts';
-import { afterEvent } from '../../consistency/waiter.ts';
+import { nextWaiterState } from '../../consistency/waiter.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
 import type { ReadCacheUsage } from '../../libraries/metrics/api-metrics.ts';
 import type { QueryResult, Query, QueryName } from '../../state/types.ts';
@@ -19,12 +19,12 @@ import type { Lag } from './lag.ts';
 import type { RequestPlacement } from './placement.ts';
 import { type CachedResult, ReadCache } from './read-cache.ts';
 import {
-  afterTimeout,
-  movedNotReached,
-  notReached,
-  notReady,
-  quorumBehind,
-  quorumNotReached,
+  timeoutError,
+  movedNotReachedError,
+  notReachedError,
+  notReadyError,
+  behindQuorumError,
+  noQuorumError,
   refusalError,
   stoppingError,
 } from './read-errors.ts';
@@ -52,7 +52,7 @@ export class ReplicaReads {
   readonly #terms: TermCache;
   readonly #cache: ReadCache;
   readonly #staleMsMax: number;
-  #belowFloor = 0;
+  #belowFloorCount = 0;
 
   constructor(
     engine: Engine,
@@ -75,15 +75,15 @@ export class ReplicaReads {
 
   /** Number of elements that were accepted although the terms table no longer reaches back to them. */
   get acceptedBelowFloor(): number {
-    return this.#belowFloor;
+    return this.#belowFloorCount;
   }
 
   /** Reads if that is possible without waiting, and returns null otherwise. This is the hot path: no promise, no timer. */
-  now<N extends QueryName>(placement: RequestPlacement, query: Query<N>, call: Call): ReadResult<QueryResult<N>> | null {
+  readNow<N extends QueryName>(placement: RequestPlacement, query: Query<N>, call: Call): ReadResult<QueryResult<N>> | null {
     const { view, mode } = this.#plan(placement, call);
-    if (mode === 'linearizable' || !this.#reached(placement, view.appliedIndex)) return null;
+    if (mode === 'linearizable' || !this.#hasReached(placement, view.appliedIndex)) return null;
     const response = this.#cache.read(view, query);
-    return response.moved !== true && this.#proven(placement, response.applied) ? toReadResult(placement.group, mode, response, 0) : null;
+    return response.moved !== true && this.#isProven(placement, response.applied) ? toReadResult(placement.group, mode, response, 0) : null;
   }
 
   /**
@@ -114,16 +114,16 @@ export class ReplicaReads {
     const floor = Math.max(quorumIndex, appliedMin);
     for (;;) {
       const { appliedIndex } = this.#engine.view(group);
-      if (appliedIndex < floor || !this.#reached(placement, appliedIndex)) await this.#wait(placement, floor, call, deadlineMs);
+      if (appliedIndex < floor || !this.#hasReached(placement, appliedIndex)) await this.#wait(placement, floor, call, deadlineMs);
       const waitedMs = this.#waits.monotonicMs() - startedMs;
       const response = await read();
       // The state that was read may be older than the published index: the position that was read with it decides.
-      if (response.applied.index >= floor && this.#proven(placement, response.applied)) {
+      if (response.applied.index >= floor && this.#isProven(placement, response.applied)) {
         if (response.moved === true) throw new GroupMoved(group);
         return toReadResult(group, mode, response, waitedMs);
       }
       if (!(await this.#waits.pause(WAIT_MS_MIN, deadlineMs, call.disconnectSignal())))
-        throw this.#timedOut(placement, placement.elements, [], call);
+        throw this.#timeoutError(placement, placement.elements, [], call);
     }
   }
 
@@ -131,7 +131,7 @@ export class ReplicaReads {
    * Waits for the past that a write depends on: the leader must have committed every element before it evaluates the preconditions, and
    * none may belong to another history. The order of the log does the rest.
    */
-  async beforeWrite({ group, elements }: RequestPlacement, call: Call, deadlineMs: number): Promise<void> {
+  async waitBeforeWrite({ group, elements }: RequestPlacement, call: Call, deadlineMs: number): Promise<void> {
     // Versions from other groups need no wait: until their entries have arrived, the group refuses every write to them.
     if (elements.length === 0) return;
     const { appliedIndex } = this.#engine.view(group);
@@ -147,7 +147,7 @@ export class ReplicaReads {
       if (outcome.kind === 'ok') {
         const committed = outcome.index;
         for (const element of missing) {
-          const verdict = afterEvent(
+          const verdict = nextWaiterState(
             { element, ticket: 0, commitIndex: null },
             { type: 'commit-index', requestTicket: 1, commitIndex: committed },
           );
@@ -157,7 +157,7 @@ export class ReplicaReads {
       if (outcome.kind === 'aborted') throw new ClientGone();
       if (outcome.kind === 'stopping') throw stoppingError();
       if (!(await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.disconnectSignal()))) {
-        throw notReached(
+        throw notReachedError(
           this.#engine,
           group,
           this.position(group),
@@ -175,7 +175,7 @@ export class ReplicaReads {
 
   #plan(placement: RequestPlacement, call: Call): Plan {
     const view = this.#engine.view(placement.group);
-    if (view.condition !== 'ok') throw notReady(placement.group, view);
+    if (view.condition !== 'ok') throw notReadyError(placement.group, view);
     requireFreshEnough(view, this.#staleMsMax);
     const constrained = placement.elements.length > 0 || placement.appliedMin > 0;
     const mode = selectMode({ requested: call.consistency.mode, constrained, defaultMode: this.#defaultMode });
@@ -184,14 +184,14 @@ export class ReplicaReads {
   }
 
   /** Whether the replica has applied every element. Throws for an element that can never be served. */
-  #reached({ group, elements, appliedMin }: RequestPlacement, appliedIndex: number): boolean {
+  #hasReached({ group, elements, appliedMin }: RequestPlacement, appliedIndex: number): boolean {
     return appliedIndex >= appliedMin && elements.every((element) => this.#checkElement(group, element, appliedIndex) !== 'wait');
   }
 
   #checkElement(group: string, element: TokenElement, appliedIndex: number): 'serve' | 'serve-unproven' | 'wait' {
     if (element.history !== null) {
       const identity = this.#engine.identity(group);
-      if (identity === null) throw notReady(group, this.#engine.view(group));
+      if (identity === null) throw notReadyError(group, this.#engine.view(group));
       const foreign = checkHistory(element, identity);
       if (foreign !== null) throw refusalError(element, foreign);
     }
@@ -201,7 +201,7 @@ export class ReplicaReads {
   }
 
   /** Whether the position that a read saw covers every element of the placement. Counts the elements whose term could not be proven. */
-  #proven({ group, elements, appliedMin }: RequestPlacement, applied: LogPosition): boolean {
+  #isProven({ group, elements, appliedMin }: RequestPlacement, applied: LogPosition): boolean {
     this.#terms.learn(group, applied);
     if (applied.index < appliedMin) return false;
     let unproven = 0;
@@ -210,13 +210,13 @@ export class ReplicaReads {
       if (verdict === 'wait') return false;
       if (verdict === 'serve-unproven') unproven += 1;
     }
-    this.#belowFloor += unproven;
+    this.#belowFloorCount += unproven;
     return true;
   }
 
   async #quorumIndex(placement: RequestPlacement, call: Call, deadlineMs: number): Promise<number> {
     const { group } = placement;
-    return this.#waits.counted(async () => {
+    return this.#waits.runAsWaiter(async () => {
       for (;;) {
         const outcome = await this.#engine.readIndex(group, {
           timeoutMs: this.#waits.remainingMs(deadlineMs),
@@ -225,8 +225,8 @@ export class ReplicaReads {
         if (outcome.kind === 'ok') return outcome.index;
         if (outcome.kind === 'aborted') throw new ClientGone();
         if (outcome.kind === 'stopping') throw stoppingError();
-        const again = outcome.kind !== 'timeout' && (await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.disconnectSignal()));
-        if (!again) throw afterTimeout(this.#engine, group, call, this.#notConfirmed(placement, call, quorumNotReached));
+        const shouldRetry = outcome.kind !== 'timeout' && (await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.disconnectSignal()));
+        if (!shouldRetry) throw timeoutError(this.#engine, group, call, this.#notConfirmedError(placement, call, noQuorumError));
       }
     });
   }
@@ -244,9 +244,9 @@ export class ReplicaReads {
     if (remainingMs < WAIT_MS_MIN) {
       // This read does not wait, but a replica that knows of waiting reads applies sooner, which helps the next one.
       void this.#engine.waitApplied(group, index, { timeoutMs: 0 });
-      throw this.#timedOut(placement, missing, [], call);
+      throw this.#timeoutError(placement, missing, [], call);
     }
-    await this.#waits.counted(async () => {
+    await this.#waits.runAsWaiter(async () => {
       const disconnected = call.disconnectSignal();
       const wait = this.#waits.signal(disconnected);
       const refusals: ServiceError[] = [];
@@ -261,8 +261,8 @@ export class ReplicaReads {
         const [refused] = refusals;
         if (refused !== undefined) throw refused;
         if (outcome.kind === 'applied') return;
-        if (outcome.kind === 'timeout') throw this.#timedOut(placement, missing, registrations, call);
-        if (outcome.kind === 'too-many') throw this.#waits.tooMany();
+        if (outcome.kind === 'timeout') throw this.#timeoutError(placement, missing, registrations, call);
+        if (outcome.kind === 'too-many') throw this.#waits.tooManyWaitersError();
         this.#waits.throwIfEnded(disconnected);
         throw stoppingError();
       } finally {
@@ -272,23 +272,23 @@ export class ReplicaReads {
     });
   }
 
-  #timedOut(placement: RequestPlacement, missing: Token, registrations: readonly Registration[], call: Call): Error {
+  #timeoutError(placement: RequestPlacement, missing: Token, registrations: readonly Registration[], call: Call): Error {
     const { group, appliedMin } = placement;
     const failure = (): ServiceError => {
-      if (missing.length > 0) return notReached(this.#engine, group, this.position(group), missing, reasonOf(registrations));
-      if (this.#engine.view(group).appliedIndex >= appliedMin) return this.#notConfirmed(placement, call, quorumBehind);
-      return movedNotReached(this.#engine, group, this.position(group), appliedMin);
+      if (missing.length > 0) return notReachedError(this.#engine, group, this.position(group), missing, reasonOf(registrations));
+      if (this.#engine.view(group).appliedIndex >= appliedMin) return this.#notConfirmedError(placement, call, behindQuorumError);
+      return movedNotReachedError(this.#engine, group, this.position(group), appliedMin);
     };
-    return afterTimeout(this.#engine, group, call, failure());
+    return timeoutError(this.#engine, group, call, failure());
   }
 
   /**
    * The problem of a read that needed the state of a quorum and did not get it: the caller asked for it, or its token names versions in other groups.
    */
-  #notConfirmed({ group, unexplained }: RequestPlacement, call: Call, problem: typeof quorumNotReached): ServiceError {
+  #notConfirmedError({ group, unexplained }: RequestPlacement, call: Call, problem: typeof noQuorumError): ServiceError {
     if (unexplained.length === 0 || call.consistency.mode === 'linearizable') return problem(this.#engine, group);
     const reason = `it is not certain yet that ${group} still keeps the namespace`;
-    return notReached(this.#engine, group, this.position(group), unexplained, reason);
+    return notReachedError(this.#engine, group, this.position(group), unexplained, reason);
   }
 
   #poller(group: string): CommitIndexPoller {
@@ -304,7 +304,7 @@ export class ReplicaReads {
 /** Why versions did not arrive in time, if the pollers have found out. */
 function reasonOf(registrations: readonly Registration[]): string | null {
   for (const { waiter } of registrations) {
-    const outcome = afterEvent(waiter, { type: 'deadline' });
+    const outcome = nextWaiterState(waiter, { type: 'deadline' });
     if (outcome.kind === 'timed-out' && outcome.reason !== null) return outcome.reason;
   }
   return null;

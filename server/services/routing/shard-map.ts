@@ -59,17 +59,17 @@ class Snapshot {
 
 export class ShardMap {
   readonly #engine: Pick<Engine, 'read' | 'view'>;
-  readonly #lost: LostVersions;
+  readonly #lostVersions: LostVersions;
   readonly #monotonicMs: () => MonotonicMs;
   readonly #partitions = new Map<string, number>();
   #snapshot = new Snapshot(FIRST_REGISTRY);
   #readAtMs = -Infinity;
   /** Common index of the replica when the registry was last read. */
-  #readCommon = -1;
+  #lastCommonIndex = -1;
 
   constructor(engine: Pick<Engine, 'read'> & LineageSource, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
-    this.#lost = new LostVersions(engine);
+    this.#lostVersions = new LostVersions(engine);
     this.#monotonicMs = monotonicMs;
   }
 
@@ -124,7 +124,8 @@ export class ShardMap {
   demand(group: string, namespace: string | null, token: Token): Demand {
     if (token.length === 0) return NO_DEMAND;
     const { ledger, epoch } = this.#snapshot.registry;
-    if (epoch > 0) this.#lost.refuse(token, this.#snapshot.registry, { group, namespace, partitionOf: (name) => this.#partitionOf(name) });
+    if (epoch > 0)
+      this.#lostVersions.refuseIfLost(token, this.#snapshot.registry, { group, namespace, partitionOf: (name) => this.#partitionOf(name) });
     if (token.every((element) => element.group === group) && ledger.length === 0)
       return { elements: token, appliedMin: 0, unexplained: NO_DEMAND.unexplained };
     if (namespace !== null) {
@@ -140,7 +141,7 @@ export class ShardMap {
   }
 
   /** Whether a move is finished, by the copy of the registry that `groupOf` and `demand` last used. */
-  hasDone(move: string): boolean {
+  isMoveDone(move: string): boolean {
     return this.#snapshot.done.has(move);
   }
 
@@ -162,14 +163,14 @@ export class ShardMap {
   }
 
   /** First index of the log of `group` that counts for a namespace which came from another group; 0 if it never moved. */
-  startIn(group: string, namespace: string): number {
+  startIndexIn(group: string, namespace: string): number {
     const partition = (): number => this.#partitionOf(namespace);
     const rows = this.#snapshot.registry.ledger.filter((row) => row.to === group && covers(row.range, namespace, partition));
     return rows.at(-1)?.toStartIndex ?? 0;
   }
 
   /** Moves by which a namespace has left a group, in order. */
-  leftBy(group: string, namespace: string): readonly RegistryLedgerRow[] {
+  movesOutOf(group: string, namespace: string): readonly RegistryLedgerRow[] {
     const partition = (): number => this.#partitionOf(namespace);
     return this.#snapshot.registry.ledger.filter((row) => row.from === group && covers(row.range, namespace, partition));
   }
@@ -180,12 +181,12 @@ export class ShardMap {
    */
   admits(token: Token): boolean {
     this.#refreshIfStale();
-    if (this.#has(token)) return true;
+    if (this.#knowsToken(token)) return true;
     this.refresh();
-    return this.#has(token);
+    return this.#knowsToken(token);
   }
 
-  #has(token: Token): boolean {
+  #knowsToken(token: Token): boolean {
     const { registry, known } = this.#snapshot;
     return token.every(({ group, index }) => (group === REGISTRY_GROUP ? index <= BigInt(registry.epoch) : known.has(group)));
   }
@@ -201,9 +202,9 @@ export class ShardMap {
     if (nowMs - this.#readAtMs < AGE_MS_MAX) return;
     this.#readAtMs = nowMs;
     const { commonIndex, condition } = this.#engine.view(DEFAULT_GROUP);
-    if (condition !== 'ok' || commonIndex === this.#readCommon) return;
+    if (condition !== 'ok' || commonIndex === this.#lastCommonIndex) return;
     const { data } = this.#engine.read(DEFAULT_GROUP, { type: 'registry' });
-    this.#readCommon = commonIndex;
+    this.#lastCommonIndex = commonIndex;
     // The epoch may also be lower than before: a restored state can have an older registry.
     if (data.epoch === this.#snapshot.registry.epoch && data.ledger.length === this.#snapshot.registry.ledger.length) return;
     this.#snapshot = new Snapshot(data);

@@ -45,10 +45,10 @@ export class TermCache {
   }
 
   #widen(group: string, term: number, index: number): void {
-    const known = this.#ranges.get(group);
-    if (known === undefined || term > known.term) this.#ranges.set(group, { term, from: index, to: index });
-    else if (term === known.term && (index < known.from || index > known.to)) {
-      this.#ranges.set(group, { term, from: Math.min(known.from, index), to: Math.max(known.to, index) });
+    const range = this.#ranges.get(group);
+    if (range === undefined || term > range.term) this.#ranges.set(group, { term, from: index, to: index });
+    else if (term === range.term && (index < range.from || index > range.to)) {
+      this.#ranges.set(group, { term, from: Math.min(range.from, index), to: Math.max(range.to, index) });
     }
   }
 }

@@ -25,10 +25,10 @@ export class TextStore {
   readonly #data: Buffer;
   /** Successor of each block, in its chain or in the list of free blocks. */
   readonly #next: Int32Array;
-  #free = NONE;
+  #firstFreeBlock = NONE;
   /** Number of blocks that have ever been used. */
-  #touched = 0;
-  #used = 0;
+  #touchedBlocks = 0;
+  #usedBlocks = 0;
 
   constructor(bytesMax: number) {
     this.#next = new Int32Array(blocksOf(bytesMax));
@@ -37,24 +37,24 @@ export class TextStore {
 
   /** Memory of the blocks that were used and are free now. */
   get idleBytes(): number {
-    return (this.#touched - this.#used) * BLOCK_BYTES;
+    return (this.#touchedBlocks - this.#usedBlocks) * BLOCK_BYTES;
   }
 
   /** The caller keeps the sum of `storedBytes` within the size of the store. @param bytes length of `text` in UTF-8 */
   add(text: string, bytes: number): Chain {
     let first = NONE;
     for (let left = blocksOf(bytes), last = NONE; left > 0; left -= 1) {
-      const block = this.#take();
+      const block = this.#allocateBlock();
       if (last === NONE) first = block;
       else this.#next[last] = block;
       last = block;
     }
-    this.#used += blocksOf(bytes);
+    this.#usedBlocks += blocksOf(bytes);
     const chain = { first, bytes };
     let source: Buffer | undefined;
-    this.#eachRun(chain, (start, end, at) => {
+    this.#eachRun(chain, (start, end, offset) => {
       if (end - start === bytes) this.#data.write(text, start, bytes);
-      else (source ??= Buffer.from(text)).copy(this.#data, start, at, at + end - start);
+      else (source ??= Buffer.from(text)).copy(this.#data, start, offset, offset + end - start);
     });
     return chain;
   }
@@ -78,30 +78,30 @@ export class TextStore {
       last = blocksOf(end) - 1;
     });
     // The blocks keep their order, so that the next text of this size is contiguous too.
-    this.#next[last] = this.#free;
-    this.#free = chain.first;
-    this.#used -= blocksOf(chain.bytes);
+    this.#next[last] = this.#firstFreeBlock;
+    this.#firstFreeBlock = chain.first;
+    this.#usedBlocks -= blocksOf(chain.bytes);
   }
 
-  #take(): number {
-    const block = this.#free;
+  #allocateBlock(): number {
+    const block = this.#firstFreeBlock;
     if (block !== NONE) {
-      this.#free = this.#next[block] ?? NONE;
+      this.#firstFreeBlock = this.#next[block] ?? NONE;
       return block;
     }
-    assert(this.#touched < this.#next.length, 'the text store has a free block');
-    this.#touched += 1;
-    return this.#touched - 1;
+    assert(this.#touchedBlocks < this.#next.length, 'the text store has a free block');
+    this.#touchedBlocks += 1;
+    return this.#touchedBlocks - 1;
   }
 
   /** Visits each run of adjacent blocks with its range in the store, and its offset in the text. */
-  #eachRun({ first, bytes }: Chain, visit: (start: number, end: number, at: number) => void): void {
-    for (let at = 0, block = first; at < bytes; block = this.#next[block] ?? NONE) {
+  #eachRun({ first, bytes }: Chain, visit: (start: number, end: number, offset: number) => void): void {
+    for (let offset = 0, block = first; offset < bytes; block = this.#next[block] ?? NONE) {
       const start = block * BLOCK_BYTES;
       let length = BLOCK_BYTES;
-      for (; at + length < bytes && this.#next[block] === block + 1; block += 1) length += BLOCK_BYTES;
-      visit(start, start + Math.min(length, bytes - at), at);
-      at += length;
+      for (; offset + length < bytes && this.#next[block] === block + 1; block += 1) length += BLOCK_BYTES;
+      visit(start, start + Math.min(length, bytes - offset), offset);
+      offset += length;
     }
   }
 }

@@ -11,40 +11,40 @@ import { maxWaitOf } from './replica-reads.ts';
  * Parses the version that a precondition names. An entry that came from another group keeps the version that it had there, so the element
  * may name any group of the cluster.
  *
- * @param where location of the version in the request
+ * @param location location of the version in the request
  * @throws ServiceError `invalid-version-token` if the text is not the version of one entry, or its group is unknown to the whole cluster
  */
 export async function versionPosition(
   { placements, waits }: Pick<Services, 'placements' | 'waits'>,
   call: Call,
   text: string,
-  where: Omit<ProblemDetailError, 'detail'>,
+  location: Omit<ProblemDetailError, 'detail'>,
 ): Promise<LogPosition & { readonly group: string }> {
-  const [element, ...more] = parsed(text, where);
+  const [element, ...more] = parseVersion(text, location);
   if (element !== undefined && more.length === 0 && (await placements.knows(element, call, waits.monotonicMs() + maxWaitOf(call))))
     return { group: element.group, term: toSafeInteger(element.term), index: toSafeInteger(element.index) };
   throw new ServiceError(
     'invalid-version-token',
-    `${nameOf(where)} names the version of one entry, as its answer gave it, for example 5:42`,
+    `${nameOf(location)} names the version of one entry, as its answer gave it, for example 5:42`,
     {
-      errors: [{ ...where, detail: 'one element of the group that keeps the entry' }],
+      errors: [{ ...location, detail: 'one element of the group that keeps the entry' }],
     },
   );
 }
 
-function nameOf(where: Omit<ProblemDetailError, 'detail'>): string {
-  return where.pointer ?? where.parameter ?? 'the version';
+function nameOf(location: Omit<ProblemDetailError, 'detail'>): string {
+  return location.pointer ?? location.parameter ?? 'the version';
 }
 
-function parsed(text: string, where: Omit<ProblemDetailError, 'detail'>): Token {
+function parseVersion(text: string, location: Omit<ProblemDetailError, 'detail'>): Token {
   try {
     return parseToken(text);
   } catch (error) {
     if (!(error instanceof TokenError)) throw error;
     throw new ServiceError(
       'invalid-version-token',
-      `${nameOf(where)}: ${error.message}`,
-      { errors: [{ ...where, detail: error.message, element: error.element + 1, offset: error.offset }] },
+      `${nameOf(location)}: ${error.message}`,
+      { errors: [{ ...location, detail: error.message, element: error.element + 1, offset: error.offset }] },
       { cause: error },
     );
   }

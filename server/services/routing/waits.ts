@@ -39,8 +39,8 @@ export class Waits {
    *
    * @throws ServiceError `too-many-waiters` if there is no room
    */
-  async counted<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#count >= this.#waitersMax) throw this.tooMany();
+  async runAsWaiter<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#count >= this.#waitersMax) throw this.tooManyWaitersError();
     this.#count += 1;
     try {
       return await work();
@@ -49,7 +49,7 @@ export class Waits {
     }
   }
 
-  tooMany(): ServiceError {
+  tooManyWaitersError(): ServiceError {
     return new ServiceError('too-many-waiters', `${this.#count} reads are already waiting on this node`, { retryAfterMs: 1000 });
   }
 

@@ -11,33 +11,33 @@ import { writeCommand, writeDeadline } from '../write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { reachesLevel } from '../levels.ts';
+import { waitForLevel } from '../levels.ts';
 import { broadcastEpoch } from './propagate-epoch.ts';
 
 /** Most attempts at a change that changes of other documents keep overtaking. */
 const ATTEMPTS_MAX = 8;
 
 /** @throws ServiceError `level-too-low` while the group is below the needed command level */
-export async function requireDocuments(
+export async function requireCommandLevel(
   services: Services,
   call: Call,
-  needed: number = PEOPLE_LEVEL,
+  neededLevel: number = PEOPLE_LEVEL,
   group: string = CLUSTER_GROUP,
 ): Promise<void> {
-  if (services.engine.view(group).level < needed) await services.lag.forwardIfBehind(call);
-  if (await reachesLevel(services, call, group, needed)) return;
+  if (services.engine.view(group).level < neededLevel) await services.lag.forwardIfBehind(call);
+  if (await waitForLevel(services, call, group, neededLevel)) return;
   const { level } = services.engine.view(group);
   throw new ServiceError(
     'level-too-low',
-    `this needs command level ${needed}, the cluster has ${level}: it rises by itself once every member runs this version and is connected`,
+    `this needs command level ${neededLevel}, the cluster has ${level}: it rises by itself once every member runs this version and is connected`,
   );
 }
 
-/** Like `requireDocuments`, for a command on a namespace. Each group raises its own level. */
-export async function requireLevelAt(services: Services, call: Call, namespace: string, needed: number): Promise<void> {
-  await requireDocuments(services, call, needed);
+/** Like `requireCommandLevel`, for a command on a namespace. Each group raises its own level. */
+export async function requireLevelAt(services: Services, call: Call, namespace: string, neededLevel: number): Promise<void> {
+  await requireCommandLevel(services, call, neededLevel);
   const group = services.map.groupOf(namespace);
-  if (services.remote.isHere(group)) await requireDocuments(services, call, needed, group);
+  if (services.remote.isHere(group)) await requireCommandLevel(services, call, neededLevel, group);
 }
 
 /** The newest revision of a document, also if that deleted it; null if there never was one. */
@@ -47,7 +47,7 @@ export async function readDocument(
   kind: DocumentKind,
   name: string,
 ): Promise<ReadResult<{ readonly epoch: number; readonly document: DocumentRow | null }>> {
-  const read = await services.reads.ofCluster({ type: 'documentHistory', kind, name, beforeRevision: null, rowsMax: 1 }, call);
+  const read = await services.reads.readCluster({ type: 'documentHistory', kind, name, beforeRevision: null, rowsMax: 1 }, call);
   // Callers compare the document with the rules, which therefore must not be older.
   services.rules.hasReached(read.data.epoch);
   return { ...read, data: { epoch: read.data.epoch, document: read.data.rows[0] ?? null } };
@@ -63,7 +63,7 @@ export interface DocumentChange {
   readonly restricts?: true | undefined;
 }
 
-export interface DocumentChanged {
+export interface DocumentChangeResult {
   readonly revision: number;
   /** Groups that did not confirm the new epoch in time. They may still accept changes that were validated by the old rules. */
   readonly pending: readonly string[];
@@ -93,14 +93,14 @@ export async function changeDocument(
   call: WriteCall,
   { kind, name }: { readonly kind: DocumentKind; readonly name: string },
   prepare: (current: DocumentRow | null) => DocumentChange | Promise<DocumentChange | null>,
-): Promise<WriteResult<DocumentChanged>> {
-  await requireDocuments(services, call);
+): Promise<WriteResult<DocumentChangeResult>> {
+  await requireCommandLevel(services, call);
   let deadlineMs = writeDeadline(services, call);
-  const latest = linearizable(call);
+  const linearizableCall = linearizable(call);
   for (let attempt = 1; ; attempt += 1) {
-    const { epoch, document } = (await readDocument(services, latest, kind, name)).data;
+    const { epoch, document } = (await readDocument(services, linearizableCall, kind, name)).data;
     // The document may come from the leader.
-    if (!services.rules.hasReached(epoch)) await services.rules.reach(epoch, { deadlineMs, signal: call.disconnectSignal() });
+    if (!services.rules.hasReached(epoch)) await services.rules.waitForEpoch(epoch, { deadlineMs, signal: call.disconnectSignal() });
     const change = await prepare(document?.content === null ? null : document);
     if (change === null) {
       if (attempt >= ATTEMPTS_MAX) throw new ServiceError('rules-changed', 'the rules keep changing: retry', { retryAfterMs: 100 });

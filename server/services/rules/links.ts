@@ -1,10 +1,10 @@
 /** What a link between a consumer and a source lets a caller do, and how a read learns the links. */
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
-import { type Cause, fenced } from '../lists/fence.ts';
+import { type Cause, fencedRead } from '../lists/fence.ts';
 import { CLUSTER_GROUP } from '../routing/placement.ts';
 
 /** Most reads that changes of other rules may overtake. */
@@ -24,37 +24,43 @@ export function throughLink<C extends Call>({ rules }: Pick<Services, 'rules'>, 
 
 /** For reports of instances: the caller has to read the namespace, or one that inherits from it. */
 export function requireSubscriber({ rules }: Pick<Services, 'rules'>, { principal }: Pick<Call, 'principal'>, namespace: string): void {
-  if (!rules.consumers(namespace).some((consumer) => mayIn(principal.grants, 'read', consumer)))
+  if (!rules.consumers(namespace).some((consumer) => hasRightIn(principal.grants, 'read', consumer)))
     requireNamespace(principal, 'read', namespace);
 }
 
 /** Reads a layer with everything that was written to it before the links last changed, on which that change may rely. */
-export async function afterRelink<T>(
+export async function readAfterRelink<T>(
   services: Services,
   call: Call,
   { consumer, layer }: { readonly consumer: string; readonly layer: string },
   run: (call: Call) => Promise<ReadResult<T>>,
-  more: readonly Cause[] = [],
+  extraCauses: readonly Cause[] = [],
 ): Promise<ReadResult<T>> {
   const isOrdered = services.map.groupOf(layer) === CLUSTER_GROUP;
-  return fenced(services, call, layer, [...more, { name: 'links', number: isOrdered ? 0 : services.rules.relinkedEpoch(consumer) }], run);
+  return fencedRead(
+    services,
+    call,
+    layer,
+    [...extraCauses, { name: 'links', number: isOrdered ? 0 : services.rules.relinkedEpoch(consumer) }],
+    run,
+  );
 }
 
 /** Runs a read together with one of the links, both as fresh as the call demands. The result's token covers the links. */
-export async function withLinks<T>(
+export async function readWithLinks<T>(
   { reads, rules }: Pick<Services, 'reads' | 'rules'>,
   call: Call,
   consumer: string,
   run: (sources: readonly string[]) => Promise<ReadResult<T>>,
 ): Promise<ReadResult<T>> {
   for (let attempt = 1; ; attempt++) {
-    const cluster = await reads.ofCluster({ type: 'guard' }, call);
+    const cluster = await reads.readCluster({ type: 'guard' }, call);
     rules.hasReached(cluster.data);
     const sources = rules.sources(consumer);
     const read = await run(sources);
     if (rules.epoch() !== cluster.data && (attempt < ATTEMPTS_MAX || rules.sources(consumer).join() !== sources.join())) continue;
-    const also = read.also ?? [];
-    const isCovered = [read, ...also].some(({ group }) => group === CLUSTER_GROUP);
-    return { ...read, also: isCovered ? read.also : [...also, cluster] };
+    const otherReads = read.also ?? [];
+    const isCovered = [read, ...otherReads].some(({ group }) => group === CLUSTER_GROUP);
+    return { ...read, also: isCovered ? read.also : [...otherReads, cluster] };
   }
 }

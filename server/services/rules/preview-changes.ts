@@ -7,7 +7,7 @@ import { type LinkedEntry, ResolvedMasking } from '../../../lib/contract/resolve
 import { isRestricted } from '../../../lib/contract/restricted.ts';
 import { LIST_LIMIT_MAX } from '../../../lib/contract/schemas/common.ts';
 import type { OriginChange } from '../../../lib/contract/schemas/inheritance.ts';
-import { mayIn } from '../../auth/principal.ts';
+import { hasRightIn } from '../../auth/principal.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { withRestricted } from '../reveal-permission.ts';
@@ -30,14 +30,14 @@ export function previewChanges({ rules }: Pick<Services, 'rules'>, { principal }
   const sources = rules.sources(consumer);
   // A link that is only previewed gives no access yet.
   const isReadable = ({ namespace }: LinkedEntry): boolean =>
-    mayIn(principal.grants, 'read', sources.includes(namespace) ? consumer : namespace);
+    hasRightIn(principal.grants, 'read', sources.includes(namespace) ? consumer : namespace);
   // A source that is being unlinked still restricts the keys of earlier ones.
   const isWithheld = ({ namespace, key }: LinkedEntry): boolean =>
     sources.includes(namespace) && sources.slice(sources.indexOf(namespace)).some((one) => isRestricted(rules.restrictions, one, key));
   const masking = new ResolvedMasking(policyOf, entries);
   const ifReadable = (entry: LinkedEntry | null): LinkedEntry | null => (entry !== null && isReadable(entry) ? entry : null);
   return changes.map(({ key, before, after }) => {
-    const isSecret = masking.in(consumer, { key, before: ifReadable(before), after: ifReadable(after) }) !== 'none';
+    const isSecret = masking.secrecyIn(consumer, { key, before: ifReadable(before), after: ifReadable(after) }) !== 'none';
     const sideOf = (entry: LinkedEntry): OriginChange['before'] => {
       const { namespace: origin, type, value } = entry;
       if (!isReadable(entry)) return { origin };
@@ -64,20 +64,20 @@ export async function previewWrite(
   const { reads, rules } = services;
   const sources = rules.sources(namespace);
   if (sources.length === 0) return undefined;
-  const all = [...sources, namespace];
+  const layerNames = [...sources, namespace];
   const read = async (layer: string): Promise<readonly LinkedEntry[]> => {
-    const call = withRestricted({ ...linearizable(caller), via: all.slice(all.indexOf(layer) + 1) }, 'omit');
+    const call = withRestricted({ ...linearizable(caller), via: layerNames.slice(layerNames.indexOf(layer) + 1) }, 'omit');
     const { group, data } = await reads.scan(layer, { type: 'entries', namespace: layer, ...FIRST_PAGE }, call);
     const rest = await Promise.all(
       (data.more ? operations : []).map(async ({ key }) => reads.read(layer, { type: 'entry', namespace: layer, key }, call)),
     );
     return [...data.rows, ...rest.flatMap((one) => one.data ?? [])].map((row) => toEntry(group, row));
   };
-  const own = await read(namespace);
-  const ownKeys = new Set(own.map(({ key }) => key));
+  const ownEntries = await read(namespace);
+  const ownKeys = new Set(ownEntries.map(({ key }) => key));
   // Replacing an own entry must not depend on the groups of the sources.
   const needsSources = operations.some(({ op, key }) => op === 'delete' || (op === 'put' && !ownKeys.has(key)));
-  const layers = { sources, entries: [...(needsSources ? await Promise.all(sources.map(read)) : []).flat(), ...own] };
+  const layers = { sources, entries: [...(needsSources ? await Promise.all(sources.map(read)) : []).flat(), ...ownEntries] };
   const current = resolveIn<LinkedEntry>(namespace, layers);
   const planned = operations.flatMap((operation): LayerChange<LinkedEntry>[] => {
     const { key } = operation;

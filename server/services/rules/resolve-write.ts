@@ -31,7 +31,7 @@ export async function resolveWrite(
 }
 
 /** The inherited entries that puts would override, by key. */
-export async function overriddenBy(
+export async function overriddenEntries(
   services: Pick<Services, 'reads' | 'rules'>,
   call: Call,
   { namespace, operations }: KeysWrite,
@@ -40,8 +40,8 @@ export async function overriddenBy(
   if (puts.length === 0 || services.rules.sources(namespace).length === 0) return new Map();
   // Replacing an own entry must not depend on the groups of the sources.
   const query = { type: 'entryHeads', namespace, keys: puts.map(({ key }) => key) } as const;
-  const own = new Set((await services.reads.read(namespace, query, linearizable(call))).data.map(({ key }) => key));
-  const added = puts.filter(({ key }) => !own.has(key));
+  const ownKeys = new Set((await services.reads.read(namespace, query, linearizable(call))).data.map(({ key }) => key));
+  const added = puts.filter(({ key }) => !ownKeys.has(key));
   const changes = added.length === 0 ? [] : (await resolveWrite(services, call, namespace, { namespace, operations: added })).changes();
   return new Map(changes.flatMap(({ key, before }) => (before === null || before.namespace === namespace ? [] : [[key, before] as const])));
 }

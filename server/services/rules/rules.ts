@@ -73,11 +73,11 @@ export class Rules {
   #links: readonly Link[] = [];
   #consumers: ReadonlyMap<string, readonly string[]> = new Map();
   /** By consumer, an epoch at or after the last change of its links. Links that were removed before this process started are unknown. */
-  readonly #relinked = new Map<string, number>();
+  readonly #relinkedEpochs = new Map<string, number>();
   #encryptionKeyId: string | null = null;
   #epoch = 0;
   /** Common index of the replica when the epoch was last read. */
-  #readCommon = -1;
+  #lastCommonIndex = -1;
   #changedAtMs = -Infinity;
 
   constructor(engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>, monotonicMs: () => MonotonicMs) {
@@ -91,9 +91,9 @@ export class Rules {
    */
   epoch(): number {
     const { commonIndex, condition } = this.#engine.view(GROUP);
-    if (condition !== 'ok' || commonIndex === this.#readCommon) return this.#epoch;
+    if (condition !== 'ok' || commonIndex === this.#lastCommonIndex) return this.#epoch;
     const { data } = this.#engine.read(GROUP, { type: 'guard' });
-    this.#readCommon = commonIndex;
+    this.#lastCommonIndex = commonIndex;
     if (data === this.#epoch) return data;
     const { epoch, rows } = this.#engine.read(GROUP, { type: 'documents', kind: 'policy' }).data;
     const before = { policies: this.#policies, links: this.#links, revisions: this.#revisions };
@@ -106,7 +106,7 @@ export class Rules {
       // A revision that this node has skipped may have had other links.
       const hasSkipped = (this.#revisions.get(consumer) ?? 0) > (before.revisions.get(consumer) ?? 0) + 1;
       if (hasSkipped || before.policies.get(consumer)?.inherits?.join() !== this.#policies.get(consumer)?.inherits?.join())
-        this.#relinked.set(consumer, epoch);
+        this.#relinkedEpochs.set(consumer, epoch);
     }
     const restrictions = [...this.#policies].flatMap(([path, { restricted: patterns = [] }]) =>
       patterns.length === 0 ? [] : [{ path, patterns }],
@@ -128,7 +128,7 @@ export class Rules {
   hasReached(epoch: number): boolean {
     if (this.epoch() >= epoch) return true;
     // The state may be ahead of the view that the engine has published.
-    this.#readCommon = -1;
+    this.#lastCommonIndex = -1;
     return this.epoch() >= epoch;
   }
 
@@ -165,7 +165,7 @@ export class Rules {
   /** 0 if the namespace has had no links. */
   relinkedEpoch(consumer: string): number {
     this.epoch();
-    return this.#relinked.get(consumer) ?? 0;
+    return this.#relinkedEpochs.get(consumer) ?? 0;
   }
 
   consumers(source: string): readonly string[] {
@@ -202,12 +202,12 @@ export class Rules {
   }
 
   /** Whether the rules changed so recently that a request now under way may have been admitted by the old ones. */
-  changedLately(): boolean {
+  hasChangedRecently(): boolean {
     return this.#monotonicMs() - this.#changedAtMs < REQUEST_MS_MAX;
   }
 
   /** Waits until this node has applied the rules of an epoch. */
-  async reach(epoch: number, { deadlineMs, signal }: Bounds): Promise<void> {
+  async waitForEpoch(epoch: number, { deadlineMs, signal }: Bounds): Promise<void> {
     const timeoutMs = Math.max(0, deadlineMs - this.#monotonicMs());
     const waited = await this.#engine.waitApplied(GROUP, epoch, { timeoutMs, signal });
     if (waited.kind === 'aborted') throw new ClientGone();

@@ -14,7 +14,7 @@ export interface Audience<T> {
 }
 
 /** Whether a stream with this filter gets a change. It gets only the rollbacks of the namespace that it names. */
-export function shows(
+export function matchesFilter(
   { namespacePrefix: named, subtree, keyPrefix, scope, rollbacks }: Filter,
   { op, namespace, key }: WatchChange,
 ): boolean {
@@ -71,16 +71,16 @@ export class Audiences<T> {
   }
 
   /** The audiences that see at least one of the changes. */
-  of(changes: readonly WatchChange[]): ReadonlySet<Audience<T>> {
+  matching(changes: readonly WatchChange[]): ReadonlySet<Audience<T>> {
     const found = new Set<Audience<T>>();
     for (const change of changes) {
       const visit = (audience: Audience<T>): void => {
-        if (!found.has(audience) && shows(audience.filter, change)) found.add(audience);
+        if (!found.has(audience) && matchesFilter(audience.filter, change)) found.add(audience);
       };
       for (const topic of topicsOfNamespace(change.namespace)) {
         // The deletion of a namespace matches every key prefix.
-        if (change.key === null) this.#index.get(topic)?.below('', visit);
-        else this.#index.get(topic)?.above(change.key, visit);
+        if (change.key === null) this.#index.get(topic)?.visitStartingWith('', visit);
+        else this.#index.get(topic)?.visitPrefixesOf(change.key, visit);
       }
     }
     return found;

@@ -17,43 +17,43 @@ export class Bookmarks {
   blockedSinceMs: number | null = null;
   readonly #routing: Routing;
   /** Per group, a commit index that the replica has to apply, and since when it is known. */
-  readonly #unapplied = new Map<string, { readonly index: number; readonly sinceMs: number }>();
+  readonly #unappliedCommits = new Map<string, { readonly index: number; readonly sinceMs: number }>();
   /** Per group without a replica here, the replica that was polled last. */
-  readonly #remote = new Map<string, Pick<GroupView, 'stale' | 'appliedIndex' | 'commitIndex'>>();
-  #last: { readonly position: StreamPosition; readonly stale: boolean; readonly frames: Frames } | null = null;
+  readonly #remoteViews = new Map<string, Pick<GroupView, 'stale' | 'appliedIndex' | 'commitIndex'>>();
+  #lastBookmark: { readonly position: StreamPosition; readonly stale: boolean; readonly frames: Frames } | null = null;
 
   constructor(routing: Routing) {
     this.#routing = routing;
   }
 
   /** @param replica its member of `X-Confman-Replica`, which has a lag unless it is stale */
-  polled(group: string, replica: string, { index }: LogPosition): void {
+  recordPoll(group: string, replica: string, { index }: LogPosition): void {
     const [, lag] = /;lag=(\d+)/.exec(replica) ?? [];
-    this.#remote.set(group, { stale: lag === undefined, appliedIndex: index, commitIndex: index + Number(lag ?? 0) });
+    this.#remoteViews.set(group, { stale: lag === undefined, appliedIndex: index, commitIndex: index + Number(lag ?? 0) });
   }
 
   /** @param hasJoined false for a stream that has just read to the end of the state itself */
-  of(position: StreamPosition, { namespacePrefix, subtree }: Filter, needed: NeededGroups, hasJoined: boolean): Frames {
+  framesAt(position: StreamPosition, { namespacePrefix, subtree }: Filter, needed: NeededGroups, hasJoined: boolean): Frames {
     const { map, waits } = this.#routing;
     const groups =
       namespacePrefix === null || subtree !== false ? map.groups.filter((group) => needed.needs(group)) : [map.groupOf(namespacePrefix)];
     const sinceMs = this.blockedSinceMs ?? (hasJoined ? this.backlogSinceMs : null);
     const isLate = sinceMs !== null && waits.monotonicMs() - sinceMs >= BOOKMARK_MS;
     const stale = groups.filter((group) => this.#isStale(group)).length > 0 || isLate;
-    if (this.#last?.position !== position || this.#last.stale !== stale)
-      this.#last = { position, stale, frames: framesOf(bookmarkEvent(position, stale)) };
-    return this.#last.frames;
+    if (this.#lastBookmark?.position !== position || this.#lastBookmark.stale !== stale)
+      this.#lastBookmark = { position, stale, frames: framesOf(bookmarkEvent(position, stale)) };
+    return this.#lastBookmark.frames;
   }
 
   /** Whether the replica that is read has lost its leader, or has not applied what was committed a bookmark ago. */
   #isStale(group: string): boolean {
     const { engine, remote, waits } = this.#routing;
-    const view = remote.isHere(group) ? engine.view(group) : this.#remote.get(group);
+    const view = remote.isHere(group) ? engine.view(group) : this.#remoteViews.get(group);
     if (view === undefined) return false;
     const { stale, appliedIndex, commitIndex } = view;
-    const unapplied = this.#unapplied.get(group);
+    const unapplied = this.#unappliedCommits.get(group);
     if (unapplied !== undefined && appliedIndex < unapplied.index) return stale || waits.monotonicMs() - unapplied.sinceMs >= BOOKMARK_MS;
-    if (commitIndex > appliedIndex) this.#unapplied.set(group, { index: commitIndex, sinceMs: waits.monotonicMs() });
+    if (commitIndex > appliedIndex) this.#unappliedCommits.set(group, { index: commitIndex, sinceMs: waits.monotonicMs() });
     return stale;
   }
 }

@@ -32,6 +32,6 @@ export function bookmarkEvent({ token, version }: StreamPosition, stale = false)
 
 /** The event that tells a consumer of a gap: the changes after its position are no longer kept. */
 export function compactedEvent(engine: Engine, position: StreamPosition, group: string, oldest: LogPosition): StreamEvent {
-  const token = [...position.at(group, oldest).groups].map(([one, at]) => formatFullVersion(historyOf(engine, one), one, at));
+  const token = [...position.withGroupAt(group, oldest).groups].map(([one, at]) => formatFullVersion(historyOf(engine, one), one, at));
   return { event: 'compacted', data: { oldest: formatVersion(group, oldest), token: token.join(',') } };
 }

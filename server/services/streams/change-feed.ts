@@ -61,7 +61,7 @@ export async function readPage(services: Routing, call: Call, group: string, que
   try {
     const { data, applied, ownershipIndex, guard, replica }: Omit<Page, 'archived'> = remote.isHere(sourceGroup)
       ? await gate.pass(sourceQuery, engine.read(sourceGroup, sourceQuery), call)
-      : await reads.ofGroup(sourceGroup, sourceQuery, call);
+      : await reads.readGroup(sourceGroup, sourceQuery, call);
     return { data, applied, ownershipIndex, guard, replica, archived };
   } catch (error) {
     map.refresh();
@@ -71,7 +71,7 @@ export async function readPage(services: Routing, call: Call, group: string, que
 }
 
 /** The call for reads that accept any state of a replica. */
-export function anyState(call: Call): Call {
+export function eventualCall(call: Call): Call {
   const { principal, requestId, disconnectSignal, relayed, restricted, via } = call;
   const { maxWaitMs, onTimeout, node } = call.consistency;
   // Streams keep this object, and one made by spreading is larger.
@@ -89,7 +89,7 @@ export function anyState(call: Call): Call {
 export class ChangeFeed {
   readonly #services: Routing;
   readonly #call: Call;
-  readonly #moved: MovedChanges;
+  readonly #movedChanges: MovedChanges;
   readonly groups: NeededGroups;
   #position: StreamPosition;
   /** Whether the position is where the stream starts, by all moves up to then. */
@@ -99,9 +99,9 @@ export class ChangeFeed {
   behind = false;
   #isWaiting = false;
   /** Whether the current round has advanced any group. */
-  #advanced = false;
+  #hasAdvanced = false;
   /** Groups whose last page stopped at a move. */
-  #blocked: Set<string> | null = null;
+  #blockedGroups: Set<string> | null = null;
 
   /** @param start positions from `startPositions` */
   constructor(services: Routing, call: Call, start: ReadonlyMap<string, StartPosition>, groups: NeededGroups) {
@@ -109,8 +109,8 @@ export class ChangeFeed {
     this.groups = groups;
     this.#position = this.#startingAt(start);
     this.#isResumed = [...start.values()].some(({ requestedFrom }) => requestedFrom !== null);
-    this.#call = anyState(call);
-    this.#moved = new MovedChanges(services, this.#call, start, groups);
+    this.#call = eventualCall(call);
+    this.#movedChanges = new MovedChanges(services, this.#call, start, groups);
   }
 
   #startingAt(start: ReadonlyMap<string, LogPosition>): StreamPosition {
@@ -126,7 +126,8 @@ export class ChangeFeed {
   /** Whether changes wait for a move: for the registry here to know it, or for the last changes of the group that has given the range. */
   get isBlocked(): boolean {
     return (
-      !this.#hasBegun || [...(this.#blocked ?? [])].some((group) => this.groups.needs(group) && this.#services.map.groups.includes(group))
+      !this.#hasBegun ||
+      [...(this.#blockedGroups ?? [])].some((group) => this.groups.needs(group) && this.#services.map.groups.includes(group))
     );
   }
 
@@ -142,7 +143,7 @@ export class ChangeFeed {
   /** Decides where the feed starts. False while the registry here is behind. */
   async begin(onFailure?: FeedRound['onFailure']): Promise<boolean> {
     if (this.#hasBegun) return true;
-    const start = await this.#moved.begin(onFailure);
+    const start = await this.#movedChanges.begin(onFailure);
     if (start !== null) this.#position = this.#startingAt(start);
     this.#hasBegun = start !== null;
     return this.#hasBegun;
@@ -151,36 +152,36 @@ export class ChangeFeed {
   /** Reads one page of every group that has not reached its target. */
   async *next(round: FeedRound): AsyncGenerator<FeedItem> {
     // A group that waits needs the others to read on, even if they have reached their targets.
-    const readsAll = this.#isWaiting;
+    const shouldReadAll = this.#isWaiting;
     this.behind = false;
     this.#isWaiting = false;
-    this.#advanced = false;
+    this.#hasAdvanced = false;
     if (!(await this.begin(round.onFailure))) return;
     const { ending } = this.#position;
     let hasTurn = false;
     for (const group of [...ending, ...this.#services.map.groups]) {
-      const target = readsAll || ending.includes(group) ? Infinity : round.target(group);
-      if (this.#position.indexIn(group) >= target || !this.#reads(group)) continue;
+      const target = shouldReadAll || ending.includes(group) ? Infinity : round.target(group);
+      if (this.#position.indexIn(group) >= target || !this.#shouldRead(group)) continue;
       if (!hasTurn && round.turn !== undefined) await round.turn();
       hasTurn = true;
       const quiet = round.quietUntil?.(group, this.#position.indexIn(group)) ?? null;
-      if (quiet !== null && this.#waitsAt(group, quiet) === null) this.#advance(group, quiet);
+      if (quiet !== null && this.#waitIndex(group, quiet) === null) this.#advance(group, quiet);
       try {
-        if (this.#position.indexIn(group) < target) yield* this.#page(group, round, target);
+        if (this.#position.indexIn(group) < target) yield* this.#readPage(group, round, target);
       } catch (error) {
         if (round.onFailure === undefined || ending.includes(group)) throw error;
         round.onFailure(group, error);
       }
     }
-    if (this.#isWaiting && (this.#advanced || !readsAll)) this.behind = true;
+    if (this.#isWaiting && (this.#hasAdvanced || !shouldReadAll)) this.behind = true;
   }
 
   /** The archive of a retired group is in `default`, so it can always be read. */
-  #reads(group: string): boolean {
+  #shouldRead(group: string): boolean {
     return this.groups.needs(group) || this.#services.map.isRetired(group);
   }
 
-  async *#page(group: string, round: FeedRound, target: number): AsyncGenerator<FeedItem> {
+  async *#readPage(group: string, round: FeedRound, target: number): AsyncGenerator<FeedItem> {
     const afterIndex = this.#position.indexIn(group);
     const page = await readPage(this.#services, this.#call, group, { type: 'changes', afterIndex, ...round.query });
     if (page === null) {
@@ -189,9 +190,9 @@ export class ChangeFeed {
     }
     const { data, applied, archived, replica, ownershipIndex = 0 } = page;
     if (replica !== undefined) round.onRemote?.(group, replica, applied);
-    const blockedFrom = archived ? null : await this.#moved.unexplainedFrom(group, ownershipIndex);
-    if (blockedFrom === null) this.#blocked?.delete(group);
-    else (this.#blocked ??= new Set()).add(group);
+    const blockedFrom = archived ? null : await this.#movedChanges.unexplainedFrom(group, ownershipIndex);
+    if (blockedFrom === null) this.#blockedGroups?.delete(group);
+    else (this.#blockedGroups ??= new Set()).add(group);
     if (data.kind === 'compacted' || round.isUnknown?.(group) === true) {
       yield {
         kind: 'compacted',
@@ -205,42 +206,42 @@ export class ChangeFeed {
     const isBlocked = ({ index }: LogPosition): boolean => blockedFrom !== null && index >= blockedFrom;
     for (const found of data.commands) {
       if (isBlocked(found.position)) return;
-      if (this.#waitsAt(group, found.position) !== null) return this.#wait(group, found.position, page);
-      const command = this.unseen(group, found);
+      if (this.#waitIndex(group, found.position) !== null) return this.#advanceToMove(group, found.position, page);
+      const command = this.unseenPart(group, found);
       this.#advance(group, found.position);
       if (command !== null) yield { kind: 'change', group, command };
     }
     if (isBlocked(data.upTo)) return;
-    if (this.#waitsAt(group, data.upTo) !== null) return this.#wait(group, data.upTo, page);
+    if (this.#waitIndex(group, data.upTo) !== null) return this.#advanceToMove(group, data.upTo, page);
     if (data.upTo.index > this.#position.indexIn(group)) this.#advance(group, data.upTo);
     if (data.more) this.behind ||= data.upTo.index < target;
-    else if (archived) this.#position = this.#position.after(group);
+    else if (archived) this.#position = this.#position.withGroupEnded(group);
   }
 
   /** The part of a command that comes after this feed's position; null if there is none. */
-  unseen(group: string, command: WatchCommand): WatchCommand | null {
+  unseenPart(group: string, command: WatchCommand): WatchCommand | null {
     const { index } = command.position;
     if (index <= this.#position.indexIn(group)) return null;
     if (this.#services.map.epoch === 0) return command;
-    return onlyChanges(command, ({ namespace }) => !this.#moved.isPast(namespace, group, index));
+    return filterChanges(command, ({ namespace }) => !this.#movedChanges.isPast(namespace, group, index));
   }
 
   #advance(group: string, to: LogPosition): void {
-    this.#position = this.#position.at(group, to);
-    this.#advanced = true;
+    this.#position = this.#position.withGroupAt(group, to);
+    this.#hasAdvanced = true;
   }
 
   /**
    * The index before `next` at which a group has to wait, because another one has yet to send its last changes of a namespace that moved
    * here. Null if there is none.
    */
-  #waitsAt(group: string, next: LogPosition): number | null {
+  #waitIndex(group: string, next: LogPosition): number | null {
     const { map } = this.#services;
     if (map.epoch === 0) return null;
     const position = this.#position;
     const starts = map.registry.ledger
       .filter(({ to, toStartIndex }) => to === group && next.index >= toStartIndex && position.indexIn(group) < toStartIndex)
-      .filter(({ from, fromFinalIndex }) => map.knows(from) && this.#reads(from) && position.indexIn(from) < fromFinalIndex)
+      .filter(({ from, fromFinalIndex }) => map.knows(from) && this.#shouldRead(from) && position.indexIn(from) < fromFinalIndex)
       .map(({ toStartIndex }) => toStartIndex);
     return starts.length === 0 ? null : Math.min(...starts) - 1;
   }
@@ -249,11 +250,11 @@ export class ChangeFeed {
    * Advances a group that has no change before `next` up to the move that it waits at. If a range moved there and back, the other group
    * waits for just that. The token has to show it as well: a stream that resumes would otherwise repeat what followed the first move.
    */
-  async #wait(group: string, next: LogPosition, { archived }: Page): Promise<void> {
+  async #advanceToMove(group: string, next: LogPosition, { archived }: Page): Promise<void> {
     const { engine, reads, remote } = this.#services;
-    const [at, index] = [this.#position.groups.get(group) ?? LOG_START, this.#waitsAt(group, next) ?? 0];
+    const [at, index] = [this.#position.groups.get(group) ?? LOG_START, this.#waitIndex(group, next) ?? 0];
     this.#isWaiting = true;
-    (this.#blocked ??= new Set()).add(group);
+    (this.#blockedGroups ??= new Set()).add(group);
     if (index <= at.index) return;
     // The term is not validated in a retired group, nor below the oldest one that is kept.
     let { term } = next;
@@ -262,7 +263,7 @@ export class ChangeFeed {
     if (!archived && mayQuery && at.term !== term) {
       // An empty range, of which only the position at its end is wanted.
       const query = { type: 'touched', afterIndex: AFTER_ALL, toIndex: index, rowsMax: 0 } as const;
-      const read = remote.isHere(group) ? engine.read(group, query) : await reads.ofGroup(group, query, this.#call);
+      const read = remote.isHere(group) ? engine.read(group, query) : await reads.readGroup(group, query, this.#call);
       // Another replica has answered, which is behind the first one. The next round tries again.
       if (read.applied.index < index) return;
       term = read.data?.position.term ?? term;
@@ -273,14 +274,14 @@ export class ChangeFeed {
   /** Skips changes that a group no longer has, and continues from now. */
   skip(group: string, to: LogPosition): void {
     const isRetired = this.#services.map.archived.some(({ id }) => id === group);
-    this.#position = isRetired ? this.#position.after(group) : this.#position.at(group, to);
+    this.#position = isRetired ? this.#position.withGroupEnded(group) : this.#position.withGroupAt(group, to);
   }
 
   /** Takes the positions of the groups that this feed does not follow. @param other has passed no move that the registry here lacks */
   adopt(other: StreamPosition): void {
     if (!this.#hasBegun) return;
     for (const [group, at] of other.groups)
-      if (at.index > this.#position.indexIn(group) && !this.#reads(group)) this.#position = this.#position.at(group, at);
+      if (at.index > this.#position.indexIn(group) && !this.#shouldRead(group)) this.#position = this.#position.withGroupAt(group, at);
   }
 
   /** Continues after a position up to which the stream got its changes from the dispatcher. */
@@ -290,7 +291,7 @@ export class ChangeFeed {
 }
 
 /** The command with those of its changes that fit: the same object if all do, and null if none does. */
-export function onlyChanges(command: WatchCommand, matches: (change: WatchCommand['changes'][number]) => boolean): WatchCommand | null {
+export function filterChanges(command: WatchCommand, matches: (change: WatchCommand['changes'][number]) => boolean): WatchCommand | null {
   const changes = command.changes.filter(matches);
   if (changes.length === 0) return null;
   return changes.length === command.changes.length ? command : { ...command, changes };
@@ -300,26 +301,26 @@ export function onlyChanges(command: WatchCommand, matches: (change: WatchComman
  * Position at which a stream starts in each group. A group that the token names starts there. One that was created after the token starts
  * at its beginning, and any other starts now.
  *
- * @param now applied positions that the stream's first read saw
+ * @param currentStates applied positions that the stream's first read saw
  */
 export function startPositions(
   { map }: Pick<Routing, 'map'>,
   since: Token,
-  now: readonly { readonly group: string; readonly applied: LogPosition }[],
+  currentStates: readonly { readonly group: string; readonly applied: LogPosition }[],
 ): ReadonlyMap<string, StartPosition> {
   const positions = new Map<string, StartPosition>();
   const epoch = since.reduce((max, { group, index }) => (group === REGISTRY_GROUP && index > max ? index : max), 0n);
-  const everything = since.some(({ group, index }) => group === DEFAULT_GROUP && index === 0n);
+  const isFromStart = since.some(({ group, index }) => group === DEFAULT_GROUP && index === 0n);
   // A retired group has no current position: it gets no new changes.
   const ended = map.archived.map(({ id }) => ({ group: id, applied: null }));
-  for (const { group, applied } of [...now, ...ended]) {
+  for (const { group, applied } of [...currentStates, ...ended]) {
     const named = since.filter((element) => element.group === group);
     const [highest] = named.toSorted((a, b) => (a.index > b.index ? -1 : 1));
-    const created = map.registry.groups.find(({ id }) => id === group)?.createdEpoch ?? 0;
-    const isNew = since.length > 0 && BigInt(created) > epoch;
+    const createdEpoch = map.registry.groups.find(({ id }) => id === group)?.createdEpoch ?? 0;
+    const isNew = since.length > 0 && BigInt(createdEpoch) > epoch;
     if (highest !== undefined)
       positions.set(group, { term: Number(highest.term), index: Number(highest.index), requestedFrom: Number(highest.index) });
-    else if (everything || isNew) positions.set(group, { ...LOG_START, requestedFrom: everything ? 0 : null });
+    else if (isFromStart || isNew) positions.set(group, { ...LOG_START, requestedFrom: isFromStart ? 0 : null });
     else if (applied !== null) positions.set(group, { term: applied.term, index: applied.index, requestedFrom: null });
   }
   return positions;

@@ -4,9 +4,9 @@ import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
 import { ServiceError } from '../errors.ts';
 import type { Routing } from '../routing/routing.ts';
-import { type Filter, shows } from './audiences.ts';
+import { type Filter, matchesFilter } from './audiences.ts';
 import { commandEvents } from './change-events.ts';
-import { type ChangeFeed, onlyChanges } from './change-feed.ts';
+import { type ChangeFeed, filterChanges } from './change-feed.ts';
 import { type Frames, framesOf } from './stream-event.ts';
 import { LOG_START, type StreamPosition } from './stream-position.ts';
 
@@ -21,15 +21,15 @@ export interface Dispatched {
   values?: { readonly command: WatchCommand; readonly rulesEpoch: number };
 }
 
-type Shown = Omit<Dispatched, 'values'>;
+type VisibleCommand = Omit<Dispatched, 'values'>;
 
 export class Delivery {
   readonly #routing: Routing;
   readonly #query: Query<'changes'>;
-  readonly #encoded: Map<WatchCommand, Frames>;
+  readonly #framesByCommand: Map<WatchCommand, Frames>;
   /** Null if values are missing. */
-  readonly #shown: readonly Shown[] | null;
-  readonly #rollbacks: readonly Shown[];
+  readonly #commands: readonly VisibleCommand[] | null;
+  readonly #rollbacks: readonly VisibleCommand[];
   readonly #rulesEpoch: number;
   /** By the changes whose values are left out. */
   readonly #frames = new Map<string, Frames>();
@@ -40,56 +40,56 @@ export class Delivery {
   constructor(routing: Routing, filter: Filter, items: readonly Dispatched[], encoded: Map<WatchCommand, Frames>) {
     this.#routing = routing;
     this.#query = { type: 'changes', afterIndex: 0, rowsMax: 0, bytesMax: 0, ...filter };
-    this.#encoded = encoded;
+    this.#framesByCommand = encoded;
     this.#rulesEpoch = items.reduce((max, { values }) => Math.max(max, values?.rulesEpoch ?? 0), 0);
     const shown = items.flatMap(({ group, command: bare, after, values }) => {
       const whole = filter.values ? values?.command : bare;
-      const command = whole === undefined ? null : onlyChanges(whole, (change) => shows(filter, change));
+      const command = whole === undefined ? null : filterChanges(whole, (change) => matchesFilter(filter, change));
       return command === null ? [] : { group, command, after };
     });
-    this.#shown = shown.length === items.length ? shown : null;
+    this.#commands = shown.length === items.length ? shown : null;
     this.#rollbacks = shown.filter(({ command }) => command.changes.some(({ op }) => op === 'rollback'));
   }
 
   /**
    * The events for a caller. Null if its stream has to read them from the state: values are missing, or the gate has to wait or refuses.
    *
-   * @param ahead feed of a stream that has read some of the batch already
+   * @param aheadFeed feed of a stream that has read some of the batch already
    */
-  framesFor(call: Call, ahead: ChangeFeed | null): Frames | null {
-    if (this.#shown === null) return null;
-    if (ahead !== null) return this.#unseenBy(ahead, this.#shown, call);
+  framesFor(call: Call, aheadFeed: ChangeFeed | null): Frames | null {
+    if (this.#commands === null) return null;
+    if (aheadFeed !== null) return this.#unseenFrames(aheadFeed, this.#commands, call);
     const { rules } = this.#routing;
     rules.epoch();
     if (this.#unrestricted?.restrictions === rules.restrictions && (call.via === undefined || rules.restrictions.length === 0))
       return this.#unrestricted.frames;
-    const passed = this.#pass(this.#shown, call);
+    const passed = this.#passGate(this.#commands, call);
     if (passed === null) return null;
     const hidden = passed.flatMap(({ command }) => command.changes.map(({ restricted }) => (restricted === true ? 1 : 0))).join('');
     const frames = this.#frames.get(hidden) ?? this.#encode(passed);
     this.#frames.set(hidden, frames);
-    if (passed === this.#shown) this.#unrestricted = { restrictions: rules.restrictions, frames };
+    if (passed === this.#commands) this.#unrestricted = { restrictions: rules.restrictions, frames };
     return frames;
   }
 
   /** Whether the events of `framesFor` withdraw a candidate. */
-  withdraws(ahead: ChangeFeed | null): boolean {
-    return this.#rollbacks.some(({ group, command }) => ahead === null || ahead.unseen(group, command) !== null);
+  withdraws(aheadFeed: ChangeFeed | null): boolean {
+    return this.#rollbacks.some(({ group, command }) => aheadFeed === null || aheadFeed.unseenPart(group, command) !== null);
   }
 
-  #unseenBy(feed: ChangeFeed, shown: readonly Shown[], call: Call): Frames | null {
+  #unseenFrames(feed: ChangeFeed, shown: readonly VisibleCommand[], call: Call): Frames | null {
     const unseen = shown.flatMap(({ group, command: whole, after }) => {
-      const command = feed.unseen(group, whole);
+      const command = feed.unseenPart(group, whole);
       return command === null ? [] : { group, command, after: feed.position.merged(after) };
     });
-    const passed = this.#pass(unseen, call);
+    const passed = this.#passGate(unseen, call);
     return passed === null
       ? null
       : framesOf(...passed.flatMap(({ group, command, after }) => commandEvents(this.#routing.rules, group, command, after)));
   }
 
   /** Returns the same list if it has no restricted value. */
-  #pass(shown: readonly Shown[], call: Call): readonly Shown[] | null {
+  #passGate(shown: readonly VisibleCommand[], call: Call): readonly VisibleCommand[] | null {
     if (!this.#query.values) return shown;
     const data = { kind: 'ok', commands: shown.map(({ command }) => command), upTo: LOG_START, more: false } as const;
     const result = { data, guard: this.#rulesEpoch };
@@ -107,10 +107,10 @@ export class Delivery {
     }
   }
 
-  #encode(shown: readonly Shown[]): Frames {
+  #encode(shown: readonly VisibleCommand[]): Frames {
     const parts = shown.map(({ group, command, after }) => {
-      const frames = this.#encoded.get(command) ?? framesOf(...commandEvents(this.#routing.rules, group, command, after));
-      this.#encoded.set(command, frames);
+      const frames = this.#framesByCommand.get(command) ?? framesOf(...commandEvents(this.#routing.rules, group, command, after));
+      this.#framesByCommand.set(command, frames);
       return frames;
     });
     const last = parts.at(-1);

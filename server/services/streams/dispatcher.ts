@@ -72,9 +72,9 @@ export class Dispatcher {
   readonly #audiences = new Audiences<Member>();
   /** In the order in which their bookmarks are due. */
   readonly #members = new Map<Member, { readonly audience: Audience<Member>; dueMs: number }>();
-  readonly #woken = new Set<Member>();
+  readonly #wokenMembers = new Set<Member>();
   readonly #listeners = new Set<(round: Round) => void>();
-  #started: Promise<void> | null = null;
+  #startup: Promise<void> | null = null;
   #state: { position: StreamPosition; recent: RecentChanges } | null = null;
   #feed: ChangeFeed | null = null;
   #lastUsedMs = 0;
@@ -99,24 +99,24 @@ export class Dispatcher {
    *
    * @throws ServiceError if `default` cannot be read
    */
-  async ready(): Promise<void> {
+  async ensureStarted(): Promise<void> {
     this.#lastUsedMs = this.#routing.waits.monotonicMs();
-    this.#started ??= this.#start().catch((error: unknown) => {
-      this.#started = null;
+    this.#startup ??= this.#start().catch((error: unknown) => {
+      this.#startup = null;
       throw error;
     });
-    await this.#started;
+    await this.#startup;
   }
 
   /** Gives a stream the positions of the groups that it does not follow. */
-  share(feed: ChangeFeed): void {
+  sharePositions(feed: ChangeFeed): void {
     // Until the dispatcher's feed has begun, it may be past a move that brings the stream's namespace into such a group.
     if (this.#state !== null && this.#feed?.hasBegun === true) feed.adopt(this.#state.position);
   }
 
   /** Makes a stream a member, unless it is behind or follows a group that is left out. It may be ahead. */
   join(member: Member, filter: Filter, feed: ChangeFeed): boolean {
-    this.share(feed);
+    this.sharePositions(feed);
     if (this.#state === null || !feed.position.covers(this.#state.position) || this.unreadable.errorFor(feed.groups) !== null) return false;
     this.#members.set(member, { audience: this.#audiences.add(filter, member), dueMs: this.#routing.waits.monotonicMs() + BOOKMARK_MS });
     // The first member needs a timer for its bookmark.
@@ -126,16 +126,16 @@ export class Dispatcher {
 
   /** Removes a stream that has ended. */
   leave(member: Member): void {
-    const known = this.#members.get(member);
-    if (known !== undefined) this.#audiences.delete(known.audience, member);
+    const membership = this.#members.get(member);
+    if (membership !== undefined) this.#audiences.delete(membership.audience, member);
     this.#members.delete(member);
-    this.#woken.delete(member);
+    this.#wokenMembers.delete(member);
   }
 
   /** Releases a member after the present step. */
   wake(member: Member): void {
     if (!this.#members.has(member)) return;
-    this.#woken.add(member);
+    this.#wokenMembers.add(member);
     this.#alarm.wake();
   }
 
@@ -175,10 +175,10 @@ export class Dispatcher {
 
   async #run(feed: ChangeFeed, start: { position: StreamPosition; recent: RecentChanges }): Promise<void> {
     const { engine, map, remote, waits } = this.#routing;
-    const listening = new Map<string, () => void>();
+    const unsubscribes = new Map<string, () => void>();
     /** Groups in which the feed has no position, because they could not be read at its start. */
-    const unknown = new Set(this.unreadable.groups);
-    let checked = '';
+    const unknownGroups = new Set(this.unreadable.groups);
+    let checkedOutages = '';
     let state = start;
     let pollAtMs = 0;
     let failure: Error | undefined;
@@ -193,24 +193,25 @@ export class Dispatcher {
         map.refresh();
         const localGroups = map.groups.filter((group) => remote.isHere(group));
         for (const group of localGroups)
-          if (!listening.has(group))
-            listening.set(
+          if (!unsubscribes.has(group))
+            unsubscribes.set(
               group,
               engine.onApplied(group, () => this.#alarm.wake()),
             );
-        const polls = feed.behind || waits.monotonicMs() >= pollAtMs;
-        const target = (group: string): number => (localGroups.includes(group) ? engine.view(group).appliedIndex : polls ? Infinity : 0);
+        const shouldPoll = feed.behind || waits.monotonicMs() >= pollAtMs;
+        const target = (group: string): number =>
+          localGroups.includes(group) ? engine.view(group).appliedIndex : shouldPoll ? Infinity : 0;
         this.unreadable.update();
-        const { items, hasGap } = await this.#read(feed, target, unknown);
-        if (polls) pollAtMs = waits.monotonicMs() + REMOTE_POLL_MS;
+        const { items, hasGap } = await this.#read(feed, target, unknownGroups);
+        if (shouldPoll) pollAtMs = waits.monotonicMs() + REMOTE_POLL_MS;
         // A member starts to follow an unreadable group when that fails, or when its namespace moves there.
         const outages = this.unreadable.groups.length === 0 ? '' : `${this.unreadable.changes} ${map.epoch}`;
-        if (outages !== '' && outages !== checked) await this.#checkGroups(state.position);
-        checked = outages;
+        if (outages !== '' && outages !== checkedOutages) await this.#checkGroups(state.position);
+        checkedOutages = outages;
         if (hasGap) {
           const { position } = state;
           state = this.#restartAt(feed.position);
-          await this.#each([...this.#members.keys()], position, () => null);
+          await this.#visitMembers([...this.#members.keys()], position, () => null);
         } else await this.#step(state, items, feed.position, localGroups);
         if (!feed.behind) this.bookmarks.backlogSinceMs = null;
         const wakeAtMs = Math.min(this.#nextTickMs(), localGroups.length < map.groups.length || outages !== '' ? pollAtMs : Infinity);
@@ -220,8 +221,8 @@ export class Dispatcher {
     } catch (error) {
       failure = errorOf(error);
     }
-    for (const end of listening.values()) end();
-    [this.#state, this.#started, this.bookmarks.backlogSinceMs, this.bookmarks.blockedSinceMs] = [null, null, null, null];
+    for (const end of unsubscribes.values()) end();
+    [this.#state, this.#startup, this.bookmarks.backlogSinceMs, this.bookmarks.blockedSinceMs] = [null, null, null, null];
     // A failure can leave members at different positions, so it ends their streams. Clients resume from their last events.
     const { position } = state;
     for (const member of this.#members.keys()) this.#release(member, position, failure);
@@ -231,16 +232,16 @@ export class Dispatcher {
   async #read(
     feed: ChangeFeed,
     target: FeedRound['target'],
-    unknown: Set<string>,
+    unknownGroups: Set<string>,
   ): Promise<{ readonly items: readonly Dispatched[]; readonly hasGap: boolean }> {
     const round: FeedRound = {
       query: EVERYTHING,
       target,
-      isUnknown: (group) => unknown.has(group),
-      onRemote: (...polled) => this.bookmarks.polled(...polled),
+      isUnknown: (group) => unknownGroups.has(group),
+      onRemote: (...polled) => this.bookmarks.recordPoll(...polled),
       onFailure: (group, error) => {
         this.unreadable.add(group, error);
-        if (!feed.hasBegun) unknown.add(group);
+        if (!feed.hasBegun) unknownGroups.add(group);
       },
     };
     const items: Dispatched[] = [];
@@ -249,18 +250,18 @@ export class Dispatcher {
       if (item.kind === 'change') items.push({ group: item.group, command: item.command, after: feed.position });
       else if (!item.isBlocked) {
         feed.skip(item.group, item.applied);
-        unknown.delete(item.group);
+        unknownGroups.delete(item.group);
         hasGap = true;
       }
     }
     this.bookmarks.blockedSinceMs = feed.isBlocked ? (this.bookmarks.blockedSinceMs ?? this.#routing.waits.monotonicMs()) : null;
-    if (feed.hasBegun) for (const [group, { index }] of feed.position.groups) this.#routing.placements.explained(group, index);
+    if (feed.hasBegun) for (const [group, { index }] of feed.position.groups) this.#routing.placements.markExplained(group, index);
     return { items, hasGap };
   }
 
   /** Ends the streams that follow an unreadable group. Listeners read again, which fails for those that need it. */
   async #checkGroups(position: StreamPosition): Promise<void> {
-    await this.#each(this.#members.keys(), position, (member) => member.check(false, position));
+    await this.#visitMembers(this.#members.keys(), position, (member) => member.check(false, position));
     this.#notify({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
   }
 
@@ -290,7 +291,7 @@ export class Dispatcher {
     }
     const haveRulesChanged = rules.epoch() !== this.#rulesEpoch;
     this.#rulesEpoch = rules.epoch();
-    if (haveRulesChanged) await this.#each(this.#members.keys(), before, (member) => member.check(false, before));
+    if (haveRulesChanged) await this.#visitMembers(this.#members.keys(), before, (member) => member.check(false, before));
     for (let rest = items; rest.length > 0;) {
       const batch = rest.slice(0, await this.#readValues(rest));
       rest = rest.slice(batch.length);
@@ -298,18 +299,18 @@ export class Dispatcher {
     }
     state.position = end;
     this.#notify({ before, after: end, commands: items.map(({ command }) => command), hasGap: false, haveRulesChanged });
-    if (this.#woken.size > 0) await this.#each([...this.#woken], end, () => null);
+    if (this.#wokenMembers.size > 0) await this.#visitMembers([...this.#wokenMembers], end, () => null);
     const due: Member[] = [];
     // Bookmarks wait for their tick. Otherwise each write would send those that have become due, just when its client wants to read.
     const tickStartMs = Math.floor(waits.monotonicMs() / TICK_MS) * TICK_MS;
-    for (const [member, known] of this.#members) {
-      if (known.dueMs > tickStartMs) break;
+    for (const [member, membership] of this.#members) {
+      if (membership.dueMs > tickStartMs) break;
       due.push(member);
-      known.dueMs = tickStartMs + BOOKMARK_MS;
+      membership.dueMs = tickStartMs + BOOKMARK_MS;
       this.#members.delete(member);
-      this.#members.set(member, known);
+      this.#members.set(member, membership);
     }
-    if (due.length > 0) await this.#each(due, end, (member) => member.check(true, end));
+    if (due.length > 0) await this.#visitMembers(due, end, (member) => member.check(true, end));
   }
 
   /**
@@ -318,7 +319,7 @@ export class Dispatcher {
    * @returns how many of the items can be delivered with them
    */
   async #readValues(items: readonly Dispatched[]): Promise<number> {
-    const needingValues = items.filter(({ command }) => [...this.#audiences.of(command.changes)].some(({ filter }) => filter.values));
+    const needingValues = items.filter(({ command }) => [...this.#audiences.matching(command.changes)].some(({ filter }) => filter.values));
     for (const group of new Set(needingValues.map((item) => item.group))) {
       const missing = needingValues.filter((item) => item.group === group);
       if (missing[0] === undefined) continue;
@@ -342,26 +343,26 @@ export class Dispatcher {
   /** Sends a batch with one write per stream. Streams that join meanwhile do so after it. */
   async #deliver(state: { position: StreamPosition; readonly recent: RecentChanges }, batch: readonly Dispatched[]): Promise<void> {
     const before = state.position;
-    const seen = new Map<Audience<Member>, { readonly items: Dispatched[]; readonly members: readonly Member[] }>();
+    const byAudience = new Map<Audience<Member>, { readonly items: Dispatched[]; readonly members: readonly Member[] }>();
     for (const item of batch) {
       state.position = item.after;
       state.recent.record(item.group, item.command);
-      for (const audience of this.#audiences.of(item.command.changes)) {
-        const known = seen.get(audience) ?? { items: [], members: [...audience.members] };
-        seen.set(audience, known);
-        known.items.push(item);
+      for (const audience of this.#audiences.matching(item.command.changes)) {
+        const share = byAudience.get(audience) ?? { items: [], members: [...audience.members] };
+        byAudience.set(audience, share);
+        share.items.push(item);
       }
     }
     const encoded = new Map<WatchCommand, Frames>();
-    for (const [{ filter }, { items, members }] of seen) {
+    for (const [{ filter }, { items, members }] of byAudience) {
       const delivery = new Delivery(this.#routing, filter, items, encoded);
-      await this.#each(members, before, (member) => member.deliver(delivery, before));
+      await this.#visitMembers(members, before, (member) => member.deliver(delivery, before));
     }
     for (const item of batch) delete item.values;
   }
 
   /** Visits members in slices, so that requests are served in between, and releases those for which `visit` returns null or throws. */
-  async #each(members: Iterable<Member>, position: StreamPosition, visit: (member: Member) => number | null): Promise<void> {
+  async #visitMembers(members: Iterable<Member>, position: StreamPosition, visit: (member: Member) => number | null): Promise<void> {
     for (const member of members) {
       if (!this.#members.has(member)) continue;
       let bytes: number | null = null;

@@ -22,7 +22,7 @@ export class MovedChanges {
   readonly #groups: NeededGroups;
   #start: ReadonlyMap<string, StartPosition>;
   /** Per group, the latest change of its moves that the registry here is known to reflect. */
-  #explained: Map<string, number> | null = null;
+  #explainedIndexes: Map<string, number> | null = null;
 
   /** @param call call for reads that accept any state of a replica */
   constructor(services: Routing, call: Call, start: ReadonlyMap<string, StartPosition>, groups: NeededGroups) {
@@ -45,7 +45,7 @@ export class MovedChanges {
       if (map.epoch === 0 || start === 0) continue;
       try {
         const query = { type: 'move', move: '' } as const;
-        const { ownershipIndex = 0 } = remote.isHere(group) ? engine.read(group, query) : await reads.ofGroup(group, query, this.#call);
+        const { ownershipIndex = 0 } = remote.isHere(group) ? engine.read(group, query) : await reads.readGroup(group, query, this.#call);
         const from = await this.unexplainedFrom(group, ownershipIndex);
         if (from !== null && from <= start) return null;
       } catch (error) {
@@ -88,26 +88,26 @@ export class MovedChanges {
    * @param ownershipIndex index at which the group's moves last changed, in the state that the changes were read from
    */
   async unexplainedFrom(group: string, ownershipIndex: number): Promise<number | null> {
-    if (ownershipIndex <= (this.#explained?.get(group) ?? 0)) return null;
+    if (ownershipIndex <= (this.#explainedIndexes?.get(group) ?? 0)) return null;
     const { engine, map, reads, remote } = this.#services;
     const query = { type: 'moves' } as const;
     const { data, ownershipIndex: at = 0 } = remote.isHere(group)
       ? engine.read(group, query)
-      : await reads.ofGroup(group, query, this.#call);
+      : await reads.readGroup(group, query, this.#call);
     // Another replica has answered, which is behind the first one.
     if (at < ownershipIndex) return 0;
-    const unknown = (): readonly number[] =>
-      data.filter(({ state, move }) => state === 'owned' && !map.hasDone(move)).map(({ index }) => index);
-    if (unknown().length > 0) map.refresh();
-    const [...indexes] = unknown();
+    const unknownMoveIndexes = (): readonly number[] =>
+      data.filter(({ state, move }) => state === 'owned' && !map.isMoveDone(move)).map(({ index }) => index);
+    if (unknownMoveIndexes().length > 0) map.refresh();
+    const [...indexes] = unknownMoveIndexes();
     if (indexes.length > 0) return Math.min(...indexes);
-    (this.#explained ??= new Map()).set(group, at);
+    (this.#explainedIndexes ??= new Map()).set(group, at);
     return null;
   }
 
   /** Whether a change is older than what the stream starts from, because its namespace had moved to another group by then. */
   isPast(namespace: string, group: string, index: number): boolean {
-    const rows = this.#services.map.leftBy(group, namespace);
+    const rows = this.#services.map.movesOutOf(group, namespace);
     return rows.some(
       ({ to, fromFinalIndex, toStartIndex }) =>
         index <= fromFinalIndex && ((this.#start.get(to)?.index ?? 0) >= toStartIndex || this.isPast(namespace, to, toStartIndex)),

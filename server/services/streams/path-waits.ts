@@ -33,11 +33,11 @@ function wake(alarm: Alarm): void {
 export class PathWaits {
   readonly #dispatcher: Dispatcher;
   readonly #waitsMax: number;
-  readonly #waiting = new PrefixIndex<Alarm>();
+  readonly #alarms = new PrefixIndex<Alarm>();
   /** Waits that some changes of the rules end, each with its test for that. */
   readonly #ruleDependent = new Map<Alarm, () => boolean>();
   #count = 0;
-  #relayed = 0;
+  #relayedCount = 0;
   #unlisten: (() => void) | null = null;
 
   constructor(dispatcher: Dispatcher, waitsMax: number) {
@@ -46,14 +46,14 @@ export class PathWaits {
   }
 
   get count(): number {
-    return this.#count + this.#relayed;
+    return this.#count + this.#relayedCount;
   }
 
   /** Runs a long poll that another node's state decides, as one of the waits. @throws ServiceError `too-many-waiters` */
-  async counted<T>(poll: () => Promise<T>): Promise<T> {
+  async runAsWaiter<T>(poll: () => Promise<T>): Promise<T> {
     this.#requireRoom();
-    this.#relayed += 1;
-    return poll().finally(() => (this.#relayed -= 1));
+    this.#relayedCount += 1;
+    return poll().finally(() => (this.#relayedCount -= 1));
   }
 
   #requireRoom(): void {
@@ -77,7 +77,7 @@ export class PathWaits {
     this.#count += 1;
     this.#unlisten ??= dispatcher.listen((round) => this.#wake(round));
     const end = (): void => {
-      for (const prefix of prefixes) this.#waiting.delete(prefix, alarm);
+      for (const prefix of prefixes) this.#alarms.delete(prefix, alarm);
       this.#ruleDependent.delete(alarm);
       this.#count -= 1;
       if (this.#count > 0) return;
@@ -85,18 +85,18 @@ export class PathWaits {
       this.#unlisten = null;
     };
     try {
-      await dispatcher.ready();
+      await dispatcher.ensureStarted();
     } catch (error) {
       end();
       throw error;
     }
-    for (const prefix of prefixes) this.#waiting.add(prefix, alarm);
+    for (const prefix of prefixes) this.#alarms.add(prefix, alarm);
     if (isOutdated !== undefined) this.#ruleDependent.set(alarm, isOutdated);
     const next = async (ms: number, signal: AbortSignal): Promise<void> => {
       if (dispatcher.position !== null) await alarm.sleep(ms, signal);
       if (signal.aborted) return;
       // After a failure of the dispatcher the caller reads again, because changes may have been missed until it has started anew.
-      await dispatcher.ready();
+      await dispatcher.ensureStarted();
       await dispatcher.turns.take();
     };
     return { next, end };
@@ -104,15 +104,15 @@ export class PathWaits {
 
   #wake({ commands, hasGap, haveRulesChanged }: Round): void {
     if (haveRulesChanged) for (const [alarm, isOutdated] of this.#ruleDependent) if (isOutdated()) alarm.wake();
-    if (hasGap) this.#waiting.below('', wake);
+    if (hasGap) this.#alarms.visitStartingWith('', wake);
     for (const { changes } of commands) for (const change of changes) this.#wakeFor(change);
   }
 
   #wakeFor({ op, namespace, key }: WatchChange): void {
     if (op === 'rollback') return;
-    if (key !== null) return this.#waiting.above(pathOf({ namespace, key }) + END, wake);
+    if (key !== null) return this.#alarms.visitPrefixesOf(pathOf({ namespace, key }) + END, wake);
     const folder = namespace === ROOT_NAMESPACE ? '' : `${namespace}/`;
-    this.#waiting.above(folder, wake);
-    this.#waiting.below(folder, wake);
+    this.#alarms.visitPrefixesOf(folder, wake);
+    this.#alarms.visitStartingWith(folder, wake);
   }
 }

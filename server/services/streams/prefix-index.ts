@@ -20,14 +20,14 @@ export class PrefixIndex<T> {
   }
 
   /** Visits the values of all prefixes of a text. */
-  above(text: string, visit: (value: T) => void): void {
+  visitPrefixesOf(text: string, visit: (value: T) => void): void {
     for (const [length, prefixes] of this.#byLength) {
       if (length <= text.length) for (const value of prefixes.get(text.slice(0, length)) ?? []) visit(value);
     }
   }
 
   /** Visits the values of all prefixes that begin with a text. This looks at every prefix. */
-  below(text: string, visit: (value: T) => void): void {
+  visitStartingWith(text: string, visit: (value: T) => void): void {
     for (const prefixes of this.#byLength.values()) {
       for (const [prefix, values] of prefixes) if (prefix.startsWith(text)) for (const value of values) visit(value);
     }

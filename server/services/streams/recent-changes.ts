@@ -25,18 +25,18 @@ export class RecentChanges {
   }
 
   record(group: string, { position, changes }: WatchCommand): void {
-    const known = this.#groups.get(group) ?? { floor: this.#start.indexIn(group), latest: new Map<string, number>() };
-    this.#groups.set(group, known);
-    for (const { namespace } of changes) for (const topic of topicsOfNamespace(namespace)) known.latest.set(topic, position.index);
-    if (known.latest.size <= TOPICS_MAX) return;
-    known.floor = [...known.latest.values()].toSorted((a, b) => a - b)[TOPICS_MAX / 2] ?? position.index;
-    for (const [topic, index] of known.latest) if (index <= known.floor) known.latest.delete(topic);
+    const recent = this.#groups.get(group) ?? { floor: this.#start.indexIn(group), latest: new Map<string, number>() };
+    this.#groups.set(group, recent);
+    for (const { namespace } of changes) for (const topic of topicsOfNamespace(namespace)) recent.latest.set(topic, position.index);
+    if (recent.latest.size <= TOPICS_MAX) return;
+    recent.floor = [...recent.latest.values()].toSorted((a, b) => a - b)[TOPICS_MAX / 2] ?? position.index;
+    for (const [topic, index] of recent.latest) if (index <= recent.floor) recent.latest.delete(topic);
   }
 
   /** Whether it is certain that no recorded change of a group after an index passes the filter. */
   isQuiet(filter: Filter, group: string, afterIndex: number): boolean {
-    const known = this.#groups.get(group);
-    if (afterIndex < (known?.floor ?? this.#start.indexIn(group))) return false;
-    return topicsOfFilter(filter).every((topic) => (known?.latest.get(topic) ?? 0) <= afterIndex);
+    const recent = this.#groups.get(group);
+    if (afterIndex < (recent?.floor ?? this.#start.indexIn(group))) return false;
+    return topicsOfFilter(filter).every((topic) => (recent?.latest.get(topic) ?? 0) <= afterIndex);
   }
 }

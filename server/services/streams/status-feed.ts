@@ -17,8 +17,8 @@ export class StatusFeed {
   readonly #monotonicMs: () => MonotonicMs;
   readonly #listeners = new Set<Listener>();
   #timer: NodeJS.Timeout | null = null;
-  #polling = false;
-  #last: { readonly text: string; readonly atMs: number } | null = null;
+  #isPolling = false;
+  #lastSent: { readonly text: string; readonly atMs: number } | null = null;
 
   constructor(engine: Engine, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
@@ -28,7 +28,7 @@ export class StatusFeed {
   subscribe(listener: Listener): () => void {
     this.#listeners.add(listener);
     // A new listener needs a status at once. The others get the same one.
-    this.#last = null;
+    this.#lastSent = null;
     void this.#poll();
     this.#timer ??= setInterval(() => void this.#poll(), POLL_MS);
     return () => {
@@ -40,19 +40,19 @@ export class StatusFeed {
   }
 
   async #poll(): Promise<void> {
-    if (this.#polling) return;
-    this.#polling = true;
+    if (this.#isPolling) return;
+    this.#isPolling = true;
     try {
       const status = await this.#engine.status();
       const text = JSON.stringify(status);
       const nowMs = this.#monotonicMs();
-      if (this.#last !== null && this.#last.text === text && nowMs - this.#last.atMs < REPEAT_MS) return;
-      this.#last = { text, atMs: nowMs };
+      if (this.#lastSent !== null && this.#lastSent.text === text && nowMs - this.#lastSent.atMs < REPEAT_MS) return;
+      this.#lastSent = { text, atMs: nowMs };
       for (const listener of this.#listeners) listener(status);
     } catch {
       // A stopping node no longer reports its status, and its streams end with it.
     } finally {
-      this.#polling = false;
+      this.#isPolling = false;
     }
   }
 }

@@ -46,16 +46,16 @@ export type EventStream = (sink: EventSink) => Promise<void>;
 
 /** A sleep that can be ended early: it resolves at the next `wake`, after `ms`, or when `signal` aborts. One sleeper at a time. */
 export class Alarm {
-  #pending = false;
+  #isWakePending = false;
   #ring: (() => void) | null = null;
 
   wake(): void {
-    this.#pending = true;
+    this.#isWakePending = true;
     this.#ring?.();
   }
 
   async sleep(ms: number, signal: AbortSignal): Promise<void> {
-    if (!this.#pending && !signal.aborted) {
+    if (!this.#isWakePending && !signal.aborted) {
       await new Promise<void>((resolve) => {
         const timer = setTimeout(done, ms);
         const ring = (): void => done();
@@ -69,6 +69,6 @@ export class Alarm {
       });
       this.#ring = null;
     }
-    this.#pending = false;
+    this.#isWakePending = false;
   }
 }

@@ -11,7 +11,7 @@ test('a subscriber is counted once, by what its furthest stream was sent, and fo
   second.sent('1:5');
   readers.report('shop/1', 'shop', '1:3');
   const known = (namespace: string): unknown =>
-    readers.of(namespace).map(({ name, told, has }) => [name, formatToken(told), formatToken(has)]);
+    readers.followersOf(namespace).map(({ name, told, has }) => [name, formatToken(told), formatToken(has)]);
   expect([known('shop'), known('shop/prod'), known('other')]).toEqual([
     [['shop/1', '1:5', '1:3']],
     [['shop/1', '1:5', '0:0']],

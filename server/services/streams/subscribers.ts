@@ -100,53 +100,53 @@ export class Subscribers {
     token: string | null = null;
     readonly consumer: string | undefined;
     readonly #subscribers: Subscribers;
-    readonly #row: Row;
+    readonly #ensureRow: Row;
 
     constructor(subscribers: Subscribers, row: Row, consumer: string | undefined) {
       this.consumer = consumer;
       this.#subscribers = subscribers;
-      this.#row = row;
+      this.#ensureRow = row;
     }
 
     sent(token: string): void {
-      if (token !== this.token) this.#subscribers.#changes++;
+      if (token !== this.token) this.#subscribers.#changeCount++;
       this.token = token;
     }
 
     end(): void {
-      const [subscribers, row] = [this.#subscribers, this.#row];
+      const [subscribers, row] = [this.#subscribers, this.#ensureRow];
       row.told = sentTokenOf(row.told, [this]);
       row.streams?.delete(this);
-      subscribers.#changes++;
+      subscribers.#changeCount++;
       subscribers.#close(row);
     }
   };
 
   readonly #monotonicMs: () => MonotonicMs;
   readonly #wallMs: () => WallMs;
-  readonly #start: string;
+  readonly #startId: string;
   readonly #rows = new Map<string, Row>();
   readonly #byTopic = new Map<string, Set<Row>>();
   /** Rows without an open stream or query, the one that was seen longest ago first. */
   readonly #disconnected = new Set<Row>();
-  #changes = 0;
+  #changeCount = 0;
 
-  /** @param start random text that distinguishes this process from earlier ones */
-  constructor({ monotonicMs, wallMs }: Pick<Sources, 'monotonicMs' | 'wallMs'>, start: string) {
+  /** @param startId random text that distinguishes this process from earlier ones */
+  constructor({ monotonicMs, wallMs }: Pick<Sources, 'monotonicMs' | 'wallMs'>, startId: string) {
     this.#wallMs = wallMs;
     this.#monotonicMs = monotonicMs;
-    this.#start = start;
+    this.#startId = startId;
   }
 
   /** Changes the revision, for what the list shows from other sources. */
   touch(): void {
-    this.#changes++;
+    this.#changeCount++;
   }
 
   /** Text that changes whenever the list may have changed. */
   get revision(): string {
-    this.#forget();
-    return `${this.#start}.${this.#changes}`;
+    this.#evictDisconnected();
+    return `${this.#startId}.${this.#changeCount}`;
   }
 
   /** Records that a stream has begun. */
@@ -155,16 +155,16 @@ export class Subscribers {
     const stream = new Subscribers.#Stream(this, row, consumer);
     row.isRefused = false;
     (row.streams ??= new Set()).add(stream);
-    this.#changes++;
+    this.#changeCount++;
     return stream;
   }
 
   /** Records that a subscriber may not read a restricted key of a namespace. */
-  refuse(name: string, namespace: string): void {
-    const row = this.#row(name, { namespace, subtree: false, prefix: '' });
+  recordRefusal(name: string, namespace: string): void {
+    const row = this.#ensureRow(name, { namespace, subtree: false, prefix: '' });
     if (row.isRefused || row.open > 0) return;
     row.isRefused = true;
-    this.#changes++;
+    this.#changeCount++;
   }
 
   /**
@@ -174,12 +174,12 @@ export class Subscribers {
    */
   report(name: string, namespace: string, version: string, { keys, pinned }: Pick<ReportReaderRequest, 'keys' | 'pinned'> = {}): void {
     const state = parseToken(version).filter(({ index }) => index > 0n);
-    const older = pinned === undefined ? null : { state: parseToken(pinned.version), keys: bounded(pinned.keys) };
-    const row = this.#row(name, { namespace, subtree: false, prefix: '' });
-    [row.keys, row.pinned] = [bounded(keys), older];
+    const older = pinned === undefined ? null : { state: parseToken(pinned.version), keys: normalizePatterns(pinned.keys) };
+    const row = this.#ensureRow(name, { namespace, subtree: false, prefix: '' });
+    [row.keys, row.pinned] = [normalizePatterns(keys), older];
     if (state.length === 0 && (row.has.length > 0 || row.reports.length === 0)) {
       [row.has, row.reports] = [[], [{ state, atMs: this.#wallMs() }]];
-      this.#changes++;
+      this.#changeCount++;
     }
     this.#advance(row, 'has', state);
   }
@@ -203,7 +203,7 @@ export class Subscribers {
   }
 
   /** Subscribers that follow a namespace, or one entry of it, each once. */
-  of(namespace: string, key: string | null = null): readonly KnownSubscriber[] {
+  followersOf(namespace: string, key: string | null = null): readonly KnownSubscriber[] {
     return mergeSubscribers(this.#rowsOf(namespace, key).map((row) => subscriberOf(row, key)));
   }
 
@@ -222,14 +222,14 @@ export class Subscribers {
   }
 
   #rowsOf(namespace: string, key: string | null): readonly Row[] {
-    this.#forget();
+    this.#evictDisconnected();
     const topics = [...topicsOfNamespace(namespace), `${BELOW}${namespace === ROOT_NAMESPACE ? '/' : `${namespace}/`}`];
     const rows = new Set(topics.flatMap((topic) => [...(this.#byTopic.get(topic) ?? [])]));
     return [...rows].filter(({ follows }) => concerns(follows, namespace, key));
   }
 
   #open(name: string, follows: Row['follows']): Row {
-    const row = this.#row(name, follows);
+    const row = this.#ensureRow(name, follows);
     row.open++;
     this.#disconnected.delete(row);
     return row;
@@ -246,11 +246,11 @@ export class Subscribers {
     if (row.open === 0) this.#disconnected.add(row);
   }
 
-  #row(name: string, follows: Row['follows']): Row {
+  #ensureRow(name: string, follows: Row['follows']): Row {
     const id = JSON.stringify([name, follows]);
     let row = this.#rows.get(id);
     if (row === undefined) {
-      this.#forget();
+      this.#evictDisconnected();
       row = {
         id,
         name,
@@ -269,23 +269,23 @@ export class Subscribers {
       };
       this.#rows.set(id, row);
       for (const topic of topicsOf(follows)) this.#byTopic.set(topic, (this.#byTopic.get(topic) ?? new Set<Row>()).add(row));
-      this.#changes++;
+      this.#changeCount++;
     }
     this.#markSeen(row);
     return row;
   }
 
-  #advance(row: Row, which: 'told' | 'has', state: Token): void {
-    if (which === 'has') row.reportedAtMs = this.#wallMs();
-    const before = row[which];
+  #advance(row: Row, field: 'told' | 'has', state: Token): void {
+    if (field === 'has') row.reportedAtMs = this.#wallMs();
+    const before = row[field];
     const after = merge(before, state);
     if (formatToken(after) === formatToken(before)) return;
-    row[which] = after;
-    if (which === 'has' && row.reports.push({ state: after, atMs: this.#wallMs() }) > REPORTS_MAX) row.reports.splice(2, 1);
-    this.#changes++;
+    row[field] = after;
+    if (field === 'has' && row.reports.push({ state: after, atMs: this.#wallMs() }) > REPORTS_MAX) row.reports.splice(2, 1);
+    this.#changeCount++;
   }
 
-  #forget(): void {
+  #evictDisconnected(): void {
     const nowMs = this.#monotonicMs();
     for (const row of this.#disconnected) {
       if (nowMs - row.seenAtMs < DISCONNECTED_MS && this.#rows.size <= ROWS_MAX) break;
@@ -295,7 +295,7 @@ export class Subscribers {
         const rows = this.#byTopic.get(topic);
         if (rows?.delete(row) === true && rows.size === 0) this.#byTopic.delete(topic);
       }
-      this.#changes++;
+      this.#changeCount++;
     }
   }
 }
@@ -317,7 +317,7 @@ function sentTokenOf(sent: Token, streams: Iterable<StreamTracker>): Token {
 }
 
 /** In reports, `*` also matches slashes. */
-function bounded(patterns: readonly string[] | undefined): readonly string[] | null {
+function normalizePatterns(patterns: readonly string[] | undefined): readonly string[] | null {
   return patterns === undefined || patterns.join().length > PATTERN_CHARS_MAX
     ? null
     : patterns.map((pattern) => pattern.replaceAll(/\*+/g, '**'));

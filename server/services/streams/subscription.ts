@@ -5,9 +5,9 @@ import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { Access } from '../reauthorize.ts';
-import { type Filter, shows } from './audiences.ts';
+import { type Filter, matchesFilter } from './audiences.ts';
 import { commandEvents, compactedEvent } from './change-events.ts';
-import { ChangeFeed, type FeedRound, onlyChanges } from './change-feed.ts';
+import { ChangeFeed, type FeedRound, filterChanges } from './change-feed.ts';
 import type { Delivery } from './delivery.ts';
 import type { Member } from './dispatcher.ts';
 import type { NeededGroups } from '../lists/needed-groups.ts';
@@ -81,7 +81,7 @@ export class Subscription implements Member {
   #isAhead = false;
   /** Whether the offers may have changed since the stream asked for them. */
   #isWoken = false;
-  #ordered: OrderedEvents | null = null;
+  #offers: OrderedEvents | null = null;
   #resume: ((failure?: Error) => void) | null = null;
 
   constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, sink: EventSink, options: SubscriptionOptions) {
@@ -106,8 +106,8 @@ export class Subscription implements Member {
     while (!this.#sink.isClosed && !(await this.feed.hasToken())) await sleep(RETRY_MS);
     const { dispatcher, map } = this.#services;
     if (map.groups.every((group) => this.feed.groups.needs(group))) return;
-    await Promise.all([dispatcher.ready(), this.feed.begin()]);
-    dispatcher.share(this.feed);
+    await Promise.all([dispatcher.ensureStarted(), this.feed.begin()]);
+    dispatcher.sharePositions(this.feed);
   }
 
   /** Sends an event if the caller still has access, and waits until the client can take more. */
@@ -119,11 +119,11 @@ export class Subscription implements Member {
   }
 
   /** Sends changes until the client leaves, loses access, or the history no longer reaches back. */
-  async run(ordered: OrderedEvents | null = null): Promise<void> {
+  async run(offers: OrderedEvents | null = null): Promise<void> {
     assert(this.#state === 'opening', 'stream: it runs only once');
-    [this.#state, this.#ordered] = ['replaying', ordered];
+    [this.#state, this.#offers] = ['replaying', offers];
     while (!this.#sink.isClosed) {
-      const failure = await this.#follow(ordered);
+      const failure = await this.#follow(offers);
       if (failure !== undefined) throw failure;
     }
   }
@@ -135,41 +135,41 @@ export class Subscription implements Member {
   }
 
   /** Catches up and joins. Resolves when the stream is released. */
-  async #follow(ordered: OrderedEvents | null): Promise<Error | undefined> {
+  async #follow(offers: OrderedEvents | null): Promise<Error | undefined> {
     const { dispatcher } = this.#services;
     for (;;) {
       assert(this.#state !== 'joined', 'stream: it reads while the dispatcher sends to it');
-      const toEnd = this.#state === 'replaying';
-      await dispatcher.ready();
-      await dispatcher.unreadable.require(this.feed.groups);
+      const isReplaying = this.#state === 'replaying';
+      await dispatcher.ensureStarted();
+      await dispatcher.unreadable.requireReadable(this.feed.groups);
       await this.#sink.flushed();
       this.#authorize();
       if (this.#sink.isClosed) return undefined;
-      const [from, shared] = [this.feed.position, dispatcher.position];
+      const [from, sharedPosition] = [this.feed.position, dispatcher.position];
       this.#isWoken = false;
-      const required = (await ordered?.read(shared === null ? from : from.merged(shared))) ?? null;
-      await this.#readPages(ordered, (group) =>
-        toEnd ? Infinity : Math.max(dispatcher.position?.indexIn(group) ?? 0, required?.group === group ? required.index : 0),
+      const required = (await offers?.read(sharedPosition === null ? from : from.merged(sharedPosition))) ?? null;
+      await this.#readPages(offers, (group) =>
+        isReplaying ? Infinity : Math.max(dispatcher.position?.indexIn(group) ?? 0, required?.group === group ? required.index : 0),
       );
       if (this.feed.behind) continue;
       const hasBegun = await this.feed.begin();
-      dispatcher.share(this.feed);
-      for (const event of hasBegun ? ((await ordered?.events(this.feed.position)) ?? []) : []) await this.send(event);
+      dispatcher.sharePositions(this.feed);
+      for (const event of hasBegun ? ((await offers?.events(this.feed.position)) ?? []) : []) await this.send(event);
       this.#requireCurrent();
       // Clients take the second bookmark as the sign that they have caught up.
-      if (toEnd && hasBegun && this.#kind === 'watch' && this.#authorize() !== 'ended')
-        this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter, this.feed.groups, false));
+      if (isReplaying && hasBegun && this.#kind === 'watch' && this.#authorize() !== 'ended')
+        this.#write(dispatcher.bookmarks.framesAt(this.feed.position, this.#filter, this.feed.groups, false));
       if (hasBegun) this.#state = 'catching-up';
       // A wider scope or a new offer needs another round.
       if (this.#authorize() !== 'same' || this.#isWoken) continue;
       if (hasBegun && dispatcher.join(this, this.#sentFilter(), this.feed)) return this.#untilReleased();
       // Neither side has moved, so the stream waits for the registry or a replica.
-      if (this.feed.position === from && dispatcher.position === shared) await sleep(RETRY_MS);
+      if (this.feed.position === from && dispatcher.position === sharedPosition) await sleep(RETRY_MS);
     }
   }
 
   #sentFilter(): Filter {
-    return this.#ordered?.mayHaveCandidate === true ? { ...this.#filter, rollbacks: true } : this.#filter;
+    return this.#offers?.mayHaveCandidate === true ? { ...this.#filter, rollbacks: true } : this.#filter;
   }
 
   #untilReleased(): Promise<Error | undefined> {
@@ -182,22 +182,22 @@ export class Subscription implements Member {
     });
   }
 
-  async #readPages(ordered: OrderedEvents | null, target: FeedRound['target']): Promise<void> {
+  async #readPages(offers: OrderedEvents | null, target: FeedRound['target']): Promise<void> {
     const { dispatcher, engine, rules } = this.#services;
     const { feed } = this;
     const filter = this.#filter;
     const round: FeedRound = {
-      query: { ...filter, ...PAGE, rollbacks: ordered !== null },
+      query: { ...filter, ...PAGE, rollbacks: offers !== null },
       target,
       quietUntil: (group, afterIndex) => dispatcher.quietUntil(filter, group, afterIndex),
       turn: async () => dispatcher.turns.take(),
     };
     for await (const item of feed.next(round)) {
       if (item.kind === 'change') {
-        ordered?.passed(item.command);
-        const sent = this.#sentFilter();
-        const command = onlyChanges(item.command, (change) => change.op !== 'rollback' || shows(sent, change));
-        if (command?.changes.some(({ op }) => op === 'rollback') === true) ordered?.withdrawn();
+        offers?.passed(item.command);
+        const sentFilter = this.#sentFilter();
+        const command = filterChanges(item.command, (change) => change.op !== 'rollback' || matchesFilter(sentFilter, change));
+        if (command?.changes.some(({ op }) => op === 'rollback') === true) offers?.withdrawn();
         for (const event of command === null ? [] : commandEvents(rules, item.group, command, feed.position)) await this.send(event);
       } else {
         await this.send(compactedEvent(engine, feed.position, item.group, item.oldest));
@@ -215,7 +215,7 @@ export class Subscription implements Member {
     const ahead = this.#isAhead ? this.feed : null;
     const frames = delivery.framesFor(this.#call, ahead);
     if (frames === null) return null;
-    if (delivery.withdraws(ahead)) this.#ordered?.withdrawn();
+    if (delivery.withdraws(ahead)) this.#offers?.withdrawn();
     return this.#write(frames);
   }
 
@@ -227,7 +227,7 @@ export class Subscription implements Member {
     if (!isBookmarkDue || this.#kind !== 'watch' || this.#sink.isBusy) return 0;
     this.#isAhead &&= !position.covers(this.feed.position);
     return this.#write(
-      this.#services.dispatcher.bookmarks.of(
+      this.#services.dispatcher.bookmarks.framesAt(
         this.#isAhead ? this.feed.position.merged(position) : position,
         this.#filter,
         this.feed.groups,

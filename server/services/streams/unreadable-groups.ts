@@ -102,7 +102,7 @@ export class UnreadableGroups {
   }
 
   /** Probes the groups that a feed follows, in case they have just returned. @throws the error of one that has not */
-  async require(groups: NeededGroups): Promise<void> {
+  async requireReadable(groups: NeededGroups): Promise<void> {
     for (const [group, outage] of this.#outages) {
       if (outage.read === null && groups.needs(group)) await this.#probe(group, outage);
       if (outage.read === null && groups.needs(group)) throw outage.error;
@@ -125,6 +125,6 @@ export class UnreadableGroups {
   }
 
   async #read(group: string): Promise<ReadResult<unknown>> {
-    return this.#routing.reads.ofGroup(group, { type: 'keyById', id: '' }, NODE_CALL);
+    return this.#routing.reads.readGroup(group, { type: 'keyById', id: '' }, NODE_CALL);
   }
 }

@@ -21,13 +21,13 @@ export class JobPool {
   readonly #thread: ValueThread | null;
   readonly #limits: Limits;
   readonly #workers = new Set<Worker>();
-  readonly #idle: { readonly worker: Worker; readonly expiry: NodeJS.Timeout }[] = [];
+  readonly #idleWorkers: { readonly worker: Worker; readonly expiry: NodeJS.Timeout }[] = [];
   /** End of the last job of each busy lane. */
   readonly #lanes = new Map<string, Promise<unknown>>();
   /** Jobs that wait for a thread. */
-  readonly #waiting: (() => void)[] = [];
-  #running = 0;
-  #closed = false;
+  readonly #waitingJobs: (() => void)[] = [];
+  #runningCount = 0;
+  #isClosed = false;
 
   /** @param thread null runs all jobs on the calling thread */
   constructor(thread: ValueThread | null, limits: Limits) {
@@ -44,7 +44,7 @@ export class JobPool {
     job: J,
     isWanted: () => boolean = () => true,
   ): Promise<JobResults[J['kind']] | 'exceeded' | 'dropped'> {
-    const start = async (): Promise<unknown> => this.#inTurn(job, isWanted);
+    const start = async (): Promise<unknown> => this.#runInTurn(job, isWanted);
     const done = this.#lanes.get(lane)?.then(start, start) ?? start();
     this.#lanes.set(lane, done);
     try {
@@ -55,26 +55,26 @@ export class JobPool {
   }
 
   async close(): Promise<void> {
-    this.#closed = true;
-    for (const { expiry } of this.#idle.splice(0)) clearTimeout(expiry);
+    this.#isClosed = true;
+    for (const { expiry } of this.#idleWorkers.splice(0)) clearTimeout(expiry);
     await Promise.all([...this.#workers].map(async (worker) => worker.terminate()));
   }
 
-  async #inTurn(job: Job, isWanted: () => boolean): Promise<unknown> {
-    if (this.#running < this.#limits.threads) this.#running += 1;
-    else await new Promise<void>((resolve) => void this.#waiting.push(resolve));
+  async #runInTurn(job: Job, isWanted: () => boolean): Promise<unknown> {
+    if (this.#runningCount < this.#limits.threads) this.#runningCount += 1;
+    else await new Promise<void>((resolve) => void this.#waitingJobs.push(resolve));
     try {
-      if (this.#closed || !isWanted()) return 'dropped';
-      return await (this.#thread === null ? runJob(job) : this.#runOn(this.#take(this.#thread), job));
+      if (this.#isClosed || !isWanted()) return 'dropped';
+      return await (this.#thread === null ? runJob(job) : this.#runOn(this.#takeWorker(this.#thread), job));
     } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#running -= 1;
+      const next = this.#waitingJobs.shift();
+      if (next === undefined) this.#runningCount -= 1;
       else next();
     }
   }
 
-  #take({ url, options }: ValueThread): Worker {
-    const idle = this.#idle.pop();
+  #takeWorker({ url, options }: ValueThread): Worker {
+    const idle = this.#idleWorkers.pop();
     clearTimeout(idle?.expiry);
     if (idle !== undefined && this.#workers.has(idle.worker)) return idle.worker;
     const worker = new Worker(url, { ...options, resourceLimits: { maxOldGenerationSizeMb: this.#limits.heapMiB } });
@@ -92,10 +92,10 @@ export class JobPool {
         worker.off('message', onResult).off('exit', onExit);
         resolve(result);
       };
-      const onExit = (): void => settle(this.#closed ? 'dropped' : 'exceeded');
+      const onExit = (): void => settle(this.#isClosed ? 'dropped' : 'exceeded');
       const onResult = (result: unknown): void => {
         // Threads expire in the order in which they became idle.
-        this.#idle.push({ worker, expiry: setTimeout(() => void this.#idle.shift()?.worker.terminate(), IDLE_MS).unref() });
+        this.#idleWorkers.push({ worker, expiry: setTimeout(() => void this.#idleWorkers.shift()?.worker.terminate(), IDLE_MS).unref() });
         settle(result);
       };
       worker.on('message', onResult).on('exit', onExit).postMessage(job);

@@ -11,19 +11,19 @@ const NAMESPACES_MAX = 1000;
 
 export class TypeGuess {
   /** Number of texts in a row that puts have found, by namespace. The least recently used namespace comes first. */
-  readonly #texts = new Map<string, number>();
+  readonly #textStreaks = new Map<string, number>();
 
   isText(namespace: string): boolean {
-    return (this.#texts.get(namespace) ?? 0) >= TEXTS_MIN;
+    return (this.#textStreaks.get(namespace) ?? 0) >= TEXTS_MIN;
   }
 
   /** Records the type of an entry that a put has found. */
   record(namespace: string, type: EntryType): void {
-    const texts = this.#texts.get(namespace) ?? 0;
-    this.#texts.delete(namespace);
+    const streak = this.#textStreaks.get(namespace) ?? 0;
+    this.#textStreaks.delete(namespace);
     if (type !== 'text') return;
-    this.#texts.set(namespace, texts + 1);
-    const [oldest] = this.#texts.keys();
-    if (oldest !== undefined && this.#texts.size > NAMESPACES_MAX) this.#texts.delete(oldest);
+    this.#textStreaks.set(namespace, streak + 1);
+    const [oldest] = this.#textStreaks.keys();
+    if (oldest !== undefined && this.#textStreaks.size > NAMESPACES_MAX) this.#textStreaks.delete(oldest);
   }
 }

@@ -30,50 +30,54 @@ const WAIT_MS_MAX = 5_000;
 /** For this long after a timeout, a namespace shares one lane with all other slow ones. */
 const SLOW_MS = 60_000;
 
-const tooBusy = (): ServiceError =>
+const tooBusyError = (): ServiceError =>
   new ServiceError('too-busy', 'too many values are waiting for schema validation', { retryAfterMs: 1000 });
 
 export class ValueValidator {
-  readonly #types: JobPool;
-  readonly #schemas: JobPool;
-  readonly #slow = new Set<string>();
+  readonly #typePool: JobPool;
+  readonly #schemaPool: JobPool;
+  readonly #slowNamespaces = new Set<string>();
 
   /** @param thread null validates all values on the calling thread */
   constructor(thread: ValueThread | null) {
-    this.#types = new JobPool(thread, { threads: 1, heapMiB: 512, jobMs: 5_000 });
+    this.#typePool = new JobPool(thread, { threads: 1, heapMiB: 512, jobMs: 5_000 });
     // A job limits its own validation time. This limit also covers parsing.
-    this.#schemas = new JobPool(thread, { threads: 4, heapMiB: 256, jobMs: 20_000 });
+    this.#schemaPool = new JobPool(thread, { threads: 4, heapMiB: 256, jobMs: 20_000 });
   }
 
   /** Returns the validation error of a value, or null if it is valid for its type. */
   async validate(type: EntryType, value: string): Promise<ValueViolation | null> {
     if (value.length <= INLINE_CHARS_MAX[type]) return valueViolation(type, value);
-    const result = await this.#types.run('', { kind: 'type', type, value });
+    const result = await this.#typePool.run('', { kind: 'type', type, value });
     if (result === 'dropped') return valueViolation(type, value);
     return result === 'exceeded' ? TOO_LONG : result;
   }
 
   /** Finds errors and typos in a schema for the policy of a path. */
   async lint(path: string, schema: string): Promise<SchemaLint> {
-    const result = await this.#schemas.run(path, { kind: 'lint', schema });
-    if (result === 'dropped') throw tooBusy();
+    const result = await this.#schemaPool.run(path, { kind: 'lint', schema });
+    if (result === 'dropped') throw tooBusyError();
     return result === 'exceeded' ? { errors: [{ pointer: '', detail: 'it takes too much time or memory to read' }], warnings: [] } : result;
   }
 
   /** Validates values of one namespace against schemas. */
   async match(namespace: string, job: MatchJob): Promise<MatchResult> {
     const untilMs = performance.now() + WAIT_MS_MAX;
-    const outcome = await this.#schemas.run(this.#slow.has(namespace) ? '/slow' : namespace, job, () => performance.now() < untilMs);
-    if (outcome === 'dropped') throw tooBusy();
+    const outcome = await this.#schemaPool.run(
+      this.#slowNamespaces.has(namespace) ? '/slow' : namespace,
+      job,
+      () => performance.now() < untilMs,
+    );
+    if (outcome === 'dropped') throw tooBusyError();
     const result = outcome === 'exceeded' ? [] : outcome;
-    if (result.length < job.values.length && !this.#slow.has(namespace)) {
-      this.#slow.add(namespace);
-      setTimeout(() => this.#slow.delete(namespace), SLOW_MS).unref();
+    if (result.length < job.values.length && !this.#slowNamespaces.has(namespace)) {
+      this.#slowNamespaces.add(namespace);
+      setTimeout(() => this.#slowNamespaces.delete(namespace), SLOW_MS).unref();
     }
     return result;
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#types.close(), this.#schemas.close()]);
+    await Promise.all([this.#typePool.close(), this.#schemaPool.close()]);
   }
 }

@@ -5,7 +5,7 @@ import type { Call, WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
 import { type DecidedAt, type ProblemExtras, ServiceError, asServiceError } from '../errors.ts';
 import { stateToEntry } from '../rows.ts';
-import type { Refused, Written } from './write-command.ts';
+import type { RefusedResult, AppliedWrite } from './write-command.ts';
 import { withRestricted } from '../reveal-permission.ts';
 
 /** Names in a command, for the texts of its problems. */
@@ -21,19 +21,19 @@ const CURRENT_WAIT_MS = 1_000;
 export async function refusalOf(
   services: Services,
   call: WriteCall,
-  written: Written,
-  refused: Refused,
+  written: AppliedWrite,
+  refusal: RefusedResult,
   subject: Subject,
 ): Promise<ServiceError> {
   const decidedAt: DecidedAt = { group: written.group, position: written.position, replayed: written.replayed };
-  const ordinal = 'operation' in refused ? (refused.operation ?? 0) : 0;
+  const ordinal = 'operation' in refusal ? (refusal.operation ?? 0) : 0;
   const key = subject.keys[ordinal] ?? '';
   const batch: ProblemExtras = subject.keys.length > 1 ? { operation: ordinal } : {};
   const error = (code: ServiceError['code'], detail: string, extras: ProblemExtras = {}): ServiceError =>
     new ServiceError(code, detail, { ...batch, ...extras }, { decidedAt });
-  switch (refused.code) {
+  switch (refusal.code) {
     case 'version-conflict': {
-      const current = await currentEntry(services, call, written, refused, subject.namespace);
+      const current = await currentEntry(services, call, written, refusal, subject.namespace);
       const detail = current === null ? `${key} does not exist` : `${key} is at version ${current.version}`;
       return error('version-conflict', detail, { current });
     }
@@ -77,7 +77,7 @@ export async function refusalOf(
     case 'type-changed':
       return error('too-busy', `the type of ${key} keeps changing: try again`, { retryAfterMs: 100 });
     default:
-      return unreachable(refused);
+      return unreachable(refusal);
   }
 }
 
@@ -85,21 +85,21 @@ export async function refusalOf(
 async function currentEntry(
   services: Services,
   call: WriteCall,
-  written: Written,
-  refused: Extract<Refused, { code: 'version-conflict' }>,
+  written: AppliedWrite,
+  refusal: Extract<RefusedResult, { code: 'version-conflict' }>,
   namespace: string,
 ): Promise<Entry | null> {
   const { reads, sources } = services;
-  const { current } = refused;
+  const { current } = refusal;
   if (current === null) return null;
   const { group } = written;
   const entry = stateToEntry(group, namespace, current);
   const maxWaitMs = Math.max(0, Math.min(CURRENT_WAIT_MS, written.deadlineMs - sources.monotonicMs()));
   const { term, index } = current.position;
   const token = [{ history: null, group: current.group ?? group, term: BigInt(term), index: BigInt(index) }];
-  const reaching: Call = { ...call, consistency: { token, mode: 'read-your-writes', maxWaitMs, onTimeout: 'fail', node: null } };
+  const callAtVersion: Call = { ...call, consistency: { token, mode: 'read-your-writes', maxWaitMs, onTimeout: 'fail', node: null } };
   const query = { type: 'revision', namespace, key: current.key, revision: current.revision } as const;
-  const read = await reads.read(namespace, query, withRestricted(reaching, 'omit')).catch((error: unknown) => {
+  const read = await reads.read(namespace, query, withRestricted(callAtVersion, 'omit')).catch((error: unknown) => {
     if (asServiceError(error) !== null) return null;
     throw error;
   });

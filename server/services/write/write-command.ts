@@ -18,15 +18,15 @@ const RETRY_MS = 15;
 /** Idempotency key that this node has made: it begins with the time, milliseconds in hexadecimal. */
 const GENERATED_KEY = /^auto-([0-9a-f]{12})-/;
 
-export type Accepted = Exclude<CommandResult, { kind: 'refused' }>;
-export type Refused = Extract<CommandResult, { kind: 'refused' }>;
+export type AcceptedResult = Exclude<CommandResult, { kind: 'refused' }>;
+export type RefusedResult = Extract<CommandResult, { kind: 'refused' }>;
 
 /** Result of a command that was applied, whether the state machine accepted or refused it. */
-export interface Written extends WriteResult<Accepted | Refused> {
+export interface AppliedWrite extends WriteResult<AcceptedResult | RefusedResult> {
   readonly deadlineMs: number;
 }
 
-export interface WriteRequest extends Pick<WriteToCheck, 'right' | 'pointerTo'> {
+export interface CommandInput extends Pick<WriteToCheck, 'right' | 'pointerTo'> {
   /** Namespace that the command changes; null for what belongs to the whole cluster. */
   readonly namespace: string | null;
   readonly body: CommandBody;
@@ -50,46 +50,46 @@ export function writeDeadline(services: Services, call: WriteCall): number {
 export async function writeCommand(
   services: Services,
   call: WriteCall,
-  request: WriteRequest,
+  input: CommandInput,
   deadlineMs = writeDeadline(services, call),
-): Promise<Written> {
+): Promise<AppliedWrite> {
   const { checkWrite, lag, placements, rules, sources, waits } = services;
   const { checkReplay, encryptBody, encryptIdempotency } = services.encryption;
-  const { namespace, frees, right, pointerTo } = request;
-  const key = call.write.idempotencyKey ?? generateKey(sources);
+  const { namespace, frees, right, pointerTo } = input;
+  const idempotencyKey = call.write.idempotencyKey ?? generateIdempotencyKey(sources);
   const actor = { keyId: call.principal.keyId, name: call.principal.name };
-  const idempotency = { scope: idempotencyScope(call, key), request: call.write.bodyHash };
+  const idempotency = { scope: idempotencyScope(call, idempotencyKey), request: call.write.bodyHash };
   const after = call.write.clock;
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, body } =
       namespace === null
-        ? { epoch: clusterWriteEpoch(services, call), body: request.body }
-        : await checkWrite(services, call, { namespace, body: request.body, right, pointerTo, attempt });
+        ? { epoch: clusterWriteEpoch(services, call), body: input.body }
+        : await checkWrite(services, call, { namespace, body: input.body, right, pointerTo, attempt });
     const placement = await placementOfWrite(services, namespace, call, deadlineMs);
     const { group } = placement;
-    const keyId = namespace === null ? null : rules.encryptionKeyId;
+    const encryptionKeyId = namespace === null ? null : rules.encryptionKeyId;
     const command: ProposedCommand = {
       actor,
       requestId: call.requestId,
       epoch,
-      idempotency: keyId === null ? idempotency : encryptIdempotency(services, keyId, idempotency),
-      body: inTermsOf(group, keyId === null ? body : await encryptBody(services, call, keyId, body)),
+      idempotency: encryptionKeyId === null ? idempotency : encryptIdempotency(services, encryptionKeyId, idempotency),
+      body: relativeToGroup(group, encryptionKeyId === null ? body : await encryptBody(services, call, encryptionKeyId, body)),
     };
     const timeoutMs = Math.max(1, deadlineMs - sources.monotonicMs());
     const options = { timeoutMs, forward: call.write.forward, frees, after };
     const outcome = await propose(services, placement, command, options, call, deadlineMs);
     if (outcome.kind === 'key-changed') {
       await lag.forwardIfBehind(call, outcome.epoch);
-      await rules.reach(outcome.epoch, { deadlineMs, signal: call.disconnectSignal() });
+      await rules.waitForEpoch(outcome.epoch, { deadlineMs, signal: call.disconnectSignal() });
       continue;
     }
-    if (outcome.kind !== 'applied') throw proposalErrorOf(outcome, key);
-    const written = writtenOf(group, checkReplay(services, idempotency, outcome.applied), after, deadlineMs);
+    if (outcome.kind !== 'applied') throw proposalErrorOf(outcome, idempotencyKey);
+    const written = toAppliedWrite(group, checkReplay(services, idempotency, outcome.applied), after, deadlineMs);
     const { data } = written;
     // The rules have changed since the command was validated. A change of the rules themselves is retried by `changeDocument`.
     if (data.kind === 'refused' && data.code === 'rules-changed' && body.type !== 'put-document') {
       await lag.forwardIfBehind(call, data.epoch);
-      await rules.reach(data.epoch, { deadlineMs, signal: call.disconnectSignal() });
+      await rules.waitForEpoch(data.epoch, { deadlineMs, signal: call.disconnectSignal() });
       // The group enforces this epoch already, but this node does not know yet that commands may carry one.
       if (data.epoch <= epoch) await waits.pause(RETRY_MS, deadlineMs, call.disconnectSignal());
       continue;
@@ -100,7 +100,7 @@ export async function writeCommand(
       continue;
     }
     const isRetried = data.kind === 'refused' && (data.code === 'rules-changed' || data.code === 'type-changed');
-    if (!isRetried) markProposed(call, data.kind.endsWith('refused') ? null : { idempotencyKey: key });
+    if (!isRetried) markProposed(call, data.kind.endsWith('refused') ? null : { idempotencyKey });
     // An engine may send a command twice. If this node generated the idempotency key, that is no replay for the caller.
     return written.replayed && call.write.idempotencyKey === null ? { ...written, replayed: false } : written;
   }
@@ -115,7 +115,7 @@ export async function placementOfWrite(
 ): Promise<RequestPlacement> {
   const { token } = call.consistency;
   if (namespace !== null) return placements.find(namespace, token, call, deadlineMs);
-  await placements.ready(token, call, deadlineMs);
+  await placements.waitForGroups(token, call, deadlineMs);
   return placements.ofGroup(CLUSTER_GROUP, token);
 }
 
@@ -143,30 +143,30 @@ export async function proposeHere(
   call: Call,
   deadlineMs: number,
 ): Promise<ProposeOutcome> {
-  await replicas.beforeWrite(placement, call, deadlineMs);
+  await replicas.waitBeforeWrite(placement, call, deadlineMs);
   return engine.propose(placement.group, command, { ...options, timeoutMs: Math.max(1, waits.remainingMs(deadlineMs)) });
 }
 
 /** The command as `group` expects it: preconditions name a version's group only if it is another one. */
-function inTermsOf(group: string, body: CommandBody): CommandBody {
+function relativeToGroup(group: string, body: CommandBody): CommandBody {
   switch (body.type) {
     case 'write':
       if (body.operations.every(({ ifMatch }) => ifMatch?.group !== group)) return body;
-      return { ...body, operations: body.operations.map((operation) => namedFrom(group, operation)) };
+      return { ...body, operations: body.operations.map((operation) => withoutOwnGroup(group, operation)) };
     case 'restore':
-      return namedFrom(group, body);
+      return withoutOwnGroup(group, body);
     default:
       return body;
   }
 }
 
-function namedFrom<P extends Precondition>(group: string, conditioned: P): P {
-  const { ifMatch } = conditioned;
-  if (ifMatch === undefined || ifMatch.group !== group) return conditioned;
-  return { ...conditioned, ifMatch: { term: ifMatch.term, index: ifMatch.index } };
+function withoutOwnGroup<P extends Precondition>(group: string, operation: P): P {
+  const { ifMatch } = operation;
+  if (ifMatch === undefined || ifMatch.group !== group) return operation;
+  return { ...operation, ifMatch: { term: ifMatch.term, index: ifMatch.index } };
 }
 
-function generateKey({ wallMs, randomBytes }: Services['sources']): string {
+function generateIdempotencyKey({ wallMs, randomBytes }: Services['sources']): string {
   const time = Math.max(0, Math.trunc(wallMs())).toString(16).padStart(12, '0');
   return `auto-${time}-${Buffer.from(randomBytes(GENERATED_KEY_BYTES)).toString('hex')}`;
 }
@@ -176,14 +176,14 @@ function generateKey({ wallMs, randomBytes }: Services['sources']): string {
  * so that neighbours in time are neighbours in the index of every replica, and one transaction touches a page or two instead of one per
  * write.
  */
-function idempotencyScope(call: WriteCall, key: string): string {
-  const digest = hash('sha256', JSON.stringify([call.principal.keyId, call.write.resource, key]), 'hex');
-  const time = GENERATED_KEY.exec(key)?.[1] ?? '';
+function idempotencyScope(call: WriteCall, idempotencyKey: string): string {
+  const digest = hash('sha256', JSON.stringify([call.principal.keyId, call.write.resource, idempotencyKey]), 'hex');
+  const time = GENERATED_KEY.exec(idempotencyKey)?.[1] ?? '';
   return `${time}${digest.slice(time.length)}`;
 }
 
 /** The result of an applied command. If its stamp is not after the caller's clock value, some node has ignored that value. */
-function writtenOf(group: string, applied: Applied, after: ClockValue | null, deadlineMs: number): Written {
+function toAppliedWrite(group: string, applied: Applied, after: ClockValue | null, deadlineMs: number): AppliedWrite {
   const data = must(applied.result, 'a proposed command has a result');
   const clock = applied.stamp === null ? null : formatClock(applied.stamp, applied.stamp.node);
   const clockIgnored = after !== null && applied.stamp !== null && compareClock(applied.stamp, after) <= 0;
@@ -214,7 +214,7 @@ function proposalErrorOf(outcome: Exclude<ProposeOutcome, { kind: 'applied' | 'k
         },
       );
     case 'refused':
-      return outcome.byStore === true ? refusedByStore(outcome.code === 'storage-full') : refusedByNode(outcome.code);
+      return outcome.byStore === true ? storeRefusalError(outcome.code === 'storage-full') : nodeRefusalError(outcome.code);
   }
 }
 
@@ -225,13 +225,13 @@ const UNKNOWN_REASONS = {
   stopping: 'a node stopped before the write was confirmed',
 } as const;
 
-function refusedByStore(isFull: boolean): ServiceError {
+function storeRefusalError(isFull: boolean): ServiceError {
   return isFull
     ? new ServiceError('storage-full', 'the log store is full: all writes fail, deletes included, until it has space again')
     : new ServiceError('node-not-ready', 'the log store refused the write; the cluster status has the cause', { retryAfterMs: 1000 });
 }
 
-function refusedByNode(code: Extract<ProposeOutcome, { kind: 'refused' }>['code']): ServiceError {
+function nodeRefusalError(code: Extract<ProposeOutcome, { kind: 'refused' }>['code']): ServiceError {
   switch (code) {
     case 'storage-full':
       return new ServiceError('storage-full', 'storage is nearly full: reads and deletes go on, other writes do not');

@@ -42,20 +42,20 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
   // The check comes first, even before the stored result of a repeated request, which the namespace's present group has as well.
   if (namespace !== null && !context.owns(namespace)) return { result: { kind: 'moved' }, replayed: false, resultPosition: position };
   if (idempotency !== null) {
-    const first = statements.recorded.get({ scope: idempotency.scope });
-    if (first !== undefined) {
-      const isEncrypted = [first, idempotency].some(({ request }) => typeof parseRequestHash(request) !== 'string');
-      if (!isEncrypted && first.request !== idempotency.request) {
+    const firstRecord = statements.recorded.get({ scope: idempotency.scope });
+    if (firstRecord !== undefined) {
+      const isEncrypted = [firstRecord, idempotency].some(({ request }) => typeof parseRequestHash(request) !== 'string');
+      if (!isEncrypted && firstRecord.request !== idempotency.request) {
         return { result: { kind: 'refused', code: 'idempotency-key-reused' }, replayed: false, resultPosition: position };
       }
-      const resultPosition = { term: first.positionTerm, index: first.positionIndex };
-      const result = JSON.parse(first.result) as CommandResult;
+      const resultPosition = { term: firstRecord.positionTerm, index: firstRecord.positionIndex };
+      const result = JSON.parse(firstRecord.result) as CommandResult;
       return {
         result,
         replayed: true,
         resultPosition,
-        ...(first.origin === null ? {} : { resultGroup: first.origin }),
-        ...(isEncrypted ? { firstRequest: first.request } : {}),
+        ...(firstRecord.origin === null ? {} : { resultGroup: firstRecord.origin }),
+        ...(isEncrypted ? { firstRequest: firstRecord.request } : {}),
       };
     }
   }

@@ -6,7 +6,7 @@ import type { MemberInfo } from '../member-info.ts';
 import type { ApplyInput } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 
-function byId(members: readonly MemberInfo[]): readonly MemberInfo[] {
+function sortedById(members: readonly MemberInfo[]): readonly MemberInfo[] {
   return members.toSorted((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
 }
 
@@ -27,26 +27,26 @@ export function applyConfChange(
 ): readonly MemberInfo[] {
   const { confState } = input;
   assert(confState !== undefined, `the configuration change at ${input.entry.index} comes without the configuration it led to`);
-  const after = byId(input.members ?? members);
-  context.statements.updateCluster.run({ confState: JSON.stringify(confState), members: JSON.stringify(after) });
+  const membersAfter = sortedById(input.members ?? members);
+  context.statements.updateCluster.run({ confState: JSON.stringify(confState), members: JSON.stringify(membersAfter) });
   // The other groups follow the members of `default`. If each of them wrote events, one change would look like many.
-  if (context.group !== DEFAULT_GROUP) return after;
-  const before = byId(members);
-  for (const member of after) {
-    if (!before.some((one) => one.id === member.id)) context.audit({ action: 'member.added', message: memberLabel(member) });
+  if (context.group !== DEFAULT_GROUP) return membersAfter;
+  const membersBefore = sortedById(members);
+  for (const member of membersAfter) {
+    if (!membersBefore.some((one) => one.id === member.id)) context.audit({ action: 'member.added', message: memberLabel(member) });
   }
-  for (const member of before) {
-    if (!after.some((one) => one.id === member.id)) context.audit({ action: 'member.removed', message: memberLabel(member) });
+  for (const member of membersBefore) {
+    if (!membersAfter.some((one) => one.id === member.id)) context.audit({ action: 'member.removed', message: memberLabel(member) });
   }
-  for (const member of after) {
+  for (const member of membersAfter) {
     if (confBefore.learners.includes(member.id) && confState.voters.includes(member.id))
       context.audit({ action: 'member.promoted', message: memberLabel(member) });
-    const previous = before.find((one) => one.id === member.id);
+    const previous = membersBefore.find((one) => one.id === member.id);
     if (previous !== undefined && previous.readReplica !== member.readReplica)
       context.audit({
         action: 'member.role-changed',
         message: memberLabel(member) + (previous.readReplica === true ? ', no longer a read replica' : ''),
       });
   }
-  return after;
+  return membersAfter;
 }

@@ -75,13 +75,13 @@ export class ApplyContext {
   #requestId = '';
   #ordinal = 0;
   /** Number of the change that the present entry makes; null until it makes one. */
-  #change: number | null = null;
+  #changeNumber: number | null = null;
   #hlc = '';
   #ownership: Ownership;
-  #sealed: boolean;
+  #isSealed: boolean;
   #deletions = NO_DELETIONS;
   #encryption: EncryptionState;
-  #rollingOut: ReadonlySet<string> | null = null;
+  #rolloutNamespaces: ReadonlySet<string> | null = null;
 
   /** Most entries that the deletion of a namespace deletes in one step. */
   readonly endedAtOnceMax: number;
@@ -93,13 +93,13 @@ export class ApplyContext {
     this.progress = progress;
     this.#ownership = ownershipOf(group, statements.moveRows.all());
     this.#encryption = statements.encryption.read();
-    this.#sealed = statements.archiveRow.get({ group }) !== undefined;
+    this.#isSealed = statements.archiveRow.get({ group }) !== undefined;
     if (progress.deletionsIndex > 0) this.#deletions = new Deletions(statements.deletionRows.all());
   }
 
   /** Seals the group's history. From then on no entry writes an event. */
   seal(): void {
-    this.#sealed = true;
+    this.#isSealed = true;
   }
 
   /** The namespaces that the group owns. */
@@ -112,7 +112,7 @@ export class ApplyContext {
   }
 
   /** To be called when the record of a move has changed, and with it perhaps the group's namespaces. */
-  ownershipChanged(): void {
+  reloadOwnership(): void {
     this.progress.ownershipIndex = this.#position.index;
     this.#ownership = ownershipOf(this.group, this.statements.moveRows.all());
   }
@@ -123,7 +123,7 @@ export class ApplyContext {
   }
 
   /** To be called when a deletion of a namespace has begun or ended. */
-  deletionsChanged(): void {
+  reloadDeletions(): void {
     this.#deletions = new Deletions(this.statements.deletionRows.all());
     this.progress.deletionsIndex = this.#deletions.rows.length === 0 ? 0 : this.#position.index;
   }
@@ -174,7 +174,7 @@ export class ApplyContext {
     this.#actor = actor;
     this.#requestId = requestId;
     this.#ordinal = 0;
-    this.#change = null;
+    this.#changeNumber = null;
   }
 
   /** Whether the state numbers its changes, as it does from command level 3 on. By then, every node runs a release that does so. */
@@ -185,13 +185,13 @@ export class ApplyContext {
   /** Number of the change that the present entry makes, whatever it changes; null below command level 3. */
   changeNumber(): number | null {
     if (!this.isNumbered) return null;
-    this.#change ??= this.progress.lastChange += 1;
-    return this.#change;
+    this.#changeNumber ??= this.progress.lastChange += 1;
+    return this.#changeNumber;
   }
 
   /** Writes one audit event of the present entry. */
   audit(draft: AuditDraft): void {
-    if (this.#sealed) return;
+    if (this.#isSealed) return;
     const actor = draft.actor ?? this.#actor;
     const ordinal = this.#ordinal++;
     assert(ordinal < AUDIT_ORDINALS, `one entry writes at most ${AUDIT_ORDINALS} audit events`);
@@ -216,7 +216,7 @@ export class ApplyContext {
    * Records that entries of a namespace have changed, and by how many their number has grown. `flushCounts` writes this once for all writes
    * of a transaction.
    */
-  changed(namespace: string, delta: number): void {
+  recordNamespaceChange(namespace: string, delta: number): void {
     if (delta === 0 && !this.isNumbered) return;
     const known = this.#pendingCounts.get(namespace);
     const pending = known ?? { entries: 0, change: null, changedMs: null };
@@ -252,14 +252,14 @@ export class ApplyContext {
   /** Like `store`, by the SQL names of table and columns. */
   storeCells(table: string, cells: Readonly<Record<string, Cell>>): void {
     this.progress.lastRowId += 1;
-    if (table === 'rollouts') this.#rollingOut = null;
+    if (table === 'rollouts') this.#rolloutNamespaces = null;
     must(this.statements.namespaceTables.get(table), `${table} moves with its namespace`).put({ ...cells, id: this.progress.lastRowId });
   }
 
   /** Whether a namespace may have an active rollout. It is cached, so that other writes need no query. */
   mayBeRollingOut(namespace: string): boolean {
-    this.#rollingOut ??= new Set(this.statements.rollouts.active.all().map((row) => row.namespace));
-    return this.#rollingOut.has(namespace);
+    this.#rolloutNamespaces ??= new Set(this.statements.rollouts.active.all().map((row) => row.namespace));
+    return this.#rolloutNamespaces.has(namespace);
   }
 
   namespaceExists(namespace: string): boolean {

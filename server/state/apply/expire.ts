@@ -123,7 +123,7 @@ function expireIdempotency(context: ApplyContext, body: ExpireBody, budget: Budg
 /**
  * Finds the time of each namespace's last change in revisions from before command level 3. The newest come first, and each is read once.
  */
-function dateNamespaces({ statements, progress }: ApplyContext, budget: Budget): void {
+function backfillChangeTimes({ statements, progress }: ApplyContext, budget: Budget): void {
   while (progress.undatedRevisionId > 0 && budget.rows > 0) {
     const rows = statements.revisionsUpTo.all({ id: progress.undatedRevisionId, rows: Math.min(budget.rows, PAGE_ROWS) });
     const newest = new Map(rows.toReversed().map(({ namespace, timeMs }) => [namespace, timeMs]));
@@ -143,7 +143,7 @@ export function applyExpire(context: ApplyContext, body: ExpireBody): CommandRes
   expireMovedHistory(context, body.revisionsBeforeMs, budget);
   if (context.isNumbered) {
     expirePeople(context, budget);
-    dateNamespaces(context, budget);
+    backfillChangeTimes(context, budget);
   }
   if (context.progress.level >= REVIEW_LEVEL && budget.rows > 0) expireRequests(context, body, budget);
   if (revisions + events + requests > 0) {

@@ -7,10 +7,10 @@ import type { ApplyContext } from '../apply/context.ts';
 import { findHead } from '../entries/apply/entries.ts';
 import { applyWrite } from '../entries/apply/write.ts';
 import type { CommandResult, Operation } from '../types.ts';
-import { actorOf, awaitedPart, findRequest, recordStep, refuse, refusePurged, resultOf, wrongState } from './record.ts';
+import { actorOf, awaitedPart, findRequest, recordStep, refuse, refusePurged, resultOf, refuseWrongState } from './record.ts';
 import type { StoredChange } from './store.ts';
 import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
-import { updateRollout, findRollout, inProgress, isRolling } from '../rollouts/record.ts';
+import { updateRollout, findRollout, refuseInProgress, isRolling } from '../rollouts/record.ts';
 import { valueFields } from '../stored-value.ts';
 
 function approvalsStand({ reviews, writers }: RequestHead, approvals: readonly string[]): boolean {
@@ -46,7 +46,7 @@ export function outdatedKeys(context: ApplyContext, head: RequestHead): readonly
 
 /** @param approvals the approvals that the node has counted; null in an emergency */
 export function checkPublishable(context: ApplyContext, head: RequestHead, approvals: readonly string[] | null): RequestRefusal | null {
-  if (head.state !== 'open') return wrongState(head);
+  if (head.state !== 'open') return refuseWrongState(head);
   const awaited = awaitedPart(head, context.statements.requests);
   if (awaited !== undefined)
     return refuse('request-state', `change request ${head.number} is one part of a larger change: publish change request ${awaited} first`);
@@ -63,7 +63,7 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
   if (head.state === 'published') return resultOf(head);
   const rolling = body.rollout === undefined ? head : findRollout(head, body.rollout);
   if ('kind' in rolling) return rolling;
-  if (isRolling(head) && body.rollout === undefined && emergency === null) return inProgress(head);
+  if (isRolling(head) && body.rollout === undefined && emergency === null) return refuseInProgress(head);
   const refusal = checkPublishable(context, head, emergency === null ? body.approvals : null);
   if (refusal !== null) return refusal;
 

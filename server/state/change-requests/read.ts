@@ -42,13 +42,13 @@ function preparePages(db: BetterSQLite3Database) {
 function isRolloutOutdated(store: ReturnType<typeof prepareRequestStore>, head: RequestHead): boolean {
   const { namespace, number, state, iteration, rollout } = head;
   if (state !== 'open' || iteration === 1 || rollout?.state !== 'rolled-back') return false;
-  const tried = store.steps.all({ namespace, number }).findLast(({ kind }) => kind === 'rollout-start')?.iteration;
-  const rowsOf = (asOf: number | undefined): string =>
+  const rolloutIteration = store.steps.all({ namespace, number }).findLast(({ kind }) => kind === 'rollout-start')?.iteration;
+  const changeIdsOf = (asOf: number | undefined): string =>
     store
       .changes(head, asOf)
       .map(({ id }) => id)
       .join();
-  return rowsOf(tried) !== rowsOf(iteration);
+  return changeIdsOf(rolloutIteration) !== changeIdsOf(iteration);
 }
 
 export function prepareRequestReads(

@@ -13,7 +13,7 @@ export function refuse(code: RequestRefusal['code'], detail: string): RequestRef
   return { kind: 'request-refused', code, detail };
 }
 
-export function wrongState({ number, state }: RequestHead): RequestRefusal {
+export function refuseWrongState({ number, state }: RequestHead): RequestRefusal {
   return refuse('request-state', `change request ${number} is ${state === 'draft' ? 'a draft' : state}`);
 }
 

@@ -4,12 +4,12 @@ import type { RequestState, StepKind } from '../../../lib/contract/change-reques
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { ProposedChange } from './types.ts';
 
-const ofRequest = { id: integer('id').primaryKey(), namespace: text('namespace').notNull(), number: integer('number').notNull() };
+const requestColumns = { id: integer('id').primaryKey(), namespace: text('namespace').notNull(), number: integer('number').notNull() };
 
 export const changeRequests = sqliteTable(
   'change_requests',
   {
-    ...ofRequest,
+    ...requestColumns,
     /** `expired` is all that stays of the newest request of a namespace, so that its number is not used again. */
     state: text('state').$type<RequestState | 'expired'>().notNull(),
     createdMs: integer('created_ms').notNull(),
@@ -33,7 +33,7 @@ export const changeRequests = sqliteTable(
 export const requestChanges = sqliteTable(
   'request_changes',
   {
-    ...ofRequest,
+    ...requestColumns,
     key: text('key').notNull(),
     iteration: integer('iteration').notNull(),
     op: text('op').$type<ProposedChange['op']>().notNull(),
@@ -51,7 +51,7 @@ export const requestChanges = sqliteTable(
 export const requestSteps = sqliteTable(
   'request_steps',
   {
-    ...ofRequest,
+    ...requestColumns,
     /** Counts from 1 in each request. */
     step: integer('step').notNull(),
     kind: text('kind').$type<StepKind>().notNull(),

@@ -1,12 +1,12 @@
 /** Applies `step-change`: everything that happens to a change request except its publication. The node has checked the actor's rights. */
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ApplyContext } from '../apply/context.ts';
-import { actorOf, findRequest, recordStep, refuse, refusePurged, resultOf, wrongState } from './record.ts';
+import { actorOf, findRequest, recordStep, refuse, refusePurged, resultOf, refuseWrongState } from './record.ts';
 import { requestChanges } from './schema.ts';
 import { changeHash } from './store.ts';
 import type { RequestHead, RequestRefusal, RequestResult, Step, StepBody } from './types.ts';
 import { applyRolloutStep } from '../rollouts/apply.ts';
-import { inProgress, isRolling } from '../rollouts/record.ts';
+import { refuseInProgress, isRolling } from '../rollouts/record.ts';
 import { plaintextBytes } from '../../libraries/encryption/envelope.ts';
 import { storedOf, valueCells } from '../stored-value.ts';
 
@@ -21,7 +21,7 @@ const CHANGE_BYTES_MAX = 4 * 1024 * 1024;
 type StepOf<Kind extends Step['kind']> = Extract<Step, { kind: Kind }>;
 
 /** States in which each step is possible. */
-const STATES: Readonly<
+const ALLOWED_STATES: Readonly<
   Record<Exclude<Step['kind'], 'create' | 'rollout-stage' | 'rollout-control' | 'rollout-report'>, readonly RequestState[]>
 > = {
   edit: ['draft', 'open'],
@@ -40,7 +40,7 @@ const STATES: Readonly<
 };
 
 /** Steps that end something. They are possible beyond `STEPS_MAX`. */
-const ENDING: ReadonlySet<Step['kind']> = new Set([
+const ENDING_STEPS: ReadonlySet<Step['kind']> = new Set([
   'close',
   'supersede',
   'acknowledge',
@@ -50,7 +50,7 @@ const ENDING: ReadonlySet<Step['kind']> = new Set([
 ]);
 
 function isEnding(step: Step): boolean {
-  return step.kind === 'rollout-control' ? step.action === 'rollback' || step.action === 'pause' : ENDING.has(step.kind);
+  return step.kind === 'rollout-control' ? step.action === 'rollback' || step.action === 'pause' : ENDING_STEPS.has(step.kind);
 }
 
 function checkOpenLimit({ statements }: ApplyContext, namespace: string): RequestRefusal | null {
@@ -59,7 +59,7 @@ function checkOpenLimit({ statements }: ApplyContext, namespace: string): Reques
 }
 
 /** Starts the next iteration, which voids all reviews and an automatic publication. */
-function startIteration(context: ApplyContext, head: RequestHead, step: StepOf<'create' | 'edit'>, opens: boolean): RequestResult {
+function startIteration(context: ApplyContext, head: RequestHead, step: StepOf<'create' | 'edit'>, shouldOpen: boolean): RequestResult {
   const { namespace, number } = head;
   if (head.iteration >= ITERATIONS_MAX)
     return refuse('request-limit', `a change request has at most ${ITERATIONS_MAX} iterations: open a new one`);
@@ -85,7 +85,7 @@ function startIteration(context: ApplyContext, head: RequestHead, step: StepOf<'
   }
   const next: RequestHead = {
     ...head,
-    ...(opens ? { state: 'open', isPrivate: false } : {}),
+    ...(shouldOpen ? { state: 'open', isPrivate: false } : {}),
     title: step.title ?? head.title,
     description: step.description ?? head.description,
     iteration,
@@ -107,7 +107,7 @@ function checkPart({ statements }: ApplyContext, { namespace, part }: RequestHea
 function create(context: ApplyContext, namespace: string, step: StepOf<'create'>): RequestResult {
   const { timeMs, statements } = context;
   const newest = statements.requests.newest.get({ namespace });
-  const empty: RequestHead = {
+  const emptyHead: RequestHead = {
     namespace,
     number: (newest?.number ?? 0) + 1,
     state: 'draft',
@@ -129,7 +129,8 @@ function create(context: ApplyContext, namespace: string, step: StepOf<'create'>
     origin: step.origin,
     part: step.part,
   };
-  const result = checkPart(context, empty) ?? checkOpenLimit(context, namespace) ?? startIteration(context, empty, step, !step.draft);
+  const result =
+    checkPart(context, emptyHead) ?? checkOpenLimit(context, namespace) ?? startIteration(context, emptyHead, step, !step.draft);
   if (result.kind === 'request' && newest?.state === 'expired') {
     for (const removal of statements.requests.removals) removal.run({ namespace, number: newest.number });
   }
@@ -138,15 +139,15 @@ function create(context: ApplyContext, namespace: string, step: StepOf<'create'>
 
 function review(context: ApplyContext, head: RequestHead, step: StepOf<'approve' | 'request-changes' | 'withdraw'>): RequestResult {
   const actor = actorOf(context);
-  const others = head.reviews.filter(({ id }) => id !== actor.id);
+  const otherReviews = head.reviews.filter(({ id }) => id !== actor.id);
   if (step.kind === 'withdraw') {
-    if (others.length === head.reviews.length) return refuse('request-state', 'you have no review of this iteration to withdraw');
-    return recordStep(context, { ...head, reviews: others }, { ...step, action: 'request.review-removed' });
+    if (otherReviews.length === head.reviews.length) return refuse('request-state', 'you have no review of this iteration to withdraw');
+    return recordStep(context, { ...head, reviews: otherReviews }, { ...step, action: 'request.review-removed' });
   }
   if (head.writers.some(({ id }) => id === actor.id))
     return refuse('forbidden', 'you wrote or edited this change request: somebody else has to review it');
   const action = step.kind === 'approve' ? 'request.approved' : 'request.changes-requested';
-  return recordStep(context, { ...head, reviews: [...others, { ...actor, verdict: step.kind }] }, { ...step, action });
+  return recordStep(context, { ...head, reviews: [...otherReviews, { ...actor, verdict: step.kind }] }, { ...step, action });
 }
 
 function dismiss(context: ApplyContext, head: RequestHead, step: StepOf<'dismiss'>): RequestResult {
@@ -194,7 +195,7 @@ export function applyStep(context: ApplyContext, body: StepBody): RequestResult 
   if (head.stepCount >= STEPS_MAX && !isEnding(step))
     return refuse('request-limit', `a change request has at most ${STEPS_MAX} steps: open a new one`);
   if ('id' in step) return applyRolloutStep(context, head, step);
-  if (!STATES[step.kind].includes(head.state)) return wrongState(head);
+  if (!ALLOWED_STATES[step.kind].includes(head.state)) return refuseWrongState(head);
   switch (step.kind) {
     case 'edit':
       return startIteration(context, head, step, step.opens);
@@ -214,7 +215,7 @@ export function applyStep(context: ApplyContext, body: StepBody): RequestResult 
     case 'rollout-start':
       return applyRolloutStep(context, head, step);
     case 'auto-publish':
-      if (isRolling(head)) return inProgress(head);
+      if (isRolling(head)) return refuseInProgress(head);
       return recordStep(
         context,
         { ...head, whenApproved: actorOf(context), plan: step.plan },

@@ -11,7 +11,7 @@ import { isPurged, plaintextBytesIn, storedIn } from '../stored-value.ts';
 
 const p = sql.placeholder;
 
-type Name = Pick<RequestHead, 'namespace' | 'number'>;
+type RequestName = Pick<RequestHead, 'namespace' | 'number'>;
 
 /** A change without its value. */
 export interface StoredChange extends Pick<RequestChangeRow, 'op' | 'key' | 'revision' | 'type' | 'description'> {
@@ -20,22 +20,22 @@ export interface StoredChange extends Pick<RequestChangeRow, 'op' | 'key' | 'rev
   readonly isPurged: boolean;
 }
 
-export function changeHash({ namespace, number }: Name, key: string, value: Stored): number {
+export function changeHash({ namespace, number }: RequestName, key: string, value: Stored): number {
   return crc32c(value, crc32c(`${namespace}\n${number}\n${key}\n`));
 }
 
-function ofRequest(table: Readonly<Record<'namespace' | 'number', Column>>): SQL | undefined {
+function matchesRequest(table: Readonly<Record<'namespace' | 'number', Column>>): SQL | undefined {
   return and(eq(table.namespace, p('namespace')), eq(table.number, p('number')));
 }
 
 export function prepareRequestStore(db: BetterSQLite3Database) {
   const inNamespace = eq(changeRequests.namespace, p('namespace'));
   const { id, op, key, revision, type, description, hash } = requestChanges;
-  const head = db.select({ head: changeRequests.head }).from(changeRequests).where(ofRequest(changeRequests)).prepare();
+  const head = db.select({ head: changeRequests.head }).from(changeRequests).where(matchesRequest(changeRequests)).prepare();
   const step = db
     .select({ id: requestSteps.id })
     .from(requestSteps)
-    .where(and(ofRequest(requestSteps), eq(requestSteps.step, p('step'))))
+    .where(and(matchesRequest(requestSteps), eq(requestSteps.step, p('step'))))
     .prepare();
   const changes = db
     .select({
@@ -50,10 +50,10 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
       bytes: plaintextBytesIn(requestChanges),
     })
     .from(requestChanges)
-    .where(ofRequest(requestChanges))
+    .where(matchesRequest(requestChanges))
     .orderBy(key, requestChanges.iteration)
     .prepare();
-  const stored = db
+  const selectValue = db
     .select({ hash, value: storedIn(requestChanges) })
     .from(requestChanges)
     .where(eq(id, p('id')))
@@ -61,12 +61,12 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
 
   return {
     /** The request; null if there is none, or if it expired while a move was copying it, so that its last step is missing. */
-    head({ namespace, number }: Name): RequestHead | null {
+    head({ namespace, number }: RequestName): RequestHead | null {
       const found = JSON.parse(head.get({ namespace, number })?.head ?? 'null') as RequestHead | null;
       return found === null || step.get({ namespace, number, step: found.stepCount }) === undefined ? null : found;
     },
     /** The changes of an iteration, by default the current one, in the order of their keys. */
-    changes({ namespace, number }: Name, iteration = Infinity): readonly StoredChange[] {
+    changes({ namespace, number }: RequestName, iteration = Infinity): readonly StoredChange[] {
       const newest = new Map(
         changes
           .all({ namespace, number })
@@ -80,14 +80,14 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
       );
     },
     /** The verified value of a put, as it is stored. */
-    value(name: Name, change: StoredChange): Stored {
-      const row = stored.get({ id: change.id });
+    value(name: RequestName, change: StoredChange): Stored {
+      const row = selectValue.get({ id: change.id });
       if (row !== undefined && row.value !== null && row.hash === changeHash(name, change.key, row.value)) return row.value;
       throw new StateCorruptionError(
         `the value of ${change.key} in change request ${name.number} of ${name.namespace} does not match its hash`,
       );
     },
-    steps: db.select().from(requestSteps).where(ofRequest(requestSteps)).orderBy(requestSteps.step).prepare(),
+    steps: db.select().from(requestSteps).where(matchesRequest(requestSteps)).orderBy(requestSteps.step).prepare(),
     newest: db
       .select({ number: changeRequests.number, state: changeRequests.state })
       .from(changeRequests)
@@ -109,7 +109,7 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
       .prepare(),
     /** Statements that remove a request from each table. */
     removals: [changeRequests, requestChanges, requestSteps, rollouts, rolloutInstances].map((table) =>
-      db.delete(table).where(ofRequest(table)).prepare(),
+      db.delete(table).where(matchesRequest(table)).prepare(),
     ),
   };
 }

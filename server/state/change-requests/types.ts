@@ -5,12 +5,12 @@ import type { Origin } from '../../shards/import.ts';
 import {
   type Infer,
   type InferShape,
-  added,
+  addedAtLevel,
   count,
   envelope,
   flag,
   list,
-  needing,
+  requiringLevel,
   nullable,
   object,
   oneOf,
@@ -35,7 +35,7 @@ export type ProposedChange = InferShape<typeof CHANGE_FIELDS>;
 const change = object<ProposedChange>(CHANGE_FIELDS);
 
 /** Revisions whose values the proposer found equal to those of the command. `apply` cannot compare envelopes. */
-export const UNCHANGED = added(5, list(object({ key: text, revision: count })));
+export const UNCHANGED = addedAtLevel(5, list(object({ key: text, revision: count })));
 
 /** What `trustedProposers` may call the writer of an iteration: the name of an API key, or the access rules that a workload matched. */
 const aliases = list(text);
@@ -57,8 +57,8 @@ const CREATE_FIELDS = {
   reverts: nullable(count),
   aliases,
   changes: list(change),
-  origin: added(6, oneOf(REQUEST_ORIGINS)),
-  part: added(6, PART),
+  origin: addedAtLevel(6, oneOf(REQUEST_ORIGINS)),
+  part: addedAtLevel(6, PART),
 };
 
 const STEPS = {
@@ -72,14 +72,14 @@ const STEPS = {
   'auto-publish': object<{ readonly kind: 'auto-publish'; readonly text: string; readonly plan?: Plan | undefined }>({
     kind: oneOf(['auto-publish']),
     text,
-    plan: added(4, PLAN),
+    plan: addedAtLevel(4, PLAN),
   }),
   'cancel-auto-publish': note('cancel-auto-publish'),
   acknowledge: note('acknowledge'),
   close: note('close'),
   reopen: note('reopen'),
   /** Closes a request if it is still open, unless the node has found that the later run `keeps` it. */
-  supersede: needing(6, object({ kind: oneOf(['supersede']), text, keeps: flag })),
+  supersede: requiringLevel(6, object({ kind: oneOf(['supersede']), text, keeps: flag })),
   ...ROLLOUT_STEPS,
 };
 export type Step = Infer<(typeof STEPS)[keyof typeof STEPS]>;
@@ -105,11 +105,11 @@ export const PUBLISH_FIELDS = {
   emergency: nullable(text),
   createNamespace: flag,
   /** As in `write`. */
-  blind: added(4, list(text)),
+  blind: addedAtLevel(4, list(text)),
   /** The rollout that this publication completes. */
-  rollout: added(4, BASIS),
+  rollout: addedAtLevel(4, BASIS),
   /** With `rollout`: the selected instances that were silent at its end. */
-  silent: added(4, list(text)),
+  silent: addedAtLevel(4, list(text)),
   unchanged: UNCHANGED,
 };
 export type PublishBody = { readonly type: 'publish-change' } & InferShape<typeof PUBLISH_FIELDS>;

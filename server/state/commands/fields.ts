@@ -28,8 +28,8 @@ export interface Decoding extends Coding {
 
 /** Codec of one field. Undefined stands for a field that is not stored. */
 export interface Field<T> {
-  readonly pack: (value: T, to: Encoding) => unknown;
-  readonly unpack: (stored: unknown, path: string, from: Decoding) => T;
+  readonly pack: (value: T, encoder: Encoding) => unknown;
+  readonly unpack: (stored: unknown, path: string, decoder: Decoding) => T;
   /** Stored name, if it differs from the name in the program. */
   readonly storedAs?: string | undefined;
 }
@@ -55,8 +55,8 @@ export const flag: Field<boolean> = plain((stored, path) => (typeof stored === '
 
 function afterHeader(encoding: ValueEncoding): Field<string> {
   return {
-    pack: (one, to) => to.putValue(one, encoding),
-    unpack: (stored, path, from) => from.takeValue(readCount(stored, path), encoding),
+    pack: (one, encoder) => encoder.putValue(one, encoding),
+    unpack: (stored, path, decoder) => decoder.takeValue(readCount(stored, path), encoding),
   };
 }
 
@@ -65,7 +65,7 @@ export const value: Field<string> = afterHeader('utf8');
 /** Binary data, stored like `value`. In the program it is base64, so that commands stay valid JSON. */
 export const bytes: Field<string> = afterHeader('base64');
 /** The encrypted form of the `value` beside it, which is then empty. */
-export const envelope: Field<string | undefined> = added(5, bytes);
+export const envelope: Field<string | undefined> = addedAtLevel(5, bytes);
 
 export function oneOf<const T extends string>(allowed: readonly T[]): Field<T> {
   return plain((stored, path) => (allowed.includes(stored as T) ? (stored as T) : fail(path, `one of ${allowed.join(', ')}`)));
@@ -73,16 +73,16 @@ export function oneOf<const T extends string>(allowed: readonly T[]): Field<T> {
 
 export function nullable<T>(field: Field<T>): Field<T | null> {
   return {
-    pack: (one, to) => (one === null ? null : field.pack(one, to)),
-    unpack: (stored, path, from) => (stored === null ? null : field.unpack(stored, path, from)),
+    pack: (one, encoder) => (one === null ? null : field.pack(one, encoder)),
+    unpack: (stored, path, decoder) => (stored === null ? null : field.unpack(stored, path, decoder)),
   };
 }
 
 export function list<T>(item: Field<T>): Field<readonly T[]> {
   return {
-    pack: (all, to) => all.map((one) => item.pack(one, to)),
-    unpack: (stored, path, from) =>
-      Array.isArray(stored) ? stored.map((one: unknown, at) => item.unpack(one, `${path}[${at}]`, from)) : fail(path, 'a list'),
+    pack: (all, encoder) => all.map((one) => item.pack(one, encoder)),
+    unpack: (stored, path, decoder) =>
+      Array.isArray(stored) ? stored.map((one: unknown, at) => item.unpack(one, `${path}[${at}]`, decoder)) : fail(path, 'a list'),
   };
 }
 
@@ -93,9 +93,9 @@ function objectAt(stored: unknown, path: string): Fields {
 /** An object with any names. */
 export function record<T>(item: Field<T>): Field<Readonly<Record<string, T>>> {
   return {
-    pack: (all, to) => Object.fromEntries(Object.entries(all).map(([name, one]) => [name, item.pack(one, to)])),
-    unpack: (stored, path, from) =>
-      Object.fromEntries(Object.entries(objectAt(stored, path)).map(([name, one]) => [name, item.unpack(one, `${path}.${name}`, from)])),
+    pack: (all, encoder) => Object.fromEntries(Object.entries(all).map(([name, one]) => [name, item.pack(one, encoder)])),
+    unpack: (stored, path, decoder) =>
+      Object.fromEntries(Object.entries(objectAt(stored, path)).map(([name, one]) => [name, item.unpack(one, `${path}.${name}`, decoder)])),
   };
 }
 
@@ -108,22 +108,24 @@ export function object<T>(shape: { readonly [K in keyof T]-?: Field<T[K]> }): Fi
     unpack: field.unpack,
   }));
   return {
-    pack(one, to) {
+    pack(one, encoder) {
       const stored: Record<string, unknown> = {};
-      for (const { name, storedAs, pack } of members) stored[storedAs] = pack((one as Fields)[name], to);
+      for (const { name, storedAs, pack } of members) stored[storedAs] = pack((one as Fields)[name], encoder);
       return stored;
     },
-    unpack(stored, path, from) {
+    unpack(stored, path, decoder) {
       const found = objectAt(stored, path);
       const result: Record<string, unknown> = {};
-      let known = 0;
+      let knownCount = 0;
       for (const { name, storedAs, unpack } of members) {
         const raw = found[storedAs];
-        if (raw !== undefined) known += 1;
-        const one = unpack(raw, `${path}.${storedAs}`, from);
+        if (raw !== undefined) knownCount += 1;
+        const one = unpack(raw, `${path}.${storedAs}`, decoder);
         if (one !== undefined) result[name] = one;
       }
-      return known === Object.keys(found).length ? (result as T) : fail(path, `made of ${members.map((one) => one.storedAs).join(', ')}`);
+      return knownCount === Object.keys(found).length
+        ? (result as T)
+        : fail(path, `made of ${members.map((one) => one.storedAs).join(', ')}`);
     },
   };
 }
@@ -136,60 +138,61 @@ export function union<Tag extends string, T extends Readonly<Record<Tag, string>
   const tags = oneOf(Object.keys(variants) as T[Tag][]);
   const variantOf = (name: T[Tag]): Field<T> => variants[name] as unknown as Field<T>;
   return {
-    pack: (one, to) => variantOf(one[tag]).pack(one, to),
-    unpack: (stored, path, from) => variantOf(tags.unpack(objectAt(stored, path)[tag], `${path}.${tag}`, from)).unpack(stored, path, from),
+    pack: (one, encoder) => variantOf(one[tag]).pack(one, encoder),
+    unpack: (stored, path, decoder) =>
+      variantOf(tags.unpack(objectAt(stored, path)[tag], `${path}.${tag}`, decoder)).unpack(stored, path, decoder),
   };
 }
 
 /** A field with a constraint, which is checked in both directions. */
 export function checked<T>(field: Field<T>, check: (value: T, coding: Coding) => void): Field<T> {
   return {
-    pack(one, to) {
-      check(one, to);
-      return field.pack(one, to);
+    pack(one, encoder) {
+      check(one, encoder);
+      return field.pack(one, encoder);
     },
-    unpack(stored, path, from) {
-      const one = field.unpack(stored, path, from);
-      check(one, from);
+    unpack(stored, path, decoder) {
+      const one = field.unpack(stored, path, decoder);
+      check(one, decoder);
       return one;
     },
   };
 }
 
 /** A field or variant that only commands from `level` on may contain. */
-export function needing<T>(level: number, field: Field<T>): Field<T> {
+export function requiringLevel<T>(level: number, field: Field<T>): Field<T> {
   return checked(field, (_, coding) => coding.needs(level));
 }
 
 /** An optional field that `level` adds to an existing command. It is stored only when it is set, and then needs that level. */
-export function added<T>(level: number, field: Field<T>): Field<T | undefined> {
-  const { pack, unpack } = needing(level, field);
+export function addedAtLevel<T>(level: number, field: Field<T>): Field<T | undefined> {
+  const { pack, unpack } = requiringLevel(level, field);
   return {
-    pack: (one, to) => (one === undefined ? undefined : pack(one, to)),
-    unpack: (stored, path, from) => (stored === undefined ? undefined : unpack(stored, path, from)),
+    pack: (one, encoder) => (one === undefined ? undefined : pack(one, encoder)),
+    unpack: (stored, path, decoder) => (stored === undefined ? undefined : unpack(stored, path, decoder)),
   };
 }
 
-/** A field that is always stored from `level` on. Below that level it is dropped, and reads as `before`. */
-export function since<T>(level: number, field: Field<T>, before: T): Field<T> {
+/** A field that is always stored from `level` on. Below that level it is dropped, and reads as `defaultValue`. */
+export function sinceLevel<T>(level: number, field: Field<T>, defaultValue: T): Field<T> {
   return {
-    pack: (one, to) => (to.level < level ? undefined : field.pack(one, to)),
-    unpack(stored, path, from) {
-      if (from.level >= level) return field.unpack(stored, path, from);
-      return stored === undefined ? before : fail(path, `a field of level ${from.level}`);
+    pack: (one, encoder) => (encoder.level < level ? undefined : field.pack(one, encoder)),
+    unpack(stored, path, decoder) {
+      if (decoder.level >= level) return field.unpack(stored, path, decoder);
+      return stored === undefined ? defaultValue : fail(path, `a field of level ${decoder.level}`);
     },
   };
 }
 
 /** An optional field that is stored as `absent` when it is not set. */
-export function orElse<T>(field: Field<T>, absent: null | false): Field<T | undefined> {
+export function optionalAs<T>(field: Field<T>, absent: null | false): Field<T | undefined> {
   return {
-    pack: (one, to) => (one === undefined ? absent : field.pack(one, to)),
-    unpack: (stored, path, from) => (stored === absent ? undefined : field.unpack(stored, path, from)),
+    pack: (one, encoder) => (one === undefined ? absent : field.pack(one, encoder)),
+    unpack: (stored, path, decoder) => (stored === absent ? undefined : field.unpack(stored, path, decoder)),
   };
 }
 
 /** A field that is stored under another name. */
-export function named<T>(storedAs: string, field: Field<T>): Field<T> {
+export function storedAsName<T>(storedAs: string, field: Field<T>): Field<T> {
   return { ...field, storedAs };
 }

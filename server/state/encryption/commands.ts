@@ -36,8 +36,8 @@ function beginRewrite(context: ApplyContext, { keyId, epoch }: Body<'begin-rewri
 }
 
 function reencrypt(context: ApplyContext, { epoch, from, to, rows }: Body<'reencrypt'>): CommandResult {
-  const { cursor, epoch: active } = context.encryption;
-  if (epoch === active && cursor?.table === from.table && cursor.after === from.after) {
+  const { cursor, epoch: activeEpoch } = context.encryption;
+  if (epoch === activeEpoch && cursor?.table === from.table && cursor.after === from.after) {
     for (const { id, envelope } of rows) context.statements.valueTables[from.table].replace(id, Buffer.from(envelope, 'base64'));
     context.changeEncryption({ cursor: to });
   }
@@ -54,11 +54,11 @@ function finishScrub(context: ApplyContext, { scrubIndex }: Body<'finish-scrub'>
   return DONE;
 }
 
-const ofGroup = { level: 5, scope: 'group' } as const;
+const groupCommand = { level: 5, scope: 'group' } as const;
 
 export const ENCRYPTION_COMMANDS: Commands<EncryptionCommandBody['type']> = {
-  'activate-key': { ...ofGroup, fields: ENCRYPTION_FIELDS['activate-key'], apply: activate },
-  'begin-rewrite': { ...ofGroup, fields: ENCRYPTION_FIELDS['begin-rewrite'], apply: beginRewrite },
-  reencrypt: { ...ofGroup, fields: ENCRYPTION_FIELDS.reencrypt, apply: reencrypt },
-  'finish-scrub': { ...ofGroup, fields: ENCRYPTION_FIELDS['finish-scrub'], apply: finishScrub },
+  'activate-key': { ...groupCommand, fields: ENCRYPTION_FIELDS['activate-key'], apply: activate },
+  'begin-rewrite': { ...groupCommand, fields: ENCRYPTION_FIELDS['begin-rewrite'], apply: beginRewrite },
+  reencrypt: { ...groupCommand, fields: ENCRYPTION_FIELDS.reencrypt, apply: reencrypt },
+  'finish-scrub': { ...groupCommand, fields: ENCRYPTION_FIELDS['finish-scrub'], apply: finishScrub },
 };

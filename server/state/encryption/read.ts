@@ -22,7 +22,7 @@ export function prepareEncryptionReads({ sqlite, db }: Connection, keyring: Keyr
   const state = prepareEncryptionRow(db);
   const prepared = lazily({ tables: () => prepareValueTables(sqlite) });
 
-  function rowsAfter({ table, after }: RewriteCursor): number {
+  function countRowsAfter({ table, after }: RewriteCursor): number {
     const remaining = VALUE_TABLES.slice(VALUE_TABLES.indexOf(table));
     return remaining.reduce((sum, name) => sum + prepared.tables[name].countAfter(name === table ? after : 0), 0);
   }
@@ -49,7 +49,7 @@ export function prepareEncryptionReads({ sqlite, db }: Connection, keyring: Keyr
     encryption({ epoch = 0 }) {
       const current = state.read();
       const cursor = current.epoch < epoch ? REWRITE_START : current.cursor;
-      return { ...current, rowsLeft: cursor === null ? 0 : rowsAfter(cursor) };
+      return { ...current, rowsLeft: cursor === null ? 0 : countRowsAfter(cursor) };
     },
     rewritePage() {
       const { keyId, epoch, cursor } = state.read();

@@ -42,25 +42,25 @@ interface Layout<Row> {
 }
 
 function prepareTable<Row>(sqlite: Database, { table, columns, valueOf, assignments, parameters }: Layout<Row>): ValueTable {
-  const after = sqlite.prepare<[number], Row>(`SELECT rowid AS id, ${columns} FROM ${table} WHERE rowid > ? ORDER BY rowid`);
-  const one = sqlite.prepare<[number], Row>(`SELECT rowid AS id, ${columns} FROM ${table} WHERE rowid = ?`);
-  const span = sqlite
+  const selectAfter = sqlite.prepare<[number], Row>(`SELECT rowid AS id, ${columns} FROM ${table} WHERE rowid > ? ORDER BY rowid`);
+  const selectOne = sqlite.prepare<[number], Row>(`SELECT rowid AS id, ${columns} FROM ${table} WHERE rowid = ?`);
+  const selectSpan = sqlite
     .prepare<[number], number | null>(`SELECT (SELECT max(rowid) FROM ${table}) - min(rowid) + 1 FROM ${table} WHERE rowid > ?`)
     .pluck();
   const update = sqlite.prepare(`UPDATE ${table} SET ${assignments} WHERE rowid = ?`);
   return {
     *rowsAfter(id) {
-      for (const row of after.iterate(id)) yield valueOf(row);
+      for (const row of selectAfter.iterate(id)) yield valueOf(row);
     },
-    countAfter: (id) => span.get(id) ?? 0,
+    countAfter: (id) => selectSpan.get(id) ?? 0,
     replace(id, envelope) {
-      const row = one.get(id);
+      const row = selectOne.get(id);
       if (row === undefined) return;
       const { stored } = valueOf(row);
       if (stored !== null && keyIdOf(stored) !== keyIdOf(envelope)) update.run(...parameters(row, envelope), id);
     },
     erase(id) {
-      const row = one.get(id);
+      const row = selectOne.get(id);
       if (row !== undefined) update.run(...parameters(row, null), id);
     },
   };
@@ -69,7 +69,7 @@ function prepareTable<Row>(sqlite: Database, { table, columns, valueOf, assignme
 type HashedRow = ValueRow & { readonly hash: number | null };
 
 /** Layout of a table with the columns `value`, `envelope` and `hash`. @param columns what else `hashOf` needs */
-function hashed<Row extends HashedRow>(
+function hashedLayout<Row extends HashedRow>(
   table: RewriteCursor['table'],
   columns: string,
   hashOf: (row: Row, stored: Stored) => number,
@@ -86,16 +86,21 @@ function hashed<Row extends HashedRow>(
   };
 }
 
-function ofRevision(row: HashedRow & Omit<HashedRevision, 'position'> & LogPosition, stored: Stored): number {
+function hashRevision(row: HashedRow & Omit<HashedRevision, 'position'> & LogPosition, stored: Stored): number {
   return revisionHash({ ...row, position: row }, stored);
 }
 
-function ofChange(row: HashedRow & { readonly number: number }, stored: Stored): number {
+function hashChange(row: HashedRow & { readonly number: number }, stored: Stored): number {
   return changeHash(row, row.key, stored);
 }
 
 /** An erased request hash is empty, which matches no request. Requests without a namespace carry no value. */
-const RECORDS: Layout<{ readonly id: number; readonly scope: string; readonly request: string; readonly namespace: string | null }> = {
+const IDEMPOTENCY_LAYOUT: Layout<{
+  readonly id: number;
+  readonly scope: string;
+  readonly request: string;
+  readonly namespace: string | null;
+}> = {
   table: 'idempotency',
   columns: 'scope, request, namespace',
   valueOf: ({ id, scope, request, namespace }) => ({
@@ -108,11 +113,14 @@ const RECORDS: Layout<{ readonly id: number; readonly scope: string; readonly re
 };
 
 export function prepareValueTables(sqlite: Database): ValueTables {
-  const archived = `new_revision AS revision, type, term, id / ${AUDIT_ORDINALS} AS "index"`;
+  const archivedColumns = `new_revision AS revision, type, term, id / ${AUDIT_ORDINALS} AS "index"`;
   return {
-    request_changes: prepareTable(sqlite, hashed('request_changes', 'number', ofChange)),
-    revisions: prepareTable(sqlite, hashed('revisions', 'revision, type, position_term AS term, position_index AS "index"', ofRevision)),
-    archived_events: prepareTable(sqlite, hashed('archived_events', archived, ofRevision)),
-    idempotency: prepareTable(sqlite, RECORDS),
+    request_changes: prepareTable(sqlite, hashedLayout('request_changes', 'number', hashChange)),
+    revisions: prepareTable(
+      sqlite,
+      hashedLayout('revisions', 'revision, type, position_term AS term, position_index AS "index"', hashRevision),
+    ),
+    archived_events: prepareTable(sqlite, hashedLayout('archived_events', archivedColumns, hashRevision)),
+    idempotency: prepareTable(sqlite, IDEMPOTENCY_LAYOUT),
   };
 }

@@ -10,18 +10,18 @@ import type { Commands } from '../commands/declaration.ts';
 import {
   type Field,
   type Shape,
-  added,
+  addedAtLevel,
   checked,
   count,
   envelope,
   flag,
   list,
-  named,
-  needing,
+  storedAsName,
+  requiringLevel,
   nullable,
   object,
   oneOf,
-  orElse,
+  optionalAs,
   text,
   union,
   value,
@@ -31,7 +31,7 @@ import { UNCHANGED } from '../change-requests/types.ts';
 /** Most operations in one command, because each is an ordinal in the id of an audit event. The API allows 128. */
 const OPERATIONS_MAX = 200;
 
-const otherGroup = needing(2, text);
+const otherGroup = requiringLevel(2, text);
 
 /** Term and index. The group follows if it is not the one that the command goes to. */
 const version: Field<NonNullable<Precondition['ifMatch']>> = {
@@ -43,22 +43,22 @@ const version: Field<NonNullable<Precondition['ifMatch']>> = {
   },
 };
 
-const precondition: Shape<Precondition> = { ifMatch: orElse(version, null), ifAbsent: orElse(flag, false) };
+const precondition: Shape<Precondition> = { ifMatch: optionalAs(version, null), ifAbsent: optionalAs(flag, false) };
 
 const operation = union<'op', Operation>('op', {
   put: object<PutOperation>({
     op: oneOf(['put']),
     key: text,
-    value: named('valueBytes', value),
+    value: storedAsName('valueBytes', value),
     type: nullable(oneOf(ENTRY_TYPES)),
     validFor: list(oneOf(ENTRY_TYPES)),
     ...precondition,
-    description: added(4, text),
+    description: addedAtLevel(4, text),
     envelope,
   }),
   delete: object<DeleteOperation>({ op: oneOf(['delete']), key: text, ...precondition }),
-  check: needing(3, object<CheckOperation>({ op: oneOf(['check']), key: text, ...precondition })),
-  describe: needing(4, object<DescribeOperation>({ op: oneOf(['describe']), key: text, description: text, ...precondition })),
+  check: requiringLevel(3, object<CheckOperation>({ op: oneOf(['check']), key: text, ...precondition })),
+  describe: requiringLevel(4, object<DescribeOperation>({ op: oneOf(['describe']), key: text, description: text, ...precondition })),
 });
 
 const operations = checked(list(operation), (all, coding) => {
@@ -72,7 +72,7 @@ export const ENTRY_COMMANDS: Commands<'write' | 'restore' | 'put-namespace' | 'd
   write: {
     level: 1,
     scope: 'namespace',
-    fields: { namespace: text, operations, message: text, createNamespace: flag, blind: added(4, list(text)), unchanged: UNCHANGED },
+    fields: { namespace: text, operations, message: text, createNamespace: flag, blind: addedAtLevel(4, list(text)), unchanged: UNCHANGED },
     apply: applyWrite,
   },
   restore: {
@@ -87,5 +87,10 @@ export const ENTRY_COMMANDS: Commands<'write' | 'restore' | 'put-namespace' | 'd
     fields: { namespace: text, description: nullable(text), owner: nullable(text) },
     apply: applyPutNamespace,
   },
-  'delete-namespace': { level: 1, scope: 'namespace', fields: { namespace: text, ifEmpty: added(4, flag) }, apply: applyDeleteNamespace },
+  'delete-namespace': {
+    level: 1,
+    scope: 'namespace',
+    fields: { namespace: text, ifEmpty: addedAtLevel(4, flag) },
+    apply: applyDeleteNamespace,
+  },
 };

@@ -5,10 +5,10 @@ import { deletions, entries, revisions } from './schema.ts';
 import { p, value } from '../apply/placeholders.ts';
 
 /** Live entries of a namespace. */
-const live = and(eq(entries.namespace, p('namespace')), sql`${entries.deleted} = 0`);
+const isLive = and(eq(entries.namespace, p('namespace')), sql`${entries.deleted} = 0`);
 /** Entries from key `from` to key `to` that were last changed before the deletion. */
-const batch = and(
-  live,
+const isInBatch = and(
+  isLive,
   sql`${entries.key} >= ${p('from')}`,
   sql`${entries.key} <= ${p('to')}`,
   sql`coalesce(${entries.lastChange}, 0) < ${p('change')}`,
@@ -64,15 +64,15 @@ function advanceHeads(db: BetterSQLite3Database, condition: SQL | undefined) {
 
 export function deletionStatements(db: BetterSQLite3Database) {
   return {
-    insertTombstones: () => insertDeletions(db, live),
-    tombstoneHeads: () => advanceHeads(db, live),
-    insertSomeTombstones: () => insertDeletions(db, batch),
-    tombstoneSomeHeads: () => advanceHeads(db, batch),
+    insertTombstones: () => insertDeletions(db, isLive),
+    tombstoneHeads: () => advanceHeads(db, isLive),
+    insertSomeTombstones: () => insertDeletions(db, isInBatch),
+    tombstoneSomeHeads: () => advanceHeads(db, isInBatch),
     liveKeysAfter: () =>
       db
         .select({ key: entries.key })
         .from(entries)
-        .where(and(live, gt(entries.key, p('after'))))
+        .where(and(isLive, gt(entries.key, p('after'))))
         .orderBy(asc(entries.key))
         .limit(p('rows'))
         .prepare(),

@@ -6,7 +6,7 @@ import type { Commands } from '../commands/declaration.ts';
 import { holdOf } from './schema.ts';
 import { HOLD_FIELDS, type HoldCommandBody, RELEASE_FIELDS } from './types.ts';
 
-function matching(
+function matchingHoldIds(
   { statements }: ApplyContext,
   { namespace, service, values }: Extract<HoldCommandBody, { type: 'release-restarts' }>['holds'],
 ): readonly number[] {
@@ -23,7 +23,7 @@ export const HOLD_COMMANDS: Commands<HoldCommandBody['type']> = {
     fields: HOLD_FIELDS,
     apply: (context, { hold }) => {
       const { namespace } = hold;
-      if (matching(context, hold).length > 0) return { kind: 'done' };
+      if (matchingHoldIds(context, hold).length > 0) return { kind: 'done' };
       const content = JSON.stringify({ ...hold, sinceMs: context.timeMs });
       context.statements.holds.add.run({ id: context.position.index, namespace, content });
       context.audit({ action: 'restart.held', namespace, message: holdText(hold) });
@@ -35,11 +35,11 @@ export const HOLD_COMMANDS: Commands<HoldCommandBody['type']> = {
     scope: 'group',
     fields: RELEASE_FIELDS,
     apply: (context, { holds, reason }) => {
-      const ids = matching(context, holds);
+      const ids = matchingHoldIds(context, holds);
       for (const id of ids) context.statements.holds.remove.run({ id });
       const message = `${holds.service ?? 'all services'} may restart again: ${reason}`;
       // A service that has also failed with other values is still held back.
-      const isFree = ids.length > 0 && matching(context, { ...holds, values: null }).length === 0;
+      const isFree = ids.length > 0 && matchingHoldIds(context, { ...holds, values: null }).length === 0;
       if (isFree) context.audit({ action: 'restart.released', namespace: holds.namespace, count: ids.length, message });
       return { kind: 'holds-released', count: ids.length };
     },

@@ -8,12 +8,26 @@ import { applySeed } from './apply/seed.ts';
 import { applyTouchKeys } from './apply/touch-keys.ts';
 import { DOCUMENT_KINDS, type PeopleCommandBody } from './types.ts';
 import type { Commands } from '../commands/declaration.ts';
-import { added, checked, count, flag, list, named, nullable, object, oneOf, orElse, since, text, value } from '../commands/fields.ts';
+import {
+  addedAtLevel,
+  checked,
+  count,
+  flag,
+  list,
+  storedAsName,
+  nullable,
+  object,
+  oneOf,
+  optionalAs,
+  sinceLevel,
+  text,
+  value,
+} from '../commands/fields.ts';
 import { AUDIT_READS_FIELDS } from '../restricted/types.ts';
 import { applyAuditReads } from '../restricted/commands.ts';
 
 /** Owner of a personal key. Dropping it below command level 3 would make the key independent of its owner, so that is an error. */
-const person = checked(since(3, orElse(text, null), undefined), (id, coding) => {
+const person = checked(sinceLevel(3, optionalAs(text, null), undefined), (id, coding) => {
   if (id !== undefined) coding.needs(3);
 });
 
@@ -21,7 +35,7 @@ export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 't
   seed: {
     level: 1,
     scope: 'group',
-    fields: { keyId: text, name: text, secretHash: text, encryptionKeyId: added(5, text) },
+    fields: { keyId: text, name: text, secretHash: text, encryptionKeyId: addedAtLevel(5, text) },
     apply: applySeed,
   },
   'create-key': {
@@ -35,7 +49,7 @@ export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 't
       expiresAtMs: nullable(count),
       secretHash: text,
       person,
-      reveal: added(4, flag),
+      reveal: addedAtLevel(4, flag),
     },
     apply: applyCreateKey,
   },
@@ -49,17 +63,17 @@ export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 't
       kind: oneOf(DOCUMENT_KINDS),
       name: text,
       expectedEpoch: count,
-      content: named('contentBytes', nullable(value)),
+      content: storedAsName('contentBytes', nullable(value)),
       message: text,
       weakens: flag,
-      restricts: added(4, flag),
+      restricts: addedAtLevel(4, flag),
     },
     apply: applyPutDocument,
   },
   'sign-in': {
     level: 3,
     scope: 'group',
-    fields: { id: text, issuer: text, subject: text, name: text, email: nullable(text), claims: named('claimsBytes', value) },
+    fields: { id: text, issuer: text, subject: text, name: text, email: nullable(text), claims: storedAsName('claimsBytes', value) },
     apply: signIn,
   },
   'end-sessions': { level: 3, scope: 'group', fields: { person: text, everywhere: flag }, apply: endSessions },
@@ -73,5 +87,5 @@ export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 't
     },
     apply: recordSignIns,
   },
-  guard: { level: 3, scope: 'group', fields: { epoch: count, restricts: added(4, flag) }, apply: applyGuard },
+  guard: { level: 3, scope: 'group', fields: { epoch: count, restricts: addedAtLevel(4, flag) }, apply: applyGuard },
 };

@@ -29,9 +29,9 @@ function erase(context: ApplyContext, target: PurgeTarget, rows: readonly PurgeR
   const { valueTables } = statements;
   // Rows that a move has left behind are neither live nor open, whatever they say.
   const isOwned = context.owns(namespace);
-  const newest = isOwned ? findHead(context, namespace, key)?.revision : undefined;
+  const newestRevision = isOwned ? findHead(context, namespace, key)?.revision : undefined;
   for (const revision of revisions) {
-    const row = revision === newest ? undefined : statements.revision.get({ namespace, key, revision });
+    const row = revision === newestRevision ? undefined : statements.revision.get({ namespace, key, revision });
     if (row !== undefined) valueTables.revisions.erase(row.id);
   }
   for (const { id, isOpen } of statements.purges.proposed.all({ namespace, key }))
@@ -56,11 +56,11 @@ function finish({ statements }: ApplyContext, { id }: Body<'finish-purge'>): Com
   return { kind: 'done' };
 }
 
-const ofGroup = { level: 5, scope: 'group' } as const;
+const groupCommand = { level: 5, scope: 'group' } as const;
 
 export const PURGE_COMMANDS: Commands<PurgeCommandBody['type']> = {
-  'begin-purge': { ...ofGroup, fields: PURGE_FIELDS['begin-purge'], apply: begin },
-  'purge-values': { ...ofGroup, fields: PURGE_FIELDS['purge-values'], apply: purgeValues },
-  'finish-purge': { ...ofGroup, fields: PURGE_FIELDS['finish-purge'], apply: finish },
+  'begin-purge': { ...groupCommand, fields: PURGE_FIELDS['begin-purge'], apply: begin },
+  'purge-values': { ...groupCommand, fields: PURGE_FIELDS['purge-values'], apply: purgeValues },
+  'finish-purge': { ...groupCommand, fields: PURGE_FIELDS['finish-purge'], apply: finish },
   redact: { level: 6, scope: 'group', fields: REDACT_FIELDS, apply: applyRedact },
 };

@@ -25,7 +25,7 @@ function mayHaveCarried(result: CommandResult, { key, revisions }: PurgeTarget, 
 function prepareScans(db: BetterSQLite3Database) {
   const { rowId, namespace, key, newRevision } = archivedEvents;
   // Records of command level 1 do not name their namespace.
-  const isAbout = sql`coalesce(${idempotency.namespace} = ${p('namespace')}, 1) AND ${idempotency.request} <> ''`;
+  const matchesNamespace = sql`coalesce(${idempotency.namespace} = ${p('namespace')}, 1) AND ${idempotency.request} <> ''`;
   return {
     events: db
       .select({ id: rowId, revision: sql<number>`iif(${namespace} = ${p('namespace')} AND ${key} = ${p('key')}, ${newRevision}, 0)` })
@@ -35,7 +35,7 @@ function prepareScans(db: BetterSQLite3Database) {
       .limit(SCAN_ROWS)
       .prepare(),
     records: db
-      .select({ id: idempotency.id, result: sql<string | null>`iif(${isAbout}, ${idempotency.result}, NULL)` })
+      .select({ id: idempotency.id, result: sql<string | null>`iif(${matchesNamespace}, ${idempotency.result}, NULL)` })
       .from(idempotency)
       .where(gt(idempotency.id, p('after')))
       .orderBy(idempotency.id)
@@ -79,14 +79,14 @@ export function preparePurgeReads(db: BetterSQLite3Database): QueryHandlers {
       const row = head.get({ namespace, key });
       const isDeletionPending = row?.deleted === 0 && deletions.pendingFor(namespace, row.lastChange) !== null;
       const proposed = store.proposed.all({ namespace, key }).filter(({ hash }) => hash !== null);
-      const numbers = (open: boolean): readonly number[] => [
+      const requestNumbers = (open: boolean): readonly number[] => [
         ...new Set(proposed.filter(({ isOpen }) => (isOpen === 1) === open).map(({ number }) => number)),
       ];
       return {
         newest: (row?.revision ?? 0) + (isDeletionPending ? 1 : 0),
         isLive: row?.deleted === 0 && !isDeletionPending,
-        openRequests: numbers(true),
-        finishedRequests: numbers(false),
+        openRequests: requestNumbers(true),
+        finishedRequests: requestNumbers(false),
       };
     },
   };

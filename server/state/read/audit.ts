@@ -93,10 +93,10 @@ export interface AuditSource {
   readonly where: SQL | undefined;
 }
 
-const OWN: AuditSource = { table: audit, fields: FIELDS, where: undefined };
+const OWN_EVENTS: AuditSource = { table: audit, fields: FIELDS, where: undefined };
 
 function prepareStatements(db: BetterSQLite3Database, { table, fields, where }: AuditSource) {
-  const unlessNull = (column: AuditFields['key' | 'action'], name: string) => sql`(${p(name)} IS NULL OR ${column} = ${p(name)})`;
+  const equalsIfSet = (column: AuditFields['key' | 'action'], name: string) => sql`(${p(name)} IS NULL OR ${column} = ${p(name)})`;
   const inRanges = (name: string) => sql`(${p(name)} IS NULL OR EXISTS (SELECT 1 FROM json_each(${p(name)}) one
     WHERE ${fields.namespace} >= one.value ->> 0 AND (one.value ->> 1 IS NULL OR ${fields.namespace} < one.value ->> 1)))`;
   // The pattern is padded to as many segments as the namespace has, so that no `*` of GLOB can match a slash.
@@ -105,9 +105,9 @@ function prepareStatements(db: BetterSQLite3Database, { table, fields, where }: 
     (one.value || substr('/*/*/*/*/*/*/*', 1, 2 * max(0, ${slashes(sql`${fields.namespace}`)} - ${slashes(sql`one.value`)}))))`;
   const filters = and(
     sql`(${fields.hlc} < ${p('beforeHlc')} OR (${fields.hlc} = ${p('beforeHlc')} AND ${fields.id} < ${p('beforeId')}))`,
-    unlessNull(fields.key, 'key'),
+    equalsIfSet(fields.key, 'key'),
     sql`(${p('actor')} IS NULL OR ${fields.actor} = ${p('actor')} OR ${fields.actorId} = ${p('actor')})`,
-    unlessNull(fields.action, 'action'),
+    equalsIfSet(fields.action, 'action'),
     inRanges('namespace'),
     sql`(${inRanges('scope')} OR ${inWildcards})`,
   );
@@ -164,21 +164,21 @@ function exactRangeJson(namespace: string | null): string | null {
  */
 export function prepareAudit(
   db: BetterSQLite3Database,
-  source: AuditSource = OWN,
+  source: AuditSource = OWN_EVENTS,
   searchIndex: DisposableIndex | null = null,
 ): (query: Query<'audit'>, group: string, point: Pick<ReadPoint, 'auditFloorIndex'>) => QueryResult<'audit'> {
   const statements = prepareStatements(db, source);
 
   return (query, of, point) => {
-    const firstAt = (hlc: string): number => statements.firstFrom.get({ of, hlc })?.id ?? Number.MAX_SAFE_INTEGER;
-    const firstAtMs = (ms: number): number => firstAt(formatClock({ ms, counter: 0 }, ''));
+    const firstIdAt = (hlc: string): number => statements.firstFrom.get({ of, hlc })?.id ?? Number.MAX_SAFE_INTEGER;
+    const firstIdAtMs = (ms: number): number => firstIdAt(formatClock({ ms, counter: 0 }, ''));
     const { before, rowsMax } = query;
     let below = Number.MAX_SAFE_INTEGER;
     if (query.asOf !== null) below = (query.asOf + 1) * AUDIT_ORDINALS;
-    if (query.toMs !== null) below = Math.min(below, firstAtMs(query.toMs));
+    if (query.toMs !== null) below = Math.min(below, firstIdAtMs(query.toMs));
     // Everything at or above the next stamp is excluded. The page's own condition decides between equal stamps.
-    if (before !== null) below = Math.min(below, firstAt(`${before.hlc}\0`));
-    const from = query.fromMs === null ? 0 : firstAtMs(query.fromMs);
+    if (before !== null) below = Math.min(below, firstIdAt(`${before.hlc}\0`));
+    const from = query.fromMs === null ? 0 : firstIdAtMs(query.fromMs);
 
     const scanEnd = statements.scanEnd.get({ of, below, skip: AUDIT_SCAN_ROWS - 1 });
     const bounds = {
@@ -194,10 +194,10 @@ export function prepareAudit(
       scope: rangesJson(query.scope),
       wildcards: JSON.stringify(query.scope?.filter(hasWildcard) ?? []),
     };
-    const indexed = searchIndex === null || query.search !== null ? null : findIndexed(searchIndex, bounds);
+    const indexedRecords = searchIndex === null || query.search !== null ? null : findIndexed(searchIndex, bounds);
     const records =
-      indexed ??
-      (query.search === null ? statements.page.all({ ...bounds, below, rows: rowsMax + 1 }) : searched(query.search, bounds, below));
+      indexedRecords ??
+      (query.search === null ? statements.page.all({ ...bounds, below, rows: rowsMax + 1 }) : findByText(query.search, bounds, below));
 
     /** Events that the index finds, after those that it has not seen yet; null if it cannot help with this query. */
     function findIndexed(index: DisposableIndex, rest: typeof bounds): readonly AuditRecord[] | null {
@@ -216,7 +216,7 @@ export function prepareAudit(
     }
 
     /** Events that contain a text. JavaScript's rules decide, so rows are checked here, up to the limit of one call. */
-    function searched(search: string, rest: typeof bounds, start: number): readonly AuditRecord[] {
+    function findByText(search: string, rest: typeof bounds, start: number): readonly AuditRecord[] {
       const needle = search.toLowerCase();
       const found: AuditRecord[] = [];
       for (let end = start; ;) {
@@ -235,7 +235,7 @@ export function prepareAudit(
     if (records.length > rowsMax && last !== undefined) {
       return { rows, more: true, next: { hlc: last.hlc, index: last.index, ordinal: last.ordinal }, oldestKeptMs };
     }
-    if (indexed === null && scanEnd !== undefined && scanEnd.id > from) {
+    if (indexedRecords === null && scanEnd !== undefined && scanEnd.id > from) {
       return { rows, more: true, next: { hlc: scanEnd.hlc, ...auditPosition(scanEnd.id) }, oldestKeptMs };
     }
     return { rows, more: false, next: null, oldestKeptMs };

@@ -122,14 +122,14 @@ function changeOf<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'
 }
 
 /** Events by the entry that wrote them, in the order of the log. */
-function byIndex<R extends AuditRecord>(rows: readonly R[]): readonly (readonly R[])[] {
-  const groups: R[][] = [];
+function groupByLogIndex<R extends AuditRecord>(rows: readonly R[]): readonly (readonly R[])[] {
+  const eventBatches: R[][] = [];
   for (const row of rows) {
-    const group = groups.at(-1);
-    if (group?.[0] !== undefined && auditPosition(group[0].id).index === auditPosition(row.id).index) group.push(row);
-    else groups.push([row]);
+    const batch = eventBatches.at(-1);
+    if (batch?.[0] !== undefined && auditPosition(batch[0].id).index === auditPosition(row.id).index) batch.push(row);
+    else eventBatches.push([row]);
   }
-  return groups;
+  return eventBatches;
 }
 
 /** All visible changes of one entry; null if it has none. */
@@ -160,33 +160,33 @@ function commandOf<R extends AuditRecord>(
 
 export function readChanges<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'changes'>): QueryResult<'changes'> {
   const { positionAt, auditFloorIndex, historyFloorIndex } = source;
-  const compacted = (expiredIndex = 0): QueryResult<'changes'> => {
+  const compactedResult = (expiredIndex = 0): QueryResult<'changes'> => {
     const oldest = Math.max(auditFloorIndex, historyFloorIndex, expiredIndex);
     return { kind: 'compacted', oldest: positionAt(oldest) };
   };
-  if (query.afterIndex < auditFloorIndex) return compacted();
+  if (query.afterIndex < auditFloorIndex) return compactedResult();
 
   const rows = source.eventsAfter((query.afterIndex + 1) * AUDIT_ORDINALS - 1, CHANGES_SCAN_ROWS);
   const isTruncated = rows.length === CHANGES_SCAN_ROWS;
   // If the limit was reached, the last entry may have more events.
-  const groups = isTruncated ? byIndex(rows).slice(0, -1) : byIndex(rows);
+  const eventBatches = isTruncated ? groupByLogIndex(rows).slice(0, -1) : groupByLogIndex(rows);
 
   const commands: WatchCommand[] = [];
-  let changes = 0;
+  let changeCount = 0;
   let bytes = 0;
   let scannedIndex = query.afterIndex;
-  for (const group of groups) {
-    const found = commandOf(source, query, group);
-    if (found === 'expired') return compacted(auditPosition(group[0]?.id ?? 0).index);
+  for (const batch of eventBatches) {
+    const found = commandOf(source, query, batch);
+    if (found === 'expired') return compactedResult(auditPosition(batch[0]?.id ?? 0).index);
     if (found !== null) {
-      changes += found.command.changes.length;
+      changeCount += found.command.changes.length;
       bytes += found.bytes;
-      if (commands.length > 0 && (changes > query.rowsMax || bytes > query.bytesMax)) {
+      if (commands.length > 0 && (changeCount > query.rowsMax || bytes > query.bytesMax)) {
         return { kind: 'ok', commands, upTo: positionAt(scannedIndex), more: true };
       }
       commands.push(found.command);
     }
-    scannedIndex = auditPosition(group[0]?.id ?? 0).index;
+    scannedIndex = auditPosition(batch[0]?.id ?? 0).index;
   }
   return isTruncated
     ? { kind: 'ok', commands, upTo: positionAt(scannedIndex), more: true }

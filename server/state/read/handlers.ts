@@ -80,7 +80,7 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
   const { db } = connection;
   const tools = prepareTools(connection, keyring);
   const histories = lazily({ history: () => prepareHistory(db, tools.valueOf, tools.ended) });
-  const others = lazily({
+  const featureReads = lazily({
     archive: () => prepareArchive(db, histories.history, prepareStoredReader(connection), keyring),
     rollouts: () => prepareRolloutReads(db, keyring),
     requests: () => prepareRequestReads(db, group, histories.history, tools.valueOf, keyring),
@@ -114,29 +114,29 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
     },
     audit: (): Handlers['audit'] => {
       const audit = prepareAudit(db, undefined, searchIndex);
-      return (query, point) => (query.of === undefined ? audit(query, group, point) : others.archive.audit(query, query.of));
+      return (query, point) => (query.of === undefined ? audit(query, group, point) : featureReads.archive.audit(query, query.of));
     },
     changes: (): Handlers['changes'] => {
       const changes = prepareChanges(db, histories.history, tools.valueOf, terms);
-      return (query, point) => (query.of === undefined ? changes(query, point) : others.archive.changes(query, query.of));
+      return (query, point) => (query.of === undefined ? changes(query, point) : featureReads.archive.changes(query, query.of));
     },
     touched: () => prepareTouched(connection, terms),
-    archive: () => others.archive.archive,
-    archiveRows: () => others.archive.archiveRows,
+    archive: () => featureReads.archive.archive,
+    archiveRows: () => featureReads.archive.archiveRows,
     idempotency: () => prepareIdempotency(db),
     registry: () => prepareRegistry(db),
-    prints: () => others.compare.prints,
-    lastDeletions: () => others.compare.lastDeletions,
-    indexAt: () => others.compare.indexAt,
-    changeRequest: () => others.requests.changeRequest,
-    changeRequests: () => others.requests.changeRequests,
-    rollout: () => others.rollouts.rollout,
-    activeRollouts: () => others.rollouts.activeRollouts,
+    prints: () => featureReads.compare.prints,
+    lastDeletions: () => featureReads.compare.lastDeletions,
+    indexAt: () => featureReads.compare.indexAt,
+    changeRequest: () => featureReads.requests.changeRequest,
+    changeRequests: () => featureReads.requests.changeRequests,
+    rollout: () => featureReads.rollouts.rollout,
+    activeRollouts: () => featureReads.rollouts.activeRollouts,
     holds: (): Handlers['holds'] => {
       const { all } = prepareHoldStore(db);
       return () => all.all().map(holdOf);
     },
-    entryHeads: () => others.requests.entryHeads,
+    entryHeads: () => featureReads.requests.entryHeads,
     guard: () => tools.people.guard,
     documents: () => tools.people.documents,
     documentHistory: () => tools.people.documentHistory,

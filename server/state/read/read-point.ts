@@ -61,19 +61,19 @@ export function prepareReadPoint({ sqlite, db }: Connection, ownedRanges: OwnedR
 
 /** Caches the unfinished deletions. They are valid while the index of their last change stays the same. */
 export class DeletionsCache {
-  readonly #rows: () => readonly DeletionRow[];
+  readonly #readRows: () => readonly DeletionRow[];
   #index = 0;
   #deletions = NO_DELETIONS;
 
   constructor({ db }: Connection) {
     const select = db.select().from(deletions).orderBy(asc(deletions.id)).prepare();
-    this.#rows = () => select.all();
+    this.#readRows = () => select.all();
   }
 
   /** The deletions at this index. To be called within the transaction that has read the index. */
   at(deletionsIndex: number): Deletions {
     if (deletionsIndex !== this.#index) {
-      this.#deletions = deletionsIndex === 0 ? NO_DELETIONS : new Deletions(this.#rows());
+      this.#deletions = deletionsIndex === 0 ? NO_DELETIONS : new Deletions(this.#readRows());
       this.#index = deletionsIndex;
     }
     return this.#deletions;

@@ -18,7 +18,7 @@ interface MatchedRow {
 }
 
 /** Where the user's text begins in the message of an audit event. Programs read what is before it, and the messages of other events. */
-function userTextAt({ action, content }: MatchedRow): number {
+function userTextOffset({ action, content }: MatchedRow): number {
   if (action === null || /^(?:config|policy|message)\./.test(action)) return 0;
   return /^(?:request|rollout|access-rule)\./.test(action) && content.includes(': ') ? content.indexOf(': ') + 2 : content.length;
 }
@@ -32,22 +32,22 @@ function selectionOf(table: TextTable): string {
     WHERE rowid > ? AND rowid <= ? AND (instr("${name}", ?) > 0 ${records}) ORDER BY rowid`;
 }
 
-const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+const escapeForJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
 /** Returns whether the request of an idempotency record may have had a text that its result does not repeat. */
-function carriers(sqlite: Database, text: string, { ownership }: ReadPoint): (record: MatchedRow) => boolean {
+function prepareMayHaveText(sqlite: Database, text: string, { ownership }: ReadPoint): (record: MatchedRow) => boolean {
   const documents = sqlite.prepare('SELECT position_index FROM documents WHERE instr(message, ?) > 0').pluck().all(text);
-  const ofRequest = 'WHERE namespace = @namespace AND number = @number';
+  const whereRequest = 'WHERE namespace = @namespace AND number = @number';
   const inRequest = sqlite.prepare(`
-    SELECT 1 FROM change_requests ${ofRequest} AND instr(head, @json) > 0
-    UNION ALL SELECT 1 FROM request_steps ${ofRequest} AND instr(text, @text) > 0
-    UNION ALL SELECT 1 FROM request_changes ${ofRequest} AND instr(description, @text) > 0`);
+    SELECT 1 FROM change_requests ${whereRequest} AND instr(head, @json) > 0
+    UNION ALL SELECT 1 FROM request_steps ${whereRequest} AND instr(text, @text) > 0
+    UNION ALL SELECT 1 FROM request_changes ${whereRequest} AND instr(description, @text) > 0`);
   return ({ content, namespace }) => {
     const result = JSON.parse(content) as CommandResult;
     if (result.kind === 'document') return documents.includes(result.epoch);
     if (result.kind !== 'request' || namespace === null) return false;
     // A move leaves records behind, but not the change requests that they are about.
-    return !ownership.owns(namespace) || inRequest.get({ namespace, number: result.number, text, json: inJson(text) }) !== undefined;
+    return !ownership.owns(namespace) || inRequest.get({ namespace, number: result.number, text, json: escapeForJson(text) }) !== undefined;
   };
 }
 
@@ -57,19 +57,19 @@ export function readTextRows(sqlite: Database, { text, from }: Query<'textRows'>
     .prepare<[number], number>(`SELECT rowid FROM ${table} WHERE rowid > ? ORDER BY rowid LIMIT 1 OFFSET ${SCAN_ROWS - 1}`)
     .pluck()
     .get(after);
-  const hasCarried = table === 'idempotency' ? carriers(sqlite, text, point) : () => false;
-  const needle = TEXT_COLUMNS[table].isJson === true ? inJson(text) : text;
+  const mayHaveText = table === 'idempotency' ? prepareMayHaveText(sqlite, text, point) : () => false;
+  const needle = TEXT_COLUMNS[table].isJson === true ? escapeForJson(text) : text;
   const rows: QueryResult<'textRows'>['rows'][number][] = [];
   let spanCount = 0;
   for (const found of sqlite.prepare<unknown[], MatchedRow>(selectionOf(table)).iterate(after, end ?? Number.MAX_SAFE_INTEGER, needle)) {
     const { id, content, namespace } = found;
-    const spans = spansOf(table, content, text, userTextAt(found));
-    if (spans.length > 0 || hasCarried(found))
+    const spans = spansOf(table, content, text, userTextOffset(found));
+    if (spans.length > 0 || mayHaveText(found))
       rows.push({ table, id, size: content.length, checksum: checksumOf(content), spans, namespace });
     spanCount += spans.length;
     if (rows.length === PAGE_ROWS || spanCount >= PAGE_SPANS) return { rows, next: { table, after: id } };
   }
-  const following = TEXT_TABLES[TEXT_TABLES.indexOf(table) + 1];
+  const nextTable = TEXT_TABLES[TEXT_TABLES.indexOf(table) + 1];
   if (end !== undefined) return { rows, next: { table, after: end } };
-  return { rows, next: following === undefined ? null : { table: following, after: 0 } };
+  return { rows, next: nextTable === undefined ? null : { table: nextTable, after: 0 } };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { masked, spansOf } from './texts.ts';
+import { maskSpans, spansOf } from './texts.ts';
 
 const PIECES = ['a', 'b', '"', '\\', '\n', 'é', '𝄞'];
 
@@ -13,11 +13,11 @@ test('masking equals a plain replacement, in columns and in JSON, and can be rep
   for (let round = 0; round < 500; round += 1) {
     const [needle, title, text] = [draw(1 + (round % 3)), draw(30), draw(30)];
     const replaced = (one: string): string => one.replaceAll(needle, '█'.repeat(needle.length));
-    expect(masked('revisions', title, spansOf('revisions', title, needle), needle.length)).toBe(replaced(title));
+    expect(maskSpans('revisions', title, spansOf('revisions', title, needle), needle.length)).toBe(replaced(title));
     const head = JSON.stringify({ namespace: needle, title, rollout: { cause: { text } } });
     const spans = spansOf('change_requests', head, needle);
-    const once = masked('change_requests', head, spans, needle.length);
+    const once = maskSpans('change_requests', head, spans, needle.length);
     expect(JSON.parse(once)).toEqual({ namespace: needle, title: replaced(title), rollout: { cause: { text: replaced(text) } } });
-    expect(masked('change_requests', once, spans, needle.length)).toBe(once);
+    expect(maskSpans('change_requests', once, spans, needle.length)).toBe(once);
   }
 });

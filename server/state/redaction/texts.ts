@@ -44,7 +44,7 @@ export function spansOf(table: TextTable, content: string, needle: string, from 
 }
 
 /** The mask is as long as the text, so offsets stay valid if a command is repeated or two redactions overlap. */
-export function masked(table: TextTable, content: string, spans: readonly TextSpan[], length: number): string {
+export function maskSpans(table: TextTable, content: string, spans: readonly TextSpan[], length: number): string {
   const byField = new Map<number, number[]>();
   for (const { field, at } of spans) byField.set(field, [...(byField.get(field) ?? []), at]);
   return mapTexts(table, content, (text, field) => {
@@ -66,7 +66,7 @@ export function prepareRedact(sqlite: Database): (row: TextRow, length: number) 
     const content = sqlite.prepare<[number], string | null>(`SELECT "${name}" FROM ${table} WHERE rowid = ?`).pluck().get(id);
     if (content?.length !== size || checksumOf(content) !== checksum) return;
     // The hash of a request would confirm a guess of the text.
-    const also = table === 'idempotency' ? ", request = ''" : '';
-    sqlite.prepare(`UPDATE ${table} SET "${name}" = ?${also} WHERE rowid = ?`).run(masked(table, content, spans, length), id);
+    const eraseRequest = table === 'idempotency' ? ", request = ''" : '';
+    sqlite.prepare(`UPDATE ${table} SET "${name}" = ?${eraseRequest} WHERE rowid = ?`).run(maskSpans(table, content, spans, length), id);
   };
 }

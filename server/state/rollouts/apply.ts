@@ -7,7 +7,7 @@ import { checkPublishable, outdatedKeys } from '../change-requests/publish.ts';
 import { actorOf, refuse, resultOf, storeHead } from '../change-requests/record.ts';
 import type { RequestHead, RequestResult } from '../change-requests/types.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
-import { type Rolling, updateRollout, findRollout, inProgress, isRolling, recordRollout, rollBack } from './record.ts';
+import { type RollingRequest, updateRollout, findRollout, refuseInProgress, isRolling, recordRollout, rollBack } from './record.ts';
 import { rolloutInstances } from './schema.ts';
 import type { RolloutHead, RolloutStep } from './types.ts';
 
@@ -30,7 +30,7 @@ const cellOf = (flag: boolean | undefined): number | null => (flag === undefined
 function start(context: ApplyContext, head: RequestHead, { plan, history, approvals }: StepOf<'rollout-start'>): RequestResult {
   const { timeMs, statements } = context;
   const latest = statements.rollouts.latest.get({ namespace: head.namespace });
-  if (latest !== undefined && isActive(latest.state)) return inProgress(latest);
+  if (latest !== undefined && isActive(latest.state)) return refuseInProgress(latest);
   const refusal = checkPublishable(context, head, approvals);
   if (refusal !== null) return refusal;
   if (statements.rollouts.active.all().filter(({ namespace }) => context.owns(namespace)).length >= ACTIVE_MAX)
@@ -56,7 +56,11 @@ function start(context: ApplyContext, head: RequestHead, { plan, history, approv
   return recordRollout(context, updateRollout(context, { ...head, whenApproved: null, rollout }, { state: 'running' }), 'rollout-start');
 }
 
-function select(context: ApplyContext, head: Rolling, { stage, quota, total, instances, repeats }: StepOf<'rollout-stage'>): RequestResult {
+function selectInstances(
+  context: ApplyContext,
+  head: RollingRequest,
+  { stage, quota, total, instances, repeats }: StepOf<'rollout-stage'>,
+): RequestResult {
   const { namespace, number, rollout } = head;
   const selected = rollout.selected + instances.length;
   if (rollout.state !== 'running') return refuse('request-state', 'the rollout is paused');
@@ -83,10 +87,10 @@ function select(context: ApplyContext, head: Rolling, { stage, quota, total, ins
   return recordRollout(context, next, 'rollout-stage', `stage ${stage} of ${rollout.plan.stages.length}: ${quota} of ${total} instances`);
 }
 
-function control(context: ApplyContext, head: Rolling, step: StepOf<'rollout-control'>): RequestResult {
+function control(context: ApplyContext, head: RollingRequest, step: StepOf<'rollout-control'>): RequestResult {
   const { action, cause: code, text, blamed, failure, immediate } = step;
   // The reason for `not-allowed` may describe a value, which those who read the audit log need not see.
-  const auditsText = context.progress.level >= SERVICES_LEVEL && code !== 'not-allowed';
+  const shouldAuditText = context.progress.level >= SERVICES_LEVEL && code !== 'not-allowed';
   const { state, cause, sequence } = head.rollout;
   const resumed = { ...NEW_STAGE, state: 'running', stageSequence: sequence + 1 } as const;
   switch (action) {
@@ -99,7 +103,7 @@ function control(context: ApplyContext, head: Rolling, step: StepOf<'rollout-con
         updateRollout(context, head, { state: 'paused', cause: { code, text, blamed } }),
         'rollout-pause',
         text,
-        auditsText ? `${code}: ${text}` : code,
+        shouldAuditText ? `${code}: ${text}` : code,
       );
     case 'resume':
       return state === 'running' ? resultOf(head) : recordRollout(context, updateRollout(context, head, resumed), 'rollout-resume');
@@ -146,7 +150,7 @@ function report(context: ApplyContext, head: RequestHead, step: StepOf<'rollout-
 }
 
 /** Lifts the limit of a rollback that is under way. Its cause stays. */
-function makeImmediate(context: ApplyContext, head: Rolling, text: string): RequestResult {
+function makeImmediate(context: ApplyContext, head: RollingRequest, text: string): RequestResult {
   if (head.rollout.immediate === true) return resultOf(head);
   return recordRollout(context, updateRollout(context, head, { immediate: true }), 'rollout-rollback', text);
 }
@@ -159,7 +163,7 @@ export function applyRolloutStep(context: ApplyContext, request: RequestHead, st
     return makeImmediate(context, { ...request, rollout }, step.text);
   const head = findRollout(request, step);
   if ('kind' in head) return head;
-  return step.kind === 'rollout-stage' ? select(context, head, step) : control(context, head, step);
+  return step.kind === 'rollout-stage' ? selectInstances(context, head, step) : control(context, head, step);
 }
 
 /** Runs after every command on a namespace with an active rollout, so that no kind of write can be masked by a candidate. */

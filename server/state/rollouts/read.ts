@@ -28,22 +28,23 @@ export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring)
   const requests = prepareRequestStore(db);
   const store = prepareRolloutStore(db);
   return {
-    rollout({ namespace, number: named, known }) {
-      const number = named ?? store.latest.get({ namespace })?.number;
+    rollout({ namespace, number: requestedNumber, known }) {
+      const number = requestedNumber ?? store.latest.get({ namespace })?.number;
       const request = number === undefined ? null : requests.head({ namespace, number });
       if (request?.rollout === undefined) return { rollout: null };
       const { rollout: head, iteration } = request;
       const isKnown = known?.id === head.id;
-      const stored = isKnown || !isActive(head.state) ? [] : requests.changes(request);
+      const storedChanges = isKnown || !isActive(head.state) ? [] : requests.changes(request);
       // A part of a candidate was never reviewed, so one with a purged value changes nothing.
-      const changes = (stored.some(({ isPurged }) => isPurged) ? [] : stored).flatMap((change) => {
+      const changes = (storedChanges.some(({ isPurged }) => isPurged) ? [] : storedChanges).flatMap((change) => {
         const { op, key, revision, type } = change;
         return op === 'describe'
           ? []
           : { op, key, revision, type, value: op === 'put' ? keyring.decrypt({ namespace, key }, requests.value(request, change)) : null };
       });
       const after = isKnown ? known.sequence : head.firstSequence;
-      const instances = named !== null || isActive(head.state) ? store.instances.all({ namespace, number, after }).map(rowOf) : [];
+      const instances =
+        requestedNumber !== null || isActive(head.state) ? store.instances.all({ namespace, number, after }).map(rowOf) : [];
       return { rollout: { number: request.number, iteration, head, publishedAt: request.published?.at ?? null, changes, instances } };
     },
     activeRollouts: (_, { ownership }) => store.active.all().filter(({ namespace }) => ownership.owns(namespace)),

@@ -8,7 +8,7 @@ import type { RequestHead, RequestRefusal, RequestResult } from '../change-reque
 import { rollouts } from './schema.ts';
 import type { RolloutHead } from './types.ts';
 
-export type Rolling = RequestHead & { readonly rollout: RolloutHead };
+export type RollingRequest = RequestHead & { readonly rollout: RolloutHead };
 
 const ACTIONS = {
   'rollout-start': 'rollout.started',
@@ -19,16 +19,19 @@ const ACTIONS = {
   'rollout-rollback': 'rollout.rolled-back',
 } as const satisfies Partial<Record<StepKind, AuditAction>>;
 
-export function isRolling(head: RequestHead): head is Rolling {
+export function isRolling(head: RequestHead): head is RollingRequest {
   return isActive(head.rollout?.state);
 }
 
-export function inProgress({ namespace, number }: Pick<RequestHead, 'namespace' | 'number'>): RequestRefusal {
+export function refuseInProgress({ namespace, number }: Pick<RequestHead, 'namespace' | 'number'>): RequestRefusal {
   return refuse('rollout-in-progress', `change request ${number} is being rolled out in ${namespace}: wait for it, or roll it back`);
 }
 
 /** @param basis with a null sequence, any state of that attempt will do */
-export function findRollout(head: RequestHead, basis: { readonly id: string; readonly sequence: number | null }): Rolling | RequestRefusal {
+export function findRollout(
+  head: RequestHead,
+  basis: { readonly id: string; readonly sequence: number | null },
+): RollingRequest | RequestRefusal {
   if (!isRolling(head) || head.rollout.id !== basis.id)
     return refuse('rollout-ended', `this rollout of change request ${head.number} has ended`);
   return basis.sequence === null || basis.sequence === head.rollout.sequence
@@ -37,20 +40,26 @@ export function findRollout(head: RequestHead, basis: { readonly id: string; rea
 }
 
 /** Returns the request with the next state of its rollout. The caller stores it. */
-export function updateRollout(context: ApplyContext, head: Rolling, change: Partial<RolloutHead>): Rolling {
+export function updateRollout(context: ApplyContext, head: RollingRequest, change: Partial<RolloutHead>): RollingRequest {
   const { namespace, number, rollout } = head;
   if (change.state !== undefined) context.store(rollouts, { namespace, number, state: change.state });
   return { ...head, rollout: { ...rollout, ...change, sequence: rollout.sequence + 1 } };
 }
 
 /** @param note what the audit event says; viewers read it */
-export function recordRollout(context: ApplyContext, head: Rolling, kind: keyof typeof ACTIONS, text = '', note = text): RequestResult {
+export function recordRollout(
+  context: ApplyContext,
+  head: RollingRequest,
+  kind: keyof typeof ACTIONS,
+  text = '',
+  note = text,
+): RequestResult {
   return recordStep(context, head, { kind, action: ACTIONS[kind], text, note });
 }
 
 export function rollBack(
   context: ApplyContext,
-  head: Rolling,
+  head: RollingRequest,
   code: RolloutCause,
   text: string,
   details: Partial<NonNullable<RolloutHead['cause']>> = {},

@@ -3,10 +3,10 @@ import { index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqli
 import type { FinalStatus, RejectionReason, RolloutState } from '../../../lib/contract/rollouts.ts';
 import type { TableDeclaration } from '../tables/declaration.ts';
 
-const ofRequest = { id: integer('id').primaryKey(), namespace: text('namespace').notNull(), number: integer('number').notNull() };
+const requestColumns = { id: integer('id').primaryKey(), namespace: text('namespace').notNull(), number: integer('number').notNull() };
 
 /** The request with the latest rollout of each namespace. */
-export const rollouts = sqliteTable('rollouts', { ...ofRequest, state: text('state').$type<RolloutState>().notNull() }, (t) => [
+export const rollouts = sqliteTable('rollouts', { ...requestColumns, state: text('state').$type<RolloutState>().notNull() }, (t) => [
   uniqueIndex('rollouts_by_namespace').on(t.namespace),
   index('rollouts_by_state').on(t.state),
 ]);
@@ -14,7 +14,7 @@ export const rollouts = sqliteTable('rollouts', { ...ofRequest, state: text('sta
 export const rolloutInstances = sqliteTable(
   'rollout_instances',
   {
-    ...ofRequest,
+    ...requestColumns,
     instance: text('instance').notNull(),
     /** Sequence of the rollout when the row was last written. */
     sequence: integer('sequence').notNull(),

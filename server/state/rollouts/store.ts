@@ -8,7 +8,7 @@ const p = sql.placeholder;
 export function prepareRolloutStore(db: BetterSQLite3Database) {
   const { namespace, number, sequence, instance, name, caller, stage, status, reason, service, checked, failure, healthy } =
     rolloutInstances;
-  const since = and(eq(namespace, p('namespace')), eq(number, p('number')), gt(sequence, p('after')));
+  const isAfterSequence = and(eq(namespace, p('namespace')), eq(number, p('number')), gt(sequence, p('after')));
   const instances = () =>
     db.select({ instance, name, caller, stage, sequence, status, reason, service, checked, failure, healthy }).from(rolloutInstances);
   return {
@@ -22,9 +22,9 @@ export function prepareRolloutStore(db: BetterSQLite3Database) {
       .from(rollouts)
       .where(inArray(rollouts.state, ['running', 'paused']))
       .prepare(),
-    instances: instances().where(since).prepare(),
+    instances: instances().where(isAfterSequence).prepare(),
     instance: instances()
-      .where(and(since, eq(instance, p('instance'))))
+      .where(and(isAfterSequence, eq(instance, p('instance'))))
       .prepare(),
   };
 }

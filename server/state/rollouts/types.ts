@@ -16,14 +16,14 @@ import {
   type Field,
   type Infer,
   type InferShape,
-  added,
+  addedAtLevel,
   count,
   flag,
   list,
   nullable,
   object,
   oneOf,
-  orElse,
+  optionalAs,
   text,
 } from '../commands/fields.ts';
 import type { Origin } from '../../shards/import.ts';
@@ -38,10 +38,10 @@ export const PLAN = object<Plan>({
   bake: text,
   timeout: text,
   maxSilent: count,
-  healthUrl: orElse(text, null),
-  maxUnavailable: added(7, countOrText),
-  minInstances: added(7, count),
-  requireHealthCheck: added(7, flag),
+  healthUrl: optionalAs(text, null),
+  maxUnavailable: addedAtLevel(7, countOrText),
+  minInstances: addedAtLevel(7, count),
+  requireHealthCheck: addedAtLevel(7, flag),
 });
 
 /** The state of a rollout on which a decision is based. */
@@ -50,10 +50,10 @@ export type RolloutBasis = Infer<typeof BASIS>;
 
 export const FAILURE = object<Failure>({
   source: oneOf(FAILURE_SOURCES),
-  exitCode: added(7, count),
-  signal: added(7, text),
-  status: added(7, count),
-  timedOut: added(7, flag),
+  exitCode: addedAtLevel(7, count),
+  signal: addedAtLevel(7, text),
+  status: addedAtLevel(7, count),
+  timedOut: addedAtLevel(7, flag),
 });
 
 /** `stage` is that of its service, where it differs from the stage of the command. */
@@ -61,9 +61,9 @@ const INSTANCE_FIELDS = {
   instance: text,
   name: text,
   caller: text,
-  service: added(7, text),
-  checked: added(7, flag),
-  stage: added(7, count),
+  service: addedAtLevel(7, text),
+  checked: addedAtLevel(7, flag),
+  stage: addedAtLevel(7, count),
 };
 export type SelectedInstance = InferShape<typeof INSTANCE_FIELDS>;
 
@@ -81,7 +81,7 @@ export const ROLLOUT_STEPS = {
     quota: count,
     total: count,
     instances: list(fields(INSTANCE_FIELDS)),
-    repeats: added(7, flag),
+    repeats: addedAtLevel(7, flag),
   }),
   /** `blamed` are the instances that were silent or too slow, and `failure` is the failing check of the first. */
   'rollout-control': fields({
@@ -92,8 +92,8 @@ export const ROLLOUT_STEPS = {
     cause: oneOf(ROLLOUT_CAUSES),
     text,
     blamed: list(text),
-    failure: added(7, FAILURE),
-    immediate: added(7, flag),
+    failure: addedAtLevel(7, FAILURE),
+    immediate: addedAtLevel(7, flag),
   }),
   /** `healthy` is set for an instance that has shut down, if its health is known. */
   'rollout-report': fields({
@@ -102,8 +102,8 @@ export const ROLLOUT_STEPS = {
     instance: text,
     status: oneOf(FINAL_STATUSES),
     reason: nullable(oneOf(REJECTION_REASONS)),
-    failure: added(7, FAILURE),
-    healthy: added(7, flag),
+    failure: addedAtLevel(7, FAILURE),
+    healthy: addedAtLevel(7, flag),
   }),
 };
 export type RolloutStep = Infer<(typeof ROLLOUT_STEPS)[keyof typeof ROLLOUT_STEPS]>;

@@ -25,7 +25,7 @@ const CANDIDATES_MAX = 2_000;
 const CHANGES_MAX = 5_000;
 const EXTRA_SCANS = 100;
 
-interface Changed extends EntryName {
+interface ChangedEntry extends EntryName {
   readonly id: number;
   readonly deleted: number;
   readonly positionIndex: number;
@@ -39,15 +39,15 @@ function compare(a: EntryName, b: EntryName): number {
 
 export function prepareCandidates({ sqlite }: Connection, index: DisposableIndex | null): CandidateFinder {
   if (index === null) return { find: () => null, extraScans: 0 };
-  const byId = sqlite.prepare('SELECT namespace, key FROM revisions WHERE id = ?');
-  const latest = sqlite.prepare(
+  const selectById = sqlite.prepare('SELECT namespace, key FROM revisions WHERE id = ?');
+  const selectLatest = sqlite.prepare(
     'SELECT id, namespace, key, deleted, position_index AS positionIndex, origin FROM revisions ORDER BY id DESC LIMIT ?',
   );
 
   /** Entries that have changed since the index saw them, or since `asOf`; null if there are too many. */
   function changedSince(asOf: number | null): readonly EntryName[] | null {
     const changed: EntryName[] = [];
-    for (const row of latest.iterate(CHANGES_MAX + 1) as IterableIterator<Changed>) {
+    for (const row of selectLatest.iterate(CHANGES_MAX + 1) as IterableIterator<ChangedEntry>) {
       // Deletions of a whole namespace may be written after later changes.
       const isOlder = asOf === null || (row.origin === null && row.deleted === 0 && row.positionIndex <= asOf);
       if (isOlder && row.id <= (index as DisposableIndex).seenRevision) return changed;
@@ -63,7 +63,7 @@ export function prepareCandidates({ sqlite }: Connection, index: DisposableIndex
       if (ids === null) return null;
       const changed = changedSince(asOf);
       if (changed === null) return null;
-      const indexed = ids.flatMap((id) => (byId.get(id) as EntryName | undefined) ?? []);
+      const indexed = ids.flatMap((id) => (selectById.get(id) as EntryName | undefined) ?? []);
       const candidates = new Map<string, EntryName>();
       for (const entry of [...indexed, ...changed]) {
         const { namespace, key } = entry;

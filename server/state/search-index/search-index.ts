@@ -64,12 +64,12 @@ function rowidRange(from: number, below: number): readonly [bigint, bigint] {
   return [BigInt(from), BigInt(Math.min(below, Number.MAX_SAFE_INTEGER))];
 }
 
-function folded(text: string): string {
+function foldCase(text: string): string {
   return text.toLowerCase().replaceAll('\0', ' ');
 }
 
-function word(of: 'n' | 'k' | 'a' | 'x', text: string): string {
-  return `${of}${crc32c(text).toString(36)}`;
+function word(kind: 'n' | 'k' | 'a' | 'x', text: string): string {
+  return `${kind}${crc32c(text).toString(36)}`;
 }
 
 function wordsOf({ action, actor, actorId, namespace, key }: UnseenEvent): string {
@@ -82,7 +82,7 @@ function wordsOf({ action, actor, actorId, namespace, key }: UnseenEvent): strin
 
 /** Query for all trigrams of the needle; null if it is too short to have any. */
 function trigramQueryOf(needle: string): string | null {
-  const characters = Array.from(folded(needle));
+  const characters = Array.from(foldCase(needle));
   if (characters.length < 3) return null;
   const last = characters.length - 3;
   const count = Math.min(last + 1, TRIGRAMS_MAX);
@@ -99,13 +99,13 @@ export class SearchIndex {
   readonly #dropText: Statement;
   readonly #putEvent: Statement;
   readonly #dropEvents: Statement;
-  readonly #texts: Statement;
-  readonly #events: Statement;
+  readonly #searchTexts: Statement;
+  readonly #searchEvents: Statement;
   readonly #saveProgress: Statement;
-  readonly #newest: Statement;
+  readonly #selectNewestRevision: Statement;
   readonly #oldestEvent: Statement;
-  readonly #indexedBelow: Statement;
-  readonly #missing: Statement;
+  readonly #selectIndexedBelow: Statement;
+  readonly #selectMissing: Statement;
   readonly #stateVersion: Statement;
   /** Revision below which the running sweep continues; 0 between two sweeps. */
   #sweepBelow = 0;
@@ -133,19 +133,19 @@ export class SearchIndex {
     this.#unseenEvents = state.sqlite.prepare(
       'SELECT id, action, actor, actor_id AS actorId, namespace, key FROM audit WHERE id > ? ORDER BY id LIMIT ?',
     );
-    this.#newest = state.sqlite.prepare('SELECT max(id) FROM revisions').pluck();
+    this.#selectNewestRevision = state.sqlite.prepare('SELECT max(id) FROM revisions').pluck();
     this.#oldestEvent = state.sqlite.prepare('SELECT min(id) FROM audit').pluck();
-    this.#missing = state.sqlite.prepare('SELECT value FROM json_each(?) WHERE value NOT IN (SELECT id FROM revisions)').pluck();
+    this.#selectMissing = state.sqlite.prepare('SELECT value FROM json_each(?) WHERE value NOT IN (SELECT id FROM revisions)').pluck();
     this.#stateVersion = state.sqlite.prepare('PRAGMA data_version').pluck();
-    this.#indexedBelow = index
+    this.#selectIndexedBelow = index
       .prepare(`SELECT id / ${PIECES_MAX} FROM texts_docsize WHERE id < ? AND id % ${PIECES_MAX} = 0 ORDER BY id DESC LIMIT ?`)
       .pluck();
     this.#putText = index.prepare('INSERT INTO texts (rowid, text) VALUES (?, ?)');
     this.#dropText = index.prepare('DELETE FROM texts WHERE rowid >= ? AND rowid < ?');
     this.#putEvent = index.prepare('INSERT INTO events (rowid, words) VALUES (?, ?)');
     this.#dropEvents = index.prepare('DELETE FROM events WHERE rowid IN (SELECT id FROM events_docsize WHERE id < ? LIMIT ?)');
-    this.#texts = index.prepare('SELECT rowid FROM texts WHERE texts MATCH ? LIMIT ?').pluck();
-    this.#events = index
+    this.#searchTexts = index.prepare('SELECT rowid FROM texts WHERE texts MATCH ? LIMIT ?').pluck();
+    this.#searchEvents = index
       .prepare('SELECT rowid FROM events WHERE events MATCH ? AND rowid >= ? AND rowid < ? ORDER BY rowid DESC LIMIT ?')
       .pluck();
     this.#saveProgress = index.prepare('UPDATE seen SET revision = ?, event = ?');
@@ -170,33 +170,33 @@ export class SearchIndex {
     })();
     this.seenEvent = event;
     this.seenRevision = revision;
-    return { isMore, newest: (this.#newest.get() as number | null) ?? 0 };
+    return { isMore, newest: (this.#selectNewestRevision.get() as number | null) ?? 0 };
   }
 
   /** @returns id up to which events are in the index then */
   #indexEvents(rows: number, shouldStop: () => boolean): number {
-    let seen = this.seenEvent;
-    for (const one of this.#unseenEvents.iterate(seen, rows) as IterableIterator<UnseenEvent>) {
+    let lastId = this.seenEvent;
+    for (const one of this.#unseenEvents.iterate(lastId, rows) as IterableIterator<UnseenEvent>) {
       this.#putEvent.run(one.id, wordsOf(one));
-      seen = one.id;
+      lastId = one.id;
       if (shouldStop()) break;
     }
-    return seen;
+    return lastId;
   }
 
   /** @returns id up to which revisions are in the index then */
   #indexRevisions(rows: number, shouldStop: () => boolean): number {
-    let seen = this.seenRevision;
+    let lastId = this.seenRevision;
     const superseded: number[] = [];
-    for (const one of this.#unseenRevisions.iterate(seen, rows) as IterableIterator<UnseenRevision>) {
+    for (const one of this.#unseenRevisions.iterate(lastId, rows) as IterableIterator<UnseenRevision>) {
       this.#indexRevision(one);
       if (one.before !== null) superseded.push(one.before);
-      seen = one.id;
+      lastId = one.id;
       if (shouldStop()) break;
     }
     // A deletion makes FTS5 write its pending rows as a segment, so deletions between the inserts would cost a segment each.
     this.#drop(superseded);
-    return seen;
+    return lastId;
   }
 
   /**
@@ -222,9 +222,9 @@ export class SearchIndex {
       if (version === this.#sweptVersion) return [];
       [this.#sweptVersion, this.#sweepBelow] = [version, seenRevision + 1];
     }
-    const ids = this.#indexedBelow.all(this.#sweepBelow * PIECES_MAX, rows) as readonly number[];
+    const ids = this.#selectIndexedBelow.all(this.#sweepBelow * PIECES_MAX, rows) as readonly number[];
     this.#sweepBelow = ids[rows - 1] ?? 0;
-    return this.#missing.all(JSON.stringify(ids)) as readonly number[];
+    return this.#selectMissing.all(JSON.stringify(ids)) as readonly number[];
   }
 
   #drop(revisions: readonly number[]): void {
@@ -242,7 +242,7 @@ export class SearchIndex {
 
   #indexRevision({ id, key, value }: UnseenRevision): void {
     if (value === null) return;
-    const text = folded(`${key}\n${value}`);
+    const text = foldCase(`${key}\n${value}`);
     for (let at = 0, piece = 0; piece === 0 || at + OVERLAP_LENGTH < text.length; at += PIECE_LENGTH, piece += 1)
       this.#putText.run(id * PIECES_MAX + piece, text.slice(at, at + PIECE_LENGTH + OVERLAP_LENGTH));
   }
@@ -256,7 +256,7 @@ export class SearchIndex {
   revisionsWith(needle: string, limit: number): readonly number[] | null {
     const query = trigramQueryOf(needle);
     if (query === null) return null;
-    const rows = this.#texts.all(query, limit + 1) as readonly number[];
+    const rows = this.#searchTexts.all(query, limit + 1) as readonly number[];
     return rows.length > limit ? null : [...new Set(rows.map((row) => Math.floor(row / PIECES_MAX)))];
   }
 
@@ -267,7 +267,7 @@ export class SearchIndex {
     if (key !== null) words.push(word('k', key));
     if (actor !== null) words.push(word('a', actor));
     if (action !== null) words.push(word('x', action));
-    return words.length === 0 ? null : (this.#events.all(words.join(' AND '), ...rowidRange(from, below), rows) as readonly number[]);
+    return words.length === 0 ? null : (this.#searchEvents.all(words.join(' AND '), ...rowidRange(from, below), rows) as readonly number[]);
   }
 
   close(): void {

@@ -11,19 +11,19 @@ import type { ArchiveCommandBody, RangeCommandBody, RegistryCommandBody } from '
 import type { Commands } from '../commands/declaration.ts';
 import {
   type Field,
-  added,
+  addedAtLevel,
   bytes,
   count,
   envelope,
   flag,
   list,
-  named,
-  needing,
+  storedAsName,
+  requiringLevel,
   nullable,
   object,
   oneOf,
   record,
-  since,
+  sinceLevel,
   text,
   union,
   value,
@@ -35,10 +35,10 @@ const cursor = object<MoveCursor>({
   events: count,
   revisions: count,
   records: count,
-  tables: added(4, record(count)),
+  tables: addedAtLevel(4, record(count)),
 });
 const origin = object({ group: text, term: count, index: count });
-const revisionValue = named('valueBytes', nullable(value));
+const revisionValue = storedAsName('valueBytes', nullable(value));
 
 const changeNumbers: Field<NonNullable<RevisionImport['changes']>> = {
   pack: ({ created, last }) => [created, last],
@@ -48,7 +48,7 @@ const changeNumbers: Field<NonNullable<RevisionImport['changes']>> = {
       : fail(path, 'two numbers'),
 };
 
-const blobCell = needing(5, object({ base64: bytes }));
+const blobCell = requiringLevel(5, object({ base64: bytes }));
 
 /** Text is stored after the header, and stands here as `[length]`. */
 const cell: Field<Cell> = {
@@ -75,7 +75,7 @@ const row = union<'kind', ImportRow>('kind', {
     message: text,
     hash: nullable(count),
     value: revisionValue,
-    changes: since(3, nullable(changeNumbers), null),
+    changes: sinceLevel(3, nullable(changeNumbers), null),
     envelope,
   }),
   namespace: object<NamespaceImport>({
@@ -89,8 +89,8 @@ const row = union<'kind', ImportRow>('kind', {
         updatedAtMs: count,
         origin,
         entries: count,
-        lastChange: since(3, nullable(count), null),
-        changedMs: since(3, nullable(count), null),
+        lastChange: sinceLevel(3, nullable(count), null),
+        changedMs: sinceLevel(3, nullable(count), null),
       }),
     ),
   }),
@@ -103,7 +103,7 @@ const row = union<'kind', ImportRow>('kind', {
     stampMs: count,
     result: text,
   }),
-  row: needing(4, object<TableRowImport>({ kind: oneOf(['row']), table: text, namespace: text, cells: record(cell) })),
+  row: requiringLevel(4, object<TableRowImport>({ kind: oneOf(['row']), table: text, namespace: text, cells: record(cell) })),
 });
 
 const event = object<ArchivedEvent>({
@@ -119,7 +119,7 @@ const event = object<ArchivedEvent>({
   count: nullable(count),
   message: text,
   requestId: text,
-  actorId: since(3, nullable(text), null),
+  actorId: sinceLevel(3, nullable(text), null),
   revision: nullable(
     object<NonNullable<ArchivedEvent['revision']>>({
       type: oneOf(ENTRY_TYPES),
@@ -154,7 +154,10 @@ export const SHARD_COMMANDS: Commands<(RegistryCommandBody | RangeCommandBody | 
   'fence-range': { ...onRange, fields: { move: text, range } },
   'lift-fence': { ...onRange, fields: { move: text, range, unfenced: flag } },
   'import-rows': { ...onRange, fields: { move: text, range, before: nullable(cursor), after: cursor, rows: list(row) } },
-  'own-range': { ...onRange, fields: { move: text, cursor, fromFinalIndex: count, guard: since(3, count, 0), restricts: added(4, flag) } },
+  'own-range': {
+    ...onRange,
+    fields: { move: text, cursor, fromFinalIndex: count, guard: sinceLevel(3, count, 0), restricts: addedAtLevel(4, flag) },
+  },
   'void-range': { ...onRange, fields: { move: text, range } },
   'release-range': { ...onRange, fields: { move: text, rowsMax: count } },
   'seal-group': { ...onArchive, fields: {} },

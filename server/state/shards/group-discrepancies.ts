@@ -53,14 +53,14 @@ function metaOf({ db }: Connection): typeof meta.$inferSelect {
 export function readKnownEpochs(connection: Connection): KnownEpochs {
   const { db } = connection;
   // The id of a move begins with "m" and the epoch that announced it.
-  const announced = db.select({ move: moves.move }).from(moves).all();
-  const own = db.select({ epoch: registry.epoch }).from(registry).get()?.epoch;
-  const newest = announced.reduce((most, { move }) => Math.max(most, Number.parseInt(move.slice(1), 10)), 0);
-  return { rules: metaOf(connection).guard, registry: own ?? newest };
+  const moveRows = db.select({ move: moves.move }).from(moves).all();
+  const ownEpoch = db.select({ epoch: registry.epoch }).from(registry).get()?.epoch;
+  const newest = moveRows.reduce((most, { move }) => Math.max(most, Number.parseInt(move.slice(1), 10)), 0);
+  return { rules: metaOf(connection).guard, registry: ownEpoch ?? newest };
 }
 
 /** Returns the patterns in force, and each removal of one after a log index. */
-function restrictionHistory({ db }: Connection, after: number): { readonly inForce: Restriction[]; readonly lifts: LiftedPattern[] } {
+function restrictionHistory({ db }: Connection, afterIndex: number): { readonly inForce: Restriction[]; readonly lifts: LiftedPattern[] } {
   const current = new Map<string, readonly string[]>();
   const lifts = new Map<string, LiftedPattern>();
   const rows = db
@@ -71,7 +71,7 @@ function restrictionHistory({ db }: Connection, after: number): { readonly inFor
     .all();
   for (const { path, index, list } of rows) {
     const patterns = (JSON.parse(list ?? 'null') as PolicyContent['restricted'] | null) ?? [];
-    for (const pattern of index > after ? (current.get(path) ?? []) : [])
+    for (const pattern of index > afterIndex ? (current.get(path) ?? []) : [])
       if (!patterns.includes(pattern)) lifts.set(`${path}\0${pattern}`, { path, patterns: [pattern], index });
     current.set(path, patterns);
   }
@@ -80,24 +80,24 @@ function restrictionHistory({ db }: Connection, after: number): { readonly inFor
 }
 
 /** Returns the lifted patterns without which a key of the group would be exposed. */
-function neededIn(group: Connection, lifts: readonly LiftedPattern[], inForce: readonly Restriction[]): readonly Restriction[] {
+function liftsNeededIn(group: Connection, lifts: readonly LiftedPattern[], inForce: readonly Restriction[]): readonly Restriction[] {
   // A group is notified of an epoch after everything that was acknowledged before it.
   const { guard: rulesEpoch } = metaOf(group);
   const laterLifts = lifts.filter(({ index }) => index > rulesEpoch);
-  const needed = new Set<Restriction>();
+  const neededLifts = new Set<Restriction>();
   if (laterLifts.length === 0) return [];
   const names = group.sqlite.prepare<[], { readonly namespace: string; readonly key: string }>(
     'SELECT namespace, key FROM entries UNION ALL SELECT namespace, key FROM request_changes',
   );
   for (const { namespace, key } of names.iterate()) {
     if (!isRestricted(laterLifts, namespace, key) || isRestricted(inForce, namespace, key)) continue;
-    for (const lift of laterLifts) if (isRestricted([lift], namespace, key)) needed.add(lift);
+    for (const lift of laterLifts) if (isRestricted([lift], namespace, key)) neededLifts.add(lift);
   }
-  return [...needed];
+  return [...neededLifts];
 }
 
 /** Returns the revisions of the purges that began after a log index and have finished. */
-function finishedPurges({ db }: Connection, after: number): readonly MissedPurge[] {
+function finishedPurges({ db }: Connection, afterIndex: number): readonly MissedPurge[] {
   const unfinished = new Set(
     preparePurgeStore(db)
       .unfinished.all()
@@ -106,7 +106,7 @@ function finishedPurges({ db }: Connection, after: number): readonly MissedPurge
   return db
     .select()
     .from(audit)
-    .where(and(gte(audit.id, (after + 1) * AUDIT_ORDINALS), eq(audit.action, 'config.purged')))
+    .where(and(gte(audit.id, (afterIndex + 1) * AUDIT_ORDINALS), eq(audit.action, 'config.purged')))
     .all()
     .flatMap(({ id, namespace, key, oldRevision: revision }) =>
       unfinished.has(Math.floor(id / AUDIT_ORDINALS)) || namespace === null || key === null || revision === null
@@ -126,7 +126,7 @@ function hasValue({ db }: Connection, { namespace, key, revision }: MissedPurge)
   );
 }
 
-function writtenSince({ db }: Connection, timeMs: number): readonly string[] {
+function namespacesWrittenSince({ db }: Connection, timeMs: number): readonly string[] {
   return db
     .selectDistinct({ namespace: revisions.namespace })
     .from(revisions)
@@ -146,24 +146,24 @@ function withConnection<T>(path: string, work: (connection: Connection) => T): T
 }
 
 /** Compares the state of `default` with those of the other groups. All are files in the newest format, and not forked yet. */
-export function findDiscrepancies(ofDefault: string | undefined, others: readonly string[]): Discrepancies {
-  const [needed, missingRules, missedPurges] = [new Set<Restriction>(), [] as MissingRules[], [] as MissedPurge[]];
-  if (ofDefault !== undefined && others.length > 0)
-    withConnection(ofDefault, (rules) => {
+export function findDiscrepancies(defaultPath: string | undefined, otherPaths: readonly string[]): Discrepancies {
+  const [neededLifts, missingRules, missedPurges] = [new Set<Restriction>(), [] as MissingRules[], [] as MissedPurge[]];
+  if (defaultPath !== undefined && otherPaths.length > 0)
+    withConnection(defaultPath, (defaultState) => {
       // An earlier fork has dealt with everything before it.
-      const forkIndex = readCluster(rules).identity.lineages.at(-2)?.forkIndex ?? 0;
-      const { inForce, lifts } = restrictionHistory(rules, forkIndex);
-      const purged = finishedPurges(rules, forkIndex);
-      const { appliedIndex, stampMs } = metaOf(rules);
-      for (const path of others)
+      const forkIndex = readCluster(defaultState).identity.lineages.at(-2)?.forkIndex ?? 0;
+      const { inForce, lifts } = restrictionHistory(defaultState, forkIndex);
+      const purged = finishedPurges(defaultState, forkIndex);
+      const { appliedIndex, stampMs } = metaOf(defaultState);
+      for (const path of otherPaths)
         withConnection(path, (group) => {
-          for (const lift of neededIn(group, lifts, inForce)) needed.add(lift);
+          for (const lift of liftsNeededIn(group, lifts, inForce)) neededLifts.add(lift);
           for (const revision of purged) if (hasValue(group, revision)) missedPurges.push(revision);
           if (metaOf(group).guard <= appliedIndex) return;
-          missingRules.push({ group: readCluster(group).identity.group, namespaces: writtenSince(group, stampMs ?? 0) });
+          missingRules.push({ group: readCluster(group).identity.group, namespaces: namespacesWrittenSince(group, stampMs ?? 0) });
         });
     });
   const byPath = new Map<string, readonly string[]>();
-  for (const { path, patterns } of needed) byPath.set(path, [...(byPath.get(path) ?? []), ...patterns]);
+  for (const { path, patterns } of neededLifts) byPath.set(path, [...(byPath.get(path) ?? []), ...patterns]);
   return { lifted: [...byPath].map(([path, patterns]) => ({ path, patterns })), missingRules, missedPurges };
 }

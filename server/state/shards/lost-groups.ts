@@ -33,7 +33,7 @@ export interface LostGroup {
 /** More entries than any group gets in one lineage. Cursors into a lost log, such as those of webhooks, thus stay before the new one. */
 const LINEAGE_ENTRIES = 2 ** 32;
 
-function inTransaction<T>(connection: Connection, work: (connection: Connection) => T): T {
+function transactAndClose<T>(connection: Connection, work: (connection: Connection) => T): T {
   try {
     return connection.sqlite.transaction(work)(connection);
   } finally {
@@ -56,15 +56,15 @@ function readLinks({ db }: Connection): LostGroup['links'] {
 export class LostGroups {
   /** Empty if the disk has every group. */
   readonly groups: readonly LostGroup[];
-  readonly #path: string;
+  readonly #defaultPath: string;
   readonly #registry: RegistryRecord;
-  readonly #settled: SettledMoves;
+  readonly #settledMoves: SettledMoves;
   readonly #loss: GroupLoss;
 
   /** @param paths files of the surviving states by group, with that of `default` */
   constructor(paths: ReadonlyMap<string, string>) {
-    this.#path = must(paths.get(DEFAULT_GROUP), 'the group default survives');
-    const main = inTransaction(connectCopier(this.#path), (connection) => ({
+    this.#defaultPath = must(paths.get(DEFAULT_GROUP), 'the group default survives');
+    const main = transactAndClose(connectCopier(this.#defaultPath), (connection) => ({
       known: readRegistry(connection),
       links: readLinks(connection),
       lineages: readCluster(connection).identity.lineages.map(({ id }) => id),
@@ -76,7 +76,7 @@ export class LostGroups {
     const surviving: SurvivingRecord[] = [];
     let { epoch } = main.known;
     for (const [group, path] of paths)
-      inTransaction(connectCopier(path), (connection) => {
+      transactAndClose(connectCopier(path), (connection) => {
         forks[group] = readApplied(connection).index;
         epoch = Math.max(epoch, readKnownEpochs(connection).registry);
         for (const row of connection.db.select().from(moves).all())
@@ -86,23 +86,23 @@ export class LostGroups {
     this.#loss = { startIndex, lineages: main.lineages, forks };
     // Ids of moves contain the epoch, so it has to pass those of moves that only other groups know of.
     this.#registry = { ...main.known, epoch };
-    this.#settled = settleMoves(main.known, { lost, startIndex, surviving });
-    const isRecorded = (id: string): boolean => this.#settled.records.some(({ move }) => move === id);
+    this.#settledMoves = settleMoves(main.known, { lost, startIndex, surviving });
+    const isRecorded = (id: string): boolean => this.#settledMoves.records.some(({ move }) => move === id);
     // A move that one side has decided counts as finished. The data of any other is still in its source group.
-    const undecided = this.#settled.moves.filter(({ id }) => !isRecorded(id));
-    const router = new RegistryRouter({ ...main.known, moves: undecided });
+    const undecidedMoves = this.#settledMoves.moves.filter(({ id }) => !isRecorded(id));
+    const router = new RegistryRouter({ ...main.known, moves: undecidedMoves });
     this.groups = [...lost].map((group) => ({
       group,
       prefixes: main.known.routes.flatMap((route) => (route.group === group ? route.prefix : [])),
       partitions: main.known.partitions.filter((owner) => owner === group).length,
-      aborted: undecided.filter(({ from }) => from === group),
+      aborted: undecidedMoves.filter(({ from }) => from === group),
       links: main.links.filter(({ source }) => router.place(source, () => partitionOf(source)).group === group),
     }));
   }
 
   /** Moves that keep this disk from being recovered. */
   get unsettled(): SettledMoves['unsettled'] {
-    return this.#settled.unsettled;
+    return this.#settledMoves.unsettled;
   }
 
   /** Writes the settled registry. Lost groups on selected nodes get `node` as one of those. */
@@ -112,13 +112,13 @@ export class LostGroups {
       const members = group.members && [...new Set([...group.members, node])];
       return { ...group, members, losses: [...(group.losses ?? []), this.#loss] };
     });
-    const { moves: open } = this.#settled;
-    const undo = open.length === this.#registry.moves.length ? this.#registry.undo : null;
-    inTransaction(connectWriter(this.#path), ({ db }) => {
+    const { moves: openMoves } = this.#settledMoves;
+    const undo = openMoves.length === this.#registry.moves.length ? this.#registry.undo : null;
+    transactAndClose(connectWriter(this.#defaultPath), ({ db }) => {
       db.update(registry)
-        .set({ epoch: this.#registry.epoch, content: registryContent({ ...this.#registry, groups, moves: open, undo }) })
+        .set({ epoch: this.#registry.epoch, content: registryContent({ ...this.#registry, groups, moves: openMoves, undo }) })
         .run();
-      for (const { id } of open) db.delete(ledger).where(eq(ledger.move, id)).run();
+      for (const { id } of openMoves) db.delete(ledger).where(eq(ledger.move, id)).run();
     });
   }
 
@@ -129,19 +129,19 @@ export class LostGroups {
    * @returns its position
    */
   create(group: string, path: string, term: number): LogPosition {
-    const main = inTransaction(connectCopier(this.#path), (connection) => ({
+    const main = transactAndClose(connectCopier(this.#defaultPath), (connection) => ({
       ...readCluster(connection).identity,
       ...must(connection.db.select().from(meta).get(), 'a state has its meta row'),
     }));
     const position: LogPosition = { term, index: this.#loss.startIndex };
-    inTransaction(connectWriter(path), (connection) => {
+    transactAndClose(connectWriter(path), (connection) => {
       const { db } = connection;
       const identity = { group, clusterId: main.clusterId, lineages: main.lineages };
       writeGenesis(connection, { identity, confState: confOfMembers([]), members: [], position, level: main.level });
       // A version without its history is then refused by its term, instead of passing as too old to be checked.
       db.update(terms).set({ firstIndex: 1 }).run();
       db.update(meta).set({ historyFloorIndex: position.index, ownershipIndex: position.index, lastChange: main.lastChange }).run();
-      for (const { group: owner, range, index, ...record } of this.#settled.records) {
+      for (const { group: owner, range, index, ...record } of this.#settledMoves.records) {
         const rest = { range: JSON.stringify(range), decidedIndex: index, decidedMs: main.stampMs ?? 0, importedRows: 0, importedBytes: 0 };
         if (owner === group)
           db.insert(moves)

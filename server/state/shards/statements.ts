@@ -252,7 +252,7 @@ function sweepStatements(db: BetterSQLite3Database) {
 }
 
 function archiveStatements(db: BetterSQLite3Database) {
-  const ofGroup = eq(archivedEvents.groupId, p('group'));
+  const matchesGroup = eq(archivedEvents.groupId, p('group'));
   return {
     archiveRow: () =>
       db
@@ -314,21 +314,21 @@ function archiveStatements(db: BetterSQLite3Database) {
       db
         .select({ id: archivedEvents.id })
         .from(archivedEvents)
-        .where(and(ofGroup, lt(archivedEvents.hlc, p('hlc'))))
+        .where(and(matchesGroup, lt(archivedEvents.hlc, p('hlc'))))
         .orderBy(asc(archivedEvents.hlc), asc(archivedEvents.id))
         .limit(p('rows'))
         .prepare(),
     dropArchivedTo: () =>
       db
         .delete(archivedEvents)
-        .where(and(ofGroup, lte(archivedEvents.id, p('id'))))
+        .where(and(matchesGroup, lte(archivedEvents.id, p('id'))))
         .prepare(),
     /** Archived events that still have their revision, oldest first. */
     archivedRevisions: () =>
       db
         .select({ id: archivedEvents.id, hlc: archivedEvents.hlc })
         .from(archivedEvents)
-        .where(and(ofGroup, isNotNull(archivedEvents.type)))
+        .where(and(matchesGroup, isNotNull(archivedEvents.type)))
         .orderBy(asc(archivedEvents.id))
         .limit(p('rows'))
         .prepare(),
@@ -336,7 +336,7 @@ function archiveStatements(db: BetterSQLite3Database) {
       db
         .update(archivedEvents)
         .set({ type: null, deleted: 0, hash: null, value: null, envelope: null })
-        .where(and(ofGroup, isNotNull(archivedEvents.type), lte(archivedEvents.id, p('id'))))
+        .where(and(matchesGroup, isNotNull(archivedEvents.type), lte(archivedEvents.id, p('id'))))
         .prepare(),
   };
 }

@@ -5,17 +5,17 @@ import { type AnySQLiteColumn, SQLiteSyncDialect, type SQLiteTable, getTableConf
 import { BASE_FORMAT } from './declaration.ts';
 import { TABLES } from './table.ts';
 
-function textOf(expression: SQL): string {
+function sqlTextOf(expression: SQL): string {
   return new SQLiteSyncDialect().sqlToQuery(expression.inlineParams(), 'indexes').sql;
 }
 
 function definitionOf(column: AnySQLiteColumn): string {
   const constraint = column.primary ? ' PRIMARY KEY' : column.notNull ? ' NOT NULL' : '';
-  const fallback = column.default === undefined ? '' : ` DEFAULT ${textOf(sql`${column.default}`)}`;
+  const fallback = column.default === undefined ? '' : ` DEFAULT ${sqlTextOf(sql`${column.default}`)}`;
   return `"${column.name}" ${column.getSQLType().toUpperCase()}${constraint}${fallback}`;
 }
 
-function creationOf(table: SQLiteTable, omitted: readonly AnySQLiteColumn[]): readonly string[] {
+function createStatementsOf(table: SQLiteTable, omitted: readonly AnySQLiteColumn[]): readonly string[] {
   const { name, columns, indexes } = getTableConfig(table);
   return [
     `CREATE TABLE ${name} (${columns
@@ -23,8 +23,8 @@ function creationOf(table: SQLiteTable, omitted: readonly AnySQLiteColumn[]): re
       .map(definitionOf)
       .join(', ')}) STRICT`,
     ...indexes.map(({ config }) => {
-      const where = config.where === undefined ? '' : ` WHERE ${textOf(config.where)}`;
-      return `CREATE ${config.unique ? 'UNIQUE ' : ''}INDEX ${config.name} ON ${name} (${textOf(sql.join(config.columns, sql`, `))})${where}`;
+      const where = config.where === undefined ? '' : ` WHERE ${sqlTextOf(config.where)}`;
+      return `CREATE ${config.unique ? 'UNIQUE ' : ''}INDEX ${config.name} ON ${name} (${sqlTextOf(sql.join(config.columns, sql`, `))})${where}`;
     }),
   ];
 }
@@ -33,12 +33,12 @@ function creationOf(table: SQLiteTable, omitted: readonly AnySQLiteColumn[]): re
 export function missingDdl(sqlite: Database, format = Infinity): readonly string[] {
   return TABLES.flatMap(({ table, since, added = [] }) => {
     if (since > format || (since <= BASE_FORMAT && added.length === 0)) return [];
-    const later = added.filter((one) => one.since > format).map(({ column }) => column);
+    const laterColumns = added.filter((one) => one.since > format).map(({ column }) => column);
     const { name } = getTableConfig(table);
-    const present = (sqlite.pragma(`table_info(${name})`) as readonly { readonly name: string }[]).map((column) => column.name);
-    if (present.length === 0) return creationOf(table, later);
+    const existingColumns = (sqlite.pragma(`table_info(${name})`) as readonly { readonly name: string }[]).map((column) => column.name);
+    if (existingColumns.length === 0) return createStatementsOf(table, laterColumns);
     return added
-      .filter(({ column }) => !present.includes(column.name) && !later.includes(column))
+      .filter(({ column }) => !existingColumns.includes(column.name) && !laterColumns.includes(column))
       .map(({ column }) => `ALTER TABLE ${name} ADD COLUMN ${definitionOf(column)}`);
   });
 }

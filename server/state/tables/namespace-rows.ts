@@ -37,9 +37,9 @@ function columnValue(cell: Cell): SqlValue {
 }
 
 function prepareTable({ sqlite, db }: Connection, { table, key }: TableDeclaration): NamespaceTable {
-  const { id: idColumn, namespace: namespaceColumn, ...others } = getTableColumns(table);
+  const { id: idColumn, namespace: namespaceColumn, ...otherColumns } = getTableColumns(table);
   const [id, namespace] = [must(idColumn, 'the table has an id'), must(namespaceColumn, 'the table has a namespace')];
-  const names = [id, namespace, ...Object.values(others)].map(({ name }) => name);
+  const names = [id, namespace, ...Object.values(otherColumns)].map(({ name }) => name);
   const statements = lazily({
     put: () => sqlite.prepare(`REPLACE INTO ${getTableName(table)} ("${names.join('", "')}") VALUES (${names.map(() => '?').join(', ')})`),
     idsAfter: () =>
@@ -52,7 +52,7 @@ function prepareTable({ sqlite, db }: Connection, { table, key }: TableDeclarati
         .prepare(),
     cells: () =>
       db
-        .select(Object.fromEntries(Object.values(others).map((column) => [column.name, sql<Cell | Buffer>`${column}`])))
+        .select(Object.fromEntries(Object.values(otherColumns).map((column) => [column.name, sql<Cell | Buffer>`${column}`])))
         .from(table)
         .where(eq(id, p('id')))
         .prepare(),

@@ -13,9 +13,9 @@ import { ENCRYPTION_TABLE } from '../encryption/schema.ts';
 import { HOLDS_TABLE } from '../holds/schema.ts';
 import { PURGES_TABLE } from '../purge/schema.ts';
 
-const OF_GROUP = { stays: 'describes the group itself' };
-const OF_CLUSTER = { stays: 'describes the cluster, and is in `default` only' };
-const OF_LOG = { stays: "is the history of a group's log" };
+const GROUP_DATA = { stays: 'describes the group itself' };
+const CLUSTER_DATA = { stays: 'describes the cluster, and is in `default` only' };
+const LOG_HISTORY = { stays: "is the history of a group's log" };
 
 export const TABLES: readonly TableDeclaration[] = [
   {
@@ -27,12 +27,12 @@ export const TABLES: readonly TableDeclaration[] = [
     ],
     key: [meta.id],
     unhashed: [meta.id, meta.expiredRevisionId],
-    move: OF_GROUP,
+    move: GROUP_DATA,
     retention: 'one row',
   },
-  { table: cluster, since: 1, key: [cluster.id], unhashed: [cluster.id], move: OF_GROUP, retention: 'one row' },
-  { table: lineages, since: 1, key: [lineages.seq], unhashed: [lineages.seq], move: OF_GROUP, retention: 'one row per restore' },
-  { table: terms, since: 1, key: [terms.term], move: OF_LOG, retention: 'the newest TERMS_KEPT' },
+  { table: cluster, since: 1, key: [cluster.id], unhashed: [cluster.id], move: GROUP_DATA, retention: 'one row' },
+  { table: lineages, since: 1, key: [lineages.seq], unhashed: [lineages.seq], move: GROUP_DATA, retention: 'one row per restore' },
+  { table: terms, since: 1, key: [terms.term], move: LOG_HISTORY, retention: 'the newest TERMS_KEPT' },
   { table: namespaces, since: 1, key: [namespaces.namespace], unhashed: [namespaces.id], move: 'custom', retention: 'until deleted' },
   {
     table: entries,
@@ -42,7 +42,7 @@ export const TABLES: readonly TableDeclaration[] = [
     move: 'custom',
     retention: 'permanent, so that revision numbers never restart',
   },
-  { table: audit, since: 1, key: [audit.id], move: OF_LOG, retention: 'by age, in apply/expire.ts' },
+  { table: audit, since: 1, key: [audit.id], move: LOG_HISTORY, retention: 'by age, in apply/expire.ts' },
   {
     table: apiKeys,
     since: 1,
@@ -52,21 +52,28 @@ export const TABLES: readonly TableDeclaration[] = [
     ],
     key: [apiKeys.keyId],
     unhashed: [apiKeys.rowId],
-    move: OF_CLUSTER,
+    move: CLUSTER_DATA,
     retention: 'permanent',
   },
   { table: idempotency, since: 1, key: [idempotency.scope], move: 'custom', retention: 'by age and count, in apply/expire.ts' },
-  { table: moves, since: 2, key: [moves.move], unhashed: [moves.id], move: OF_GROUP, retention: 'permanent, for late steps' },
-  { table: registry, since: 2, key: [registry.id], unhashed: [registry.id], move: OF_CLUSTER, retention: 'one row' },
-  { table: ledger, since: 2, key: [ledger.epoch], move: OF_CLUSTER, retention: 'permanent, for old version tokens' },
-  { table: archives, since: 2, key: [archives.groupId], unhashed: [archives.id], move: OF_LOG, retention: 'one row per retired group' },
+  { table: moves, since: 2, key: [moves.move], unhashed: [moves.id], move: GROUP_DATA, retention: 'permanent, for late steps' },
+  { table: registry, since: 2, key: [registry.id], unhashed: [registry.id], move: CLUSTER_DATA, retention: 'one row' },
+  { table: ledger, since: 2, key: [ledger.epoch], move: CLUSTER_DATA, retention: 'permanent, for old version tokens' },
+  {
+    table: archives,
+    since: 2,
+    key: [archives.groupId],
+    unhashed: [archives.id],
+    move: LOG_HISTORY,
+    retention: 'one row per retired group',
+  },
   {
     table: archivedEvents,
     since: 2,
     added: [{ since: 5, column: archivedEvents.envelope }],
     key: [archivedEvents.groupId, archivedEvents.id],
     unhashed: [archivedEvents.rowId],
-    move: OF_LOG,
+    move: LOG_HISTORY,
     retention: 'by age, in shards/apply/archive.ts',
   },
   {
@@ -74,7 +81,7 @@ export const TABLES: readonly TableDeclaration[] = [
     since: 3,
     key: [documents.kind, documents.name, documents.revision],
     unhashed: [documents.id],
-    move: OF_CLUSTER,
+    move: CLUSTER_DATA,
     retention: 'permanent',
   },
   {
@@ -82,7 +89,7 @@ export const TABLES: readonly TableDeclaration[] = [
     since: 3,
     key: [people.personId],
     unhashed: [people.rowId],
-    move: OF_CLUSTER,
+    move: CLUSTER_DATA,
     retention: 'by last sign-in, in identity/apply/people.ts',
   },
   {

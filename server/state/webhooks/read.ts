@@ -54,14 +54,14 @@ export function prepareWebhooksToEncrypt(sqlite: Database): (query: Query<'webho
 export function prepareEventPages(
   db: BetterSQLite3Database,
 ): (query: Query<'eventsAfter'>, point: ReadPoint) => QueryResult<'eventsAfter'> {
-  const own = prepareEventsAfter(db);
+  const ownEventsAfter = prepareEventsAfter(db);
   const ancestry = db.select().from(lineages).orderBy(asc(lineages.seq)).prepare();
   const archive = db
     .select()
     .from(archives)
     .where(eq(archives.groupId, p('of')))
     .prepare();
-  const archived = db
+  const selectArchived = db
     .select(EVENT_FIELDS)
     .from(archivedEvents)
     .where(and(eq(archivedEvents.groupId, p('of')), gt(archivedEvents.id, p('id'))))
@@ -69,23 +69,23 @@ export function prepareEventPages(
     .limit(PAGE_ROWS)
     .prepare();
   return ({ after, of }, point) => {
-    const all = ancestry.all();
-    const lineage = all.at(-1)?.lineageId ?? '';
-    const retired = of === null ? undefined : archive.get({ of });
-    const endId = lastIdAt(retired === undefined ? point.applied.index : archiveRecordOf(retired).final.index);
+    const lineageRows = ancestry.all();
+    const lineage = lineageRows.at(-1)?.lineageId ?? '';
+    const archiveRow = of === null ? undefined : archive.get({ of });
+    const endId = lastIdAt(archiveRow === undefined ? point.applied.index : archiveRecordOf(archiveRow).final.index);
     let id = after === 'end' ? endId : lastIdAt(0);
     if (typeof after === 'object') {
       // A restored group may be older than the cursor, and uses the indexes after its fork again.
-      const fork = of === null ? all.find(({ lineageId }) => lineageId === after.lineage)?.forkIndex : null;
+      const fork = of === null ? lineageRows.find(({ lineageId }) => lineageId === after.lineage)?.forkIndex : null;
       id = Math.min(after.index * AUDIT_ORDINALS + after.ordinal, lastIdAt(fork ?? after.index));
     }
-    const found = of === null ? own(id, PAGE_ROWS) : archived.all({ of, id });
+    const found = of === null ? ownEventsAfter(id, PAGE_ROWS) : selectArchived.all({ of, id });
     const last = found[PAGE_ROWS - 1];
     return {
       rows: found.map((row) => ({ ...row, cursor: { lineage, ...auditPosition(row.id) } })),
       next: { lineage, ...auditPosition(last?.id ?? Math.max(id, endId)) },
       more: last !== undefined,
-      expired: auditPosition(id).index < (retired ?? point).auditFloorIndex,
+      expired: auditPosition(id).index < (archiveRow ?? point).auditFloorIndex,
     };
   };
 }

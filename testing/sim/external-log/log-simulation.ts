@@ -247,7 +247,7 @@ class LogSimulation {
         for (const one of this.#nodes) if (one.node?.replica?.writes === true) this.#restart(one, random.pick(['kill', 'power']));
       },
       'clock-jump': () => (node.wallSkewMs += random.between(-3000, 3000)),
-      'false-hint': () => node.run(() => node.node?.replica?.hint((node.node.replica.position.index ?? 0) + 1 + random.int(20))),
+      'false-hint': () => node.run(() => node.node?.replica?.onLogGrown((node.node.replica.position.index ?? 0) + 1 + random.int(20))),
       'take-over': () => node.run(() => node.node?.replica?.takeOver()),
     };
     const kind = random.pick(Object.keys(faults));

@@ -253,7 +253,7 @@ export class MoverClient {
     };
     this.#until(() => {
       if (!node.engine.alive) return true;
-      const result = node.reads.now(namespace, newestOf(entry), call);
+      const result = node.reads.readNow(namespace, newestOf(entry), call);
       if (result === null) return false;
       const { group } = result;
       counts.tokenReads += 1;

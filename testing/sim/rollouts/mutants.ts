@@ -59,7 +59,7 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'a shutdown during a return that counts against the published values',
     file: 'lib/client/instance/shutdown.ts',
-    find: 'isStarting && lastKnownGood !== null && !isNew(state)',
+    find: 'isStarting && lastKnownGood !== null && !hasNewValues(state)',
     put: 'false',
     alarm: /^blame: a hold/,
     seed: 1880493,
@@ -67,8 +67,8 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'a hold of a rollback that outlasts a healthy new instance',
     file: 'server/features/rollouts/permits/coordinator.ts',
-    find: " || status === 'proven') this.#prove(ticket);",
-    put: ') this.#prove(ticket);',
+    find: " || status === 'proven') this.#markProven(ticket);",
+    put: ') this.#markProven(ticket);',
     alarm: /^status: the hold/,
     seed: 2270104,
   },
@@ -91,7 +91,7 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'stages that count all services as one',
     file: 'server/features/rollouts/tally.ts',
-    find: "const name = isPerService ? given : '';",
+    find: "const name = isPerService ? declaredName : '';",
     put: "const name = '';",
     alarm: /^containment/,
     seed: 28471,
@@ -99,7 +99,7 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'a selection without a limit',
     file: 'server/features/rollouts/pick.ts',
-    find: 'limitOf(service, observation) - switchingIn(target)',
+    find: 'maxUnavailableOf(service, observation) - switchingCount(target)',
     put: 'Infinity',
     alarm: /^availability/,
     seed: 249,

@@ -3,7 +3,7 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { type SearchScope, searchQuery } from '@/components/entries/queries/search.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
+import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
 import { serverApi } from '@/app/_server/server-api.ts';
 import { SearchPage } from '@/components/search/search-page.tsx';
 
@@ -24,7 +24,7 @@ export async function generateMetadata(props: Props): Promise<Metadata> {
 export default async function Page(props: Props): Promise<ReactElement> {
   const { query, where } = await searchOf(props);
   const api = await serverApi();
-  const queries = renderQueries();
+  const queries = createRenderQueryClient();
   const failure = query === '' ? null : await failureOf(queries.infiniteQuery(searchQuery(api, query, where)));
   return (
     <Hydrate state={dehydrate(queries)} dropped={api.dropped}>

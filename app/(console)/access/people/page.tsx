@@ -1,13 +1,13 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { administers } from '@/components/shell/administers.ts';
-import { signedIn } from '@/app/_server/signed-in.ts';
+import { isClusterAdmin } from '@/components/shell/administers.ts';
+import { getSignInState } from '@/app/_server/signed-in.ts';
 import { NoAccess } from '@/components/identity/api-keys-page.tsx';
 import { UsersPage } from '@/components/identity/users-page.tsx';
 
 export const metadata: Metadata = { title: 'Users' };
 
 export default async function Page(): Promise<ReactElement> {
-  const who = await signedIn();
-  return who.kind === 'signed-in' && administers(who.session) ? <UsersPage /> : <NoAccess />;
+  const who = await getSignInState();
+  return who.kind === 'signed-in' && isClusterAdmin(who.session) ? <UsersPage /> : <NoAccess />;
 }

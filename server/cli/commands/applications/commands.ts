@@ -1,5 +1,5 @@
 import { COMMAND } from '../../../libraries/config/command-name.ts';
-import { repeated } from '../../shared-options.ts';
+import { repeatedOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const sharedOptions = [
@@ -12,7 +12,7 @@ const sharedOptions = [
   ['--name <text>', 'how the console lists this reader; by default host and process'],
   ['--mode <octal>', 'mode of files that are new (0600)'],
   ['--in-place', 'write into files that cannot be replaced; readers may see half of one'],
-  repeated('--validate <[file:]command>', 'replace a file only if this succeeds; {} is the new file: "nginx -t -c {}"'),
+  repeatedOption('--validate <[file:]command>', 'replace a file only if this succeeds; {} is the new file: "nginx -t -c {}"'),
   ['--command-timeout <duration>', 'how long a reload or validation command may take (30s)'],
   ['--health-http <url>', 'health check: a GET returns a status from 200 to 399; $NAME is replaced by a variable'],
   ['--health-tcp <host:port>', 'health check: a connection is accepted'],
@@ -32,7 +32,7 @@ const sharedOptions = [
 
 /** The options of `run` and `render`. */
 const commonOptions = [
-  repeated('-n, --namespace <namespace>', 'read this namespace; of several, the last one wins'),
+  repeatedOption('-n, --namespace <namespace>', 'read this namespace; of several, the last one wins'),
   ['--once', 'do not follow changes'],
   ['--settle <duration>', 'act when nothing has changed for this long (250ms)'],
   ['--reload-url <url>', 'POST to this when files have changed'],
@@ -48,12 +48,12 @@ export const applicationCommands: readonly Declaration[] = [
     options: [
       ...commonOptions,
       ['--prefix <text>', 'put this in front of every name'],
-      repeated('--only <pattern>', 'only keys like this, such as "db/*"'),
-      repeated('--map <name=key>', 'give the variable NAME the value of KEY'),
+      repeatedOption('--only <pattern>', 'only keys like this, such as "db/*"'),
+      repeatedOption('--map <name=key>', 'give the variable NAME the value of KEY'),
       ['--keep-case', 'do not convert names to upper case'],
-      repeated('--allow <pattern>', 'set such variables although they change how programs are loaded: "PYTHON*"'),
+      repeatedOption('--allow <pattern>', 'set such variables although they change how programs are loaded: "PYTHON*"'),
       ['--keep', 'variables that the environment already has win'],
-      repeated('--template <template:file>', 'render a file too, before each start'),
+      repeatedOption('--template <template:file>', 'render a file too, before each start'),
       ['--signal <name>', 'when files change, send this to the program instead of restarting it'],
       ['--stop-signal <name>', "stop the program with this, and take it as a shutdown: an image's STOPSIGNAL (TERM)"],
       ['--grace <duration>', 'how long the program has after the stop signal (10s)'],
@@ -84,11 +84,11 @@ export const applicationCommands: readonly Declaration[] = [
     section: 'Applications',
     kind: 'text',
     options: [
-      repeated('-n, --namespace <namespace>', 'serve this namespace'),
+      repeatedOption('-n, --namespace <namespace>', 'serve this namespace'),
       ['--listen <address>', 'HOST:PORT, or unix:PATH for a socket with the mode of --mode (127.0.0.1:8500)'],
       ['--listen-token-file <file>', 'readers must send this bearer token; required unless the address is local'],
       ['--monitor <host:port>', 'also serve health and metrics here, without a token'],
-      repeated('--only <pattern>', 'serve only keys like this, such as "db/*"'),
+      repeatedOption('--only <pattern>', 'serve only keys like this, such as "db/*"'),
       ['--fetch-timeout <duration>', 'time that the application has to fetch new values (60s; in a rollout, its --accept-timeout)'],
       ['--min-uptime <duration>', 'values count as working this long after they were fetched (2s with a health check, else 0)'],
       ['--settle <duration>', 'switch when nothing has changed for this long (0; 250ms with templates)'],

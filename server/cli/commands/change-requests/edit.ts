@@ -4,7 +4,7 @@ import type { EntryType } from '../../../../lib/contract/model.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { ChangeRequest, RequestEdit } from '../../../../lib/contract/schemas/change-requests.ts';
 import { flagOption, keyArgument, numberArgument, readValueFile, refuseOptions, textOption } from '../../arguments.ts';
-import { inEditor } from '../../editor.ts';
+import { editValue } from '../../editor.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.ts';
@@ -17,7 +17,7 @@ import { iterationOf, readRequest, requestArguments } from './requests.ts';
 import { nameOf } from './supersede.ts';
 
 type Operation = NonNullable<RequestEdit['operations']>[number];
-type Proposed = ChangeRequest['changes'][number];
+type ProposedChange = ChangeRequest['changes'][number];
 
 async function save(run: Run, connection: Connection, request: ChangeRequest, body: Omit<RequestEdit, 'iteration'>): Promise<void> {
   const { client, write, output } = connection;
@@ -34,7 +34,11 @@ async function save(run: Run, connection: Connection, request: ChangeRequest, bo
 }
 
 /** Reads the changes of a request, with restricted values only if one of `keys` has one. */
-async function revealed({ client, write }: Connection, request: ChangeRequest, keys: readonly string[]): Promise<readonly Proposed[]> {
+async function revealChanges(
+  { client, write }: Connection,
+  request: ChangeRequest,
+  keys: readonly string[],
+): Promise<readonly ProposedChange[]> {
   const hidden = request.changes.find(({ key, op, restricted }) => op === 'put' && restricted === true && keys.includes(key));
   if (hidden === undefined) return request.changes;
   try {
@@ -63,7 +67,7 @@ export async function edit(run: Run, args: readonly string[]): Promise<undefined
   const revisionText = textOption(run, 'revision');
   const revision = revisionText === undefined ? undefined : numberArgument(revisionText, '--revision', 0);
   const file = valueText === '-' ? '-' : textOption(run, 'file');
-  const given = file === undefined ? valueText : await readValueFile(run.io, file);
+  const newValue = file === undefined ? valueText : await readValueFile(run.io, file);
   await withClient(run, async (connection) => {
     const request = await readRequest(connection, name);
     const change = async (operation: Operation): Promise<void> => save(run, connection, request, { ...fields, operations: [operation] });
@@ -71,10 +75,10 @@ export async function edit(run: Run, args: readonly string[]): Promise<undefined
     const put = async (value: string): Promise<void> => change({ op: 'put', key, value, type, description, revision });
     if (flagOption(run, 'drop')) return change({ op: 'drop', key });
     if (flagOption(run, 'delete')) return change({ op: 'delete', key, revision });
-    if (given !== undefined) return put(given);
-    const proposed = (await revealed(connection, request, [key])).find((one) => one.key === key);
+    if (newValue !== undefined) return put(newValue);
+    const proposed = (await revealChanges(connection, request, [key])).find((one) => one.key === key);
     if (typeof proposed?.value !== 'string') throw new UsageError(`${nameOf(name)} proposes no value for ${key}: give one, or --file`);
-    return inEditor(run, key, { value: proposed.value, type: proposed.type ?? undefined }, async (value) => {
+    return editValue(run, key, { value: proposed.value, type: proposed.type ?? undefined }, async (value) => {
       const isSame = value === proposed.value && [type, revision, ...Object.values(fields)].every((field) => field === undefined);
       return isSame ? run.io.stderr.write('confman: nothing was changed\n') : put(value);
     });
@@ -82,7 +86,7 @@ export async function edit(run: Run, args: readonly string[]): Promise<undefined
 }
 
 /** Returns what a change would do to the current entry; null if nothing is left to do. */
-function rebased(namespace: string, { op, key, type, value, description }: Proposed, now: Change['now']): Change | null {
+function rebaseChange(namespace: string, { op, key, type, value, description }: ProposedChange, now: Change['now']): Change | null {
   const base = { path: key, namespace, now };
   if (op !== 'put') {
     if (now === null) return null;
@@ -103,13 +107,13 @@ export async function update(run: Run, args: readonly string[]): Promise<undefin
     if (state !== 'open' && state !== 'draft') throw new CommandError(`${nameOf(name)} is ${state}`, EXIT.conflict);
     if (outOfDate.length === 0)
       return print(run.io, connection.output, { namespace, number, iteration, state }, () => `${nameOf(name)}: already up to date\n`);
-    const outdated = (await revealed(connection, request, outOfDate)).filter(({ key }) => outOfDate.includes(key));
+    const outdated = (await revealChanges(connection, request, outOfDate)).filter(({ key }) => outOfDate.includes(key));
     const current = await readNamespace(connection, namespace, 'omit');
-    const changes = outdated.flatMap((change) => rebased(namespace, change, current.get(change.key) ?? null) ?? []);
-    const done = outOfDate.filter((key) => !changes.some(({ operation }) => operation.key === key));
-    if (done.length === request.changes.length)
+    const changes = outdated.flatMap((change) => rebaseChange(namespace, change, current.get(change.key) ?? null) ?? []);
+    const droppedKeys = outOfDate.filter((key) => !changes.some(({ operation }) => operation.key === key));
+    if (droppedKeys.length === request.changes.length)
       throw new CommandError(`all its changes are in effect already: confman requests close ${namespace} ${number}`, EXIT.conflict);
-    const notes = done.map((path) => ({ path, text: 'nothing is left to change, so it is dropped from the request' }));
+    const notes = droppedKeys.map((path) => ({ path, text: 'nothing is left to change, so it is dropped from the request' }));
     const desired = new Map([...request.changes, ...outdated].map(({ key, value }) => [key, { key, value: value ?? undefined }]));
     const namespaces = new Map([[namespace, { current, desired, hasSource: true, demands: () => false }]]);
     const plan = { namespaces, changes, equal: request.changes.length - outdated.length, refused: [], notes };
@@ -117,6 +121,6 @@ export async function update(run: Run, args: readonly string[]): Promise<undefin
     if (!flagOption(run, 'yes') && !(await confirm(run.io, 'Base the request on these entries? It then needs new approvals.')))
       throw new CommandError(`the request was not updated${run.io.stdin.isTerminal ? '' : ': without a terminal, add --yes'}`);
     const operations = changes.map(({ operation, now }): Operation => ({ ...operation, revision: now?.revision ?? 0 }));
-    return save(run, connection, request, { operations: [...operations, ...done.map((key) => ({ op: 'drop' as const, key }))] });
+    return save(run, connection, request, { operations: [...operations, ...droppedKeys.map((key) => ({ op: 'drop' as const, key }))] });
   });
 }

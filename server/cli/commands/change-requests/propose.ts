@@ -13,16 +13,16 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openChangeRequest, type RequestProposal } from '../../../../lib/changes/proposal.ts';
-import { type ReusedRequest, type Superseding, nameOf } from './supersede.ts';
+import { type ReusedRequest, type SupersedeResult, nameOf } from './supersede.ts';
 import type { WriteOrder } from '../../../../lib/changes/write-order.ts';
 import { COMMENT_CHARS_MAX, type Dependency, dependencyLine } from '../../../../lib/contract/change-requests.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
-import { listsLayers } from '../../inherited.ts';
+import { canListLayers } from '../../inherited.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
 
 type Changes = readonly (readonly [namespace: string, operations: readonly BatchOperation[]])[];
 type Order = WriteOrder['after'] | undefined;
-type Opened = RequestReceipt & {
+type OpenedRequest = RequestReceipt & {
   readonly kept?: boolean;
   readonly waitsFor?: readonly Dependency[];
   readonly part?: { readonly index: number; readonly count: number };
@@ -46,7 +46,7 @@ export function isProposing(run: Run): boolean {
   );
 }
 
-export function receiptText(run: Run, { namespace, number, state, version, kept, part, waitsFor }: Opened): string {
+export function receiptText(run: Run, { namespace, number, state, version, kept, part, waitsFor }: OpenedRequest): string {
   const name = `${namespace} #${number}${part === undefined ? '' : ` (part ${part.index} of ${part.count})`}`;
   if (state === 'published') return `${name}: published, version ${version}\n`;
   const order = waitsFor === undefined ? '' : `; it waits for ${joinTruncated(waitsFor.map(nameOf), NAMED_MAX)}`;
@@ -60,13 +60,13 @@ function isUnderWay(run: Run, { whenApproved, rollout }: RequestSummary): boolea
   return isActive(rollout?.state) || (whenApproved !== null && !flagOption(run, 'rollout'));
 }
 
-async function open(run: Run, connection: Connection, namespace: string, proposal: Proposal): Promise<Opened> {
+async function openRequest(run: Run, connection: Connection, namespace: string, proposal: Proposal): Promise<OpenedRequest> {
   const { client, write } = connection;
   const { kept, title, operations, origin = 'manual', part, dependsOn } = proposal;
-  const rollout = await rolloutOf(run);
+  const rollout = await rolloutPlanOf(run);
   const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
-  const publishes = (emergency !== undefined || whenApproved) && (kept === undefined || !isUnderWay(run, kept.request));
-  const publication = publishes ? { emergency, whenApproved, rollout } : undefined;
+  const shouldPublish = (emergency !== undefined || whenApproved) && (kept === undefined || !isUnderWay(run, kept.request));
+  const publication = shouldPublish ? { emergency, whenApproved, rollout } : undefined;
   const message = textOption(run, 'message')?.trim() || title;
   await announceRollout(run, connection, namespace);
   const { receipt, unordered, failure } = await openChangeRequest(
@@ -88,14 +88,14 @@ async function open(run: Run, connection: Connection, namespace: string, proposa
   throw new CommandError(`${explain(cause)}\n${next}`, exitCodeOf(cause), { cause });
 }
 
-async function rolloutOf(run: Run): Promise<RolloutPlan | undefined> {
+async function rolloutPlanOf(run: Run): Promise<RolloutPlan | undefined> {
   if (textOption(run, 'emergency')?.trim() === '') throw new UsageError('--emergency needs a reason');
   return flagOption(run, 'rollout') ? (await import('../rollouts/plan.ts')).planOf(run) : undefined;
 }
 
 /** With `--rollout`, says which readers it would protect. */
 async function announceRollout(run: Run, connection: Connection, namespace: string): Promise<void> {
-  if ((await rolloutOf(run)) !== undefined) await (await import('../rollouts/coverage.ts')).announce(run, connection, namespace);
+  if ((await rolloutPlanOf(run)) !== undefined) await (await import('../rollouts/coverage.ts')).printCoverage(run, connection, namespace);
 }
 
 /** Opens one request and prints it. With `--dry-run` it is only validated. */
@@ -108,18 +108,18 @@ export async function propose(
 ): Promise<void> {
   const { client, write, output } = connection;
   if (!flagOption(run, 'dryRun')) {
-    const receipt = await open(run, connection, namespace, { operations, title });
-    if (flagOption(run, 'rollout')) return (await import('../rollouts/wait.ts')).afterStart(run, connection, receipt);
+    const receipt = await openRequest(run, connection, namespace, { operations, title });
+    if (flagOption(run, 'rollout')) return (await import('../rollouts/wait.ts')).watchOrDetach(run, connection, receipt);
     return print(run.io, output, receipt, () => receiptText(run, receipt));
   }
-  await allowingReview(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
+  await awaitDryRun(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
   await announceRollout(run, connection, namespace);
   const { data, text } = await dryRunPreview(connection, namespace, operations);
   return print(run.io, output, { dryRun: true, namespace, ...data }, () => `${namespace}: a change request would be opened\n${text}`);
 }
 
 /** Awaits a dry run. It reports `review-required` only for valid values, which is no error for a command that proposes them. */
-export async function allowingReview(run: Run, dryRun: Promise<unknown>): Promise<void> {
+export async function awaitDryRun(run: Run, dryRun: Promise<unknown>): Promise<void> {
   await dryRun.catch((error: unknown) => {
     if (!isProposing(run) || !(isConfmanError(error, 'review-required') || isConfmanError(error, 'rollout-required'))) throw error;
   });
@@ -129,7 +129,7 @@ export async function allowingReview(run: Run, dryRun: Promise<unknown>): Promis
 export async function batchesOf(run: Run, changes: Changes): Promise<ReadonlyMap<string, readonly (readonly BatchOperation[])[]>> {
   const batches = new Map(changes.map(([namespace, operations]) => [namespace, inBatches(operations)]));
   const { length } = [...batches.values()].flat();
-  if (length > 0 && (await rolloutOf(run)) !== undefined && length !== 1)
+  if (length > 0 && (await rolloutPlanOf(run)) !== undefined && length !== 1)
     throw new UsageError(
       `a rollout takes one batch in one namespace, but these changes need ${length}: open their requests with --propose, then run confman rollout start for each`,
     );
@@ -137,15 +137,15 @@ export async function batchesOf(run: Run, changes: Changes): Promise<ReadonlyMap
 }
 
 /** @throws CommandError if requests have to wait for each other, and cannot */
-export async function requireEnforcedOrder(run: Run, { client, write }: Connection, after: Order): Promise<void> {
-  const [[second, first] = []] = [...(after ?? [])].toSorted(([, a], [, b]) => b.size - a.size);
-  if (second === undefined || first === undefined || !isProposing(run) || textOption(run, 'emergency') !== undefined) return;
-  const steps = `propose the changes of ${joinTruncated([...first], NAMED_MAX)} first, and those of ${second} once they are published`;
-  const lines = Array.from(first, (namespace) => dependencyLine({ namespace, number: 100_000, iteration: 10 }));
+export async function requireEnforcedOrder(run: Run, { client, write }: Connection, order: Order): Promise<void> {
+  const [[dependent, prerequisites] = []] = [...(order ?? [])].toSorted(([, a], [, b]) => b.size - a.size);
+  if (dependent === undefined || prerequisites === undefined || !isProposing(run) || textOption(run, 'emergency') !== undefined) return;
+  const steps = `propose the changes of ${joinTruncated([...prerequisites], NAMED_MAX)} first, and those of ${dependent} once they are published`;
+  const lines = Array.from(prerequisites, (namespace) => dependencyLine({ namespace, number: 100_000, iteration: 10 }));
   if ([textOption(run, 'message'), '', ...lines].join('\n').length > COMMENT_CHARS_MAX)
-    throw new CommandError(`a request cannot wait for ${first.size} others: ${steps}`);
+    throw new CommandError(`a request cannot wait for ${prerequisites.size} others: ${steps}`);
   // A node of version 0.4.0 would publish a request whatever it depends on.
-  if (hasMixedBuilds((await client.cluster.status()).data.nodes) || !(await listsLayers(client, second, write)))
+  if (hasMixedBuilds((await client.cluster.status()).data.nodes) || !(await canListLayers(client, dependent, write)))
     throw new CommandError(`until all nodes are upgraded, requests cannot wait for each other: ${steps}`);
 }
 
@@ -158,12 +158,12 @@ export async function proposeAll(
   run: Run,
   connection: Connection,
   changes: Changes,
-  { earlier, after }: { readonly earlier?: Omit<Superseding, 'overtaken'>; readonly after?: Order } = {},
+  { earlier, after }: { readonly earlier?: Omit<SupersedeResult, 'overtaken'>; readonly after?: Order } = {},
 ): Promise<void> {
-  const all = await batchesOf(run, changes);
+  const batchesByNamespace = await batchesOf(run, changes);
   const reusedByNamespace = groupBy(earlier?.kept ?? [], ({ request }) => request.namespace);
-  const requests: Opened[] = [];
-  const lastOf = new Map<string, Opened>();
+  const requests: OpenedRequest[] = [];
+  const lastByNamespace = new Map<string, OpenedRequest>();
   const report = async (ifNone = 'No change request was opened.\n'): Promise<void> =>
     print(
       run.io,
@@ -172,26 +172,26 @@ export async function proposeAll(
       () => requests.map((one) => receiptText(run, one)).join('') || ifNone,
     );
   try {
-    for (const [namespace, batches] of all) {
+    for (const [namespace, batches] of batchesByNamespace) {
       const reused = reusedByNamespace.get(namespace) ?? [];
       // Parts that were published since the last run keep their numbers.
-      const first = reused[0]?.request.part?.index ?? 1;
-      const count = first + batches.length - 1;
+      const firstIndex = reused[0]?.request.part?.index ?? 1;
+      const count = firstIndex + batches.length - 1;
       for (const [at, operations] of batches.entries()) {
-        const part = count === 1 ? undefined : { index: first + at, count, follows: at === 0 ? undefined : requests.at(-1)?.number };
+        const part = count === 1 ? undefined : { index: firstIndex + at, count, follows: at === 0 ? undefined : requests.at(-1)?.number };
         // Later parts follow the first one.
         const dependsOn = [...(at === 0 ? (after?.get(namespace) ?? []) : [])]
-          .flatMap((one) => lastOf.get(one) ?? [])
+          .flatMap((one) => lastByNamespace.get(one) ?? [])
           .filter(({ state }) => state !== 'published')
           .map((one) => ({ namespace: one.namespace, number: one.number, iteration: one.iteration }));
-        const opened = await open(run, connection, namespace, {
+        const opened = await openRequest(run, connection, namespace, {
           operations,
           part,
           dependsOn,
           kept: reused[at],
           origin: earlier && 'apply',
         });
-        lastOf.set(namespace, opened);
+        lastByNamespace.set(namespace, opened);
         requests.push({
           ...opened,
           ...(part && { part: { index: part.index, count } }),
@@ -206,6 +206,6 @@ export async function proposeAll(
   }
   const [only] = requests;
   return only !== undefined && flagOption(run, 'rollout')
-    ? (await import('../rollouts/wait.ts')).afterStart(run, connection, only)
+    ? (await import('../rollouts/wait.ts')).watchOrDetach(run, connection, only)
     : report();
 }

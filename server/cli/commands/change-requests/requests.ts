@@ -17,7 +17,7 @@ import { receiptText } from './propose.ts';
 
 type Action = (run: Run, args: readonly string[]) => Promise<undefined>;
 
-const DONE = {
+const RESULT_TEXTS = {
   approve: 'approved',
   'request-changes': 'changes requested',
   withdraw: 'review withdrawn',
@@ -48,30 +48,30 @@ export async function readRequest({ client, write }: Connection, name: RequestNa
   return (await client.changeRequests.get(name, { ...write, restricted: 'omit', consistency: 'linearizable' })).data;
 }
 
-/** Reads a request, sends a step and prints the result. @param done what happened, in words; null prints the state */
+/** Reads a request, sends a step and prints the result. @param resultText what happened, in words; null prints the state */
 async function send(
   run: Run,
   args: readonly string[],
-  done: string | null,
+  resultText: string | null,
   step: (connection: Connection, request: ChangeRequest) => Promise<Answer<RequestReceipt>>,
 ): Promise<undefined> {
   const name = requestArguments(args);
   await withClient(run, async (connection) => {
     const { data } = await step(connection, await readRequest(connection, name));
     await print(run.io, connection.output, data, () =>
-      done === null ? receiptText(run, data) : `${data.namespace} #${data.number}: ${done}\n`,
+      resultText === null ? receiptText(run, data) : `${data.namespace} #${data.number}: ${resultText}\n`,
     );
   });
 }
 
 /**
- * @param vouches whether the caller takes responsibility for the content, so that an edit which they may not have read must not pass
+ * @param isEndorsing whether the caller takes responsibility for the content, so that an edit which they may not have read must not pass
  * silently
  */
-export function iterationOf(run: Run, { namespace, number, iteration }: ChangeRequest, vouches: boolean): number {
-  const given = textOption(run, 'iteration');
-  if (given !== undefined) return numberArgument(given, '--iteration', 1);
-  if (iteration === 1 || !vouches) return iteration;
+export function iterationOf(run: Run, { namespace, number, iteration }: ChangeRequest, isEndorsing: boolean): number {
+  const text = textOption(run, 'iteration');
+  if (text !== undefined) return numberArgument(text, '--iteration', 1);
+  if (iteration === 1 || !isEndorsing) return iteration;
   throw new CommandError(
     `the request was edited: read it with "confman requests show ${namespace} ${number}", then add --iteration ${iteration}`,
     EXIT.conflict,
@@ -90,7 +90,7 @@ function obstacleOf({ namespace, number, outOfDate, schemaErrors, status, part, 
 
 export function review(verdict: RequestReview['verdict']): Action {
   return async (run, args) =>
-    send(run, args, DONE[verdict], async ({ client, write }, request) => {
+    send(run, args, RESULT_TEXTS[verdict], async ({ client, write }, request) => {
       const iteration = iterationOf(run, request, verdict === 'approve');
       const response = await client.changeRequests.review(request, { iteration, verdict, text: textOption(run, 'message') }, write);
       const obstacle = verdict === 'approve' ? obstacleOf(request) : null;
@@ -102,7 +102,7 @@ export function review(verdict: RequestReview['verdict']): Action {
 
 export function act(action: 'close' | 'reopen' | 'acknowledge'): Action {
   return async (run, args) =>
-    send(run, args, DONE[action], async ({ client, write }, request) => client.changeRequests[action](request, {}, write));
+    send(run, args, RESULT_TEXTS[action], async ({ client, write }, request) => client.changeRequests[action](request, {}, write));
 }
 
 /** Opens the request that reverts a published one, and names the command that makes it take effect. */

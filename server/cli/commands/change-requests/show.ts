@@ -51,7 +51,7 @@ function changeLines(change: Change): readonly string[] {
   return [`${sign} ${key}${types}`, ...indented(description === null ? '' : `description: ${description}`), ...indented(diffOf(change))];
 }
 
-function textOf(request: ChangeRequest, reach: readonly string[]): string {
+function requestText(request: ChangeRequest, reach: readonly string[]): string {
   const { namespace, number, title, author, iteration, whenApproved, publishedVersion } = request;
   const lines = [
     `${namespace} #${number}: ${title}`,
@@ -78,16 +78,20 @@ async function previewOf(connection: Connection, policyOf: PolicyOf, request: Ch
   const { namespace, state, changes, waitsFor = [] } = request;
   const { inherits, sharedWith } = policyOf(namespace) ?? {};
   if ((inherits ?? sharedWith) === undefined || (state !== 'open' && state !== 'draft')) return { rows: [], notes: [] };
-  const open = await client.changeRequests.list({ ...read, state: 'open' }).all();
+  const openRequests = await client.changeRequests.list({ ...read, state: 'open' }).all();
   const isAmong = (one: RequestName, names: readonly RequestName[] = []): boolean => names.map(nameOf).includes(nameOf(one));
-  const waiting = open.filter((one) => isAmong(request, one.waitsFor));
-  const others = await mapConcurrently([...open.filter((one) => isAmong(one, waitsFor)), ...waiting], NAMESPACES_AT_ONCE, async (name) => {
-    const { data } = await client.changeRequests.get(name, { ...read, restricted: 'omit' });
-    return assumedChanges(request, data).map((operation) => ({ namespace: name.namespace, operation }));
-  });
+  const dependents = openRequests.filter((one) => isAmong(request, one.waitsFor));
+  const others = await mapConcurrently(
+    [...openRequests.filter((one) => isAmong(one, waitsFor)), ...dependents],
+    NAMESPACES_AT_ONCE,
+    async (name) => {
+      const { data } = await client.changeRequests.get(name, { ...read, restricted: 'omit' });
+      return assumedChanges(request, data).map((operation) => ({ namespace: name.namespace, operation }));
+    },
+  );
   const { rows, notes } = await readPreview(client, read, policyOf, { namespace, operations: changes, others: others.flat() });
-  const text = `This includes the deletions of the requests that wait for it: ${joinTruncated(waiting.map(nameOf), 5)}`;
-  return { rows, notes: waiting.length === 0 ? notes : [{ path: namespace, text }, ...notes] };
+  const text = `This includes the deletions of the requests that wait for it: ${joinTruncated(dependents.map(nameOf), 5)}`;
+  return { rows, notes: dependents.length === 0 ? notes : [{ path: namespace, text }, ...notes] };
 }
 
 export async function show(run: Run, args: readonly string[]): Promise<undefined> {
@@ -111,6 +115,6 @@ export async function show(run: Run, args: readonly string[]): Promise<undefined
     };
     const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
     const preview = await previewOf(connection, policyOf, data);
-    await print(run.io, output, { ...shown, resolved: resolvedData(preview.rows) }, () => textOf(shown, previewLines(preview)));
+    await print(run.io, output, { ...shown, resolved: resolvedData(preview.rows) }, () => requestText(shown, previewLines(preview)));
   });
 }

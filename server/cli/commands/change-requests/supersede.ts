@@ -37,7 +37,7 @@ export interface ReusedRequest {
   readonly receipt: RequestReceipt;
 }
 
-export interface Superseding {
+export interface SupersedeResult {
   readonly superseded: readonly RequestReceipt[];
   /** Requests that already propose the first batches of their namespace, in the order of these. */
   readonly kept: readonly ReusedRequest[];
@@ -69,7 +69,11 @@ function commonPrefix([first = '', ...others]: readonly string[]): string {
  * @param names the listing includes all namespaces that start with one of these, and needs only their groups. Empty for all
  * @param since adds those that were opened after this time, and are superseded by now
  */
-export async function listOpen(connection: Connection, names: readonly string[], since?: string): Promise<readonly RequestSummary[]> {
+export async function listOpenRequests(
+  connection: Connection,
+  names: readonly string[],
+  since?: string,
+): Promise<readonly RequestSummary[]> {
   const prefix = commonPrefix(names) || undefined;
   const listed: RequestSummary[] = [];
   for await (const request of requestsOf(connection, { prefix, state: 'open' })) listed.push(request);
@@ -82,18 +86,18 @@ export async function listOpen(connection: Connection, names: readonly string[],
 }
 
 /** Earlier releases recorded no origin. Such a request counts as one of `apply` if an API key or workload has opened it. */
-function isOwnRun({ mine, origin, author, reverts }: RequestSummary): boolean {
+function isFromOwnApply({ mine, origin, author, reverts }: RequestSummary): boolean {
   return mine === true && (origin === undefined ? author.kind !== 'person' && reverts === null : origin === 'apply');
 }
 
 /** Reads the listed requests that concern a plan, oldest first. They may have been published or closed since. */
-export async function readOpen(
+export async function readOpenRequests(
   run: Run,
   connection: Connection,
   listed: readonly RequestName[],
   coverage: Coverage,
 ): Promise<readonly OpenRequest[]> {
-  const found: OpenRequest[] = [];
+  const requests: OpenRequest[] = [];
   const relevant = [...new Map(listed.map((name) => [nameOf(name), name])).values()].filter(({ namespace }) => coverage.reaches(namespace));
   const options = { ...planReads(connection), restricted: 'omit' } as const;
   await mapConcurrently(relevant, NAMESPACES_AT_ONCE, async (name) => {
@@ -101,10 +105,10 @@ export async function readOpen(
     const keys = changes.map(({ key }) => key);
     const covered = keys.filter((key) => coverage.covers(name.namespace, key));
     const uncovered = keys.filter((key) => !covered.includes(key));
-    const isReplaced = covered.length > 0 && isOwnRun(request) && !flagOption(run, 'keepRequests');
-    if (covered.length > 0 || isOwnRun(request)) found.push({ request, changes, covered, uncovered, isReplaced });
+    const isReplaced = covered.length > 0 && isFromOwnApply(request) && !flagOption(run, 'keepRequests');
+    if (covered.length > 0 || isFromOwnApply(request)) requests.push({ request, changes, covered, uncovered, isReplaced });
   });
-  return found.toSorted(({ request: a }, { request: b }) => a.namespace.localeCompare(b.namespace) || a.number - b.number);
+  return requests.toSorted(({ request: a }, { request: b }) => a.namespace.localeCompare(b.namespace) || a.number - b.number);
 }
 
 export function nameOf({ namespace, number }: RequestName): string {
@@ -112,18 +116,18 @@ export function nameOf({ namespace, number }: RequestName): string {
 }
 
 export function noteOf({ request, covered, uncovered, isReplaced }: OpenRequest): Note {
-  const what = `the request "${preview(request.title, 60)}" by ${request.author.name}`;
+  const subject = `the request "${preview(request.title, 60)}" by ${request.author.name}`;
   const path = nameOf(request);
   if (covered.length === 0)
-    return { path, text: `${what} stays open: these files do not cover ${joinTruncated(uncovered, KEYS_NAMED_MAX)}` };
+    return { path, text: `${subject} stays open: these files do not cover ${joinTruncated(uncovered, KEYS_NAMED_MAX)}` };
   const dropped = uncovered.length === 0 ? '' : `; its changes to ${joinTruncated(uncovered, KEYS_NAMED_MAX)} are then dropped`;
   const fate = isReplaced ? `apply supersedes it, unless it proposes the same${dropped}` : 'it can still be published';
-  return { path, text: `${what} is open for ${joinTruncated(covered, KEYS_NAMED_MAX)}: ${fate}` };
+  return { path, text: `${subject} is open for ${joinTruncated(covered, KEYS_NAMED_MAX)}: ${fate}` };
 }
 
 /** Whether a request could stand for the next batch: it has as many parts after it, and waits for the right one. */
-function fitsNextBatch({ part }: RequestSummary, before: RequestSummary | undefined, batchesAfter: number): boolean {
-  const follows = before === undefined ? (part?.waitsFor ?? null) === null : part?.follows === before.number;
+function fitsNextBatch({ part }: RequestSummary, previous: RequestSummary | undefined, batchesAfter: number): boolean {
+  const follows = previous === undefined ? (part?.waitsFor ?? null) === null : part?.follows === previous.number;
   return follows && (part === undefined ? 0 : part.count - part.index) === batchesAfter;
 }
 
@@ -152,34 +156,34 @@ async function supersedeOne(
   }
 }
 
-/** @param batches what the run is about to propose, by namespace @param after which of them have to wait for others */
+/** @param batches what the run is about to propose, by namespace @param order which of them have to wait for others */
 export async function supersede(
   run: Run,
   connection: Connection,
-  open: readonly OpenRequest[],
+  openRequests: readonly OpenRequest[],
   batches: ReadonlyMap<string, readonly (readonly BatchOperation[])[]>,
-  after?: WriteOrder['after'],
-): Promise<Superseding> {
-  const replaced = open.filter(({ isReplaced }) => isReplaced).map(({ request }) => request);
+  order?: WriteOrder['after'],
+): Promise<SupersedeResult> {
+  const replaced = openRequests.filter(({ isReplaced }) => isReplaced).map(({ request }) => request);
   const report = (connection.output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr;
   const result = { superseded: [] as RequestReceipt[], kept: [] as ReusedRequest[], overtaken: undefined as RequestSummary | undefined };
   const requestsIn = groupBy(replaced, ({ namespace }) => namespace);
   /** The last request of each namespace whose requests are all kept. */
-  const settled = new Map<string, RequestSummary>();
+  const lastReused = new Map<string, RequestSummary>();
   const hasRightDependencies = ({ namespace, waitsFor = [] }: RequestSummary): boolean =>
-    waitsFor.length === (after?.get(namespace)?.size ?? 0) &&
+    waitsFor.length === (order?.get(namespace)?.size ?? 0) &&
     waitsFor.every((one) => {
-      const first = after?.get(namespace)?.has(one.namespace) === true ? settled.get(one.namespace) : undefined;
+      const first = order?.get(namespace)?.has(one.namespace) === true ? lastReused.get(one.namespace) : undefined;
       return first?.number === one.number && first.iteration === one.iteration;
     });
   const supersedeIn = async (namespace: string): Promise<void> => {
-    const desired = batches.get(namespace) ?? [];
+    const plannedBatches = batches.get(namespace) ?? [];
     const reused: ReusedRequest[] = [];
     for (const request of requestsIn.get(namespace) ?? []) {
       const fits =
-        fitsNextBatch(request, reused.at(-1)?.request, desired.length - reused.length - 1) &&
+        fitsNextBatch(request, reused.at(-1)?.request, plannedBatches.length - reused.length - 1) &&
         (reused.length > 0 || hasRightDependencies(request));
-      const receipt = await supersedeOne(run, connection, request, fits ? desired[reused.length] : undefined);
+      const receipt = await supersedeOne(run, connection, request, fits ? plannedBatches[reused.length] : undefined);
       if (receipt === null) {
         result.overtaken = request;
         return;
@@ -191,11 +195,11 @@ export async function supersede(
       }
     }
     result.kept.push(...reused);
-    const last = reused[desired.length - 1];
-    if (last !== undefined) settled.set(namespace, last.request);
+    const last = reused[plannedBatches.length - 1];
+    if (last !== undefined) lastReused.set(namespace, last.request);
   };
   // After a publication the run plans again, and may then keep the requests that have waited for it.
-  for (const wave of inWaves([...requestsIn.keys()], after))
+  for (const wave of inWaves([...requestsIn.keys()], order))
     if (result.overtaken === undefined) await mapConcurrently(wave, NAMESPACES_AT_ONCE, supersedeIn);
   return result;
 }

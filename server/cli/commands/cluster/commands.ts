@@ -26,7 +26,7 @@ export const clusterCommands: readonly Declaration[] = [
     section: 'Cluster',
     kind: 'settings',
     examples: ['node --config node.yaml'],
-    load: async () => (await import('./node.ts')).misplacedFlags,
+    load: async () => (await import('./node.ts')).rejectMisplacedFlags,
   },
   {
     usage: 'status',
@@ -133,7 +133,7 @@ export const backupCommands: readonly Declaration[] = [
     section: 'Backup and disaster recovery',
     kind: 'settings',
     examples: ['restore-backup confman.backup --data data'],
-    load: async () => (await import('./backup/restore-backup.ts')).misplacedFlags,
+    load: async () => (await import('./backup/restore-backup.ts')).rejectMisplacedFlags,
   },
   {
     usage: 'recover',

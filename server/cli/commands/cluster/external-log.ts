@@ -7,7 +7,7 @@ import { logTable } from '../../../libraries/config/log-table.ts';
 import { parseSettingsYaml } from '../../../libraries/config/settings-yaml.ts';
 import { resolveSettings } from '../../../libraries/config/sources.ts';
 import type * as CreateLog from '../../../main/offline/create-log.ts';
-import type { Moved } from '../../../main/offline/create-log.ts';
+import type { MovedLog } from '../../../main/offline/create-log.ts';
 import type { StoreSettings } from '../../../main/open-store.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
@@ -19,14 +19,14 @@ import type { Run } from '../../declaration.ts';
  *
  * @throws UsageError if none of them names the log
  */
-function storeOf({ io, flags, options }: Run): StoreSettings {
-  const given = {
+function storeSettingsOf({ io, flags, options }: Run): StoreSettings {
+  const flagValues = {
     config: flags['config'],
     log: options['log'],
     'cluster-name': options['clusterName'],
     'log-password-file': options['logPasswordFile'],
   };
-  const texts = Object.entries(given).flatMap(([name, text]) => (text === undefined ? [] : [[name, String(text)]]));
+  const texts = Object.entries(flagValues).flatMap(([name, text]) => (text === undefined ? [] : [[name, String(text)]]));
   const { values } = resolveSettings(logTable, {
     flags: Object.fromEntries(texts) as Record<string, string>,
     env: io.env,
@@ -48,7 +48,7 @@ async function createEmptyLog(store: StoreSettings): Promise<'created' | 'exists
 }
 
 /** Creates a log from the data directory of a stopped node, unless there is one with the cluster's name already. */
-async function moveLog(store: StoreSettings, dir: string): Promise<Moved | 'exists'> {
+async function moveLog(store: StoreSettings, dir: string): Promise<MovedLog | 'exists'> {
   return withStoreDriver(({ moveToLog }) => moveToLog(store, dir, randomId));
 }
 
@@ -56,9 +56,9 @@ const randomId = (): string => randomBytes(4).toString('hex');
 
 /** Loads the store's driver, which only these commands need, and runs `work` with it. */
 async function withStoreDriver<T>(work: (store: typeof CreateLog) => Promise<T>): Promise<T> {
-  const loaded = await import('../../../main/offline/create-log.ts');
+  const driver = await import('../../../main/offline/create-log.ts');
   try {
-    return await work(loaded);
+    return await work(driver);
   } catch (error) {
     throw new CommandError(`the log was not created: ${error instanceof Error ? error.message : String(error)}`, 1, { cause: error });
   }
@@ -71,7 +71,7 @@ export async function createLog(run: Run): Promise<undefined> {
     await stdout.write(SCHEMA.trimStart());
     return;
   }
-  const store = storeOf(run);
+  const store = storeSettingsOf(run);
   const from = textOption(run, 'from');
   const moved = from === undefined ? null : await moveLog(store, resolve(run.io.cwd, from));
   if (moved === 'exists' || (moved === null && (await createEmptyLog(store)) === 'exists'))

@@ -6,7 +6,7 @@ import { nodeIdError } from '../../../../lib/contract/names.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { type Table, confirm, print } from '../../print.ts';
-import { age, readStatusWithOptions, readStatus } from './status.ts';
+import { ageText, readStatusWithOptions, readStatus } from './status.ts';
 import { withClient } from '../../with-client.ts';
 import type { ClusterStatus, NodeRow } from '../../../../lib/contract/cluster.ts';
 import type { AddMemberRequest, MemberRole } from '../../../../lib/contract/schemas/cluster.ts';
@@ -27,11 +27,11 @@ function memberTable(data: ClusterStatus): Table {
       node.id === data.node ? `${node.id}*` : node.id,
       node.state,
       roleOf(data, node),
-      behindOf(data, node),
+      lagText(data, node),
       node.peer ?? '-',
       node.url,
       node.incarnation ?? '-',
-      age(node.ageMs),
+      ageText(node.ageMs),
     ]),
   };
 }
@@ -45,14 +45,14 @@ function roleOf({ groups }: ClusterStatus, { id, replaces, state, readReplica }:
     return [{ group: group.id, role: role === 'leader' && replica.ageMs > 0 ? 'was leader' : role }];
   });
   const [first] = roles;
-  const same = roles.every(({ role }) => role === first?.role);
+  const isUniform = roles.every(({ role }) => role === first?.role);
   const fallbackRole = readReplica === true ? 'read-replica' : state === 'joining' ? 'learner' : '-';
   const roleText =
-    first === undefined ? fallbackRole : same ? first.role : roles.map(({ group, role }) => `${role} of ${group}`).join(', ');
+    first === undefined ? fallbackRole : isUniform ? first.role : roles.map(({ group, role }) => `${role} of ${group}`).join(', ');
   return replaces === undefined ? roleText : `${roleText}, to replace ${replaces}`;
 }
 
-function behindOf({ groups }: ClusterStatus, { id }: NodeRow): string {
+function lagText({ groups }: ClusterStatus, { id }: NodeRow): string {
   const lags = groups.map(({ members }) => members.find(({ node }) => node === id)?.lagEntries ?? null);
   return lags.length === 0 || lags.includes(null) ? 'unknown' : String(Math.max(...lags.map((lag) => lag ?? 0)));
 }
@@ -91,14 +91,14 @@ async function add(run: Run, connection: Connection, body: AddMemberRequest): Pr
   const { data } = await client.cluster.addMember(body, write);
   await print(run.io, output, data, () => {
     const role = data.role === 'learner' ? 'a learner' : 'a read replica';
-    const done =
+    const resultText =
       data.replaces === null
         ? `${data.id} is added as ${role}, version ${data.version}.`
         : data.replaces === data.id
           ? `${data.id} has a new member in its place, ${role}, version ${data.version}.`
           : `${data.id} is added as ${role}, version ${data.version}; it takes the place of ${data.replaces} when it has caught up.`;
     return [
-      done,
+      resultText,
       'Start it with an empty data directory and the secret of the other nodes (CONFMAN_CLUSTER_SECRET or --cluster-secret-file):',
       '',
       `  ${joinCommand(body, endpoints[0] ?? '', COMMAND, status.cluster.peerTls, needsKeyFile(status))}`,
@@ -127,12 +127,12 @@ export async function demoteMember(run: Run, [id = '']: readonly string[]): Prom
   await setRole(run, id, 'read-replica', 'demoted to a read replica; it no longer votes', 'is a read replica already');
 }
 
-async function setRole(run: Run, id: string, role: MemberRole['role'], done: string, unchanged: string): Promise<void> {
+async function setRole(run: Run, id: string, role: MemberRole['role'], resultText: string, unchangedText: string): Promise<void> {
   const name = nodeArgument(id);
   await withClient(run, async ({ client, write, output }) => {
     const { data } = await client.cluster.setMemberRole(name, role, write);
     await print(run.io, output, data, () =>
-      data.changed ? `${name}: ${done}, version ${data.version}\n` : `${name} ${unchanged}: nothing was changed\n`,
+      data.changed ? `${name}: ${resultText}, version ${data.version}\n` : `${name} ${unchangedText}: nothing was changed\n`,
     );
   });
 }

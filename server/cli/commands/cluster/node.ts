@@ -31,6 +31,6 @@ export function describeNodeSettings(): string {
 }
 
 /** Rejects global flags before the command's name. It runs only if there are any. */
-export async function misplacedFlags(): Promise<undefined> {
+export async function rejectMisplacedFlags(): Promise<undefined> {
   throw new UsageError(`the settings of a node come after the command: ${COMMAND} node --id n1 …`);
 }

@@ -1,8 +1,8 @@
-import { nodeFailures } from '../../../../lib/contract/cluster-health.ts';
+import { nodeFailuresText } from '../../../../lib/contract/cluster-health.ts';
 import { flagOption } from '../../arguments.ts';
 import { EXIT } from '../../exit.ts';
 import { type Table, print } from '../../print.ts';
-import { bytes, textTable } from '../../text-table.ts';
+import { sizeText, textTable } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
 import { linesText } from '../rollouts/coverage.ts';
 import { restartLines, restartsOf } from '../rollouts/restarts.ts';
@@ -56,7 +56,7 @@ export async function groups(run: Run): Promise<undefined> {
 
 function describe(data: ClusterStatus): string {
   const { cluster } = data;
-  const lines = [`${cluster.name} (${cluster.id}) is ${cluster.verdict}; tolerates ${nodeFailures(cluster.canLose)}`];
+  const lines = [`${cluster.name} (${cluster.id}) is ${cluster.verdict}; tolerates ${nodeFailuresText(cluster.canLose)}`];
   for (const { code, text, help, node, group } of cluster.reasons) {
     const where = [node, group].filter((part) => part !== undefined).join(' ');
     lines.push(`  ! ${where === '' ? '' : `${where}: `}${text} ${help} (${code})`);
@@ -89,18 +89,18 @@ function nodeTable({ nodes, node: respondingNode }: ClusterStatus): Table {
       url,
       version ?? '-',
       uptimeMs === null ? '-' : `${Math.round(uptimeMs / 1000)} s`,
-      bytes(dataBytes),
-      bytes(diskFreeBytes),
-      age(ageMs),
+      sizeText(dataBytes),
+      sizeText(diskFreeBytes),
+      ageText(ageMs),
       build ?? '-',
     ]),
   };
 }
 
-function groupTable(all: readonly GroupStatus[]): Table {
+function groupTable(statuses: readonly GroupStatus[]): Table {
   return {
     header: ['GROUP', 'NODE', 'ROLE', 'VOTER', 'TERM', 'COMMIT', 'APPLIED', 'LAG', 'KNOWN'],
-    rows: all.flatMap(({ id, members: replicas }) =>
+    rows: statuses.flatMap(({ id, members: replicas }) =>
       replicas.map(({ node, role, voter, term, commitIndex, appliedIndex, lagEntries, ageMs }) => [
         id,
         node,
@@ -110,13 +110,13 @@ function groupTable(all: readonly GroupStatus[]): Table {
         String(commitIndex),
         String(appliedIndex),
         lagEntries === null ? 'unknown' : String(lagEntries),
-        age(ageMs),
+        ageText(ageMs),
       ]),
     ),
   };
 }
 
 /** Formats the age of a status, so that an old one does not look current. */
-export function age(ageMs: number): string {
+export function ageText(ageMs: number): string {
   return ageMs < 1000 ? 'now' : `${Math.round(ageMs / 1000)} s ago`;
 }

@@ -10,7 +10,7 @@ import { withClient } from '../../with-client.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
-import { untilIdle } from './status.ts';
+import { waitUntilIdle } from './status.ts';
 
 const RETRY_MS = 250;
 /** Nodes need a second to reload a key file that has just changed. */
@@ -43,7 +43,7 @@ export async function activate(run: Run, [keyId = '']: readonly string[]): Promi
     if (activated.pending.length > 0)
       await io.stderr.write(`confman: these groups have not confirmed, and are retried: ${activated.pending.join(', ')}\n`);
     if (flagOption(run, 'wait')) {
-      const idle = await untilIdle(io, connection);
+      const idle = await waitUntilIdle(io, connection);
       await io.stderr.write(`Done: the stored values are encrypted with the key ${idle.activeKeyId}\n`);
     } else await io.stderr.write(`confman: stored values are rewritten in the background; see ${COMMAND} encryption status --wait\n`);
   });

@@ -11,10 +11,12 @@ type Preview = Omit<PurgeDryRun, 'drafts'> & Partial<Pick<PurgeDryRun, 'drafts'>
 
 /** @param drafts missing in the response of an older node */
 function textOf(headline: string, { revisions, finishedRequests, openRequests, drafts = [], sameValue }: Preview): string {
-  const named = new Map(drafts.map(({ number, author }) => [number, `draft #${number} of ${author}`]));
+  const draftLabels = new Map(drafts.map(({ number, author }) => [number, `draft #${number} of ${author}`]));
   const remaining = [
     ...openRequests.map((number) =>
-      named.has(number) ? `  ${named.get(number)}: add --discard-drafts` : `  change request #${number} is open: close it, then purge`,
+      draftLabels.has(number)
+        ? `  ${draftLabels.get(number)}: add --discard-drafts`
+        : `  change request #${number} is open: close it, then purge`,
     ),
     ...(sameValue?.map((revision) => `  revision ${revision} has the same value`) ?? ['  other revisions, which could not be compared']),
   ];
@@ -22,7 +24,7 @@ function textOf(headline: string, { revisions, finishedRequests, openRequests, d
     headline,
     ...revisions.map((revision) => `  revision ${revision}`),
     ...finishedRequests.map((number) =>
-      named.has(number) ? `  its values in ${named.get(number)}, and closes it` : `  its values in change request #${number}`,
+      draftLabels.has(number) ? `  its values in ${draftLabels.get(number)}, and closes it` : `  its values in change request #${number}`,
     ),
     ...(remaining.length === 0 ? [] : ['Not included:', ...remaining]),
     '',

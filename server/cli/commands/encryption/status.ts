@@ -13,7 +13,7 @@ import { printable, textTable } from '../../text-table.ts';
 
 const POLL_MS = 500;
 
-function progressOf({ phase, rowsLeft, waitingFor, nodes }: EncryptionStatus): string {
+function progressText({ phase, rowsLeft, waitingFor, nodes }: EncryptionStatus): string {
   const behind = phase === 'scrubbing' ? nodes.filter(({ scrub }) => scrub !== 'done') : [];
   const lines = [
     `Phase: ${phase}${rowsLeft > 0 ? `, at most ${rowsLeft} rows left` : ''}${behind.map(({ id, scrub }) => `, ${id} ${scrub}`).join('')}`,
@@ -23,46 +23,46 @@ function progressOf({ phase, rowsLeft, waitingFor, nodes }: EncryptionStatus): s
 }
 
 function textOf(state: EncryptionStatus, bold: boolean): string {
-  const listed = (ids: readonly string[]): string => ids.join(', ') || '-';
+  const listText = (ids: readonly string[]): string => ids.join(', ') || '-';
   const keys = state.keys.map((key) => [key.id, key.state, missingText(key) || '-']);
   const nodes = state.nodes.map((node) => [
     node.id,
     node.reachable ? 'yes' : 'no',
     node.scrub,
-    node.reachable ? listed(node.keyIds) : 'unknown',
+    node.reachable ? listText(node.keyIds) : 'unknown',
   ]);
-  const aside = state.nodes.flatMap(({ id, asideFiles }) => asideFiles.map((file) => [id, file]));
+  const asideRows = state.nodes.flatMap(({ id, asideFiles }) => asideFiles.map((file) => [id, file]));
   return [
-    `Encryption: ${state.activeKeyId === null ? 'off' : `on, with the key ${state.activeKeyId}`}\n${progressOf(state)}`,
+    `Encryption: ${state.activeKeyId === null ? 'off' : `on, with the key ${state.activeKeyId}`}\n${progressText(state)}`,
     ...(keys.length === 0 ? [] : [textTable(['KEY', 'STATE', 'MISSING ON'], keys, bold)]),
     textTable(['NODE', 'REACHABLE', 'SCRUB', 'KEYS'], nodes, bold),
     ...encryptionWarnings(state).map((warning) => `Warning: ${printable(warning)}\n`),
-    ...(aside.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], aside, bold)]),
+    ...(asideRows.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], asideRows, bold)]),
   ].join('\n');
 }
 
 /** Reports progress on standard error until the phase is `idle`. After the first response, it waits through outages. */
-export async function untilIdle(io: Io, { client, read }: Connection): Promise<EncryptionStatus> {
-  for (let shown = ''; ; await delay(POLL_MS, undefined, { signal: io.interrupted })) {
+export async function waitUntilIdle(io: Io, { client, read }: Connection): Promise<EncryptionStatus> {
+  for (let lastProgress = ''; ; await delay(POLL_MS, undefined, { signal: io.interrupted })) {
     let progress;
     try {
       // A lagging node would report `idle` for work that it has not received yet.
       const { data } = await client.cluster.encryption({ ...read, consistency: 'linearizable' });
       if (data.phase === 'idle') return data;
-      progress = progressOf(data);
+      progress = progressText(data);
     } catch (error) {
-      if (shown === '' || !(isConfmanError(error) && error.retryable)) throw error;
+      if (lastProgress === '' || !(isConfmanError(error) && error.retryable)) throw error;
       progress = 'Waiting: the cluster is unavailable\n';
     }
-    if (progress !== shown) await io.stderr.write(progress);
-    shown = progress;
+    if (progress !== lastProgress) await io.stderr.write(progress);
+    lastProgress = progress;
   }
 }
 
 export async function status(run: Run): Promise<undefined> {
   await withClient(run, async (connection) => {
     const { client, read, output } = connection;
-    const state = flagOption(run, 'wait') ? await untilIdle(run.io, connection) : (await client.cluster.encryption(read)).data;
+    const state = flagOption(run, 'wait') ? await waitUntilIdle(run.io, connection) : (await client.cluster.encryption(read)).data;
     await print(run.io, output, state, () => textOf(state, hasColor(run.io)));
   });
 }

@@ -1,4 +1,4 @@
-import { type Compared, type ComparedEntry, compareEntries } from '../../../../lib/changes/compare.ts';
+import { type ComparedSide, type ComparedEntry, compareEntries } from '../../../../lib/changes/compare.ts';
 import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { readLayers, resolvedEntry } from '../../inherited.ts';
@@ -21,7 +21,7 @@ import { type Table, confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { preview, printable } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
-import { allowingReview, isProposing, propose } from '../change-requests/propose.ts';
+import { awaitDryRun, isProposing, propose } from '../change-requests/propose.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { RESTRICTED } from '../../restricted.ts';
 
@@ -92,18 +92,18 @@ function tableOf(from: string, to: string, rows: readonly ComparedRow[]): Table 
 }
 
 async function compare({ client, read }: Connection, from: string, to: string, isOwnOnly: boolean): Promise<readonly ComparedRow[]> {
-  const everything = { ...read, values: true, limit: 1000, restricted: 'omit' } as const;
+  const listOptions = { ...read, values: true, limit: 1000, restricted: 'omit' } as const;
   const policyOf = await readPolicies(client, read);
   const entriesOf = async (namespace: string): Promise<readonly ComparedEntry[]> =>
     isOwnOnly || policyOf(namespace)?.inherits === undefined
-      ? client.config.list(namespace, everything).all()
-      : resolvedEntries(namespace, await readLayers(client, namespace, everything));
+      ? client.config.list(namespace, listOptions).all()
+      : resolvedEntries(namespace, await readLayers(client, namespace, listOptions));
   const [left, right] = await Promise.all([entriesOf(from), entriesOf(to)]);
   return comparedRows(compareEntries(left, right), policyInForce(from, policyOf), policyInForce(to, policyOf));
 }
 
 /** Reads the value that a row promotes, if it is restricted. A link grants no history, so an inherited one has to be unchanged. */
-async function revealed({ client, read }: Connection, from: string, row: ComparedRow): Promise<ComparedRow> {
+async function revealRow({ client, read }: Connection, from: string, row: ComparedRow): Promise<ComparedRow> {
   const { key, left } = row;
   if (left?.restricted !== true) return row;
   const entry =
@@ -117,7 +117,7 @@ async function revealed({ client, read }: Connection, from: string, row: Compare
 
 async function promoteRows(run: Run, connection: Connection, from: string, to: string, rows: readonly ComparedRow[]): Promise<void> {
   const { client, write, output } = connection;
-  const operations = promotionEdits(to, await Promise.all(rows.map(async (row) => revealed(connection, from, row)))).map(operationOf);
+  const operations = promotionEdits(to, await Promise.all(rows.map(async (row) => revealRow(connection, from, row)))).map(operationOf);
   if (operations.length === 0) {
     await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
     return;
@@ -132,7 +132,7 @@ async function promoteRows(run: Run, connection: Connection, from: string, to: s
   if (flagOption(run, 'dryRun')) {
     await print(run.io, output, rows.map(rowJson), () => tableOf(from, to, rows));
     await ((output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr).write(text);
-    await allowingReview(run, client.config.dryRunBatch(to, body, options));
+    await awaitDryRun(run, client.config.dryRunBatch(to, body, options));
     return;
   }
   const list =
@@ -155,16 +155,16 @@ async function promoteRows(run: Run, connection: Connection, from: string, to: s
 }
 
 function rowJson({ key, state, own, left, right, renamed }: ComparedRow): unknown {
-  const sideJson = (one: Compared | null): unknown =>
-    one === null
+  const sideJson = (side: ComparedSide | null): unknown =>
+    side === null
       ? null
       : {
-          type: one.type,
-          revision: one.revision,
-          version: one.version,
-          updatedAt: one.updatedAt,
-          updatedBy: one.updatedBy,
-          origin: one.origin,
+          type: side.type,
+          revision: side.revision,
+          version: side.version,
+          updatedAt: side.updatedAt,
+          updatedBy: side.updatedBy,
+          origin: side.origin,
         };
   return { key, state, own, renamed, from: sideJson(left), to: sideJson(right) };
 }
@@ -182,8 +182,8 @@ function differenceText({ state, own, renamed }: ComparedRow, to: string): strin
   return renamed === null ? label : `${label}, perhaps renamed: ${renamed}`;
 }
 
-function valueCell({ secret }: ComparedRow, one: Compared | null): string {
-  if (one === null) return '';
-  const value = one.restricted === true ? RESTRICTED : secret ? '********' : preview(one.value, VALUE_CHARS);
-  return one.origin === undefined ? value : `${value} (from ${one.origin})`;
+function valueCell({ secret }: ComparedRow, side: ComparedSide | null): string {
+  if (side === null) return '';
+  const value = side.restricted === true ? RESTRICTED : secret ? '********' : preview(side.value, VALUE_CHARS);
+  return side.origin === undefined ? value : `${value} (from ${side.origin})`;
 }

@@ -1,7 +1,7 @@
 import { keyArgument, namespaceArgument, numberArgument, readValueFile, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { unifiedDiff } from '../../line-diff.ts';
-import { MASK, masked } from '../../masking.ts';
+import { MASK, maskSecrets } from '../../masking.ts';
 import { hasColor } from '../../print.ts';
 import { withClient } from '../../with-client.ts';
 import type { Revision } from '../../../../lib/contract/schemas/entries.ts';
@@ -18,7 +18,7 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
     const printDiff = async (beforeName: string, before: string, afterName: string, after: string): Promise<void> => {
       const text = unifiedDiff(before, after);
       if (text === '') return;
-      const sides = await masked(
+      const sides = await maskSecrets(
         run,
         connection,
         [before, after].map((value) => ({ namespace, key, value })),

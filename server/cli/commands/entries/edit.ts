@@ -1,6 +1,6 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
-import { editorOf, inEditor } from '../../editor.ts';
+import { editorOf, editValue } from '../../editor.ts';
 import { print } from '../../print.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
 import { withClient } from '../../with-client.ts';
@@ -16,7 +16,7 @@ export async function edit(run: Run, [namespaceText, keyText]: readonly string[]
   editorOf(run);
   await withClient(run, async (connection) => {
     const entry = await readEntry(connection, namespace, key);
-    await inEditor(run, key, { value: entry?.value ?? '', type: entry?.type }, async (value) =>
+    await editValue(run, key, { value: entry?.value ?? '', type: entry?.type }, async (value) =>
       store(run, connection, namespace, key, entry, value),
     );
   });

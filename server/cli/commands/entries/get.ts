@@ -13,7 +13,7 @@ export async function get(run: Run, [namespaceText, keyText]: readonly string[])
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revisionText = textOption(run, 'revision');
   await withClient(run, async ({ client, read, output }) => {
-    const orInherited = async (error: unknown): Promise<{ readonly data: Entry }> => {
+    const fallBackToInherited = async (error: unknown): Promise<{ readonly data: Entry }> => {
       const mayInherit = isConfmanError(error, 'entry-not-found') && !flagOption(run, 'own');
       const entry = mayInherit ? await resolvedEntry(client, namespace, key, read) : undefined;
       if (entry === undefined) throw error;
@@ -21,7 +21,7 @@ export async function get(run: Run, [namespaceText, keyText]: readonly string[])
     };
     const { data } =
       revisionText === undefined
-        ? await client.config.get(namespace, key, read).catch(orInherited)
+        ? await client.config.get(namespace, key, read).catch(fallBackToInherited)
         : await client.config.getRevision(namespace, key, numberArgument(revisionText, '--revision', 1), read);
     if (output === 'json' || output === 'yaml') await print(run.io, output, data, () => '');
     else if (flagOption(run, 'description')) await printValue(run.io, 'description' in data ? (data.description ?? '') : '');

@@ -1,6 +1,6 @@
 import { keyArgument, namespaceArgument, numberArgument, textOption, versionOption } from '../../arguments.ts';
 import { failWithSource } from '../../inherited.ts';
-import { MASK, type Masked, masked } from '../../masking.ts';
+import { MASK, type Masked, maskSecrets } from '../../masking.ts';
 import { printList } from '../../print-list.ts';
 import { print } from '../../print.ts';
 import { preview } from '../../text-table.ts';
@@ -24,7 +24,7 @@ export async function history(run: Run, [namespaceText, keyText]: readonly strin
     const { client, read, output } = connection;
     await printList<Masked<Revision>>(run, output, {
       open: (limit) => client.config.history(namespace, key, { ...read, restricted: 'omit', limit }),
-      prepare: async (items) => masked(run, connection, items),
+      prepare: async (items) => maskSecrets(run, connection, items),
       header: ['REVISION', 'VERSION', 'TIME', 'BY', 'TYPE', 'VALUE', 'MESSAGE'],
       row: (revision) => [
         String(revision.revision),

@@ -18,7 +18,7 @@ export async function put(run: Run, [namespaceText, keyText, valueText]: readonl
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const file = textOption(run, 'file') ?? (valueText === '-' ? '-' : undefined);
   const description = textOption(run, 'description');
-  if (description !== undefined && file === undefined && valueText === undefined) return describe(run, namespace, key, description);
+  if (description !== undefined && file === undefined && valueText === undefined) return setDescription(run, namespace, key, description);
   if ((textOption(run, 'file') === undefined) === (valueText === undefined))
     throw new UsageError('give a value, "-" for standard input, or --file');
   const value = file === undefined ? (valueText ?? '') : await readValueFile(run.io, file);
@@ -36,7 +36,7 @@ export async function put(run: Run, [namespaceText, keyText, valueText]: readonl
 }
 
 /** Changes only the description of an entry. */
-async function describe(run: Run, namespace: string, key: string, description: string): Promise<undefined> {
+async function setDescription(run: Run, namespace: string, key: string, description: string): Promise<undefined> {
   refuseOptions(run, ['type', 'create'], 'needs a value');
   const operations = [{ op: 'describe' as const, key, description, ifMatch: versionOption(run, 'ifMatch') }];
   await withClient(run, async (connection) => {
@@ -90,9 +90,9 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     );
     return;
   }
-  const equal = options.ifNoneMatch === undefined ? await readEqual(connection, namespace, key, body) : null;
-  if (equal !== null && (options.ifMatch === undefined || options.ifMatch === equal.version)) {
-    const { value: _, ...entry } = equal;
+  const equalEntry = options.ifNoneMatch === undefined ? await readEntryIfEqual(connection, namespace, key, body) : null;
+  if (equalEntry !== null && (options.ifMatch === undefined || options.ifMatch === equalEntry.version)) {
+    const { value: _, ...entry } = equalEntry;
     const { revision, version } = entry;
     const data = { ...entry, created: false, previousRevision: revision, namespaceCreated: false, unchanged: true };
     await print(run.io, output, data, () => `${namespace} ${key}: unchanged, still revision ${revision}, version ${version}\n`);
@@ -116,7 +116,7 @@ async function store({ run, connection, namespace, key, options }: Target, body:
 }
 
 /** Returns the entry if it has the same value already. Then nothing is written, so programs that follow the entry are not woken. */
-async function readEqual(
+async function readEntryIfEqual(
   { client, write }: Connection,
   namespace: string,
   key: string,

@@ -1,6 +1,6 @@
 import { textOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
-import { MASK, type Masked, masked } from '../../masking.ts';
+import { MASK, type Masked, maskSecrets } from '../../masking.ts';
 import { printList } from '../../print-list.ts';
 import { preview } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
@@ -14,17 +14,17 @@ import type { SearchPage } from '../../../../lib/contract/schemas/entries.ts';
 const CLEAR_LINE = '\r\u001B[K';
 
 export async function search(run: Run, [text = '']: readonly string[]): Promise<undefined> {
-  const where = searchIn(textOption(run, 'in'));
+  const fields = parseSearchFields(textOption(run, 'in'));
   await withClient(run, async (connection) => {
     const { client, read, output } = connection;
     await printList<Masked<Entry>>(run, output, {
       open: (limit) =>
         withProgress(
           run.io.stderr,
-          client.search({ ...read, restricted: 'omit', search: text, in: where, prefix: textOption(run, 'prefix'), limit }),
+          client.search({ ...read, restricted: 'omit', search: text, in: fields, prefix: textOption(run, 'prefix'), limit }),
         ),
       onTerminal: 100,
-      prepare: async (items) => masked(run, connection, items),
+      prepare: async (items) => maskSecrets(run, connection, items),
       header: ['NAMESPACE', 'KEY', 'TYPE', 'VALUE'],
       row: ({ namespace, key, type, value, restricted, masked: isMasked }) => [
         namespace,
@@ -38,14 +38,14 @@ export async function search(run: Run, [text = '']: readonly string[]): Promise<
 
 /** Yields the matches. On a terminal, one line shows the progress until the search ends, fails or is interrupted. */
 async function* withProgress(stderr: Output, listing: Listing<Entry, SearchPage>): AsyncGenerator<Entry> {
-  let found = 0;
+  let matchCount = 0;
   let isShown = false;
   try {
     for await (const { data } of listing.pages()) {
       yield* data.items;
-      found += data.items.length;
+      matchCount += data.items.length;
       if (!stderr.isTerminal || data.progress === undefined || data.nextCursor === null) continue;
-      const line = `Searched ${data.progress.scanned} of ${data.progress.total} entries, ${found} found. Ctrl-C cancels.`;
+      const line = `Searched ${data.progress.scanned} of ${data.progress.total} entries, ${matchCount} found. Ctrl-C cancels.`;
       isShown = true;
       await stderr.write(CLEAR_LINE + line.slice(0, stderr.columns - 1));
     }
@@ -54,7 +54,7 @@ async function* withProgress(stderr: Output, listing: Listing<Entry, SearchPage>
   }
 }
 
-function searchIn(text: string | undefined): readonly ('key' | 'value')[] | undefined {
+function parseSearchFields(text: string | undefined): readonly ('key' | 'value')[] | undefined {
   if (text === undefined) return undefined;
   return text.split(',').map((part) => {
     if (part !== 'key' && part !== 'value') throw new UsageError('--in is key, value, or key,value');

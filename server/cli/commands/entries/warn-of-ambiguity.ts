@@ -11,10 +11,10 @@ export async function warnOfAmbiguity(
   key: string,
   value: string,
 ): Promise<void> {
-  const found = (await import('../../../../lib/values/ambiguous-yaml.ts')).ambiguousScalar(value);
-  if (found === null) return;
+  const ambiguity = (await import('../../../../lib/values/ambiguous-yaml.ts')).ambiguousScalar(value);
+  if (ambiguity === null) return;
   // The value is stored, so the command must not fail any more.
   const policyOf = await readPolicies(client, read).catch(() => null);
   if (policyOf === null || schemasOfKey(namespace, policyOf, key).length > 0)
-    await io.stderr.write(`confman: line ${found.line}: ${found.detail}\n`);
+    await io.stderr.write(`confman: line ${ambiguity.line}: ${ambiguity.detail}\n`);
 }

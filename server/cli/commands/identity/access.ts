@@ -58,7 +58,7 @@ function settingsOf(run: Run): Partial<AccessRule> {
   };
 }
 
-function merged(name: string, before: AccessRule | undefined, settings: Partial<AccessRule>): AccessRule {
+function applySettings(name: string, before: AccessRule | undefined, settings: Partial<AccessRule>): AccessRule {
   const { issuer, when, role, ...rest } = { ...before, ...settings };
   if (issuer === undefined || when === undefined || role === undefined)
     throw new UsageError(`there is no access rule ${name}, and a new one needs --issuer, --when and --role`);
@@ -83,7 +83,7 @@ async function currentRule({ client, write }: Connection, name: string): Promise
 async function mergeRule(run: Run, connection: Connection, name: string, settings: Partial<AccessRule>): Promise<void> {
   const { client, write, output } = connection;
   const before = await currentRule(connection, name);
-  const rule = merged(name, before?.rule, settings);
+  const rule = applySettings(name, before?.rule, settings);
   const options = { ...write, ...(before === undefined ? { ifNoneMatch: '*' as const } : { ifMatch: String(before.revision) }) };
   if (flagOption(run, 'dryRun')) {
     const { data } = await client.accessRules.preview(name, rule, { ...options, confirm: flagOption(run, 'yes') });
@@ -91,7 +91,7 @@ async function mergeRule(run: Run, connection: Connection, name: string, setting
     return print(run.io, output, { ...data, rule }, () => `${name}: not saved (dry run)\n  would grant ${ruleEffect(rule)}\n${widens}`);
   }
   await confirmWidening(run, name, before === undefined ? [] : widenings(before, rule));
-  const data = await confirmed(run, async (yes) => client.accessRules.put(name, rule, { ...options, confirm: yes }));
+  const data = await sendWithConfirmation(run, async (yes) => client.accessRules.put(name, rule, { ...options, confirm: yes }));
   return print(run.io, output, { ...data, rule }, () => `${changeText(data)}  grants ${ruleEffect(rule)}\n`);
 }
 
@@ -110,7 +110,7 @@ export async function putRule(run: Run, [name = '']: readonly string[]): Promise
 
 export async function deleteRule(run: Run, [name = '']: readonly string[]): Promise<undefined> {
   await withClient(run, async ({ client, write, output }) => {
-    const data = await confirmed(run, async (yes) => client.accessRules.delete(name, { ...write, confirm: yes }));
+    const data = await sendWithConfirmation(run, async (yes) => client.accessRules.delete(name, { ...write, confirm: yes }));
     await print(run.io, output, data, () => `${changeText(data)}  deleted\n`);
   });
 }
@@ -120,7 +120,7 @@ function changeText({ name, revision, version, pending }: AccessRuleChange): str
 }
 
 /** Changes the access rules. If the change would lock out the caller, asks for confirmation first. */
-async function confirmed(
+async function sendWithConfirmation(
   run: Run,
   send: (isConfirmed: boolean) => Promise<{ readonly data: AccessRuleChange }>,
 ): Promise<AccessRuleChange> {

@@ -18,9 +18,9 @@ type Outcome = Leftover & { readonly revoked: boolean; readonly error?: string |
 export function revokeOption(run: Run): Kinds | null {
   const names = textOption(run, 'revoke')?.split(',');
   if (names === undefined) return null;
-  const known = LEFTOVER_KINDS.map((kind) => `${kind}s`);
-  if (names.some((name) => name !== 'all' && !known.includes(name)))
-    throw new UsageError(`--revoke takes all, or some of ${known.join(',')}`);
+  const validNames = LEFTOVER_KINDS.map((kind) => `${kind}s`);
+  if (names.some((name) => name !== 'all' && !validNames.includes(name)))
+    throw new UsageError(`--revoke takes all, or some of ${validNames.join(',')}`);
   return LEFTOVER_KINDS.filter((kind) => names.includes('all') || names.includes(`${kind}s`));
 }
 

@@ -10,7 +10,7 @@ import { deleteLogin, saveLogin, savedLogin } from '../../saved-logins.ts';
 import { grantsText } from './access.ts';
 import { withClient } from '../../with-client.ts';
 
-const [CURRENT, NEW] = ['Password', 'New password'];
+const [CURRENT_PROMPT, NEW_PROMPT] = ['Password', 'New password'];
 
 /** Asks for passwords on a terminal, for a new one twice. Otherwise reads one per line of standard input. */
 async function readPasswords({ stdin, stderr }: Io, prompts: readonly string[]): Promise<readonly string[]> {
@@ -29,7 +29,8 @@ async function readPasswords({ stdin, stderr }: Io, prompts: readonly string[]):
   };
   const passwords: string[] = [];
   for (const prompt of prompts) passwords.push(await promptFor(prompt));
-  if (prompts.includes(NEW) && (await promptFor('Repeat it')) !== passwords.at(-1)) throw new CommandError('the passwords do not match');
+  if (prompts.includes(NEW_PROMPT) && (await promptFor('Repeat it')) !== passwords.at(-1))
+    throw new CommandError('the passwords do not match');
   return passwords;
 }
 
@@ -54,9 +55,9 @@ export async function login(run: Run, [user = '']: readonly string[]): Promise<u
   const { io } = run;
   const link = user.includes('/') ? readLink(user) : null;
   const { values } = await resolveClientSettings(run.flags, io);
-  const configured = await withClient(run, ({ endpoints }) => Promise.resolve(endpoints));
-  const [password = ''] = await readPasswords(io, [link === null ? CURRENT : NEW]);
-  const endpoint = link === null || values.endpoint.length > 0 || configured.includes(link.endpoint) ? null : link.endpoint;
+  const configuredEndpoints = await withClient(run, ({ endpoints }) => Promise.resolve(endpoints));
+  const [password = ''] = await readPasswords(io, [link === null ? CURRENT_PROMPT : NEW_PROMPT]);
+  const endpoint = link === null || values.endpoint.length > 0 || configuredEndpoints.includes(link.endpoint) ? null : link.endpoint;
   await withClient(endpoint === null ? run : { ...run, flags: { ...run.flags, endpoint } }, async (connection) => {
     const { client, write, output } = connection;
     const { data } = await client.users.signIn({ username: link?.username ?? user, password, invitation: link?.invitation }, write);
@@ -79,7 +80,7 @@ export async function changePassword(run: Run): Promise<undefined> {
   const { io } = run;
   await withClient(run, async (connection) => {
     const { client, write, output, endpoints } = connection;
-    const [password = '', newPassword = ''] = await readPasswords(io, [CURRENT, NEW]);
+    const [password = '', newPassword = ''] = await readPasswords(io, [CURRENT_PROMPT, NEW_PROMPT]);
     const usesLogin = connection.jar.cookie !== null && connection.jar.cookie === savedLogin(io.env, endpoints);
     const { data } = await client.users.changePassword({ password, newPassword }, write);
     if (usesLogin) saveSession(io, connection);

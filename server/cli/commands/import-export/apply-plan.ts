@@ -4,7 +4,7 @@ import {
   type Refusals,
   failedOperationOf,
   isRefusal,
-  sendAccepted,
+  sendSkippingRefused,
   sendBatch,
   validateOperations,
 } from '../../../../lib/changes/validate-batches.ts';
@@ -18,7 +18,7 @@ import { type Change, NAMESPACES_AT_ONCE, type Plan, keepsValue } from '../../pl
 import { Progress } from '../../progress.ts';
 import { isProposing } from '../change-requests/propose.ts';
 import { refusalsOf } from './plan-errors.ts';
-import { NEEDS } from './validate-locally.ts';
+import { REQUIREMENT_NOTES } from './validate-locally.ts';
 import { lineFinderIn } from './value-line.ts';
 import type { ConfmanError } from '../../../../lib/client/errors.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
@@ -34,10 +34,10 @@ export interface ApplyMode {
 
 /** Returns the operations of a plan by namespace, in an order in which they can be written. */
 export function operationsOf({ changes, after }: Plan): readonly (readonly [string, readonly BatchOperation[]])[] {
-  const members = groupBy(changes, ({ namespace }) => namespace);
-  return inWaves([...members.keys()], after)
+  const changesByNamespace = groupBy(changes, ({ namespace }) => namespace);
+  return inWaves([...changesByNamespace.keys()], after)
     .flat()
-    .map((namespace) => [namespace, members.get(namespace)?.map(({ operation }) => operation) ?? []]);
+    .map((namespace) => [namespace, changesByNamespace.get(namespace)?.map(({ operation }) => operation) ?? []]);
 }
 
 function batchOptions(run: Run, { write }: Connection, namespace: string): BatchOptions {
@@ -48,7 +48,7 @@ function batchOptions(run: Run, { write }: Connection, namespace: string): Batch
  * Has the server check permissions, confirmations, sizes, types and schemas. Returns the plan without the changes that it refuses.
  *
  * @param mayPropose whether a required review is only a note. The server reports it after all other errors.
- * @param isEarly whether a deletion is valid only after other changes. It is validated as a change of the description, which needs the same
+ * @param dependsOnOthers whether a deletion is valid only after other changes. It is validated as a change of the description, which needs the same
  * permission, version and review
  */
 export async function validatePlan(
@@ -56,19 +56,19 @@ export async function validatePlan(
   connection: Connection,
   plan: Plan,
   mayPropose: boolean,
-  isEarly: (change: Change) => boolean,
+  dependsOnOthers: (change: Change) => boolean,
 ): Promise<Plan> {
   const asDescribe = ({ operation: { key, ifMatch } }: Change): BatchOperation => ({ op: 'describe', key, ifMatch, description: '' });
-  const changesNow = plan.changes.map((change) => (isEarly(change) ? { ...change, operation: asDescribe(change) } : change));
+  const changesToValidate = plan.changes.map((change) => (dependsOnOthers(change) ? { ...change, operation: asDescribe(change) } : change));
   const refusals = new Map<string, Refusals>();
   const notes = [...plan.notes];
   const outdated = new Set<string>();
-  await mapConcurrently(operationsOf({ ...plan, changes: changesNow }), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
-    const found = [...(await validateOperations(connection.client, namespace, operations, batchOptions(run, connection, namespace)))];
-    const errors = found.filter(([, { code }]) => !mayPropose || (code !== 'review-required' && code !== 'rollout-required'));
-    const need = found.some(([, { code }]) => code === 'rollout-required') ? NEEDS.rollout : NEEDS.review;
-    const isMet = need === NEEDS.rollout ? flagOption(run, 'rollout') : isProposing(run);
-    if (errors.length < found.length && !isMet) notes.push({ path: namespace, text: need });
+  await mapConcurrently(operationsOf({ ...plan, changes: changesToValidate }), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
+    const allErrors = [...(await validateOperations(connection.client, namespace, operations, batchOptions(run, connection, namespace)))];
+    const errors = allErrors.filter(([, { code }]) => !mayPropose || (code !== 'review-required' && code !== 'rollout-required'));
+    const need = allErrors.some(([, { code }]) => code === 'rollout-required') ? REQUIREMENT_NOTES.rollout : REQUIREMENT_NOTES.review;
+    const isMet = need === REQUIREMENT_NOTES.rollout ? flagOption(run, 'rollout') : isProposing(run);
+    if (errors.length < allErrors.length && !isMet) notes.push({ path: namespace, text: need });
     if (errors.some(([, error]) => isOutdated(error))) outdated.add(namespace);
     else refusals.set(namespace, new Map(errors));
   });
@@ -101,8 +101,8 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
   const operations = new Map(operationsOf(plan));
   const write = async (namespace: string): Promise<void> => {
     if ([...(plan.after?.get(namespace) ?? [])].some((first) => refusals.get(first)?.size !== 0)) return;
-    const found = new Map<string, ConfmanError>();
-    refusals.set(namespace, found);
+    const errorByKey = new Map<string, ConfmanError>();
+    refusals.set(namespace, errorByKey);
     const send = async (batch: readonly BatchOperation[]): Promise<void> => {
       await sendBatch(connection.client, namespace, batch, batchOptions(run, connection, namespace));
       written.add(namespace);
@@ -110,9 +110,9 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
       progress.advance(batch.length);
     };
     for (const batch of inBatches(operations.get(namespace) ?? [])) {
-      const refused = atomic ? await sendWhole(batch, send, split) : await sendAccepted(batch, send);
-      for (const [key, error] of refused) found.set(key, error);
-      if (atomic && found.size > 0) return;
+      const refused = atomic ? await sendWhole(batch, send, split) : await sendSkippingRefused(batch, send);
+      for (const [key, error] of refused) errorByKey.set(key, error);
+      if (atomic && errorByKey.size > 0) return;
     }
   };
   try {

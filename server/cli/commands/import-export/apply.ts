@@ -12,14 +12,30 @@ import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openSource } from './open-source.ts';
 import type { SourceReader } from '../../plan/source.ts';
 import { type CoveringPlan, type Plan, makePlan, valueOptions } from '../../plan/plan.ts';
-import { type SavedPlan, outdatedBy, changedSincePlan, readSavedPlan, resolutionConflicts, resumePlan, savePlan } from './saved-plan.ts';
+import {
+  type SavedPlan,
+  newerRunConflicts,
+  publishedConflicts,
+  readSavedPlan,
+  resolutionConflicts,
+  resumePlan,
+  savePlan,
+} from './saved-plan.ts';
 import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../../plan/show-plan.ts';
 import { warnOfPruneOptions } from '../../plan/prune.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
-import { type OpenRequest, type Superseding, listOpen, nameOf, noteOf, readOpen, supersede } from '../change-requests/supersede.ts';
+import {
+  type OpenRequest,
+  type SupersedeResult,
+  listOpenRequests,
+  nameOf,
+  noteOf,
+  readOpenRequests,
+  supersede,
+} from '../change-requests/supersede.ts';
 
 /** Options that decide what a plan contains. */
 const PLANNING_OPTIONS = [
@@ -51,30 +67,30 @@ interface Planner {
   readonly make: (connection: Connection, beforeReading: (names: readonly string[]) => Promise<void>) => Promise<CoveringPlan>;
 }
 
-interface Review {
+interface ValidatedPlan {
   readonly plan: CoveringPlan;
   readonly open: readonly OpenRequest[];
   /** Requests of earlier runs that are published by now. */
   readonly published: readonly OpenRequest[];
 }
 
-/** Makes and validates a plan, with a note for each open request. @param known requests that were open when a saved plan was made */
-async function review(
+/** Makes and validates a plan, with a note for each open request. @param knownRequests requests that were open when a saved plan was made */
+async function makeValidatedPlan(
   run: Run,
   connection: Connection,
   { make, saved }: Planner,
   mayPropose: boolean,
-  known: readonly RequestName[],
-): Promise<Review> {
-  let listed: readonly RequestName[] = [];
+  knownRequests: readonly RequestName[],
+): Promise<ValidatedPlan> {
+  let listedRequests: readonly RequestName[] = [];
   const draft = await make(connection, async (names) => {
-    listed = await listOpen(connection, names, saved?.seen?.until);
+    listedRequests = await listOpenRequests(connection, names, saved?.seen?.until);
   });
-  const plan = await checked(run, connection, draft, mayPropose);
-  const found = await readOpen(run, connection, [...listed, ...known], draft.coverage);
-  const open = found.filter(({ request }) => request.state === 'open');
-  const published = found.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
-  if (saved !== null) plan.refused.push(...found.flatMap((one) => outdatedBy(saved, one)), ...resolutionConflicts(saved, draft));
+  const plan = await checkForApply(run, connection, draft, mayPropose);
+  const requests = await readOpenRequests(run, connection, [...listedRequests, ...knownRequests], draft.coverage);
+  const open = requests.filter(({ request }) => request.state === 'open');
+  const published = requests.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
+  if (saved !== null) plan.refused.push(...requests.flatMap((one) => newerRunConflicts(saved, one)), ...resolutionConflicts(saved, draft));
   return { plan: { ...draft, ...plan, notes: [...plan.notes, ...open.map(noteOf)] }, open, published };
 }
 
@@ -84,7 +100,7 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
   const out = textOption(run, 'out');
   if (out === '-') throw new UsageError('--out takes a file, because a saved plan contains secrets; --output json prints a masked plan');
   return withClient(run, async (connection) => {
-    const { plan, open, published } = await review(run, connection, planner, true, []);
+    const { plan, open, published } = await makeValidatedPlan(run, connection, planner, true, []);
     const secrecy = await readSecrecy(connection, plan);
     const openRequests = open.map(({ request: { namespace, number }, covered, isReplaced }) => ({
       namespace,
@@ -126,15 +142,15 @@ async function prepare(
   run: Run,
   connection: Connection,
   planner: Planner,
-): Promise<Omit<Superseding, 'overtaken'> & { readonly plan: Plan }> {
+): Promise<Omit<SupersedeResult, 'overtaken'> & { readonly plan: Plan }> {
   const { saved } = planner;
   const superseded: RequestReceipt[] = [];
-  const known: RequestName[] = [...(saved?.requests ?? [])];
+  const knownRequests: RequestName[] = [...(saved?.requests ?? [])];
   for (let plans = 0; plans < PLANS_MAX; plans += 1) {
-    const { plan, open, published } = await review(run, connection, planner, isProposing(run), known);
+    const { plan, open, published } = await makeValidatedPlan(run, connection, planner, isProposing(run), knownRequests);
     let overtaken = saved === null ? published[0]?.request : undefined;
     if (overtaken === undefined) {
-      if (saved !== null) plan.refused.push(...published.flatMap((one) => changedSincePlan(saved, one)));
+      if (saved !== null) plan.refused.push(...published.flatMap((one) => publishedConflicts(saved, one)));
       await failOnErrors(run, plan, 'nothing was applied');
       const batches = await batchesOf(run, isProposing(run) ? operationsOf(plan) : []);
       await requireEnforcedOrder(run, connection, plan.after);
@@ -143,7 +159,7 @@ async function prepare(
       superseded.push(...result.superseded);
       ({ overtaken } = result);
       if (overtaken === undefined) return { plan, superseded, kept: result.kept };
-      if (saved !== null) known.push(...open.map(({ request }) => request));
+      if (saved !== null) knownRequests.push(...open.map(({ request }) => request));
     }
     await run.io.stderr.write(`confman: ${nameOf(overtaken)} was just published or edited: planning again\n`);
   }
@@ -155,12 +171,12 @@ async function confirmPlan(run: Run, connection: Connection, plan: Plan, mayProm
   const { output, endpoints } = connection;
   const { stdin, stdout, stderr } = run.io;
   const secrecy = await readSecrecy(connection, plan);
-  const prompts =
+  const shouldPrompt =
     mayPrompt && (plan.changes.length > 0 || (stdin.isTerminal && stderr.isTerminal && open.some(({ isReplaced }) => isReplaced)));
   if ((output ?? 'table') === 'table') await stdout.write(planText(plan, secrecy));
-  else if (prompts) await stderr.write(planText(plan, secrecy));
-  if (prompts && !stdin.isTerminal) throw new UsageError('without a terminal, apply needs --yes or a saved plan; nothing was applied');
-  if (prompts && !(await confirm(run.io, `Apply this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was applied');
+  else if (shouldPrompt) await stderr.write(planText(plan, secrecy));
+  if (shouldPrompt && !stdin.isTerminal) throw new UsageError('without a terminal, apply needs --yes or a saved plan; nothing was applied');
+  if (shouldPrompt && !(await confirm(run.io, `Apply this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was applied');
 }
 
 function plannerOf(run: Run, path: string): Planner {
@@ -174,10 +190,10 @@ function plannerOf(run: Run, path: string): Planner {
   const deletes = !flagOption(run, 'prune') ? 'none' : run.explicit('prefix') ? 'prefix' : 'namespaces';
   const read = openSource(run, path);
   // Standard input can be read only once.
-  let first: ReturnType<SourceReader> | undefined;
+  let cachedSource: ReturnType<SourceReader> | undefined;
   const make: Planner['make'] = async (connection, beforeReading) => {
     const readOnce: SourceReader = async (listExisting) => {
-      const source = await (first ??= read(listExisting));
+      const source = await (cachedSource ??= read(listExisting));
       const below = source.prefix === null ? [] : [`${source.prefix}/`];
       await beforeReading([...source.namespaces, ...source.entries.map(({ namespace }) => namespace), ...below]);
       return source;
@@ -188,7 +204,7 @@ function plannerOf(run: Run, path: string): Planner {
 }
 
 /** Adds the errors that `apply` would meet. */
-async function checked(run: Run, connection: Connection, plan: CoveringPlan, mayPropose: boolean): Promise<Plan> {
+async function checkForApply(run: Run, connection: Connection, plan: CoveringPlan, mayPropose: boolean): Promise<Plan> {
   for (const [path, operations] of flagOption(run, 'allowSplit') ? [] : operationsOf(plan)) {
     const { length } = inBatches(operations);
     const reason = `${operations.length} changes do not fit in one atomic batch (128 changes, 4 MiB): --allow-split writes ${length} batches`;

@@ -10,22 +10,24 @@ import type { LayerEntry, Outcome } from '../../../../lib/contract/resolution.ts
 import type { Run } from '../../declaration.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
 
-function ambiguityOf(change: Change, policyOf: PolicyOf): readonly Note[] {
+function ambiguityNotes(change: Change, policyOf: PolicyOf): readonly Note[] {
   const { namespace, operation, wholeFile } = change;
   if (operation.op !== 'put' || operation.type !== 'yaml' || schemasOfKey(namespace, policyOf, operation.key).length === 0) return [];
-  const found = ambiguousScalar(operation.value);
-  if (found === null) return [];
+  const ambiguity = ambiguousScalar(operation.value);
+  if (ambiguity === null) return [];
   return [
     {
       ...originOf(change),
-      ...(wholeFile === true ? { line: found.line, text: found.detail } : { text: `line ${found.line} of the value: ${found.detail}` }),
+      ...(wholeFile === true
+        ? { line: ambiguity.line, text: ambiguity.detail }
+        : { text: `line ${ambiguity.line} of the value: ${ambiguity.detail}` }),
     },
   ];
 }
 
 /** Adds missing required keys, documents that flattening takes out of their schemas, and ambiguous YAML to a plan. */
 export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf, outcomes: ReadonlyMap<string, Outcome<LayerEntry>>): Plan {
-  const ambiguous = original.changes.flatMap((change) => ambiguityOf(change, policyOf));
+  const ambiguous = original.changes.flatMap((change) => ambiguityNotes(change, policyOf));
   const plan: Plan = { ...original, refused: [...original.refused], notes: [...original.notes, ...ambiguous] };
   const changesOf = groupBy(plan.changes, ({ namespace }) => namespace);
   const refused = new Set<Change>();

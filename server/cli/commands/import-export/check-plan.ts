@@ -4,7 +4,7 @@ import { requiredBy } from '../../../../lib/contract/required.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import type { Linked } from '../../plan/linked.ts';
+import type { LinkedNamespaces } from '../../plan/linked.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
 import { layerChanges, outcomesOf, previewOf } from '../../plan/preview.ts';
 import { secrecyIn } from '../../plan/show-plan.ts';
@@ -12,7 +12,7 @@ import { validatePlan } from './apply-plan.ts';
 import { checkFiles } from './check-files.ts';
 import { validateLocally } from './validate-locally.ts';
 
-const NAMED_MAX = 5;
+const NAMES_SHOWN_MAX = 5;
 
 /** `propose`: a required review or rollout is only a note. `none`: the writes themselves will be refused. */
 export type Validation = 'local' | 'server' | 'propose' | 'none';
@@ -21,21 +21,21 @@ function unmetText({ first, second, key }: Precedence): string {
   return `${key} needs ${first} to be written before ${second}, and other keys need the opposite order`;
 }
 
-function ordered(plan: Plan, linked: Linked): Plan {
-  const unseen = [...linked.reach].filter(([, { hidden }]) => hidden.namespaces > 0).map(([source]) => source);
-  const { after, unmet } = writeOrder(linked.layers, layerChanges(linked, plan.changes), unseen);
+function withWriteOrder(plan: Plan, linked: LinkedNamespaces): Plan {
+  const partlyHiddenSources = [...linked.reach].filter(([, { hidden }]) => hidden.namespaces > 0).map(([source]) => source);
+  const { after, unmet } = writeOrder(linked.layers, layerChanges(linked, plan.changes), partlyHiddenSources);
   const steps = 'apply it in two steps: first only the new entries, then the other changes and the deletions';
   const refused = unmet.flatMap((one) =>
     one.keptIn === undefined ? [] : { path: one.keptIn, reason: `${unmetText(one)}, so it would be absent or wrong in between; ${steps}` },
   );
   const notes = [
-    ...Array.from(after, ([path, first]) => ({ path, text: `is written after ${joinTruncated([...first], NAMED_MAX)}` })),
+    ...Array.from(after, ([path, first]) => ({ path, text: `is written after ${joinTruncated([...first], NAMES_SHOWN_MAX)}` })),
     ...unmet.flatMap((one) =>
       one.keptIn === undefined ? { path: one.second, text: `${unmetText(one)}: its value in between may differ` } : [],
     ),
   ];
-  const stuck = new Set(unmet.flatMap(({ key, keptIn }) => (keptIn === undefined ? [] : key)));
-  const changes = plan.changes.filter(({ namespace, operation }) => !stuck.has(operation.key) || !linked.concerns(namespace));
+  const unorderableKeys = new Set(unmet.flatMap(({ key, keptIn }) => (keptIn === undefined ? [] : key)));
+  const changes = plan.changes.filter(({ namespace, operation }) => !unorderableKeys.has(operation.key) || !linked.concerns(namespace));
   return { ...plan, changes, after, refused: [...plan.refused, ...refused], notes: [...plan.notes, ...notes] };
 }
 
@@ -43,24 +43,24 @@ function ordered(plan: Plan, linked: Linked): Plan {
 export async function checkPlan(
   run: Run,
   connection: Connection,
-  draft: Plan & { readonly linked: Linked },
+  draft: Plan & { readonly linked: LinkedNamespaces },
   validation: Validation,
 ): Promise<Plan> {
   const { linked } = draft;
   const { policyOf } = linked;
   await linked.readReach(new Set(draft.changes.map(({ namespace }) => namespace)));
   const outcomes = outcomesOf(linked, draft.changes);
-  const compared = checkFiles(run, draft, policyOf, outcomes);
+  const checkedDraft = checkFiles(run, draft, policyOf, outcomes);
   // The server validates each namespace alone, before a source has the key.
   const isMovingRequired = ({ namespace, operation: { op, key } }: Change): boolean => {
     const after = op === 'delete' ? (outcomes.get(namespace)?.at(key).after ?? null) : null;
     return after !== null && after.version === undefined && requiredBy(namespace, policyOf, key) !== null;
   };
   const validate = async (): Promise<Plan> => {
-    if (validation === 'local') return validateLocally(run, compared, linked, outcomes);
-    return validation === 'none' ? compared : validatePlan(run, connection, compared, validation === 'propose', isMovingRequired);
+    if (validation === 'local') return validateLocally(run, checkedDraft, linked, outcomes);
+    return validation === 'none' ? checkedDraft : validatePlan(run, connection, checkedDraft, validation === 'propose', isMovingRequired);
   };
-  const plan = ordered(await validate(), linked);
+  const plan = withWriteOrder(await validate(), linked);
   const secrecyOf = secrecyIn(policyOf, plan);
   const written = plan.changes.filter(({ namespace }) => linked.concerns(namespace));
   const { rows, notes, masked } = previewOf(

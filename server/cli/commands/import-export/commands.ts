@@ -1,11 +1,11 @@
 import { Option } from 'commander';
 import { INI_DIALECTS, LIST_STYLES } from '../../../../lib/values/shape.ts';
-import { confirmOption, dryRunOption, exitCodeOption, messageOption, repeated, yesOption } from '../../shared-options.ts';
+import { confirmOption, dryRunOption, exitCodeOption, messageOption, repeatedOption, yesOption } from '../../shared-options.ts';
 import { proposeOptions } from '../change-requests/commands.ts';
 import type { Declaration } from '../../declaration.ts';
 
 function repeatable(flags: string, description: string): Option {
-  return repeated(flags, `${description}; may be given several times`);
+  return repeatedOption(flags, `${description}; may be given several times`);
 }
 
 const dialectOption = new Option('--dialect <program>', 'follow the INI rules of this program').choices(INI_DIALECTS);

@@ -35,25 +35,25 @@ export async function exportDocument(run: Run, format: ImportFormat, path: strin
     const { client, read, output } = connection;
     const options = { ...read, ...skipRestricted(run), limit: 1000 };
     const isResolved = flagOption(run, 'resolved');
-    const listed = isResolved
+    const allEntries = isResolved
       ? resolvedEntries(namespace, await readLayers(client, namespace, options))
       : await client.config.list(namespace, options).all();
     // The list of layers does not tell an empty namespace from a mistyped one.
-    if (isResolved && listed.length === 0) await client.namespaces.get(namespace, read);
+    if (isResolved && allEntries.length === 0) await client.namespaces.get(namespace, read);
     if (!isResolved) await noteInherited(run, connection, [namespace]);
-    const entries = listed.filter(({ restricted }) => restricted !== true).map((entry) => ({ ...entry, value: entry.value ?? '' }));
+    const entries = allEntries.filter(({ restricted }) => restricted !== true).map((entry) => ({ ...entry, value: entry.value ?? '' }));
     const text = await write(entries);
-    const skipped = listed.filter(({ restricted }) => restricted === true).map(({ key }) => ({ namespace, key }));
-    const recorded = withKeptKeys(
+    const skipped = allEntries.filter(({ restricted }) => restricted === true).map(({ key }) => ({ namespace, key }));
+    const annotatedText = withKeptKeys(
       format,
       text,
       skipped.map(({ key }) => key),
     );
     if (path === '-') await run.io.stderr.write(skippedLines(skipped));
-    if (recorded === null)
+    if (annotatedText === null)
       await run.io.stderr.write('warning: plain JSON cannot record skipped keys: name them with --keep when you prune\n');
-    if (path === '-') return run.io.stdout.write(recorded ?? text);
-    writeWholeFile(file, recorded ?? text, { overwrite });
+    if (path === '-') return run.io.stdout.write(annotatedText ?? text);
+    writeWholeFile(file, annotatedText ?? text, { overwrite });
     const summary = `${entries.length} written to ${file}${skipped.length === 0 ? '' : `, ${skipped.length} skipped`}\n`;
     return print(run.io, output, { written: entries.length, skipped, file }, () => skippedLines(skipped) + summary);
   });
@@ -62,14 +62,14 @@ export async function exportDocument(run: Run, format: ImportFormat, path: strin
 /** Chooses the form of the document, and refuses options that do not apply to it. */
 function writerOf(run: Run, format: ImportFormat, namespace: string, path: string): Writer {
   if (format !== 'json' && format !== 'yaml') refuseOptions(run, ['plain'], 'works only with --format json or yaml');
-  const given = shapeOption(run, 'unflatten', format);
+  const givenShape = shapeOption(run, 'unflatten', format);
   if (format === 'env' || format === 'properties') {
     refuseOptions(run, ['structured', 'unflatten'], `does not work with ${format}, which has no nested values`);
     return (entries) => writeDocument(format, namespace, entries);
   }
   if ((format === 'json' || format === 'yaml') && !flagOption(run, 'structured') && !flagOption(run, 'unflatten'))
     return (entries) => (flagOption(run, 'plain') ? writePlainDocument(format, entries) : writeDocument(format, namespace, entries));
-  const shape = { ...given, dialect: given.dialect ?? dialectOfName(path) };
+  const shape = { ...givenShape, dialect: givenShape.dialect ?? dialectOfName(path) };
   return async (entries) => {
     const { writeStructured } = await import('../../../../lib/values/structured/structured.ts');
     let text: string;

@@ -48,8 +48,8 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
       if (folder !== null && entry.restricted === true && flagOption(run, 'skipRestricted'))
         writer.skipped.push({ namespace: entry.namespace, key: entry.key, folder });
       else if (folder !== null) {
-        const whole = entry.restricted === true ? await reveal(connection, entry) : entry;
-        if (whole !== null) writer.write(whole, folder);
+        const fullEntry = entry.restricted === true ? await reveal(connection, entry) : entry;
+        if (fullEntry !== null) writer.write(fullEntry, folder);
       }
       progress.advance(1);
     }
@@ -87,8 +87,8 @@ function entriesOf(run: Run, { client, read }: Connection, namespace: string | u
 }
 
 /** Returns the folder of a namespace within the tree: '' for the top, or null if the namespace is not exported. */
-function folderOf(namespace: string, only: string | undefined, prefix: string | undefined): string | null {
-  if (only !== undefined) return namespace === only ? '' : null;
+function folderOf(namespace: string, onlyNamespace: string | undefined, prefix: string | undefined): string | null {
+  if (onlyNamespace !== undefined) return namespace === onlyNamespace ? '' : null;
   if (prefix === undefined) return namespace;
   if (!isWithin(namespace, prefix)) return null;
   return namespace === prefix ? '' : namespace.slice(prefix.length + 1);

@@ -15,7 +15,7 @@ import { validateValue } from './validate-locally.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
 import type { Change, Plan, PlannedNamespace } from '../../plan/plan.ts';
 
-export interface Flattened {
+export interface FlattenedNamespace {
   readonly namespace: string;
   readonly planned: PlannedNamespace;
   readonly changes: readonly Change[];
@@ -40,7 +40,7 @@ function documentOf(members: readonly Member[], depth: number): unknown {
   const children = new Map(
     Array.from(
       groupBy(inner, ({ steps }) => steps[depth] ?? ''),
-      ([name, own]) => [name, documentOf(own, depth + 1)],
+      ([name, childMembers]) => [name, documentOf(childMembers, depth + 1)],
     ),
   );
   const items = Array.from({ length: children.size }, (_, at) => children.get(String(at)));
@@ -48,7 +48,11 @@ function documentOf(members: readonly Member[], depth: number): unknown {
 }
 
 /** Returns the entries that a namespace has after the changes, by each of the documents that they are part of. */
-function membersByParent({ planned, changes, separator }: Flattened): ReadonlyMap<string, readonly (Member & { readonly key: string })[]> {
+function membersByParent({
+  planned,
+  changes,
+  separator,
+}: FlattenedNamespace): ReadonlyMap<string, readonly (Member & { readonly key: string })[]> {
   const entries = new Map<string, Omit<Member, 'steps'>>(Array.from(planned.current, ([key, { type, value }]) => [key, { type, value }]));
   for (const change of changes) {
     const { operation } = change;
@@ -65,16 +69,16 @@ function membersByParent({ planned, changes, separator }: Flattened): ReadonlyMa
 const pointerOf = ({ steps }: Member): string => steps.map((step) => `/${step.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
 
 /** Adds errors and notes to a plan. Returns the changes that are refused. */
-export function checkFlattened(plan: Plan, flattened: Flattened, policyOf: PolicyOf): readonly Change[] {
+export function checkFlattened(plan: Plan, flattened: FlattenedNamespace, policyOf: PolicyOf): readonly Change[] {
   const { namespace, planned, separator } = flattened;
   const policy = policyInForce(namespace, policyOf);
   const refused: Change[] = [];
   for (const [parent, members] of membersByParent(flattened)) {
     const sample = members.find(({ key }) => planned.desired.has(key));
     if (sample === undefined) continue;
-    const isEscaped = ({ value }: InForce<SchemaRule>): boolean =>
+    const missesFlattenedKeys = ({ value }: InForce<SchemaRule>): boolean =>
       !schemasOfKey(namespace, policyOf, sample.key).some((one) => one.value === value);
-    const rules = schemasOfKey(namespace, policyOf, parent).filter(isEscaped);
+    const rules = schemasOfKey(namespace, policyOf, parent).filter(missesFlattenedKeys);
     if (rules.length === 0) continue;
     const path = `${namespace} ${parent}`;
     // Errors describe values, so stored restricted ones stay out.
@@ -87,10 +91,10 @@ export function checkFlattened(plan: Plan, flattened: Flattened, policyOf: Polic
       rules.every(({ value }) => value.keys.includes('*'))
     )
       continue;
-    const done = errors === null ? 'they were not validated against it' : 'only commands with --flatten validate them against it';
+    const caveat = errors === null ? 'they were not validated against it' : 'only commands with --flatten validate them against it';
     plan.notes.push({
       path,
-      text: `its schema does not cover the flattened keys ${parent}${separator}…, and ${done}: give them schemas of their own`,
+      text: `its schema does not cover the flattened keys ${parent}${separator}…, and ${caveat}: give them schemas of their own`,
     });
     for (const error of errors ?? []) {
       const change = members.find((member) => `${error.valuePointer}/`.startsWith(`${pointerOf(member)}/`))?.change;

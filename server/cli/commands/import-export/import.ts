@@ -24,45 +24,49 @@ const LINES_MAX = 20;
  * far as possible; other sources only with `--skip-refused`, and none with `--delete`.
  */
 export async function importPath(run: Run, [path = '']: readonly string[]): Promise<number> {
-  const [dryRun, deletes, from] = [flagOption(run, 'dryRun'), flagOption(run, 'delete'), textOption(run, 'from')];
+  const [dryRun, shouldDelete, from] = [flagOption(run, 'dryRun'), flagOption(run, 'delete'), textOption(run, 'from')];
   if (from === undefined && statSync(resolve(run.io.cwd, path), { throwIfNoEntry: false })?.isDirectory() === false)
     throw new UsageError(`${path} is a file: use --from to name its format, for example --from env`);
   if (!dryRun) refuseOptions(run, ['exitCode'], 'works only with --dry-run');
-  if (deletes) refuseOptions(run, ['skipRefused'], 'cannot be combined with --delete');
-  const partial = !deletes && (flagOption(run, 'skipRefused') || (from === undefined && !flagOption(run, 'documents')));
+  if (shouldDelete) refuseOptions(run, ['skipRefused'], 'cannot be combined with --delete');
+  const allowsPartial = !shouldDelete && (flagOption(run, 'skipRefused') || (from === undefined && !flagOption(run, 'documents')));
   const source = openSource(run, path);
   await warnOfPruneOptions(run, 'delete');
   return withClient(run, async (connection) => {
-    const draft = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
+    const draft = await makePlan(connection, source, {
+      ...valueOptions(run),
+      strict: false,
+      deletes: shouldDelete ? 'namespaces' : 'none',
+    });
     if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
       draft.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
       return report(run, connection, await checkPlan(run, connection, draft, 'local'));
     }
     // A partial import without a preview meets the same refusals when it writes.
-    const previews = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
-    const plan = await checkPlan(run, connection, draft, isProposing(run) ? 'propose' : previews || !partial ? 'server' : 'none');
+    const hasPreview = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
+    const plan = await checkPlan(run, connection, draft, isProposing(run) ? 'propose' : hasPreview || !allowsPartial ? 'server' : 'none');
     if (dryRun) return report(run, connection, plan);
-    if (!partial && plan.refused.length > 0) throw refusal(plan, deletes);
+    if (!allowsPartial && plan.refused.length > 0) throw refusalError(plan, shouldDelete);
     await requireEnforcedOrder(run, connection, plan.after);
     await confirmImport(run, connection, plan);
     if (isProposing(run)) {
       await proposeAll(run, connection, operationsOf(plan), { after: plan.after });
       if (plan.refused.length > 0)
-        throw new CommandError(`${plan.refused.length} refused, and not proposed\n${shortened(errorLines(plan))}`);
+        throw new CommandError(`${plan.refused.length} refused, and not proposed\n${truncateLines(errorLines(plan))}`);
       return EXIT.ok;
     }
-    return report(run, connection, await applyPlan(run, connection, plan, { atomic: !partial, split: true }));
+    return report(run, connection, await applyPlan(run, connection, plan, { atomic: !allowsPartial, split: true }));
   });
 }
 
-function refusal(plan: Plan, deletes: boolean): CommandError {
+function refusalError(plan: Plan, shouldDelete: boolean): CommandError {
   const count = `${plan.refused.length} refused, so nothing was imported`;
-  const lines = shortened(errorLines(plan));
-  if (deletes) return new CommandError(`${count}; --delete needs a source without errors\n${lines}`, failureCode(plan));
+  const lines = truncateLines(errorLines(plan));
+  if (shouldDelete) return new CommandError(`${count}; --delete needs a source without errors\n${lines}`, failureCode(plan));
   return new CommandError(`${count}; --skip-refused imports the rest\n${lines}`);
 }
 
-function shortened(lines: readonly string[]): string {
+function truncateLines(lines: readonly string[]): string {
   return [...lines.slice(0, LINES_MAX), ...(lines.length > LINES_MAX ? [`… and ${lines.length - LINES_MAX} more`] : [])].join('\n');
 }
 
@@ -77,21 +81,23 @@ async function confirmImport(run: Run, { endpoints }: Connection, plan: Plan): P
     change.now === null
       ? !overriding.has(`${change.namespace} ${change.operation.key}`)
       : keepsValue(change) && change.now.description === undefined;
-  const touched = plan.changes.filter((change) => !onlyAdds(change));
+  const overwrites = plan.changes.filter((change) => !onlyAdds(change));
   const canPrompt = run.io.stdin.isTerminal && run.io.stderr.isTerminal;
-  if (plan.changes.length === 0 || flagOption(run, 'yes') || (!canPrompt && touched.length === 0)) return;
-  const lines = [...touched, ...plan.changes.filter(onlyAdds)].map(changeLine);
+  if (plan.changes.length === 0 || flagOption(run, 'yes') || (!canPrompt && overwrites.length === 0)) return;
+  const lines = [...overwrites, ...plan.changes.filter(onlyAdds)].map(changeLine);
   const resolved = resolvedBlocks(plan.resolved ?? [])
     .flat()
     .map(printable);
   await run.io.stderr.write(
     `${[lines, resolved]
       .filter(({ length }) => length > 0)
-      .map(shortened)
-      .join('\n')}\n${counts(plan)}${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}\n`,
+      .map(truncateLines)
+      .join('\n')}\n${countsText(plan)}${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}\n`,
   );
   if (!canPrompt)
-    throw new UsageError(`${touched.length} existing entries would change, and without a terminal this needs --yes; nothing was imported`);
+    throw new UsageError(
+      `${overwrites.length} existing entries would change, and without a terminal this needs --yes; nothing was imported`,
+    );
   if (!(await confirm(run.io, `Store this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was imported');
 }
 
@@ -100,7 +106,7 @@ function changeLine(change: Change): string {
   return `${actionOf(change).padEnd(6)}  ${namespace}  ${operation.key}${operation.op === 'put' ? `  ${keepsValue(change) ? 'description' : typeText(change)}` : ''}`;
 }
 
-function counts(plan: Plan): string {
+function countsText(plan: Plan): string {
   const { added, changed, deleted } = countsOf(plan.changes);
   return `${added} new, ${changed} changed, ${plan.equal} equal${deleted === 0 ? '' : `, ${deleted} deleted`}`;
 }
@@ -109,7 +115,7 @@ async function report(run: Run, { client, output }: Connection, plan: Plan): Pro
   const dryRun = flagOption(run, 'dryRun');
   const byPath = (a: Origin, b: Origin): number => (a.path < b.path ? -1 : 1);
   const [refused, notes] = [plan.refused.toSorted(byPath), plan.notes.toSorted(byPath)];
-  const listed = (action: ReturnType<typeof actionOf>): unknown =>
+  const changesWith = (action: ReturnType<typeof actionOf>): unknown =>
     plan.changes
       .filter((change) => actionOf(change) === action)
       .map(({ path, namespace, operation }) => ({
@@ -120,9 +126,9 @@ async function report(run: Run, { client, output }: Connection, plan: Plan): Pro
   const { token } = client.session.export();
   const data = {
     dryRun,
-    added: listed('add'),
-    changed: listed('change'),
-    deleted: listed('delete'),
+    added: changesWith('add'),
+    changed: changesWith('change'),
+    deleted: changesWith('delete'),
     resolved: resolvedData(plan.resolved),
     equal: plan.equal,
     refused,
@@ -138,7 +144,7 @@ async function report(run: Run, { client, output }: Connection, plan: Plan): Pro
     if (dryRun) lines.push(...resolvedBlocks(plan.resolved ?? []).flat());
     for (const note of notes) lines.push(`note     ${locationOf(note)}: ${note.text}`);
     for (const one of refused) lines.push(`refused  ${locationOf(one)}: ${one.reason}`);
-    lines.push(`${counts(plan)} (${dryRun ? 'would be imported' : 'imported'}), ${refused.length} refused`);
+    lines.push(`${countsText(plan)} (${dryRun ? 'would be imported' : 'imported'}), ${refused.length} refused`);
     return `${lines.map(printable).join('\n')}\n`;
   });
   if (refused.length > 0) return EXIT.other;

@@ -34,13 +34,13 @@ function openFile(run: Run, path: string): SourceReader {
   if (!isFormat(system)) refuseOptions(run, ['flatten', 'dialect', 'springProfile'], `does not work with --from ${system}`);
   const [namespace, prefix, split] = [namespaceOption(run, 'namespace'), namespaceOption(run, 'prefix'), textOption(run, 'split')];
   const hasPaths = !isFormat(system) && system !== 'apollo';
-  const unused = [
+  const unusedOptions = [
     ...(hasPaths ? [] : [['split', `with ${system}, which has no paths to split`] as const]),
     ...(namespace === null ? [] : [['prefix', `beside --namespace: use --namespace ${prefix}/${namespace}`] as const]),
   ];
   // A deletion must not run in another namespace than the intended one.
   if (flagOption(run, 'delete') || flagOption(run, 'prune'))
-    for (const [name, reason] of unused) refuseOptions(run, [name], `does not work ${reason}`);
+    for (const [name, reason] of unusedOptions) refuseOptions(run, [name], `does not work ${reason}`);
   const shape = importShape(run, isFormat(system) ? system : null);
   const options = {
     ...shape,
@@ -50,7 +50,7 @@ function openFile(run: Run, path: string): SourceReader {
     split: split === undefined || !hasPaths ? null : numberArgument(split, '--split', 1, 8),
   };
   return async (listExisting) => {
-    for (const [name, reason] of unused) await warnOfOptions(run, [name], reason);
+    for (const [name, reason] of unusedOptions) await warnOfOptions(run, [name], reason);
     const existing = new Set(hasPaths && namespace === null && options.split === null ? await listExisting() : []);
     return readDocument(run.io, system, path, { ...options, existing });
   };

@@ -5,7 +5,7 @@ import type { ConfmanError } from '../../../../lib/client/errors.ts';
 import type { Change } from '../../plan/plan.ts';
 import type { LineOf, ValueLocation } from './value-line.ts';
 
-export const STALE = 'somebody has changed this entry since the plan was made: plan or import again';
+export const STALE_REASON = 'somebody has changed this entry since the plan was made: plan or import again';
 
 export interface Mismatch extends ValueLocation {
   readonly detail: string;
@@ -23,12 +23,12 @@ export function mismatchRefusals(change: Change, errors: readonly Mismatch[], li
 export function refusalsOf(change: Change, error: ConfmanError, lineOf: LineOf): readonly Refused[] {
   const errors = error.problem?.errors ?? [];
   // The response also has the errors of later keys in the batch, which get their own refusals.
-  const own = error.code === 'schema-mismatch' ? errors.filter(({ key }) => key === change.operation.key) : [];
-  if (own.length > 0) return mismatchRefusals(change, own, lineOf);
+  const keyErrors = error.code === 'schema-mismatch' ? errors.filter(({ key }) => key === change.operation.key) : [];
+  if (keyErrors.length > 0) return mismatchRefusals(change, keyErrors, lineOf);
   // Pointers into the batch mean nothing to somebody who wrote files.
-  const explained = explain(error)
+  const explanation = explain(error)
     .replaceAll(/\n +\/operations\/\d+\S*:/g, ';')
     .replaceAll(/\n +/g, '; ');
-  const reason = error.code === 'version-conflict' ? STALE : explained;
+  const reason = error.code === 'version-conflict' ? STALE_REASON : explanation;
   return [{ ...originOf(change), line: lineOf(change, errors[0] ?? {}), reason, exitCode: exitCodeOf(error) }];
 }

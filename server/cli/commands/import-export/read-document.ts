@@ -10,7 +10,16 @@ import { walkFolder } from './walk.ts';
 import type { Io } from '../../io.ts';
 import type { Source } from '../../plan/source.ts';
 
-const EMPTY: Source = { entries: [], namespaces: [], prefix: null, ignores: () => false, kept: [], emptyFiles: [], refused: [], notes: [] };
+const EMPTY_SOURCE: Source = {
+  entries: [],
+  namespaces: [],
+  prefix: null,
+  ignores: () => false,
+  kept: [],
+  emptyFiles: [],
+  refused: [],
+  notes: [],
+};
 
 /** @param path a file, `-` for standard input, or a folder for systems that have one file per secret or application */
 export async function readDocument(io: Io, system: System, path: string, options: ConvertOptions): Promise<Source> {
@@ -26,12 +35,15 @@ export async function readDocument(io: Io, system: System, path: string, options
   if (!statSync(root).isDirectory()) return parseSource(system, [{ path: nameOf(path), bytes: readFileSync(root) }], path, options);
   if (!hasFolders) throw new UsageError(`${path} is a folder: --from ${system} takes a file; for a folder of documents, use --documents`);
   const { paths, refused } = walkFolder(root);
-  const isRead = (file: string): boolean => system !== 'vault' || file.endsWith('.json');
+  const shouldRead = (file: string): boolean => system !== 'vault' || file.endsWith('.json');
   // The folder belongs to the path of each secret, as it does when a single file in it is named.
   const folder = system === 'vault' ? nameOf(path) : '';
-  const files = paths.filter(isRead).map((file) => ({ path: posix.join(folder, file), bytes: readFileSync(join(root, file)) }));
+  const files = paths.filter(shouldRead).map((file) => ({ path: posix.join(folder, file), bytes: readFileSync(join(root, file)) }));
   const source = await parseSource(system, files, path, options);
-  const skipped = [...refused, ...paths.filter((file) => !isRead(file)).map((file) => ({ path: file, reason: 'it is not a .json file' }))];
+  const skipped = [
+    ...refused,
+    ...paths.filter((file) => !shouldRead(file)).map((file) => ({ path: file, reason: 'it is not a .json file' })),
+  ];
   const notes = [...source.notes, ...skipped.map((each) => ({ path: each.path, text: `left out: ${each.reason}` }))];
   return { ...source, notes };
 }
@@ -41,8 +53,8 @@ export async function parseSource(system: System, files: readonly SourceFile[], 
   try {
     const { entries, namespace, skipped, refused } = await convertSource(system, files, options);
     return {
-      ...EMPTY,
-      ...(namespace === null ? {} : aboutDocument(namespace, file, files)),
+      ...EMPTY_SOURCE,
+      ...(namespace === null ? {} : documentMetadata(namespace, file, files)),
       entries: entries.map(({ at, value, type, ...entry }) => ({
         ...entry,
         ...(type === null ? {} : { type, explicitType: entry.explicitType ?? true }),
@@ -56,12 +68,16 @@ export async function parseSource(system: System, files: readonly SourceFile[], 
   } catch (error) {
     if (!(error instanceof SourceError)) throw error;
     const line = /\bline (\d+)/.exec(error.message)?.[1];
-    return { ...EMPTY, refused: [{ path: file, line: line === undefined ? undefined : Number(line), reason: error.message }] };
+    return { ...EMPTY_SOURCE, refused: [{ path: file, line: line === undefined ? undefined : Number(line), reason: error.message }] };
   }
 }
 
-function aboutDocument(namespace: string, file: string, [only]: readonly SourceFile[]): Pick<Source, 'namespaces' | 'kept' | 'emptyFiles'> {
-  const text = decodeText(only?.bytes ?? new Uint8Array()).text ?? '';
+function documentMetadata(
+  namespace: string,
+  file: string,
+  [onlyFile]: readonly SourceFile[],
+): Pick<Source, 'namespaces' | 'kept' | 'emptyFiles'> {
+  const text = decodeText(onlyFile?.bytes ?? new Uint8Array()).text ?? '';
   return {
     namespaces: [namespace],
     kept: readKeptKeys(text).map(({ pattern, line }) => ({ namespace, pattern, path: pattern, file, line })),
@@ -71,6 +87,6 @@ function aboutDocument(namespace: string, file: string, [only]: readonly SourceF
 
 /** Returns the path of a secret: the path as it was typed, or only the name if that is absolute or leads out of the working directory. */
 function nameOf(path: string): string {
-  const plain = normalize(path);
-  return isAbsolute(plain) || plain.startsWith('..') ? basename(plain) : plain.replaceAll(sep, '/');
+  const normalized = normalize(path);
+  return isAbsolute(normalized) || normalized.startsWith('..') ? basename(normalized) : normalized.replaceAll(sep, '/');
 }

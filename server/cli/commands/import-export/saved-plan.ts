@@ -11,7 +11,7 @@ import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { type OpenRequest, nameOf, requestsOf } from '../change-requests/supersede.ts';
 import { historyOfToken } from '../../state-file.ts';
 import { operationsOf } from './apply-plan.ts';
-import { STALE } from './plan-errors.ts';
+import { STALE_REASON } from './plan-errors.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { Coverage, SavedCoverage } from '../../plan/coverage.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
@@ -26,7 +26,7 @@ import { outcomesOf } from '../../plan/preview.ts';
 import type { Refused } from '../../plan/source.ts';
 
 const FORMAT = 'confman-plan-2';
-const MAYBE_STALE = 'it was deleted, perhaps after the plan was made: a plan of an earlier release cannot tell, and adds it again';
+const MAYBE_STALE_NOTE = 'it was deleted, perhaps after the plan was made: a plan of an earlier release cannot tell, and adds it again';
 /** The optional fields are those that format 1 lacks. */
 const SavedPlan = z.strictObject({
   format: z.enum(['confman-plan-1', FORMAT]),
@@ -59,7 +59,7 @@ async function clusterOf(connection: Connection): Promise<string> {
 }
 
 /** Returns the last revision of each key that `operations` add and that is deleted now. */
-async function deletedAmong(
+async function deletedRevisions(
   connection: Connection,
   namespace: string,
   operations: readonly BatchOperation[],
@@ -100,7 +100,7 @@ export async function savePlan(connection: Connection, plan: CoveringPlan, open:
     masked: masked.get(namespace)?.map(({ operation }) => operation.key),
   }));
   await mapConcurrently(namespaces, NAMESPACES_AT_ONCE, async (one) => {
-    one.deleted = [...(await deletedAmong(connection, one.namespace, one.operations))];
+    one.deleted = [...(await deletedRevisions(connection, one.namespace, one.operations))];
   });
   const requests = open.map(({ namespace, number }) => ({ namespace, number }));
   const resolved = (plan.resolved ?? [])
@@ -131,19 +131,19 @@ function digestOf(entry: LinkedEntry | null, isSecret: boolean): string | null {
 /** Returns an error for each key that would no longer resolve as the plan has shown, because a source or a link has changed. */
 export function resolutionConflicts({ resolved = [] }: SavedPlan, { linked, changes, namespaces }: CoveringPlan): readonly Refused[] {
   const outcomes = outcomesOf(linked, changes);
-  const isPending = new Set(changes.map(({ operation }) => operation.key));
+  const pendingKeys = new Set(changes.map(({ operation }) => operation.key));
   // A namespace that is no longer linked has only what the plan puts there.
-  const ownOf = (namespace: string, key: string): LinkedEntry | null => {
+  const plannedEntryOf = (namespace: string, key: string): LinkedEntry | null => {
     const desired = namespaces.get(namespace)?.desired.get(key);
     return desired === undefined ? null : { ...desired, namespace };
   };
-  const afterOf = (namespace: string, key: string): LinkedEntry | null =>
-    outcomes.has(namespace) ? (outcomes.get(namespace)?.at(key).after ?? null) : ownOf(namespace, key);
+  const resolvedEntryOf = (namespace: string, key: string): LinkedEntry | null =>
+    outcomes.has(namespace) ? (outcomes.get(namespace)?.at(key).after ?? null) : plannedEntryOf(namespace, key);
   const reason = 'what it inherits has changed since the plan was made: plan again';
   return resolved
     .filter(
       ([namespace, key, digest]) =>
-        isPending.has(key) && [false, true].every((isSecret) => digestOf(afterOf(namespace, key), isSecret) !== digest),
+        pendingKeys.has(key) && [false, true].every((isSecret) => digestOf(resolvedEntryOf(namespace, key), isSecret) !== digest),
     )
     .map(([namespace, key]) => ({ path: `${namespace} ${key}`, reason, exitCode: EXIT.conflict }));
 }
@@ -178,16 +178,16 @@ export async function resumePlan(connection: Connection, saved: SavedPlan): Prom
       hasSource: true,
       demands: () => false,
     });
-    const deletedNow = await deletedAmong(connection, namespace, operations);
+    const deletedNow = await deletedRevisions(connection, namespace, operations);
     const deletedThen = new Map(deleted ?? deletedNow);
     if (deleted === undefined)
-      plan.notes.push(...Array.from(deletedNow.keys(), (key) => ({ path: `${namespace} ${key}`, text: MAYBE_STALE })));
+      plan.notes.push(...Array.from(deletedNow.keys(), (key) => ({ path: `${namespace} ${key}`, text: MAYBE_STALE_NOTE })));
     for (const operation of operations) {
       const [path, now] = [`${namespace} ${operation.key}`, current.get(operation.key) ?? null];
       const wasDeleted = deletedNow.has(operation.key) && deletedNow.get(operation.key) !== deletedThen.get(operation.key);
       if (isDone(operation, now)) plan.equal += 1;
       else if (operation.ifMatch === now?.version && !wasDeleted) plan.changes.push({ path, namespace, operation, now });
-      else plan.refused.push({ path, reason: STALE, exitCode: EXIT.conflict });
+      else plan.refused.push({ path, reason: STALE_REASON, exitCode: EXIT.conflict });
     }
   }
   const files = saved.namespaces.map(({ namespace, operations }) => ({ namespace, keys: operations.map(({ key }) => key) }));
@@ -199,7 +199,7 @@ export async function resumePlan(connection: Connection, saved: SavedPlan): Prom
 }
 
 /** Returns an error for each entry that the plan found unchanged, and that a request of an earlier run has changed since. */
-export function changedSincePlan(saved: SavedPlan, { request: { namespace, number }, covered }: OpenRequest): readonly Refused[] {
+export function publishedConflicts(saved: SavedPlan, { request: { namespace, number }, covered }: OpenRequest): readonly Refused[] {
   const planned = new Set(saved.namespaces.find((one) => one.namespace === namespace)?.operations.map(({ key }) => key));
   const reason = `change request ${number} has changed this entry since the plan was made: plan again`;
   return covered.filter((key) => !planned.has(key)).map((key) => ({ path: `${namespace} ${key}`, reason, exitCode: EXIT.conflict }));
@@ -209,7 +209,7 @@ export function changedSincePlan(saved: SavedPlan, { request: { namespace, numbe
  * Returns an error if a request shows that newer files have been applied since the plan was made: it is the plan's own and was superseded,
  * or it proposes something else. The plan would bring an older commit back.
  */
-export function outdatedBy({ seen, namespaces }: SavedPlan, { request, changes, isReplaced }: OpenRequest): readonly Refused[] {
+export function newerRunConflicts({ seen, namespaces }: SavedPlan, { request, changes, isReplaced }: OpenRequest): readonly Refused[] {
   if (!isReplaced || seen === undefined || !covers(seen.scope, request.namespace) || request.createdAt <= seen.until) return [];
   const planned = new Map(namespaces.find((one) => one.namespace === request.namespace)?.operations.map((one) => [one.key, one]));
   const isPlanned = changes.every(({ op, key, value }) => {

@@ -25,31 +25,32 @@ export interface ScanOptions {
   readonly shownAs: string;
 }
 
-const AT_TOP = 'it is at the top of the tree, in no folder that could name its namespace: give --namespace, or list it in .confmanignore';
-const NO_MANIFEST = `it looks like a file of confman export, whose ${MANIFEST_NAME} is missing here: the key is taken as it is, though it may mean another one`;
+const AT_TOP_REASON =
+  'it is at the top of the tree, in no folder that could name its namespace: give --namespace, or list it in .confmanignore';
+const NO_MANIFEST_NOTE = `it looks like a file of confman export, whose ${MANIFEST_NAME} is missing here: the key is taken as it is, though it may mean another one`;
 const EXTENSIONS = [...IMPORT_FORMATS, 'yml', 'cnf'].map((name) => `.${name}`);
 
 /** Reads folders as namespaces and files as keys. @throws Error if the folder itself cannot be read */
-export function scanTree(root: string, given: ScanOptions): Source {
+export function scanTree(root: string, givenOptions: ScanOptions): Source {
   const manifestText = readFileIfAny(join(root, MANIFEST_NAME));
   const manifest = manifestText === null ? null : parseManifest(manifestText);
-  const walked = walkFolder(root, (path) => manifest?.files.has(path) === true);
-  const [refused, notes] = [[...walked.refused], [...walked.notes]];
+  const listing = walkFolder(root, (path) => manifest?.files.has(path) === true);
+  const [refused, notes] = [[...listing.refused], [...listing.notes]];
   if (manifestText !== null && manifest === null)
     refused.push({ path: MANIFEST_NAME, reason: 'this name is reserved for the manifest of confman export, and this is not a valid one' });
   const isBelowPrefix = manifest?.scope?.startsWith('prefix ') === true;
-  const options = { ...given, topNamespace: given.topNamespace ?? (isBelowPrefix ? given.prefix : null) };
+  const options = { ...givenOptions, topNamespace: givenOptions.topNamespace ?? (isBelowPrefix ? givenOptions.prefix : null) };
   const entries: SourceEntry[] = [];
-  for (const path of walked.paths.filter((each) => each !== MANIFEST_NAME)) {
+  for (const path of listing.paths.filter((each) => each !== MANIFEST_NAME)) {
     const { folder, key, type, description } = entryOfPath(path, manifest);
     const namespace = namespaceOf(folder, options);
-    const reason = namespace === null ? AT_TOP : (namespaceError(namespace) ?? keyError(key));
+    const reason = namespace === null ? AT_TOP_REASON : (namespaceError(namespace) ?? keyError(key));
     if (namespace === null || reason !== null) {
       refused.push({ path, reason: reason ?? '' });
       continue;
     }
     if (type === null && /%2F|%~[0-9a-f]{16}$/.test(key))
-      notes.push({ path, text: manifest === null ? NO_MANIFEST : `${MANIFEST_NAME} does not list it, so its key is ${key}` });
+      notes.push({ path, text: manifest === null ? NO_MANIFEST_NOTE : `${MANIFEST_NAME} does not list it, so its key is ${key}` });
     const typed = type === null ? {} : { type, explicitType: true };
     entries.push({ path, namespace, key, ...typed, description, wholeFile: true, read: () => readText(join(root, path)) });
   }
@@ -58,28 +59,28 @@ export function scanTree(root: string, given: ScanOptions): Source {
     return namespace === null ? [] : [{ namespace, pattern: key, path: key, file: posix.join(options.shownAs, MANIFEST_NAME) }];
   });
   return {
-    entries: inFolder(entries, options),
+    entries: withFilePaths(entries, options),
     namespaces: [],
     prefix: options.prefix,
-    ignores: (namespace, key) => walked.ignores(posix.join(folderOf(namespace, options), fileNameOf(key, false))),
+    ignores: (namespace, key) => listing.ignores(posix.join(folderOf(namespace, options), fileNameOf(key, false))),
     kept,
     emptyFiles: [],
-    refused: inFolder(refused, options),
-    notes: inFolder(notes, options),
+    refused: withFilePaths(refused, options),
+    notes: withFilePaths(notes, options),
   };
 }
 
 /** Reads each file as one namespace: `shop/prod.yaml`, `shop/.env.prod` and `shop/prod/.env` all describe `shop/prod`. */
 export async function scanDocuments(root: string, options: ScanOptions, shape: Shape): Promise<Source> {
-  const walked = walkFolder(root);
-  const refused = [...walked.refused];
+  const listing = walkFolder(root);
+  const refused = [...listing.refused];
   const parts: Source[] = [];
-  for (const path of walked.paths) {
+  for (const path of listing.paths) {
     const format = formatOfName(path);
     const name = posix.basename(path);
     const stem = name.startsWith('.env.') ? name.slice('.env.'.length) : name.replace(/\.[^.]*$/, '');
     const namespace = namespaceOf([...path.split('/').slice(0, -1), ...(stem === '' ? [] : [stem])].join('/'), options);
-    const nameError = namespace === null ? AT_TOP : namespaceError(namespace);
+    const nameError = namespace === null ? AT_TOP_REASON : namespaceError(namespace);
     if (format === null || (stem === '' && name !== '.env'))
       refused.push({ path, reason: `its name is not NAME${EXTENSIONS.join(', ')}: rename it, or list it in .confmanignore` });
     else if (nameError !== null) refused.push({ path, reason: nameError });
@@ -102,11 +103,11 @@ export async function scanDocuments(root: string, options: ScanOptions, shape: S
     entries: parts.flatMap(({ entries }) => entries),
     namespaces: [...namespaces],
     prefix: options.prefix,
-    ignores: (namespace) => !namespaces.has(namespace) && documentPaths(folderOf(namespace, options)).some(walked.ignores),
+    ignores: (namespace) => !namespaces.has(namespace) && documentPaths(folderOf(namespace, options)).some(listing.ignores),
     kept: parts.flatMap(({ kept }) => kept),
     emptyFiles: parts.flatMap(({ emptyFiles }) => emptyFiles),
-    refused: [...inFolder(refused, options), ...parts.flatMap((part) => part.refused)],
-    notes: [...inFolder(walked.notes, options), ...parts.flatMap(({ notes }) => notes)],
+    refused: [...withFilePaths(refused, options), ...parts.flatMap((part) => part.refused)],
+    notes: [...withFilePaths(listing.notes, options), ...parts.flatMap(({ notes }) => notes)],
   };
 }
 
@@ -115,7 +116,7 @@ function documentPaths(folder: string): readonly string[] {
   return [...EXTENSIONS.map((extension) => folder + extension), `${folder}/.env`, folder.replace(/[^/]+$/, '.env.$&')];
 }
 
-function inFolder<T extends Origin>(items: readonly T[], { shownAs }: ScanOptions): readonly T[] {
+function withFilePaths<T extends Origin>(items: readonly T[], { shownAs }: ScanOptions): readonly T[] {
   return items.map((item) => ({ ...item, file: posix.join(shownAs, item.path) }));
 }
 

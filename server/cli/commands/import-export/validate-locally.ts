@@ -14,7 +14,7 @@ import { requiredBy, requiredInConsumerText, requiredText } from '../../../../li
 import { rolloutInForce } from '../../../../lib/contract/rollouts.ts';
 import { isSecretKey } from '../../../../lib/contract/secrets.ts';
 import { matchValues } from '../../../libraries/schema-match/match-job.ts';
-import { textOf, toSchemaErrors } from '../../../libraries/schema-match/schema-errors.ts';
+import { schemaJson, toSchemaErrors } from '../../../libraries/schema-match/schema-errors.ts';
 import { confirmOption } from '../../arguments.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { type Mismatch, mismatchRefusals } from './plan-errors.ts';
@@ -22,16 +22,16 @@ import { type Note, type Refused, originOf } from '../../plan/source.ts';
 import { type LineOf, lineFinderIn } from './value-line.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
 import type { LayerEntry, Outcome } from '../../../../lib/contract/resolution.ts';
-import type { Linked } from '../../plan/linked.ts';
+import type { LinkedNamespaces } from '../../plan/linked.ts';
 import type { Run } from '../../declaration.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
 
-export const NEEDS = {
+export const REQUIREMENT_NOTES = {
   review: 'changes need review: apply them with --propose',
   rollout: 'changes need a rollout: apply them with --rollout, or with --propose and then confman rollout start',
 };
-const UNCHECKED = 'not validated against the schemas and required keys of the consumers that you cannot read';
-const TOO_SLOW = 'validation takes more than 1 s: simplify the patterns and references of its schema (schema-too-slow)';
+const UNCHECKED_NOTE = 'not validated against the schemas and required keys of the consumers that you cannot read';
+const TOO_SLOW_REASON = 'validation takes more than 1 s: simplify the patterns and references of its schema (schema-too-slow)';
 
 /** Returns the errors of a value; null if its validation takes too long. */
 export function validateValue(
@@ -40,7 +40,7 @@ export function validateValue(
 ): readonly Mismatch[] | null {
   if (rules.length === 0) return [];
   const values = [{ type: entry.type, value: entry.value, schemas: [...rules.keys()] }];
-  const [found] = matchValues({ kind: 'match', schemas: rules.map(({ value }) => textOf(value)), values });
+  const [found] = matchValues({ kind: 'match', schemas: rules.map(({ value }) => schemaJson(value)), values });
   return found === undefined ? null : toSchemaErrors(entry, found, rules);
 }
 
@@ -56,44 +56,47 @@ function errorsOf(
 ): readonly Refused[] {
   const { namespace, operation, now } = change;
   const { key } = operation;
-  const required = (reason: string): readonly Refused[] => [{ ...originOf(change), reason: `${reason} (required-key)` }];
+  const requiredKeyError = (reason: string): readonly Refused[] => [{ ...originOf(change), reason: `${reason} (required-key)` }];
   if (operation.op === 'delete') {
     const path = requiredBy(namespace, policyOf, key);
-    if (path !== null && (outcomes.get(namespace)?.at(key).after ?? null) === null) return required(requiredText(path, namespace, key));
+    if (path !== null && (outcomes.get(namespace)?.at(key).after ?? null) === null)
+      return requiredKeyError(requiredText(path, namespace, key));
     const consumer = consumers.find((one) => requiredBy(one, policyOf, key) !== null);
-    return consumer === undefined ? [] : required(requiredInConsumerText(consumer, namespace, key));
+    return consumer === undefined ? [] : requiredKeyError(requiredInConsumerText(consumer, namespace, key));
   }
   if (operation.op !== 'put') return [];
   const { value, type = now?.type ?? 'text' } = operation;
   const isSecret = isSecretKey(policyInForce(namespace, policyOf), key, value);
-  const isOpenIn = (one: string): boolean => !isRestrictedKey(policyInForce(one, policyOf), key);
-  const bound = [namespace, ...(consumers.length > 0 && isOpenIn(namespace) ? consumers.filter(isOpenIn) : [])];
-  const rules = new Map(bound.flatMap((one) => schemasOfKey(one, policyOf, key)).map((rule) => [rule.value, rule]));
+  const isUnrestrictedIn = (one: string): boolean => !isRestrictedKey(policyInForce(one, policyOf), key);
+  const schemaNamespaces = [namespace, ...(consumers.length > 0 && isUnrestrictedIn(namespace) ? consumers.filter(isUnrestrictedIn) : [])];
+  const rules = new Map(schemaNamespaces.flatMap((one) => schemasOfKey(one, policyOf, key)).map((rule) => [rule.value, rule]));
   const errors = validateValue({ key, type, value, isSecret }, [...rules.values()]);
-  return errors === null ? [{ ...originOf(change), reason: TOO_SLOW }] : mismatchRefusals(change, errors, lineOf);
+  return errors === null ? [{ ...originOf(change), reason: TOO_SLOW_REASON }] : mismatchRefusals(change, errors, lineOf);
 }
 
 /** Names the options without which `apply` would be refused. */
-function needsOf(run: Run, namespace: string, changes: readonly Change[], policyOf: PolicyOf): readonly Note[] {
+function requirementNotesOf(run: Run, namespace: string, changes: readonly Change[], policyOf: PolicyOf): readonly Note[] {
   const keys = changes.map(({ operation }) => operation.key);
-  const guarded = changes.filter(({ operation: { op, key } }) => op === 'delete' && isProtectedKey(namespace, policyOf, key));
+  const protectedDeletions = changes.filter(({ operation: { op, key } }) => op === 'delete' && isProtectedKey(namespace, policyOf, key));
   const texts = [
-    ...(reviewInForce(namespace, policyOf, keys).review.length > 0 ? [NEEDS.review] : []),
-    ...(rolloutInForce(namespace, policyOf, keys).requiredBy === null ? [] : [NEEDS.rollout]),
-    ...(guarded.length > DELETIONS_MAX && confirmOption(run, namespace) === undefined
-      ? [`it is protected, and ${guarded.length} deletions need --confirm ${namespace}`]
+    ...(reviewInForce(namespace, policyOf, keys).review.length > 0 ? [REQUIREMENT_NOTES.review] : []),
+    ...(rolloutInForce(namespace, policyOf, keys).requiredBy === null ? [] : [REQUIREMENT_NOTES.rollout]),
+    ...(protectedDeletions.length > DELETIONS_MAX && confirmOption(run, namespace) === undefined
+      ? [`it is protected, and ${protectedDeletions.length} deletions need --confirm ${namespace}`]
       : []),
   ];
   return texts.map((text) => ({ path: namespace, text }));
 }
 
 /** Returns the plan without the changes that the policies refuse. */
-export function validateLocally(run: Run, plan: Plan, { policyOf, reach }: Linked, outcomes: Outcomes): Plan {
+export function validateLocally(run: Run, plan: Plan, { policyOf, reach }: LinkedNamespaces, outcomes: Outcomes): Plan {
   const lineOf = lineFinderIn(run.io.cwd);
   const consumers = new Map(Array.from(reach, ([source, one]) => [source, one.consumers.map(({ namespace }) => namespace)]));
   const errors = plan.changes.map((change) => errorsOf(change, policyOf, outcomes, consumers.get(change.namespace) ?? [], lineOf));
-  const unchecked = [...reach].filter(([, { hidden }]) => hidden.namespaces > 0).map(([path]) => ({ path, text: UNCHECKED }));
+  const unchecked = [...reach].filter(([, { hidden }]) => hidden.namespaces > 0).map(([path]) => ({ path, text: UNCHECKED_NOTE }));
   const changes = plan.changes.filter((_, at) => errors[at]?.length === 0);
-  const needs = [...groupBy(changes, ({ namespace }) => namespace)].flatMap(([namespace, own]) => needsOf(run, namespace, own, policyOf));
+  const needs = [...groupBy(changes, ({ namespace }) => namespace)].flatMap(([namespace, ownChanges]) =>
+    requirementNotesOf(run, namespace, ownChanges, policyOf),
+  );
   return { ...plan, changes, refused: [...plan.refused, ...errors.flat()], notes: [...plan.notes, ...unchecked, ...needs] };
 }

@@ -29,14 +29,14 @@ function documentFinder(text: string): Finder | null {
       },
     });
   return (line, steps, valueLine) => {
-    let [node, found] = [values.get(line), line];
+    let [node, bestLine] = [values.get(line), line];
     if (isScalar(node) && node.type === 'BLOCK_LITERAL' && steps.length > 0) return line + valueLine;
     for (const step of steps) {
       const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && String(key.value) === step) : undefined;
       node = isSeq(node) ? node.items[Number(step)] : pair?.value;
-      found = lineOf(pair?.key ?? node) ?? found;
+      bestLine = lineOf(pair?.key ?? node) ?? bestLine;
     }
-    return found;
+    return bestLine;
   };
 }
 

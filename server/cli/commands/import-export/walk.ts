@@ -22,7 +22,7 @@ export interface FolderListing {
  * @throws Error if the folder itself cannot be read
  */
 export function walkFolder(root: string, isExported: (path: string) => boolean = () => false): FolderListing {
-  const found = { paths: [] as string[], refused: [] as Refused[], notes: [] as Note[] };
+  const listing = { paths: [] as string[], refused: [] as Refused[], notes: [] as Note[] };
   /** Ignore rules by their folder, which is empty or ends with `/`. */
   const rules = new Map<string, Rules>();
   const walk = (folder: string): void => {
@@ -37,20 +37,20 @@ export function walkFolder(root: string, isExported: (path: string) => boolean =
       const path = folder + name;
       if (item === ignoreFile || isExcluded(rules, item.isDirectory() ? `${path}/` : path)) continue;
       const unsupported = unsupportedReason(item, name);
-      if (isIgnoredName(name) && !isExported(path)) found.notes.push({ path, text: 'left out: it is not configuration' });
-      else if (unsupported !== null) found.refused.push({ path, reason: unsupported });
-      else if (item.isFile()) found.paths.push(path);
+      if (isIgnoredName(name) && !isExported(path)) listing.notes.push({ path, text: 'left out: it is not configuration' });
+      else if (unsupported !== null) listing.refused.push({ path, reason: unsupported });
+      else if (item.isFile()) listing.paths.push(path);
       else {
         try {
           walk(`${path}/`);
         } catch (error) {
-          found.refused.push({ path, reason: `the folder cannot be read: ${error instanceof Error ? error.message : String(error)}` });
+          listing.refused.push({ path, reason: `the folder cannot be read: ${error instanceof Error ? error.message : String(error)}` });
         }
       }
     }
   };
   walk('');
-  return { ...found, ignores: (path) => [...foldersOf(path), path].some((each) => isExcluded(rules, each)) };
+  return { ...listing, ignores: (path) => [...foldersOf(path), path].some((each) => isExcluded(rules, each)) };
 }
 
 /** What one ignore file says about a path itself, regardless of the folders above it; null if no pattern matches. */

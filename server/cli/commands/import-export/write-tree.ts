@@ -40,9 +40,9 @@ export class TreeWriter {
   readonly #root: string;
   readonly #options: TreeOptions;
   /** Manifest of the export that the folder contains already; null if there is none. */
-  readonly #earlier: Manifest | null;
+  readonly #earlierManifest: Manifest | null;
   /** Paths that are in use, in the form of `foldedPath`. */
-  readonly #taken = new Set<string>();
+  readonly #usedPaths = new Set<string>();
   /** Folders of namespaces, by the namespace's path within the tree. */
   readonly #folders = new Map<string, string>([['', '']]);
   readonly #files = new Map<string, ManifestFile>();
@@ -55,8 +55,8 @@ export class TreeWriter {
     this.#root = root;
     this.#options = options;
     makeDirectory(root);
-    this.#earlier = parseManifest(readFileIfAny(join(root, MANIFEST_NAME)) ?? '');
-    this.#taken.add(foldedPath(MANIFEST_NAME));
+    this.#earlierManifest = parseManifest(readFileIfAny(join(root, MANIFEST_NAME)) ?? '');
+    this.#usedPaths.add(foldedPath(MANIFEST_NAME));
     for (const folder of options.folders) if (namespaceError(folder) === null) this.#assignFolder(folder);
   }
 
@@ -74,10 +74,10 @@ export class TreeWriter {
       return;
     }
     const directory = this.#assignFolder(folder);
-    const plain = fileNameOf(key, folder === '');
-    const name = this.#isFree(directory, plain) ? plain : distinctName(plain, key);
+    const plainName = fileNameOf(key, folder === '');
+    const name = this.#isFree(directory, plainName) ? plainName : distinctName(plainName, key);
     const path = directory === '' ? name : `${directory}/${name}`;
-    this.#taken.add(foldedPath(path));
+    this.#usedPaths.add(foldedPath(path));
     const file = join(this.#root, path);
     this.#removeConflicts(path);
     makeDirectory(dirname(file));
@@ -95,7 +95,7 @@ export class TreeWriter {
    * file.
    */
   finish(): void {
-    const earlier = this.#earlier;
+    const earlier = this.#earlierManifest;
     const isSameScope = earlier?.scope === this.#options.scope;
     for (const [path, metadata] of earlier?.files ?? []) {
       if (this.#files.has(path)) continue;
@@ -110,33 +110,33 @@ export class TreeWriter {
 
   /** Returns the folder of a namespace, with a different name if its own is in use. */
   #assignFolder(folder: string): string {
-    const known = this.#folders.get(folder);
-    if (known !== undefined) return known;
+    const assignedPath = this.#folders.get(folder);
+    if (assignedPath !== undefined) return assignedPath;
     const slash = folder.lastIndexOf('/');
     const parent = this.#assignFolder(folder.slice(0, Math.max(0, slash)));
-    const plain = folder.slice(slash + 1);
-    const name = this.#isFree(parent, plain) ? plain : distinctName(plain, folder);
+    const plainName = folder.slice(slash + 1);
+    const name = this.#isFree(parent, plainName) ? plainName : distinctName(plainName, folder);
     const path = parent === '' ? name : `${parent}/${name}`;
-    this.#taken.add(foldedPath(path));
+    this.#usedPaths.add(foldedPath(path));
     this.#folders.set(folder, path);
     return path;
   }
 
   #isFree(directory: string, name: string): boolean {
-    return !this.#taken.has(foldedPath(directory === '' ? name : `${directory}/${name}`));
+    return !this.#usedPaths.has(foldedPath(directory === '' ? name : `${directory}/${name}`));
   }
 
   /** Removes files of an earlier export that are in the way: a file where a folder is needed, or a folder where a file is needed. */
   #removeConflicts(path: string): void {
     const parts = path.split('/');
     for (const depth of parts.keys()) {
-      const each = parts.slice(0, depth + 1).join('/');
-      const found = statSync(join(this.#root, each), { throwIfNoEntry: false });
-      if (found === undefined) return;
+      const subpath = parts.slice(0, depth + 1).join('/');
+      const stats = statSync(join(this.#root, subpath), { throwIfNoEntry: false });
+      if (stats === undefined) return;
       const isFile = depth === parts.length - 1;
-      if (!isFile && found.isFile() && this.#earlier?.files.has(each) === true) this.#remove(each);
-      if (!isFile || !found.isDirectory()) continue;
-      for (const stale of this.#earlier?.files.keys() ?? []) if (stale.startsWith(`${each}/`)) this.#remove(stale);
+      if (!isFile && stats.isFile() && this.#earlierManifest?.files.has(subpath) === true) this.#remove(subpath);
+      if (!isFile || !stats.isDirectory()) continue;
+      for (const stale of this.#earlierManifest?.files.keys() ?? []) if (stale.startsWith(`${subpath}/`)) this.#remove(stale);
     }
   }
 

@@ -40,7 +40,7 @@ export const localToolCommands: readonly Declaration[] = [
         kind: 'settings',
         options: [['--client', 'the settings of commands instead']],
         examples: ['config check --client', 'config check --config node.yaml'],
-        load: async () => (await import('./config-check.ts')).misplacedFlags,
+        load: async () => (await import('./config-check.ts')).rejectMisplacedFlags,
       },
     ],
   },

@@ -14,13 +14,13 @@ export function completion(program: Command): (run: Run, args: readonly string[]
     const sets = completionSetsOf(program, []);
     switch (shell) {
       case 'bash':
-        await io.stdout.write(bash(sets));
+        await io.stdout.write(bashScript(sets));
         return undefined;
       case 'zsh':
-        await io.stdout.write(zsh(sets));
+        await io.stdout.write(zshScript(sets));
         return undefined;
       case 'fish':
-        await io.stdout.write(fish(sets));
+        await io.stdout.write(fishScript(sets));
         return undefined;
       default:
         throw new UsageError('the shell is bash, zsh or fish');
@@ -45,11 +45,11 @@ function rootOf(command: Command): Command {
 }
 
 /** Returns a text on one line, without characters that are special in shells. */
-function plain(text: string): string {
+function shellSafeText(text: string): string {
   return text.replaceAll(/["'`$\\\n[\]:]/g, ' ');
 }
 
-function cases(sets: readonly CompletionSet[], line: (set: CompletionSet) => string): string {
+function caseLines(sets: readonly CompletionSet[], line: (set: CompletionSet) => string): string {
   // The longest path comes first, because the first matching case is used.
   return sets
     .toSorted((a, b) => b.after.length - a.after.length)
@@ -57,8 +57,8 @@ function cases(sets: readonly CompletionSet[], line: (set: CompletionSet) => str
     .join('\n');
 }
 
-function bash(sets: readonly CompletionSet[]): string {
-  const lines = cases(
+function bashScript(sets: readonly CompletionSet[]): string {
+  const lines = caseLines(
     sets,
     ({ after, words }) => `    "${after.map((word) => `${word} `).join('')}"*) words="${words.map(({ word }) => word).join(' ')}" ;;`,
   );
@@ -75,11 +75,11 @@ complete -F _confman confman ./confman
 `;
 }
 
-function zsh(sets: readonly CompletionSet[]): string {
-  const lines = cases(
+function zshScript(sets: readonly CompletionSet[]): string {
+  const lines = caseLines(
     sets,
     ({ after, words }) =>
-      `    "${after.map((word) => `${word} `).join('')}"*) offered=(${words.map(({ word, doc }) => `"${word}:${plain(doc)}"`).join(' ')}) ;;`,
+      `    "${after.map((word) => `${word} `).join('')}"*) offered=(${words.map(({ word, doc }) => `"${word}:${shellSafeText(doc)}"`).join(' ')}) ;;`,
   );
   return `#compdef confman
 # confman completion for zsh: confman completion zsh > "\${fpath[1]}/_confman"
@@ -95,13 +95,13 @@ if [ "$funcstack[1]" = "_confman" ]; then _confman "$@"; else compdef _confman c
 `;
 }
 
-function fish(sets: readonly CompletionSet[]): string {
+function fishScript(sets: readonly CompletionSet[]): string {
   const lines = sets.flatMap(({ after, words }) => {
     const condition =
       after.length === 0 ? '__fish_use_subcommand' : after.map((word) => `__fish_seen_subcommand_from ${word}`).join('; and ');
     return words.map(({ word, doc }) => {
-      const flag = word.startsWith('--');
-      return `complete -c confman -n '${condition}' ${flag ? `-l ${word.slice(2)}` : `-f -a ${word}`} -d '${plain(doc)}'`;
+      const isFlag = word.startsWith('--');
+      return `complete -c confman -n '${condition}' ${isFlag ? `-l ${word.slice(2)}` : `-f -a ${word}`} -d '${shellSafeText(doc)}'`;
     });
   });
   return `# confman completion for fish: confman completion fish | source\n${lines.join('\n')}\n`;

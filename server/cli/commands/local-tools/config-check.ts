@@ -5,7 +5,7 @@ import { loadNodeSettingsWithOrigins } from '../../../libraries/config/load-node
 import { secretBomAdvice } from '../../../libraries/config/secret-bom.ts';
 import { nodeTable } from '../../../libraries/config/node-table.ts';
 import { parseFlags } from '../../../libraries/config/flags.ts';
-import { type Resolved, describeOrigin } from '../../../libraries/config/sources.ts';
+import { type ResolvedSettings, describeOrigin } from '../../../libraries/config/sources.ts';
 import { resolveClientSettings } from '../../connect.ts';
 import { EXIT, UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';
@@ -14,7 +14,7 @@ import type { Io } from '../../io.ts';
 
 /** Prints the settings with which a node would run, or a command with `--client`, and the origin of each value. */
 export async function runConfigCheck(argv: readonly string[], io: Io): Promise<number> {
-  const { format, forClient, rest } = split(argv);
+  const { format, forClient, rest } = splitArguments(argv);
   if (forClient) {
     await show(io, format, clientTable, await resolveClientSettings(parseFlags(clientTable, rest), io));
   } else {
@@ -31,11 +31,11 @@ export async function runConfigCheck(argv: readonly string[], io: Io): Promise<n
 }
 
 /** Rejects global flags before the command's name. It runs only if there are any. */
-export async function misplacedFlags(): Promise<undefined> {
+export async function rejectMisplacedFlags(): Promise<undefined> {
   throw new UsageError(`the settings to check come after the command: ${COMMAND} config check --id n1 …`);
 }
 
-function split(argv: readonly string[]): {
+function splitArguments(argv: readonly string[]): {
   readonly format: OutputFormat | null;
   readonly forClient: boolean;
   readonly rest: readonly string[];
@@ -53,11 +53,11 @@ function split(argv: readonly string[]): {
   return { format, forClient, rest };
 }
 
-async function show(io: Io, format: OutputFormat | null, table: SettingTable, resolved: Resolved<SettingTable>): Promise<void> {
+async function show(io: Io, format: OutputFormat | null, table: SettingTable, resolved: ResolvedSettings<SettingTable>): Promise<void> {
   const rows = Object.entries(table).map(([name, setting]) => {
-    const given = setting.format(resolved.values[name]);
+    const text = setting.format(resolved.values[name]);
     const origin = resolved.origins[name] ?? { kind: 'default' as const };
-    return { setting: name, value: setting.secret && given !== '' ? '********' : given, from: describeOrigin(origin) };
+    return { setting: name, value: setting.secret && text !== '' ? '********' : text, from: describeOrigin(origin) };
   });
   await print(io, format, rows, () => ({
     header: ['SETTING', 'VALUE', 'FROM'],

@@ -11,8 +11,8 @@ export async function showToken(run: Run): Promise<undefined> {
   await run.io.stdout.write(`${client.session.export().token}\n`);
 }
 
-export async function setToken(run: Run, [given = '']: readonly string[]): Promise<undefined> {
-  const text = plainVersion(given);
+export async function setToken(run: Run, [argument = '']: readonly string[]): Promise<undefined> {
+  const text = plainVersion(argument);
   try {
     if (parseToken(text).some(({ history }) => history === null)) {
       throw new UsageError(

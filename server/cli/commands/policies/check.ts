@@ -15,15 +15,15 @@ import { withClient } from '../../with-client.ts';
 /** A node validates on up to four threads. */
 const NAMESPACES_AT_ONCE = 4;
 
-interface Checked {
+interface CheckResult {
   /** A missing key has no errors, and names the policy that requires it. */
   readonly items: (SchemaCheck['items'][number] & { readonly requiredBy?: string })[];
   checked: number;
   skipped: number;
 }
 
-async function checkNamespace({ client, read }: Connection, namespace: string, policyOf: PolicyOf): Promise<Checked> {
-  const result: Checked = { items: [], checked: 0, skipped: 0 };
+async function checkNamespace({ client, read }: Connection, namespace: string, policyOf: PolicyOf): Promise<CheckResult> {
+  const result: CheckResult = { items: [], checked: 0, skipped: 0 };
   for await (const { data } of client.policies.mismatches(namespace, read).pages()) {
     result.items.push(...data.items);
     result.checked += data.checked;
@@ -55,7 +55,7 @@ export async function check(run: Run, [pathText]: readonly string[]): Promise<un
   await withClient(run, async (connection) => {
     const policyOf = await readPolicies(connection.client, connection.read);
     const namespaces = recursive ? await namespacesBelow(connection, path) : [path];
-    const results = new Map<string, Checked>();
+    const results = new Map<string, CheckResult>();
     await mapConcurrently(namespaces, NAMESPACES_AT_ONCE, async (namespace) => {
       results.set(namespace, await checkNamespace(connection, namespace, policyOf));
     });
@@ -73,11 +73,13 @@ export async function check(run: Run, [pathText]: readonly string[]): Promise<un
         policy || '(cluster)',
       ]),
     ]);
-    const [header = [], ...shown] = [['NAMESPACE', 'KEY', 'LINE', 'ERROR', 'POLICY'], ...rows].map((row) => row.slice(recursive ? 0 : 1));
-    const missing = items.filter(({ requiredBy }) => requiredBy !== undefined).length;
-    const lacking = missing === 0 ? '' : `; required keys missing: ${missing}`;
-    const summary = `${path || '/'}: ${checked - items.length + missing} of ${checked} entries with a schema match it${lacking}`;
-    await print(run.io, connection.output, items, () => (rows.length === 0 ? `${summary}\n` : { header, rows: shown }));
+    const [header = [], ...shownRows] = [['NAMESPACE', 'KEY', 'LINE', 'ERROR', 'POLICY'], ...rows].map((row) =>
+      row.slice(recursive ? 0 : 1),
+    );
+    const missingCount = items.filter(({ requiredBy }) => requiredBy !== undefined).length;
+    const missingSuffix = missingCount === 0 ? '' : `; required keys missing: ${missingCount}`;
+    const summary = `${path || '/'}: ${checked - items.length + missingCount} of ${checked} entries with a schema match it${missingSuffix}`;
+    await print(run.io, connection.output, items, () => (rows.length === 0 ? `${summary}\n` : { header, rows: shownRows }));
     if (items.length > 0) throw new CommandError(summary);
   });
 }

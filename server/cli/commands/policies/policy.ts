@@ -51,11 +51,11 @@ export async function getPolicy(run: Run, [pathText]: readonly string[]): Promis
 export async function setPolicy(run: Run, [pathText, ...assignments]: readonly string[]): Promise<undefined> {
   const [path, file] = [pathArgument(pathText), textOption(run, 'file')];
   if (file === undefined && assignments.length === 0) throw new UsageError('give fields, such as protected=true, or --file');
-  const whole = file === undefined ? undefined : await readData(run, file);
-  if (whole !== undefined && !isFields(whole)) throw new UsageError(`${file} must contain a map of policy fields`);
+  const filePolicy = file === undefined ? undefined : await readData(run, file);
+  if (filePolicy !== undefined && !isFields(filePolicy)) throw new UsageError(`${file} must contain a map of policy fields`);
   await withClient(run, async ({ client, write, output }) => {
     const { own } = (await client.policies.get(path, { ...write, consistency: 'linearizable' })).data;
-    let policy: Fields = whole ?? own?.policy ?? {};
+    let policy: Fields = filePolicy ?? own?.policy ?? {};
     for (const assignment of assignments) policy = await assign(run, policy, assignment);
     const condition = own === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(own.revision) };
     const options = {
@@ -69,13 +69,13 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
     const body = { message: textOption(run, 'message'), ...policy };
     const effect =
       options.dryRun || options.confirm === true ? null : (await client.policies.put(path, body, { ...options, dryRun: true })).data;
-    const shown = new Set(effect === null ? [] : await confirmWeaker(run, effect, whole !== undefined));
+    const shownLines = new Set(effect === null ? [] : await confirmWeaker(run, effect, filePolicy !== undefined));
     const { data } = await client.policies.put(path, body, { ...options, confirm: confirmOption(run, path) ?? options.confirm });
-    await print(run.io, output, data, () => changeText(data, 'saved', shown));
+    await print(run.io, output, data, () => changeText(data, 'saved', shownLines));
   });
 }
 
-const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
+const indent = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
 
 const effectLines = ({ weaker, links }: PolicyChange): readonly string[] => [
   ...weaker,
@@ -84,14 +84,14 @@ const effectLines = ({ weaker, links }: PolicyChange): readonly string[] => [
 
 /** Lists what gets weaker. Warnings have their own heading, because some are about rules that get stricter. */
 const effectText = ({ warnings = [], ...change }: PolicyChange): string =>
-  indented(effectLines(change)) + (warnings.length === 0 ? '' : `warnings:\n${indented(warnings)}`);
+  indent(effectLines(change)) + (warnings.length === 0 ? '' : `warnings:\n${indent(warnings)}`);
 
 /** Asks on a terminal, and otherwise warns. A file is refused instead, because it drops every field that it omits. Returns the lines shown. */
 async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean): Promise<readonly string[]> {
   const isWeaker = change.weaker.length > 0;
   if (!isWeaker && (change.links?.lost ?? 0) === 0) return [];
-  const what = isWeaker ? (isFile ? 'weakens it' : 'weakens the policy') : 'takes inherited values away';
-  const warning = `${isFile ? 'the file replaces the whole policy, and' : 'this'} ${what}:\n${effectText(change)}`;
+  const consequence = isWeaker ? (isFile ? 'weakens it' : 'weakens the policy') : 'takes inherited values away';
+  const warning = `${isFile ? 'the file replaces the whole policy, and' : 'this'} ${consequence}:\n${effectText(change)}`;
   const canPrompt = io.stdin.isTerminal && io.stderr.isTerminal;
   if (!canPrompt && !isFile) await io.stderr.write(`warning: ${warning}`);
   else if (!(await confirm(io, `${warning}Save it?`)))
@@ -103,10 +103,10 @@ async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean)
 
 export async function deletePolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
   const [path, dryRun, unlink] = [pathArgument(pathText), flagOption(run, 'dryRun'), flagOption(run, 'unlink') || undefined];
-  const prompts = !dryRun && !flagOption(run, 'yes');
-  if (prompts && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
+  const shouldPrompt = !dryRun && !flagOption(run, 'yes');
+  if (shouldPrompt && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
   await withClient(run, async ({ client, write, output }) => {
-    if (prompts) {
+    if (shouldPrompt) {
       const effect = effectText((await client.policies.delete(path, { ...write, unlink, dryRun: true })).data);
       if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
     }
@@ -121,13 +121,13 @@ export async function deletePolicy(run: Run, [pathText]: readonly string[]): Pro
   });
 }
 
-/** Formats a change, followed by whatever else the server reports, such as what gets weaker, except for lines `shown` before. */
+/** Formats a change, followed by whatever else the server reports, such as what gets weaker, except for lines `shownLines` before. */
 function changeText(
   { path, revision, dryRun, version, matches, mismatches, links, unlinked, ...report }: PolicyChange,
   verb: string,
-  shown: ReadonlySet<unknown> = new Set(),
+  shownLines: ReadonlySet<unknown> = new Set(),
 ): string {
-  const needs = [links, unlinked].flatMap((one) => [
+  const neededFlags = [links, unlinked].flatMap((one) => [
     ...(one?.protected === true ? [`--confirm ${path}`] : []),
     ...(one?.emergency === true ? ['--emergency REASON'] : []),
   ]);
@@ -135,10 +135,10 @@ function changeText(
     matches: matchLines(matches),
     links: linkLines(links),
     ...report,
-    needs: dryRun ? [...new Set(needs)] : null,
+    needs: dryRun ? [...new Set(neededFlags)] : null,
     mismatches: mismatchLines(mismatches),
   })
-    .map(([name, value]) => [name, Array.isArray(value) ? value.filter((line) => !shown.has(line)) : value] as const)
+    .map(([name, value]) => [name, Array.isArray(value) ? value.filter((line) => !shownLines.has(line)) : value] as const)
     .filter(([, value]) => value !== null && JSON.stringify(value) !== '[]');
   const result = dryRun ? `would be ${verb}` : `${verb}, revision ${revision}, version ${version}`;
   const sections = details.map(([name, value]) =>
@@ -152,10 +152,10 @@ function linkLines(links: PolicyChange['links']): readonly string[] {
   const { altered, count, emergency, changes = [] } = links;
   if (count === 0) return ['no resolved value changes'];
   const lines = changes.map(linkChangeText);
-  const how = emergency ? ' without review, as an emergency' : '';
+  const emergencySuffix = emergency ? ' without review, as an emergency' : '';
   // Nodes of version 0.4.0 name only the keys.
   return [
-    `resolved values change${how}:${lines.length === 0 ? ` ${truncateList(altered, altered.length, count).join(', ')}` : ''}`,
+    `resolved values change${emergencySuffix}:${lines.length === 0 ? ` ${truncateList(altered, altered.length, count).join(', ')}` : ''}`,
     ...truncateList(lines, lines.length, lines.length && count),
   ].map(printable);
 }

@@ -28,7 +28,7 @@ export function linesText(lines: readonly string[]): string {
 }
 
 /** Writes to standard error, so that standard output has only the course of the rollout. */
-export async function announce({ io }: Run, connection: Connection, namespace: string): Promise<void> {
+export async function printCoverage({ io }: Run, connection: Connection, namespace: string): Promise<void> {
   const preview = await previewOf(connection, namespace);
   if (preview === null) return io.stderr.write(linesText([UNKNOWN_COVERAGE]));
   const title = `${namespace}: ${countOf(preview.instances, 'instance')} can take part`;

@@ -14,7 +14,7 @@ const ERRORS: Readonly<Record<string, string>> = {
 };
 
 /** Converts digits to a number. Any other text is left for the schema to validate. */
-function numberOr(text: string | undefined): number | string | undefined {
+function numberOrText(text: string | undefined): number | string | undefined {
   return text !== undefined && /^\d+$/.test(text) ? Number(text) : text;
 }
 
@@ -26,10 +26,10 @@ export function planOf(run: Run): RolloutPlan {
       .map((text) => Number(text.replace(/%$/, ''))),
     bake: textOption(run, 'bake'),
     timeout: textOption(run, 'acceptTimeout'),
-    maxSilent: numberOr(textOption(run, 'maxSilent')?.replace(/%$/, '')),
+    maxSilent: numberOrText(textOption(run, 'maxSilent')?.replace(/%$/, '')),
     healthUrl: textOption(run, 'healthUrl'),
-    maxUnavailable: numberOr(textOption(run, 'maxUnavailable')),
-    minInstances: numberOr(textOption(run, 'minInstances')),
+    maxUnavailable: numberOrText(textOption(run, 'maxUnavailable')),
+    minInstances: numberOrText(textOption(run, 'minInstances')),
     requireHealthCheck: flagOption(run, 'requireHealthCheck') || undefined,
   });
   if (error === undefined) return data;

@@ -91,38 +91,38 @@ function liveLine({ counts, total, status, bakeRemainingMs }: Rollout): string {
 export class Progress {
   readonly #output: Output;
   /** Lines that are printed only once, however often the rollout is read. */
-  readonly #printed = new Set<string>();
+  readonly #printedLines = new Set<string>();
   /** The reach that was printed last for each stage. */
-  readonly #stages = new Map<string, string>();
-  #last = '';
+  readonly #reachByStage = new Map<string, string>();
+  #lastLine = '';
 
   constructor(output: Output) {
     this.#output = output;
   }
 
   /** Prints a line and its advice, unless it is the same as the one before. */
-  async line(text: string, advice: readonly string[] = []): Promise<void> {
-    if (text === this.#last) return;
-    this.#last = text;
+  async printLine(text: string, advice: readonly string[] = []): Promise<void> {
+    if (text === this.#lastLine) return;
+    this.#lastLine = text;
     await this.clear();
     await this.#output.write([text, ...advice].map((one) => `${printable(one)}\n`).join(''));
   }
 
-  async lines(texts: readonly string[]): Promise<void> {
-    for (const text of texts) await this.line(text);
+  async printLines(texts: readonly string[]): Promise<void> {
+    for (const text of texts) await this.printLine(text);
   }
 
   async show(rollout: Rollout): Promise<void> {
     const { state, status, plan, publishedVersion } = rollout;
     const { isTerminal, columns } = this.#output;
-    await this.lines([
+    await this.printLines([
       ...this.#stageLines(rollout),
-      ...this.#unprinted([...(isActive(state) ? [...shareLines(rollout), ...sourceLines(rollout)] : []), ...eventLines(rollout)]),
+      ...this.#takeUnprinted([...(isActive(state) ? [...shareLines(rollout), ...sourceLines(rollout)] : []), ...eventLines(rollout)]),
     ]);
     if (state !== 'running')
-      await this.line(state === 'published' ? `published, version ${publishedVersion}` : status, resumeLines(rollout));
+      await this.printLine(state === 'published' ? `published, version ${publishedVersion}` : status, resumeLines(rollout));
     else if (isTerminal) await this.#output.write(ERASE_LINE + printable(liveLine(rollout)).slice(0, Math.max(BAR_CHARS, columns - 1)));
-    else if (plan.bake === 'manual') await this.line(status);
+    else if (plan.bake === 'manual') await this.printLine(status);
   }
 
   async clear(): Promise<void> {
@@ -132,16 +132,16 @@ export class Progress {
   /** A stage is named once. Its further batches, such as the canaries that follow the first one of a shared value, continue that line. */
   #stageLines(rollout: Rollout): readonly string[] {
     return stagesOf(rollout).flatMap(({ name, reach }, at, all) => {
-      const before = this.#stages.get(name);
-      this.#stages.set(name, reach);
+      const before = this.#reachByStage.get(name);
+      this.#reachByStage.set(name, reach);
       if (before === undefined) return `${name}: ${reach}`;
       return before === reach || at < all.length - 1 ? [] : `  now ${reach}`;
     });
   }
 
-  #unprinted(texts: readonly string[]): readonly string[] {
-    const fresh = texts.filter((text) => !this.#printed.has(text));
-    for (const text of fresh) this.#printed.add(text);
-    return fresh;
+  #takeUnprinted(texts: readonly string[]): readonly string[] {
+    const newLines = texts.filter((text) => !this.#printedLines.has(text));
+    for (const text of newLines) this.#printedLines.add(text);
+    return newLines;
   }
 }

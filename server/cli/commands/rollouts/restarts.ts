@@ -24,15 +24,15 @@ import { ago, printable } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
 
 const HOLDS_SHOWN_MAX = 10;
-const NAMED_MAX = 3;
+const NAMES_SHOWN_MAX = 3;
 /** A short timeout, because the status of a cluster is needed most when it responds slowly. */
-const STATUS_MS = 3000;
+const STATUS_TIMEOUT_MS = 3000;
 const STATE_LABELS = { has: 'up to date', told: 'unconfirmed', behind: 'behind' } as const;
 
 /** Undefined if the nodes are of a release without pacing, and null if they do not respond. */
 export async function restartsOf({ client, read }: Connection, namespace?: string): Promise<Restarts | null | undefined> {
   try {
-    return (await client.restarts.status({ ...read, namespace, session: false, timeoutMs: STATUS_MS })).data;
+    return (await client.restarts.status({ ...read, namespace, session: false, timeoutMs: STATUS_TIMEOUT_MS })).data;
   } catch (error) {
     if (!isConfmanError(error) || error.code === 'aborted') throw error;
     return isNotFound(error) ? undefined : null;
@@ -62,7 +62,9 @@ export function sourceLines(restarts: Restarts | null | undefined, action = 'sta
     ),
     ...CONDITIONS.flatMap((condition) => {
       const names = instances.filter((one) => one.condition === condition).map(({ name }) => name);
-      return names.length === 0 ? [] : `${CONDITION_LABELS[condition]} in the source ${namespace}: ${joinTruncated(names, NAMED_MAX)}`;
+      return names.length === 0
+        ? []
+        : `${CONDITION_LABELS[condition]} in the source ${namespace}: ${joinTruncated(names, NAMES_SHOWN_MAX)}`;
     }),
   ]);
 }
@@ -71,14 +73,14 @@ export async function printNotes({ io }: Run, lines: readonly string[]): Promise
   for (const line of lines) await io.stderr.write(`confman: ${line}\n`);
 }
 
-/** No lines if all instances are up to date. @param qualified whether the instances are of several namespaces */
-export function restartLines(restarts: Restarts | null | undefined, qualified = false): readonly string[] {
+/** No lines if all instances are up to date. @param showsNamespace whether the instances are of several namespaces */
+export function restartLines(restarts: Restarts | null | undefined, showsNamespace = false): readonly string[] {
   if (restarts === undefined) return [];
   if (restarts === null) return ['it is unknown whether instances are held back or on last known good values'];
   const lines = [
     ...holdLines(restarts),
-    unavailableLine(restarts.unavailable, qualified) ?? [],
-    ...CONDITIONS.flatMap((condition) => conditionLine(restarts, condition, qualified) ?? []),
+    unavailableLine(restarts.unavailable, showsNamespace) ?? [],
+    ...CONDITIONS.flatMap((condition) => conditionLine(restarts, condition, showsNamespace) ?? []),
     ...sourceLines(restarts),
   ].flat();
   return lines.length === 0 || restarts.missing.length === 0
@@ -88,10 +90,10 @@ export function restartLines(restarts: Restarts | null | undefined, qualified = 
 
 /** @param restarts the state before the release */
 function releaseEffect(restarts: Restarts | null | undefined, service: string | undefined): string {
-  const down = printable(unavailableLine(downOnHold(restarts, service)) ?? '');
-  return down === ''
+  const downText = printable(unavailableLine(downOnHold(restarts, service)) ?? '');
+  return downText === ''
     ? '; one instance per service tries the values again, and another failure holds back the rest'
-    : `, but no instance tries the values while those that are down use up maxUnavailable\n${down}. Repair or stop them, or write a fix`;
+    : `, but no instance tries the values while those that are down use up maxUnavailable\n${downText}. Repair or stop them, or write a fix`;
 }
 
 export async function release(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
@@ -111,12 +113,12 @@ export async function release(run: Run, [namespaceText]: readonly string[]): Pro
 
 function statusOf(
   { state, stalled, connected, condition, failure, lockedOut }: ReaderRow,
-  inSource?: string,
+  sourceStatus?: string,
   unavailable?: UnavailableInstance,
 ): string {
   if (lockedOut === true) return LOCKED_OUT_LABEL;
   const progress =
-    (unavailable && unavailableText(unavailable)) ?? inSource ?? (stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told']);
+    (unavailable && unavailableText(unavailable)) ?? sourceStatus ?? (stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told']);
   const cause = failure === undefined ? '' : `: ${failureText(failure)}`;
   return `${condition === undefined ? progress : CONDITION_LABELS[condition] + cause}${connected ? '' : ', disconnected'}`;
 }
@@ -137,19 +139,19 @@ export async function clients(run: Run, [namespaceText, keyText]: readonly strin
     const { client, read, output } = connection;
     const [{ data }, restarts] = await Promise.all([client.readers.list(namespace, { ...read, key }), restartsOf(connection, namespace)]);
     const { readers, counts, missing } = data;
-    const inSources = statusesIn(restarts?.sources ?? []);
+    const sourceStatuses = statusesIn(restarts?.sources ?? []);
     const unavailable = new Map(restarts?.unavailable?.map((one) => [one.name, one]));
     await print(run.io, output, { ...data, sources: restarts?.sources, unavailable: restarts?.unavailable }, () => ({
       header: ['CLIENT', 'STATUS', key === undefined ? 'VERSION' : 'REVISION', 'LAST REPORT'],
       rows: readers.map((row) => [
         row.name,
-        statusOf(row, inSources.get(row.name), unavailable.get(row.name)),
+        statusOf(row, sourceStatuses.get(row.name), unavailable.get(row.name)),
         key === undefined ? (row.has === null ? '-' : formatBareToken(parseToken(row.has))) : String(row.revision ?? '-'),
         row.reportedAt === null ? '-' : ago(row.reportedAt, Date.now()),
       ]),
     }));
-    const hidden = counts.has + counts.told + counts.behind - readers.length;
-    if (hidden > 0) await run.io.stderr.write(`confman: ${hidden} more are not listed\n`);
+    const unlistedCount = counts.has + counts.told + counts.behind - readers.length;
+    if (unlistedCount > 0) await run.io.stderr.write(`confman: ${unlistedCount} more are not listed\n`);
     if (missing.length > 0) await run.io.stderr.write(`confman: clients of ${missing.join(', ')} are not listed: no response\n`);
     await printNotes(run, sourceLines(restarts));
   });

@@ -13,19 +13,19 @@ import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, explain } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
-import { announce, coverageLines, linesText } from './coverage.ts';
+import { printCoverage, coverageLines, linesText } from './coverage.ts';
 import { planOf } from './plan.ts';
 import { immediateCommand, resumeLines, returnLines, stageLines } from './progress.ts';
 import { holdLines, printNotes, restartLines, restartsOf, sourceLines } from './restarts.ts';
-import { afterStart, watchRollout } from './wait.ts';
+import { watchOrDetach, watchRollout } from './wait.ts';
 
 const LATEST = { consistency: 'linearizable' } as const;
 /** A short timeout, because the status is needed most when no leader confirms it. */
-const CONFIRM_MS = 2000;
+const CONFIRM_TIMEOUT_MS = 2000;
 const NO_QUORUM = 'without a quorum, rollouts stand still and instances keep their values: see confman status';
 
 /** Replaces the advice to read with another consistency, which these commands cannot follow. */
-function withoutQuorum(cause: unknown): never {
+function rethrowWithQuorumHint(cause: unknown): never {
   if (!isConfmanError(cause, 'read-index-timeout')) throw cause;
   throw new CommandError(`${cause.message} (${cause.code})\n  ${NO_QUORUM}`, EXIT.unavailable, { cause });
 }
@@ -37,7 +37,7 @@ async function quorumLines({ client, read, write }: Connection, namespace: strin
     await client.changeRequests.previewRollout(namespace, {
       ...write,
       ...LATEST,
-      maxWaitMs: write.maxWaitMs ?? CONFIRM_MS,
+      maxWaitMs: write.maxWaitMs ?? CONFIRM_TIMEOUT_MS,
       retry: false,
       session: false,
     });
@@ -63,11 +63,11 @@ async function onlyOpenRequest({ client, write }: Connection, namespace: string)
  * Finds the rollout that the arguments name. If none is under way, the user may mean a rollout of a source namespace. @param action the
  * command to suggest there
  */
-async function nameOf(run: Run, connection: Connection, args: readonly string[], action: string): Promise<RequestName> {
-  const [namespace, given] = argumentsOf(args);
-  if (given !== undefined) return { namespace, number: given };
+async function findRollout(run: Run, connection: Connection, args: readonly string[], action: string): Promise<RequestName> {
+  const [namespace, givenNumber] = argumentsOf(args);
+  if (givenNumber !== undefined) return { namespace, number: givenNumber };
   const { client, write } = connection;
-  const { latest } = (await client.changeRequests.previewRollout(namespace, { ...write, ...LATEST }).catch(withoutQuorum)).data;
+  const { latest } = (await client.changeRequests.previewRollout(namespace, { ...write, ...LATEST }).catch(rethrowWithQuorumHint)).data;
   const restarts = isActive(latest?.state) ? undefined : await restartsOf(connection, namespace);
   const sources = sourceLines(restarts, action);
   if (latest === null)
@@ -82,17 +82,17 @@ function noRolloutText(namespace: string, restarts: Restarts | null | undefined)
 }
 
 export async function start(run: Run, args: readonly string[]): Promise<undefined> {
-  const [namespace, given] = argumentsOf(args);
+  const [namespace, givenNumber] = argumentsOf(args);
   const body = {
     iteration: numberArgument(textOption(run, 'iteration') ?? '1', '--iteration', 1),
     whenApproved: true,
     rollout: planOf(run),
   };
   await withClient(run, async (connection) => {
-    const number = given ?? (await onlyOpenRequest(connection, namespace));
+    const number = givenNumber ?? (await onlyOpenRequest(connection, namespace));
     const options = { ...connection.write, confirm: confirmOption(run, namespace) };
-    await announce(run, connection, namespace);
-    await afterStart(run, connection, (await connection.client.changeRequests.publish({ namespace, number }, body, options)).data);
+    await printCoverage(run, connection, namespace);
+    await watchOrDetach(run, connection, (await connection.client.changeRequests.publish({ namespace, number }, body, options)).data);
   });
 }
 
@@ -103,33 +103,33 @@ function instanceLine(rollout: Rollout, instance: RolloutInstance): string {
 }
 
 export async function status(run: Run, args: readonly string[]): Promise<undefined> {
-  const [namespace, given] = argumentsOf(args);
+  const [namespace, givenNumber] = argumentsOf(args);
   await withClient(run, async (connection) => {
-    if (flagOption(run, 'watch')) return watchRollout(run, connection, await nameOf(run, connection, args, 'status'));
+    if (flagOption(run, 'watch')) return watchRollout(run, connection, await findRollout(run, connection, args, 'status'));
     const { client, read, output } = connection;
-    const [{ data: preview }, restarts, unconfirmed] = await Promise.all([
+    const [{ data: preview }, restarts, quorumWarnings] = await Promise.all([
       client.changeRequests.previewRollout(namespace, read),
       restartsOf(connection, namespace),
       quorumLines(connection, namespace),
     ]);
-    await printNotes(run, unconfirmed);
-    const connected = [
+    await printNotes(run, quorumWarnings);
+    const instanceLines = [
       `connected instances: ${preview.instances}, other readers: ${preview.otherReaders}`,
       ...coverageLines(preview),
       ...restartLines(restarts),
     ];
-    const number = given ?? preview.latest?.number;
+    const number = givenNumber ?? preview.latest?.number;
     if (number === undefined)
-      return print(run.io, output, { ...preview, restarts }, () => linesText([noRolloutText(namespace, restarts), ...connected]));
+      return print(run.io, output, { ...preview, restarts }, () => linesText([noRolloutText(namespace, restarts), ...instanceLines]));
     const { data } = await client.changeRequests.rollout({ namespace, number }, read);
-    const returning = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
+    const returningCount = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
     const isHeld = restarts?.holds.every(({ kind }) => kind === 'write') === true && restarts.counts.waiting === 0;
     const advice = data.immediate === true || isHeld ? '' : `. To return all at once: ${immediateCommand(data)}`;
     const lines = [
       `${namespace} #${number}: ${data.status}`,
       ...resumeLines(data),
-      ...(returning === 0 ? [] : [`still on the candidate: ${countOf(returning, 'instance')}${advice}`]),
-      ...connected,
+      ...(returningCount === 0 ? [] : [`still on the candidate: ${countOf(returningCount, 'instance')}${advice}`]),
+      ...instanceLines,
       ...stageLines(data),
       ...(data.services ?? []).map((service) => `service ${service.name}: ${serviceProgress(data, service)}`),
       ...data.instances.map((instance) => instanceLine(data, instance)),
@@ -147,27 +147,27 @@ function endText(rollout: Rollout): string {
     : [`it was rolled back. To try again: confman rollout start ${namespace} ${number}`, ...returnLines(rollout)].join('\n  ');
 }
 
-const KEEPS_CANDIDATE = 'instances that would get a held write keep the candidate until the hold ends, also with --immediate';
+const HELD_WRITE_NOTE = 'instances that would get a held write keep the candidate until the hold ends, also with --immediate';
 
 export function control(action: RolloutAction): (run: Run, args: readonly string[]) => Promise<undefined> {
   return async (run, args) => {
     await withClient(run, async (connection) => {
       const { client, write, output } = connection;
-      const name = await nameOf(run, connection, args, action);
-      const latest = async (): Promise<Rollout> =>
-        (await client.changeRequests.rollout(name, { ...write, ...LATEST }).catch(withoutQuorum)).data;
-      const { id, plan } = await latest();
+      const name = await findRollout(run, connection, args, action);
+      const readRollout = async (): Promise<Rollout> =>
+        (await client.changeRequests.rollout(name, { ...write, ...LATEST }).catch(rethrowWithQuorumHint)).data;
+      const { id, plan } = await readRollout();
       // Without a limit every rollback is immediate, and the nodes may not know the field.
       const immediate = (flagOption(run, 'immediate') && plan.maxUnavailable !== undefined) || undefined;
       try {
         await client.changeRequests.controlRollout(name, { id, action, immediate, emergency: textOption(run, 'emergency') }, write);
       } catch (cause) {
-        const ended = isConfmanError(cause, 'rollout-ended') ? await latest() : null;
+        const ended = isConfmanError(cause, 'rollout-ended') ? await readRollout() : null;
         throw ended?.id === id ? new CommandError(`${explain(cause)}\n  ${endText(ended)}`, EXIT.conflict, { cause }) : cause;
       }
-      const data = await latest();
+      const data = await readRollout();
       const restarts = action === 'rollback' ? await restartsOf(connection, name.namespace) : undefined;
-      const holds = restarts?.holds.some(({ kind }) => kind === 'write') === true ? [KEEPS_CANDIDATE, ...holdLines(restarts)] : [];
+      const holds = restarts?.holds.some(({ kind }) => kind === 'write') === true ? [HELD_WRITE_NOTE, ...holdLines(restarts)] : [];
       await print(run.io, output, data, () =>
         linesText([`${name.namespace} #${name.number}: ${data.status}`, ...resumeLines(data), ...returnLines(data), ...holds]),
       );

@@ -26,28 +26,34 @@ async function poll<T>({ io }: Run, progress: Progress, intervalMs: number, chec
       if (found !== null) return found;
     } catch (error) {
       if (!isConfmanError(error) || !error.retryable) throw error;
-      await progress.line('waiting for the cluster');
+      await progress.printLine('waiting for the cluster');
     }
     await delay(intervalMs, undefined, { signal: io.interrupted });
   }
 }
 
-/** @param isOwn whether this command has started the rollout. The current subscribers say nothing about one that had ended before */
-async function untilEnded(run: Run, connection: Connection, name: RequestName, progress: Progress, isOwn: boolean): Promise<Rollout> {
+/** @param isStartedHere whether this command has started the rollout. The current subscribers say nothing about one that had ended before */
+async function waitForEnd(
+  run: Run,
+  connection: Connection,
+  name: RequestName,
+  progress: Progress,
+  isStartedHere: boolean,
+): Promise<Rollout> {
   const { client, write } = connection;
   const options = { ...write, consistency: 'linearizable', restricted: 'omit' } as const;
   const id = await poll(run, progress, APPROVAL_POLL_MS, async () => {
     const { whenApproved, approved, status, steps, rollout } = (await client.changeRequests.get(name, options)).data;
     if (whenApproved !== null) {
-      await progress.line(`${name.namespace} #${name.number} waits ${approved ? 'to start' : 'for approval'}. ${status}`);
+      await progress.printLine(`${name.namespace} #${name.number} waits ${approved ? 'to start' : 'for approval'}. ${status}`);
       return null;
     }
     const last = steps.findLast(({ kind }) => kind === 'rollout-start' || kind === 'auto-publish' || kind === 'cancel-auto-publish');
     if (last?.kind === 'rollout-start' && rollout !== undefined) return rollout.id;
     throw new CommandError(`the rollout has not started: ${printable(last?.text || status)}`);
   });
-  const atStart = await previewOf(connection, name.namespace);
-  let isCurrent = isOwn;
+  const firstPreview = await previewOf(connection, name.namespace);
+  let isCurrent = isStartedHere;
   const ended = await poll(run, progress, POLL_MS, async () => {
     const { data, meta } = await client.changeRequests.rollout(name, options);
     if (data.id !== id) throw new CommandError('the rollout was rolled back, and somebody has started another one', EXIT.rolledBack);
@@ -59,18 +65,20 @@ async function untilEnded(run: Run, connection: Connection, name: RequestName, p
   if (!isCurrent) return ended;
   if (ended.state === 'published') {
     // The change is published, so an interruption must no longer fail the command.
-    const atEnd = (await previewOf(connection, name.namespace).catch(() => null)) ?? atStart;
-    await progress.lines(atEnd === null ? [UNKNOWN_COVERAGE] : gapLines(finalCoverage(atStart ?? atEnd, atEnd)));
-  } else await progress.lines([...fetchAdvice(ended), ...returnLines(ended)]);
+    const lastPreview = (await previewOf(connection, name.namespace).catch(() => null)) ?? firstPreview;
+    await progress.printLines(
+      lastPreview === null ? [UNKNOWN_COVERAGE] : gapLines(finalCoverage(firstPreview ?? lastPreview, lastPreview)),
+    );
+  } else await progress.printLines([...fetchAdvice(ended), ...returnLines(ended)]);
   return ended;
 }
 
 /** @throws CommandError unless the request is published */
-export async function watchRollout(run: Run, connection: Connection, name: RequestName, isOwn = false): Promise<void> {
+export async function watchRollout(run: Run, connection: Connection, name: RequestName, isStartedHere = false): Promise<void> {
   const { io } = run;
   const { output } = connection;
   const progress = new Progress(output === 'json' || output === 'yaml' ? io.stderr : io.stdout);
-  const rollout = await untilEnded(run, connection, name, progress, isOwn).catch(async (error: unknown) => {
+  const rollout = await waitForEnd(run, connection, name, progress, isStartedHere).catch(async (error: unknown) => {
     await progress.clear();
     if (!io.interrupted.aborted) throw error;
     throw new CommandError(`detached; the rollout continues: confman rollout status ${name.namespace} ${name.number} --watch`);
@@ -79,7 +87,7 @@ export async function watchRollout(run: Run, connection: Connection, name: Reque
   if (rollout.state !== 'published') throw new CommandError(`change request ${name.number} was not published`, EXIT.rolledBack);
 }
 
-export async function afterStart(run: Run, connection: Connection, receipt: RequestReceipt): Promise<void> {
+export async function watchOrDetach(run: Run, connection: Connection, receipt: RequestReceipt): Promise<void> {
   const { namespace, number } = receipt;
   if (!flagOption(run, 'detach')) return watchRollout(run, connection, receipt, true);
   return print(

@@ -6,7 +6,7 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { withClient } from '../../with-client.ts';
 
-const ABSENT = ['entry-not-found', 'namespace-not-found', 'forbidden'] as const;
+const ABSENT_CODES = ['entry-not-found', 'namespace-not-found', 'forbidden'] as const;
 
 /** Whether the requested object exists and the key may see it. */
 async function exists(request: Promise<unknown>): Promise<boolean> {
@@ -14,24 +14,24 @@ async function exists(request: Promise<unknown>): Promise<boolean> {
     await request;
     return true;
   } catch (error) {
-    if (ABSENT.some((code) => isConfmanError(error, code))) return false;
+    if (ABSENT_CODES.some((code) => isConfmanError(error, code))) return false;
     throw error;
   }
 }
 
 export async function wherePath(run: Run, text: string): Promise<undefined> {
   const path = readablePath(text);
-  const fault = pathError(path);
-  if (fault !== null) throw new UsageError(fault);
+  const pathViolation = pathError(path);
+  if (pathViolation !== null) throw new UsageError(pathViolation);
   const candidates = candidatesOf(path);
   await withClient(run, async ({ client, read, output }) => {
-    const latest = { ...read, consistency: read.consistency ?? 'linearizable' } as const;
+    const readOptions = { ...read, consistency: read.consistency ?? 'linearizable' } as const;
     const entries: EntryName[] = [];
     const namespaces = new Set<string>();
     for (const { namespace, key } of candidates) {
-      if (!(await exists(client.namespaces.get(namespace, latest)))) continue;
+      if (!(await exists(client.namespaces.get(namespace, readOptions)))) continue;
       namespaces.add(namespace);
-      if (await exists(client.config.get(namespace, key, { ...latest, restricted: 'omit' }))) entries.push({ namespace, key });
+      if (await exists(client.config.get(namespace, key, { ...readOptions, restricted: 'omit' }))) entries.push({ namespace, key });
     }
     const target = entries[0] ?? newEntryNameOf(path, (namespace) => namespaces.has(namespace));
     if (target === null) throw new CommandError(`no entry can have the path ${path}`);

@@ -45,11 +45,11 @@ export async function where(run: Run, [name]: readonly string[]): Promise<undefi
 export async function routes(run: Run): Promise<undefined> {
   await withClient(run, async ({ client, read, output }) => {
     const { data } = await client.shards.registry(read);
-    await print(run.io, output, data, () => describe(data));
+    await print(run.io, output, data, () => registryText(data));
   });
 }
 
-function describe({ epoch, groups, routes: prefixes, moves }: Registry): string {
+function registryText({ epoch, groups, routes: prefixes, moves }: Registry): string {
   const parts = [`The registry is at epoch ${epoch}.`];
   const shares = groups.map(({ id, state, members, partitions, routes: count }) => [
     id,
@@ -88,12 +88,12 @@ function describe({ epoch, groups, routes: prefixes, moves }: Registry): string 
 type SendChange = (connection: Connection, options: ShardOptions) => Promise<Answer<ShardOutcome>>;
 
 /** Shows the plan of a change, asks for confirmation, and makes the change. */
-async function change(run: Run, send: SendChange, prompt: string): Promise<undefined> {
+async function runChange(run: Run, send: SendChange, prompt: string): Promise<undefined> {
   await withClient(run, async (connection) => {
     const { write, output } = connection;
     const dryRun = flagOption(run, 'dryRun');
-    const prompts = !dryRun && !flagOption(run, 'yes') && run.io.stdin.isTerminal;
-    if (prompts) {
+    const shouldPrompt = !dryRun && !flagOption(run, 'yes') && run.io.stdin.isTerminal;
+    if (shouldPrompt) {
       const { data: plan } = await send(connection, { ...write, dryRun: true });
       if (!(await confirm(run.io, `${outcomeText(plan)}${prompt}?`))) throw new CommandError('nothing was changed');
     }
@@ -106,14 +106,14 @@ function outcomeText(outcome: ShardOutcome): string {
   const moves = outcome.plan
     ? outcome.moves.map(({ from, to, entries, rows, bytes }) => `${from} to ${to}: ${entries} entries, ${rows} revisions, ${bytes} bytes`)
     : outcome.moves.map(({ id, from, to }) => `${id}: ${from} to ${to}`);
-  const lead = outcome.plan
+  const heading = outcome.plan
     ? moves.length === 0
       ? 'No data would move.'
       : 'This would move'
     : moves.length === 0
       ? `Done, version ${outcome.version}.`
       : `Announced, version ${outcome.version}. The data follows; see ${COMMAND} routes`;
-  return `${[lead, ...moves.map((line) => `  ${line}`)].join('\n')}\n`;
+  return `${[heading, ...moves.map((line) => `  ${line}`)].join('\n')}\n`;
 }
 
 export async function createGroup(run: Run, [name]: readonly string[]): Promise<undefined> {
@@ -122,22 +122,22 @@ export async function createGroup(run: Run, [name]: readonly string[]): Promise<
   if (members === undefined && run.flags['node'] !== undefined)
     await run.io.stderr.write('confman: --node only selects the node that responds; --nodes puts the group on chosen ones\n');
   const body = { id, ...(members === undefined ? {} : { members }) };
-  return change(run, ({ client }, options) => client.shards.createGroup(body, options), `Start the group ${id}`);
+  return runChange(run, ({ client }, options) => client.shards.createGroup(body, options), `Start the group ${id}`);
 }
 
 export async function removeGroup(run: Run, [name]: readonly string[]): Promise<undefined> {
   const id = groupArgument(name);
-  return change(run, ({ client }, options) => client.shards.deleteGroup(id, options), `Retire the group ${id} permanently`);
+  return runChange(run, ({ client }, options) => client.shards.deleteGroup(id, options), `Retire the group ${id} permanently`);
 }
 
 export async function putRoute(run: Run, [name, to]: readonly string[]): Promise<undefined> {
   const [prefix, group] = [prefixArgument(name), groupArgument(to)];
-  return change(run, ({ client }, options) => client.shards.putRoute({ prefix, group }, options), `Route ${prefix} to ${group}`);
+  return runChange(run, ({ client }, options) => client.shards.putRoute({ prefix, group }, options), `Route ${prefix} to ${group}`);
 }
 
 export async function removeRoute(run: Run, [name]: readonly string[]): Promise<undefined> {
   const prefix = prefixArgument(name);
-  return change(run, ({ client }, options) => client.shards.deleteRoute(prefix, options), `Remove the route ${prefix}`);
+  return runChange(run, ({ client }, options) => client.shards.deleteRoute(prefix, options), `Remove the route ${prefix}`);
 }
 
 /** Parses partitions such as `0-15,32`: numbers and ranges. */
@@ -152,13 +152,13 @@ function partitionsArgument(text: string): number[] {
 
 export async function move(run: Run, [numbers = '', group]: readonly string[]): Promise<undefined> {
   const [partitions, to] = [partitionsArgument(numbers), groupArgument(group)];
-  return change(run, ({ client }, options) => client.shards.movePartitions({ partitions, to }, options), `Move them to ${to}`);
+  return runChange(run, ({ client }, options) => client.shards.movePartitions({ partitions, to }, options), `Move them to ${to}`);
 }
 
 export async function abortMove(run: Run, [id = '']: readonly string[]): Promise<undefined> {
-  return change(run, ({ client }, options) => client.shards.abortMove(id, options), `Cancel the move ${id}`);
+  return runChange(run, ({ client }, options) => client.shards.abortMove(id, options), `Cancel the move ${id}`);
 }
 
 export async function rebalance(run: Run): Promise<undefined> {
-  return change(run, ({ client }, options) => client.shards.rebalance(options), 'Rebalance');
+  return runChange(run, ({ client }, options) => client.shards.rebalance(options), 'Rebalance');
 }

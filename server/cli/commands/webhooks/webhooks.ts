@@ -5,9 +5,9 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { withClient } from '../../with-client.ts';
 
-type Connected = Parameters<Parameters<typeof withClient>[1]>[0];
+type Connection = Parameters<Parameters<typeof withClient>[1]>[0];
 
-const resultOf = ({ ok, status, error }: WebhookDelivery): string => `${ok ? 'delivered' : 'failed'}: ${error ?? `HTTP ${status}`}`;
+const resultText = ({ ok, status, error }: WebhookDelivery): string => `${ok ? 'delivered' : 'failed'}: ${error ?? `HTTP ${status}`}`;
 
 export async function list(run: Run): Promise<undefined> {
   await withClient(run, async ({ client, read, output }) => {
@@ -36,7 +36,7 @@ export async function deliveries(run: Run, [name = '']: readonly string[]): Prom
     const items = (await client.webhooks.get(name, read)).data.deliveries;
     await print(run.io, output, items, () => ({
       header: ['TIME', 'EVENT', 'ID', 'RESULT', 'NAMESPACE', 'KEY'],
-      rows: items.map((item) => [item.time, item.type, item.id, resultOf(item), item.namespace ?? '', item.key ?? '']),
+      rows: items.map((item) => [item.time, item.type, item.id, resultText(item), item.namespace ?? '', item.key ?? '']),
     }));
   });
 }
@@ -44,20 +44,20 @@ export async function deliveries(run: Run, [name = '']: readonly string[]): Prom
 export async function sendTest(run: Run, [name = '']: readonly string[]): Promise<number> {
   return withClient(run, async ({ client, slowWrite, output }) => {
     const { data } = await client.webhooks.test(name, slowWrite);
-    await print(run.io, output, data, () => `${resultOf(data)}\n`);
+    await print(run.io, output, data, () => `${resultText(data)}\n`);
     return data.ok ? 0 : 1;
   });
 }
 
-async function change(
+async function runChange(
   run: Run,
-  done: string,
-  send: (connected: Connected) => Promise<{ readonly data: WebhookChange }>,
+  doneText: string,
+  send: (connection: Connection) => Promise<{ readonly data: WebhookChange }>,
 ): Promise<undefined> {
-  await withClient(run, async (connected) => {
-    const { data } = await send(connected);
+  await withClient(run, async (connection) => {
+    const { data } = await send(connection);
     const secret = data.secret === null ? '' : `Signing secret, shown only now: ${data.secret}\n`;
-    await print(run.io, connected.output, data, () => `${data.name}: ${done}\n${secret}`);
+    await print(run.io, connection.output, data, () => `${data.name}: ${doneText}\n${secret}`);
   });
 }
 
@@ -75,21 +75,21 @@ export async function put(run: Run, [name = '']: readonly string[]): Promise<und
     format: textOption(run, 'format') as Webhook['format'] | undefined,
     batch: per === undefined ? undefined : per === 'batch',
   };
-  await change(run, 'saved', ({ client, write }) => client.webhooks.put(name, body, write));
+  await runChange(run, 'saved', ({ client, write }) => client.webhooks.put(name, body, write));
 }
 
 export function pause(run: Run, [name = '']: readonly string[]): Promise<undefined> {
-  return change(run, 'paused', ({ client, write }) => client.webhooks.put(name, { paused: true }, write));
+  return runChange(run, 'paused', ({ client, write }) => client.webhooks.put(name, { paused: true }, write));
 }
 
 export function resume(run: Run, [name = '']: readonly string[]): Promise<undefined> {
-  return change(run, 'resumed', ({ client, write }) => client.webhooks.put(name, { paused: false }, write));
+  return runChange(run, 'resumed', ({ client, write }) => client.webhooks.put(name, { paused: false }, write));
 }
 
 export function rotate(run: Run, [name = '']: readonly string[]): Promise<undefined> {
-  return change(run, 'secret rotated', ({ client, write }) => client.webhooks.rotate(name, write));
+  return runChange(run, 'secret rotated', ({ client, write }) => client.webhooks.rotate(name, write));
 }
 
 export function remove(run: Run, [name = '']: readonly string[]): Promise<undefined> {
-  return change(run, 'deleted', ({ client, write }) => client.webhooks.delete(name, write));
+  return runChange(run, 'deleted', ({ client, write }) => client.webhooks.delete(name, write));
 }

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect } from 'vitest';
 import type { ChangeRequest } from '../../../../lib/contract/schemas/change-requests.ts';
 import { ShardsFixture } from '../../shards/testing/shards-fixture.ts';
-import { type SuiteResponse, fresh } from '../../../http/testing/suite-api.ts';
+import { type SuiteResponse, uniqueName } from '../../../http/testing/suite-api.ts';
 import type { TestApiOptions } from '../../testing/test-api.ts';
 import { groupRule, signInUser } from '../../identity/testing/test-users.ts';
 
@@ -84,7 +84,7 @@ export function reviewFixture(options: TestApiOptions = {}): (policy?: object) =
   });
   afterAll(async () => fixture.apis.close());
   return async (policy = { review: { approvals: 1 } }) => {
-    const namespace = new TestNamespace(fixture, keys, `shop/${fresh('n')}`);
+    const namespace = new TestNamespace(fixture, keys, `shop/${uniqueName('n')}`);
     await namespace.setPolicy(policy);
     return namespace;
   };

@@ -47,7 +47,7 @@ export interface OpenRequest {
   readonly onAtLimit?: () => void;
 }
 
-interface Pending extends OpenRequest {
+interface PendingRequest extends OpenRequest {
   /** Null until the present coordinator has responded. */
   state: PermitState | null;
   readonly settle: (state: PermitState | null) => void;
@@ -57,8 +57,8 @@ const isWaiting = ({ status }: SwitchRequest): boolean => status === 'waiting' |
 
 export class PermitAgent {
   readonly #dependencies: AgentDependencies;
-  readonly #pending = new Map<number, Pending>();
-  readonly #unsent = new Map<number, SwitchRequest>();
+  readonly #pending = new Map<number, PendingRequest>();
+  readonly #unsentRequests = new Map<number, SwitchRequest>();
   /** By instance, the requests that have just ended with the state that it knew. */
   readonly #betweenPolls = new Map<string, OpenRequest>();
   #lastId = 0;
@@ -99,29 +99,29 @@ export class PermitAgent {
 
   async #open(request: OpenRequest): Promise<PermitState | null> {
     const { stopping, onChange } = this.#dependencies;
-    const { switchRequest, waitMs, signal: gone } = request;
-    const waits = isWaiting(switchRequest);
+    const { switchRequest, waitMs, signal: disconnectSignal } = request;
+    const isLongPoll = isWaiting(switchRequest);
     const id = ++this.#lastId;
     const releases: (() => void)[] = [];
     const state = await new Promise<PermitState | null>((settle) => {
-      const pending: Pending = { ...request, state: null, settle };
+      const pending: PendingRequest = { ...request, state: null, settle };
       const timer = setTimeout(() => settle(isRequesting(switchRequest.status) ? pending.state : null), waitMs);
-      releases.push(() => clearTimeout(timer), ...[gone, stopping].map((signal) => onAbort(signal, () => settle(null))));
+      releases.push(() => clearTimeout(timer), ...[disconnectSignal, stopping].map((signal) => onAbort(signal, () => settle(null))));
       this.#pending.set(id, pending);
       this.#queue(id, switchRequest);
       const hasWaited = !isAvailability(switchRequest.status) && this.#betweenPolls.delete(switchRequest.instance);
-      if (waits || hasWaited) onChange();
+      if (isLongPoll || hasWaited) onChange();
     });
     for (const release of releases) release();
     this.#pending.delete(id);
-    this.#unsent.delete(id);
-    if (waits && state === switchRequest.status) this.#bridge(request);
-    if (waits) onChange();
+    this.#unsentRequests.delete(id);
+    if (isLongPoll && state === switchRequest.status) this.#retainBetweenPolls(request);
+    if (isLongPoll) onChange();
     return state;
   }
 
   /** Keeps an instance in the status between two of its requests. */
-  #bridge(request: OpenRequest): void {
+  #retainBetweenPolls(request: OpenRequest): void {
     const { instance } = request.switchRequest;
     this.#betweenPolls.set(instance, request);
     setTimeout(() => {
@@ -131,12 +131,12 @@ export class PermitAgent {
 
   /** Withdraws an instance, without waiting. If that gets lost, its lease expires. */
   cancel(switchRequest: SwitchRequest): void {
-    if (this.#unsent.size < this.#dependencies.openMax + BATCH_MAX)
+    if (this.#unsentRequests.size < this.#dependencies.openMax + BATCH_MAX)
       this.#queue(++this.#lastId, { ...switchRequest, status: 'cancelled', failure: undefined });
   }
 
   #queue(id: number, switchRequest: SwitchRequest): void {
-    this.#unsent.set(id, switchRequest);
+    this.#unsentRequests.set(id, switchRequest);
     this.#wake?.();
     if (!this.#isRunning) void this.#run();
   }
@@ -144,7 +144,7 @@ export class PermitAgent {
   async #run(): Promise<void> {
     const { monotonicMs, stopping, hasLeader } = this.#dependencies;
     this.#isRunning = true;
-    for (let contactMs = monotonicMs(), recheckMs = contactMs; this.#pending.size + this.#unsent.size > 0 && !stopping.aborted;) {
+    for (let contactMs = monotonicMs(), recheckMs = contactMs; this.#pending.size + this.#unsentRequests.size > 0 && !stopping.aborted;) {
       const hasContact = await this.#exchange();
       if (hasContact) contactMs = monotonicMs();
       else if (monotonicMs() - contactMs >= CONTACT_MS && !hasLeader())
@@ -154,12 +154,12 @@ export class PermitAgent {
         void this.#recheckLimits();
       }
       await new Promise((resolve) => void setTimeout(resolve, hasContact ? BATCH_MS : POLL_MS));
-      if (this.#unsent.size === 0) await this.#idle();
+      if (this.#unsentRequests.size === 0) await this.#waitForWork();
     }
     this.#isRunning = false;
   }
 
-  async #idle(): Promise<void> {
+  async #waitForWork(): Promise<void> {
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, POLL_MS);
       this.#wake = () => {
@@ -172,8 +172,8 @@ export class PermitAgent {
 
   /** @returns whether the coordinator has responded */
   async #exchange(): Promise<boolean> {
-    const batch = [...this.#unsent].slice(0, BATCH_MAX);
-    for (const [id] of batch) this.#unsent.delete(id);
+    const batch = [...this.#unsentRequests].slice(0, BATCH_MAX);
+    for (const [id] of batch) this.#unsentRequests.delete(id);
     const requests = batch.filter(([, { status }]) => !isAvailability(status));
     const availabilities = batch.filter(([, { status }]) => isAvailability(status));
     const response = await this.#dependencies.send({ agent: this.#dependencies.id, asks: requests, availabilities });
@@ -181,7 +181,7 @@ export class PermitAgent {
     if (response?.epoch !== this.#epoch) {
       for (const [id, pending] of this.#pending) {
         pending.state = null;
-        this.#unsent.set(id, pending.switchRequest);
+        this.#unsentRequests.set(id, pending.switchRequest);
       }
     }
     if (response === null) return false;
@@ -193,7 +193,7 @@ export class PermitAgent {
       if (pending === undefined) continue;
       pending.state = state;
       if (isAtLimit === true) pending.onAtLimit?.();
-      if (pending.switchRequest.status === 'failed' && state === 'waiting') this.#unsent.set(id, pending.switchRequest);
+      if (pending.switchRequest.status === 'failed' && state === 'waiting') this.#unsentRequests.set(id, pending.switchRequest);
       else if (state !== pending.switchRequest.status) pending.settle(state);
     }
     return true;
@@ -205,11 +205,11 @@ export class PermitAgent {
       [...this.#pending.values()].filter(({ state, switchRequest }) => state !== null && isRequesting(switchRequest.status)),
       ({ subject }) => subject,
     );
-    for (const all of bySubject.values()) {
-      const claims = await all[0]?.claims().catch(() => undefined);
-      const isSame = ({ switchRequest }: Pending): boolean =>
+    for (const requests of bySubject.values()) {
+      const claims = await requests[0]?.claims().catch(() => undefined);
+      const isSame = ({ switchRequest }: PendingRequest): boolean =>
         claims?.length === switchRequest.claims.length && claims.every(({ max }, at) => max === switchRequest.claims[at]?.max);
-      if (claims !== undefined) for (const pending of all) if (!isSame(pending)) pending.settle(pending.state);
+      if (claims !== undefined) for (const pending of requests) if (!isSame(pending)) pending.settle(pending.state);
     }
   }
 }

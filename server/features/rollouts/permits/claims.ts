@@ -26,7 +26,7 @@ export function writeLimit({ rules }: Pick<Services, 'rules'>, namespace: string
 }
 
 /** The plan that paces a rollout and its rollback; null if none does. @param id after the publication, the number of its request */
-async function planOf(
+async function pacingPlanOf(
   { rules, selections }: ClaimDependencies,
   namespace: string,
   id: string,
@@ -44,12 +44,12 @@ async function claimOf(
   { namespace, keys, candidate, leaves }: NamespaceSwitch,
   { status, isHeld, wasHeld }: Claimant,
 ): Promise<readonly Claim[]> {
-  const ofRollout = async (id: string, kind: Claim['kind']): Promise<readonly Claim[]> => {
-    const plan = await planOf(dependencies, namespace, id, () => kind === 'rollback' && !isHeld('write'));
+  const rolloutClaims = async (id: string, kind: Claim['kind']): Promise<readonly Claim[]> => {
+    const plan = await pacingPlanOf(dependencies, namespace, id, () => kind === 'rollback' && !isHeld('write'));
     return plan?.maxUnavailable === undefined ? [] : [{ namespace, kind, max: plan.maxUnavailable, timeoutMs: planMs(plan.timeout) }];
   };
-  if (candidate !== undefined) return ofRollout(candidate, 'candidate');
-  const rollback = leaves === undefined ? null : await ofRollout(leaves, 'rollback');
+  if (candidate !== undefined) return rolloutClaims(candidate, 'candidate');
+  const rollback = leaves === undefined ? null : await rolloutClaims(leaves, 'rollback');
   const max = keys === undefined ? null : writeLimit(dependencies, namespace, keys);
   // An immediate rollback does not wait for a write that comes with it, unless that is the fix or the release of a hold.
   if (max === null || (rollback?.length === 0 && (!wasHeld || isHeld('rollback')))) return rollback ?? [];

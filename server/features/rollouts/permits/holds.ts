@@ -25,38 +25,48 @@ export interface KnownHold {
 const keyOf = (namespace: string, { service, values }: Pick<Hold, 'service' | 'values'>): string => `${namespace}\n${values}\n${service}`;
 
 export class Holds {
-  readonly #known = new Map<string, KnownHold>();
+  readonly #holdsByKey = new Map<string, KnownHold>();
 
   get all(): readonly KnownHold[] {
-    return [...this.#known.values()];
+    return [...this.#holdsByKey.values()];
   }
 
   /** The holds on any of the digests, for the service and namespaces of a switch. */
   of({ service, claims }: SwitchRequest, digests: readonly string[]): readonly KnownHold[] {
-    if (this.#known.size === 0) return [];
-    return claims.flatMap(({ namespace }) => digests.flatMap((values) => this.#known.get(keyOf(namespace, { service, values })) ?? []));
+    if (this.#holdsByKey.size === 0) return [];
+    return claims.flatMap(({ namespace }) =>
+      digests.flatMap((values) => this.#holdsByKey.get(keyOf(namespace, { service, values })) ?? []),
+    );
   }
 
   add(hold: NewHold, keys: readonly string[], nowMs: MonotonicMs): void {
     const key = keyOf(hold.namespace, hold);
-    if (this.#known.has(key) || this.all.filter((one) => one.hold.callerId === hold.callerId).length >= PER_CALLER_MAX) return;
-    this.#known.set(key, { hold, keys, stored: null, usedMs: nowMs, coveredMs: null, outcome: null });
+    if (this.#holdsByKey.has(key) || this.all.filter((one) => one.hold.callerId === hold.callerId).length >= PER_CALLER_MAX) return;
+    this.#holdsByKey.set(key, { hold, keys, stored: null, usedMs: nowMs, coveredMs: null, outcome: null });
   }
 
   /** Takes over the replicated holds. @returns whether any has begun or ended */
   sync(rows: readonly HoldRow[], nowMs: MonotonicMs): boolean {
     const stored = new Map(rows.map((row) => [keyOf(row.namespace, row), row]));
-    const ended = [...this.#known].filter(([key, known]) => known.stored !== null && !stored.has(key));
-    for (const [key] of ended) this.#known.delete(key);
-    const before = this.#known.size;
+    const ended = [...this.#holdsByKey].filter(([key, known]) => known.stored !== null && !stored.has(key));
+    for (const [key] of ended) this.#holdsByKey.delete(key);
+    const before = this.#holdsByKey.size;
     for (const [key, row] of stored)
-      this.#known.set(key, { keys: [], usedMs: nowMs, coveredMs: nowMs, outcome: null, ...this.#known.get(key), hold: row, stored: row });
-    return ended.length > 0 || this.#known.size > before;
+      this.#holdsByKey.set(key, {
+        keys: [],
+        usedMs: nowMs,
+        coveredMs: nowMs,
+        outcome: null,
+        ...this.#holdsByKey.get(key),
+        hold: row,
+        stored: row,
+      });
+    return ended.length > 0 || this.#holdsByKey.size > before;
   }
 
   /** Notes that an instance switches to a candidate or from one, which may have overridden held values. */
-  cover({ service, claims }: SwitchRequest, nowMs: MonotonicMs): void {
-    for (const known of this.#known.values()) {
+  markCovered({ service, claims }: SwitchRequest, nowMs: MonotonicMs): void {
+    for (const known of this.#holdsByKey.values()) {
       const { hold } = known;
       const kind = hold.service === service ? claims.find(({ namespace }) => namespace === hold.namespace)?.kind : undefined;
       if (kind === 'candidate' || (kind === 'rollback' && known.coveredMs !== null)) known.coveredMs = nowMs;
@@ -64,16 +74,16 @@ export class Holds {
   }
 
   /** Notes that an instance is healthy with its new values. */
-  healthy({ instance, service, values, claims }: SwitchRequest): void {
+  recordHealthy({ instance, service, values, claims }: SwitchRequest): void {
     // A consumer's candidate may only override the held values of its source.
     const hasCandidate = claims.some(({ kind }) => kind === 'candidate');
-    for (const known of this.#known.values()) {
+    for (const known of this.#holdsByKey.values()) {
       const { hold } = known;
       const claim = hold.service === service ? claims.find(({ namespace }) => namespace === hold.namespace) : undefined;
       if (claim === undefined) continue;
       // Only the switch that has failed can take that back. A return from a candidate starts anew, and passes until the failure shows again.
-      const recovers = hold.kind === 'rollback' || (hold.instance === instance && claim.kind === 'write');
-      if (hold.values === values && recovers) known.outcome = 'recovered';
+      const canRecover = hold.kind === 'rollback' || (hold.instance === instance && claim.kind === 'write');
+      if (hold.values === values && canRecover) known.outcome = 'recovered';
       else if (hold.values !== values && claim.kind === 'write' && !hasCandidate) known.outcome ??= 'replaced';
     }
   }

@@ -41,14 +41,14 @@ interface TermState {
 export class PermitJob {
   readonly #dependencies: Dependencies;
   readonly #groupClient: GroupClient;
-  readonly #stopping: AbortSignal;
+  readonly #stopSignal: AbortSignal;
   #term: TermState | null = null;
   #failure: { readonly error: unknown } | null = null;
 
-  constructor(dependencies: Dependencies, stopping: AbortSignal) {
+  constructor(dependencies: Dependencies, stopSignal: AbortSignal) {
     this.#dependencies = dependencies;
-    this.#groupClient = dependencies.groupClient(stopping);
-    this.#stopping = stopping;
+    this.#groupClient = dependencies.groupClient(stopSignal);
+    this.#stopSignal = stopSignal;
   }
 
   leads(): boolean {
@@ -58,18 +58,19 @@ export class PermitJob {
   /** @returns null unless this node is the coordinator */
   exchange(batch: Batch): BatchResponse | null {
     const { engine, sources } = this.#dependencies;
-    const term = this.#current();
+    const term = this.#currentTerm();
     if (term === null) return null;
     for (const [, { values, claims }] of batch.asks)
-      for (const { namespace, kind } of claims) if (kind === 'write' || kind === 'rollback') void this.#mark(term, namespace, values);
+      for (const { namespace, kind } of claims)
+        if (kind === 'write' || kind === 'rollback') void this.#cachedChangedMs(term, namespace, values);
     const verdicts = term.coordinator.exchange(batch, sources.monotonicMs());
-    this.#store(term);
+    this.#storeHolds(term);
     return { epoch: `${engine.nodeId} ${term.term}`, verdicts };
   }
 
   /** Empty unless this node is the coordinator. */
-  conditions(selects: (namespace: string) => boolean): readonly Condition[] {
-    return this.#current()?.coordinator.conditions(selects) ?? [];
+  conditions(isSelected: (namespace: string) => boolean): readonly Condition[] {
+    return this.#currentTerm()?.coordinator.conditions(isSelected) ?? [];
   }
 
   /** @returns whether any instance switches */
@@ -77,7 +78,7 @@ export class PermitJob {
     const failure = this.#failure;
     this.#failure = null;
     if (failure !== null) throw failure.error;
-    const term = this.#current() ?? (await this.#begin());
+    const term = this.#currentTerm() ?? (await this.#beginTerm());
     if (term === null) return false;
     const { coordinator, dueMs } = term;
     const nowMs = this.#dependencies.sources.monotonicMs();
@@ -85,14 +86,16 @@ export class PermitJob {
     for (const [task, atMs] of dueMs) if (atMs <= nowMs) dueMs.delete(task);
     const { namespaces, holds } = coordinator;
     if (namespaces.size === 0) term.marks.clear();
-    for (const namespace of namespaces) this.#start(term, `count ${namespace}`, CENSUS_MS, async () => this.#count(term, namespace));
-    this.#store(term);
-    for (const known of holds)
-      if (known.stored !== null) this.#start(term, `end ${nameOf(known.hold)}`, CHECK_MS, async () => this.#end(known, nowMs));
+    for (const namespace of namespaces)
+      this.#startTask(term, `count ${namespace}`, CENSUS_MS, async () => this.#countInstances(term, namespace));
+    this.#storeHolds(term);
+    for (const knownHold of holds)
+      if (knownHold.stored !== null)
+        this.#startTask(term, `end ${nameOf(knownHold.hold)}`, CHECK_MS, async () => this.#endHoldIfDue(knownHold, nowMs));
     return namespaces.size > 0;
   }
 
-  #current(): TermState | null {
+  #currentTerm(): TermState | null {
     const { engine } = this.#dependencies;
     const { term, commonIndex, stale } = engine.view(CLUSTER_GROUP);
     if (!this.leads() || this.#term?.term !== term) this.#term = null;
@@ -102,7 +105,7 @@ export class PermitJob {
     return this.#term;
   }
 
-  async #begin(): Promise<TermState | null> {
+  async #beginTerm(): Promise<TermState | null> {
     const { engine, sources } = this.#dependencies;
     const { term, level } = engine.view(CLUSTER_GROUP);
     if (this.#term !== null || !this.leads() || level < SERVICES_LEVEL) return null;
@@ -111,11 +114,11 @@ export class PermitJob {
     // The log begins after index 1, so the leader that wrote the next entry has had no predecessor.
     const coordinator = new Coordinator(sources.monotonicMs(), engine.termAt(CLUSTER_GROUP, 2) === term ? 0 : GRACE_MS);
     this.#term = { term, coordinator, marks: new Map(), dueMs: new Map(), commonIndex: -1 };
-    return this.#current();
+    return this.#currentTerm();
   }
 
   /** Runs a task in the background, so that a group without a quorum delays no other. */
-  #start({ dueMs }: TermState, task: string, pauseMs: number, work: () => Promise<unknown>): void {
+  #startTask({ dueMs }: TermState, task: string, pauseMs: number, work: () => Promise<unknown>): void {
     if (dueMs.has(task)) return;
     dueMs.set(task, Infinity);
     void work()
@@ -123,8 +126,8 @@ export class PermitJob {
       .then(() => dueMs.set(task, this.#dependencies.sources.monotonicMs() + pauseMs));
   }
 
-  async #count({ coordinator }: TermState, namespace: string): Promise<void> {
-    const { connected } = await this.#dependencies.instances.census(systemCall(this.#stopping), { namespace, id: null });
+  async #countInstances({ coordinator }: TermState, namespace: string): Promise<void> {
+    const { connected } = await this.#dependencies.instances.census(systemCall(this.#stopSignal), { namespace, id: null });
     const services = groupBy(connected, ({ service, inherits }) =>
       inherits === true ? service.slice(0, service.lastIndexOf('@')) : service,
     );
@@ -145,7 +148,7 @@ export class PermitJob {
     return read === null || read.moved === true ? undefined : (read.data?.changedMs ?? null);
   }
 
-  async #mark({ marks }: TermState, namespace: string, values: string): Promise<number | null | undefined> {
+  async #cachedChangedMs({ marks }: TermState, namespace: string, values: string): Promise<number | null | undefined> {
     const key = `${namespace} ${values}`;
     const mark = marks.get(key) ?? this.#changedMs(namespace).catch(() => undefined);
     if (marks.size >= MARKS_MAX) marks.clear();
@@ -153,26 +156,27 @@ export class PermitJob {
     return mark;
   }
 
-  #store(term: TermState): void {
+  #storeHolds(term: TermState): void {
     for (const { hold, stored } of term.coordinator.holds) {
       if (stored !== null) continue;
-      this.#start(term, `hold ${nameOf(hold)}`, 0, async () => {
-        const changedMs = (await this.#mark(term, hold.namespace, hold.values)) ?? (await this.#changedMs(hold.namespace)) ?? null;
+      this.#startTask(term, `hold ${nameOf(hold)}`, 0, async () => {
+        const changedMs =
+          (await this.#cachedChangedMs(term, hold.namespace, hold.values)) ?? (await this.#changedMs(hold.namespace)) ?? null;
         await this.#groupClient.propose(CLUSTER_GROUP, { type: 'hold-restarts', hold: { ...hold, changedMs } });
       });
     }
   }
 
-  async #end(known: KnownHold, nowMs: MonotonicMs): Promise<void> {
-    const { namespace, service, values } = known.hold;
-    const reason = await this.#reasonToEnd(known, nowMs);
+  async #endHoldIfDue(knownHold: KnownHold, nowMs: MonotonicMs): Promise<void> {
+    const { namespace, service, values } = knownHold.hold;
+    const reason = await this.#reasonToEnd(knownHold, nowMs);
     if (reason !== null)
       await this.#groupClient.propose(CLUSTER_GROUP, { type: 'release-restarts', holds: { namespace, service, values }, reason });
   }
 
   /** Whether a rollback may yet uncover the held values. Instances that run a candidate in their place do not request them. */
-  async #isCovered(known: KnownHold, nowMs: MonotonicMs): Promise<boolean> {
-    const { hold, keys, coveredMs } = known;
+  async #isCovered(knownHold: KnownHold, nowMs: MonotonicMs): Promise<boolean> {
+    const { hold, keys, coveredMs } = knownHold;
     if (coveredMs === null || hold.kind !== 'write') return false;
     const selection = await this.#dependencies.selections.latest(hold.namespace);
     const state = selection?.rollout?.head.state;
@@ -180,24 +184,25 @@ export class PermitJob {
     if (selection !== null && !isActive(state)) return state === 'rolled-back' && isRecent;
     // A candidate of other keys covers nothing, but its predecessor may have.
     if (keys.length > 0 && selection?.rollout?.changes.every(({ key }) => !keys.includes(key)) === true) return isRecent;
-    known.coveredMs = nowMs;
+    knownHold.coveredMs = nowMs;
     return true;
   }
 
-  async #reasonToEnd(known: KnownHold, nowMs: MonotonicMs): Promise<string | null> {
-    if (known.outcome === 'recovered') return 'the values have worked after all';
-    if (known.hold.kind === 'write' && writeLimit(this.#dependencies, known.hold.namespace) === null) return 'writes are no longer paced';
-    if (await this.#isCovered(known, nowMs)) return null;
-    const { hold, outcome, usedMs } = known;
+  async #reasonToEnd(knownHold: KnownHold, nowMs: MonotonicMs): Promise<string | null> {
+    if (knownHold.outcome === 'recovered') return 'the values have worked after all';
+    if (knownHold.hold.kind === 'write' && writeLimit(this.#dependencies, knownHold.hold.namespace) === null)
+      return 'writes are no longer paced';
+    if (await this.#isCovered(knownHold, nowMs)) return null;
+    const { hold, outcome, usedMs } = knownHold;
     const unusedMs = nowMs - usedMs;
     if (outcome === 'replaced' && unusedMs >= CHECK_MS) {
-      await this.#noteNewerWrite(known);
+      await this.#noteNewerWrite(knownHold);
       return 'newer values have worked';
     }
     if (unusedMs < UNUSED_MS) return null;
     if (hold.kind === 'rollback') return 'no instance waits to return';
     if (outcome === 'outdated') return 'one of its namespaces has a newer write';
-    return (await this.#noteNewerWrite(known)) ? 'the namespace has a newer write' : null;
+    return (await this.#noteNewerWrite(knownHold)) ? 'the namespace has a newer write' : null;
   }
 
   /** A switch in several namespaces has a hold in each, and a write to one outdates them all. @returns whether there has been one */

@@ -10,7 +10,7 @@ import type { Services } from '../../../services/context.ts';
 import { systemCall } from '../../../services/routing/group-client.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { HoldRow, Scope } from '../../../state/types.ts';
-import { unavailableOf } from '../conditions.ts';
+import { unavailableInstances } from '../conditions.ts';
 import { sum } from '../tally.ts';
 import { PermitAgent } from './agent.ts';
 import { Fallbacks } from './fallbacks.ts';
@@ -34,7 +34,8 @@ interface Conditions extends Counts, Pick<Restarts, 'instances' | 'unavailable'>
 type ProcessCondition = InstanceCondition & { readonly process?: string };
 type NodeMethod = readonly [string, (body: RelayRequest['body']) => RelayResponse];
 
-const selects = ({ namespace, scope }: Selector, name: string): boolean => (namespace === null ? covers(scope, name) : name === namespace);
+const matchesSelector = ({ namespace, scope }: Selector, name: string): boolean =>
+  namespace === null ? covers(scope, name) : name === namespace;
 const countsOf = (count: (condition: Condition) => number): Restarts['counts'] => ({
   fallback: count('fallback'),
   held: count('held'),
@@ -61,7 +62,7 @@ export class RestartNode {
   readonly fallbacks: Fallbacks;
   readonly methods: readonly NodeMethod[];
   readonly #engine: Services['engine'];
-  readonly #stopping: AbortSignal;
+  readonly #stopSignal: AbortSignal;
 
   /** @param onChange called when the condition of an instance has changed */
   constructor(dependencies: ConstructorParameters<typeof PermitJob>[0], openMax: number, stopping: AbortSignal, onChange: () => void) {
@@ -78,7 +79,7 @@ export class RestartNode {
     const isHeld = (request: SwitchRequest): boolean => this.holdsOn(request, request.claims).length > 0;
     const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
     this.#engine = engine;
-    this.#stopping = stopping;
+    this.#stopSignal = stopping;
     this.agent = new PermitAgent({ id, send, hasLeader, isHeld, monotonicMs, stopping, openMax, onChange });
     this.job = new PermitJob(dependencies, stopping);
     dependencies.instances.conditionsOf = (namespace) =>
@@ -86,13 +87,13 @@ export class RestartNode {
     this.fallbacks = new Fallbacks(monotonicMs, onChange);
     this.methods = [
       nodeMethod(PERMITS_METHOD, (batch) => this.job.exchange(batch as Batch)),
-      nodeMethod(RESTARTS_METHOD, (selector) => this.local(selector as Selector)),
+      nodeMethod(RESTARTS_METHOD, (selector) => this.localConditions(selector as Selector)),
     ];
   }
 
   /** The holds as this node has applied them. */
   holds(selector: Selector): readonly HoldRow[] {
-    return this.#allHolds().filter(({ namespace }) => selects(selector, namespace));
+    return this.#allHolds().filter(({ namespace }) => matchesSelector(selector, namespace));
   }
 
   /** The holds that stop a switch in any of its namespaces. */
@@ -115,38 +116,38 @@ export class RestartNode {
   /** For metrics. */
   totals(): { readonly holds: number; readonly counts: Restarts['counts'] } {
     const all = { namespace: null, scope: null };
-    return { holds: this.holds(all).length, counts: this.local(all).counts };
+    return { holds: this.holds(all).length, counts: this.localConditions(all).counts };
   }
 
   /** The instances on this node that do not run the current values. */
-  local(selector: Selector): Conditions {
+  localConditions(selector: Selector): Conditions {
     const waiting = this.agent.waiting.flatMap(({ switchRequest: { instance: process, name, status, claims }, returning }) =>
       claims.flatMap(({ namespace, kind }): ProcessCondition | [] => {
         if (kind === 'unchanged') return [];
-        const why = kind === 'candidate' ? {} : { kind: returning.includes(namespace) ? 'rollback' : kind };
-        return { process, namespace, name, condition: status === 'held' ? 'held' : 'waiting', ...why };
+        const kindField = kind === 'candidate' ? {} : { kind: returning.includes(namespace) ? 'rollback' : kind };
+        return { process, namespace, name, condition: status === 'held' ? 'held' : 'waiting', ...kindField };
       }),
     );
-    const all = [...this.fallbacks.all, ...waiting].filter(({ namespace }) => selects(selector, namespace));
-    const shown = listed<ProcessCondition>(all);
+    const all = [...this.fallbacks.all, ...waiting].filter(({ namespace }) => matchesSelector(selector, namespace));
+    const shown = sortAndTruncate<ProcessCondition>(all);
     return {
       ...countAll(all),
       instances: shown.map((one) => ({ ...one, process: undefined })),
       processes: shown.map(({ process, name }) => process ?? name),
-      unavailable: unavailableOf(this.job.conditions((namespace) => selects(selector, namespace))).slice(0, LISTED_MAX),
+      unavailable: unavailableInstances(this.job.conditions((namespace) => matchesSelector(selector, namespace))).slice(0, LISTED_MAX),
     };
   }
 
-  /** Like `local`, for all nodes. */
+  /** Like `localConditions`, for all nodes. */
   async gather(selector: Selector): Promise<Omit<Restarts, 'holds'>> {
     const engine = this.#engine;
     const others = engine.members().flatMap(({ node }) => (node === engine.nodeId ? [] : node));
     // A node of an earlier release would not know the method.
-    const isKnown = engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL;
+    const isSupported = engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL;
     const responses = await Promise.all(
-      others.map(async (node) => (isKnown ? this.#callNode<Conditions>(node, RESTARTS_METHOD, selector) : null)),
+      others.map(async (node) => (isSupported ? this.#callNode<Conditions>(node, RESTARTS_METHOD, selector) : null)),
     );
-    const parts = [this.local(selector), ...responses.filter((part) => part !== null)];
+    const parts = [this.localConditions(selector), ...responses.filter((part) => part !== null)];
     // An instance that has changed its node is listed by both for a while.
     const all = parts.flatMap(({ instances, processes = [] }) =>
       instances.map((one, at) => ({ one, id: one.condition === 'fallback' ? `fallback ${one.name}` : processes[at] })),
@@ -157,23 +158,23 @@ export class RestartNode {
     return {
       counts: countsOf((condition) => total(({ counts }) => counts[condition])),
       returning: total(({ returning }) => returning),
-      instances: listed(copies.flatMap(([first]) => first?.one ?? [])),
+      instances: sortAndTruncate(copies.flatMap(([first]) => first?.one ?? [])),
       unavailable: parts.flatMap(({ unavailable = [] }) => unavailable).slice(0, LISTED_MAX),
       missing: others.filter((_, at) => responses[at] === null),
     };
   }
 
   async #callNode<T>(node: string, method: string, payload: object): Promise<T | null> {
-    const principal = encodePrincipal(systemCall(this.#stopping).principal);
+    const principal = encodePrincipal(systemCall(this.#stopSignal).principal);
     const request = { method, url: '/', headers: {}, body: Buffer.from(JSON.stringify(payload)), principal };
-    const outcome = await this.#engine.relay(node, request, { timeoutMs: RELAY_MS, signal: this.#stopping });
+    const outcome = await this.#engine.relay(node, request, { timeoutMs: RELAY_MS, signal: this.#stopSignal });
     return outcome.kind === 'answered' && outcome.answer.status === 200
       ? (JSON.parse(Buffer.from(outcome.answer.body).toString()) as T)
       : null;
   }
 }
 
-function listed<T extends InstanceCondition>(all: readonly T[]): T[] {
+function sortAndTruncate<T extends InstanceCondition>(all: readonly T[]): T[] {
   const order = ({ condition }: InstanceCondition): number => CONDITIONS.indexOf(condition);
   return all.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, LISTED_MAX);
 }

@@ -16,7 +16,7 @@ export const restartRoutes = [
     query: schemas.RestartsQuery,
     responses: { 200: { description: 'The holds, and the instances on all nodes that respond', schema: schemas.Restarts } },
     handle: async ({ api, call, query }) => {
-      const read = await api.services.reads.ofCluster({ type: 'guard' }, call);
+      const read = await api.services.reads.readCluster({ type: 'guard' }, call);
       return readResponse({ ...read, data: await getRestarts(api.services, call, query.namespace ?? null) });
     },
   }),
@@ -30,7 +30,7 @@ export const restartRoutes = [
     description: 'One instance of each service tries the values again. If it fails, the rest are held back again.',
     body: schemas.ReleaseRequest,
     responses: { 200: { description: 'The holds have ended', schema: schemas.Released } },
-    handle: async ({ api, write, params, body }) =>
-      writeResponse(await releaseHolds(api.services, write(), params.namespace, body.service ?? null)),
+    handle: async ({ api, writeCall, params, body }) =>
+      writeResponse(await releaseHolds(api.services, writeCall(), params.namespace, body.service ?? null)),
   }),
 ];

@@ -5,7 +5,7 @@ import type { Permit, PermitRequest, Released, RestartHold, Restarts, SourceRest
 import type { Call, WriteCall, WriteResult } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../../services/guards.ts';
-import { reachesLevel } from '../../../services/levels.ts';
+import { waitForLevel } from '../../../services/levels.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import { requireSubscriber } from '../../../services/rules/links.ts';
 import { timeOf } from '../../../services/rows.ts';
@@ -47,7 +47,7 @@ export async function requestPermit(
   const { status } = request;
   for (const { namespace } of namespaces) requireSubscriber(services, call, namespace);
   if (status === 'stopped' && request.failure === undefined)
-    for (const { namespace } of namespaces) services.instances.stopped([namespace, ...services.rules.sources(namespace)], instance);
+    for (const { namespace } of namespaces) services.instances.recordStop([namespace, ...services.rules.sources(namespace)], instance);
   const base = { ...request, instance, name, callerId, service, contains: digestsOf(contained) };
   const isHeld = (kind: HoldRow['kind']): boolean =>
     isRequesting(status) && services.restarts.holdsOn(base, namespaces).some((hold) => hold.kind === kind);
@@ -58,10 +58,10 @@ export async function requestPermit(
     if (status !== 'requested' && services.engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL) agent.cancel(switchRequest);
     return { state: 'none' };
   }
-  const waits = status === 'waiting' || status === 'held';
+  const isWaiting = status === 'waiting' || status === 'held';
   const waitMs = Math.max(
     status === 'requested' ? FIRST_REPLY_MS : REPLY_MS,
-    waits ? Math.min(call.consistency.maxWaitMs ?? Infinity, PERMIT_POLL_MS) : 0,
+    isWaiting ? Math.min(call.consistency.maxWaitMs ?? Infinity, PERMIT_POLL_MS) : 0,
   );
   const returning = namespaces.flatMap(({ namespace, leaves }) => (leaves === undefined ? [] : namespace));
   let atLimit: true | undefined;
@@ -88,9 +88,9 @@ export async function getRestarts(services: RolloutServices, call: Call, namespa
     namespace === null ? [] : restartsOfSources(services, call, namespace),
   ]);
   // A service has a hold for each set of values that has failed, oldest first.
-  const newest = new Map(restarts.holds(selector).map((row) => [`${row.namespace} ${row.service}`, row]));
+  const newestHolds = new Map(restarts.holds(selector).map((row) => [`${row.namespace} ${row.service}`, row]));
   return {
-    holds: [...newest.values()].slice(0, LISTED_MAX).map(toHold),
+    holds: [...newestHolds.values()].slice(0, LISTED_MAX).map(toHold),
     ...conditions,
     sources: sources.length === 0 ? undefined : sources,
   };
@@ -103,7 +103,7 @@ export async function releaseHolds(
   service: string | null,
 ): Promise<WriteResult<Released>> {
   requireNamespace(call.principal, 'write', namespace);
-  if (!(await reachesLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL)))
+  if (!(await waitForLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL)))
     throw new ServiceError('level-too-low', 'restarts are paced and held only once every member runs this version');
   const body = {
     type: 'release-restarts',
@@ -134,16 +134,19 @@ async function restartsOfSources(services: RolloutServices, call: Call, consumer
       return { namespace, rollout: selection?.rollout, holds: restarts.holds(selector), conditions: conditions.instances };
     }),
   ]);
-  const own = [...census.connected, ...census.disconnected];
-  const [names, ownServices] = [new Set(own.map(({ name }) => name)), new Set(own.map(({ service }) => service))];
+  const consumerInstances = [...census.connected, ...census.disconnected];
+  const [names, ownServices] = [
+    new Set(consumerInstances.map(({ name }) => name)),
+    new Set(consumerInstances.map(({ service }) => service)),
+  ];
   return states
     .map(({ namespace, rollout, holds, conditions }): SourceRestarts => {
-      const held = holds.filter(({ service }) => ownServices.has(service));
+      const consumerHolds = holds.filter(({ service }) => ownServices.has(service));
       return {
         namespace,
         rollout: isActive(rollout?.head.state) ? (rollout?.number ?? null) : null,
-        heldServices: [...new Set(held.map(({ service }) => service))],
-        failed: [...new Set(held.map(({ name }) => name))].filter((name) => names.has(name)),
+        heldServices: [...new Set(consumerHolds.map(({ service }) => service))],
+        failed: [...new Set(consumerHolds.map(({ name }) => name))].filter((name) => names.has(name)),
         instances: conditions.filter(({ name }) => names.has(name)),
       };
     })

@@ -58,10 +58,10 @@ export interface Ticket {
 
 export const isQueued = ({ phase }: Ticket): boolean => phase === 'waiting' || phase === 'held';
 export const isUnavailable = (ticket: Ticket): boolean => ticket.phase !== 'ended' && !isQueued(ticket);
-export const stateOf = ({ phase }: Ticket): PermitState =>
+export const permitStateOf = ({ phase }: Ticket): PermitState =>
   phase === 'waiting' || phase === 'held' ? phase : phase === 'ended' || phase === 'down' ? 'none' : 'granted';
 export const availabilityKey = (instance: string): string => `${instance} availability`;
-export const keyOf = ({ instance, status }: SwitchRequest): string => (isAvailability(status) ? availabilityKey(instance) : instance);
+export const ticketKey = ({ instance, status }: SwitchRequest): string => (isAvailability(status) ? availabilityKey(instance) : instance);
 export const isSameSwitch = (a: SwitchRequest, b: SwitchRequest): boolean =>
   a.values === b.values &&
   a.service === b.service &&
@@ -69,7 +69,7 @@ export const isSameSwitch = (a: SwitchRequest, b: SwitchRequest): boolean =>
   a.claims.every(({ namespace }, at) => namespace === b.claims[at]?.namespace);
 
 /** Adds to a count. A key whose count is 0 is absent. */
-export function add(counts: Map<string, number>, key: string, difference: number): void {
+export function addCount(counts: Map<string, number>, key: string, difference: number): void {
   const count = (counts.get(key) ?? 0) + difference;
   assert(count >= 0, () => `the count of ${key} is negative`);
   if (count === 0) counts.delete(key);
@@ -77,7 +77,7 @@ export function add(counts: Map<string, number>, key: string, difference: number
 }
 
 /** Changes the phase of a ticket, and with it the queues and counts of its pools. @returns whether that may let another one go */
-export function move(ticket: Ticket, phase: Ticket['phase'], nowMs: MonotonicMs): boolean {
+export function setPhase(ticket: Ticket, phase: Ticket['phase'], nowMs: MonotonicMs): boolean {
   const { instance, values } = ticket.request;
   const [before, wasUnavailable] = [ticket.phase, isUnavailable(ticket)];
   ticket.phase = phase;
@@ -89,7 +89,7 @@ export function move(ticket: Ticket, phase: Ticket['phase'], nowMs: MonotonicMs)
     const { pool, claim, isCanary } = slot;
     if (isQueued(ticket)) pool.queue.add(ticket);
     else pool.queue.delete(ticket);
-    add(pool.unavailable, instance, difference);
+    addCount(pool.unavailable, instance, difference);
     slot.isCanary = isTrying && (wasUnavailable ? isCanary : claim.kind === 'write' && !pool.proven.has(values));
     pool.canaries += Number(slot.isCanary) - Number(isCanary);
     assert(pool.canaries <= pool.unavailable.size, () => `${pool.key} has a canary without a permit`);

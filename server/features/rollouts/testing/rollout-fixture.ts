@@ -4,7 +4,7 @@ import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
 import { SYSTEM_SOURCES } from '../../../services/settings.ts';
 import { type TestNamespace, put, reviewFixture } from '../../change-requests/testing/review-fixture.ts';
 import { EventReader } from '../../../http/testing/sse.ts';
-import { fresh } from '../../../http/testing/suite-api.ts';
+import { uniqueName } from '../../../http/testing/suite-api.ts';
 import type { TestApiOptions } from '../../testing/test-api.ts';
 
 /** A namespace with the entry `a=0`, and request 1, which sets it to 1. */
@@ -26,7 +26,7 @@ export class RolloutFixture {
 
   /** Connects an instance to the node that does not drive. */
   async connect(who?: string, declared: Record<string, string> = {}): Promise<string> {
-    const id = fresh('instance');
+    const id = uniqueName('instance');
     const url = `${this.ns.fixture.urls[1]}/api/v1/watch?namespace=${this.ns.name}&subtree=false&values=true`;
     this.streams.set(id, await EventReader.open(url, { ...this.headers(id, who), ...declared }));
     expect(await this.next(id)).toEqual({ id: null });

@@ -24,7 +24,7 @@ export function applyDeleteNamespace(context: ApplyContext, body: Extract<Comman
     statements.tombstoneHeads.run(deletion);
   } else {
     statements.insertDeletion.run(deletion);
-    context.deletionsChanged();
+    context.reloadDeletions();
   }
   statements.deleteNamespace.run({ id: row.id });
   context.forgetNamespace(namespace);

@@ -4,7 +4,7 @@ import { must } from '../../../../lib/kernel/assert.ts';
 import { revisionHash } from '../../value-hash.ts';
 import type { Change, CommandResult, EntryState, Precondition } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
-import { settleEntry } from './sweep-deletions.ts';
+import { applyPendingDeletion } from './sweep-deletions.ts';
 import type { Stored } from '../../../libraries/encryption/envelope.ts';
 
 /** Newest state of a key, deleted or not. */
@@ -27,8 +27,8 @@ export type Refusal = Extract<CommandResult, { kind: 'refused' }>;
 export function findHead(context: ApplyContext, namespace: string, key: string): Head | null {
   const found = context.statements.head.get({ namespace, key });
   if (found === undefined) return null;
-  const isSettled = found.deleted === 0 && settleEntry(context, namespace, key, found.lastChange);
-  const row = isSettled ? must(context.statements.head.get({ namespace, key }), 'a key stays') : found;
+  const isNowDeleted = found.deleted === 0 && applyPendingDeletion(context, namespace, key, found.lastChange);
+  const row = isNowDeleted ? must(context.statements.head.get({ namespace, key }), 'a key stays') : found;
   return {
     id: row.id,
     revision: row.revision,
@@ -59,7 +59,7 @@ export function currentState(context: ApplyContext, key: string, head: Head): En
 }
 
 /** Whether an entry is at a version. It may still have the version from the group that it came from. */
-function isAt({ group }: ApplyContext, { position, origin }: Head, version: NonNullable<Precondition['ifMatch']>): boolean {
+function isAtVersion({ group }: ApplyContext, { position, origin }: Head, version: NonNullable<Precondition['ifMatch']>): boolean {
   if (position.index !== version.index || position.term !== version.term) return false;
   return (origin ?? group) === (version.group ?? group);
 }
@@ -67,20 +67,20 @@ function isAt({ group }: ApplyContext, { position, origin }: Head, version: NonN
 /**
  * Evaluates `If-Match` and `If-None-Match: *` against the live entry.
  *
- * @param live entry before this operation; null if it does not exist
+ * @param liveHead entry before this operation; null if it does not exist
  * @returns the refusal with the present entry; null if the precondition holds
  */
 export function preconditionRefusal(
   context: ApplyContext,
   condition: Precondition,
   key: string,
-  live: Head | null,
+  liveHead: Head | null,
   operation: number,
 ): Refusal | null {
   const { ifMatch } = condition;
-  const matches = ifMatch === undefined || (live !== null && isAt(context, live, ifMatch));
-  if (matches && !(condition.ifAbsent === true && live !== null)) return null;
-  return { kind: 'refused', code: 'version-conflict', operation, current: live === null ? null : currentState(context, key, live) };
+  const matches = ifMatch === undefined || (liveHead !== null && isAtVersion(context, liveHead, ifMatch));
+  if (matches && !(condition.ifAbsent === true && liveHead !== null)) return null;
+  return { kind: 'refused', code: 'version-conflict', operation, current: liveHead === null ? null : currentState(context, key, liveHead) };
 }
 
 /** A new revision with a value. */
@@ -94,7 +94,7 @@ export interface NewRevision {
 
 function moveHead(
   context: ApplyContext,
-  at: { readonly namespace: string; readonly key: string },
+  entryName: { readonly namespace: string; readonly key: string },
   head: Head | null,
   next: {
     readonly revision: number;
@@ -109,7 +109,7 @@ function moveHead(
   const change = context.changeNumber();
   // Objects that every put makes are spelled out, because spreading them costs more than SQLite does (docs/reference/benchmarks.md).
   if (head === null) {
-    const { namespace, key } = at;
+    const { namespace, key } = entryName;
     context.statements.insertHead.run({ namespace, key, revision, revisionId, type, deleted, createdAtMs, term, index, change });
     return;
   }
@@ -173,14 +173,14 @@ export function putRevision(context: ApplyContext, head: Head | null, next: NewR
 export function deleteRevision(
   context: ApplyContext,
   head: Head,
-  at: { readonly namespace: string; readonly key: string },
+  entryName: { readonly namespace: string; readonly key: string },
   message: string,
 ): Change {
   const { position, timeMs } = context;
   const revision = head.revision + 1;
   const { type, createdAtMs } = head;
   const written = context.statements.insertRevision.run({
-    ...at,
+    ...entryName,
     revision,
     type,
     deleted: 1,
@@ -194,7 +194,7 @@ export function deleteRevision(
     value: null,
     envelope: null,
   });
-  moveHead(context, at, head, { revision, revisionId: Number(written.lastInsertRowid), type, deleted: 1, createdAtMs });
-  context.audit({ action: 'config.deleted', ...at, oldRevision: head.revision, newRevision: revision, message });
-  return { op: 'delete', key: at.key, revision, previousRevision: head.revision };
+  moveHead(context, entryName, head, { revision, revisionId: Number(written.lastInsertRowid), type, deleted: 1, createdAtMs });
+  context.audit({ action: 'config.deleted', ...entryName, oldRevision: head.revision, newRevision: revision, message });
+  return { op: 'delete', key: entryName.key, revision, previousRevision: head.revision };
 }

@@ -21,6 +21,6 @@ export function applyRestore(context: ApplyContext, body: Extract<CommandBody, {
   const position = { term: old.positionTerm, index: old.positionIndex };
   const value = verifiedValue({ namespace, key, revision, type, position }, stored ?? '', old.hash);
   const change = putRevision(context, head, { namespace, key, value, type, message }, 'config.restored');
-  context.changed(namespace, head.deleted ? 1 : 0);
+  context.recordNamespaceChange(namespace, head.deleted ? 1 : 0);
   return { kind: 'written', namespaceCreated: false, changes: [change] };
 }

@@ -14,7 +14,7 @@ function deleteEntries({ statements }: ApplyContext, deletion: DeletionRow, from
 }
 
 /** Writes the deletion of a single entry that is about to be changed, if its namespace was deleted and the sweep has not reached it yet. */
-export function settleEntry(context: ApplyContext, namespace: string, key: string, lastChange: number | null): boolean {
+export function applyPendingDeletion(context: ApplyContext, namespace: string, key: string, lastChange: number | null): boolean {
   const deletion = context.deletions.pendingFor(namespace, lastChange);
   if (deletion !== null) deleteEntries(context, deletion, key, key);
   return deletion !== null;
@@ -32,6 +32,6 @@ export function applySweepDeletions(context: ApplyContext, { rowsMax }: Extract<
     return { kind: 'done', more: true };
   }
   statements.dropDeletion.run({ id: deletion.id });
-  context.deletionsChanged();
+  context.reloadDeletions();
   return context.deletions.rows.length > 0 ? { kind: 'done', more: true } : { kind: 'done' };
 }

@@ -10,17 +10,17 @@ import { storedOf } from '../../stored-value.ts';
 
 type WriteBody = Extract<CommandBody, { type: 'write' }>;
 
-function liveOf(head: Head | null): Head | null {
+function liveHeadOf(head: Head | null): Head | null {
   return head === null || head.deleted ? null : head;
 }
 
 /** Type of the value after a put: its own, otherwise the entry's, otherwise `text`. */
 function effectiveType(operation: PutOperation, head: Head | null): EntryType {
-  return operation.type ?? liveOf(head)?.type ?? 'text';
+  return operation.type ?? liveHeadOf(head)?.type ?? 'text';
 }
 
 function validate(context: ApplyContext, operation: Operation, head: Head | null, ordinal: number): Refusal | null {
-  const live = liveOf(head);
+  const live = liveHeadOf(head);
   const conflict = preconditionRefusal(context, operation, operation.key, live, ordinal);
   if (conflict !== null) return conflict;
   if (operation.op === 'check') return null;
@@ -36,13 +36,13 @@ function keepsValue(
   operation: PutOperation,
   head: Head | null,
 ): boolean {
-  const live = liveOf(head);
+  const live = liveHeadOf(head);
   if (live === null || effectiveType(operation, head) !== live.type) return false;
   if (unchanged.some(({ key, revision }) => key === operation.key && revision === live.revision)) return true;
   return statements.revision.get({ namespace, key: operation.key, revision: live.revision })?.value === storedOf(operation);
 }
 
-function perform(context: ApplyContext, body: WriteBody, operation: Exclude<Operation, CheckOperation>, head: Head | null): Change {
+function applyOperation(context: ApplyContext, body: WriteBody, operation: Exclude<Operation, CheckOperation>, head: Head | null): Change {
   const { namespace, message } = body;
   const { key } = operation;
   if (operation.op === 'delete')
@@ -79,10 +79,10 @@ export function applyWrite(context: ApplyContext, body: WriteBody): CommandResul
   let delta = 0;
   for (const [ordinal, operation] of operations.entries()) {
     if (operation.op === 'check') continue;
-    const change = perform(context, body, operation, heads[ordinal] ?? null);
+    const change = applyOperation(context, body, operation, heads[ordinal] ?? null);
     changes.push(change);
     delta += change.op === 'delete' ? -1 : change.created ? 1 : 0;
   }
-  if (changes.some(({ op }) => op !== 'describe')) context.changed(namespace, delta);
+  if (changes.some(({ op }) => op !== 'describe')) context.recordNamespaceChange(namespace, delta);
   return { kind: 'written', namespaceCreated: !exists, changes };
 }

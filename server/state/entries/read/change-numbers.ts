@@ -3,7 +3,7 @@
  * moment.
  */
 
-interface Numbered {
+interface NumberedRow {
   readonly createdChange: number | null;
   readonly lastChange: number | null;
 }
@@ -14,8 +14,8 @@ interface Numbered {
  * @param floor lowest number in the state that the row was read from
  * @returns null below command level 3, where changes have no numbers
  */
-export function changesOf(
-  { createdChange, lastChange }: Numbered,
+export function changeNumbersOf(
+  { createdChange, lastChange }: NumberedRow,
   floor: number,
 ): { readonly created: number; readonly last: number } | null {
   if (floor === 0) return null;

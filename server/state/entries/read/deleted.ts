@@ -52,7 +52,7 @@ function prepareStatements(db: BetterSQLite3Database) {
 }
 
 /** Merges both lists in the order that SQLite has for keys. */
-function inOrder(written: readonly RevisionHeader[], pending: readonly RevisionHeader[]): readonly RevisionHeader[] {
+function mergeByKey(written: readonly RevisionHeader[], pending: readonly RevisionHeader[]): readonly RevisionHeader[] {
   if (pending.length === 0) return written;
   return [...written, ...pending].toSorted((a, b) => Buffer.compare(Buffer.from(a.key), Buffer.from(b.key)));
 }
@@ -60,18 +60,18 @@ function inOrder(written: readonly RevisionHeader[], pending: readonly RevisionH
 export function prepareDeleted(
   db: BetterSQLite3Database,
   scan: EntryScan,
-  pending: PendingDeletions,
+  pendingDeletions: PendingDeletions,
 ): (query: Query<'deleted'>, point: ReadPoint) => QueryResult<'deleted'> {
   const statements = prepareStatements(db);
   return (query, point) => {
     const { namespace, rowsMax } = query;
     const asOf = effectiveAsOf(query.asOf, point);
-    const whole = keyRange(query.prefix, query.after);
-    const end = statements.scanEnd.get({ namespace, from: whole.from, to: whole.to });
-    const range = end === undefined ? whole : { from: whole.from, to: `${end.key}\0` };
+    const fullRange = keyRange(query.prefix, query.after);
+    const end = statements.scanEnd.get({ namespace, from: fullRange.from, to: fullRange.to });
+    const range = end === undefined ? fullRange : { from: fullRange.from, to: `${end.key}\0` };
     const bounds = { namespace, from: range.from, to: range.to, rows: rowsMax + 1 };
     const written = asOf === null ? statements.now.all(bounds) : statements.asOf.all({ ...bounds, asOf });
-    const headers = inOrder(written, pending.page(namespace, range, asOf, bounds.rows, point)).slice(0, bounds.rows);
+    const headers = mergeByKey(written, pendingDeletions.page(namespace, range, asOf, bounds.rows, point)).slice(0, bounds.rows);
 
     const page = headers.slice(0, rowsMax);
     const last = page.at(-1);

@@ -23,21 +23,21 @@ export interface HistoryReader {
   readonly header: (namespace: string, key: string, revision: number) => RevisionHeader | null;
 }
 
-export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, pending: PendingDeletions): HistoryReader {
-  const ofKey = and(eq(revisions.namespace, p('namespace')), eq(revisions.key, p('key')));
-  const one = db
+export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, pendingDeletions: PendingDeletions): HistoryReader {
+  const matchesKey = and(eq(revisions.namespace, p('namespace')), eq(revisions.key, p('key')));
+  const selectOne = db
     .select(revisionFields)
     .from(revisions)
-    .where(and(ofKey, eq(revisions.revision, p('revision'))))
+    .where(and(matchesKey, eq(revisions.revision, p('revision'))))
     .prepare();
-  const page = db
+  const selectPage = db
     .select(revisionFields)
     .from(revisions)
-    .where(and(ofKey, sql`${revisions.revision} < ${p('before')}`))
+    .where(and(matchesKey, sql`${revisions.revision} < ${p('before')}`))
     .orderBy(desc(revisions.revision))
     .limit(p('rows'))
     .prepare();
-  const oldest = db
+  const selectOldest = db
     .select({ revision: entries.oldestRevision })
     .from(entries)
     .where(and(eq(entries.namespace, p('namespace')), eq(entries.key, p('key'))))
@@ -45,20 +45,21 @@ export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, 
 
   const withValue = (header: RevisionHeader): RevisionRow =>
     revisionRow(header, header.deleted === 1 || isPurged(header) ? null : valueOf(header));
-  const header = (namespace: string, key: string, revision: number): RevisionHeader | null => one.get({ namespace, key, revision }) ?? null;
+  const header = (namespace: string, key: string, revision: number): RevisionHeader | null =>
+    selectOne.get({ namespace, key, revision }) ?? null;
 
   return {
     header,
     revision: ({ namespace, key, revision }, point) => {
-      const last = pending.newestOf(namespace, key, point);
-      const found = last?.revision === revision ? last : header(namespace, key, revision);
+      const deletion = pendingDeletions.newestOf(namespace, key, point);
+      const found = deletion?.revision === revision ? deletion : header(namespace, key, revision);
       return found === null ? null : withValue(found);
     },
     history: ({ namespace, key, beforeRevision, rowsMax }, point) => {
       const before = beforeRevision ?? NO_REVISION;
-      const written = page.all({ namespace, key, before, rows: rowsMax + 1 });
-      const last = pending.newestOf(namespace, key, point);
-      const headers = last !== null && last.revision < before ? [last, ...written].slice(0, rowsMax + 1) : written;
+      const written = selectPage.all({ namespace, key, before, rows: rowsMax + 1 });
+      const deletion = pendingDeletions.newestOf(namespace, key, point);
+      const headers = deletion !== null && deletion.revision < before ? [deletion, ...written].slice(0, rowsMax + 1) : written;
       const rows: RevisionRow[] = [];
       let bytes = 0;
       for (const found of headers.slice(0, rowsMax)) {
@@ -66,7 +67,7 @@ export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, 
         if (rows.length > 0 && bytes > HISTORY_BYTES_MAX) break;
         rows.push(withValue(found));
       }
-      return { rows, more: rows.length < headers.length, oldestKept: oldest.get({ namespace, key })?.revision ?? null };
+      return { rows, more: rows.length < headers.length, oldestKept: selectOldest.get({ namespace, key })?.revision ?? null };
     },
   };
 }

@@ -37,7 +37,7 @@ export function keyRange(prefix: string, after: string | null): KeyRange {
 }
 
 /** The range from its start up to and including `key`. */
-export function upTo(range: KeyRange, key: string): KeyRange {
+export function rangeUpTo(range: KeyRange, key: string): KeyRange {
   return { from: range.from, to: `${key}\0` };
 }
 
@@ -55,7 +55,7 @@ const isAboveFloor = sql`coalesce(${entries.lastChange}, 0) >= ${p('floor')}`;
 /** Condition for keys that were written after the deletion of their namespace. */
 const isAmong = sql`${entries.key} IN (SELECT value FROM json_each(${p('among')}))`;
 
-function live(sqlite: Connection['sqlite'], db: Connection['db'], condition: SQL | undefined) {
+function prepareLiveList(sqlite: Connection['sqlite'], db: Connection['db'], condition: SQL | undefined) {
   return new DirectSelect(
     sqlite,
     db
@@ -69,7 +69,7 @@ function live(sqlite: Connection['sqlite'], db: Connection['db'], condition: SQL
   );
 }
 
-function listedAsOf(sqlite: Connection['sqlite'], db: Connection['db'], condition: SQL | undefined) {
+function prepareListAsOf(sqlite: Connection['sqlite'], db: Connection['db'], condition: SQL | undefined) {
   return new DirectSelect(
     sqlite,
     db
@@ -88,12 +88,12 @@ function listedAsOf(sqlite: Connection['sqlite'], db: Connection['db'], conditio
 
 function prepareStatements({ sqlite, db }: Connection) {
   return {
-    live: live(sqlite, db, undefined),
-    liveAbove: live(sqlite, db, isAboveFloor),
-    liveAmong: live(sqlite, db, isAmong),
-    asOf: listedAsOf(sqlite, db, undefined),
-    asOfAbove: listedAsOf(sqlite, db, sql`(${entryIndex} > ${p('asOf')} OR ${isAboveFloor})`),
-    asOfAmong: listedAsOf(sqlite, db, isAmong),
+    live: prepareLiveList(sqlite, db, undefined),
+    liveAbove: prepareLiveList(sqlite, db, isAboveFloor),
+    liveAmong: prepareLiveList(sqlite, db, isAmong),
+    asOf: prepareListAsOf(sqlite, db, undefined),
+    asOfAbove: prepareListAsOf(sqlite, db, sql`(${entryIndex} > ${p('asOf')} OR ${isAboveFloor})`),
+    asOfAmong: prepareListAsOf(sqlite, db, isAmong),
     expired: db
       .select({ id: entries.id })
       .from(entries)
@@ -169,6 +169,6 @@ export function listEntries(scan: EntryScan, valueOf: ValueReader, query: Query<
   }
   const more = rows.length < headers.length;
   const last = rows.at(-1);
-  const covered = more && last !== undefined ? upTo(range, last.key) : range;
+  const covered = more && last !== undefined ? rangeUpTo(range, last.key) : range;
   return { rows, more, asOfGone: scan.isExpired(namespace, covered, asOf, point), namespaceExists: scan.exists(namespace) };
 }

@@ -31,12 +31,12 @@ export interface NamespaceReader {
 }
 
 export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
-  const one = db
+  const selectOne = db
     .select()
     .from(namespaces)
     .where(eq(namespaces.namespace, p('namespace')))
     .prepare();
-  const page = new DirectSelect(
+  const selectPage = new DirectSelect(
     sqlite,
     db
       .select()
@@ -49,7 +49,7 @@ export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
 
   return {
     namespace: ({ namespace }) => {
-      const row = one.get({ namespace });
+      const row = selectOne.get({ namespace });
       return row === undefined ? null : rowOf(row);
     },
     namespaces: ({ prefix, scope, after, rowsMax }, { ownership }) => {
@@ -60,7 +60,7 @@ export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
         let from = start > range.from ? start : range.from;
         for (;;) {
           const limit = rowsMax + 1 - rows.length;
-          const found = page.all({ from, to: range.to ?? ABOVE_ALL_TEXT, rows: limit });
+          const found = selectPage.all({ from, to: range.to ?? ABOVE_ALL_TEXT, rows: limit });
           for (const row of found) if (ownership.owns(row.namespace) && inScope(scope, row.namespace)) rows.push(rowOf(row));
           if (rows.length > rowsMax) return { rows: rows.slice(0, rowsMax), more: true };
           const last = found.at(-1);

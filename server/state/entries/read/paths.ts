@@ -11,7 +11,7 @@ import type { Connection } from '../../database.ts';
 import { DirectSelect, namesOf } from '../../direct-statements.ts';
 import { entries, namespaces, revisions } from '../schema.ts';
 import type { QueryResult, PathResult, PathLookup, PathRow, Query } from '../../types.ts';
-import { changesOf } from './change-numbers.ts';
+import { changeNumbersOf } from './change-numbers.ts';
 import type { KeyRange } from '../../read/bounds.ts';
 import { inRange, keyRange, liveFields } from './list.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
@@ -49,15 +49,15 @@ type LivePath = ReturnType<ReturnType<typeof prepareStatements>['live']['all']>[
 
 /** Counts the bytes that the result of one query may still take. */
 class Budget {
-  #left: number;
+  #bytesLeft: number;
   constructor(bytesMax: number) {
-    this.#left = bytesMax;
+    this.#bytesLeft = bytesMax;
   }
   get isOver(): boolean {
-    return this.#left < 0;
+    return this.#bytesLeft < 0;
   }
   take(bytes: number): void {
-    this.#left -= bytes;
+    this.#bytesLeft -= bytes;
   }
 }
 
@@ -69,19 +69,19 @@ export function preparePaths(
   const statements = prepareStatements(connection);
 
   /** Greatest number of a change in the range; 0 if there never was one. */
-  const lastIn = (namespace: string, range: KeyRange, isWhole: boolean, { changeFloor, deletions }: ReadPoint): number => {
-    const known = isWhole ? statements.ofNamespace.get({ namespace })?.last : null;
-    if (known !== null && known !== undefined) return Math.max(known, changeFloor);
+  const lastChangeIn = (namespace: string, range: KeyRange, isWholeNamespace: boolean, { changeFloor, deletions }: ReadPoint): number => {
+    const lastChange = isWholeNamespace ? statements.ofNamespace.get({ namespace })?.last : null;
+    if (lastChange !== null && lastChange !== undefined) return Math.max(lastChange, changeFloor);
     const { rows, last } = statements.last.get({ namespace, ...range }) ?? { rows: 0, last: null };
     return rows === 0 ? 0 : Math.max(last ?? 0, changeFloor, deletions.floorOf(namespace, null));
   };
 
   /** Live entries of the range, without those whose namespace was deleted, written or not. */
-  const liveIn = (namespace: string, range: KeyRange, rows: number, { deletions }: ReadPoint): readonly LivePath[] =>
+  const liveEntriesIn = (namespace: string, range: KeyRange, rows: number, { deletions }: ReadPoint): readonly LivePath[] =>
     statements.live.all({ namespace, ...range, rows, floor: deletions.floorOf(namespace, null) });
 
   /** Namespaces that have or had entries, and that the prefix can match. */
-  const touched = (prefix: string, { ownership }: ReadPoint): readonly string[] => {
+  const namespacesMatching = (prefix: string, { ownership }: ReadPoint): readonly string[] => {
     const names = new Set(namespacesAbove(prefix));
     for (let name = nextNamespace(prefix); name?.startsWith(prefix) === true; name = nextNamespace(`${name}\0`)) names.add(name);
     return [...names.add(ROOT_NAMESPACE)].filter((name) => ownership.owns(name));
@@ -90,7 +90,7 @@ export function preparePaths(
   const rowsIn = (namespace: string, keyPrefix: string, values: boolean, point: ReadPoint, budget: Budget): readonly PathRow[] => {
     const rows: PathRow[] = [];
     for (let after: string | null = null; !budget.isOver;) {
-      const page = liveIn(namespace, keyRange(keyPrefix, after), PAGE_ROWS, point);
+      const page = liveEntriesIn(namespace, keyRange(keyPrefix, after), PAGE_ROWS, point);
       for (const header of page) {
         budget.take(resultBytes(header, values));
         if (budget.isOver) break;
@@ -104,21 +104,21 @@ export function preparePaths(
 
   const rowOf = (header: LivePath, values: boolean, { changeFloor }: ReadPoint): PathRow => ({
     ...entryRow(header, values ? valueOf(header) : undefined),
-    changes: changesOf(header, changeFloor) ?? { created: 0, last: 0 },
+    changes: changeNumbersOf(header, changeFloor) ?? { created: 0, last: 0 },
   });
 
   /**
    * Finds the first of several entries that exists. The missing ones before it count for the index too: if one of them comes back, the
    * result changes.
    */
-  const firstOf = (names: Extract<PathLookup, { names: unknown }>['names'], point: ReadPoint, budget: Budget): PathResult => {
+  const findFirstEntry = (names: Extract<PathLookup, { names: unknown }>['names'], point: ReadPoint, budget: Budget): PathResult => {
     const indexes: { namespace: string; index: number }[] = [];
     for (const { namespace, key } of names) {
       if (!point.ownership.owns(namespace)) continue;
       const range = { from: key, to: `${key}\0` };
-      const index = lastIn(namespace, range, false, point);
+      const index = lastChangeIn(namespace, range, false, point);
       if (index > 0) indexes.push({ namespace, index });
-      const [header] = liveIn(namespace, range, 1, point);
+      const [header] = liveEntriesIn(namespace, range, 1, point);
       if (header === undefined) continue;
       budget.take(resultBytes(header, true));
       return { rows: budget.isOver ? [] : [rowOf(header, true, point)], indexes };
@@ -126,13 +126,13 @@ export function preparePaths(
     return { rows: [], indexes };
   };
 
-  const allOf = (prefix: string, values: boolean, scope: Query<'paths'>['scope'], point: ReadPoint, budget: Budget): PathResult => {
+  const findByPrefix = (prefix: string, values: boolean, scope: Query<'paths'>['scope'], point: ReadPoint, budget: Budget): PathResult => {
     const rows: PathRow[] = [];
     const indexes: { namespace: string; index: number }[] = [];
-    for (const namespace of touched(prefix, point)) {
+    for (const namespace of namespacesMatching(prefix, point)) {
       const range = rangeWithin(prefix, namespace);
       if (range === null || !inScope(scope, namespace)) continue;
-      const index = lastIn(namespace, keyRange(range.keyPrefix, null), range.keyPrefix === '', point);
+      const index = lastChangeIn(namespace, keyRange(range.keyPrefix, null), range.keyPrefix === '', point);
       if (index > 0) indexes.push({ namespace, index });
       for (const row of rowsIn(namespace, range.keyPrefix, values, point, budget)) rows.push(row);
     }
@@ -142,7 +142,7 @@ export function preparePaths(
   return ({ asks, scope, bytesMax }, point) => {
     const budget = new Budget(bytesMax);
     const answers = asks.map((lookup) =>
-      'names' in lookup ? firstOf(lookup.names, point, budget) : allOf(lookup.prefix, lookup.values, scope, point, budget),
+      'names' in lookup ? findFirstEntry(lookup.names, point, budget) : findByPrefix(lookup.prefix, lookup.values, scope, point, budget),
     );
     return budget.isOver ? { answers: [], isTooLarge: true } : { answers, isTooLarge: false };
   };

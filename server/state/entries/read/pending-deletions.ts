@@ -24,7 +24,7 @@ export interface PendingDeletions {
 }
 
 export function preparePendingDeletions({ db }: Connection): PendingDeletions {
-  const unswept = db
+  const selectUnswept = db
     .select({ ...revisionFields, lastChange: entries.lastChange })
     .from(entries)
     .innerJoin(revisions, eq(revisions.id, entries.revisionId))
@@ -43,7 +43,7 @@ export function preparePendingDeletions({ db }: Connection): PendingDeletions {
   const page: PendingDeletions['page'] = (namespace, { from, to }, asOf, rows, point) => {
     const floor = point.deletions.floorOf(namespace, asOf);
     if (floor === 0) return [];
-    return unswept.all({ namespace, from, to, floor, rows }).flatMap(({ lastChange, ...newest }) => {
+    return selectUnswept.all({ namespace, from, to, floor, rows }).flatMap(({ lastChange, ...newest }) => {
       const deletion = point.deletions.pendingFor(namespace, lastChange);
       return deletion === null ? [] : [deletionOf(newest, deletion)];
     });

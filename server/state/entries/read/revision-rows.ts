@@ -80,9 +80,9 @@ export function prepareStoredReader({ sqlite, db }: Connection): StoredReader {
   };
 }
 
-type Identified = Pick<RevisionHeader, 'namespace' | 'key' | 'revision' | 'type' | 'positionTerm' | 'positionIndex' | 'hash'>;
+type RevisionIdentity = Pick<RevisionHeader, 'namespace' | 'key' | 'revision' | 'type' | 'positionTerm' | 'positionIndex' | 'hash'>;
 
-export function verifiedRowValue(row: Identified, value: Stored): Stored {
+export function verifiedRowValue(row: RevisionIdentity, value: Stored): Stored {
   const { namespace, key, revision, type } = row;
   return verifiedValue({ namespace, key, revision, type, position: { term: row.positionTerm, index: row.positionIndex } }, value, row.hash);
 }

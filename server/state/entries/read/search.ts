@@ -12,7 +12,7 @@ import { DirectSelect } from '../../direct-statements.ts';
 import type { CandidateFinder, EntryName } from '../../search-index/candidate-entries.ts';
 import { entries } from '../schema.ts';
 import type { QueryResult, EntryRow, Query } from '../../types.ts';
-import { type EntryScan, effectiveAsOf, keyRange, upTo } from './list.ts';
+import { type EntryScan, effectiveAsOf, keyRange, rangeUpTo } from './list.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { type RevisionHeader, type ValueReader, resultBytes, entryRow } from './revision-rows.ts';
 import { enclosingScope } from '../../../../lib/contract/scope.ts';
@@ -59,8 +59,8 @@ class Search {
   readonly scanned: { all: number; readonly upToRow: number[] } | undefined;
   /** Last entry that was read. */
   #cursor: EntryName | null;
-  #scanRows = SEARCH_SCAN_ROWS;
-  #scanBytes = SEARCH_SCAN_BYTES;
+  #rowsLeft = SEARCH_SCAN_ROWS;
+  #bytesLeft = SEARCH_SCAN_BYTES;
   #resultBytes = 0;
   readonly #tools: SearchTools;
   readonly #query: Query<'search'>;
@@ -79,8 +79,8 @@ class Search {
       const { groups = 1 } = query;
       this.scanned = { all: 0, upToRow: [] };
       // One more for the namespace in which it continues.
-      this.#scanRows = Math.ceil(DECRYPT_ROWS / groups) + 1;
-      this.#scanBytes = DECRYPT_BYTES / groups;
+      this.#rowsLeft = Math.ceil(DECRYPT_ROWS / groups) + 1;
+      this.#bytesLeft = DECRYPT_BYTES / groups;
     }
     // The state cannot be searched any more if the group has received or lost whole namespaces since.
     this.isExpired = this.#asOf !== null && point.ownership.hasChangedSince(this.#asOf);
@@ -92,7 +92,7 @@ class Search {
   }
 
   /** Searches the names in a range. False if it had to stop before the end. */
-  range(range: NameRange): boolean {
+  scanRange(range: NameRange): boolean {
     const start = this.#cursor;
     let from = start !== null && start.namespace > range.from ? start.namespace : range.from;
     for (;;) {
@@ -104,7 +104,7 @@ class Search {
         continue;
       }
       // Without a key, the cursor is before all keys of this namespace.
-      if (this.#scanRows-- <= 0) {
+      if (this.#rowsLeft-- <= 0) {
         if (this.#cursor?.namespace !== namespace) this.#cursor = { namespace, key: '' };
         return false;
       }
@@ -113,42 +113,42 @@ class Search {
         continue;
       }
       const after = start !== null && start.namespace === namespace ? start.key : null;
-      if (!this.#namespace(namespace, after)) return false;
+      if (!this.#scanNamespace(namespace, after)) return false;
       from = `${namespace}\0`;
     }
   }
 
   /** Searches only these entries. False if it had to stop before the end. */
-  among(candidates: readonly EntryName[]): boolean {
-    this.#scanRows = Infinity;
+  scanCandidates(candidates: readonly EntryName[]): boolean {
+    this.#rowsLeft = Infinity;
     for (const { namespace, key } of candidates) {
       if (!this.#point.ownership.owns(namespace) || !inScope(this.#query.scope, namespace)) continue;
       const range = { from: key, to: `${key}\0` };
       const [header] = this.#tools.scan.page(namespace, range, this.#asOf, 1, this.#point);
       if (this.#tools.scan.isExpired(namespace, range, this.#asOf, this.#point)) this.isExpired = true;
-      if (header !== undefined && !this.#take(header)) return false;
+      if (header !== undefined && !this.#examine(header)) return false;
     }
     return true;
   }
 
   /** Allows as much work again, because nothing was found yet. */
   resetBudget(): void {
-    this.#scanRows = SEARCH_SCAN_ROWS;
-    this.#scanBytes = SEARCH_SCAN_BYTES;
+    this.#rowsLeft = SEARCH_SCAN_ROWS;
+    this.#bytesLeft = SEARCH_SCAN_BYTES;
   }
 
-  #namespace(namespace: string, after: string | null): boolean {
+  #scanNamespace(namespace: string, after: string | null): boolean {
     let cursor = after;
     for (;;) {
       const range = keyRange(this.#query.prefix, cursor);
-      const rows = Math.min(PAGE_ROWS, this.#scanRows + 1);
+      const rows = Math.min(PAGE_ROWS, this.#rowsLeft + 1);
       const headers = this.#tools.scan.page(namespace, range, this.#asOf, rows, this.#point);
       const last = headers[rows - 1];
       // Checking the rest of the namespace for each page would take quadratic time.
-      if (this.#tools.scan.isExpired(namespace, last === undefined ? range : upTo(range, last.key), this.#asOf, this.#point))
+      if (this.#tools.scan.isExpired(namespace, last === undefined ? range : rangeUpTo(range, last.key), this.#asOf, this.#point))
         this.isExpired = true;
       for (const header of headers) {
-        if (!this.#take(header)) return false;
+        if (!this.#examine(header)) return false;
         cursor = header.key;
       }
       if (last === undefined) return true;
@@ -156,9 +156,9 @@ class Search {
   }
 
   /** Checks one entry. False if there is no room for it. */
-  #take(header: RevisionHeader): boolean {
-    if (this.#scanRows <= 0 || this.#scanBytes <= 0 || this.rows.length >= this.#query.rowsMax) return this.#stopBefore(header);
-    this.#scanRows--;
+  #examine(header: RevisionHeader): boolean {
+    if (this.#rowsLeft <= 0 || this.#bytesLeft <= 0 || this.rows.length >= this.#query.rowsMax) return this.#stopBefore(header);
+    this.#rowsLeft--;
     const { inKey, inValue, restrictions = [] } = this.#query;
     const hitInKey = inKey && header.key.toLowerCase().includes(this.#needle);
     const isHidden = (): boolean => isRestricted(restrictions, header.namespace, header.key);
@@ -166,7 +166,7 @@ class Search {
     // A restricted value is not decrypted, so that the progress does not depend on its length.
     else if (hitInKey || (inValue && (this.scanned === undefined || !isHidden()))) {
       const value = this.#tools.valueOf(header);
-      this.#scanBytes -= header.bytes ?? 0;
+      this.#bytesLeft -= header.bytes ?? 0;
       if (hitInKey || (value.toLowerCase().includes(this.#needle) && !isHidden())) {
         const bytes = resultBytes(header, true);
         if (this.rows.length > 0 && this.#resultBytes + bytes > this.#query.bytesMax) return this.#stopBefore(header);
@@ -196,17 +196,17 @@ export function searchEntries(tools: SearchTools, query: Query<'search'>, point:
   const candidates =
     mustDecrypt || (query.restrictions ?? []).length > 0 ? null : tools.candidates.find(query, effectiveAsOf(query.asOf, point), ranges);
   if (candidates !== null) {
-    const more = !search.among(candidates);
+    const more = !search.scanCandidates(candidates);
     return { rows: search.rows, more, next: more ? search.cursor : null, asOfGone: search.isExpired };
   }
   const extraScans = mustDecrypt ? 0 : tools.candidates.extraScans;
   for (const range of ranges) {
     if (after !== null && range.to !== null && range.to <= after.namespace) continue;
-    let isComplete = search.range(range);
+    let isComplete = search.scanRange(range);
     // Without the index, a frequent or short text is usually found within a few more scans.
     for (let scans = 0; !isComplete && search.rows.length === 0 && scans < extraScans; scans += 1) {
       search.resetBudget();
-      isComplete = search.range(range);
+      isComplete = search.scanRange(range);
     }
     if (!isComplete) return { rows: search.rows, more: true, next: search.cursor, asOfGone: search.isExpired, scanned };
   }

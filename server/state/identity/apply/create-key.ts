@@ -3,7 +3,7 @@ import { must } from '../../../../lib/kernel/assert.ts';
 import { IDENTITY_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import type { CommandBody, CommandResult } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
-import { apiKeyOf, auditedKey } from './keys.ts';
+import { apiKeyOf, auditKeyLabel } from './keys.ts';
 
 export function applyCreateKey(context: ApplyContext, body: Extract<CommandBody, { type: 'create-key' }>): CommandResult {
   const { statements, timeMs } = context;
@@ -23,6 +23,6 @@ export function applyCreateKey(context: ApplyContext, body: Extract<CommandBody,
     reveal: body.reveal === true ? 1 : null,
   });
   if (context.progress.level >= IDENTITY_LEVEL) statements.setKeyCreator.run({ keyId, creatorId: context.actor.keyId });
-  context.audit({ action: 'key.created', message: `${auditedKey(context, body, person)}${body.reveal === true ? ', may reveal' : ''}` });
+  context.audit({ action: 'key.created', message: `${auditKeyLabel(context, body, person)}${body.reveal === true ? ', may reveal' : ''}` });
   return { kind: 'key', key: apiKeyOf(must(statements.key.get({ keyId }), 'the key was just written')) };
 }

@@ -34,7 +34,7 @@ export function keyLabel(key: Pick<ApiKey, 'name' | 'role' | 'scope'>): string {
 }
 
 /** Like `keyLabel`, but from command level 4 on it names personal and backup-only keys, whose stored role is not what they may do. */
-export function auditedKey(
+export function auditKeyLabel(
   { progress, statements }: ApplyContext,
   key: Pick<ApiKey, 'name' | 'role' | 'scope'>,
   person: string | null,

@@ -16,7 +16,7 @@ const PEOPLE_RETENTION_MS = 400 * 24 * 3_600_000;
 
 type Body<T extends PeopleCommandBody['type']> = Extract<PeopleCommandBody, { type: T }>;
 
-function personOf(context: ApplyContext, id: string): CommandResult {
+function personResult(context: ApplyContext, id: string): CommandResult {
   const { personId, signedInMs, signedInIndex, sessionsSince, issuer, subject, name, email } = must(
     context.statements.person.get({ id }),
     'the person was just found',
@@ -34,14 +34,15 @@ export function personLabel({ name, email }: { readonly name: string; readonly e
 export function signIn(context: ApplyContext, body: Body<'sign-in'>): CommandResult {
   const { statements, position, timeMs } = context;
   const { id, issuer, subject, name, email, claims } = body;
-  const known = statements.person.get({ id });
-  if (known === undefined && (statements.countPeople.get()?.count ?? 0) >= PEOPLE_MAX) return { kind: 'refused', code: 'too-many-people' };
+  const knownPerson = statements.person.get({ id });
+  if (knownPerson === undefined && (statements.countPeople.get()?.count ?? 0) >= PEOPLE_MAX)
+    return { kind: 'refused', code: 'too-many-people' };
   statements.putPerson.run({ id, issuer, subject, name, email, claims, timeMs, index: position.index });
-  const hasChanged = context.progress.level >= REVIEW_LEVEL && known !== undefined && known.claims !== claims;
+  const hasChanged = context.progress.level >= REVIEW_LEVEL && knownPerson !== undefined && knownPerson.claims !== claims;
   // A lagging node must not accept writes by the old claims.
   if (hasChanged) changeRules(context);
   context.audit({ action: hasChanged && claims === NO_CLAIMS ? 'person.access-lost' : 'person.signed-in', message: personLabel(body) });
-  return personOf(context, id);
+  return personResult(context, id);
 }
 
 export function endSessions(context: ApplyContext, { person: id, everywhere }: Body<'end-sessions'>): CommandResult {
@@ -51,7 +52,7 @@ export function endSessions(context: ApplyContext, { person: id, everywhere }: B
   if (everywhere) statements.endSessions.run({ id, index: position.index });
   if (everywhere && context.progress.level >= REVIEW_LEVEL) changeRules(context);
   context.audit({ action: everywhere ? 'person.sessions-ended' : 'person.signed-out', message: personLabel(person) });
-  return personOf(context, id);
+  return personResult(context, id);
 }
 
 export function recordSignIns(context: ApplyContext, { node, byKey, refused }: Body<'tell-sign-ins'>): CommandResult {

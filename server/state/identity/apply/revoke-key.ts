@@ -2,7 +2,7 @@
 import type { CommandBody, CommandResult } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
 import { changeRules } from './documents.ts';
-import { type ApiKeyRecord, apiKeyOf, auditedKey } from './keys.ts';
+import { type ApiKeyRecord, apiKeyOf, auditKeyLabel } from './keys.ts';
 
 /** Whether a key can administer the cluster. A person's own key does not count: it can do no more than the rules allow the person. */
 function isUsableAdmin(row: ApiKeyRecord, timeMs: number): boolean {
@@ -34,6 +34,6 @@ export function applyRevokeKey(context: ApplyContext, body: Extract<CommandBody,
   statements.revokeKey.run({ rowId: row.rowId, timeMs });
   changeRules(context);
   const key = apiKeyOf({ ...row, revokedAtMs: timeMs });
-  context.audit({ action: 'key.revoked', message: auditedKey(context, key, row.person) });
+  context.audit({ action: 'key.revoked', message: auditKeyLabel(context, key, row.person) });
   return { kind: 'key', key };
 }

@@ -14,11 +14,11 @@ function rowOf(record: ApiKeyRecord): ApiKeyRow {
   return { ...apiKeyOf(record), secretHash: record.secretHash, person: record.person };
 }
 
-function prepareOne(db: BetterSQLite3Database, on: SQL) {
+function prepareKeyLookup(db: BetterSQLite3Database, condition: SQL) {
   const select = db
     .select({ term: meta.appliedTerm, index: meta.appliedIndex, guard: meta.guard, key: apiKeys })
     .from(meta)
-    .leftJoin(apiKeys, on)
+    .leftJoin(apiKeys, condition)
     .where(eq(meta.id, 1))
     .prepare();
   return (idOrHash: string): SingleResult<'keyById'> => {
@@ -35,8 +35,8 @@ export interface KeyReader {
 }
 
 export function prepareKeys(db: BetterSQLite3Database): KeyReader {
-  const bySecret = prepareOne(db, eq(apiKeys.secretHash, p('wanted')));
-  const byId = prepareOne(db, eq(apiKeys.keyId, p('wanted')));
+  const bySecret = prepareKeyLookup(db, eq(apiKeys.secretHash, p('wanted')));
+  const byId = prepareKeyLookup(db, eq(apiKeys.keyId, p('wanted')));
   const page = db
     .select()
     .from(apiKeys)

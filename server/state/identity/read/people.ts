@@ -32,7 +32,7 @@ type QueryHandlers = { readonly [N in keyof PeopleQueries]: (query: Query<N>) =>
 
 export function preparePeople(db: BetterSQLite3Database): QueryHandlers {
   const selectEpoch = db.select({ guard: meta.guard }).from(meta).prepare();
-  const ofName = and(eq(documents.kind, p('kind')), eq(documents.name, p('name')));
+  const matchesName = and(eq(documents.kind, p('kind')), eq(documents.name, p('name')));
   const nextName = db
     .select({ name: documents.name })
     .from(documents)
@@ -40,11 +40,11 @@ export function preparePeople(db: BetterSQLite3Database): QueryHandlers {
     .orderBy(asc(documents.name))
     .limit(1)
     .prepare();
-  const newest = db.select().from(documents).where(ofName).orderBy(desc(documents.revision)).limit(1).prepare();
+  const selectNewest = db.select().from(documents).where(matchesName).orderBy(desc(documents.revision)).limit(1).prepare();
   const history = db
     .select()
     .from(documents)
-    .where(and(ofName, lt(documents.revision, p('before'))))
+    .where(and(matchesName, lt(documents.revision, p('before'))))
     .orderBy(desc(documents.revision))
     .limit(p('rows'))
     .prepare();
@@ -73,14 +73,14 @@ export function preparePeople(db: BetterSQLite3Database): QueryHandlers {
     guard: epoch,
     documents: ({ kind }) => {
       const rows: DocumentRow[] = [];
-      const take = (name: string): void => {
-        const row = newest.get({ kind, name });
+      const addNewest = (name: string): void => {
+        const row = selectNewest.get({ kind, name });
         if (row !== undefined && row.content !== null) rows.push(documentOf(row));
       };
       // The policy of the whole cluster has an empty name, which comes before all others.
-      take('');
+      addNewest('');
       for (let next = nextName.get({ kind, after: '' }); next !== undefined; next = nextName.get({ kind, after: next.name }))
-        take(next.name);
+        addNewest(next.name);
       return { epoch: epoch(), rows };
     },
     documentHistory: ({ kind, name, beforeRevision, rowsMax }) => {

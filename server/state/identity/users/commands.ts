@@ -34,12 +34,12 @@ function withdrawAccess(context: ApplyContext, person: string): void {
 function invite(context: ApplyContext, body: Body<'invite-user'>): CommandResult {
   const { statements, position, timeMs } = context;
   const { person, username, reset } = body;
-  const known = statements.localUser.get({ person });
-  if (reset && known === undefined) return NOT_FOUND;
-  if (!reset && known !== undefined) return { kind: 'refused', code: 'user-exists' };
+  const knownUser = statements.localUser.get({ person });
+  if (reset && knownUser === undefined) return NOT_FOUND;
+  if (!reset && knownUser !== undefined) return { kind: 'refused', code: 'user-exists' };
   if (!reset && (statements.countLocalUsers.get()?.count ?? 0) >= LOCAL_USERS_MAX) return { kind: 'refused', code: 'too-many-people' };
-  const name = body.name ?? known?.name ?? username;
-  const groups = body.groups === null ? (known?.groups ?? '[]') : JSON.stringify(body.groups);
+  const name = body.name ?? knownUser?.name ?? username;
+  const groups = body.groups === null ? (knownUser?.groups ?? '[]') : JSON.stringify(body.groups);
   statements.putLocalUser.run({
     person,
     username,
@@ -75,9 +75,13 @@ function localSignIn(context: ApplyContext, { person, secretIndex, passwordHash,
 
 function update(context: ApplyContext, { person, ...change }: Body<'update-user'>): CommandResult {
   const { statements } = context;
-  const known = statements.localUser.get({ person });
-  if (known === undefined) return NOT_FOUND;
-  const user = { ...known, name: change.name ?? known.name, groups: change.groups === null ? known.groups : JSON.stringify(change.groups) };
+  const knownUser = statements.localUser.get({ person });
+  if (knownUser === undefined) return NOT_FOUND;
+  const user = {
+    ...knownUser,
+    name: change.name ?? knownUser.name,
+    groups: change.groups === null ? knownUser.groups : JSON.stringify(change.groups),
+  };
   statements.putLocalUser.run(user);
   // An invited user gets claims only by signing in.
   if (user.invitedMs === null) statements.updatePerson.run({ person, name: user.name, claims: claimsOf(user) });
@@ -96,12 +100,12 @@ function revokeInvitation(context: ApplyContext, { person }: Body<'revoke-invita
 
 function remove(context: ApplyContext, { person }: Body<'remove-user'>): CommandResult {
   const { statements } = context;
-  const known = statements.person.get({ id: person });
+  const knownPerson = statements.person.get({ id: person });
   const username = statements.localUser.get({ person })?.username;
-  const message = username ?? (known === undefined || known.issuer === LOCAL_ISSUER ? null : personLabel(known));
+  const message = username ?? (knownPerson === undefined || knownPerson.issuer === LOCAL_ISSUER ? null : personLabel(knownPerson));
   if (message === null) return NOT_FOUND;
   if (context.progress.level >= IDENTITY_LEVEL) {
-    const { issuer, subject } = known ?? { issuer: LOCAL_ISSUER, subject: username };
+    const { issuer, subject } = knownPerson ?? { issuer: LOCAL_ISSUER, subject: username };
     statements.putRemoval.run({ issuer, subject, index: context.position.index, timeMs: context.timeMs });
   }
   statements.dropLocalUser.run({ person });

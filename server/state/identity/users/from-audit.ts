@@ -20,14 +20,16 @@ interface UserEvent {
 
 function recoverRemovals(context: ApplyContext, events: readonly UserEvent[]): void {
   const { statements } = context;
-  const withdrawn = statements.withdrawnPeople.all();
+  const withdrawnPeople = statements.withdrawnPeople.all();
   // A missing account shows a removal even if its event has expired.
-  const removed = withdrawn.filter(({ personId: person, issuer }) => issuer === LOCAL_ISSUER && !statements.localUser.get({ person }));
-  for (const { issuer, subject, sessionsSince: index } of removed)
+  const removedUsers = withdrawnPeople.filter(
+    ({ personId: person, issuer }) => issuer === LOCAL_ISSUER && !statements.localUser.get({ person }),
+  );
+  for (const { issuer, subject, sessionsSince: index } of removedUsers)
     statements.putRemoval.run({ issuer, subject, index, timeMs: context.timeMs });
-  const others = withdrawn.filter(({ issuer }) => issuer !== LOCAL_ISSUER);
-  const byIndex = new Map(others.map((person) => [person.sessionsSince, person]));
-  const byLabel = new Map(others.map((person) => [personLabel(person), person]));
+  const externalPeople = withdrawnPeople.filter(({ issuer }) => issuer !== LOCAL_ISSUER);
+  const byIndex = new Map(externalPeople.map((person) => [person.sessionsSince, person]));
+  const byLabel = new Map(externalPeople.map((person) => [personLabel(person), person]));
   const removals = events.filter(({ action }) => action === 'user.removed');
   // An event names a local user by username, and any other by label.
   for (const { index, timeMs, message } of removals) {
@@ -35,7 +37,7 @@ function recoverRemovals(context: ApplyContext, events: readonly UserEvent[]): v
       byIndex.get(index) ?? (usernameError(message) === null ? { issuer: LOCAL_ISSUER, subject: message } : byLabel.get(message));
     if (user !== undefined) statements.putRemoval.run({ issuer: user.issuer, subject: user.subject, index, timeMs });
   }
-  if (removed.length + removals.length > 0) changeRules(context);
+  if (removedUsers.length + removals.length > 0) changeRules(context);
 }
 
 function recoverIssuers({ statements }: ApplyContext, events: readonly UserEvent[]): void {

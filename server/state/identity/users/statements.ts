@@ -7,7 +7,7 @@ import { audit } from '../../schema.ts';
 import { localUsers, userRemovals } from './schema.ts';
 
 export function userStatements(db: BetterSQLite3Database) {
-  const ofPerson = eq(localUsers.person, p('person'));
+  const matchesPerson = eq(localUsers.person, p('person'));
   const set = {
     name: value<string>('name'),
     groups: value<string>('groups'),
@@ -19,7 +19,7 @@ export function userStatements(db: BetterSQLite3Database) {
   const removal = { index: value<number>('index'), timeMs: value<number>('timeMs') };
   const { keyId, createdAtMs, createdBy, creatorId } = apiKeys;
   return {
-    localUser: () => db.select().from(localUsers).where(ofPerson).prepare(),
+    localUser: () => db.select().from(localUsers).where(matchesPerson).prepare(),
     localUsers: () => db.select().from(localUsers).orderBy(asc(localUsers.person)).prepare(),
     countLocalUsers: () => db.select({ count: count() }).from(localUsers).prepare(),
     putLocalUser: () =>
@@ -28,7 +28,7 @@ export function userStatements(db: BetterSQLite3Database) {
         .values({ person: p('person'), username: p('username'), ...set })
         .onConflictDoUpdate({ target: localUsers.person, set })
         .prepare(),
-    dropLocalUser: () => db.delete(localUsers).where(ofPerson).prepare(),
+    dropLocalUser: () => db.delete(localUsers).where(matchesPerson).prepare(),
     clearPerson: () =>
       db
         .update(people)

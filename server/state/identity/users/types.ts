@@ -1,5 +1,5 @@
 /** Commands and queries about local users, and the removal of any user. They exist from command level 4 on, in `default` only. */
-import { type InferShape, added, count, flag, list, nullable, text } from '../../commands/fields.ts';
+import { type InferShape, addedAtLevel, count, flag, list, nullable, text } from '../../commands/fields.ts';
 import type { localUsers } from './schema.ts';
 
 /** Creates a user, or with `reset` replaces the password by a new invitation. A null name or list of groups stays as it is. */
@@ -12,7 +12,7 @@ export const INVITE_FIELDS = {
   reset: flag,
 };
 /** Signs a user in, unless the secret that the proposer verified has changed since. `passwordHash` replaces that secret. */
-export const LOCAL_SIGN_IN_FIELDS = { person: text, secretIndex: count, passwordHash: nullable(text), endsSessions: added(6, flag) };
+export const LOCAL_SIGN_IN_FIELDS = { person: text, secretIndex: count, passwordHash: nullable(text), endsSessions: addedAtLevel(6, flag) };
 /** Changes a local user, whose password, sessions and tokens stay. Null keeps a field. */
 export const UPDATE_FIELDS = { person: text, name: nullable(text), groups: nullable(list(text)) };
 /** Makes the pending invitation of a user expire. */

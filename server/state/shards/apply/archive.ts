@@ -59,7 +59,7 @@ export function applyArchive(context: ApplyContext, body: ArchiveCommandBody): C
  */
 export function expireArchives(
   context: ApplyContext,
-  before: { readonly auditBeforeMs: number; readonly revisionsBeforeMs: number },
+  cutoffs: { readonly auditBeforeMs: number; readonly revisionsBeforeMs: number },
   budget: Budget,
 ): { readonly events: number; readonly revisions: number } {
   const { statements } = context;
@@ -69,18 +69,18 @@ export function expireArchives(
     if (row.complete === 0 || budget.rows <= 0) continue;
     const { groupId: group } = row;
     let { auditFloorIndex, historyFloorIndex } = row;
-    const old = statements.archivedBefore.all({ group, hlc: hlcAt(before.auditBeforeMs), rows: budget.rows }).at(-1);
-    if (old !== undefined) {
-      events += spend(budget, statements.dropArchivedTo.run({ group, id: old.id }).changes);
-      auditFloorIndex = Math.floor(old.id / AUDIT_ORDINALS);
+    const lastExpiredEvent = statements.archivedBefore.all({ group, hlc: hlcAt(cutoffs.auditBeforeMs), rows: budget.rows }).at(-1);
+    if (lastExpiredEvent !== undefined) {
+      events += spend(budget, statements.dropArchivedTo.run({ group, id: lastExpiredEvent.id }).changes);
+      auditFloorIndex = Math.floor(lastExpiredEvent.id / AUDIT_ORDINALS);
     }
     const oldest = budget.rows <= 0 ? [] : statements.archivedRevisions.all({ group, rows: budget.rows });
-    const outdated = oldest.findLast(({ hlc }) => hlc < hlcAt(before.revisionsBeforeMs));
-    if (outdated !== undefined) {
-      revisions += spend(budget, statements.dropArchivedRevisionsTo.run({ group, id: outdated.id }).changes);
-      historyFloorIndex = Math.floor(outdated.id / AUDIT_ORDINALS);
+    const lastExpiredRevision = oldest.findLast(({ hlc }) => hlc < hlcAt(cutoffs.revisionsBeforeMs));
+    if (lastExpiredRevision !== undefined) {
+      revisions += spend(budget, statements.dropArchivedRevisionsTo.run({ group, id: lastExpiredRevision.id }).changes);
+      historyFloorIndex = Math.floor(lastExpiredRevision.id / AUDIT_ORDINALS);
     }
-    if (old === undefined && outdated === undefined) continue;
+    if (lastExpiredEvent === undefined && lastExpiredRevision === undefined) continue;
     statements.advanceArchive.run({ group, cursor: row.cursor, complete: 1, auditFloorIndex, historyFloorIndex });
   }
   return { events, revisions };

@@ -22,10 +22,10 @@ function originOf(context: ApplyContext, { group }: Origin): string | null {
 }
 
 /** Removes the revisions of a key below `revision`, and raises the first index at which the history is complete. */
-function dropBelow(context: ApplyContext, at: { readonly namespace: string; readonly key: string }, revision: number): void {
+function dropBelow(context: ApplyContext, entryName: { readonly namespace: string; readonly key: string }, revision: number): void {
   const { statements, progress } = context;
-  const index = statements.lastLocalBelow.get({ ...at, revision })?.index ?? 0;
-  statements.dropRevisionsBelow.run({ ...at, revision });
+  const index = statements.lastLocalBelow.get({ ...entryName, revision })?.index ?? 0;
+  statements.dropRevisionsBelow.run({ ...entryName, revision });
   progress.historyFloorIndex = Math.max(progress.historyFloorIndex, index);
 }
 
@@ -37,20 +37,20 @@ function raiseLastChange({ progress }: ApplyContext, change: number | null): voi
 function importRevision(context: ApplyContext, row: RevisionImport): void {
   const { statements } = context;
   const { namespace, key, revision, origin, type } = row;
-  const at = { namespace, key };
-  const head = statements.head.get(at);
+  const entryName = { namespace, key };
+  const head = statements.head.get(entryName);
   if (head !== undefined && head.revision >= revision) return;
   // Revisions may be missing, because they have expired in the source group, or because this group had the range before. Only the revisions
   // after the gap count as retained.
-  const follows = head !== undefined && revision === head.revision + 1;
-  if (!follows) dropBelow(context, at, revision);
-  statements.dropRevision.run({ ...at, revision });
+  const isNextRevision = head !== undefined && revision === head.revision + 1;
+  if (!isNextRevision) dropBelow(context, entryName, revision);
+  statements.dropRevision.run({ ...entryName, revision });
   const position = { term: origin.term, index: origin.index, origin: originOf(context, origin) };
   const { createdAtMs } = row;
   const deleted = row.deleted ? 1 : 0;
   const { author, message, timeMs, hash } = row;
   const written = statements.insertRevisionImport.run({
-    ...at,
+    ...entryName,
     ...position,
     revision,
     type,
@@ -66,9 +66,9 @@ function importRevision(context: ApplyContext, row: RevisionImport): void {
   const numbers = { createdChange: changes?.created ?? null, lastChange: changes?.last ?? null };
   raiseLastChange(context, numbers.lastChange);
   const next = { ...position, ...numbers, revision, revisionId: Number(written.lastInsertRowid), type, deleted, createdAtMs };
-  if (head === undefined) return void statements.insertHeadImport.run({ ...at, ...next });
+  if (head === undefined) return void statements.insertHeadImport.run({ ...entryName, ...next });
   statements.updateHeadImport.run({ id: head.id, ...next });
-  if (!follows) statements.raiseOldest.run({ ...at, revision });
+  if (!isNextRevision) statements.raiseOldest.run({ ...entryName, revision });
 }
 
 function importNamespace(context: ApplyContext, { namespace, row }: NamespaceImport): void {
@@ -95,8 +95,8 @@ function importNamespace(context: ApplyContext, { namespace, row }: NamespaceImp
 function importRecord(context: ApplyContext, row: RecordImport): void {
   const { scope, request, namespace, origin, stampMs, result } = row;
   const { term, index } = origin;
-  const at = { term, index, origin: originOf(context, origin) };
-  context.statements.putRecordImport.run({ scope, request, namespace, stampMs, result, ...at });
+  const position = { term, index, origin: originOf(context, origin) };
+  context.statements.putRecordImport.run({ scope, request, namespace, stampMs, result, ...position });
 }
 
 export function importRow(context: ApplyContext, row: ImportRow): void {

@@ -16,12 +16,12 @@ import { sweep } from './sweep.ts';
 
 type Body<T extends RangeCommandBody['type']> = Extract<RangeCommandBody, { type: T }>;
 
-function find({ statements }: ApplyContext, move: string): MoveRow | undefined {
+function findMove({ statements }: ApplyContext, move: string): MoveRow | undefined {
   return statements.moveRow.get({ move });
 }
 
 function resultOf(context: ApplyContext, move: string, more = false): CommandResult {
-  const row = find(context, move);
+  const row = findMove(context, move);
   const { guard, readGuard } = context.progress;
   const epochFields = guard === 0 ? {} : { guard, ...(readGuard > 0 ? { restricts: true } : {}) };
   return { kind: 'range', record: row === undefined ? null : { ...recordOf(row), ...epochFields }, more };
@@ -39,19 +39,19 @@ function decide(
   const decision = { move, state, index: position.index, timeMs };
   if (range === null) statements.decideMove.run({ ...decision, fromFinalIndex });
   else statements.insertMove.run({ ...decision, range: JSON.stringify(range) });
-  context.ownershipChanged();
+  context.reloadOwnership();
   if (action !== null) context.audit({ action, message: move });
 }
 
 function fence(context: ApplyContext, { move, range }: Body<'fence-range'>): CommandResult {
   // The range would stay fenced until an unfinished deletion has deleted all its entries, so the driver has to try again later.
   const isBusy = context.deletions.rows.some(({ namespace }) => covers(range, namespace, () => partitionOf(namespace)));
-  if (find(context, move) === undefined && !isBusy) decide(context, { move, range }, 'fenced', 'range.fenced');
+  if (findMove(context, move) === undefined && !isBusy) decide(context, { move, range }, 'fenced', 'range.fenced');
   return resultOf(context, move);
 }
 
-function lift(context: ApplyContext, { move, range, unfenced }: Body<'lift-fence'>): CommandResult {
-  const row = find(context, move);
+function liftFence(context: ApplyContext, { move, range, unfenced }: Body<'lift-fence'>): CommandResult {
+  const row = findMove(context, move);
   if (row === undefined) decide(context, { move, range }, 'lifted', null);
   else if (row.state === 'fenced' && !unfenced) decide(context, { move, range: null }, 'lifted', 'range.unfenced');
   return resultOf(context, move);
@@ -65,7 +65,7 @@ function hasLeftoverRows(row: MoveRow, range: ShardRange): boolean {
 function importRows(context: ApplyContext, body: Body<'import-rows'>): CommandResult {
   const { statements } = context;
   const { move, range, before, after, rows } = body;
-  const row = find(context, move);
+  const row = findMove(context, move);
   if (row !== undefined && row.state !== 'importing') return resultOf(context, move);
   if ((row?.cursor ?? null) !== (before === null ? null : JSON.stringify(before))) return resultOf(context, move);
   if (row === undefined && statements.moveRows.all().some((other) => hasLeftoverRows(other, range))) return resultOf(context, move);
@@ -78,8 +78,8 @@ function importRows(context: ApplyContext, body: Body<'import-rows'>): CommandRe
   return resultOf(context, move);
 }
 
-function own(context: ApplyContext, { move, cursor, fromFinalIndex, guard, restricts }: Body<'own-range'>): CommandResult {
-  const row = find(context, move);
+function ownRange(context: ApplyContext, { move, cursor, fromFinalIndex, guard, restricts }: Body<'own-range'>): CommandResult {
+  const row = findMove(context, move);
   if (row?.state === 'importing' && row.cursor === JSON.stringify(cursor)) {
     decide(context, { move, range: null }, 'owned', 'range.taken', fromFinalIndex);
     raiseRulesEpoch(context, guard, restricts);
@@ -88,28 +88,28 @@ function own(context: ApplyContext, { move, cursor, fromFinalIndex, guard, restr
 }
 
 function voidRange(context: ApplyContext, { move, range }: Body<'void-range'>): CommandResult {
-  const row = find(context, move);
+  const row = findMove(context, move);
   if (row === undefined) decide(context, { move, range }, 'voided', 'range.refused');
   else if (row.state === 'importing') decide(context, { move, range: null }, 'voided', 'range.refused');
   return resultOf(context, move);
 }
 
-function end(context: ApplyContext, move: string, state: MoveRecord['state']): void {
+function endMove(context: ApplyContext, move: string, state: MoveRecord['state']): void {
   context.statements.endMove.run({ move, state });
-  context.ownershipChanged();
+  context.reloadOwnership();
 }
 
 function release(context: ApplyContext, { move, rowsMax }: Body<'release-range'>): CommandResult {
-  const row = find(context, move);
+  const row = findMove(context, move);
   const budget: Budget = { rows: rowsMax };
   if (row?.state === 'fenced') {
     // Only namespaces that this move gave away are dropped. Others may have come back since, or be about to move elsewhere.
     const done = sweep(context, row, 'entries', budget, (namespace) => context.ownership.of(namespace).since === row.decidedIndex);
     if (!done) return resultOf(context, move, true);
-    end(context, move, 'released');
+    endMove(context, move, 'released');
   } else if (row?.state === 'voided') {
     if (!sweep(context, row, 'history', budget, (namespace) => !context.owns(namespace))) return resultOf(context, move, true);
-    end(context, move, 'dropped');
+    endMove(context, move, 'dropped');
   }
   return resultOf(context, move);
 }
@@ -117,14 +117,14 @@ function release(context: ApplyContext, { move, rowsMax }: Body<'release-range'>
 /** Removes the history that stayed here when a range was given away. All of it goes together, once it is older than any revision may be. */
 export function expireMovedHistory(context: ApplyContext, beforeMs: number, budget: Budget): void {
   const rows = context.statements.moveRows.all();
-  const arriving = rows.filter(({ state }) => state === 'importing').flatMap(rangeOf);
+  const arrivingRange = rows.filter(({ state }) => state === 'importing').flatMap(rangeOf);
   for (const row of rows) {
     if (budget.rows <= 0) return;
     if (row.state !== 'released' || row.decidedMs >= beforeMs) continue;
     // Namespaces that another move is bringing back are left alone.
     const isDue = (namespace: string): boolean =>
-      context.ownership.of(namespace).since === row.decidedIndex && !covers(arriving, namespace, () => partitionOf(namespace));
-    if (sweep(context, row, 'history', budget, isDue)) end(context, row.move, 'forgotten');
+      context.ownership.of(namespace).since === row.decidedIndex && !covers(arrivingRange, namespace, () => partitionOf(namespace));
+    if (sweep(context, row, 'history', budget, isDue)) endMove(context, row.move, 'forgotten');
   }
 }
 
@@ -135,11 +135,11 @@ export function applyRange(context: ApplyContext, body: RangeCommandBody): Comma
     case 'fence-range':
       return fence(context, body);
     case 'lift-fence':
-      return lift(context, body);
+      return liftFence(context, body);
     case 'import-rows':
       return importRows(context, body);
     case 'own-range':
-      return own(context, body);
+      return ownRange(context, body);
     case 'void-range':
       return voidRange(context, body);
     case 'release-range':

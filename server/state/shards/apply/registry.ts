@@ -34,7 +34,7 @@ function moveLabel({ id, from, to }: RegistryMove): string {
 }
 
 /** State of `default` for a group that is created by the present entry. */
-function birthOf({ statements, position, progress }: ApplyContext): CreationContext {
+function creationContextOf({ statements, position, progress }: ApplyContext): CreationContext {
   const row = must(statements.cluster.get(), 'a state has its cluster row');
   const confState = JSON.parse(row.confState) as ConfState;
   const members = JSON.parse(row.members) as readonly MemberInfo[];
@@ -46,10 +46,10 @@ function birthOf({ statements, position, progress }: ApplyContext): CreationCont
   };
 }
 
-function change(context: ApplyContext, registry: RegistryRecord, body: RegistryCommandBody): RegistryChange {
+function computeChange(context: ApplyContext, registry: RegistryRecord, body: RegistryCommandBody): RegistryChange {
   switch (body.type) {
     case 'create-group':
-      return createGroup(registry, body.id, body.members, birthOf(context));
+      return createGroup(registry, body.id, body.members, creationContextOf(context));
     case 'retire-group':
       return retireGroup(registry, body.id);
     case 'remove-group': {
@@ -78,7 +78,7 @@ const ACTIONS: { readonly [T in RegistryCommandBody['type']]: AuditAction } = {
 };
 
 /** Description of a change, in words. */
-function subjectOf(before: RegistryRecord, after: RegistryRecord, body: RegistryCommandBody): string {
+function auditMessageOf(before: RegistryRecord, after: RegistryRecord, body: RegistryCommandBody): string {
   if ('id' in body) return body.id;
   if ('move' in body) {
     const move = before.moves.find(({ id }) => id === body.move);
@@ -103,34 +103,34 @@ export function refuseWhileMoving({ statements }: ApplyContext): CommandResult |
 export function applyRegistry(context: ApplyContext, body: RegistryCommandBody): CommandResult {
   const { statements } = context;
   const registry = parseRegistry(statements.registry.get());
-  const refused = (code: 'epoch-changed' | 'invalid-registry' | 'rewrite-in-progress', detail: string): CommandResult => ({
+  const refuse = (code: 'epoch-changed' | 'invalid-registry' | 'rewrite-in-progress', detail: string): CommandResult => ({
     kind: 'registry-refused',
     code,
     epoch: registry.epoch,
     detail,
   });
   if (context.group !== DEFAULT_GROUP)
-    return refused('invalid-registry', `the registry is kept by ${DEFAULT_GROUP}, not by ${context.group}`);
+    return refuse('invalid-registry', `the registry is kept by ${DEFAULT_GROUP}, not by ${context.group}`);
   if ('expectedEpoch' in body && body.expectedEpoch !== registry.epoch)
-    return refused('epoch-changed', `the registry has epoch ${registry.epoch}, the change was made from epoch ${body.expectedEpoch}`);
+    return refuse('epoch-changed', `the registry has epoch ${registry.epoch}, the change was made from epoch ${body.expectedEpoch}`);
   // A repeated flip finds the row of the first one.
   if (body.type === 'flip-move' && statements.ledgerRow.get({ move: body.move }) !== undefined) return resultOf(registry);
 
-  const changed = change(context, registry, body);
-  if (changed.kind === 'same') return resultOf(registry);
-  if (changed.kind === 'refused') {
-    const { code, detail } = changed;
+  const outcome = computeChange(context, registry, body);
+  if (outcome.kind === 'same') return resultOf(registry);
+  if (outcome.kind === 'refused') {
+    const { code, detail } = outcome;
     return { kind: 'registry-refused', code, epoch: registry.epoch, detail };
   }
-  const after = changed.registry;
+  const after = outcome.registry;
   if ((body.type === 'change-routes' || body.type === 'retire-group') && isMoving(after) && isRewriting(context))
-    return refused(
+    return refuse(
       'rewrite-in-progress',
       'values are being re-encrypted or purged: retry when the encryption status shows that this has finished',
     );
   statements.putRegistry.run({ epoch: after.epoch, content: registryContent(after) });
   if (body.type === 'flip-move') writeLedger(context, registry, after.epoch, body);
-  context.audit({ action: ACTIONS[body.type], message: subjectOf(registry, after, body) });
+  context.audit({ action: ACTIONS[body.type], message: auditMessageOf(registry, after, body) });
   return resultOf(after, body.type === 'change-routes' ? after.moves : []);
 }
 

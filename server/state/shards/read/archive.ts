@@ -56,7 +56,7 @@ const REVISION_FIELDS = {
 } as const;
 
 function prepareStatements(db: BetterSQLite3Database) {
-  const ofGroup = eq(archivedEvents.groupId, p('of'));
+  const matchesGroup = eq(archivedEvents.groupId, p('of'));
   return {
     one: db
       .select()
@@ -66,7 +66,7 @@ function prepareStatements(db: BetterSQLite3Database) {
     after: db
       .select({ ...EVENT_FIELDS, ...REVISION_FIELDS })
       .from(archivedEvents)
-      .where(and(ofGroup, sql`${archivedEvents.id} > ${p('id')}`))
+      .where(and(matchesGroup, sql`${archivedEvents.id} > ${p('id')}`))
       .orderBy(asc(archivedEvents.id))
       .limit(p('rows'))
       .prepare(),
@@ -78,7 +78,7 @@ function prepareStatements(db: BetterSQLite3Database) {
     lastTo: db
       .select({ term: archivedEvents.term })
       .from(archivedEvents)
-      .where(and(ofGroup, sql`${archivedEvents.id} < ${p('below')}`))
+      .where(and(matchesGroup, sql`${archivedEvents.id} < ${p('below')}`))
       .orderBy(desc(archivedEvents.id))
       .limit(1)
       .prepare(),

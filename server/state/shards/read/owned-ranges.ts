@@ -9,14 +9,14 @@ import type { QueryResult, Query, QueryName } from '../../types.ts';
 /** Caches the set of namespaces that the group owns. It is valid while the index of its last change stays the same. */
 export class OwnedRanges {
   readonly #group: string;
-  readonly #rows: () => readonly (typeof moves.$inferSelect)[];
+  readonly #readRows: () => readonly (typeof moves.$inferSelect)[];
   #index: number;
   #ownership: Ownership;
 
   constructor(db: BetterSQLite3Database, group: string) {
     const select = db.select().from(moves).orderBy(asc(moves.id)).prepare();
     this.#group = group;
-    this.#rows = () => select.all();
+    this.#readRows = () => select.all();
     // The cache starts without any decision, which is right for index 0.
     this.#index = 0;
     this.#ownership = ownershipOf(group, []);
@@ -25,7 +25,7 @@ export class OwnedRanges {
   /** The set at this index. To be called within the transaction that has read the index. */
   at(ownershipIndex: number): Ownership {
     if (ownershipIndex !== this.#index) {
-      this.#ownership = ownershipOf(this.#group, this.#rows());
+      this.#ownership = ownershipOf(this.#group, this.#readRows());
       this.#index = ownershipIndex;
     }
     return this.#ownership;
@@ -38,7 +38,7 @@ export class OwnedRanges {
 
   /** The group's records of moves, oldest first. */
   records(): QueryResult<'moves'> {
-    return this.#rows().map(recordOf);
+    return this.#readRows().map(recordOf);
   }
 }
 

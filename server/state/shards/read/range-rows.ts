@@ -22,7 +22,7 @@ import { AUDIT_ORDINALS, audit, idempotency } from '../../schema.ts';
 import { entries, namespaces, revisions } from '../../entries/schema.ts';
 import { type NamespaceTable, prepareNamespaceTables } from '../../tables/namespace-rows.ts';
 import type { QueryResult, Query } from '../../types.ts';
-import { changesOf } from '../../entries/read/change-numbers.ts';
+import { changeNumbersOf } from '../../entries/read/change-numbers.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { type StoredReader, revisionFields } from '../../entries/read/revision-rows.ts';
 import { isPurged, valueFields } from '../../stored-value.ts';
@@ -120,7 +120,7 @@ class Page {
   }
 
   /** Adds a row, unless it would exceed the size of the page. Then it will be the first of the next one. */
-  #take(row: ImportRow, bytes: number): boolean {
+  #tryAdd(row: ImportRow, bytes: number): boolean {
     if (this.rows.length >= PAGE_ROWS_MAX) return false;
     if (this.rows.length > 0 && this.#bytes + ROW_BYTES + bytes > this.#query.bytesMax) return false;
     this.rows.push(row);
@@ -157,42 +157,42 @@ class Page {
     };
   }
 
-  #takeNamespace(row: NamespaceImport): boolean {
-    return this.#take(row, row.namespace.length + (row.row === null ? 0 : row.row.description.length + row.row.owner.length));
+  #tryAddNamespace(row: NamespaceImport): boolean {
+    return this.#tryAdd(row, row.namespace.length + (row.row === null ? 0 : row.row.description.length + row.row.owner.length));
   }
 
   /** Adds all namespaces, each as it is when it is read. */
-  names(after: string): void {
+  addNamespaces(after: string): void {
     const rows = this.#statements.namesAfter.all({ after, rows: RANGE_SCAN_ROWS });
-    const last = this.#each(rows, (row) => !this.#covers(row.namespace) || this.#takeNamespace(this.#namespaceRow(row.namespace, row)));
+    const last = this.#each(rows, (row) => !this.#covers(row.namespace) || this.#tryAddNamespace(this.#namespaceRow(row.namespace, row)));
     const names = this.done ? null : (last?.namespace ?? after);
     this.cursor = { ...this.cursor, names };
   }
 
   /** Adds namespaces in which anything has happened, as they are now: their number of entries changes with every entry. */
-  events(): void {
+  addChangedNamespaces(): void {
     const added = new Set<string>();
     const rows = this.#statements.eventsAfter.all({ after: this.cursor.events, rows: RANGE_SCAN_ROWS });
     const last = this.#each(rows, ({ namespace }) => {
       if (namespace === null || added.has(namespace) || !this.#covers(namespace)) return true;
       added.add(namespace);
-      return this.#takeNamespace(this.#namespaceRow(namespace, this.#statements.namespace.get({ namespace })));
+      return this.#tryAddNamespace(this.#namespaceRow(namespace, this.#statements.namespace.get({ namespace })));
     });
     this.cursor = { ...this.cursor, events: last?.id ?? this.cursor.events };
   }
 
   /** Adds the new and changed rows of a table that moves with its namespace. */
-  table(name: string, table: NamespaceTable): void {
+  addTableRows(name: string, table: NamespaceTable): void {
     const last = this.#each(table.idsAfter(this.cursor.tables?.[name] ?? 0, RANGE_SCAN_ROWS), ({ id, namespace }) => {
       if (!this.#covers(namespace)) return true;
       const row: TableRowImport = { kind: 'row', table: name, namespace, cells: table.cellsOf(id) };
-      return this.#take(row, namespace.length + cellBytes(row));
+      return this.#tryAdd(row, namespace.length + cellBytes(row));
     });
     if (last !== undefined) this.cursor = { ...this.cursor, tables: { ...this.cursor.tables, [name]: last.id } };
   }
 
-  revisions(valueOf: StoredReader): void {
-    if (!this.#hasRoom) return this.#stop();
+  addRevisions(valueOf: StoredReader): void {
+    if (!this.#hasRoom) return this.#markIncomplete();
     const rows = this.#statements.revisionsAfter.all({ after: this.cursor.revisions, rows: RANGE_SCAN_ROWS });
     const last = this.#each(rows, (row) => {
       const { namespace, key, revision, type, createdAtMs, timeMs, author, message, hash } = row;
@@ -205,8 +205,8 @@ class Page {
       if (this.rows.length > 0 && this.#bytes + ROW_BYTES + bytes > this.#query.bytesMax) return false;
       const value = valueFields<string | null>(deleted || isPurged(row) ? null : valueOf(row));
       const origin = this.#origin(row);
-      const changes = head.revision === revision ? changesOf(head, this.#changeFloor) : null;
-      return this.#take(
+      const changes = head.revision === revision ? changeNumbersOf(head, this.#changeFloor) : null;
+      return this.#tryAdd(
         {
           kind: 'revision',
           namespace,
@@ -229,14 +229,14 @@ class Page {
     this.cursor = { ...this.cursor, revisions: last?.id ?? this.cursor.revisions };
   }
 
-  records(): void {
-    if (!this.#hasRoom) return this.#stop();
+  addRecords(): void {
+    if (!this.#hasRoom) return this.#markIncomplete();
     const rows = this.#statements.recordsAfter.all({ after: this.cursor.records, rows: RANGE_SCAN_ROWS });
     const last = this.#each(rows, (row) => {
       const { scope, request, namespace, stampMs, result } = row;
       // A record without a namespace may belong to the range.
       if (namespace !== null && (namespace === '' || !this.#covers(namespace))) return true;
-      return this.#take(
+      return this.#tryAdd(
         { kind: 'record', scope, request, namespace, origin: this.#origin(row), stampMs, result },
         scope.length + request.length + result.length,
       );
@@ -244,13 +244,13 @@ class Page {
     this.cursor = { ...this.cursor, records: last?.id ?? this.cursor.records };
   }
 
-  #stop(): void {
+  #markIncomplete(): void {
     this.done = false;
   }
 }
 
 /** Cursor at which a copy starts. Events show everything that happens after this state. */
-function start({ applied }: ReadPoint): MoveCursor {
+function startCursor({ applied }: ReadPoint): MoveCursor {
   return { names: '', events: (applied.index + 1) * AUDIT_ORDINALS - 1, revisions: 0, records: 0 };
 }
 
@@ -262,7 +262,7 @@ export function prepareRangeRows(
   const statements = prepareStatements(connection.db);
   const tables = prepareNamespaceTables(connection);
   return (query, point) => {
-    const cursor = query.cursor ?? start(point);
+    const cursor = query.cursor ?? startCursor(point);
     // If events have expired, namespaces may have been deleted without a trace, and the other group would never know.
     const lost = point.auditFloorIndex > 0 && cursor.events < (point.auditFloorIndex + 1) * AUDIT_ORDINALS - 1;
     if (lost) return { rows: [], cursor, done: false, lost };
@@ -271,13 +271,13 @@ export function prepareRangeRows(
     if (cursor.names !== null && point.applied.index < Math.floor(cursor.events / AUDIT_ORDINALS)) {
       return { rows: [], cursor, done: false, lost };
     }
-    if (cursor.names !== null) page.names(cursor.names);
+    if (cursor.names !== null) page.addNamespaces(cursor.names);
     // Each table waits for those before it, so no row arrives before its parent. Events wait for all of them: if retention removes a row
     // whose last change was not copied, the event of that change has expired too, and the copy is `lost`.
-    for (const [name, table] of tables) if (page.done) page.table(name, table);
-    if (page.done) page.events();
-    page.revisions(valueOf);
-    page.records();
+    for (const [name, table] of tables) if (page.done) page.addTableRows(name, table);
+    if (page.done) page.addChangedNamespaces();
+    page.addRevisions(valueOf);
+    page.addRecords();
     // Unwritten deletions of entries are copied as revisions, once they are written.
     const isBusy = point.deletions.rows.some(({ namespace }) => covers(query.range, namespace, () => partitionOf(namespace)));
     return { rows: page.rows, cursor: page.cursor, done: page.done && !isBusy, lost };

@@ -6,15 +6,15 @@ import { ledger, registry } from '../schema.ts';
 import type { QueryResult } from '../../types.ts';
 
 export function prepareRegistry(db: BetterSQLite3Database): () => QueryResult<'registry'> {
-  const one = db.select({ epoch: registry.epoch, content: registry.content }).from(registry).prepare();
-  const rows = db.select({ content: ledger.content }).from(ledger).orderBy(asc(ledger.epoch)).prepare();
-  let last: QueryResult<'registry'> | null = null;
+  const selectRegistry = db.select({ epoch: registry.epoch, content: registry.content }).from(registry).prepare();
+  const selectLedger = db.select({ content: ledger.content }).from(ledger).orderBy(asc(ledger.epoch)).prepare();
+  let cached: QueryResult<'registry'> | null = null;
   return () => {
-    const row = one.get();
+    const row = selectRegistry.get();
     // Every change raises the epoch, so the cached registry is right.
-    if (last !== null && last.epoch === (row?.epoch ?? 0)) return last;
+    if (cached !== null && cached.epoch === (row?.epoch ?? 0)) return cached;
     const { undo: _undo, ...record } = parseRegistry(row);
-    last = { ...record, ledger: rows.all().map(({ content }) => parseLedgerRow(content)) };
-    return last;
+    cached = { ...record, ledger: selectLedger.all().map(({ content }) => parseLedgerRow(content)) };
+    return cached;
   };
 }

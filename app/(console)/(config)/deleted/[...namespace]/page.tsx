@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { deletedQuery } from '@/components/entries/queries/history.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
+import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
 import { serverApi } from '@/app/_server/server-api.ts';
 import { DeletedPage } from '@/components/history/deleted-page.tsx';
 
@@ -19,7 +19,7 @@ export async function generateMetadata({ params }: Props): Promise<Metadata> {
 export default async function Page({ params }: Props): Promise<ReactElement> {
   const namespace = namespaceOfSegments((await params).namespace);
   const api = await serverApi();
-  const queries = renderQueries();
+  const queries = createRenderQueryClient();
   const failure = await failureOf(queries.infiniteQuery(deletedQuery(api, namespace)));
   return (
     <Hydrate state={dehydrate(queries)} dropped={api.dropped}>

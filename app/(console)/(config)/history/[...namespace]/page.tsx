@@ -2,7 +2,7 @@ import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
+import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
 import { serverApi } from '@/app/_server/server-api.ts';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
@@ -31,7 +31,7 @@ export default async function Page(address: EntryAddress): Promise<ReactElement>
 
 async function NamespaceHistory({ namespace }: { readonly namespace: string }): Promise<ReactElement> {
   const api = await serverApi();
-  const queries = renderQueries();
+  const queries = createRenderQueryClient();
   const failure = await failureOf(queries.infiniteQuery(changesQuery(api, namespace)));
   return (
     <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
@@ -43,7 +43,7 @@ async function NamespaceHistory({ namespace }: { readonly namespace: string }): 
 async function EntryHistory(address: EntryAddress): Promise<ReactElement> {
   const { namespace, key } = await entryOfAddress(address);
   const api = await serverApi();
-  const queries = renderQueries();
+  const queries = createRenderQueryClient();
   const [failure] = await Promise.all([
     failureOf(queries.infiniteQuery(historyQuery(api, namespace, key))),
     failureOf(queries.infiniteQuery(auditQuery(api, { namespace, key }))),

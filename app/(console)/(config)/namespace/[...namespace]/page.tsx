@@ -3,7 +3,7 @@ import type { Metadata } from 'next';
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
+import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
 import { serverApi } from '@/app/_server/server-api.ts';
 import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
 import { entriesQuery } from '@/components/entries/queries/entries.ts';
@@ -22,21 +22,21 @@ export async function generateMetadata({ params }: Props): Promise<Metadata> {
 export default async function Page({ params }: Props): Promise<ReactElement> {
   const namespace = namespaceOfSegments((await params).namespace);
   const api = await serverApi();
-  const queries = renderQueries();
-  const [about, entries] = await Promise.all([
+  const queries = createRenderQueryClient();
+  const [namespaceFailure, entriesFailure] = await Promise.all([
     failureOf(queries.query(namespaceQuery(api, namespace))),
     failureOf(queries.infiniteQuery(entriesQuery(api, namespace))),
   ]);
-  if (about?.code === 'namespace-not-found' || about?.code === 'forbidden') {
-    const below = api.client.namespaces.list({ ...api.options(0), prefix: `${namespace}/`, limit: 1 }).page();
-    if ((await failureOf(below)) === null && (await below).data.items.length > 0) redirect(paths.service(namespace));
+  if (namespaceFailure?.code === 'namespace-not-found' || namespaceFailure?.code === 'forbidden') {
+    const childrenPage = api.client.namespaces.list({ ...api.options(0), prefix: `${namespace}/`, limit: 1 }).page();
+    if ((await failureOf(childrenPage)) === null && (await childrenPage).data.items.length > 0) redirect(paths.service(namespace));
   }
   return (
     <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
       <NamespacePage
         namespace={namespace}
-        aboutFailure={about}
-        entriesFailure={entries}
+        aboutFailure={namespaceFailure}
+        entriesFailure={entriesFailure}
         requestsBar={<RequestsBar namespaces={[namespace]} />}
       />
     </Hydrate>

@@ -34,8 +34,8 @@ export class Access {
   /** @throws ServiceError `unauthenticated` */
   checkToken({ headers }: IncomingMessage): void {
     if (this.#digest === null) return;
-    const given = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? String(headers['x-api-key'] ?? '');
-    if (!timingSafeEqual(hash('sha256', given, 'buffer'), this.#digest))
+    const token = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? String(headers['x-api-key'] ?? '');
+    if (!timingSafeEqual(hash('sha256', token, 'buffer'), this.#digest))
       throw new ServiceError('unauthenticated', "send the token of the agent's --listen-token-file as Authorization: Bearer");
   }
 }

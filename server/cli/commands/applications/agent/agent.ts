@@ -17,13 +17,13 @@ import { parseTargets, STDOUT } from '../render/target.ts';
 import { patternOf } from '../run/environment.ts';
 import { durationOption, namespacesOf } from '../subscription/open-settings.ts';
 import { serviceOfAgent } from '../subscription/service-name.ts';
-import type { Desired, Plan } from '../supervision/desired.ts';
+import type { DesiredState, Plan } from '../supervision/desired.ts';
 import type { Driver } from '../supervision/driver.ts';
 import { parsedOption, supervisionOf } from '../supervision/options.ts';
 import { Access } from './access.ts';
 import { agentHandler, monitorHandler } from './handler.ts';
 import { type Address, type Listener, listen } from './listen.ts';
-import { Served } from './served.ts';
+import { ServedStates } from './served.ts';
 import { Status } from './status.ts';
 
 const TOKEN = /^[\x21-\x7e]{16,}$/;
@@ -43,17 +43,17 @@ function listenOptions(run: Run): { readonly address: Address; readonly token: s
   return { address, token };
 }
 
-function matchesAny(pattern: RegExp, settings: Desired['settings']): boolean {
+function matchesAny(pattern: RegExp, settings: DesiredState['settings']): boolean {
   return settings.some(({ entries }) => [...entries.keys()].some((key) => pattern.test(key)));
 }
 
 /** Adds the served values to what the application gets, so that a change of them is a switch even if no file changes. */
-function servingPlan(plan: Plan, served: Served, only: readonly string[]): Plan {
-  const digests = (settings: Desired['settings']): string => settings.map((snapshot) => served.table(snapshot).digest).join();
+function servingPlan(plan: Plan, served: ServedStates, only: readonly string[]): Plan {
+  const digests = (settings: DesiredState['settings']): string => settings.map((snapshot) => served.table(snapshot).digest).join();
   return {
     ...plan,
-    prepare: async (settings, validates) => {
-      const desired = await plan.prepare(settings, validates);
+    prepare: async (settings, shouldValidate) => {
+      const desired = await plan.prepare(settings, shouldValidate);
       return { ...desired, files: desired.files + digests(settings), keys: only.length === 0 ? ['*'] : [...only, ...desired.keys] };
     },
     output: (settings) => [plan.output(settings), digests(settings)],
@@ -79,27 +79,27 @@ function notifier(run: Run, { supervision, variables }: RenderContext, onUndeliv
 }
 
 /** Completes a switch once the application has the values. Until then, the rollout's status says that it has not. */
-function deliverer(served: Served, { source, notice }: RenderContext, onUndelivered: OnUndelivered): Outlet['deliver'] {
+function deliverer(served: ServedStates, { source, notice }: RenderContext, onUndelivered: OnUndelivered): Outlet['deliver'] {
   const failure = { source: 'fetch' } as const;
   return async ({ rendered: { keys }, settings }, signal) => {
     const clear = (): void => source.setFailing(settings, null);
     let isLate = false as boolean;
-    const onLate = (late: readonly string[]): void => {
+    const onLate = (lateKeys: readonly string[]): void => {
       isLate = true;
-      notice(`waiting for the application to fetch the values of a rollout: ${joinTruncated(late, KEYS_SHOWN_MAX)}`);
+      notice(`waiting for the application to fetch the values of a rollout: ${joinTruncated(lateKeys, KEYS_SHOWN_MAX)}`);
       onUndelivered(failure);
       source.setFailing(settings, failure);
       // At once, or a shutdown would count as a rejection.
       signal.addEventListener('abort', clear);
     };
-    const missed = await served.delivery.missed((key) => keys.includes('*') || keys.includes(key), signal, onLate);
+    const missedKeys = await served.delivery.waitForFetches((key) => keys.includes('*') || keys.includes(key), signal, onLate);
     signal.removeEventListener('abort', clear);
-    if (missed.length === 0) {
+    if (missedKeys.length === 0) {
       if (isLate && !signal.aborted) clear();
       return null;
     }
     onUndelivered(failure);
-    return { failure, text: `${failureText(failure)}. Not fetched within --fetch-timeout: ${joinTruncated(missed, KEYS_SHOWN_MAX)}` };
+    return { failure, text: `${failureText(failure)}. Not fetched within --fetch-timeout: ${joinTruncated(missedKeys, KEYS_SHOWN_MAX)}` };
   };
 }
 
@@ -120,7 +120,7 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
   if (fetchMs !== null && (fetchMs < 100 || fetchMs > 3_600_000)) throw new UsageError('--fetch-timeout is from 100ms to 1h');
   const supervision = { ...supervisionOf(run, false) };
   if (targets.length === 0) supervision.settleMs = durationOption(run, 'settle', 0);
-  const served = new Served(namespaces, (key) => only.length === 0 || patterns.some((pattern) => pattern.test(key)), fetchMs);
+  const served = new ServedStates(namespaces, (key) => only.length === 0 || patterns.some((pattern) => pattern.test(key)), fetchMs);
   const status = new Status(served);
   let driver: Driver | null = null;
   const reject = (): void => driver?.dispatch({ type: 'not-loaded', failure: { source: 'application' } });
@@ -142,20 +142,20 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
     if (monitor !== null) await open('--monitor', monitor, monitorHandler(status));
     const service = serviceOfAgent(namespaces);
     const consumer = ['agent', textOption(run, 'service') ?? service, ...targets.map(({ file }) => file)];
-    return await withRenderContext(run, { targets, supervision, consumer, service, once: false, reloadsItself: true }, async (parts) => {
-      served.follow(parts.source.views);
-      const unchecked = [...only];
+    return await withRenderContext(run, { targets, supervision, consumer, service, once: false, reloadsItself: true }, async (context) => {
+      served.follow(context.source.views);
+      const uncheckedPatterns = [...only];
       if (!supervision.checked && run.options['rollout'] !== false)
         onNotice('without a health check, values count as working once they are fetched: add one such as --health-http');
-      return follow({ ...parts, plan: servingPlan(parts.plan, served, only) }, io.interrupted, {
+      return follow({ ...context, plan: servingPlan(context.plan, served, only) }, io.interrupted, {
         onDriver: (running) => void (driver = running),
         show: ({ settings }) => {
-          for (const pattern of unchecked.splice(0))
+          for (const pattern of uncheckedPatterns.splice(0))
             if (!matchesAny(patternOf(pattern), settings)) onNotice(`--only '${pattern}' matches no key`);
           served.show(namespaces.flatMap((name) => settings.find(({ namespace }) => namespace === name) ?? []));
         },
-        notify: notifier(run, parts, onUndelivered),
-        deliver: deliverer(served, parts, onUndelivered),
+        notify: notifier(run, context, onUndelivered),
+        deliver: deliverer(served, context, onUndelivered),
         uses: served.includes,
         onDrain: () => {
           status.isDraining = true;

@@ -9,10 +9,10 @@ import { CONSUL_PREFIX } from '../../../../features/consul/target.ts';
 import type { PathEntry } from '../../../../features/consul/value.ts';
 import { ServiceError } from '../../../../services/errors.ts';
 import { type AgentRequest, type Reply, jsonReply, stateHeaders } from './reply.ts';
-import type { Served, State } from './served.ts';
+import type { ServedStates, State } from './served.ts';
 
 /** Greatest index of a caller that the agent continues from. */
-const ADOPTED_MAX = 2 ** 52;
+const CALLER_INDEX_MAX = 2 ** 52;
 
 export function textReply(status: number, body: string, headers: readonly string[] = []): Reply {
   return { status, headers: [...headers, 'content-type', 'text/plain; charset=utf-8'], body };
@@ -23,33 +23,33 @@ export function textReply(status: number, body: string, headers: readonly string
  * of a change in milliseconds, so it also rises at a restart.
  */
 class Paths {
-  readonly #served: Served;
+  readonly #served: ServedStates;
   #snapshots: readonly Snapshot[] = [];
   #entries = new Map<string, PathEntry>();
-  #latest = Date.now();
-  #floor = this.#latest;
+  #latestIndex = Date.now();
+  #minIndex = this.#latestIndex;
   #deletedIndex = 0;
 
-  constructor(served: Served) {
+  constructor(served: ServedStates) {
     this.#served = served;
   }
 
   /** A caller is ahead if the clock was set back before a restart. No index that it gets is then below its own. */
-  exceed(index: number): void {
-    if (index > this.#latest && index < ADOPTED_MAX) this.#floor = this.#latest = index + 1;
+  advancePast(index: number): void {
+    if (index > this.#latestIndex && index < CALLER_INDEX_MAX) this.#minIndex = this.#latestIndex = index + 1;
   }
 
   find({ path, isPrefix }: KvRead): { readonly entries: readonly PathEntry[]; readonly index: number } {
     if (this.#snapshots !== this.#served.snapshots) this.#update();
     const found = isPrefix ? [...this.#entries.values()].filter((one) => one.path.startsWith(path)) : [this.#entries.get(path)];
     const entries = found.filter((one) => one !== undefined);
-    const least = Math.max(this.#floor, isPrefix || entries.length === 0 ? this.#deletedIndex : 0);
-    return { entries, index: entries.reduce((index, { changed }) => Math.max(index, changed), least) };
+    const minIndex = Math.max(this.#minIndex, isPrefix || entries.length === 0 ? this.#deletedIndex : 0);
+    return { entries, index: entries.reduce((index, { changed }) => Math.max(index, changed), minIndex) };
   }
 
   #update(): void {
-    const before = this.#entries;
-    const index = (this.#latest = Math.max(this.#latest + 1, Date.now()));
+    const previousEntries = this.#entries;
+    const index = (this.#latestIndex = Math.max(this.#latestIndex + 1, Date.now()));
     this.#snapshots = this.#served.snapshots;
     // Of two entries with one path, that of the longer namespace comes last and wins.
     const all = this.#snapshots
@@ -59,20 +59,20 @@ class Paths {
       .toSorted((a, b) => Buffer.compare(a.bytes, b.bytes));
     this.#entries = new Map(
       all.map(({ path, value }) => {
-        const old = before.get(path);
+        const old = previousEntries.get(path);
         return [path, old?.value === value ? old : { path, value, created: old?.created ?? index, changed: index }];
       }),
     );
-    if ([...before.keys()].some((path) => !this.#entries.has(path))) this.#deletedIndex = index;
+    if ([...previousEntries.keys()].some((path) => !this.#entries.has(path))) this.#deletedIndex = index;
   }
 }
 
 export class Consul {
-  readonly #served: Served;
+  readonly #served: ServedStates;
   readonly #paths: Paths;
-  readonly #encoded = new WeakMap<PathEntry, Reply>();
+  readonly #replyCache = new WeakMap<PathEntry, Reply>();
 
-  constructor(served: Served) {
+  constructor(served: ServedStates) {
     this.#served = served;
     this.#paths = new Paths(served);
   }
@@ -97,7 +97,7 @@ export class Consul {
 
   async #catalog({ disconnectSignal }: AgentRequest, json: unknown, { index, waitMs }: ReadParameters): Promise<Reply> {
     const { waits } = this.#served;
-    if (index === CATALOG_INDEX) await waits.counted(async () => waits.pause(waitMs, Infinity, disconnectSignal()));
+    if (index === CATALOG_INDEX) await waits.runAsWaiter(async () => waits.pause(waitMs, Infinity, disconnectSignal()));
     return jsonReply(json, 200, indexHeaders(CATALOG_INDEX, null, false));
   }
 
@@ -116,42 +116,42 @@ export class Consul {
       const { entries, index } = this.#paths.find(read);
       const states = ranges
         .map(({ namespace, keyPrefix }) => {
-          const state = served.now(namespace);
+          const state = served.currentState(namespace);
           if (state !== null && parameters.form !== 'keys' && incoming.request.method === 'GET')
             served.delivery[isPrefix ? 'recordPrefixRead' : 'recordKeyRead'](state.snapshot, keyPrefix);
           return state;
         })
         .filter((state) => state !== null);
       const headers = headersOf(index, states, isConsistent);
-      const one = parameters.form === 'entry' ? entries[0] : undefined;
-      const encoded = (one && this.#encoded.get(one)) ?? encode(read, entries);
-      if (one !== undefined) this.#encoded.set(one, encoded);
+      const entry = parameters.form === 'entry' ? entries[0] : undefined;
+      const encoded = (entry && this.#replyCache.get(entry)) ?? encode(read, entries);
+      if (entry !== undefined) this.#replyCache.set(entry, encoded);
       return { status: encoded.status, headers: headers.concat(encoded.headers), body: encoded.body };
     };
     if (parameters.index === null && !isConsistent && served.snapshots.length > 0) return reply();
-    const confirmed = isConsistent ? ranges.map(({ namespace }) => namespace) : [];
-    return this.#wait(read, confirmed, incoming.disconnectSignal()).then(reply);
+    const namespacesToConfirm = isConsistent ? ranges.map(({ namespace }) => namespace) : [];
+    return this.#wait(read, namespacesToConfirm, incoming.disconnectSignal()).then(reply);
   }
 
-  /** @param confirmed namespaces whose served state the cluster has to confirm */
-  async #wait(read: KvRead, confirmed: readonly string[], disconnected: AbortSignal): Promise<void> {
+  /** @param namespacesToConfirm namespaces whose served state the cluster has to confirm */
+  async #wait(read: KvRead, namespacesToConfirm: readonly string[], disconnected: AbortSignal): Promise<void> {
     const served = this.#served;
     const { index, waitMs } = read.parameters;
     const sinceMs = served.waits.monotonicMs();
-    await served.loaded(served.namespaces[0] ?? '', sinceMs + MAX_WAIT_MS_DEFAULT, disconnected);
-    if (index !== null) this.#paths.exceed(index);
-    const hasChanged = (): boolean => index === null || index >= ADOPTED_MAX || this.#paths.find(read).index > index;
-    while (!hasChanged() && (await served.polled(sinceMs, sinceMs + waitMs, disconnected)));
-    await Promise.all(confirmed.map(async (namespace) => this.#confirm(namespace, disconnected)));
+    await served.waitUntilLoaded(served.namespaces[0] ?? '', sinceMs + MAX_WAIT_MS_DEFAULT, disconnected);
+    if (index !== null) this.#paths.advancePast(index);
+    const hasChanged = (): boolean => index === null || index >= CALLER_INDEX_MAX || this.#paths.find(read).index > index;
+    while (!hasChanged() && (await served.waitInLongPoll(sinceMs, sinceMs + waitMs, disconnected)));
+    await Promise.all(namespacesToConfirm.map(async (namespace) => this.#confirm(namespace, disconnected)));
   }
 
   /** Only the served state has indexes, so a confirmed read waits until that is the latest one. */
   async #confirm(namespace: string, disconnected: AbortSignal): Promise<void> {
     const served = this.#served;
     const deadlineMs = served.waits.monotonicMs() + MAX_WAIT_MS_DEFAULT;
-    const view = await served.reach(namespace, 'linearizable', '0:0', deadlineMs, disconnected);
+    const view = await served.waitForVersion(namespace, 'linearizable', '0:0', deadlineMs, disconnected);
     while (served.isBehind(view))
-      if (!(await served.changed(deadlineMs, disconnected)))
+      if (!(await served.waitForSwitch(deadlineMs, disconnected)))
         throw new ServiceError('read-index-timeout', `the agent has not switched to the latest values of ${namespace}: see its log`);
   }
 }

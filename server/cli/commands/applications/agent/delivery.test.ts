@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { FullEntry } from '../../../../../lib/client/resources/config.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
-import { Served } from './served.ts';
+import { ServedStates } from './served.ts';
 
 const FETCH_MS = 60_000;
-let served: Served;
+let served: ServedStates;
 
 beforeEach(() => {
   vi.useFakeTimers();
-  served = new Served(['shop'], () => true, FETCH_MS);
+  served = new ServedStates(['shop'], () => true, FETCH_MS);
 });
 afterEach(() => void vi.useRealTimers());
 
@@ -21,7 +21,7 @@ function state(values: Record<string, string>, published?: Snapshot): Snapshot {
 /** @returns the keys that are missed after that time; undefined while the application may still fetch them */
 async function missedAfter(ms: number, meanwhile?: () => void): Promise<readonly string[] | undefined> {
   let result: readonly string[] | undefined;
-  void served.delivery.missed(() => false, new AbortController().signal).then((keys) => (result = keys));
+  void served.delivery.waitForFetches(() => false, new AbortController().signal).then((keys) => (result = keys));
   meanwhile?.();
   await vi.advanceTimersByTimeAsync(ms);
   return result;
@@ -40,12 +40,12 @@ test('a candidate that is published before its fetch is no failure', async () =>
 });
 
 test('by default, only its rollout limits the wait for a candidate, and its publication ends that', async () => {
-  served = new Served(['shop'], () => true, null);
+  served = new ServedStates(['shop'], () => true, null);
   const published = state({ v: 'good' });
   served.show([published]);
   served.show([state({ v: 'better' }, published)]);
   const [onLate, onEnd] = [vi.fn<() => void>(), vi.fn<() => void>()];
-  void served.delivery.missed(() => false, new AbortController().signal, onLate).then(onEnd);
+  void served.delivery.waitForFetches(() => false, new AbortController().signal, onLate).then(onEnd);
   await vi.advanceTimersByTimeAsync(3_600_000);
   expect([onLate.mock.calls, onEnd.mock.calls]).toEqual([[[['v']]], []]);
   served.show([state({ v: 'better' })]);
@@ -62,7 +62,7 @@ test('long polls end early only while a value is unfetched, and then once a seco
   const poll = async (): Promise<never> => {
     for (; ; responses++) {
       const sinceMs = performance.now();
-      while (await served.polled(sinceMs, sinceMs + 3_600_000, stopped.signal));
+      while (await served.waitInLongPoll(sinceMs, sinceMs + 3_600_000, stopped.signal));
     }
   };
   poll().catch(() => undefined);

@@ -9,7 +9,7 @@ import { hasCandidate } from '../subscription/candidates.ts';
 /** Most prefixes that are remembered for a namespace. With more, the application counts as reading all of it. */
 const PREFIXES_MAX = 100;
 /** Default time that the application has for fetching published values. */
-const PUBLISHED_MS = 60_000;
+const PUBLISHED_FETCH_MS = 60_000;
 /** Shorter than the interval of reports, so that the report which ends a rollout at its timeout has the cause. */
 const LATE_MS = REPORT_MS / 2;
 
@@ -70,7 +70,7 @@ export class Delivery {
   }
 
   /** Takes the served states, one for each namespace. The first ones can have a candidate already. */
-  switched(snapshots: readonly Snapshot[]): void {
+  recordSwitch(snapshots: readonly Snapshot[]): void {
     for (const [at, after] of snapshots.entries()) this.#trackChanges(this.#snapshots[at] ?? after.rollout?.published ?? after, after);
     this.#snapshots = snapshots;
     // A publication changes no value, but it changes the time limit.
@@ -87,9 +87,9 @@ export class Delivery {
       const { lastFetched } = earlier ?? { lastFetched: previous?.value };
       const value = entry?.value;
       if (value === previous?.value) continue;
-      const isOnTrial = isCandidate(after, key);
-      const sinceMs = (isOnTrial ? undefined : earlier?.sinceMs) ?? performance.now();
-      if (value !== lastFetched && this.#includes(key) && (isOnTrial || reading.uses(key)))
+      const isOfCandidate = isCandidate(after, key);
+      const sinceMs = (isOfCandidate ? undefined : earlier?.sinceMs) ?? performance.now();
+      if (value !== lastFetched && this.#includes(key) && (isOfCandidate || reading.uses(key)))
         reading.unfetched.set(key, { value, lastFetched, sinceMs, isPaced: isPaced || earlier?.isPaced === true });
       else reading.unfetched.delete(key);
     }
@@ -133,40 +133,40 @@ export class Delivery {
    * @param onLate gets the keys, once, if the application does not fetch them promptly while a candidate is served
    * @returns the keys of candidates that were not fetched in time
    */
-  async missed(
+  async waitForFetches(
     isInFile: (key: string) => boolean,
     superseded: AbortSignal,
     onLate?: (keys: readonly string[]) => void,
   ): Promise<readonly string[]> {
     const alarm = (this.#alarm = new Alarm());
     for (let isLate = false; !superseded.aborted;) {
-      const isOnTrial = hasCandidate(this.#snapshots);
-      const awaited = this.#awaited(isInFile, isOnTrial);
+      const servesCandidate = hasCandidate(this.#snapshots);
+      const awaited = this.#awaitedValues(isInFile, servesCandidate);
       if (awaited.length === 0) break;
       const nowMs = performance.now();
       const waitedMs = nowMs - awaited.reduce((first, { sinceMs }) => Math.min(first, sinceMs), Infinity);
-      if (isOnTrial && !isLate && waitedMs >= LATE_MS) {
+      if (servesCandidate && !isLate && waitedMs >= LATE_MS) {
         isLate = true;
         onLate?.(awaited.map(({ key }) => key));
       }
       const first = awaited.reduce((a, b) => (b.dueMs < a.dueMs ? b : a));
       const remainingMs = first.dueMs - nowMs;
       if (remainingMs > 0)
-        await alarm.sleep(Math.ceil(Math.min(remainingMs, waitedMs < LATE_MS ? LATE_MS - waitedMs : PUBLISHED_MS)), superseded);
+        await alarm.sleep(Math.ceil(Math.min(remainingMs, waitedMs < LATE_MS ? LATE_MS - waitedMs : PUBLISHED_FETCH_MS)), superseded);
       else if (first.isOfCandidate) return awaited.flatMap(({ key, isOfCandidate }) => (isOfCandidate ? key : []));
       else for (const { key, isOfCandidate, reading } of awaited) if (!isOfCandidate) reading.unfetched.delete(key);
     }
     return [];
   }
 
-  #awaited(isInFile: (key: string) => boolean, isOnTrial: boolean): readonly AwaitedValue[] {
+  #awaitedValues(isInFile: (key: string) => boolean, servesCandidate: boolean): readonly AwaitedValue[] {
     const awaited: AwaitedValue[] = [];
     for (const snapshot of this.#snapshots) {
       const reading = this.#readsOf(snapshot);
       for (const [key, { sinceMs, isPaced }] of reading.unfetched) {
         const isOfCandidate = isCandidate(snapshot, key);
         if (isInFile(key) && !reading.uses(key)) reading.unfetched.delete(key);
-        else if (!isOnTrial || isOfCandidate || isPaced)
+        else if (!servesCandidate || isOfCandidate || isPaced)
           awaited.push({ reading, key, isOfCandidate, sinceMs, dueMs: sinceMs + this.#limitMs(isOfCandidate) });
       }
     }
@@ -174,8 +174,8 @@ export class Delivery {
   }
 
   /** By default, only the timeout of its rollout limits the wait for a candidate. */
-  #limitMs(isOnTrial: boolean): number {
-    return this.#fetchMs ?? (isOnTrial ? Infinity : PUBLISHED_MS);
+  #limitMs(isOfCandidate: boolean): number {
+    return this.#fetchMs ?? (isOfCandidate ? Infinity : PUBLISHED_FETCH_MS);
   }
 
   #markFetched({ unfetched }: NamespaceReads, snapshot: Snapshot, key: string): void {

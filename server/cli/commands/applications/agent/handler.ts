@@ -14,11 +14,11 @@ import { Consul, textReply } from './consul.ts';
 import { type AgentRequest, type Reply, jsonReply } from './reply.ts';
 import { ProblemAt, Rest } from './rest.ts';
 import { routeOf } from './routes.ts';
-import type { Served } from './served.ts';
+import type { ServedStates } from './served.ts';
 import type { Status } from './status.ts';
 
 export interface HandlerOptions {
-  readonly served: Served;
+  readonly served: ServedStates;
   readonly status: Status;
   readonly access: Access;
   readonly omitsRestricted: boolean;
@@ -43,8 +43,8 @@ function failureReply(failure: unknown, isConsul: boolean, id: string, rest: Res
   // Consul's clients know 403 for a missing token, and retry after a 500.
   if (isConsul)
     return status === 401 || status === 403 ? textReply(403, `Permission denied: ${message}`) : textReply(Math.min(status, 500), message);
-  const state = failure instanceof ProblemAt ? failure.headers : status === 401 || status === 403 ? [] : rest.positionHeaders();
-  const headers = [...state, 'content-type', PROBLEM_TYPE];
+  const versionHeaders = failure instanceof ProblemAt ? failure.headers : status === 401 || status === 403 ? [] : rest.positionHeaders();
+  const headers = [...versionHeaders, 'content-type', PROBLEM_TYPE];
   const { retryAfterMs } = extras;
   if (retryAfterMs !== undefined)
     headers.push('retry-after', String(Math.ceil(retryAfterMs / 1000)), 'x-confman-retry-after-ms', String(retryAfterMs));
@@ -53,7 +53,7 @@ function failureReply(failure: unknown, isConsul: boolean, id: string, rest: Res
   return { status, headers, body: JSON.stringify(problemOf(code, message, id, extras)) };
 }
 
-function rejection({ search }: AgentRequest, { served, reject }: HandlerOptions): Reply {
+function handleReject({ search }: AgentRequest, { served, reject }: HandlerOptions): Reply {
   const ids = served.snapshots.flatMap(({ rollout }) => rollout?.id ?? []);
   const requestedId = new URLSearchParams(search).get('rollout');
   if (requestedId === null ? ids.length === 0 : !ids.includes(requestedId))
@@ -74,7 +74,7 @@ export function agentHandler(options: HandlerOptions): RequestListener {
     // As on nodes, probes need no token.
     const isProbe = /^\/(?:health(?:\/ready)?$|v1\/(?:status\/leader$|catalog\/|agent\/(?:services|checks)$))/.test(path);
     if (!isProbe) access.checkToken(request);
-    if (request.method === 'POST' && route === 'reject') return rejection(agentRequest, options);
+    if (request.method === 'POST' && route === 'reject') return handleReject(agentRequest, options);
     if (request.method !== 'GET' && request.method !== 'HEAD')
       throw new ServiceError('method-not-allowed', 'the agent is read-only: send this request to the cluster');
     return isConsul ? consul.respond(agentRequest) : (status.respond(route) ?? rest.respond(agentRequest));

@@ -44,9 +44,9 @@ export async function listen(address: Address, handler: RequestListener): Promis
   accessSync(dirname(address.path));
   await removeDeadSocket(address.path);
   // The socket gets its mode when it is created, so nobody can connect before that applies.
-  const before = process.umask(0o777 & ~address.mode);
+  const previousUmask = process.umask(0o777 & ~address.mode);
   server.listen(address.path);
-  process.umask(before);
+  process.umask(previousUmask);
   await once(server, 'listening');
   return { url: `unix:${address.path}`, close };
 }

@@ -16,12 +16,12 @@ import { JSON_TYPE } from '../../../../http/response.ts';
 import { ServiceError } from '../../../../services/errors.ts';
 import { type AgentRequest, type Reply, stateHeaders } from './reply.ts';
 import { AGENT_ROUTES } from './routes.ts';
-import type { Served, State } from './served.ts';
+import type { ServedStates, State } from './served.ts';
 
 const QUERIES = { entry: { query: GetEntryQuery }, list: { query: ListEntriesQuery }, resolved: { query: ResolvedQuery } } as const;
 const PAGE_CHARS_MAX = 4 * 1024 * 1024;
 /** Number of states for which cursors stay valid. */
-const PAGED_MAX = 8;
+const CURSOR_STATES_MAX = 8;
 
 /** A problem that was found in a state, so that its response has that state's headers. */
 export class ProblemAt extends ServiceError {
@@ -33,11 +33,11 @@ export class ProblemAt extends ServiceError {
   }
 }
 
-function notServed(what: string): ServiceError {
+function notServedError(what: string): ServiceError {
   return new ServiceError('not-found', `the agent does not serve ${what}: send this request to the cluster`);
 }
 
-function decoded(segment: string): string {
+function decodeSegment(segment: string): string {
   try {
     return decodeURIComponent(segment);
   } catch {
@@ -52,15 +52,15 @@ function entryJson(entry: FullEntry, withValue: boolean): string {
 }
 
 export class Rest {
-  readonly #served: Served;
+  readonly #served: ServedStates;
   readonly #omitsRestricted: boolean;
   readonly #bodies = new WeakMap<FullEntry, string>();
   readonly #documents = new WeakMap<Snapshot, Map<string, ResolvedDocument>>();
   /** The states of first pages, with the ids in their cursors. */
-  readonly #paged = new Map<Snapshot, { readonly id: string; readonly state: State }>();
-  #last = { token: '', version: '', group: '' };
+  readonly #cursorStates = new Map<Snapshot, { readonly id: string; readonly state: State }>();
+  #lastPosition = { token: '', version: '', group: '' };
 
-  constructor(served: Served, omitsRestricted: boolean) {
+  constructor(served: ServedStates, omitsRestricted: boolean) {
     this.#served = served;
     this.#omitsRestricted = omitsRestricted;
   }
@@ -69,31 +69,32 @@ export class Rest {
   respond(agentRequest: AgentRequest): Reply | Promise<Reply> {
     const { request, route, disconnectSignal } = agentRequest;
     if (route !== 'entry' && route !== 'list' && route !== 'resolved')
-      throw notServed('this path, only config, config/KEY and resolved of its namespaces (write shop%2Fprod)');
+      throw notServedError('this path, only config, config/KEY and resolved of its namespaces (write shop%2Fprod)');
     const [, first = '', second] = AGENT_ROUTES[route].exec(agentRequest.path) ?? [];
-    const [namespace, key] = [decoded(first), second === undefined ? undefined : decoded(second)];
+    const [namespace, key] = [decodeSegment(first), second === undefined ? undefined : decodeSegment(second)];
     const raw = parseQueryString(agentRequest.search);
     const consistency = consistencyOf(request, raw);
     const isServed = this.#served.namespaces.includes(namespace);
     checkParams([...(isServed ? [] : ['namespace' as const]), ...(key === undefined ? [] : ['key' as const])], { namespace, key });
-    if (!isServed) throw notServed(`the namespace ${namespace}`);
-    if (consistency.node !== null) throw notServed('reads at a given node');
+    if (!isServed) throw notServedError(`the namespace ${namespace}`);
+    if (consistency.node !== null) throw notServedError('reads at a given node');
     if (restrictedOf(request) !== undefined && !this.#omitsRestricted)
       throw new ParameterFault('X-Confman-Restricted', 'the agent cannot omit values for one request: start it with --skip-restricted');
-    if (route === 'resolved') return this.#resolved(agentRequest, namespace, consistency, queryOf(QUERIES.resolved, raw) as ResolvedQuery);
+    if (route === 'resolved')
+      return this.#readResolved(agentRequest, namespace, consistency, queryOf(QUERIES.resolved, raw) as ResolvedQuery);
     const query = queryOf(QUERIES[route], raw) as ListEntriesQuery & GetEntryQuery;
-    if ((key === undefined ? query.at : query.revision) !== null) throw notServed('earlier revisions');
-    if (key !== undefined && !this.#served.includes(key)) throw notServed(`${key}, which --only leaves out`);
+    if ((key === undefined ? query.at : query.revision) !== null) throw notServedError('earlier revisions');
+    if (key !== undefined && !this.#served.includes(key)) throw notServedError(`${key}, which --only leaves out`);
     const reply = (state: State): Reply =>
-      key === undefined ? this.#list(agentRequest, state, query) : this.#entry(agentRequest, state, key);
+      key === undefined ? this.#readList(agentRequest, state, query) : this.#readEntry(agentRequest, state, key);
     const state = this.#served.read(namespace, consistency, disconnectSignal);
     return state instanceof Promise ? state.then(reply) : reply(state);
   }
 
   /** The version headers for an error that does not come from reading a particular state. */
   positionHeaders(): readonly string[] {
-    const state = this.#served.now(this.#served.namespaces[0] ?? '');
-    return state === null ? [] : this.#positionHeaders(this.#served.confirmed(state));
+    const state = this.#served.currentState(this.#served.namespaces[0] ?? '');
+    return state === null ? [] : this.#positionHeaders(this.#served.withConfirmedToken(state));
   }
 
   #headers(state: State): string[] {
@@ -103,16 +104,16 @@ export class Rest {
   #positionHeaders(state: State): string[] {
     const { staleMs } = state;
     const token = state.token ?? '0:0';
-    if (token !== this.#last.token) {
+    if (token !== this.#lastPosition.token) {
       const parsed = parseToken(token);
-      this.#last = { token, version: formatBareToken(parsed), group: parsed[0]?.group ?? DEFAULT_GROUP };
+      this.#lastPosition = { token, version: formatBareToken(parsed), group: parsed[0]?.group ?? DEFAULT_GROUP };
     }
-    const { version, group } = this.#last;
+    const { version, group } = this.#lastPosition;
     const replica = `agent;role=agent;group=${group}${staleMs === null ? '' : `;stale=?1;contact-ms=${Math.round(staleMs)}`}`;
     return ['x-confman-version', version, 'x-confman-token', token, 'x-confman-replica', replica];
   }
 
-  #entry({ request }: AgentRequest, state: State, key: string): Reply {
+  #readEntry({ request }: AgentRequest, state: State, key: string): Reply {
     const { snapshot } = state;
     const { accept, 'if-none-match': ifNoneMatch } = request.headers;
     const [entry, headers] = [snapshot.entries.get(key), this.#headers(state)];
@@ -140,33 +141,33 @@ export class Rest {
     return { status: 200, headers, body };
   }
 
-  #list({ request }: AgentRequest, latest: State, { prefix, values, limit, cursor }: ListEntriesQuery): Reply {
+  #readList({ request }: AgentRequest, latest: State, { prefix, values, limit, cursor }: ListEntriesQuery): Reply {
     const queryHash = hash('sha256', JSON.stringify([latest.snapshot.namespace, prefix, values]), 'base64url').slice(0, 16);
     const { state, after } = cursor === null ? { state: latest, after: '' } : this.#resume(cursor, queryHash, latest);
     const { snapshot } = state;
     const isLater = (key: string, than: string): boolean => than === '' || Buffer.compare(Buffer.from(key), Buffer.from(than)) > 0;
     const { entries } = this.#served.table(snapshot);
     const items: string[] = [];
-    let [last, chars, more] = ['', 0, false];
+    let [lastKey, chars, hasMore] = ['', 0, false];
     for (const entry of entries.slice(entries.findIndex(({ key }) => key === after) + 1)) {
       if (!entry.key.startsWith(prefix)) continue;
       chars += values ? entry.value.length : 0;
-      more = items.length === limit || (items.length > 0 && chars > PAGE_CHARS_MAX);
-      if (more) break;
+      hasMore = items.length === limit || (items.length > 0 && chars > PAGE_CHARS_MAX);
+      if (hasMore) break;
       items.push(entryJson(entry, values));
-      last = entry.key;
+      lastKey = entry.key;
     }
     if (values && request.method === 'GET')
-      this.#served.delivery.recordPrefixRead(snapshot, prefix, (key) => isLater(key, after) && !(more && isLater(key, last)));
-    const next = more ? Buffer.from([queryHash, this.#idOf(state), last].join('\n')).toString('base64url') : null;
+      this.#served.delivery.recordPrefixRead(snapshot, prefix, (key) => isLater(key, after) && !(hasMore && isLater(key, lastKey)));
+    const next = hasMore ? Buffer.from([queryHash, this.#registerCursorState(state), lastKey].join('\n')).toString('base64url') : null;
     const headers = [...this.#headers(state), 'content-type', JSON_TYPE];
     return { status: 200, headers, body: `{"items":[${items.join()}],"nextCursor":${JSON.stringify(next)}}` };
   }
 
-  #idOf(state: State): string {
-    const id = this.#paged.get(state.snapshot)?.id ?? randomUUID();
-    this.#paged.set(state.snapshot, { id, state });
-    for (const oldest of this.#paged.keys()) if (this.#paged.size > PAGED_MAX) this.#paged.delete(oldest);
+  #registerCursorState(state: State): string {
+    const id = this.#cursorStates.get(state.snapshot)?.id ?? randomUUID();
+    this.#cursorStates.set(state.snapshot, { id, state });
+    for (const oldest of this.#cursorStates.keys()) if (this.#cursorStates.size > CURSOR_STATES_MAX) this.#cursorStates.delete(oldest);
     return id;
   }
 
@@ -176,13 +177,13 @@ export class Rest {
     const detail = 'this cursor was not made by this agent for this list and these filters: start again without it';
     if (cursorHash !== queryHash || after === undefined)
       throw new ServiceError('invalid-cursor', detail, { errors: [{ parameter: 'cursor', detail }] });
-    const first = [...this.#paged.values()].find((known) => known.id === id)?.state;
+    const first = [...this.#cursorStates.values()].find((known) => known.id === id)?.state;
     if (first === undefined) throw new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it');
     if (first.snapshot === latest.snapshot) return { state: latest, after };
     return { state: { ...first, mode: 'eventual', staleMs: this.#served.ageMs(first.snapshot) }, after };
   }
 
-  async #resolved(
+  async #readResolved(
     { request, disconnectSignal }: AgentRequest,
     namespace: string,
     consistency: ConsistencyRequest,
@@ -193,14 +194,14 @@ export class Rest {
     const waitMs = longPollMs(request);
     const sinceMs = served.waits.monotonicMs();
     for (;;) {
-      const before = served.snapshots;
+      const snapshotsBefore = served.snapshots;
       const state = await served.read(namespace, consistency, disconnectSignal);
       const { body, contentType, etag } = this.#document(state.snapshot, query);
       // A caller that sends the document's ETag already has its values.
       if (request.method === 'GET' && ifNoneMatch?.trim() !== '*') served.delivery.recordPrefixRead(state.snapshot, '');
       const headers = [...this.#headers(state), 'etag', etag, ...(waitMs === 0 ? [] : ['preference-applied', `wait=${waitMs / 1000}`])];
       if (!isUnchanged(ifNoneMatch, etag)) return { status: 200, headers: [...headers, 'content-type', contentType], body };
-      if (before === served.snapshots && !(await served.polled(sinceMs, sinceMs + waitMs, disconnectSignal())))
+      if (snapshotsBefore === served.snapshots && !(await served.waitInLongPoll(sinceMs, sinceMs + waitMs, disconnectSignal())))
         return { status: 304, headers, body: '' };
     }
   }

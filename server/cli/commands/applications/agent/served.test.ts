@@ -1,9 +1,9 @@
 /** Tests the tokens of a namespace with a source, whose own stream comes from a node that can lag. */
 import { expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../../../lib/client/create-client.ts';
-import { includes } from '../../../../../lib/client/view/freshness.ts';
+import { includesVersion } from '../../../../../lib/client/view/freshness.ts';
 import { startTestApis } from '../../../../features/testing/test-api.ts';
-import { Served, type State } from './served.ts';
+import { ServedStates, type State } from './served.ts';
 
 /** Serves `shop` after a write to it and a later one to its source. */
 async function afterWrites(isLagging: boolean) {
@@ -30,7 +30,7 @@ async function afterWrites(isLagging: boolean) {
   const own = await put('shop', 'mode', 'new');
   const source = await put('shared', 'broker', 'new');
   await expect.poll(() => [view.get('broker'), view.get('mode')]).toEqual(['new', isLagging ? 'old' : 'new']);
-  const served = new Served(['shop'], () => true, null);
+  const served = new ServedStates(['shop'], () => true, null);
   served.follow(new Map([['shop', view]]));
   served.show([view.snapshot()]);
   const read = async (): Promise<State> =>
@@ -41,11 +41,11 @@ async function afterWrites(isLagging: boolean) {
 test('while a layer lags, a response is marked stale, and its token includes no write that it lacks', async () => {
   const { own, read } = await afterWrites(true);
   const { token, staleMs, snapshot } = await read();
-  expect([snapshot.entries.get('mode')?.value, includes(token, own), staleMs]).toEqual(['old', false, expect.any(Number)]);
+  expect([snapshot.entries.get('mode')?.value, includesVersion(token, own), staleMs]).toEqual(['old', false, expect.any(Number)]);
 });
 
 test('once the layers are at the same version, the token includes the latest write', async () => {
   const { source, read } = await afterWrites(false);
   await expect.poll(async () => (await read()).staleMs, { timeout: 20_000 }).toBeNull();
-  expect(includes((await read()).token, source)).toBe(true);
+  expect(includesVersion((await read()).token, source)).toBe(true);
 });

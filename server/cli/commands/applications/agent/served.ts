@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { type ConfmanError, isConfmanError } from '../../../../../lib/client/errors.ts';
 import type { FullEntry } from '../../../../../lib/client/resources/config.ts';
-import { includes } from '../../../../../lib/client/view/freshness.ts';
+import { includesVersion } from '../../../../../lib/client/view/freshness.ts';
 import { ID_SEPARATOR, completeUpTo } from '../../../../../lib/client/view/merge.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 import type { View } from '../../../../../lib/client/view/view.ts';
@@ -54,7 +54,7 @@ function isWithdrawn({ rollout }: Snapshot, view: View): boolean {
 
 /** Whether a state is known to meet the requirement of its read without the cluster. */
 function satisfies({ snapshot, mode, completeUpTo: reached }: State, token: string): boolean {
-  return !snapshot.fromCache && mode !== 'linearizable' && includes(reached, token);
+  return !snapshot.fromCache && mode !== 'linearizable' && includesVersion(reached, token);
 }
 
 /** Whether only the layers that were at its token have changed since a snapshot. */
@@ -64,7 +64,7 @@ function isUnchangedBelow(snapshot: Snapshot, view: View): boolean {
   return !isWithdrawn(snapshot, view) && (snapshot.layers ?? []).every((layer) => layer.token === snapshot.token || isSame(layer));
 }
 
-export class Served {
+export class ServedStates {
   readonly waits = new Waits(WAITERS_MAX, () => performance.now());
   readonly namespaces: readonly string[];
   /** Whether a key is served. */
@@ -79,7 +79,7 @@ export class Served {
   /** When a withdrawn candidate was last confirmed. The cluster keeps confirming the published entries beneath it. */
   readonly #withdrawnAtMs = new WeakMap<Snapshot, number>();
   /** Whether all layers of a snapshot have been confirmed up to its token. Each snapshot gets one attempt. */
-  readonly #aligned = new WeakMap<Snapshot, boolean | Promise<void>>();
+  readonly #alignments = new WeakMap<Snapshot, boolean | Promise<void>>();
   readonly #alarms = new Set<Alarm>();
 
   constructor(namespaces: readonly string[], isIncluded: (key: string) => boolean, fetchMs: number | null) {
@@ -104,7 +104,7 @@ export class Served {
 
   show(snapshots: readonly Snapshot[]): void {
     if (snapshots.every((snapshot, at) => snapshot === this.snapshots[at])) return;
-    this.delivery.switched(snapshots);
+    this.delivery.recordSwitch(snapshots);
     this.snapshots = snapshots;
     for (const alarm of this.#alarms) alarm.wake();
   }
@@ -130,7 +130,7 @@ export class Served {
   }
 
   /** What a read without a requirement gets; null until the namespace is loaded. */
-  now(namespace: string, mode: ConsistencyMode = 'eventual'): State | null {
+  currentState(namespace: string, mode: ConsistencyMode = 'eventual'): State | null {
     const [snapshot, view] = [this.#snapshotOf(namespace), this.views.get(namespace)];
     if (snapshot === undefined || view === undefined) return null;
     if (this.isBehind(view)) {
@@ -154,7 +154,7 @@ export class Served {
    */
   read(namespace: string, consistency: ConsistencyRequest, disconnectSignal: () => AbortSignal): State | Promise<State> {
     const mode = selectMode({ requested: consistency.mode, constrained: consistency.token.length > 0, defaultMode: 'eventual' });
-    const state = this.now(namespace, mode);
+    const state = this.currentState(namespace, mode);
     const token = mode === 'eventual' ? null : formatToken(consistency.token);
     const maxWaitMs = consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
     if (state !== null && (token === null || satisfies(state, token))) return this.#align(state, maxWaitMs);
@@ -166,31 +166,33 @@ export class Served {
   }
 
   /** A state whose layers may not all have reached its token gets the one that they have, and is marked stale. */
-  confirmed(state: State): State {
+  withConfirmedToken(state: State): State {
     if (this.#isAligned(state)) return state;
     return { ...state, token: state.completeUpTo, staleMs: state.staleMs ?? this.ageMs(state.snapshot) };
   }
 
   #isAligned({ snapshot, token, completeUpTo: reached }: State): boolean {
-    return token === reached || this.#aligned.get(snapshot) === true;
+    return token === reached || this.#alignments.get(snapshot) === true;
   }
 
   /** Each layer has its own stream, so after a change of one, the others may lack earlier changes. */
   #align(state: State, maxWaitMs: number): State | Promise<State> {
     const { snapshot, token, staleMs } = state;
     const view = this.views.get(snapshot.namespace);
-    if (this.#isAligned(state) || view === undefined || token === null || staleMs !== null) return this.confirmed(state);
+    if (this.#isAligned(state) || view === undefined || token === null || staleMs !== null) return this.withConfirmedToken(state);
     const attempt =
-      this.#aligned.get(snapshot) ??
+      this.#alignments.get(snapshot) ??
       view
         .atLeast(token, { timeoutMs: ALIGN_MS })
         .then(
           () => isUnchangedBelow(snapshot, view),
           () => false,
         )
-        .then((isAligned) => void this.#aligned.set(snapshot, isAligned));
-    this.#aligned.set(snapshot, attempt);
-    return typeof attempt === 'boolean' || maxWaitMs < ALIGN_MS ? this.confirmed(state) : attempt.then(() => this.confirmed(state));
+        .then((isAligned) => void this.#alignments.set(snapshot, isAligned));
+    this.#alignments.set(snapshot, attempt);
+    return typeof attempt === 'boolean' || maxWaitMs < ALIGN_MS
+      ? this.withConfirmedToken(state)
+      : attempt.then(() => this.withConfirmedToken(state));
   }
 
   async #wait(
@@ -200,10 +202,10 @@ export class Served {
     deadlineMs: number,
     disconnected: AbortSignal,
   ): Promise<State> {
-    const loaded = await this.loaded(namespace, deadlineMs, disconnected);
+    const loaded = await this.waitUntilLoaded(namespace, deadlineMs, disconnected);
     if (requiredToken === null) return loaded;
-    const view = await this.reach(namespace, mode, requiredToken, deadlineMs, disconnected);
-    const state = this.now(namespace, mode) ?? loaded;
+    const view = await this.waitForVersion(namespace, mode, requiredToken, deadlineMs, disconnected);
+    const state = this.currentState(namespace, mode) ?? loaded;
     const latest = view.snapshot();
     if (latest.deleted && latest.rollout === undefined) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`);
     if (!this.isBehind(view) || satisfies(state, requiredToken)) return state;
@@ -213,16 +215,16 @@ export class Served {
   }
 
   /** @throws ServiceError `node-not-ready` at the deadline */
-  async loaded(namespace: string, deadlineMs: number, disconnected: AbortSignal): Promise<State> {
-    for (let state = this.now(namespace); ; state = this.now(namespace)) {
+  async waitUntilLoaded(namespace: string, deadlineMs: number, disconnected: AbortSignal): Promise<State> {
+    for (let state = this.currentState(namespace); ; state = this.currentState(namespace)) {
       if (state !== null) return state;
-      if (!(await this.changed(deadlineMs, disconnected)))
+      if (!(await this.waitForSwitch(deadlineMs, disconnected)))
         throw new ServiceError('node-not-ready', `the agent has not loaded ${namespace} yet`, { retryAfterMs: 1000 });
     }
   }
 
   /** Waits until the view has a version, or with `linearizable` the latest one. */
-  async reach(
+  async waitForVersion(
     namespace: string,
     mode: ConsistencyMode,
     requiredToken: string,
@@ -237,7 +239,7 @@ export class Served {
       timeoutMs: Math.max(1, Math.ceil(this.waits.remainingMs(deadlineMs))),
     });
     return this.waits
-      .counted(async () => {
+      .runAsWaiter(async () => {
         await view.atLeast(requiredToken, limits());
         if (mode === 'linearizable') await view.catchUp(limits());
         return view;
@@ -250,21 +252,21 @@ export class Served {
   }
 
   /**
-   * As `changed`, for a long poll that began at `sinceMs`. It ends early while other values are unfetched, because some libraries poll their
+   * As `waitForSwitch`, for a long poll that began at `sinceMs`. It ends early while other values are unfetched, because some libraries poll their
    * paths one after another, as Spring Cloud Consul does.
    */
-  async polled(sinceMs: number, deadlineMs: number, disconnected: AbortSignal): Promise<boolean> {
-    return this.changed(Math.min(deadlineMs, Math.max(sinceMs, this.delivery.unfetchedSinceMs()) + UNFETCHED_POLL_MS), disconnected);
+  async waitInLongPoll(sinceMs: number, deadlineMs: number, disconnected: AbortSignal): Promise<boolean> {
+    return this.waitForSwitch(Math.min(deadlineMs, Math.max(sinceMs, this.delivery.unfetchedSinceMs()) + UNFETCHED_POLL_MS), disconnected);
   }
 
   /** Waits for the next switch, or the deadline. @returns false at once if that has passed */
-  async changed(deadlineMs: number, disconnected: AbortSignal): Promise<boolean> {
+  async waitForSwitch(deadlineMs: number, disconnected: AbortSignal): Promise<boolean> {
     const remainingMs = this.waits.remainingMs(deadlineMs);
     if (remainingMs === 0) return false;
     const [alarm, waitEnd] = [new Alarm(), this.waits.signal(disconnected)];
     this.#alarms.add(alarm);
     try {
-      await this.waits.counted(async () => alarm.sleep(Math.ceil(remainingMs), waitEnd.signal));
+      await this.waits.runAsWaiter(async () => alarm.sleep(Math.ceil(remainingMs), waitEnd.signal));
     } finally {
       this.#alarms.delete(alarm);
       waitEnd.release();

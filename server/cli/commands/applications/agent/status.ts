@@ -1,7 +1,7 @@
 /** Health and Prometheus metrics of the agent. They contain no keys or values. */
 import { jsonReply, type Reply } from './reply.ts';
 import type { AgentRoute } from './routes.ts';
-import type { Served } from './served.ts';
+import type { ServedStates } from './served.ts';
 
 interface NamespaceStatus {
   readonly namespace: string;
@@ -16,10 +16,10 @@ interface NamespaceStatus {
 export class Status {
   /** Whether the agent has left rollouts, and follows no more changes. */
   isDraining = false;
-  readonly #served: Served;
+  readonly #served: ServedStates;
   readonly #requests = { rest: new Map<number, number>(), consul: new Map<number, number>() };
 
-  constructor(served: Served) {
+  constructor(served: ServedStates) {
     this.#served = served;
   }
 
@@ -43,33 +43,36 @@ export class Status {
   #namespaces(): readonly NamespaceStatus[] {
     const served = this.#served;
     return served.namespaces.map((namespace) => {
-      const [now, view] = [served.now(namespace), served.views.get(namespace)];
-      if (now === null || view === undefined) return { namespace, state: 'loading', ageSeconds: null, error: null, rollout: null };
+      const [current, view] = [served.currentState(namespace), served.views.get(namespace)];
+      if (current === null || view === undefined) return { namespace, state: 'loading', ageSeconds: null, error: null, rollout: null };
       const { error } = view;
-      const state = error === null ? (now.staleMs === null ? 'current' : 'behind') : error.retryable ? 'unavailable' : 'refused';
-      const ageSeconds = Math.round(now.staleMs ?? view.ageMs) / 1000;
-      return { namespace, state, ageSeconds, error: error?.code ?? null, rollout: now.snapshot.rollout?.id ?? null };
+      const state = error === null ? (current.staleMs === null ? 'current' : 'behind') : error.retryable ? 'unavailable' : 'refused';
+      const ageSeconds = Math.round(current.staleMs ?? view.ageMs) / 1000;
+      return { namespace, state, ageSeconds, error: error?.code ?? null, rollout: current.snapshot.rollout?.id ?? null };
     });
   }
 
   #metrics(): string {
     const namespaces = this.#namespaces();
-    const each = (value: (status: NamespaceStatus) => number | null, more?: (status: NamespaceStatus) => string): readonly string[] =>
-      namespaces.flatMap((one) => (value(one) === null ? [] : `{namespace="${one.namespace}"${more?.(one) ?? ''}} ${value(one)}`));
+    const samplesOf = (
+      value: (status: NamespaceStatus) => number | null,
+      extraLabels?: (status: NamespaceStatus) => string,
+    ): readonly string[] =>
+      namespaces.flatMap((one) => (value(one) === null ? [] : `{namespace="${one.namespace}"${extraLabels?.(one) ?? ''}} ${value(one)}`));
     const requests = Object.entries(this.#requests).flatMap(([protocol, counts]) =>
       [...counts].map(([status, count]) => `{protocol="${protocol}",status="${status}"} ${count}`),
     );
     const families: readonly (readonly [name: string, help: string, samples: readonly string[]])[] = [
-      ['confman_agent_age_seconds', 'Time since the cluster confirmed the served values', each(({ ageSeconds }) => ageSeconds)],
+      ['confman_agent_age_seconds', 'Time since the cluster confirmed the served values', samplesOf(({ ageSeconds }) => ageSeconds)],
       [
         'confman_agent_state',
         'State of each namespace',
-        each(
+        samplesOf(
           () => 1,
           ({ state }) => `,state="${state}"`,
         ),
       ],
-      ['confman_agent_candidate', 'Whether the candidate of a rollout is served', each(({ rollout }) => Number(rollout !== null))],
+      ['confman_agent_candidate', 'Whether the candidate of a rollout is served', samplesOf(({ rollout }) => Number(rollout !== null))],
       ['confman_agent_waiters', 'Requests that wait for a change or a version', [` ${this.#served.waits.count}`]],
       ['confman_agent_requests_total', 'Responses by protocol and status', requests],
     ];

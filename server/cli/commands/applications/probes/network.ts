@@ -74,7 +74,7 @@ export function httpReload(url: string): Action {
 /** Passes if the connection is accepted. @throws Error if the address is malformed */
 export function tcpProbe(address: string): Action {
   parseHostPort(address.replaceAll(VARIABLE, '1'));
-  return action('tcp-probe', (variables, settle) => {
+  return timedAction('tcp-probe', (variables, settle) => {
     const socket = connect(parseHostPort(expand(address, variables)), () => settle(null));
     return socket.on('error', settle);
   });
@@ -85,11 +85,11 @@ function httpAction(
   method: string,
   url: string,
   statusEnd: number,
-  follows?: (from: URL, to: URL) => boolean,
+  shouldFollow?: (from: URL, to: URL) => boolean,
 ): Action {
   if (!/^https?:\/\//i.test(url) || !URL.canParse(url.replaceAll(VARIABLE, (_, _braced, _bare, at) => (url[at - 1] === ':' ? '1' : 'x'))))
     throw new Error('a URL starts with http:// or https://, such as http://127.0.0.1:$PORT/health');
-  return action(source, (variables, settle) => {
+  return timedAction(source, (variables, settle) => {
     const requests: ClientRequest[] = [];
     const send = (target: URL): void => {
       // A program's certificate names its public host, not the loopback address.
@@ -101,7 +101,7 @@ function httpAction(
         } = response;
         const next =
           status >= 300 && status < 400 && location !== undefined && URL.canParse(location, target.href) ? new URL(location, target) : null;
-        if (next !== null && follows?.(target, next) === true) {
+        if (next !== null && shouldFollow?.(target, next) === true) {
           response.on('error', () => undefined).resume();
           try {
             return requests.length > redirectsMax ? settle(new Error(`more than ${redirectsMax} redirects`)) : send(next);
@@ -123,7 +123,7 @@ function httpAction(
 }
 
 /** Gives a connection its time limit, and closes it. */
-function action(
+function timedAction(
   source: FailureSource,
   open: (variables: Variables, settle: (outcome: Outcome | Error) => void) => { destroy: () => unknown },
 ): Action {

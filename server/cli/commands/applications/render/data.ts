@@ -7,7 +7,7 @@ import { stringify } from '../../../yaml.ts';
 import type { Setting } from '../subscription/settings.ts';
 
 /** Most characters of a YAML value with its aliases written out, which could make it many times as long. */
-const writtenCharsMax = 20_000_000;
+const expandedCharsMax = 20_000_000;
 
 /** A number that JavaScript would write differently, such as `1.10`, `12345678901234567890` or `1e400`. */
 export class WrittenNumber extends Drop implements Comparable {
@@ -93,9 +93,9 @@ function parseYaml(text: string): unknown {
     });
     return document.toJS({ maxAliasCount: -1 }) as unknown;
   });
-  if (writtenLength(contents, new Map()) > writtenCharsMax) throw new Error('its aliases, written out, are more than a template can use');
-  const filled = contents.filter((content) => content !== null);
-  return filled.length > 1 ? filled : (filled[0] ?? null);
+  if (expandedLength(contents, new Map()) > expandedCharsMax) throw new Error('its aliases, written out, are more than a template can use');
+  const nonEmptyContents = contents.filter((content) => content !== null);
+  return nonEmptyContents.length > 1 ? nonEmptyContents : (nonEmptyContents[0] ?? null);
 }
 
 /** Returns the name of a member as it is written: `1.10` stays `1.10`. A merge key stays what it is. */
@@ -104,13 +104,13 @@ function keyOf({ value, source }: Scalar): unknown {
 }
 
 /** Returns the approximate length of data as text. All aliases of an anchor are one object, which is measured once. */
-function writtenLength(value: unknown, lengths: Map<object, number>): number {
+function expandedLength(value: unknown, lengths: Map<object, number>): number {
   if (typeof value === 'string') return value.length + 1;
   if (typeof value !== 'object' || value === null || value instanceof WrittenNumber) return 1;
   const cached = lengths.get(value);
   if (cached !== undefined) return cached;
   let length = 1;
-  for (const [name, inner] of Object.entries(value)) length += name.length + writtenLength(inner, lengths);
+  for (const [name, inner] of Object.entries(value)) length += name.length + expandedLength(inner, lengths);
   lengths.set(value, length);
   return length;
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { EXIT, explain } from '../../../exit.ts';
 import type { ActionFailure, Variables } from '../probes/network.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
-import { type Desired, NOTHING, type Plan } from '../supervision/desired.ts';
+import { type DesiredState, EMPTY_STATE, type Plan } from '../supervision/desired.ts';
 import { Driver } from '../supervision/driver.ts';
 import { Follower } from '../supervision/follower.ts';
 import type { Supervision } from '../supervision/options.ts';
@@ -16,7 +16,7 @@ export interface RenderContext {
   readonly plan: Plan;
   readonly supervision: Supervision;
   readonly reloader: Reloader;
-  readonly variables: (desired: Desired) => Variables;
+  readonly variables: (desired: DesiredState) => Variables;
   readonly notice: (text: string) => void;
   /** Ends the commands that are running. */
   readonly interruptCommands: () => void;
@@ -26,17 +26,17 @@ export interface RenderContext {
 export interface Outlet {
   readonly onDriver: (driver: Driver) => void;
   /** As `Workload.show`. */
-  readonly show: (desired: Desired) => void;
+  readonly show: (desired: DesiredState) => void;
   /** Tells the program to read its values again. Called after the files are written. */
-  readonly notify: (desired: Desired, superseded: AbortSignal) => Promise<ActionFailure | null>;
+  readonly notify: (desired: DesiredState, superseded: AbortSignal) => Promise<ActionFailure | null>;
   /** Called after `notify`. Resolves when the program has the values. */
-  readonly deliver: (desired: Desired, superseded: AbortSignal) => Promise<ActionFailure | null>;
+  readonly deliver: (desired: DesiredState, superseded: AbortSignal) => Promise<ActionFailure | null>;
   readonly uses: (key: string) => boolean;
   /** Called at SIGUSR2, which ends following as a shutdown does, but not the process. */
   readonly onDrain: () => void;
 }
 
-export async function load(desired: Desired, { reloader, notice }: Pick<RenderContext, 'reloader' | 'notice'>): Promise<boolean> {
+export async function load(desired: DesiredState, { reloader, notice }: Pick<RenderContext, 'reloader' | 'notice'>): Promise<boolean> {
   const failure = await reloader.attempt(desired);
   if (failure !== null) notice(failure.text);
   return failure === null;
@@ -45,7 +45,7 @@ export async function load(desired: Desired, { reloader, notice }: Pick<RenderCo
 export async function follow(context: RenderContext, interrupted: AbortSignal, outlet?: Outlet): Promise<number> {
   const { source, plan, supervision, reloader, variables, notice, interruptCommands } = context;
   const { fallback } = supervision;
-  const unusable = (text: string): void => notice(`nothing was written: ${text}`);
+  const reportUnusable = (text: string): void => notice(`nothing was written: ${text}`);
   let [driver, follower]: [Driver | null, Follower | null] = [null, null];
   const stopping = new AbortController();
   const ending = new AbortController();
@@ -72,45 +72,46 @@ export async function follow(context: RenderContext, interrupted: AbortSignal, o
   });
   try {
     const knownGood = await lastKnownGood(source, plan, fallback);
-    const first = fallback && knownGood !== null ? await firstDesired(source, plan, knownGood, notice) : NOTHING;
+    const first = fallback && knownGood !== null ? await firstDesired(source, plan, knownGood, notice) : EMPTY_STATE;
     if (stopping.signal.aborted) return EXIT.ok;
     const workload = {
-      reload: async (desired: Desired, superseded: AbortSignal) => {
+      reload: async (desired: DesiredState, superseded: AbortSignal) => {
         let failure = await reloader.attempt(desired, superseded);
         for (const next of [outlet?.notify, outlet?.deliver])
           if (!superseded.aborted) failure ??= (await next?.(desired, superseded)) ?? null;
         return failure;
       },
-      show: (desired: Desired) => outlet?.show(desired),
+      show: (desired: DesiredState) => outlet?.show(desired),
       variables,
-      usage: (desired: Desired) => desired,
-      uses: ({ rendered: { keys } }: Desired, key: string) => outlet?.uses(key) === true || keys.includes('*') || keys.includes(key),
+      usage: (desired: DesiredState) => desired,
+      uses: ({ rendered: { keys } }: DesiredState, key: string) => outlet?.uses(key) === true || keys.includes('*') || keys.includes(key),
     };
-    const running = (driver = new Driver(first, knownGood, { ...supervision, source, workload, checksLast: true, onNotice: notice }));
-    outlet?.onDriver(running);
-    running.dispatch({ type: 'begin' });
+    const activeDriver = (driver = new Driver(first, knownGood, { ...supervision, source, workload, checksLast: true, onNotice: notice }));
+    outlet?.onDriver(activeDriver);
+    activeDriver.dispatch({ type: 'begin' });
     let latest = first;
     // Somebody may have changed or removed a file.
     const checkFiles = (): void => {
-      if (running.current === latest && !stopping.signal.aborted && isOutdated(latest, reloader)) running.dispatch({ type: 'outdated' });
+      if (activeDriver.current === latest && !stopping.signal.aborted && isOutdated(latest, reloader))
+        activeDriver.dispatch({ type: 'outdated' });
     };
-    const onWanted = (wanted: Desired, urgent: boolean): void => {
+    const onWanted = (wanted: DesiredState, urgent: boolean): void => {
       const isDeferred = urgent && reloader.isBusy;
       latest = wanted;
-      running.dispatch({ type: 'wanted', wanted, random: Math.random(), urgent });
-      if (isDeferred) void reloader.idle().then(checkFiles);
+      activeDriver.dispatch({ type: 'wanted', wanted, random: Math.random(), urgent });
+      if (isDeferred) void reloader.waitUntilIdle().then(checkFiles);
       else checkFiles();
     };
     follower = new Follower(
       { ...first, keys: ['*'] },
-      { source, plan, fallback, onUnusable: unusable, onNotice: notice, onDesired: onWanted },
+      { source, plan, fallback, onUnusable: reportUnusable, onNotice: notice, onDesired: onWanted },
     );
-    if (first === NOTHING || first.replaces !== undefined) follower.refresh(true);
-    await running.left;
+    if (first === EMPTY_STATE || first.replaces !== undefined) follower.refresh(true);
+    await activeDriver.left;
     await source.leave();
     // Once this process has exited, nothing would roll a candidate back.
-    const holdsCandidate = (await reloader.holdsCandidate()) || (outlet !== undefined && running.current.candidate !== undefined);
-    const status = holdsCandidate ? await restore(running, follower, context, outlet) : EXIT.ok;
+    const holdsCandidate = (await reloader.holdsCandidate()) || (outlet !== undefined && activeDriver.current.candidate !== undefined);
+    const status = holdsCandidate ? await restorePublished(activeDriver, follower, context, outlet) : EXIT.ok;
     if (!ending.signal.aborted) await once(ending.signal, 'abort');
     return status;
   } finally {
@@ -118,12 +119,14 @@ export async function follow(context: RenderContext, interrupted: AbortSignal, o
   }
 }
 
-async function restore(driver: Driver, follower: Follower, context: RenderContext, outlet: Outlet | undefined): Promise<number> {
+async function restorePublished(driver: Driver, follower: Follower, context: RenderContext, outlet: Outlet | undefined): Promise<number> {
   // If the candidate has been published or replaced already, later values may be held back.
   const { current } = driver;
   const isPublished = current.candidate === undefined && current.files !== '';
-  const unusable = (error: unknown): void => context.notice(`nothing was written: ${explain(error)}`);
-  const restored = driver.resolve((isPublished ? current : await context.plan.prepare(follower.published).catch(unusable)) ?? undefined);
+  const reportUnusable = (error: unknown): void => context.notice(`nothing was written: ${explain(error)}`);
+  const restored = driver.resolve(
+    (isPublished ? current : await context.plan.prepare(follower.published).catch(reportUnusable)) ?? undefined,
+  );
   if (restored.files === '') return EXIT.other;
   outlet?.show(restored);
   if (!(await load(restored, context))) return EXIT.other;
@@ -133,7 +136,7 @@ async function restore(driver: Driver, follower: Follower, context: RenderContex
   return EXIT.ok;
 }
 
-function isOutdated({ rendered }: Desired, reloader: Reloader): boolean {
+function isOutdated({ rendered }: DesiredState, reloader: Reloader): boolean {
   try {
     return !reloader.isBusy && changedFiles(rendered.files).length > 0;
   } catch {

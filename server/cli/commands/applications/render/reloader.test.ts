@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type Desired, NOTHING } from '../supervision/desired.ts';
+import { type DesiredState, EMPTY_STATE } from '../supervision/desired.ts';
 import { Driver, type DriverOptions } from '../supervision/driver.ts';
 import { RELOAD_URL, Reloader } from './reloader.ts';
 
@@ -20,7 +20,7 @@ afterEach(() => {
 function prepare(succeeds: (command: string) => Promise<boolean> | boolean): {
   reloader: Reloader;
   ran: string[];
-  of: (text: string) => Desired;
+  of: (text: string) => DesiredState;
 } {
   const targets = ['a', 'b', 'a'].map((command, at) => ({ template: '', file: join(folder, String(at)), command }));
   const ran: string[] = [];
@@ -36,10 +36,10 @@ function prepare(succeeds: (command: string) => Promise<boolean> | boolean): {
     print: async () => Promise.resolve(),
     onNotice: () => undefined,
   });
-  const of = (text: string): Desired => ({
-    ...NOTHING,
+  const of = (text: string): DesiredState => ({
+    ...EMPTY_STATE,
     files: text,
-    rendered: { ...NOTHING.rendered, files: targets.map((target) => ({ ...target, text })) },
+    rendered: { ...EMPTY_STATE.rendered, files: targets.map((target) => ({ ...target, text })) },
   });
   return { reloader, ran, of };
 }
@@ -50,7 +50,7 @@ test('commands run one by one, equal ones once, and a failed one again with grow
   const options = {
     minUptimeMs: 0,
     source: { accept, views: new Map(), permits: null, saved: { trial: { end: () => undefined } } },
-    workload: { reload: async (desired: Desired) => reloader.attempt(desired), usage: () => NOTHING },
+    workload: { reload: async (desired: DesiredState) => reloader.attempt(desired), usage: () => EMPTY_STATE },
     onNotice: () => undefined,
   };
   new Driver(of('1'), null, options as unknown as DriverOptions).dispatch({ type: 'begin' });

@@ -4,7 +4,7 @@ import { STDOUT, type Target, changedFiles, writeOutputFiles } from './target.ts
 import type { OutputFileOptions } from '../../../output-file.ts';
 import type { ActionFailure } from '../probes/network.ts';
 import type { SavedState } from '../subscription/saved-state.ts';
-import type { Desired } from '../supervision/desired.ts';
+import type { DesiredState } from '../supervision/desired.ts';
 
 /** Stands for `--reload-url` among the commands. No command contains a NUL. */
 export const RELOAD_URL = '\0reload-url';
@@ -14,7 +14,7 @@ export interface ReloaderOptions {
   readonly hasReloadUrl: boolean;
   readonly fileOptions: OutputFileOptions;
   readonly saved: Pick<SavedState, 'isPending' | 'setPending'>;
-  readonly runCommand: (command: string, desired: Desired) => Promise<ActionFailure | null>;
+  readonly runCommand: (command: string, desired: DesiredState) => Promise<ActionFailure | null>;
   readonly print: (text: string) => Promise<void>;
   readonly onNotice: (text: string) => void;
 }
@@ -22,15 +22,15 @@ export interface ReloaderOptions {
 export class Reloader {
   readonly #options: ReloaderOptions;
   /** Commands that have not succeeded since their files changed. */
-  readonly #pending: Set<string>;
-  #busy: Promise<unknown> = Promise.resolve();
+  readonly #pendingCommands: Set<string>;
+  #lastAttempt: Promise<unknown> = Promise.resolve();
   #holdsCandidate = false;
   #attempts = 0;
 
   constructor(options: ReloaderOptions) {
     this.#options = options;
     const { targets, saved } = options;
-    this.#pending = new Set(
+    this.#pendingCommands = new Set(
       targets.flatMap((target) => this.#commandsOf(target).filter((command) => saved.isPending(target.file, command))),
     );
   }
@@ -39,27 +39,27 @@ export class Reloader {
     return this.#attempts > 0;
   }
 
-  async idle(): Promise<void> {
-    while (this.isBusy) await this.#busy;
+  async waitUntilIdle(): Promise<void> {
+    while (this.isBusy) await this.#lastAttempt;
   }
 
   /** Resolves, once no attempt is running, with whether a file may contain the candidate of a rollout. */
   async holdsCandidate(): Promise<boolean> {
-    await this.#busy;
+    await this.#lastAttempt;
     return this.#holdsCandidate;
   }
 
   /** Writes what has changed, and runs each pending command once. @returns the first failure */
-  async attempt(desired: Desired, superseded?: AbortSignal): Promise<ActionFailure | null> {
-    const attempt = this.#busy.then(async () =>
+  async attempt(desired: DesiredState, superseded?: AbortSignal): Promise<ActionFailure | null> {
+    const attempt = this.#lastAttempt.then(async () =>
       superseded?.aborted === true ? null : ((await this.#write(desired)) ?? this.#run(desired, superseded)),
     );
-    this.#busy = attempt;
+    this.#lastAttempt = attempt;
     this.#attempts++;
     return attempt.finally(() => this.#attempts--);
   }
 
-  async #write({ rendered, candidate }: Desired): Promise<ActionFailure | null> {
+  async #write({ rendered, candidate }: DesiredState): Promise<ActionFailure | null> {
     const { fileOptions, saved, print, onNotice } = this.#options;
     this.#holdsCandidate ||= candidate !== undefined;
     try {
@@ -71,7 +71,7 @@ export class Reloader {
         // The command is recorded as pending first, so that it runs at the next start if this process dies.
         for (const command of this.#commandsOf(target)) {
           saved.setPending(target.file, command, true);
-          this.#pending.add(command);
+          this.#pendingCommands.add(command);
         }
         writeOutputFiles([target], fileOptions);
         onNotice(`wrote ${target.file}`);
@@ -83,16 +83,16 @@ export class Reloader {
     return null;
   }
 
-  async #run(desired: Desired, superseded: AbortSignal | undefined): Promise<ActionFailure | null> {
+  async #run(desired: DesiredState, superseded: AbortSignal | undefined): Promise<ActionFailure | null> {
     const { targets, saved, runCommand } = this.#options;
     const failures: ActionFailure[] = [];
     for (const command of new Set([...targets.flatMap((target) => target.command ?? []), RELOAD_URL])) {
       if (superseded?.aborted === true) return null;
       // A command may prepare what the reload loads.
-      if (!this.#pending.has(command) || (command === RELOAD_URL && failures.length > 0)) continue;
+      if (!this.#pendingCommands.has(command) || (command === RELOAD_URL && failures.length > 0)) continue;
       const failure = await runCommand(command, desired);
       if (failure === null) {
-        this.#pending.delete(command);
+        this.#pendingCommands.delete(command);
         for (const target of targets) if (this.#commandsOf(target).includes(command)) saved.setPending(target.file, command, false);
       } else failures.push(failure);
     }

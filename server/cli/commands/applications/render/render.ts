@@ -7,7 +7,7 @@ import { variablesOf } from '../run/environment.ts';
 import { type OpenOptions, openSettings } from '../subscription/open-settings.ts';
 import { serviceOfFiles } from '../subscription/service-name.ts';
 import { probe } from '../supervision/checks.ts';
-import { type Desired, NOTHING, type Plan, withFailureSource, filesText } from '../supervision/desired.ts';
+import { type DesiredState, EMPTY_STATE, type Plan, withFailureSource, filesText } from '../supervision/desired.ts';
 import { type Supervision, UNVERIFIED_RELOAD, supervisionOf } from '../supervision/options.ts';
 import { firstDesired, lastKnownGood } from '../supervision/start.ts';
 import { type RenderContext, follow, load } from './follow.ts';
@@ -28,12 +28,12 @@ export interface Consumer extends Pick<OpenOptions, 'consumer' | 'service' | 'on
 export async function render(run: Run, texts: readonly string[]): Promise<number> {
   const { io } = run;
   const targets = await parseTargets(texts, io.cwd);
-  const prints = targets.some(({ file }) => file === STDOUT);
-  const check = flagOption(run, 'check');
-  if (check && flagOption(run, 'once')) throw new UsageError('--check reads once by itself, and writes nothing');
-  if (!check && flagOption(run, 'exitCode')) throw new UsageError('--exit-code works only with --check');
-  if (check && prints) throw new UsageError('--check compares files, so it cannot be used with TEMPLATE:-');
-  const once = check || prints || flagOption(run, 'once');
+  const usesStdout = targets.some(({ file }) => file === STDOUT);
+  const isCheck = flagOption(run, 'check');
+  if (isCheck && flagOption(run, 'once')) throw new UsageError('--check reads once by itself, and writes nothing');
+  if (!isCheck && flagOption(run, 'exitCode')) throw new UsageError('--exit-code works only with --check');
+  if (isCheck && usesStdout) throw new UsageError('--check compares files, so it cannot be used with TEMPLATE:-');
+  const once = isCheck || usesStdout || flagOption(run, 'once');
   const supervision = supervisionOf(run, false);
   const { reloadUrl, checked } = supervision;
   const files = targets.map(({ file }) => file);
@@ -41,8 +41,8 @@ export async function render(run: Run, texts: readonly string[]): Promise<number
     run,
     { targets, supervision, consumer: files, service: serviceOfFiles(files), once },
     async (context, validate) => {
-      if (check) return printChanges(run, renderTargets(targets, context.source.first), validate);
-      if (once) return renderOnce(context, !prints, io.interrupted);
+      if (isCheck) return printChanges(run, renderTargets(targets, context.source.first), validate);
+      if (once) return renderOnce(context, !usesStdout, io.interrupted);
       if (!checked && (reloadUrl !== null || targets.some(({ command }) => command !== null))) context.notice(UNVERIFIED_RELOAD);
       return follow(context, io.interrupted);
     },
@@ -60,12 +60,12 @@ export async function withRenderContext(
   const notice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
   const { reloadUrl, checked } = supervision;
   const fileOptions = { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') };
-  let commands = new AbortController();
+  let commandsAbort = new AbortController();
   const interruptCommands = (): void => {
-    commands.abort();
-    commands = new AbortController();
+    commandsAbort.abort();
+    commandsAbort = new AbortController();
   };
-  const signal = (): AbortSignal => (once ? io.interrupted : commands.signal);
+  const signal = (): AbortSignal => (once ? io.interrupted : commandsAbort.signal);
   const runCommand = commandRunner(run, signal, targets.some(({ file }) => file === STDOUT) ? 'stderr' : 'stdout');
   const validate = validatorOf(run, targets, runCommand);
   const source = await openSettings(run, { consumer, service, once, live: flagOption(run, 'check'), checked, onNotice: notice });
@@ -91,10 +91,10 @@ export async function withRenderContext(
 
 function planOf(targets: readonly Target[], validate: Validate): Plan {
   return {
-    prepare: async (settings, validates = true) => {
+    prepare: async (settings, shouldValidate = true) => {
       const rendered = withFailureSource('template', () => renderTargets(targets, settings));
-      if (validates) await validate(changedFiles(rendered.files));
-      return { ...NOTHING, files: filesText(rendered), rendered, settings, keys: rendered.keys };
+      if (shouldValidate) await validate(changedFiles(rendered.files));
+      return { ...EMPTY_STATE, files: filesText(rendered), rendered, settings, keys: rendered.keys };
     },
     output: (settings) => filesText(renderTargets(targets, settings)),
     needsStart: () => false,
@@ -102,10 +102,10 @@ function planOf(targets: readonly Target[], validate: Validate): Plan {
 }
 
 /** Probes get only the entries that the options name, because a namespace for templates may be too large for an environment. */
-function probeVariables(run: Run): (desired: Desired) => Variables {
+function probeVariables(run: Run): (desired: DesiredState) => Variables {
   const base = childEnvironment(run);
   const names = ['healthCommand', 'healthHttp', 'healthTcp', 'reloadUrl'].flatMap((name) => variablesIn(textOption(run, name) ?? ''));
-  const cache = new WeakMap<Desired, Variables>();
+  const cache = new WeakMap<DesiredState, Variables>();
   return (desired) => {
     if (!cache.has(desired)) {
       const { variables } = variablesOf(desired.settings, { prefix: '', only: [], map: new Map(), keep: true }, base);
@@ -116,7 +116,7 @@ function probeVariables(run: Run): (desired: Desired) => Variables {
   };
 }
 
-async function printChanges(run: Run, { files }: Desired['rendered'], validate: Validate): Promise<number> {
+async function printChanges(run: Run, { files }: DesiredState['rendered'], validate: Validate): Promise<number> {
   const changed = changedFiles(files);
   for (const { file, text } of changed)
     await run.io.stdout.write(`--- ${file}\n+++ ${file}\n${unifiedDiff(currentText(file) ?? '', text)}`);

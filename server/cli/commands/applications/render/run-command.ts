@@ -82,8 +82,8 @@ async function runCommand(command: string, source: FailureSource, options: Comma
   });
   const timer = setTimeout(kill, timeoutMs, toFailure(`it took longer than ${timeoutMs / 1000} s`, { timedOut: true }));
   const release = onAbort(signal, () => kill(toFailure('interrupted')));
-  const ending = await ended.catch((error: unknown) => toFailure(explain(error)));
+  const failure = await ended.catch((error: unknown) => toFailure(explain(error)));
   clearTimeout(timer);
   release();
-  return killReason ?? ending;
+  return killReason ?? failure;
 }

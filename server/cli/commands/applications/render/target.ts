@@ -34,13 +34,13 @@ let templates: typeof Templates | null = null;
 
 export async function parseTargets(texts: readonly string[], cwd: string): Promise<readonly Target[]> {
   const targets = texts.map((text) => parseTarget(text, cwd));
-  const twice = targets.find(({ file }, at) => targets.findIndex((other) => other.file === file) !== at);
-  if (twice !== undefined) throw new UsageError(`${twice.file} is made by two templates`);
+  const duplicate = targets.find(({ file }, at) => targets.findIndex((other) => other.file === file) !== at);
+  if (duplicate !== undefined) throw new UsageError(`${duplicate.file} is made by two templates`);
   for (const { template } of targets) (templates ??= await import('./templates.ts')).checkTemplate(template);
   return targets;
 }
 
-export interface Rendered {
+export interface RenderResult {
   readonly files: readonly RenderedFile[];
   /** Keys that the templates have read; `*` stands for all. */
   readonly keys: readonly string[];
@@ -49,7 +49,7 @@ export interface Rendered {
 }
 
 /** Renders all targets. @throws Error for the first template that cannot be rendered */
-export function renderTargets(targets: readonly Target[], settings: Settings): Rendered {
+export function renderTargets(targets: readonly Target[], settings: Settings): RenderResult {
   if (targets.length === 0) return { files: [], keys: [], checksum: '' };
   const { templateData, renderTemplate } = must(templates, 'targets come from parseTargets');
   const keys = new Set<string>();
@@ -57,18 +57,18 @@ export function renderTargets(targets: readonly Target[], settings: Settings): R
   const render = (checksum: () => string): readonly RenderedFile[] =>
     targets.map((target) => ({ ...target, text: renderTemplate(target.template, { ...data, checksum }) }));
   let isPrinted = false;
-  const blank = render(() => {
+  const filesWithoutChecksum = render(() => {
     isPrinted = true;
     return '';
   });
   const checksum = createHash('sha256')
-    .update(JSON.stringify(blank.map(({ text }) => text)))
+    .update(JSON.stringify(filesWithoutChecksum.map(({ text }) => text)))
     .digest('hex')
     .slice(0, 16);
-  return { files: (isPrinted as boolean) ? render(() => checksum) : blank, keys: [...keys], checksum };
+  return { files: (isPrinted as boolean) ? render(() => checksum) : filesWithoutChecksum, keys: [...keys], checksum };
 }
 
-export function checksumVariable({ checksum }: Rendered): Readonly<Record<string, string>> {
+export function checksumVariable({ checksum }: RenderResult): Readonly<Record<string, string>> {
   return checksum === '' ? {} : { RENDERED_CHECKSUM: checksum };
 }
 

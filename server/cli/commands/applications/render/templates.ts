@@ -6,7 +6,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { type FS, Liquid, LiquidError, type Template } from 'liquidjs';
 import { readTextFile } from '../../../../libraries/config/text-file.ts';
-import { type Settings, merged } from '../subscription/settings.ts';
+import { type Settings, mergeSettings } from '../subscription/settings.ts';
 import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
 import { shellWord } from './shell-word.ts';
 import { isPlainObject, registerStrictTags, StrictContext } from './strict-liquid.ts';
@@ -15,7 +15,7 @@ import { isPlainObject, registerStrictTags, StrictContext } from './strict-liqui
 const templateCharsMax = 10_000_000;
 const renderMsMax = 5000;
 /** Most characters and items that Liquid counts itself. This does not limit the memory of the process. */
-const countedMax = 20_000_000;
+const liquidMemoryMax = 20_000_000;
 
 /** Data for templates. It is prepared once per change, for all templates together. */
 export interface TemplateData {
@@ -25,11 +25,11 @@ export interface TemplateData {
   readonly checksum?: () => string;
 }
 
-/** @param read receives the keys that templates look up, and `*` if they enumerate them */
-export function templateData(settings: Settings, read: Set<string> = new Set()): TemplateData {
-  const all = [...merged(settings).values()].toSorted((a, b) => (a.key < b.key ? -1 : 1));
+/** @param readKeys receives the keys that templates look up, and `*` if they enumerate them */
+export function templateData(settings: Settings, readKeys: Set<string> = new Set()): TemplateData {
+  const sortedSettings = [...mergeSettings(settings).values()].toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const config: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
-  const entries = all.map((setting) => {
+  const entries = sortedSettings.map((setting) => {
     const data = dataOf(setting);
     printAsJson(data);
     config[setting.key] = data;
@@ -37,7 +37,7 @@ export function templateData(settings: Settings, read: Set<string> = new Set()):
     return { key, namespace, type, value, data };
   });
   const recordRead = <T>(key: string | symbol, result: T): T => {
-    if (typeof key === 'string') read.add(key);
+    if (typeof key === 'string') readKeys.add(key);
     return result;
   };
   return {
@@ -85,7 +85,7 @@ function withTemplate<T>(file: string, work: (liquid: Liquid, parsed: Template[]
     return part;
   };
   const liquid = new Liquid({
-    fs: { ...folderOnly, readFileSync },
+    fs: { ...confinedFs, readFileSync },
     root: [folder],
     partials: [folder],
     layouts: [folder],
@@ -96,18 +96,18 @@ function withTemplate<T>(file: string, work: (liquid: Liquid, parsed: Template[]
     lenientIf: true,
     parseLimit: templateCharsMax,
     renderLimit: renderMsMax,
-    memoryLimit: countedMax,
+    memoryLimit: liquidMemoryMax,
     outputEscape: plainText,
   });
   registerStrictTags(liquid);
   liquid.registerFilter('default', (value: unknown, fallback: unknown) => (isAbsent(value) ? fallback : value));
-  liquid.registerFilter('json', (value: unknown, indent?: unknown) => toJson(value, spaces(indent)));
-  liquid.registerFilter('yaml', (value: unknown, indent?: unknown) => toYaml(value, spaces(indent)));
+  liquid.registerFilter('json', (value: unknown, indent?: unknown) => toJson(value, indentWidth(indent)));
+  liquid.registerFilter('yaml', (value: unknown, indent?: unknown) => toYaml(value, indentWidth(indent)));
   liquid.registerFilter('sh', (value: unknown) => shellWord(plainText(value)));
   try {
     return work(liquid, liquid.parse(text, resolve(file)));
   } catch (error) {
-    throw withFile(error, files);
+    throw withFileName(error, files);
   }
 }
 
@@ -122,7 +122,7 @@ function readTemplate(file: string): string {
 }
 
 /** Adds the file to an error of Liquid that only names the line, as for an undefined variable. */
-function withFile(error: unknown, files: ReadonlyMap<string, string>): unknown {
+function withFileName(error: unknown, files: ReadonlyMap<string, string>): unknown {
   if (!LiquidError.is(error) || error.token.file !== undefined) return error;
   const file = files.get(error.token.input);
   return file === undefined
@@ -140,11 +140,11 @@ function plainText(value: unknown): string {
   return value === null || value === undefined ? '' : toJson(value);
 }
 
-function spaces(indent: unknown): number {
+function indentWidth(indent: unknown): number {
   return typeof indent === 'number' && indent >= 0 && indent <= 40 ? Math.floor(indent) : 0;
 }
 
-const folderOnly: FS = {
+const confinedFs: FS = {
   sep,
   dirname,
   existsSync,

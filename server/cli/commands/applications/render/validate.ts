@@ -28,16 +28,16 @@ export function validatorOf(run: Run, targets: readonly Target[], runCommand: Ru
       for (const { command } of checks.filter(({ only }) => (only ?? file) === file)) {
         // Beside the real file, relative includes resolve as they will later.
         const folder = file === STDOUT || flagOption(run, 'inPlace') ? tmpdir() : dirname(file);
-        const candidate = join(folder, `.confman-${randomBytes(6).toString('hex')}${extname(file).slice(0, 32)}`);
+        const tempFile = join(folder, `.confman-${randomBytes(6).toString('hex')}${extname(file).slice(0, 32)}`);
         try {
-          withFailureSource('validate', () => writeFileSync(candidate, text, { flag: 'wx', mode: 0o600 }));
+          withFailureSource('validate', () => writeFileSync(tempFile, text, { flag: 'wx', mode: 0o600 }));
           const result = await runCommand(
-            command.replaceAll(/(["']?)\{\}\1/g, () => shellWord(candidate)),
+            command.replaceAll(/(["']?)\{\}\1/g, () => shellWord(tempFile)),
             'validate',
           );
           if (result !== null) throw new UnusableError(`validation of ${file} failed: ${command}: ${result.ending}`, result.failure);
         } finally {
-          rmSync(candidate, { force: true });
+          rmSync(tempFile, { force: true });
         }
       }
     }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type EnvironmentOptions, LOADING_NAMES, variableOf, variablesOf } from './environment.ts';
+import { type EnvironmentOptions, CODE_LOADING_NAMES, variableOf, variablesOf } from './environment.ts';
 import type { Settings } from '../subscription/settings.ts';
 
 const plain: EnvironmentOptions = { prefix: '', only: [], map: new Map(), keep: false };
@@ -55,6 +55,6 @@ describe('entries as variables', () => {
 
   test('the manual lists every name that is left out', () => {
     const manual = readFileSync(join(import.meta.dirname, '..', '..', '..', '..', '..', 'docs', 'guides', 'run.md'), 'utf8');
-    expect(LOADING_NAMES.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
+    expect(CODE_LOADING_NAMES.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
   });
 });

@@ -11,7 +11,7 @@ export interface EnvironmentOptions {
   readonly keep: boolean;
   /** Whether names keep the case of their keys. */
   readonly keepCase?: boolean;
-  /** Patterns of names that are set although they are in `LOADING_NAMES`. */
+  /** Patterns of names that are set although they are in `CODE_LOADING_NAMES`. */
   readonly allow?: readonly string[];
 }
 
@@ -35,7 +35,7 @@ const variableBytesMax = 131_072;
  * Variables that make a program, an interpreter or a loader run additional code. They are left out, because the right to write entries must
  * not include the right to run code.
  */
-export const LOADING_NAMES: readonly string[] = `
+export const CODE_LOADING_NAMES: readonly string[] = `
   PATH HOME SHELL IFS ENV BASH_ENV BASHOPTS SHELLOPTS PS4 PROMPT_COMMAND ZDOTDIR LD_* DYLD_* GCONV_PATH GLIBC_TUNABLES
   OPENSSL_CONF OPENSSL_ENGINES OPENSSL_MODULES NODE_OPTIONS NODE_PATH NPM_CONFIG_* BUN_* DENO_* PYTHON* PERL* RUBYOPT
   RUBYLIB GEM_* BUNDLE_* JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS JAVA_OPTS CLASSPATH DOTNET_STARTUP_HOOKS
@@ -60,36 +60,36 @@ export function variablesOf(
   options: EnvironmentOptions,
   base: Readonly<Record<string, string | undefined>>,
 ): Variables {
-  const found = new Map<string, { readonly key: string; readonly value: string }>();
+  const entryByName = new Map<string, { readonly key: string; readonly value: string }>();
   const leftOut = new Set<string>();
   const errors: string[] = [];
-  const mapped = new Set(options.map.values());
+  const mappedKeys = new Set(options.map.values());
   const only = options.only.map(patternOf);
-  const allowed = (options.allow ?? []).map(patternOf);
+  const allowPatterns = (options.allow ?? []).map(patternOf);
   const values = new Map<string, string>();
   for (const { namespace, entries } of settings) {
-    const own = new Map<string, string>();
+    const keyByVariable = new Map<string, string>();
     // Entries come in the order of their layers, of which the later one wins, like a later namespace.
     for (const { key, value, namespace: layer = namespace } of entries.values()) {
       values.set(key, value);
-      if (mapped.has(key) || (only.length > 0 && !only.some((pattern) => pattern.test(key)))) continue;
+      if (mappedKeys.has(key) || (only.length > 0 && !only.some((pattern) => pattern.test(key)))) continue;
       const name = variableOf(key, options.prefix, options.keepCase);
-      const other = own.get(`${layer} ${name}`);
+      const other = keyByVariable.get(`${layer} ${name}`);
       if (other !== undefined) errors.push(`${layer}: the keys ${other} and ${key} are both ${name}: name one of them with --map`);
-      own.set(`${layer} ${name}`, key);
-      if (changesLoading(options.keepCase === true ? name.toUpperCase() : name) && !allowed.some((pattern) => pattern.test(name)))
+      keyByVariable.set(`${layer} ${name}`, key);
+      if (loadsCode(options.keepCase === true ? name.toUpperCase() : name) && !allowPatterns.some((pattern) => pattern.test(name)))
         leftOut.add(name);
-      else found.set(name, { key, value });
+      else entryByName.set(name, { key, value });
     }
   }
   for (const [name, key] of options.map) {
     const value = values.get(key);
     if (value === undefined) errors.push(`--map ${name}: there is no key ${key}`);
-    else found.set(name, { key, value });
+    else entryByName.set(name, { key, value });
   }
   const variables = new Map<string, string>();
-  for (const name of [...found.keys()].toSorted()) {
-    const { key, value } = found.get(name) ?? { key: '', value: '' };
+  for (const name of [...entryByName.keys()].toSorted()) {
+    const { key, value } = entryByName.get(name) ?? { key: '', value: '' };
     if (options.keep && typeof base[name] === 'string') continue;
     const error = validationErrorOf(name, value);
     if (error === null) variables.set(name, value);
@@ -97,7 +97,7 @@ export function variablesOf(
   }
   const keys = [...values.keys()];
   const unmatched = options.only.filter((_, at) => !keys.some((key) => only[at]?.test(key) === true));
-  const sources = new Map([...found].map(([name, { key }]) => [name, key]));
+  const sources = new Map([...entryByName].map(([name, { key }]) => [name, key]));
   return { variables: Object.fromEntries(variables), sources, unmatched, leftOut: [...leftOut].toSorted(), errors };
 }
 
@@ -107,10 +107,10 @@ function validationErrorOf(name: string, value: string): string | null {
   return bytes > variableBytesMax ? `a variable may have at most 128 KiB with its name, and ${name} has ${bytes} bytes` : null;
 }
 
-const loading = LOADING_NAMES.map(patternOf);
+const codeLoadingPatterns = CODE_LOADING_NAMES.map(patternOf);
 
-function changesLoading(name: string): boolean {
-  return !harmlessNames.includes(name) && loading.some((pattern) => pattern.test(name));
+function loadsCode(name: string): boolean {
+  return !harmlessNames.includes(name) && codeLoadingPatterns.some((pattern) => pattern.test(name));
 }
 
 export function patternOf(pattern: string): RegExp {

@@ -4,7 +4,7 @@ import { UsageError } from '../../../exit.ts';
 import { childEnvironment, commandRunner } from '../render/run-command.ts';
 import { type Target, changedFiles, renderTargets } from '../render/target.ts';
 import { validatorOf } from '../render/validate.ts';
-import { type Desired, type Plan, withFailureSource, filesText, variablesOfDesired } from '../supervision/desired.ts';
+import { type DesiredState, type Plan, withFailureSource, filesText, variablesOfDesired } from '../supervision/desired.ts';
 import { type EnvironmentOptions, variablesOf } from './environment.ts';
 import { checkSize } from './program.ts';
 import type { Run } from '../../../declaration.ts';
@@ -28,9 +28,9 @@ export function planOf(run: Run, { command, targets, reloads, ended, onNotice }:
     targets,
     commandRunner(run, () => ended, 'stderr'),
   );
-  let warned: readonly string[] = [];
+  let lastWarnings: readonly string[] = [];
   return {
-    prepare: async (settings, validates = true) => {
+    prepare: async (settings, shouldValidate = true) => {
       const { variables, sources, leftOut, unmatched, errors } = variablesOf(settings, options, base);
       withFailureSource('variables', () => {
         if (errors.length > 0) throw new Error(errors.join('\n'));
@@ -39,12 +39,12 @@ export function planOf(run: Run, { command, targets, reloads, ended, onNotice }:
       const warnings = unmatched.map((pattern) => `--only '${pattern}' matches no key; it selects keys such as db/url, not variable names`);
       if (leftOut.length > 0)
         warnings.push(`left out, because they change how programs are loaded (override with --allow NAME): ${leftOut.join(', ')}`);
-      if (validates) {
-        for (const warning of warnings) if (!warned.includes(warning)) onNotice(warning);
-        warned = warnings;
+      if (shouldValidate) {
+        for (const warning of warnings) if (!lastWarnings.includes(warning)) onNotice(warning);
+        lastWarnings = warnings;
       }
       const rendered = withFailureSource('template', () => renderTargets(targets, settings));
-      if (validates) await validate(changedFiles(rendered.files));
+      if (shouldValidate) await validate(changedFiles(rendered.files));
       const keys = options.only.length === 0 ? ['*'] : [...options.only, ...options.map.values(), ...rendered.keys];
       return { environment: JSON.stringify(variables), files: filesText(rendered), sources, rendered, settings, keys };
     },
@@ -55,28 +55,28 @@ export function planOf(run: Run, { command, targets, reloads, ended, onNotice }:
     needsStart: (candidate, published) => {
       if (!reloads) return true;
       const keys = changedKeys(published, candidate);
-      const isRead = readBy(candidate);
+      const isRead = templateReadTest(candidate);
       return keys.some((key) => !isRead(key) || (keys.length <= testedKeysMax && !changesFiles(targets, candidate, key)));
     },
   };
 }
 
 /** Returns the keys whose variables differ. */
-export function changedKeys(before: Desired, after: Desired): readonly string[] {
+export function changedKeys(before: DesiredState, after: DesiredState): readonly string[] {
   if (before.environment === after.environment) return [];
   const [old, current] = [variablesOfDesired(before), variablesOfDesired(after)];
   return [...new Set([...before.sources, ...after.sources].filter(([name]) => old[name] !== current[name]).map(([, key]) => key))];
 }
 
 /** Returns a test of whether a template has read a key. */
-export function readBy({ rendered }: Desired): (key: string) => boolean {
+export function templateReadTest({ rendered }: DesiredState): (key: string) => boolean {
   const keys = new Set(rendered.keys);
   return (key) => keys.has('*') || keys.has(key);
 }
 
 /** Whether the files would differ without the candidate's value for one key. A template may list all entries, and use only some. */
-function changesFiles(targets: readonly Target[], candidate: Desired, key: string): boolean {
-  const without = candidate.settings.map((snapshot) => {
+function changesFiles(targets: readonly Target[], candidate: DesiredState, key: string): boolean {
+  const revertedSettings = candidate.settings.map((snapshot) => {
     if (snapshot.rollout === undefined) return snapshot;
     const entries = new Map(snapshot.entries);
     const entry = snapshot.rollout.published.entries.get(key);
@@ -85,7 +85,7 @@ function changesFiles(targets: readonly Target[], candidate: Desired, key: strin
     return { ...snapshot, entries };
   });
   try {
-    return filesText(renderTargets(targets, without)) !== candidate.files;
+    return filesText(renderTargets(targets, revertedSettings)) !== candidate.files;
   } catch {
     return true;
   }

@@ -11,23 +11,23 @@ interface ProcessInfo {
 }
 
 export class ProcessTree {
-  readonly #root: number;
-  readonly #ownSession: boolean;
+  readonly #rootPid: number;
+  readonly #hasOwnSession: boolean;
   readonly #proc: string;
   /**
    * Processes that were found below the program. They are remembered if no session identifies them, because an orphan gets another
    * parent.
    */
-  readonly #seen = new Set<number>();
+  readonly #knownPids = new Set<number>();
 
   /**
-   * @param ownSession whether the program leads a session; on a terminal, it stays in the session of the terminal
+   * @param hasOwnSession whether the program leads a session; on a terminal, it stays in the session of the terminal
    * @param proc mount point of the proc file system
    */
-  constructor(root: number, ownSession: boolean, proc = '/proc') {
+  constructor(root: number, hasOwnSession: boolean, proc = '/proc') {
     this.#proc = proc;
-    this.#root = root;
-    this.#ownSession = ownSession;
+    this.#rootPid = root;
+    this.#hasOwnSession = hasOwnSession;
   }
 
   isRunning(): boolean {
@@ -37,7 +37,7 @@ export class ProcessTree {
   signal(signal: NodeJS.Signals): void {
     const members = this.#members();
     // Whole process groups are signalled, so that a process which is just being started gets the signal too.
-    const targets = this.#ownSession ? new Set(members.map(({ group }) => -group)) : new Set(members.map(({ pid }) => pid));
+    const targets = this.#hasOwnSession ? new Set(members.map(({ group }) => -group)) : new Set(members.map(({ pid }) => pid));
     for (const target of targets) {
       try {
         process.kill(target, signal);
@@ -48,23 +48,23 @@ export class ProcessTree {
   }
 
   #members(): readonly ProcessInfo[] {
-    const all = runningProcesses(this.#proc);
-    if (all === null) return this.#rootIfRunning();
-    if (this.#ownSession && all[0]?.session !== null) return all.filter(({ session }) => session === this.#root);
-    this.#seen.add(this.#root);
-    for (const { pid, group } of all) if (group === this.#root) this.#seen.add(pid);
-    for (let before = -1; before !== this.#seen.size;) {
-      before = this.#seen.size;
-      for (const { pid, parent } of all) if (this.#seen.has(parent)) this.#seen.add(pid);
+    const processes = runningProcesses(this.#proc);
+    if (processes === null) return this.#rootIfRunning();
+    if (this.#hasOwnSession && processes[0]?.session !== null) return processes.filter(({ session }) => session === this.#rootPid);
+    this.#knownPids.add(this.#rootPid);
+    for (const { pid, group } of processes) if (group === this.#rootPid) this.#knownPids.add(pid);
+    for (let lastSize = -1; lastSize !== this.#knownPids.size;) {
+      lastSize = this.#knownPids.size;
+      for (const { pid, parent } of processes) if (this.#knownPids.has(parent)) this.#knownPids.add(pid);
     }
-    return all.filter(({ pid }) => this.#seen.has(pid));
+    return processes.filter(({ pid }) => this.#knownPids.has(pid));
   }
 
   /** Without a list of processes, only the program or its process group can be found. */
   #rootIfRunning(): readonly ProcessInfo[] {
     try {
-      process.kill(this.#ownSession ? -this.#root : this.#root, 0);
-      return [{ pid: this.#root, parent: process.pid, group: this.#root, session: null }];
+      process.kill(this.#hasOwnSession ? -this.#rootPid : this.#rootPid, 0);
+      return [{ pid: this.#rootPid, parent: process.pid, group: this.#rootPid, session: null }];
     } catch {
       return [];
     }

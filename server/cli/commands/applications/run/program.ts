@@ -51,10 +51,10 @@ export class Program {
     this.#ended = new Promise((resolve) => {
       resolveEnded = resolve;
     });
-    let ended = false;
+    let hasEnded = false;
     const end: ProgramOptions['onEnd'] = (status, cause) => {
-      if (!ended) onEnd(status, cause);
-      ended = true;
+      if (!hasEnded) onEnd(status, cause);
+      hasEnded = true;
       resolveEnded();
     };
     try {

@@ -15,12 +15,12 @@ import { planOf } from './plan.ts';
 import { handleSignals, interruptibleBy, signalNamed, stopSignalOf } from './signals.ts';
 import { programWorkload } from './workload.ts';
 import type { Run } from '../../../declaration.ts';
-import type { Desired } from '../supervision/desired.ts';
+import type { DesiredState } from '../supervision/desired.ts';
 
 /** Runs a program with entries as its environment, and restarts it when they change. The exit code is that of the program. */
-export async function runProgram(given: Run, command: readonly string[]): Promise<number> {
-  const { io } = given;
-  let run = given;
+export async function runProgram(baseRun: Run, command: readonly string[]): Promise<number> {
+  const { io } = baseRun;
+  let run = baseRun;
   const onNotice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
   let source: OpenSettings | null = null;
   let liveness: LivenessEndpoint | null = null;
@@ -100,7 +100,7 @@ async function openLiveness(
 async function supervise(
   { io }: Run,
   driver: Driver,
-  first: Desired,
+  first: DesiredState,
   stopSignal: NodeJS.Signals,
   options: Omit<FollowerOptions, 'onDesired'>,
 ): Promise<number> {

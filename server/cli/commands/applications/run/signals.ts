@@ -7,7 +7,7 @@ import type { Run } from '../../../declaration.ts';
 
 const stopSignals = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2', 'SIGWINCH'] as const;
 /** Signals that can be caught and do not concern `run` itself. */
-const forwarded = [...stopSignals, 'SIGALRM', 'SIGCONT', 'SIGTSTP'] as const;
+const forwardedSignals = [...stopSignals, 'SIGALRM', 'SIGCONT', 'SIGTSTP'] as const;
 /** Signals that a terminal sends to every process on it, so the program may have got them without `run`. */
 const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGWINCH']);
 /** Signals that keep their default effect on a terminal. For example, Ctrl-Z suspends `run` as well. */
@@ -53,16 +53,16 @@ export interface SignalOptions {
 
 /** Starts to handle signals. @returns a function that stops it */
 export function handleSignals({ terminal, stopSignal, forward, onShutdown }: SignalOptions): () => void {
-  const listened = forwarded.filter((signal) => !terminal || !defaultOnTerminal.has(signal) || signal === stopSignal);
-  const group = terminal ? new GroupSignals(listened.filter((signal) => terminalSignals.has(signal))) : null;
+  const handledSignals = forwardedSignals.filter((signal) => !terminal || !defaultOnTerminal.has(signal) || signal === stopSignal);
+  const group = terminal ? new GroupSignals(handledSignals.filter((signal) => terminalSignals.has(signal))) : null;
   const handle = (signal: NodeJS.Signals): void => {
     if (shutdownSignals.has(signal) || signal === stopSignal) onShutdown();
     if (group === null || !terminalSignals.has(signal)) return forward(signal);
     void group.hasReceived().then((has) => has || forward(signal));
   };
-  for (const signal of listened) process.on(signal, handle);
+  for (const signal of handledSignals) process.on(signal, handle);
   return () => {
-    for (const signal of listened) process.off(signal, handle);
+    for (const signal of handledSignals) process.off(signal, handle);
     group?.close();
   };
 }

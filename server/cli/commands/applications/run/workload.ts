@@ -1,8 +1,8 @@
 /** The program of `run`, as its supervisor's driver uses it. */
 import { explain } from '../../../exit.ts';
 import { changedFiles, checksumVariable, writeOutputFiles } from '../render/target.ts';
-import { type Desired, variablesOfDesired } from '../supervision/desired.ts';
-import { changedKeys, readBy } from './plan.ts';
+import { type DesiredState, variablesOfDesired } from '../supervision/desired.ts';
+import { changedKeys, templateReadTest } from './plan.ts';
 import { Program, type ProgramOptions } from './program.ts';
 import type { OutputFileOptions } from '../../../output-file.ts';
 import type { Action, ActionFailure, Variables } from '../probes/network.ts';
@@ -20,7 +20,7 @@ export interface WorkloadOptions {
 }
 
 export function programWorkload({ program, fileOptions, signal, stopSignal, reloadUrl, reloadMs, onNotice }: WorkloadOptions): Workload {
-  let running: { readonly program: Program; readonly started: Desired } | null = null;
+  let running: { readonly program: Program; readonly started: DesiredState } | null = null;
   let hasExited = false;
   let isStopping = false;
   const send = (name: NodeJS.Signals): void => {
@@ -29,17 +29,17 @@ export function programWorkload({ program, fileOptions, signal, stopSignal, relo
     running?.program.signal(hasExited && name === stopSignal ? 'SIGTERM' : name);
   };
   /** Keys that have changed since the start, and reach a reloaded program only through its environment. */
-  const outdatedKeys = (desired: Desired): readonly string[] => {
-    const isRead = readBy(desired);
+  const outdatedKeys = (desired: DesiredState): readonly string[] => {
+    const isRead = templateReadTest(desired);
     return changedKeys(running?.started ?? desired, desired).filter((key) => !isRead(key));
   };
-  const variables = (desired: Desired): Variables => {
+  const variables = (desired: DesiredState): Variables => {
     const started = variablesOfDesired(running?.started ?? desired);
-    const isRead = readBy(desired);
+    const isRead = templateReadTest(desired);
     const reloaded = Object.entries(variablesOfDesired(desired)).filter(([name]) => isRead(desired.sources.get(name) ?? ''));
     return { ...program.env, ...started, ...Object.fromEntries(reloaded), ...checksumVariable(desired.rendered) };
   };
-  const write = (desired: Desired): ActionFailure | null => {
+  const write = (desired: DesiredState): ActionFailure | null => {
     try {
       writeOutputFiles(changedFiles(desired.rendered.files), fileOptions);
       return null;
@@ -47,12 +47,12 @@ export function programWorkload({ program, fileOptions, signal, stopSignal, relo
       return { failure: { source: 'template' }, text: explain(error) };
     }
   };
-  const variableKeys = new WeakMap<Desired, ReadonlySet<string>>();
+  const variableKeys = new WeakMap<DesiredState, ReadonlySet<string>>();
   return {
     write,
     start: (desired, onEnd) => {
       const env = { ...program.env, ...variablesOfDesired(desired) };
-      const ended: ProgramOptions['onEnd'] = (status, cause) => {
+      const handleEnd: ProgramOptions['onEnd'] = (status, cause) => {
         hasExited = true;
         // A wrapper that the signal has killed may leave a server that is still stopping gracefully.
         if (isStopping && stopSignal !== 'SIGTERM' && cause !== stopSignal) send(stopSignal);
@@ -60,7 +60,7 @@ export function programWorkload({ program, fileOptions, signal, stopSignal, relo
         onEnd(status, typeof cause === 'string' ? { source: 'program', signal: cause } : { source: 'program', exitCode: status });
       };
       [hasExited, isStopping] = [false, false];
-      running = { program: new Program({ ...program, env, onEnd: ended }), started: desired };
+      running = { program: new Program({ ...program, env, onEnd: handleEnd }), started: desired };
     },
     reload: async (desired, superseded) => {
       const failure = write(desired);

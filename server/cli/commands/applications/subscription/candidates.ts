@@ -7,7 +7,7 @@ export function hasCandidate(settings: readonly Snapshot[]): boolean {
   return settings.some(({ rollout }) => rollout !== undefined);
 }
 
-export function published(settings: readonly Snapshot[]): readonly Snapshot[] {
+export function withoutCandidates(settings: readonly Snapshot[]): readonly Snapshot[] {
   return settings.map((snapshot) => snapshot.rollout?.published ?? snapshot);
 }
 
@@ -17,21 +17,21 @@ type Candidate = Snapshot & { readonly rollout: NonNullable<Snapshot['rollout']>
 function candidatesOf(snapshot: Snapshot): readonly Candidate[] {
   const { rollout, layers = [] } = snapshot;
   if (rollout === undefined) return [];
-  const alone = layers.flatMap((layer, at) => {
+  const layerCandidates = layers.flatMap((layer, at) => {
     if (layer.rollout === undefined || layer.rollout.id === rollout.id) return [];
     const others = layers.with(at, layer.rollout.published);
-    const without = mergeLayers(others.slice(0, -1), must(others.at(-1), 'there are layers'), null);
-    return { ...snapshot, layers: [layer], rollout: { id: layer.rollout.id, published: without } };
+    const baseline = mergeLayers(others.slice(0, -1), must(others.at(-1), 'there are layers'), null);
+    return { ...snapshot, layers: [layer], rollout: { id: layer.rollout.id, published: baseline } };
   });
-  return [{ ...snapshot, rollout }, ...alone];
+  return [{ ...snapshot, rollout }, ...layerCandidates];
 }
 
 /** Finds a candidate that makes no difference. @param output returns all that the consumer gets from some settings */
 export function unusedCandidate(settings: readonly Snapshot[], output: (settings: readonly Snapshot[]) => unknown): Snapshot | undefined {
   return settings.flatMap(candidatesOf).find(({ namespace, rollout }) => {
     try {
-      const without = settings.map((one) => (one.namespace === namespace ? rollout.published : one));
-      return JSON.stringify(output(settings)) === JSON.stringify(output(without));
+      const baseline = settings.map((one) => (one.namespace === namespace ? rollout.published : one));
+      return JSON.stringify(output(settings)) === JSON.stringify(output(baseline));
     } catch {
       // The candidate may be what breaks a template, or what repairs it.
       return false;

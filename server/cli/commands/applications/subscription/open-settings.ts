@@ -12,12 +12,12 @@ import { UsageError } from '../../../exit.ts';
 import { stateDirectory } from '../../../state-file.ts';
 import { SavedState } from './saved-state.ts';
 import { logStatus, subscribe } from './subscribe.ts';
-import { type Usage, inUse, reportedKeys } from './usage.ts';
+import { type Usage, usedStateAndReport, reportedKeys } from './usage.ts';
 import type { Permits, WaitReason } from '../../../../../lib/client/permits.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 import type { View } from '../../../../../lib/client/view/view.ts';
 import type { Run } from '../../../declaration.ts';
-import { hasCandidate, published } from './candidates.ts';
+import { hasCandidate, withoutCandidates } from './candidates.ts';
 import type { RejectionReason } from '../../../../../lib/contract/rollouts.ts';
 import { skipRestricted } from '../../../restricted.ts';
 
@@ -62,7 +62,7 @@ export interface OpenSettings {
   readonly close: () => Promise<void>;
 }
 
-const WAITING: Readonly<Record<WaitReason, string>> = {
+const WAIT_NOTICES: Readonly<Record<WaitReason, string>> = {
   waiting: 'new values wait until other instances of the service have switched',
   held: 'new values are held back, because another instance of the service has failed with them',
   unreachable: 'new values wait for a restart permit, and are used without one if the cluster stays unavailable',
@@ -158,7 +158,7 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
     isRecovering = true;
     decline(current(), reason, lastFailure);
   };
-  const permits = once ? null : await client.permits({ service, onWait: (reason) => onNotice(WAITING[reason]) });
+  const permits = once ? null : await client.permits({ service, onWait: (reason) => onNotice(WAIT_NOTICES[reason]) });
   const rollouts = !once && run.options['rollout'] !== false;
   const rolloutOptions = { rollouts, service, canary, checked, processId: permits?.id, onReject };
   const apply = (snapshot: Snapshot): void => {
@@ -171,9 +171,9 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
     isRecovering &&= hasCandidate(current());
   };
   const open = async (namespace: string): Promise<void> => {
-    const reading = { ...read, ...skipRestricted(run), inherit: !flagOption(run, 'own'), signal: closing.signal, cache: saved };
-    const applying = { maxAgeMs: isStrict ? 0 : maxAgeMs, apply, autoAccept: false };
-    const view = await subscribe(client, namespace, { ...reading, ...applying, ...rolloutOptions }, timeouts);
+    const readOptions = { ...read, ...skipRestricted(run), inherit: !flagOption(run, 'own'), signal: closing.signal, cache: saved };
+    const applyOptions = { maxAgeMs: isStrict ? 0 : maxAgeMs, apply, autoAccept: false };
+    const view = await subscribe(client, namespace, { ...readOptions, ...applyOptions, ...rolloutOptions }, timeouts);
     views.set(namespace, view);
     logStatus(view, closing.signal, onNotice);
     if (once) view.close();
@@ -194,7 +194,7 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
   } finally {
     release();
   }
-  const first = published(current());
+  const first = withoutCandidates(current());
   return {
     client,
     views,
@@ -208,11 +208,11 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
       if (current().some((snapshot, at) => snapshot !== first[at])) callback(current(), false);
     },
     accept: (usage) => {
-      for (const snapshot of usage.settings) views.get(snapshot.namespace)?.accept(...inUse(snapshot, usage));
+      for (const snapshot of usage.settings) views.get(snapshot.namespace)?.accept(...usedStateAndReport(snapshot, usage));
       saved.flush();
     },
     reportFallback: (usage, fallback) => {
-      for (const snapshot of usage.settings) views.get(snapshot.namespace)?.report({ ...inUse(snapshot, usage)[1], fallback });
+      for (const snapshot of usage.settings) views.get(snapshot.namespace)?.report({ ...usedStateAndReport(snapshot, usage)[1], fallback });
     },
     setFailing: (settings, failure) => {
       for (const { namespace, rollout } of settings)

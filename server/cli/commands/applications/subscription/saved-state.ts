@@ -48,11 +48,11 @@ export class SavedState implements ResponseCache {
     this.#path = paths.at(-1) ?? null;
     if (enabled && this.#path === null)
       options.onNotice('without a home directory, no values are kept for outages: use --state FILE or --no-state, or set XDG_STATE_HOME');
-    const [own] = enabled ? paths : [];
-    this.trial = new TrialMarker(own === undefined ? null : `${own}.trial`, (path, error) => this.#failed(path, error));
+    const [ownPath] = enabled ? paths : [];
+    this.trial = new TrialMarker(ownPath === undefined ? null : `${ownPath}.trial`, (path, error) => this.#reportError(path, error));
     const common = { scope, bytesMax: Infinity, migrate: (text: string) => this.#migrate(text) };
     this.#files = enabled
-      ? paths.map((path) => new LastKnownGood({ ...common, file: path, onError: (error) => this.#failed(path, error) }))
+      ? paths.map((path) => new LastKnownGood({ ...common, file: path, onError: (error) => this.#reportError(path, error) }))
       : [];
   }
 
@@ -65,17 +65,18 @@ export class SavedState implements ResponseCache {
 
   /** Saves the values and markers for a credential that has replaced the first one, so that a restart with it finds them. */
   moveTo(scope: string): void {
-    const [paths, old] = [this.#pathsOf(scope), this.#path];
-    const [own, shared] = [paths[0], paths.at(-1)];
-    if (own === undefined || shared === undefined || old === null) return;
-    for (const [at, file] of this.#files.entries()) file.moveTo(paths[at] ?? own, scope);
-    this.trial.moveTo(`${own}.trial`);
-    this.#path = shared;
+    const [paths, oldPath] = [this.#pathsOf(scope), this.#path];
+    const [ownPath, sharedPath] = [paths[0], paths.at(-1)];
+    if (ownPath === undefined || sharedPath === undefined || oldPath === null) return;
+    for (const [at, file] of this.#files.entries()) file.moveTo(paths[at] ?? ownPath, scope);
+    this.trial.moveTo(`${ownPath}.trial`);
+    this.#path = sharedPath;
     try {
-      for (const name of existsSync(dirname(old)) ? readdirSync(dirname(old)) : [])
-        if (name.startsWith(basename(old)) && name.endsWith('.pending')) replaceFile(shared + name.slice(basename(old).length), '');
+      for (const name of existsSync(dirname(oldPath)) ? readdirSync(dirname(oldPath)) : [])
+        if (name.startsWith(basename(oldPath)) && name.endsWith('.pending'))
+          replaceFile(sharedPath + name.slice(basename(oldPath).length), '');
     } catch (error) {
-      this.#failed(shared, error);
+      this.#reportError(sharedPath, error);
     }
   }
 
@@ -99,21 +100,21 @@ export class SavedState implements ResponseCache {
 
   /** Whether `file` has changed without `command` having succeeded since. */
   isPending(file: string, command: string): boolean {
-    return this.#path !== null && [file, null].some((owner) => existsSync(this.#marker(owner, command)));
+    return this.#path !== null && [file, null].some((owner) => existsSync(this.#markerPath(owner, command)));
   }
 
   /** Each pending command has an empty marker file of its own, so no other process overwrites it. @param file null if unknown */
-  setPending(file: string | null, command: string, owed: boolean): void {
+  setPending(file: string | null, command: string, isPending: boolean): void {
     if (this.#path === null) return;
     try {
-      if (owed) replaceFile(this.#marker(file, command), '');
-      else for (const owner of [file, null]) rmSync(this.#marker(owner, command), { force: true });
+      if (isPending) replaceFile(this.#markerPath(file, command), '');
+      else for (const owner of [file, null]) rmSync(this.#markerPath(owner, command), { force: true });
     } catch (error) {
-      this.#failed(this.#marker(file, command), error);
+      this.#reportError(this.#markerPath(file, command), error);
     }
   }
 
-  #marker(file: string | null, command: string): string {
+  #markerPath(file: string | null, command: string): string {
     return `${this.#path}.${sha256(JSON.stringify([file, command])).slice(0, 16)}.pending`;
   }
 
@@ -125,14 +126,14 @@ export class SavedState implements ResponseCache {
     for (const command of pending) this.setPending(null, command, true);
     // The file is rewritten, so that its commands do not become pending a second time.
     this.#isDirty = pending.length > 0;
-    const unknown = { revision: 0, version: '0:0', createdAt: savedAt, updatedAt: savedAt, updatedBy: '', message: '' };
+    const placeholders = { revision: 0, version: '0:0', createdAt: savedAt, updatedAt: savedAt, updatedBy: '', message: '' };
     return settings.map(({ namespace, token, entries: list }) => {
-      const entries = new Map(list.map((entry) => [entry.key, { ...entry, ...unknown, namespace }]));
+      const entries = new Map(list.map((entry) => [entry.key, { ...entry, ...placeholders, namespace }]));
       return storedSnapshot({ namespace, token, entries, confirmedAtMs: Date.parse(savedAt), deleted: false, fromCache: true });
     });
   }
 
-  #failed(path: string, error: unknown): void {
+  #reportError(path: string, error: unknown): void {
     if (!this.#hasFailed)
       this.#options.onNotice(`the state file ${path} cannot be used: ${explain(error)}; name another with --state, or use --no-state`);
     this.#hasFailed = true;

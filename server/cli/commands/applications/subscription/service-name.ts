@@ -9,16 +9,16 @@ export function serviceOfProgram([program = '', ...words]: readonly string[], cw
   const name = basename(program);
   const at = words.findIndex((word) => !word.startsWith('-') && word !== 'run');
   const script = words[at];
-  if (!INTERPRETER.test(name) || script === undefined) return valid(name);
-  return valid(words[at - 1] === '-m' || isFile(resolve(cwd, script)) ? `${name}-${basename(script)}` : name);
+  if (!INTERPRETER.test(name) || script === undefined) return sanitize(name);
+  return sanitize(words[at - 1] === '-m' || isFile(resolve(cwd, script)) ? `${name}-${basename(script)}` : name);
 }
 
 export function serviceOfFiles(files: readonly string[]): string {
-  return valid(['render', ...files.map((file) => basename(file)).toSorted()].join('-'));
+  return sanitize(['render', ...files.map((file) => basename(file)).toSorted()].join('-'));
 }
 
 export function serviceOfAgent(namespaces: readonly string[]): string {
-  return valid(['agent', ...namespaces].join('-'));
+  return sanitize(['agent', ...namespaces].join('-'));
 }
 
 function isFile(path: string): boolean {
@@ -29,6 +29,6 @@ function isFile(path: string): boolean {
   }
 }
 
-function valid(name: string): string {
+function sanitize(name: string): string {
   return name.replaceAll(/[^\w.@+-]/gu, '_').slice(0, 128) || '_';
 }

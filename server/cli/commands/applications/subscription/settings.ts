@@ -20,7 +20,7 @@ export interface NamespaceSettings {
 export type Settings = readonly NamespaceSettings[];
 
 /** Merges the settings of all namespaces. If several have the same key, the last namespace wins. */
-export function merged(settings: Settings): ReadonlyMap<string, Setting & { readonly namespace: string }> {
+export function mergeSettings(settings: Settings): ReadonlyMap<string, Setting & { readonly namespace: string }> {
   return new Map(
     settings.flatMap(({ namespace, entries }) => [...entries.values()].map((setting) => [setting.key, { ...setting, namespace }] as const)),
   );

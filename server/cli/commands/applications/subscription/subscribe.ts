@@ -26,7 +26,7 @@ export async function subscribe(
 ): Promise<View> {
   const endMs = performance.now() + (waitMs ?? Infinity);
   const timer = setTimeout(onNotice, waitingMs, `${namespace}: waiting for the cluster`);
-  let logged = '';
+  let loggedCode = '';
   try {
     for (;;) {
       try {
@@ -37,8 +37,8 @@ export async function subscribe(
         if (error.code === 'version-not-reached' && options.maxWaitMs !== undefined && waitMs === Infinity) throw error;
         if (performance.now() + retryMs >= endMs)
           throw new CommandError(`${namespace} could not be read within the time that --wait allows: ${explain(error)}`, EXIT.unavailable);
-        if (logged !== error.code) onNotice(`${namespace}: waiting for the cluster: ${reasonOf(error)}`);
-        logged = error.code;
+        if (loggedCode !== error.code) onNotice(`${namespace}: waiting for the cluster: ${reasonOf(error)}`);
+        loggedCode = error.code;
       }
       await delay(retryMs, undefined, { signal: options.signal });
     }
@@ -50,16 +50,16 @@ export async function subscribe(
 /** Logs a line when a view stops being updated, one for each further kind of cause, and one when it recovers. */
 export function logStatus(view: View, closed: AbortSignal, onNotice: (text: string) => void): void {
   const { namespace } = view;
-  const logged = new Set(view.error === null ? [] : [kindOf(view.error)]);
+  const loggedKinds = new Set(view.error === null ? [] : [kindOf(view.error)]);
   let timer: NodeJS.Timeout | undefined;
   const log = (): void => {
     const { error } = view;
     // The view reports no change of the cause, so an outage is polled until it ends.
     clearTimeout(timer);
     timer = error === null || closed.aborted ? undefined : setTimeout(log, staleMs).unref();
-    if (closed.aborted || (error === null ? logged.size === 0 : logged.has(kindOf(error)))) return;
-    if (error === null) logged.clear();
-    else logged.add(kindOf(error));
+    if (closed.aborted || (error === null ? loggedKinds.size === 0 : loggedKinds.has(kindOf(error)))) return;
+    if (error === null) loggedKinds.clear();
+    else loggedKinds.add(kindOf(error));
     if (error === null) onNotice(`${namespace}: receiving updates again`);
     else onNotice(`${namespace}: receiving no updates, the current values stay in use: ${reasonOf(error)}`);
   };

@@ -16,7 +16,7 @@ interface Values {
 export class TrialMarker {
   #path: string | null;
   readonly #onError: (path: string, error: unknown) => void;
-  #isOwn = false;
+  #ownsFile = false;
 
   /** @param path null if nothing is kept on disk */
   constructor(path: string | null, onError: (path: string, error: unknown) => void) {
@@ -26,23 +26,23 @@ export class TrialMarker {
 
   /** @param failure what the next process reports if this one does not call `end` */
   begin(values: Values, failure: Failure): void {
-    this.#isOwn = true;
-    this.#use((path) => replaceFile(path, JSON.stringify({ pid: process.pid, digest: digestOf(values), failure })));
+    this.#ownsFile = true;
+    this.#withPath((path) => replaceFile(path, JSON.stringify({ pid: process.pid, digest: digestOf(values), failure })));
   }
 
   end(): void {
-    if (this.#isOwn) this.#use((path) => rmSync(path, { force: true }));
-    this.#isOwn = false;
+    if (this.#ownsFile) this.#withPath((path) => rmSync(path, { force: true }));
+    this.#ownsFile = false;
   }
 
   moveTo(next: string): void {
-    if (this.#isOwn) this.#use((path) => existsSync(path) && renameSync(path, next));
+    if (this.#ownsFile) this.#withPath((path) => existsSync(path) && renameSync(path, next));
     this.#path &&= next;
   }
 
   /** Returns why an earlier process failed with these values. It does so only once, so that a later start retries them. */
   takeFailure(values: Values): Failure | null {
-    return this.#use((path) => {
+    return this.#withPath((path) => {
       const { pid, digest, failure } = JSON.parse(readFileIfAny(path) ?? '{}') as Readonly<Record<string, unknown>>;
       if (digest !== digestOf(values) || typeof pid !== 'number' || isOtherProcess(pid)) return null;
       rmSync(path, { force: true });
@@ -50,7 +50,7 @@ export class TrialMarker {
     });
   }
 
-  #use<T>(work: (path: string) => T): T | null {
+  #withPath<T>(work: (path: string) => T): T | null {
     if (this.#path === null) return null;
     try {
       return work(this.#path);

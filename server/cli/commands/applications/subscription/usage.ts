@@ -18,18 +18,19 @@ export function reportedKeys(keys: readonly string[]): string[] {
 }
 
 /** Returns the state of one namespace as it is in use, and the report of it. */
-export function inUse(snapshot: Snapshot, { keys, pinned }: Usage): readonly [Snapshot, UsageReport] {
+export function usedStateAndReport(snapshot: Snapshot, { keys, pinned }: Usage): readonly [Snapshot, UsageReport] {
   const report = { version: snapshot.token ?? '0:0', keys: reportedKeys(keys) };
-  const older = pinned?.settings.find(({ namespace }) => namespace === snapshot.namespace);
-  if (pinned === undefined || pinned.keys.length === 0 || older === undefined || older === snapshot) return [snapshot, report];
+  const pinnedSnapshot = pinned?.settings.find(({ namespace }) => namespace === snapshot.namespace);
+  if (pinned === undefined || pinned.keys.length === 0 || pinnedSnapshot === undefined || pinnedSnapshot === snapshot)
+    return [snapshot, report];
   const entries = new Map(snapshot.entries);
   for (const key of pinned.keys) {
-    const entry = older.entries.get(key);
+    const entry = pinnedSnapshot.entries.get(key);
     if (entry === undefined) entries.delete(key);
     else entries.set(key, entry);
   }
   return [
-    { ...older, entries, fromCache: false, rollout: snapshot.rollout, layers: snapshot.layers },
-    { ...report, pinned: { version: completeUpTo(older) ?? '0:0', keys: reportedKeys(pinned.keys) } },
+    { ...pinnedSnapshot, entries, fromCache: false, rollout: snapshot.rollout, layers: snapshot.layers },
+    { ...report, pinned: { version: completeUpTo(pinnedSnapshot) ?? '0:0', keys: reportedKeys(pinned.keys) } },
   ];
 }

@@ -9,7 +9,7 @@ import type { Action, ActionFailure, Variables } from '../probes/network.ts';
 /** Default interval of the health check, and the time limit of each probe. */
 export const HEALTH_CHECK_MS = REPORT_MS;
 /** Interval until the first pass. It is short, because other instances may wait for this one. */
-const startingMs = 500;
+const startupIntervalMs = 500;
 
 /** A step of the system's clock must not end a grace period or a minimum uptime. */
 export const monotonic: Environment = { ...systemEnvironment, now: () => performance.now() };
@@ -39,15 +39,15 @@ export class Checks {
   readonly #options: ChecksOptions;
   readonly #monitor: HealthMonitor<ActionFailure>;
   #sinceMs = 0;
-  #logged: string | null = null;
+  #lastLoggedText: string | null = null;
 
   constructor(options: ChecksOptions) {
     this.#options = options;
     this.#monitor = new HealthMonitor({
       environment: monotonic,
-      check: async (signal) => this.once(signal),
+      check: async (signal) => this.checkOnce(signal),
       intervalMs: ({ verdict }) => {
-        const ms = verdict === 'starting' ? Math.min(startingMs, options.intervalMs) : options.intervalMs;
+        const ms = verdict === 'starting' ? Math.min(startupIntervalMs, options.intervalMs) : options.intervalMs;
         // Only a pass at the end of the minimum uptime proves the values.
         const waitsMs = [this.#sinceMs + options.minUptimeMs, options.dueAtMs()].map((atMs) => atMs - performance.now());
         return Math.min(ms, ...waitsMs.filter((waitMs) => waitMs > 0).map((waitMs) => Math.ceil(waitMs) + 1));
@@ -61,7 +61,7 @@ export class Checks {
 
   start(): void {
     this.#sinceMs = performance.now();
-    this.#logged = null;
+    this.#lastLoggedText = null;
     this.#monitor.start(this.#options.startupMs);
   }
 
@@ -69,7 +69,7 @@ export class Checks {
     this.#monitor.stop();
   }
 
-  async once(signal: AbortSignal): Promise<ActionFailure | null> {
+  async checkOnce(signal: AbortSignal): Promise<ActionFailure | null> {
     return probe(this.#options.probes, this.#options.variables(), signal);
   }
 
@@ -77,7 +77,7 @@ export class Checks {
   #log({ verdict, cause }: Health<ActionFailure>): void {
     if (verdict === 'starting' && performance.now() < this.#sinceMs + HEALTH_CHECK_MS) return;
     const text = cause?.text ?? null;
-    if (text !== this.#logged) this.#options.onNotice(text ?? 'the health check passes');
-    this.#logged = text;
+    if (text !== this.#lastLoggedText) this.#options.onNotice(text ?? 'the health check passes');
+    this.#lastLoggedText = text;
   }
 }

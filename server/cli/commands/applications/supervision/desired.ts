@@ -1,12 +1,12 @@
 /** Settings that were prepared for a program, and the ways in which that can fail. */
 import { explain } from '../../../exit.ts';
 import type { Failure, FailureSource } from '../../../../../lib/contract/instances.ts';
-import type { Rendered } from '../render/target.ts';
+import type { RenderResult } from '../render/target.ts';
 import type { Usage } from '../subscription/usage.ts';
 import type { ProgramInput } from '../../../../../lib/client/instance/types.ts';
 
-export interface Desired extends ProgramInput, Usage {
-  readonly rendered: Rendered;
+export interface DesiredState extends ProgramInput, Usage {
+  readonly rendered: RenderResult;
   /** Key of each variable. */
   readonly sources: ReadonlyMap<string, string>;
 }
@@ -14,15 +14,15 @@ export interface Desired extends ProgramInput, Usage {
 /** Turns settings into what a program gets. */
 export interface Plan {
   /** @throws UnusableError if these settings cannot be given to a program */
-  readonly prepare: (settings: Usage['settings'], validates?: boolean) => Promise<Desired>;
+  readonly prepare: (settings: Usage['settings'], shouldValidate?: boolean) => Promise<DesiredState>;
   /** Returns the variables and the texts of the files, without validating them. */
   readonly output: (settings: Usage['settings']) => unknown;
   /** Whether a reload would leave a value of the candidate untried. */
-  readonly needsStart: (candidate: Desired, published: Desired) => boolean;
+  readonly needsStart: (candidate: DesiredState, published: DesiredState) => boolean;
 }
 
 /** Stands for a state in which no settings have been usable yet. */
-export const NOTHING: Desired = {
+export const EMPTY_STATE: DesiredState = {
   environment: '{}',
   files: '',
   settings: [],
@@ -57,6 +57,6 @@ export function variablesOfDesired({ environment }: Pick<ProgramInput, 'environm
   return JSON.parse(environment) as Record<string, string>;
 }
 
-export function filesText({ files }: Rendered): string {
+export function filesText({ files }: RenderResult): string {
   return JSON.stringify(files.map(({ file, text }) => [file, text]));
 }

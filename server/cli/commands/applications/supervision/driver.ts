@@ -7,12 +7,12 @@ import { Checks, monotonic } from './checks.ts';
 import { isLive } from '../../../../../lib/client/instance/evidence.ts';
 import { begin } from '../../../../../lib/client/instance/machine.ts';
 import { Runner } from '../../../../../lib/client/instance/runner.ts';
-import { same, targetOf } from '../../../../../lib/client/instance/values.ts';
+import { isSameInput, targetOf } from '../../../../../lib/client/instance/values.ts';
 import type { RejectionReason } from '../../../../../lib/contract/rollouts.ts';
 import type { ActionFailure, Variables } from '../probes/network.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
 import type { Usage } from '../subscription/usage.ts';
-import type { Desired } from './desired.ts';
+import type { DesiredState } from './desired.ts';
 import type { Supervision } from './options.ts';
 import type { ProgramEffect, Supervisor, SupervisorEvent } from '../../../../../lib/client/instance/types.ts';
 
@@ -21,7 +21,7 @@ class Readiness {
   readonly #drainMs: number;
   #isReady = false;
   /** The time at which the latest change has reached the load balancer. */
-  #followedAtMs = -Infinity;
+  #propagatedAtMs = -Infinity;
 
   constructor(drainMs: number) {
     this.#drainMs = drainMs;
@@ -33,42 +33,42 @@ class Readiness {
 
   /** Until then, a ready program may get no requests. */
   get joinsAtMs(): number {
-    return this.#isReady ? this.#followedAtMs : -Infinity;
+    return this.#isReady ? this.#propagatedAtMs : -Infinity;
   }
 
   /** Until then, the program may get requests. */
   get leavesAtMs(): number {
-    return this.#isReady ? Infinity : this.#followedAtMs;
+    return this.#isReady ? Infinity : this.#propagatedAtMs;
   }
 
   set(isReady: boolean, nowMs: number): void {
-    if (isReady !== this.#isReady) [this.#isReady, this.#followedAtMs] = [isReady, nowMs + this.#drainMs];
+    if (isReady !== this.#isReady) [this.#isReady, this.#propagatedAtMs] = [isReady, nowMs + this.#drainMs];
   }
 
   /** The program has exited, so there is nothing to drain. */
   reset(): void {
-    [this.#isReady, this.#followedAtMs] = [false, -Infinity];
+    [this.#isReady, this.#propagatedAtMs] = [false, -Infinity];
   }
 }
 
 /** The program, as `run`, `render` or `agent` reaches it. */
 export interface Workload {
   /** Gets the settings that the program is to have, whenever they change, which they can without a reload. */
-  readonly show?: (desired: Desired) => void;
+  readonly show?: (desired: DesiredState) => void;
   /** Writes the files that have changed. */
-  readonly write?: (desired: Desired) => ActionFailure | null;
-  readonly start?: (desired: Desired, onEnd: (status: number, failure: Failure) => void) => void;
+  readonly write?: (desired: DesiredState) => ActionFailure | null;
+  readonly start?: (desired: DesiredState, onEnd: (status: number, failure: Failure) => void) => void;
   /** Writes the files, and tells the program. @param superseded aborts when the result no longer matters */
-  readonly reload: (desired: Desired, superseded: AbortSignal) => Promise<ActionFailure | null>;
+  readonly reload: (desired: DesiredState, superseded: AbortSignal) => Promise<ActionFailure | null>;
   /** Signals all processes of the program. */
   readonly signal?: (signal: NodeJS.Signals) => void;
   /** Tells all its processes to end. */
   readonly stop?: () => void;
   readonly waitForExit?: () => Promise<void>;
   /** The variables for probes. */
-  readonly variables: (desired: Desired) => Variables;
-  readonly usage: (desired: Desired) => Usage;
-  readonly uses: (desired: Desired, key: string) => boolean;
+  readonly variables: (desired: DesiredState) => Variables;
+  readonly usage: (desired: DesiredState) => Usage;
+  readonly uses: (desired: DesiredState, key: string) => boolean;
 }
 
 export interface DriverOptions extends Supervision {
@@ -109,11 +109,11 @@ export class Driver {
   readonly #readiness: Readiness;
   readonly #exited = deferred<number>();
   readonly #left = deferred<void>();
-  readonly #runner: Runner<Desired>;
+  readonly #runner: Runner<DesiredState>;
   /** Ends the work for the latest start or reload. */
   #round = new AbortController();
   /** Signals that wait for the last health check; null if none is running. */
-  #delayed: NodeJS.Signals[] | null = null;
+  #delayedSignals: NodeJS.Signals[] | null = null;
   /** Cancels the timer of the drain; null if there is none. */
   #cancelDrain: (() => void) | null = null;
   #changedAtMs: number | null = null;
@@ -121,7 +121,7 @@ export class Driver {
   #acceptedIds: readonly string[] = [];
 
   /** @param lastKnownGood the last known good settings */
-  constructor(first: Desired, lastKnownGood: Desired | null, options: DriverOptions) {
+  constructor(first: DesiredState, lastKnownGood: DesiredState | null, options: DriverOptions) {
     const { source, workload, fallback, onNotice } = options;
     this.#options = options;
     this.#readiness = new Readiness(options.drainMs ?? 0);
@@ -140,7 +140,7 @@ export class Driver {
       },
     });
     // Another instance may have proven the values since they failed.
-    const isNew = lastKnownGood !== null && !same(first, lastKnownGood);
+    const isNew = lastKnownGood !== null && !isSameInput(first, lastKnownGood);
     const failure = fallback && isNew ? source.saved.trial.takeFailure(first) : null;
     if (failure !== null)
       onNotice(`the published values did not work at the last start (${failureText(failure)}): using the last known good values`);
@@ -157,7 +157,7 @@ export class Driver {
     });
   }
 
-  get #state(): Supervisor<Desired> {
+  get #state(): Supervisor<DesiredState> {
     return this.#runner.state;
   }
 
@@ -172,7 +172,7 @@ export class Driver {
   }
 
   /** The settings that the program has now. */
-  get current(): Desired {
+  get current(): DesiredState {
     return this.#state.current;
   }
 
@@ -186,20 +186,20 @@ export class Driver {
   }
 
   /** Returns what the program would get for published settings; by default for the latest usable ones. */
-  resolve(published: Desired = this.#state.offered.candidate?.published ?? this.#state.offered): Desired {
+  resolve(published: DesiredState = this.#state.offered.candidate?.published ?? this.#state.offered): DesiredState {
     return targetOf({ ...this.#state, offered: published }, this.#options);
   }
 
-  dispatch(event: SupervisorEvent<Desired>): void {
+  dispatch(event: SupervisorEvent<DesiredState>): void {
     this.#runner.dispatch(event);
   }
 
   signal(signal: NodeJS.Signals): void {
-    if (this.#delayed === null) this.#options.workload.signal?.(signal);
-    else this.#delayed.push(signal);
+    if (this.#delayedSignals === null) this.#options.workload.signal?.(signal);
+    else this.#delayedSignals.push(signal);
   }
 
-  #perform(effect: ProgramEffect<Desired>): void {
+  #perform(effect: ProgramEffect<DesiredState>): void {
     const { source, workload, onNotice } = this.#options;
     switch (effect.type) {
       case 'abandon':
@@ -210,13 +210,13 @@ export class Driver {
       case 'check':
         return this.#checks.start();
       case 'last-check':
-        return void this.#checkLast();
+        return void this.#runLastCheck();
       case 'accept':
         return this.#accept(effect);
       case 'reject':
         return source.decline(effect.wanted.settings, REASONS[effect.failure.source] ?? 'unhealthy', effect.failure);
       case 'failed':
-        return this.#failed(effect);
+        return this.#handleFailure(effect);
       case 'leave':
         if (effect.failure === null && this.#state.knownBad === null) source.saved.trial.end();
         return this.#leave();
@@ -240,7 +240,7 @@ export class Driver {
     }
   }
 
-  #load({ type, wanted, isNew, fallback }: Extract<ProgramEffect<Desired>, { type: 'start' | 'reload' }>): void {
+  #load({ type, wanted, isNew, fallback }: Extract<ProgramEffect<DesiredState>, { type: 'start' | 'reload' }>): void {
     const { source, workload } = this.#options;
     const signal = this.#endRound();
     if (this.#state.permit !== null) this.#changedAtMs = performance.now();
@@ -295,7 +295,7 @@ export class Driver {
     }
   }
 
-  #accept({ wanted, fallback }: Extract<ProgramEffect<Desired>, { type: 'accept' }>): void {
+  #accept({ wanted, fallback }: Extract<ProgramEffect<DesiredState>, { type: 'accept' }>): void {
     const { source, workload } = this.#options;
     const usage = workload.usage(wanted);
     this.#acceptedIds = wanted.candidate?.ids ?? [];
@@ -304,7 +304,7 @@ export class Driver {
     if (wanted.candidate === undefined) source.saved.trial.end();
   }
 
-  #failed({ values, failure, isNew, fallsBack }: Extract<ProgramEffect<Desired>, { type: 'failed' }>): void {
+  #handleFailure({ values, failure, isNew, fallsBack }: Extract<ProgramEffect<DesiredState>, { type: 'failed' }>): void {
     const { source, fallback, onNotice } = this.#options;
     if (isNew && fallback) source.saved.trial.begin(values, failure);
     const sinceMs = performance.now() - (this.#changedAtMs ?? -Infinity);
@@ -317,11 +317,11 @@ export class Driver {
     if (isNew || sinceMs < recentMs) onNotice(`${failureText(failure)}, ${when}${isNew ? advice : ''}`);
   }
 
-  async #checkLast(): Promise<void> {
+  async #runLastCheck(): Promise<void> {
     if (!this.#options.checksLast) return this.dispatch({ type: 'last-check', failure: null });
-    this.#delayed = [];
+    this.#delayedSignals = [];
     const signal = this.#endRound();
-    const error = await this.#checks.once(signal);
+    const error = await this.#checks.checkOnce(signal);
     if (signal.aborted) return;
     if (error !== null) this.#options.onNotice(error.text);
     this.dispatch({ type: 'last-check', failure: error?.failure ?? null });
@@ -333,8 +333,8 @@ export class Driver {
     this.#endDrain();
     this.#runner.leave();
     void this.#options.source.leave();
-    const signals = this.#delayed ?? [];
-    this.#delayed = null;
+    const signals = this.#delayedSignals ?? [];
+    this.#delayedSignals = null;
     for (const signal of signals) this.signal(signal);
     this.#left.resolve();
   }

@@ -2,8 +2,8 @@
 import { hidesChange } from '../../../../../lib/client/switch.ts';
 import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 import { explain } from '../../../exit.ts';
-import { hasCandidate, published, unusedCandidate } from '../subscription/candidates.ts';
-import { type Desired, type Plan, failureOf } from './desired.ts';
+import { hasCandidate, withoutCandidates, unusedCandidate } from '../subscription/candidates.ts';
+import { type DesiredState, type Plan, failureOf } from './desired.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
 
 export interface FollowerOptions {
@@ -14,7 +14,7 @@ export interface FollowerOptions {
   /** Gets the reason why published values are not used. */
   readonly onUnusable: (text: string) => void;
   readonly onNotice: (text: string) => void;
-  readonly onDesired: (next: Desired, urgent: boolean) => void;
+  readonly onDesired: (next: DesiredState, urgent: boolean) => void;
 }
 
 /** Pauses before a failed validation is retried. */
@@ -23,48 +23,48 @@ const retryMsMax = 60_000;
 
 export class Follower {
   readonly #options: FollowerOptions;
-  #latest: Desired['settings'];
+  #latestSettings: DesiredState['settings'];
   /** The latest published settings that a program can be given. */
-  #published: Desired;
-  #urgent = false;
+  #published: DesiredState;
+  #isUrgent = false;
   #preparing = Promise.resolve();
   #failures = 0;
-  #retry: NodeJS.Timeout | undefined;
+  #retryTimer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
-  constructor(first: Desired, options: FollowerOptions) {
+  constructor(first: DesiredState, options: FollowerOptions) {
     this.#options = options;
-    this.#latest = options.source.first;
+    this.#latestSettings = options.source.first;
     this.#published = first;
     options.source.follow(first.keys, (settings, urgent) => this.#receive(settings, urgent));
   }
 
   /** The latest state, without the candidates of rollouts. */
-  get published(): Desired['settings'] {
-    return published(this.#latest);
+  get published(): DesiredState['settings'] {
+    return withoutCandidates(this.#latestSettings);
   }
 
   /** Prepares the latest state again, with the templates as they are now. */
   refresh(urgent: boolean): void {
-    this.#receive([...this.#latest], urgent);
+    this.#receive([...this.#latestSettings], urgent);
   }
 
   stop(): void {
     this.#isStopped = true;
-    clearTimeout(this.#retry);
+    clearTimeout(this.#retryTimer);
   }
 
-  #receive(settings: Desired['settings'], urgent: boolean): void {
-    clearTimeout(this.#retry);
-    [this.#latest, this.#urgent] = [settings, this.#urgent || urgent];
+  #receive(settings: DesiredState['settings'], urgent: boolean): void {
+    clearTimeout(this.#retryTimer);
+    [this.#latestSettings, this.#isUrgent] = [settings, this.#isUrgent || urgent];
     this.#preparing = this.#preparing.then(async () => (this.#isCurrent(settings) ? this.#prepare(settings) : undefined));
   }
 
-  #isCurrent(settings: Desired['settings']): boolean {
-    return settings === this.#latest && !this.#isStopped;
+  #isCurrent(settings: DesiredState['settings']): boolean {
+    return settings === this.#latestSettings && !this.#isStopped;
   }
 
-  async #prepare(settings: Desired['settings']): Promise<void> {
+  async #prepare(settings: DesiredState['settings']): Promise<void> {
     const { source, plan, onNotice, onDesired } = this.#options;
     const unused = unusedCandidate(settings, plan.output);
     if (unused !== undefined) return source.decline([unused], 'unaffected');
@@ -90,25 +90,25 @@ export class Follower {
         return source.decline(settings, 'invalid', failureOf(error));
       }
       // The candidate may have been withdrawn meanwhile.
-      if (settings !== this.#latest) return;
+      if (settings !== this.#latestSettings) return;
     }
     if (this.#isStopped) return;
-    onDesired(next, this.#urgent);
-    this.#urgent &&= settings !== this.#latest;
+    onDesired(next, this.#isUrgent);
+    this.#isUrgent &&= settings !== this.#latestSettings;
   }
 
-  async #preparePublished(settings: Desired['settings']): Promise<void> {
+  async #preparePublished(settings: DesiredState['settings']): Promise<void> {
     const { plan, fallback, onUnusable } = this.#options;
     try {
-      this.#published = await plan.prepare(published(settings));
+      this.#published = await plan.prepare(withoutCandidates(settings));
       this.#failures = 0;
     } catch (error) {
       if (this.#isStopped) return;
       const failure = failureOf(error);
       onUnusable(explain(error));
       if (fallback) this.#published = { ...this.#published, replaces: failure };
-      if (failure.source === 'validate' && settings === this.#latest)
-        this.#retry = setTimeout(() => this.refresh(false), backoffMs(this.#failures++, retryMsMin, retryMsMax));
+      if (failure.source === 'validate' && settings === this.#latestSettings)
+        this.#retryTimer = setTimeout(() => this.refresh(false), backoffMs(this.#failures++, retryMsMin, retryMsMax));
     }
   }
 }

@@ -25,20 +25,20 @@ export function supervisionOf(run: Run, starts: boolean): Supervision {
     parsedOption(run, 'healthCommand', '--health-command', (command) => commandProbe(command, run.io.cwd)),
   ].filter((probe) => probe !== null);
   const checked = probes.length > 0;
-  const given = (name: string): boolean => textOption(run, name) !== undefined;
-  if (!checked && ['healthInterval', 'startupTimeout', 'liveness'].some(given))
+  const hasOption = (name: string): boolean => textOption(run, name) !== undefined;
+  if (!checked && ['healthInterval', 'startupTimeout', 'liveness'].some(hasOption))
     throw new UsageError(
       '--health-interval, --startup-timeout and --liveness need a health check: --health-http, --health-tcp or --health-command',
     );
   const intervalMs = durationOption(run, 'healthInterval', HEALTH_CHECK_MS);
   if (intervalMs < 100 || intervalMs > 3_600_000) throw new UsageError('--health-interval is from 100ms to 1h');
   const drainMs = durationOption(run, 'drain', null);
-  if (drainMs !== null && !given('liveness')) throw new UsageError('--drain needs --liveness, on whose address it serves /ready');
+  if (drainMs !== null && !hasOption('liveness')) throw new UsageError('--drain needs --liveness, on whose address it serves /ready');
   if (drainMs !== null && drainMs > 3_600_000) throw new UsageError('--drain is at most 1h');
   const reloadUrl = parsedOption(run, 'reloadUrl', '--reload-url', httpReload);
   return {
     starts,
-    reloads: !starts || reloadUrl !== null || given('signal'),
+    reloads: !starts || reloadUrl !== null || hasOption('signal'),
     settleMs: durationOption(run, 'settle', 250),
     splayMs: durationOption(run, 'splay', 0),
     graceMs: durationOption(run, 'grace', 10_000),
@@ -46,7 +46,7 @@ export function supervisionOf(run: Run, starts: boolean): Supervision {
     minUptimeMs: durationOption(run, 'minUptime', starts ? 10_000 : checked ? 2000 : 0),
     checked,
     startupMs: durationOption(run, 'startupTimeout', 60_000),
-    limitsCandidates: given('startupTimeout'),
+    limitsCandidates: hasOption('startupTimeout'),
     fallback: flagOption(run, 'fallback'),
     probes,
     intervalMs,

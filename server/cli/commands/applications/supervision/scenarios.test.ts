@@ -9,7 +9,7 @@ import { connect } from '../../../connect.ts';
 import type { Run } from '../../../declaration.ts';
 import { captureIo } from '../../../testing/test-io.ts';
 import { openSettings } from '../subscription/open-settings.ts';
-import { type Desired, NOTHING, type Plan } from './desired.ts';
+import { type DesiredState, EMPTY_STATE, type Plan } from './desired.ts';
 import { Driver, type Workload } from './driver.ts';
 import { Follower } from './follower.ts';
 import { supervisionOf } from './options.ts';
@@ -58,7 +58,7 @@ async function supervised(fallback: boolean): Promise<Instance> {
   const opening = { consumer: [], service: 'web', once: false, live: false, checked: true, onNotice };
   const source = await openSettings(run, opening, async () => ({ ...(await connect(run)), client: clientOf() }));
   const plan: Plan = {
-    prepare: (settings) => Promise.resolve({ ...NOTHING, settings, files: valueOf(settings[0]) }),
+    prepare: (settings) => Promise.resolve({ ...EMPTY_STATE, settings, files: valueOf(settings[0]) }),
     output: (settings) => valueOf(settings[0]),
     needsStart: () => false,
   };
@@ -75,7 +75,7 @@ async function supervised(fallback: boolean): Promise<Instance> {
   const probes = [() => Promise.resolve(healthy() ? null : { failure: { source: 'tcp-probe' } as const, text: '' })];
   const first = await plan.prepare(source.first);
   const driver = new Driver(first, null, { ...supervisionOf(run, false), probes, source, workload, checksLast: true, onNotice });
-  const onWanted = (wanted: Desired, urgent: boolean): void => driver.dispatch({ type: 'wanted', wanted, random: 0, urgent });
+  const onWanted = (wanted: DesiredState, urgent: boolean): void => driver.dispatch({ type: 'wanted', wanted, random: 0, urgent });
   driver.dispatch({ type: 'begin' });
   const follower = new Follower(first, { source, plan, fallback, onUnusable: onNotice, onNotice, onDesired: onWanted });
   const leave = (): void => {

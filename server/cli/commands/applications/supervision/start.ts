@@ -1,20 +1,20 @@
 /** Finds the values with which a program starts. */
 import { explain } from '../../../exit.ts';
-import { type Desired, type Plan, failureOf } from './desired.ts';
+import { type DesiredState, type Plan, failureOf } from './desired.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
 
 /** Returns the last known good values; null if there are none, or they no longer fit the templates and options. */
-export async function lastKnownGood(source: OpenSettings, plan: Plan, validates: boolean): Promise<Desired | null> {
-  return source.lastKnownGood === null ? null : plan.prepare(source.lastKnownGood, validates).catch(() => null);
+export async function lastKnownGood(source: OpenSettings, plan: Plan, shouldValidate: boolean): Promise<DesiredState | null> {
+  return source.lastKnownGood === null ? null : plan.prepare(source.lastKnownGood, shouldValidate).catch(() => null);
 }
 
 /** Returns the published values, or `knownGood` if they are unusable. @throws UnusableError if `knownGood` is null then */
 export async function firstDesired(
   source: OpenSettings,
   plan: Plan,
-  knownGood: Desired | null,
+  knownGood: DesiredState | null,
   onNotice: (text: string) => void,
-): Promise<Desired> {
+): Promise<DesiredState> {
   try {
     return await plan.prepare(source.first);
   } catch (error) {

@@ -22,7 +22,7 @@ import { formatVersion } from '../../../../../lib/contract/token.ts';
 export async function backup(run: Run, [file = '']: readonly string[]): Promise<undefined> {
   const keepText = textOption(run, 'keep');
   const keep = keepText === undefined ? null : numberArgument(keepText, '--keep', 1);
-  if (file === '-' && keep === null) return toOutput(run);
+  if (file === '-' && keep === null) return backupToStdout(run);
   const path = resolve(run.io.cwd, file);
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
   if (keep !== null && !isDirectory) throw new UsageError(`--keep needs an existing directory, and ${file} is none`);
@@ -92,7 +92,7 @@ function describe(header: BackupHeader, version: string | null): string {
 }
 
 /** Writes a backup to standard output. What was written cannot be taken back, so the exit code tells whether it is complete. */
-async function toOutput({ io, ...run }: Run): Promise<undefined> {
+async function backupToStdout({ io, ...run }: Run): Promise<undefined> {
   if (io.stdout.isTerminal) throw new UsageError('a backup is not for a terminal: send it to a file or a program');
   await withClient({ io, ...run }, async (connection) => {
     const client = await streamClient({ io, ...run }, connection);
@@ -120,14 +120,14 @@ function sizeOf({ groups }: BackupHeader): number {
   return groups.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/** Downloads into a hidden file that is named after `beside`, and renames it when it is complete. */
+/** Downloads into a hidden file that is named after `pendingPath`, and renames it when it is complete. */
 async function save(
   io: Io,
   { chunks, sizeBytes }: BackupDownload,
-  beside: string,
+  pendingPath: string,
   targetOf: (header: BackupHeader) => string,
 ): Promise<BackupHeader> {
-  const partialFile = partialPath(beside);
+  const partialFile = partialPath(pendingPath);
   // The backup contains hashes of keys, so only the owner may read it.
   const fd = openSync(partialFile, 'wx', 0o600);
   let target: string | null = null;

@@ -11,9 +11,9 @@ import type { Run } from '../../../declaration.ts';
  * Turns the data directory of a surviving node into a cluster with one node. Asks for confirmation; without a terminal, --yes is required.
  */
 export async function recover(run: Run): Promise<undefined> {
-  const given = textOption(run, 'data');
-  if (given === undefined) throw new UsageError(`name the data directory of the survivor: ${COMMAND} recover --data DIR`);
-  const dir = resolve(run.io.cwd, given);
+  const dataOption = textOption(run, 'data');
+  if (dataOption === undefined) throw new UsageError(`name the data directory of the survivor: ${COMMAND} recover --data DIR`);
+  const dir = resolve(run.io.cwd, dataOption);
   const { Recovery } = await import('../../../../main/offline/recovery.ts');
   const recovery = Recovery.open(dir);
   if (recovery === 'went-on') {
@@ -66,11 +66,11 @@ function groupLines({ diverged, ...findings }: GroupFindings): readonly string[]
 function positionLines({ group, applied, log, logProblem }: Omit<GroupFindings, 'diverged'>): readonly string[] {
   const line = `  Group ${group}: the state is at ${applied.term}:${applied.index}`;
   if (log === null) return [`${line}; the log after it cannot be used and is left out: ${logProblem ?? ''}.`];
-  const known = log.committedIndex - applied.index;
-  const unknown = log.lastIndex - log.committedIndex;
+  const committedCount = log.committedIndex - applied.index;
+  const uncertainCount = log.lastIndex - log.committedIndex;
   return [
     `${line}, the log ends at ${log.lastIndex}.`,
-    `  ${known} entries after the state are known to be committed; they are applied first.`,
-    `  ${unknown} more may or may not have been committed. They may have been acknowledged, so they are applied too: a write that returned an error may turn out to have happened.`,
+    `  ${committedCount} entries after the state are known to be committed; they are applied first.`,
+    `  ${uncertainCount} more may or may not have been committed. They may have been acknowledged, so they are applied too: a write that returned an error may turn out to have happened.`,
   ];
 }

@@ -30,14 +30,14 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
   const settings = loadNodeSettings({ argv, env: io.env, cwd: io.cwd });
   const { restoreBackup } = await import('../../../../main/offline/restore-backup.ts');
   let progress: Progress | null = null;
-  let before = 0;
+  let lastDone = 0;
   const { header, lineageId, member, access, warnings } = await restoreBackup({
     file: resolve(io.cwd, file),
     settings,
     progress: (done, total) => {
       progress ??= new Progress(io, 'restoring', total);
-      progress.advance(done - before);
-      before = done;
+      progress.advance(done - lastDone);
+      lastDone = done;
     },
   });
   await (progress as Progress | null)?.end();
@@ -74,7 +74,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
 }
 
 /** Rejects global flags before the command's name. It runs only if there are any. */
-export async function misplacedFlags(): Promise<undefined> {
+export async function rejectMisplacedFlags(): Promise<undefined> {
   throw new UsageError(`settings come after the file: ${COMMAND} restore-backup FILE --data DIR …`);
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { makeDirectory } from '../../../../../lib/client/node/make-directory.ts';
 import { readFileIfAny, replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
 import { COMMAND } from '../../../../libraries/config/command-name.ts';
-import { generatedSecret, readGeneratedSecret } from '../../../../libraries/config/generated-secret.ts';
+import { readOrCreateSecret, readGeneratedSecret } from '../../../../libraries/config/generated-secret.ts';
 import { CommandError, UsageError } from '../../../exit.ts';
 
 export interface ClusterShape {
@@ -122,13 +122,13 @@ export interface ClusterSecrets {
  */
 export function ensureSecrets(
   directory: string,
-  given: { readonly adminKey: string | null; readonly clusterSecret: string | null },
+  configured: { readonly adminKey: string | null; readonly clusterSecret: string | null },
 ): ClusterSecrets {
   if (!existsSync(directory)) makeDirectory(directory, 0o700);
-  const adminKeyGenerated = given.adminKey === null && !existsSync(join(directory, 'admin-key'));
-  const adminKey = ensureSecret(join(directory, 'admin-key'), given.adminKey, 'confman_');
-  const clusterSecret = ensureSecret(join(directory, 'cluster-secret'), given.clusterSecret, '');
-  return { adminKey, clusterSecret, adminKeyIgnored: given.adminKey !== null && given.adminKey !== adminKey, adminKeyGenerated };
+  const adminKeyGenerated = configured.adminKey === null && !existsSync(join(directory, 'admin-key'));
+  const adminKey = ensureSecret(join(directory, 'admin-key'), configured.adminKey, 'confman_');
+  const clusterSecret = ensureSecret(join(directory, 'cluster-secret'), configured.clusterSecret, '');
+  return { adminKey, clusterSecret, adminKeyIgnored: configured.adminKey !== null && configured.adminKey !== adminKey, adminKeyGenerated };
 }
 
 /** Removes generated secrets that no cluster uses. */
@@ -136,10 +136,10 @@ export function deleteSecrets(directory: string): void {
   for (const name of ['admin-key', 'cluster-secret']) rmSync(join(directory, name), { force: true });
 }
 
-function ensureSecret(file: string, given: string | null, prefix: string): string {
+function ensureSecret(file: string, configuredSecret: string | null, prefix: string): string {
   const stored = readGeneratedSecret(file);
   if (stored !== null) return stored;
-  if (given === null) return generatedSecret(file, prefix);
-  replaceFile(file, `${given}\n`);
-  return given;
+  if (configuredSecret === null) return readOrCreateSecret(file, prefix);
+  replaceFile(file, `${configuredSecret}\n`);
+  return configuredSecret;
 }

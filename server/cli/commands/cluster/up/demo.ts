@@ -18,7 +18,7 @@ interface Service {
 
 const limits = (perMinute: number, burst: number): string => `${JSON.stringify({ perMinute, burst }, null, 2)}\n`;
 
-const SHARED = 'shop/shared';
+const SHARED_PATH = 'shop/shared';
 
 const SERVICES: readonly Service[] = [
   {
@@ -64,7 +64,7 @@ const SERVICES: readonly Service[] = [
     ],
   },
   {
-    path: SHARED,
+    path: SHARED_PATH,
     description: 'Values that all services inherit',
     owner: 'Platform team',
     rows: [
@@ -94,7 +94,7 @@ const CHANGES: readonly (readonly [namespace: string, message: string, values: R
 ];
 
 const PRODUCTION = { label: 'production', colour: 'red', protected: true } as const;
-const REVIEWED = 'shop/search/prod';
+const REVIEWED_PATH = 'shop/search/prod';
 const DEMO_USERS = ['demo-reviewer', 'demo-editor'] as const;
 
 /** Invites the demo's users and opens a change request for them. Returns the invitations; none for existing users, or where local users are off. */
@@ -106,12 +106,12 @@ export async function loadDemoReview({ users, policies, changeRequests, signIn }
     invitations.push((await users.invite({ username, role: 'editor', namespaces: ['shop'] })).data);
   const review = { approvals: 1, trustedProposers: [(await signIn.whoAmI()).data.key.name] };
   // A source has to require what its consumers do.
-  for (const path of [`${SHARED}/prod`, REVIEWED]) {
+  for (const path of [`${SHARED_PATH}/prod`, REVIEWED_PATH]) {
     const { own } = (await policies.get(path)).data;
     // Invited users do not count as approvers yet.
     await policies.put(path, { ...own?.policy, review, rollout: { bake: '10s' } }, { confirm: true });
   }
-  await changeRequests.create(REVIEWED, {
+  await changeRequests.create(REVIEWED_PATH, {
     title: 'Show longer result pages',
     description: 'Staging has run with 48 results per page without slower searches.',
     operations: [{ op: 'put', key: 'page-size', value: '48' }],
@@ -123,14 +123,14 @@ export async function loadDemoReview({ users, policies, changeRequests, signIn }
 export async function connectDemoInstances(clientOf: (name: string) => ConfmanClient, signal: AbortSignal): Promise<void> {
   for (const name of ['demo-search-1', 'demo-search-2']) {
     const client = clientOf(name);
-    const { items } = (await client.namespaces.list({ prefix: REVIEWED }).page()).data;
-    if (!items.some(({ namespace, description }) => namespace === REVIEWED && SERVICES.some((one) => one.description === description)))
+    const { items } = (await client.namespaces.list({ prefix: REVIEWED_PATH }).page()).data;
+    if (!items.some(({ namespace, description }) => namespace === REVIEWED_PATH && SERVICES.some((one) => one.description === description)))
       return;
     // The demo's application fails with an empty result page, which shows a rollback.
     const apply = ({ entries, rollout }: Snapshot): void => {
       if (rollout !== undefined && Number(entries.get('page-size')?.value) < 1) throw new Error('page-size must be positive');
     };
-    await client.subscribe(REVIEWED, { apply, healthy: () => true, service: 'search', restricted: 'omit', signal });
+    await client.subscribe(REVIEWED_PATH, { apply, healthy: () => true, service: 'search', restricted: 'omit', signal });
   }
 }
 
@@ -138,7 +138,7 @@ export async function connectDemoInstances(clientOf: (name: string) => ConfmanCl
 export async function loadDemo({ config, namespaces, policies }: ConfmanClient): Promise<boolean> {
   const existing = await namespaces.list({ limit: 1, consistency: 'linearizable' }).page();
   if (existing.data.items.length > 0) return false;
-  for (const { path, rows, ...about } of SERVICES) {
+  for (const { path, rows, ...metadata } of SERVICES) {
     // A new cluster accepts policies only after it has raised its command level.
     await policies.put(path, { own: ['*/url', 'log-level'] }, { maxWaitMs: 10_000 });
     await policies.put(`${path}/prod`, PRODUCTION);
@@ -147,14 +147,14 @@ export async function loadDemo({ config, namespaces, policies }: ConfmanClient):
         const value = values[values.length === 1 ? 0 : column] ?? null;
         return value === null ? [] : [{ op: 'put' as const, key, type, value, description: DESCRIPTIONS[key] }];
       });
-      await namespaces.put(`${path}/${environment}`, about);
+      await namespaces.put(`${path}/${environment}`, metadata);
       await config.batch(`${path}/${environment}`, { operations, message: 'Initial configuration' });
     }
   }
   for (const environment of ENVIRONMENTS) {
-    const [source, policy] = [`${SHARED}/${environment}`, environment === 'prod' ? PRODUCTION : {}];
+    const [source, policy] = [`${SHARED_PATH}/${environment}`, environment === 'prod' ? PRODUCTION : {}];
     await policies.put(source, { ...policy, sharedWith: [`shop/*/${environment}`] });
-    for (const { path } of SERVICES.filter((one) => one.path !== SHARED))
+    for (const { path } of SERVICES.filter((one) => one.path !== SHARED_PATH))
       await policies.put(`${path}/${environment}`, { ...policy, inherits: [source] });
   }
   for (const [namespace, message, values] of CHANGES) {

@@ -14,10 +14,11 @@ import type { Io } from '../../../io.ts';
 const UPGRADE_MS = 30_000;
 
 /** Validates the key file and returns the id of its first key. A missing file is created, unless the cluster has had one. */
-export async function ensureKeyFile(io: Io, path: string, directory: string, hadOne: boolean): Promise<string> {
+export async function ensureKeyFile(io: Io, path: string, directory: string, hadKeyFile: boolean): Promise<string> {
   if (isInside(path, directory)) throw new UsageError(`--encryption-key-file must be outside the data directory ${directory}`);
   if (!existsSync(path)) {
-    if (hadOne) throw new UsageError(`this cluster needs its keys, but ${path} does not exist: name their file with --encryption-key-file`);
+    if (hadKeyFile)
+      throw new UsageError(`this cluster needs its keys, but ${path} does not exist: name their file with --encryption-key-file`);
     await io.stderr.write(`confman: created ${path} with the key ${addKey(path)}. ${KEEP_A_COPY}\n`);
   }
   try {

@@ -14,7 +14,7 @@ export interface LocalNode {
 
 const portStep = 100;
 
-export function layOut(count: number, firstPort: number, directoryOf: (id: string) => string): readonly LocalNode[] {
+export function layOutNodes(count: number, firstPort: number, directoryOf: (id: string) => string): readonly LocalNode[] {
   return Array.from({ length: count }, (_, at) => {
     const id = `n${at + 1}`;
     const port = firstPort + at * portStep;
@@ -24,19 +24,19 @@ export function layOut(count: number, firstPort: number, directoryOf: (id: strin
 
 /**
  * Checks that the ports are free.
- * @param movable whether the cluster could also use other ports
+ * @param canChangePorts whether the cluster could also use other ports
  * @throws CommandError naming every port that is in use
  */
-export async function checkPortsAreFree(nodes: readonly LocalNode[], movable: boolean): Promise<void> {
+export async function checkPortsAreFree(nodes: readonly LocalNode[], canChangePorts: boolean): Promise<void> {
   const ports = nodes.flatMap(({ port, peerPort }) => [port, peerPort]);
   const free = await Promise.all(ports.map(isFree));
-  const taken = ports.filter((_, at) => free[at] === false);
-  if (taken.length === 0) return;
-  const advice = movable
-    ? `stop what listens there, or choose others with --port ${taken.some((port) => port < 7000) ? 7100 : 6100}`
+  const busyPorts = ports.filter((_, at) => free[at] === false);
+  if (busyPorts.length === 0) return;
+  const advice = canChangePorts
+    ? `stop what listens there, or choose others with --port ${busyPorts.some((port) => port < 7000) ? 7100 : 6100}`
     : 'this cluster may be running already; if not, stop what listens there';
   throw new CommandError(
-    `${taken.length === 1 ? 'port' : 'ports'} ${taken.join(', ')} ${taken.length === 1 ? 'is' : 'are'} taken: ${advice}`,
+    `${busyPorts.length === 1 ? 'port' : 'ports'} ${busyPorts.join(', ')} ${busyPorts.length === 1 ? 'is' : 'are'} taken: ${advice}`,
   );
 }
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { type StartingNode, untilReady } from './readiness.ts';
+import { type StartingNode, waitUntilReady } from './readiness.ts';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -29,15 +29,17 @@ const never = new AbortController().signal;
 
 test('continues without a node that has lost its disk, and says why', async () => {
   const nodes = [await node('n1', null), await node('n2', 'wiped-node: this data directory is empty'), await node('n3', null)];
-  expect(await untilReady(nodes, { firstMsMax: 60_000, othersMsMax: 500 }, never)).toEqual([
+  expect(await waitUntilReady(nodes, { firstMsMax: 60_000, othersMsMax: 500 }, never)).toEqual([
     { id: 'n2', reason: 'n2 is still not ready: replica: wiped-node: this data directory is empty (log: n2.log)' },
   ]);
-  await expect(untilReady(nodes, { firstMsMax: 500, othersMsMax: null }, never)).rejects.toThrow('n2 is still not ready: replica: wiped');
+  await expect(waitUntilReady(nodes, { firstMsMax: 500, othersMsMax: null }, never)).rejects.toThrow(
+    'n2 is still not ready: replica: wiped',
+  );
 });
 
 test('does not continue when no node is ready', async () => {
   const nodes = [await node('n1', 'no leader known'), await node('n2', 'no leader known')];
-  await expect(untilReady(nodes, { firstMsMax: 500, othersMsMax: 1 }, never)).rejects.toThrow(
+  await expect(waitUntilReady(nodes, { firstMsMax: 500, othersMsMax: 1 }, never)).rejects.toThrow(
     'is still not ready: replica: no leader known',
   );
 });

@@ -28,7 +28,7 @@ export type StartingNode = Pick<Child, 'node' | 'logFile' | 'logTail' | 'exited'
  *
  * @throws CommandError if a node ends before that, or none is ready in time
  */
-export async function untilReady(
+export async function waitUntilReady(
   children: readonly StartingNode[],
   { firstMsMax, othersMsMax }: ReadyTimes,
   interrupted: AbortSignal,

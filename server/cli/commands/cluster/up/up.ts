@@ -9,8 +9,8 @@ import { ensureLog } from '../external-log.ts';
 import { Child, describeExit } from './child.ts';
 import { type ClusterSecrets, deleteSecrets, ensureSecrets, resolveShape, saveShape } from './cluster-file.ts';
 import { connectDemoInstances, loadDemo, loadDemoReview } from './demo.ts';
-import { type LocalNode, checkPortsAreFree, layOut } from './ports.ts';
-import { type UnreadyNode, untilReady } from './readiness.ts';
+import { type LocalNode, checkPortsAreFree, layOutNodes } from './ports.ts';
+import { type UnreadyNode, waitUntilReady } from './readiness.ts';
 import type { Values } from '../../../../libraries/config/setting.ts';
 import type { Io } from '../../../io.ts';
 import type { Run } from '../../../declaration.ts';
@@ -46,7 +46,7 @@ export async function up(run: Run): Promise<number> {
   const values = await resolveUpSettings(run);
   const directory = resolvePath(io.cwd, values.data);
   const shape = resolveShape(directory, values);
-  const nodes = layOut(shape.nodes, shape.port, (id) => join(directory, id));
+  const nodes = layOutNodes(shape.nodes, shape.port, (id) => join(directory, id));
   await checkPortsAreFree(nodes, !shape.exists);
   const keyFile = values['encryption-key-file'] === null ? shape.keyFile : resolvePath(io.cwd, values['encryption-key-file']);
   const keyId = keyFile === undefined ? null : await ensureKeyFile(io, keyFile, directory, shape.keyFile !== undefined);
@@ -56,8 +56,8 @@ export async function up(run: Run): Promise<number> {
       `confman: this cluster was formed with the key in ${join(directory, 'admin-key')}; the one given now is not used\n`,
     );
   if (shape.log.length > 0 && !shape.exists) {
-    const found = await ensureLog(io, shape.log, values['log-password']);
-    if (found === 'exists' && secrets.adminKeyGenerated) {
+    const logStatus = await ensureLog(io, shape.log, values['log-password']);
+    if (logStatus === 'exists' && secrets.adminKeyGenerated) {
       deleteSecrets(directory);
       throw new CommandError(
         `this log already exists, and its cluster accepts no new key: give the key and the secret that it has (${variableName('admin-key')}, ${variableName('cluster-secret')}), or create another log with a name of its own (${variableName('cluster-name')})`,
@@ -75,7 +75,7 @@ export async function up(run: Run): Promise<number> {
   try {
     // Scripts rely on all nodes.
     const times = { firstMsMax: readyMsMax, othersMsMax: values.json ? null : othersMsMax };
-    const unready = await untilReady(children, times, io.interrupted);
+    const unready = await waitUntilReady(children, times, io.interrupted);
     const access = { endpoints: nodes.map(({ url }) => url), key: secrets.adminKey, source: 'cli' } as const;
     const client = createClient(access);
     if (keyId !== null) {
@@ -98,7 +98,7 @@ export async function up(run: Run): Promise<number> {
       );
     }
     await io.stdout.write(
-      values.json ? readyLine(children, secrets) : await welcome(children, unready, secrets, directory, values.web, io),
+      values.json ? readyLine(children, secrets) : await welcomeText(children, unready, secrets, directory, values.web, io),
     );
     for (const { reason } of unready) await io.stderr.write(`confman: ${reason}\n`);
     return await superviseUntilInterrupted(children, io);
@@ -123,14 +123,14 @@ async function resolveUpSettings(run: Run): Promise<UpValues> {
   const flags: Record<string, string> = run.flags['config'] === undefined ? {} : { config: run.flags['config'] };
   for (const name of Object.keys(upTable)) {
     const option = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-    const given = run.options[option];
-    if (given !== undefined && run.explicit(option)) flags[name] = String(given);
+    const value = run.options[option];
+    if (value !== undefined && run.explicit(option)) flags[name] = String(value);
   }
   const { parseSettingsYaml } = await import('../../../../libraries/config/settings-yaml.ts');
   return resolveSettings(upTable, { flags, env: run.io.env, parseYaml: parseSettingsYaml, otherNames: allSettingNames }).values;
 }
 
-function startNode(node: LocalNode, all: readonly LocalNode[], values: UpValues, secrets: ClusterSecrets, io: Io): Child {
+function startNode(node: LocalNode, allNodes: readonly LocalNode[], values: UpValues, secrets: ClusterSecrets, io: Io): Child {
   const args = [
     '--id',
     node.id,
@@ -146,7 +146,7 @@ function startNode(node: LocalNode, all: readonly LocalNode[], values: UpValues,
     node.peer,
     ...(values.log.length > 0
       ? ['--log', values.log.join(',')]
-      : ['--initial-cluster', all.map(({ id, peer }) => `${id}=${peer}`).join(',')]),
+      : ['--initial-cluster', allNodes.map(({ id, peer }) => `${id}=${peer}`).join(',')]),
     ...(values['encryption-key-file'] === null ? [] : ['--encryption-key-file', values['encryption-key-file']]),
     '--stop-with-stdin',
     `--lab=${values.lab}`,
@@ -180,7 +180,7 @@ function readyLine(children: readonly Child[], { adminKey }: ClusterSecrets): st
   return `${JSON.stringify({ ready: true, adminKey, nodes })}\n`;
 }
 
-async function welcome(
+async function welcomeText(
   children: readonly Child[],
   unready: readonly UnreadyNode[],
   { adminKey }: ClusterSecrets,
@@ -189,21 +189,21 @@ async function welcome(
   io: Io,
 ): Promise<string> {
   const ready = children.filter(({ node }) => unready.every(({ id }) => id !== node.id));
-  const first = ready[0]?.node.url ?? '';
+  const firstUrl = ready[0]?.node.url ?? '';
   const count = unready.length === 0 ? String(children.length) : `${ready.length} of ${children.length}`;
   const lines = [`Confman is ready: ${count} ${children.length === 1 ? 'node' : 'nodes'}, data in ${directory}`, ''];
   for (const { node, pid } of children) lines.push(`  ${node.id}  ${node.url}  peers ${node.peer}  pid ${pid}`);
-  const link = web ? await signInLink(first, adminKey) : null;
+  const link = web ? await signInLink(firstUrl, adminKey) : null;
   if (link !== null) lines.push('', 'Open the console (this link signs you in once, within 15 minutes):', '', `  ${link}`);
   lines.push(
     '',
-    web ? `Admin API key, for the API and for signing in at ${first}:` : "Its API takes this key, an administrator's:",
+    web ? `Admin API key, for the API and for signing in at ${firstUrl}:` : "Its API takes this key, an administrator's:",
     '',
     `  ${adminKey}`,
     '',
   );
   // Commands find a cluster in the default directory by themselves. For any other one, they need the endpoint and the key.
-  const envPrefix = directory === join(io.cwd, '.confman') ? '' : `CONFMAN_ENDPOINT=${first} CONFMAN_KEY=${adminKey} `;
+  const envPrefix = directory === join(io.cwd, '.confman') ? '' : `CONFMAN_ENDPOINT=${firstUrl} CONFMAN_KEY=${adminKey} `;
   lines.push(`Try it: ${envPrefix}${COMMAND} put demo greeting hello`, 'Ctrl-C stops the cluster; its data stays.', '');
   return lines.join('\n');
 }
