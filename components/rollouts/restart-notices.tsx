@@ -59,7 +59,10 @@ export function RestartNotices({ namespace, restarts }: RestartNoticesProps): Re
   );
 }
 
-/** A rollout of a source whose request the user does not see, or its holds. */
+/**
+ * Notice about a namespace that this one inherits from: the services that it has put on hold, or else its rollout, unless that is among the
+ * open change requests that the user sees.
+ */
 function SourceNotice({ source: { namespace, rollout, heldServices } }: { readonly source: SourceRestarts }): ReactElement | null {
   const isListed = useOpenRequests().some((one) => one.namespace === namespace && one.number === rollout);
   if (heldServices.length > 0)

@@ -4,7 +4,10 @@ import type { Fetch } from '../../lib/client/fetch.ts';
 /** Time that the node gets to catch up. It includes the round trip of a linearizable read. */
 const CATCH_UP = '250ms';
 
-/** Streams cannot be forwarded, and `--node` and `--on-timeout` are the user's own choice. */
+/**
+ * Wraps `send` so that a lagging node forwards reads to the leader. Exceptions: streams cannot be forwarded, and `--node` and
+ * `--on-timeout` are the user's own choice.
+ */
 export function forwardingReads(send: Fetch): Fetch {
   let isUnavailable = false;
   return async (url, init) => {

@@ -79,7 +79,10 @@ function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Rig
   );
 }
 
-/** Verifies a token, and refuses a caller only by the latest state that this node knows of. */
+/**
+ * Verifies a token. This replica may be behind, so before a refusal the credentials are retried against the latest state that this node
+ * knows of.
+ */
 async function authenticateLate(
   api: ApiRuntime,
   request: ApiRequest,
@@ -158,7 +161,7 @@ function callerOf(api: ApiRuntime, request: ApiRequest, authentication: AuthResu
     case 'known': {
       if (authentication.principal.via === 'cookie') checkCookieOrigin(api, request);
       const { principal, applied } = authentication;
-      // A position of the leader would make the caller wait for this node.
+      // If the leader has authenticated the caller, its log position is left out: it would make the caller wait for this node to catch up.
       const isLocal = principal.authenticatedIndex === undefined;
       return { principal, applied: isLocal ? applied : null, relayed: false, rulesEpoch };
     }

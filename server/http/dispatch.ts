@@ -123,7 +123,7 @@ function runRoute<A extends ApiRuntime>(
   const { node } = call.consistency;
   if (node !== null && node !== api.services.engine.nodeId && route.right !== 'open')
     return relayToNamedNode(api, route, node, { request, reply, call, body: bytes });
-  // Only the leader knows this caller.
+  // With `rulesEpoch`, the leader has authenticated the caller for this lagging node. `lag.forward` throws to send the request there.
   if (call.principal.rulesEpoch !== undefined) api.services.lag.forward(call);
   const context: RouteContext<never, never, A> = {
     api,

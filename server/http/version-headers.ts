@@ -65,7 +65,7 @@ export class VersionHeaders {
     const history = historyOf(this.#engine, group);
     let version = formatVersion(group, facts.position);
     let token = `${history}/${version}`;
-    // A write names the position that it has made, which says nothing of this replica.
+    // A write (`mode` is null) has the log position of its command, which says nothing of this replica's lag.
     let replica =
       facts.replica ?? this.replica(this.#engine.view(group), facts.waitedMs, facts.mode === null ? null : facts.position.index);
     const add = (element: string): void => {

@@ -4,7 +4,7 @@ import { must } from '../../lib/kernel/assert.ts';
 import { connectCheckpointer } from './database.ts';
 import { withStateErrors } from './errors.ts';
 
-/** Most passes over the write-ahead log. Even while the writer continues, each pass leaves less than the one before. */
+/** Maximum number of passes over the write-ahead log. Even while the writer continues, each pass leaves less than the one before. */
 const PASSES_MAX = 6;
 
 /**

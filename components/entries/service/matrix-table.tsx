@@ -22,7 +22,7 @@ const ROW_PX = 44;
 const HEAD_PX = 40;
 /** Minimum width of the table by its number of environments. Narrower screens scroll it sideways. */
 const WIDTHS = ['', '', 'sm:min-w-lg', 'sm:min-w-2xl', 'sm:min-w-4xl', 'sm:min-w-5xl', 'sm:min-w-6xl'] as const;
-/** Rows and columns by which each key moves. */
+/** Rows and columns by which each navigation key moves the focus. */
 const MOVES: Readonly<Record<string, readonly [number, number]>> = {
   ArrowDown: [1, 0],
   ArrowUp: [-1, 0],
@@ -71,7 +71,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
   const isFocusPending = useRef(false);
   const neededOffset = Math.floor(first / MATRIX_STEP) * MATRIX_STEP;
   useEffect(() => onOffset(neededOffset), [neededOffset, onOffset]);
-  // The row that a key moves to may have to be loaded first.
+  // The row that the keyboard moves the focus to may have to be loaded first.
   useLayoutEffect(() => {
     const cell = isFocusPending.current
       ? scroller.current?.querySelector<HTMLTableRowElement>(`[data-row="${cursor.row}"]`)?.cells[cursor.column]

@@ -6,7 +6,7 @@ import { fallbackCause, hasUsedPermit, isExcused, hasNewValues, andThen, unready
 import { fail, revokeAcceptance } from './verdicts.ts';
 
 /**
- * A supervisor's SIGTERM may be its reaction to a failure. If the values are on trial, the health check decides.
+ * A process manager may send SIGTERM in reaction to a failure. If the values are on trial, the health check decides.
  *
  * @param failure the reason, if the program has named one
  */
@@ -27,7 +27,11 @@ export function onShutdownRequested<W extends ProgramInput>(
   return evidence.failing === null ? [state, [{ type: 'last-check' }]] : leave(state, evidence.failing, nowMs, options);
 }
 
-/** @param failure the result of the latest check */
+/**
+ * Leaves rollouts at a shutdown, and decides whether a failure counts against the current values.
+ *
+ * @param failure the result of the latest check
+ */
 export function leave<W extends ProgramInput>(
   state: Supervisor<W>,
   failure: Failure | null,
@@ -60,7 +64,10 @@ function blame<W extends ProgramInput>(state: Supervisor<W>, failure: Failure): 
   ];
 }
 
-/** The verdict of the shutdown must not let the program pass a hold, so its values are on trial again. */
+/**
+ * The program keeps running after it has left rollouts. A failure recorded at that time must not let it bypass a restart hold, so its
+ * values are on trial again.
+ */
 export function onStays<W extends ProgramInput>(state: Supervisor<W>, { checked }: SupervisorOptions): Supervisor<W> {
   const { evidence } = state;
   if (evidence.failed === null) return { ...state, leaving: false };

@@ -13,7 +13,9 @@ interface Change {
   readonly description?: string | null | undefined;
 }
 
-/** A put with a description makes no revision if its value is unchanged. `apply` has no key, so the values are compared here. */
+/**
+ * A put with a description makes no revision if its value is unchanged. The state machine cannot decrypt, so the values are compared here.
+ */
 async function findUnchanged(
   { reads }: Services,
   call: Call,

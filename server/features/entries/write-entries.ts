@@ -27,7 +27,7 @@ export interface EntriesWritten {
   readonly namespaceCreated: boolean;
 }
 
-/** Most attempts at a command whose puts have to be validated again because the type of an entry has changed. */
+/** Maximum number of attempts at a command whose puts have to be validated again because the type of an entry has changed. */
 const ATTEMPTS_MAX = 4;
 
 /**

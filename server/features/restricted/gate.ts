@@ -15,14 +15,17 @@ import type { GatedResult, GateFactory, ReadGate } from '../../services/routing/
 
 type WaitForRules = Parameters<GateFactory>[1];
 
-/** Most characters of the names whose match with the patterns is cached. */
+/** Maximum total length of the names whose match with the patterns is cached. */
 const MATCHED_CHARS_MAX = 4 * 1024 * 1024;
 
 export function valueGate(audit: ReadAudit): GateFactory {
   return (rules, waitForRules) => new ValueGate(rules, waitForRules, audit);
 }
 
-/** Epoch of the rules that decide who sees the values of a result. A caller is bound by all restrictions that are older than its access. */
+/**
+ * Epoch of the rules that decide who sees the values of a result. A caller is bound by all restrictions that existed when it was granted
+ * access.
+ */
 function epochOfValues({ guard = 0 }: { readonly guard?: number | undefined }, { principal }: Call): number {
   return Math.max(guard, principal.rulesEpoch ?? 0);
 }
@@ -51,7 +54,7 @@ class ValueGate implements ReadGate {
   /** @throws ServiceError `reveal-required`, `rules-not-reached`, `audit-unavailable` */
   async pass<N extends QueryName, R extends GatedResult<N>>(query: Query<N>, result: R, call: Call): Promise<R> {
     const hasValues = redactorOf(query) !== undefined;
-    // Only a write reads `default` on another node, which has then checked the caller.
+    // Without values, a result of `default` needs no wait: only a write reads that group on another node, which has checked the caller.
     const epoch = hasValues ? epochOfValues(result, call) : result.group === CLUSTER_GROUP ? 0 : (result.guard ?? 0);
     if (!this.#rules.hasReached(epoch)) await this.#waitForRules(epoch, call);
     if (!hasValues) return result;

@@ -117,8 +117,8 @@ export interface ClusterSecrets {
 }
 
 /**
- * Returns the secrets of the cluster. At the first start they are generated, or taken from `given`, and stored. Later starts use the stored
- * ones.
+ * Returns the secrets of the cluster. At the first start they are generated, or taken from `configured`, and stored. Later starts use the
+ * stored ones.
  */
 export function ensureSecrets(
   directory: string,
