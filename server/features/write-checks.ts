@@ -57,8 +57,8 @@ export async function checkWrite(services: Services, call: WriteCall, write: Wri
     namespace,
     isConsumer ? await withInheritedTypes(services, call, body, pointerTo) : body,
   );
-  const direct = isDryRun ? permitted : checkDirectWrite(services, namespace, permitted, keys);
-  const validated = await validateCommand(services, call, direct, pointerTo);
+  const bodyToValidate = isDryRun ? permitted : checkDirectWrite(services, namespace, permitted, keys);
+  const validated = await validateCommand(services, call, bodyToValidate, pointerTo);
   return { epoch, body: isDryRun ? checkDirectWrite(services, namespace, validated, keys) : validated };
 }
 
@@ -94,10 +94,10 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   // A required key may be about to arrive in a source. The publication itself checks that.
   if (!awaitsDependencies) await checkRequiredKeys(services, call, namespace, changes);
   await checkStoredChanges(services, call, namespace, changes);
-  const blinded = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, changes) } : body;
+  const bodyToPropose = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, changes) } : body;
   checkProtection(services, call, namespace, deletedKeys(changes), false);
   await checkConsumerProtection(services, call, namespace, deletedKeys(changes));
-  return withApprovals(blinded, approvals);
+  return withApprovals(bodyToPropose, approvals);
 }
 
 function deletedKeys(changes: readonly { readonly op: string; readonly key: string }[]): readonly string[] {

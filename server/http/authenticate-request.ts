@@ -74,7 +74,7 @@ function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Rig
   const authentication = api.authenticator.authenticate(credentialsOf(request));
   if (authentication.kind === 'known' && hasRight(authentication.principal.role, right))
     return acceptCaller(request, callerOf(api, request, authentication, rulesEpoch), right);
-  return authenticateLate(api, request, reply, right, authentication).then(
+  return verifyOrRetry(api, request, reply, right, authentication).then(
     (result) => void acceptCaller(request, callerOf(api, request, result, rulesEpoch), right),
   );
 }
@@ -83,7 +83,7 @@ function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Rig
  * Verifies a token. This replica may be behind, so before a refusal the credentials are retried against the latest state that this node
  * knows of.
  */
-async function authenticateLate(
+async function verifyOrRetry(
   api: ApiRuntime,
   request: ApiRequest,
   reply: ApiReply,

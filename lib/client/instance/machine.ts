@@ -29,7 +29,7 @@ import { debounce, settledAtMs } from './debounce.ts';
 import { noEvidence } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
 import { onDelayed, originAfter, retreat, retreatBeforeStart } from './origin.ts';
-import { end, leave, onDraining, onEnded, onStays, onShutdownRequested } from './shutdown.ts';
+import { end, leave, onDraining, onEnded, onKeepsRunning, onShutdownRequested } from './shutdown.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, ProgramInput } from './types.ts';
 import {
   awaitsPermit,
@@ -184,7 +184,7 @@ function react<W extends ProgramInput>(
     case 'last-check':
       return leave(state, event.failure, nowMs, options);
     case 'stays':
-      return [onStays(state, options), []];
+      return [onKeepsRunning(state, options), []];
     case 'ended':
       return state.phase === 'running' ? onEnded(state, event, nowMs, options) : [{ ...state, status: event.status }, []];
     case 'gone':

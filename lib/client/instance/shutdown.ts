@@ -20,7 +20,7 @@ export function onShutdownRequested<W extends ProgramInput>(
   const { phase, current, evidence } = state;
   const knownFailure = evidence.overdue ?? (failure === undefined && options.checked ? null : (evidence.failing ?? failure ?? null));
   if (knownFailure !== null)
-    return andThen(failure === undefined ? [state, []] : revokeAcceptance(state, nowMs), (next) => blame(next, knownFailure));
+    return andThen(failure === undefined ? [state, []] : revokeAcceptance(state, nowMs), (next) => blameValuesAndLeave(next, knownFailure));
   const isOnTrial = current.candidate !== undefined || hasNewValues(state) || hasUsedPermit(state);
   if (before.leaving || phase !== 'running' || !isOnTrial || evidence.uptimeAtMs === null || !options.checked)
     return leave(state, evidence.failed ?? (options.blamesAfterTrial === true ? evidence.failing : null), nowMs, options);
@@ -47,10 +47,10 @@ export function leave<W extends ProgramInput>(
   const isStarting = state.isLoading || (!hasServed && nowMs < evidence.sinceMs + options.startupMs);
   if (current.candidate !== undefined && (isStarting || isExcused(state)))
     return [state, [{ type: 'abandon', wanted: current, failure }, leaveEffect]];
-  return isStarting && lastKnownGood !== null && !hasNewValues(state) ? [state, [leaveEffect]] : blame(state, failure);
+  return isStarting && lastKnownGood !== null && !hasNewValues(state) ? [state, [leaveEffect]] : blameValuesAndLeave(state, failure);
 }
 
-function blame<W extends ProgramInput>(state: Supervisor<W>, failure: Failure): Step<W> {
+function blameValuesAndLeave<W extends ProgramInput>(state: Supervisor<W>, failure: Failure): Step<W> {
   const { current, evidence } = state;
   const leaveEffect = { type: 'leave', failure } as const;
   if (evidence.failed !== null) return [state, [leaveEffect]];
@@ -68,7 +68,7 @@ function blame<W extends ProgramInput>(state: Supervisor<W>, failure: Failure): 
  * The program keeps running after it has left rollouts. A failure recorded at that time must not let it bypass a restart hold, so its
  * values are on trial again.
  */
-export function onStays<W extends ProgramInput>(state: Supervisor<W>, { checked }: SupervisorOptions): Supervisor<W> {
+export function onKeepsRunning<W extends ProgramInput>(state: Supervisor<W>, { checked }: SupervisorOptions): Supervisor<W> {
   const { evidence } = state;
   if (evidence.failed === null) return { ...state, leaving: false };
   const trialEvidence = {

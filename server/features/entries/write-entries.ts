@@ -45,11 +45,11 @@ export async function writeEntries(
   const deadlineMs = writeDeadline(services, call);
   const { message, pointerTo } = options;
   const operations = await validateOperations(services, call, namespace, inputs, pointerTo, true);
-  const frees = operations.every(({ op }) => op === 'delete' || op === 'check');
+  const freesSpace = operations.every(({ op }) => op === 'delete' || op === 'check');
   const subject = { namespace, keys: operations.map((operation) => operation.key) };
   for (let attempt = 1; ; attempt += 1) {
     const body = writeBody(services, namespace, operations, message);
-    const written = await writeCommand(services, call, { namespace, body, frees, pointerTo }, deadlineMs);
+    const written = await writeCommand(services, call, { namespace, body, frees: freesSpace, pointerTo }, deadlineMs);
     const { data } = written;
     if (data.kind === 'written') {
       const { group, position, replayed, clock, clockIgnored } = written;

@@ -78,14 +78,14 @@ export class PlacementResolver {
     // If this node has replicas of all unexplained groups, they will explain the versions within milliseconds; meanwhile a quorum of the
     // chosen group is asked instead.
     if (current?.unexplained.every((element) => this.#hasReplica(element.group)) === true) return current;
-    await this.#confirm(token, call, deadlineMs, () => this.findNow(namespace, token) !== null);
+    await this.#confirmRegistry(token, call, deadlineMs, () => this.findNow(namespace, token) !== null);
     // Elements that are still unexplained belong to other namespaces, unless the namespace is just arriving in their group.
     return this.#resolve(namespace, token, (element) => this.#areMovesKnown(element) || !this.#map.isArriving(namespace, element.group));
   }
 
   /** Waits for a registry that places the namespace elsewhere, after `placement` has responded that it does not own it. */
   async waitForOtherGroup(namespace: string, placement: RequestPlacement, token: Token, call: Call, deadlineMs: number): Promise<void> {
-    await this.#confirm(token, call, deadlineMs, () => this.#map.groupOf(namespace) !== placement.group);
+    await this.#confirmRegistry(token, call, deadlineMs, () => this.#map.groupOf(namespace) !== placement.group);
   }
 
   #resolveNow(namespace: string, token: Token): RequestPlacement | null {
@@ -116,7 +116,7 @@ export class PlacementResolver {
 
   /** Waits until the registry here has the epoch and the groups that the token names. */
   async waitForGroups(token: Token, call: Call, deadlineMs: number): Promise<void> {
-    if (!this.#map.admits(token)) await this.#confirm(token, call, deadlineMs, () => this.#map.admits(token));
+    if (!this.#map.admits(token)) await this.#confirmRegistry(token, call, deadlineMs, () => this.#map.admits(token));
   }
 
   /** Waits until the registry here is as new as every element of the token. Only reads of the registry itself need that. */
@@ -124,13 +124,13 @@ export class PlacementResolver {
     const isReady = (): boolean =>
       this.#map.admits(token) &&
       this.#map.demand(CLUSTER_GROUP, null, token).unexplained.every((element) => this.#isExplained(null, element));
-    if (!isReady()) await this.#confirm(token, call, deadlineMs, isReady);
+    if (!isReady()) await this.#confirmRegistry(token, call, deadlineMs, isReady);
   }
 
   /** Whether the cluster has, or has had, the group of an element. If the registry here does not know the group, the leader's decides. */
   async knows(element: TokenElement, call: Call, deadlineMs: number): Promise<boolean> {
     const settled = (): boolean => this.#map.admits([element]);
-    if (!settled()) await this.#confirm(EMPTY_TOKEN, call, deadlineMs, settled, [element]);
+    if (!settled()) await this.#confirmRegistry(EMPTY_TOKEN, call, deadlineMs, settled, [element]);
     return settled();
   }
 
@@ -186,10 +186,12 @@ export class PlacementResolver {
     return true;
   }
 
-  async #confirm(token: Token, call: Call, deadlineMs: number, settled: () => boolean, about = token): Promise<void> {
+  async #confirmRegistry(token: Token, call: Call, deadlineMs: number, settled: () => boolean, elementsForError = token): Promise<void> {
     const commitIndexes = token.map(({ group }) => [group, this.#remote.knownCommitIndex(group)] as const);
     const parts = { engine: this.#engine, map: this.#map, waits: this.#waits, lag: this.#lag };
-    const isConfirmed = await this.#waits.runAsWaiter(() => confirmRegistry(parts, { token, about, call, deadlineMs, settled }));
+    const isConfirmed = await this.#waits.runAsWaiter(() =>
+      confirmRegistry(parts, { token, about: elementsForError, call, deadlineMs, settled }),
+    );
     if (isConfirmed) for (const [group, index] of commitIndexes) this.#confirmedIndexes.set(group, index);
   }
 }

@@ -59,7 +59,7 @@ export async function writeCommand(
   const idempotencyKey = call.write.idempotencyKey ?? generateIdempotencyKey(sources);
   const actor = { keyId: call.principal.keyId, name: call.principal.name };
   const idempotency = { scope: idempotencyScope(call, idempotencyKey), request: call.write.bodyHash };
-  const after = call.write.clock;
+  const callerClock = call.write.clock;
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, body } =
       namespace === null
@@ -76,7 +76,7 @@ export async function writeCommand(
       body: relativeToGroup(group, encryptionKeyId === null ? body : await encryptBody(services, call, encryptionKeyId, body)),
     };
     const timeoutMs = Math.max(1, deadlineMs - sources.monotonicMs());
-    const options = { timeoutMs, forward: call.write.forward, frees, after };
+    const options = { timeoutMs, forward: call.write.forward, frees, after: callerClock };
     const outcome = await propose(services, placement, command, options, call, deadlineMs);
     if (outcome.kind === 'key-changed') {
       await lag.forwardIfBehind(call, outcome.epoch);
@@ -84,7 +84,7 @@ export async function writeCommand(
       continue;
     }
     if (outcome.kind !== 'applied') throw proposalErrorOf(outcome, idempotencyKey);
-    const written = toAppliedWrite(group, checkReplay(services, idempotency, outcome.applied), after, deadlineMs);
+    const written = toAppliedWrite(group, checkReplay(services, idempotency, outcome.applied), callerClock, deadlineMs);
     const { data } = written;
     // The rules have changed since the command was validated. A change of the rules themselves is retried by `changeDocument`.
     if (data.kind === 'refused' && data.code === 'rules-changed' && body.type !== 'put-document') {
@@ -183,10 +183,10 @@ function idempotencyScope(call: WriteCall, idempotencyKey: string): string {
 }
 
 /** The result of an applied command. If its stamp is not after the caller's clock value, some node has ignored that value. */
-function toAppliedWrite(group: string, applied: Applied, after: ClockValue | null, deadlineMs: number): AppliedWrite {
+function toAppliedWrite(group: string, applied: Applied, callerClock: ClockValue | null, deadlineMs: number): AppliedWrite {
   const data = must(applied.result, 'a proposed command has a result');
   const clock = applied.stamp === null ? null : formatClock(applied.stamp, applied.stamp.node);
-  const clockIgnored = after !== null && applied.stamp !== null && compareClock(applied.stamp, after) <= 0;
+  const clockIgnored = callerClock !== null && applied.stamp !== null && compareClock(applied.stamp, callerClock) <= 0;
   const { resultPosition: position, replayed } = applied;
   return { data, group: applied.resultGroup ?? group, position, replayed, clock, clockIgnored, deadlineMs };
 }

@@ -31,13 +31,13 @@ function textOf(state: EncryptionStatus, bold: boolean): string {
     node.scrub,
     node.reachable ? listText(node.keyIds) : 'unknown',
   ]);
-  const asideRows = state.nodes.flatMap(({ id, asideFiles }) => asideFiles.map((file) => [id, file]));
+  const unscrubbedFileRows = state.nodes.flatMap(({ id, asideFiles }) => asideFiles.map((file) => [id, file]));
   return [
     `Encryption: ${state.activeKeyId === null ? 'off' : `on, with the key ${state.activeKeyId}`}\n${progressText(state)}`,
     ...(keys.length === 0 ? [] : [textTable(['KEY', 'STATE', 'MISSING ON'], keys, bold)]),
     textTable(['NODE', 'REACHABLE', 'SCRUB', 'KEYS'], nodes, bold),
     ...encryptionWarnings(state).map((warning) => `Warning: ${printable(warning)}\n`),
-    ...(asideRows.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], asideRows, bold)]),
+    ...(unscrubbedFileRows.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], unscrubbedFileRows, bold)]),
   ].join('\n');
 }
 
