@@ -20,7 +20,7 @@ export interface Scenario {
   readonly writes: number;
   /** `all` adds Confman with a workload token to the stores; `confman` leaves the other stores out. */
   readonly subjects: 'all' | 'stores' | 'confman';
-  /** Least number of requests per CPU second that is expected, as a multiple of etcd's. */
+  /** Minimum number of requests per CPU second that is expected, as a multiple of etcd's. */
   readonly target?: number;
 }
 

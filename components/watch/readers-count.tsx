@@ -5,7 +5,7 @@ import { formatNumber } from '../ui/format.ts';
 
 export const CLIENT_STATE_LABELS = { has: 'up to date', told: 'unconfirmed', behind: 'behind', stalled: 'stopped confirming' } as const;
 
-/** Most clients that are named per state. */
+/** Maximum number of clients that are named per state. */
 const NAMED_MAX = 3;
 
 /** Counts clients by state, and names those that are behind or have stopped confirming. */

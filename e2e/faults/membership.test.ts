@@ -13,7 +13,7 @@ const EXIT_REMOVED = 6;
 
 let cluster: RealCluster | null = null;
 
-/** Most characters of a node's output that are shown when a test fails. */
+/** Maximum number of characters of a node's output that are shown when a test fails. */
 const SHOWN_MAX = 6_000;
 
 beforeEach(() => {

@@ -3,9 +3,9 @@ import type { ConfmanError } from './errors.ts';
 
 /** Time that a node waits unless the request sets another. */
 export const WAIT_MS_DEFAULT = 5000;
-/** Least time for which a refused write is retried. An attempt that is cut off would turn the refusal into an unknown outcome. */
+/** Minimum time for which a refused write is retried. An attempt that is cut off would turn the refusal into an unknown outcome. */
 export const RETRY_MS_MIN = 250;
-/** Most time that is left for a node's response to arrive. */
+/** Maximum time that is left for a node's response to arrive. */
 const RESPONSE_MS_MAX = 500;
 
 /** Problems after which a write may have taken effect. All others are refusals. */

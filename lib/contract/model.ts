@@ -5,7 +5,7 @@
 import type { AUDIT_ACTIONS } from './audit-actions.ts';
 import type { ActorKind } from './names.ts';
 
-/** Most revisions in one purge. */
+/** Maximum number of revisions in one purge. */
 export const PURGED_REVISIONS_MAX = 100;
 
 export const ENTRY_TYPES = ['text', 'json', 'yaml', 'number', 'boolean'] as const;

@@ -12,7 +12,7 @@ export { policyPaths };
 export const POLICY_COLOURS = ['red', 'orange', 'yellow', 'green', 'teal', 'blue', 'purple', 'grey'] as const;
 export type PolicyColour = (typeof POLICY_COLOURS)[number];
 
-/** Most deletions in one batch that a protected namespace accepts without a confirmation. */
+/** Maximum number of deletions in one batch that a protected namespace accepts without a confirmation. */
 export const DELETIONS_MAX = 10;
 
 /** A JSON Schema for the values of all keys that match a pattern. */

@@ -45,7 +45,7 @@ export type HoldKind = (typeof HOLD_KINDS)[number];
 
 /** Longest time for which a node keeps a request for a permit open. */
 export const PERMIT_POLL_MS = 20_000;
-/** Most keys that a request names per namespace. */
+/** Maximum number of keys that a request names per namespace. */
 export const SWITCH_KEYS_MAX = 64;
 export const SWITCH_NAMESPACES_MAX = 64;
 

@@ -10,7 +10,7 @@ export type SignInsCommand = Extract<CommandBody, { type: 'tell-sign-ins' }>;
 
 /** Time between two reports of failed sign-ins, so that somebody who guesses secrets cannot fill the audit. */
 const REFUSALS_EVERY_MS = 10 * 60_000;
-/** Most keys in one command. Each of them becomes an event. */
+/** Maximum number of keys in one command. Each of them becomes an event. */
 const KEYS_MAX = 200;
 const REASONS_MAX = 40;
 

@@ -16,7 +16,7 @@ export interface PrintedList<T> {
   readonly row: (item: T) => readonly string[];
   /** Changes the items before they are printed in any format. */
   readonly prepare?: ((items: readonly T[]) => Promise<readonly T[]>) | undefined;
-  /** Most items that are shown on a terminal without `--limit`. Only for lists that may be very long. */
+  /** Maximum number of items that are shown on a terminal without `--limit`. Only for lists that may be very long. */
   readonly onTerminal?: number | undefined;
 }
 

@@ -23,7 +23,7 @@ function kindAfter(start: Waiter, ...events: readonly WaiterEvent[]): string {
 const applied = (appliedIndex: number): WaiterEvent => ({ type: 'applied', appliedIndex, termAt });
 const commit = (requestTicket: number, commitIndex: number): WaiterEvent => ({ type: 'commit-index', requestTicket, commitIndex });
 
-describe('afterEvent', () => {
+describe('nextWaiterState', () => {
   test.each([
     ['5:100', [applied(99)], 'waiting'],
     ['5:100', [applied(99), applied(100)], 'served'],

@@ -8,7 +8,7 @@ import type { ApplyControl, PauseReason } from '../node/node-groups.ts';
 import type { Applied, StateMachine } from '../state/types.ts';
 import type { LogEntry, FetchedLog } from './fetched-log.ts';
 
-/** Most entry data in one transaction. A larger entry gets its own transaction. */
+/** Maximum entry data in one transaction. A larger entry gets its own transaction. */
 const TRANSACTION_BYTES = 64 * 1024;
 /** Time after which a turn begins no further transaction, because the thread has other work. */
 const TURN_MS_MAX = 25;

@@ -17,7 +17,7 @@ export interface FetchedRecord {
 
 /** Size of the applied records that are kept in memory. */
 export const RETAINED_BYTES = 64 * 1024 * 1024;
-/** Most terms that are kept. The oldest are forgotten first, as in the state. */
+/** Maximum number of terms that are kept. The oldest are forgotten first, as in the state. */
 const TERMS_MAX = 10_000;
 
 export class FetchedLog {

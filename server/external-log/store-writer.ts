@@ -18,7 +18,7 @@ const RETRY_MS = 100;
 const LOG_INTERVAL_MS = 10_000;
 /** Pause after the store has refused a record, because the cause takes time to remove. */
 const REFUSAL_PAUSE_MS = 1_000;
-/** Most commands in one record, and their total size. A larger command gets its own record. */
+/** Maximum number of commands in one record, and their total size. A larger command gets its own record. */
 export const COMMANDS_MAX = 1024;
 export const COMMAND_BYTES = 512 * 1024;
 /**

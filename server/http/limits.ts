@@ -4,17 +4,17 @@ import { BATCH_BYTES_MAX } from '../../lib/contract/schemas/common.ts';
 
 export const URL_BYTES_MAX = 16 * 1024;
 export const HEADERS_BYTES_MAX = 32 * 1024;
-/** Most bytes of a body that contains no value. */
+/** Maximum bytes of a body that contains no value. */
 export const SMALL_BODY_BYTES_MAX = 64 * 1024;
-/** Most bytes of JSON for one byte of a value, as in `\u0001`. */
+/** Maximum bytes of JSON for one byte of a value, as in `\u0001`. */
 const JSON_EXPANSION_MAX = 6;
 
-/** Most bytes of a PUT's body: the largest value in its longest spelling, and the other fields. */
+/** Maximum bytes of a PUT's body: the largest value in its longest spelling, and the other fields. */
 export function entryBodyBytesMax(valueBytesMax: number): number {
   return valueBytesMax * JSON_EXPANSION_MAX + SMALL_BODY_BYTES_MAX;
 }
 
-/** Most bytes of a batch's body: twice the limit for its keys and values, to leave room for escapes and the JSON around them. */
+/** Maximum bytes of a batch's body: twice the limit for its keys and values, to leave room for escapes and the JSON around them. */
 export const BATCH_BODY_BYTES_MAX = 2 * BATCH_BYTES_MAX + SMALL_BODY_BYTES_MAX;
 
 /**

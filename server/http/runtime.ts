@@ -26,7 +26,7 @@ export interface ApiSettings extends ServiceSettings {
   readonly localUsers: boolean;
   /** Addresses and networks of proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies: readonly string[];
-  /** Most blocking queries and long polls that may wait at the same time. */
+  /** Maximum number of blocking queries and long polls that may wait at the same time. */
   readonly blockingQueriesMax: number;
   /** Lifetime of a session of the console. */
   readonly sessionMs: number;

@@ -6,7 +6,7 @@ import { SegmentLog } from './segment-log.ts';
 export interface FileLogStoreOptions {
   /** Bytes per segment file; 16 MiB by default. */
   readonly segmentBytes?: number | undefined;
-  /** Most bytes of recent entries in memory; 32 MiB by default. */
+  /** Maximum bytes of recent entries in memory; 32 MiB by default. */
   readonly cacheBytes?: number | undefined;
 }
 

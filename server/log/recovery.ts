@@ -112,7 +112,7 @@ function splitSpare(device: LogDevice, segments: Segment[], lastSegment: number)
   return { live, spare: segments[lastSegment + 1] ?? null };
 }
 
-/** Most bytes that one read can return. */
+/** Maximum bytes that one read can return. */
 const SEGMENT_BYTES_MAX = 2 ** 31 - 1;
 
 class RecoveryScan {

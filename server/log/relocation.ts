@@ -5,9 +5,9 @@ import type { GroupState } from './group-log.ts';
 import type { GroupTable } from './group-table.ts';
 import type { Segment, SegmentSet } from './segment-set.ts';
 
-/** Most bytes of entries that are moved along with one batch. */
+/** Maximum bytes of entries that are moved along with one batch. */
 const MOVE_BYTES_MAX = 64 * 1024;
-/** Fewest segments with which moving entries pays. */
+/** Minimum number of segments with which moving entries pays. */
 const SEGMENTS_MIN = 3;
 
 /**

@@ -18,13 +18,13 @@ export interface SegmentLogOptions {
   readonly segmentBytes: number;
   /** Whether the first segment of a new log is preallocated. Opening then takes longer, and every sync less. */
   readonly fillsFirst?: boolean | undefined;
-  /** Most bytes of recent entries in memory, for all groups together. */
+  /** Maximum bytes of recent entries in memory, for all groups together. */
   readonly cacheBytes: number;
   /** Returns 32 random bits, for the log id and the salts. */
   readonly random: () => number;
 }
 
-/** Most groups of one log: their number is a u16. */
+/** Maximum number of groups of one log: their number is a u16. */
 const GROUPS_MAX = 65_535;
 const NO_BYTES = new Uint8Array(0);
 

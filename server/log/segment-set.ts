@@ -32,7 +32,7 @@ export interface SegmentSetOptions {
 /** Size of one write when a segment is preallocated synchronously. */
 const ZEROS_BYTES = 1024 * 1024;
 
-/** Most removed segments that are kept for reuse, besides the one that is being prepared. */
+/** Maximum number of removed segments that are kept for reuse, besides the one that is being prepared. */
 const RECYCLED_MAX = 1;
 
 /**

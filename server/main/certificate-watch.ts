@@ -10,7 +10,7 @@ const WARNING_MS = 14 * 86_400_000;
 const WARNING_SHARE = 1 / 6;
 const CHECK_MS = 60_000;
 
-/** Most certificates above a node's own that are followed. Cross-signed authorities may form a cycle. */
+/** Maximum number of certificates above a node's own that are followed. Cross-signed authorities may form a cycle. */
 const CHAIN_MAX = 6;
 
 const RENEW_HELP =

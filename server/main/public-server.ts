@@ -14,7 +14,7 @@ export interface PublicServerOptions {
   readonly api: FastifyInstance;
   /** Proxy to the web thread; null if the node serves only the API. */
   readonly web: WebProxy | null;
-  /** Most open connections. More are refused. */
+  /** Maximum number of open connections. More are refused. */
   readonly connectionsMax: number;
   /** Called for each connection that is refused because there are too many. */
   readonly onRefused: () => void;

@@ -12,9 +12,9 @@
 import type { Readable } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 
-/** Most connections that are accepted while a batch waits. */
+/** Maximum number of connections that are accepted while a batch waits. */
 export const ACCEPTS_MAX = 256;
-/** Most event streams that start with one batch. */
+/** Maximum number of event streams that start with one batch. */
 export const STREAM_STARTS_MAX = 16;
 
 export class RequestBatches {

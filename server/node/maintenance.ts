@@ -28,9 +28,9 @@ const RAISE_EVERY_MS = 1_000;
 const EXPIRE_EVERY_MS = 60_000;
 /** Interval between two expiries in a group whose log has not grown since. Its rows only become older. */
 const EXPIRE_IDLE_MS = 3_600_000;
-/** Most rows that one `expire` removes, so that its transaction does not delay the loop. */
+/** Maximum number of rows that one `expire` removes, so that its transaction does not delay the loop. */
 const EXPIRE_ROWS_MAX = 500;
-/** Most entries that one `sweep-deletions` ends: about as much work as a batch of writes. */
+/** Maximum number of entries that one `sweep-deletions` ends: about as much work as a batch of writes. */
 const SWEEP_ROWS_MAX = 500;
 /** Pause between two sweeps, in which other commands have the log to themselves. */
 const SWEEP_PAUSE_MS = 25;

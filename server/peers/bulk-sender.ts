@@ -1,6 +1,6 @@
 import type { Connection } from './connection.ts';
 
-/** Most bytes that wait in the socket: enough to keep the connection busy, few enough that transfers take turns fairly. */
+/** Maximum bytes that wait in the socket: enough to keep the connection busy, few enough that transfers take turns fairly. */
 const AHEAD_BYTES_MAX = 256 * 1024;
 
 /** A transfer that is sent in one or more frames, in turns with all others of the connection. */

@@ -32,7 +32,7 @@ const ENTRY_HEAD_BYTES = 13;
 const POSITION_BYTES = 16;
 /** Bytes of the smallest message: tag, flag, two empty strings and the term. */
 const MESSAGE_BYTES_MIN = 12;
-/** Most messages in one frame. */
+/** Maximum number of messages in one frame. */
 const FRAME_MESSAGES_MAX = 4096;
 
 // ---------------------------------------------------------------- sizes

@@ -10,7 +10,7 @@ import { assert } from '../../lib/kernel/assert.ts';
 import type { Message, PeerId } from '../raft/types.ts';
 import { ByteReader, ByteWriter, str8Bytes, WireError } from './bytes.ts';
 
-/** Most heartbeats in one set. If there are more, all are sent as ordinary messages. */
+/** Maximum number of heartbeats in one set. If there are more, all are sent as ordinary messages. */
 const SET_MAX = 4096;
 
 /** A heartbeat without a read confirmation, or its response. */

@@ -315,7 +315,7 @@ export interface PeerLimits {
   readonly handshakeMsMax: number;
   /** *(pair)* Most bytes that are read from a connection before it is authenticated. */
   readonly handshakeBytesMax: number;
-  /** Most accepted connections that are not authenticated yet. A new one replaces the oldest. */
+  /** Maximum number of accepted connections that are not authenticated yet. A new one replaces the oldest. */
   readonly unauthenticatedMax: number;
   /** Interval in which a refusal is logged once per source and reason. */
   readonly refusalLogMs: number;
@@ -329,7 +329,7 @@ export interface PeerLimits {
   readonly reconnectMsMax: number;
   /** *(pair)* Largest body of a frame with Raft messages. */
   readonly raftFrameBytesMax: number;
-  /** Most bytes of Raft messages that may wait in a connection. */
+  /** Maximum bytes of Raft messages that may wait in a connection. */
   readonly raftQueueBytesMax: number;
   /** *(pair)* Largest payload of one bulk frame. */
   readonly bulkChunkBytesMax: number;

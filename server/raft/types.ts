@@ -240,17 +240,17 @@ export interface RaftConfig {
   readonly random: () => number;
   /** Applied index of the state machine at the start. Entries up to it are not returned again. */
   readonly applied: number;
-  /** Most bytes of entries in one append. A single entry may exceed it. */
+  /** Maximum bytes of entries in one append. A single entry may exceed it. */
   readonly sizePerMsgBytesMax: number;
-  /** Most appends on their way to one follower. */
+  /** Maximum number of appends on their way to one follower. */
   readonly inflightMessagesMax: number;
-  /** Most bytes of entries on their way to one follower. A single message may exceed it. */
+  /** Maximum bytes of entries on their way to one follower. A single message may exceed it. */
   readonly inflightBytesMax: number;
-  /** Most bytes of uncommitted data at the leader. Beyond that, proposals are refused. */
+  /** Maximum bytes of uncommitted data at the leader. Beyond that, proposals are refused. */
   readonly uncommittedBytesMax: number;
-  /** Most bytes of entries that one `Ready` returns for applying. A single entry may exceed it. */
+  /** Maximum bytes of entries that one `Ready` returns for applying. A single entry may exceed it. */
   readonly committedBytesPerReadyMax: number;
-  /** Most reads that wait for an index: at the leader those of all members, at a follower its own. */
+  /** Maximum number of reads that wait for an index: at the leader those of all members, at a follower its own. */
   readonly pendingReadsMax: number;
 }
 

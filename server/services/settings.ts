@@ -7,16 +7,16 @@ export interface ServiceSettings {
   readonly defaultConsistency: ConsistencyMode;
   readonly valueBytesMax: number;
   readonly strictNamespaces: boolean;
-  /** Most reads that may wait at the same time. */
+  /** Maximum number of reads that may wait at the same time. */
   readonly waitersMax: number;
   /** Size of this thread's read cache; 0 turns it off. */
   readonly readCacheBytes: number;
-  /** Most committed entries that a ready node may still have to apply. */
+  /** Maximum number of committed entries that a ready node may still have to apply. */
   readonly readyLagEntriesMax: number;
   /** Longest time that a read replica serves stale data; 0 for no limit. */
   readonly staleMsMax: number;
   readonly writeDeadlineMs: number;
-  /** Most event streams that may be open at the same time. */
+  /** Maximum number of event streams that may be open at the same time. */
   readonly streamsMax: number;
   /** Hosts and networks that outbound requests may reach besides public addresses. */
   readonly webhookAllow: readonly string[];

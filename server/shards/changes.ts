@@ -7,7 +7,7 @@ import { planMoves } from './plan.ts';
 import type { FirstMember, Registry, RegistryGroup, RegistryMove } from './registry.ts';
 import { PARTITIONS, type PlannedMove, ROUTES_MAX, type Routing } from './types.ts';
 
-/** Most groups at a time. A token has at most 64 elements: one for each group, and one for the registry. */
+/** Maximum number of groups at a time. A token has at most 64 elements: one for each group, and one for the registry. */
 export const GROUPS_MAX = 63;
 
 /** The registry as it is stored: without its ledger, which only grows, and with the previous routes while the last change can be undone. */

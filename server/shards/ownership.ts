@@ -36,7 +36,7 @@ export interface NamespaceOwnership {
   readonly since: number;
 }
 
-/** Most namespaces whose ownership is cached. Beyond that the cache is cleared. */
+/** Maximum number of namespaces whose ownership is cached. Beyond that the cache is cleared. */
 const CACHED_MAX = 10_000;
 
 export class Ownership {

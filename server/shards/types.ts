@@ -3,7 +3,7 @@
 /** Number of logical partitions. Namespaces without a prefix route are spread over them by the first byte of their SHA-256. */
 export const PARTITIONS = 256;
 
-/** Most prefix routes in a registry. Planning a change looks at each of them. */
+/** Maximum number of prefix routes in a registry. Planning a change looks at each of them. */
 export const ROUTES_MAX = 512;
 
 /** Routes `prefix` and all namespaces below it to `group`, unless a longer route covers them. Prefixes match whole segments. */

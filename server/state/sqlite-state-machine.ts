@@ -30,7 +30,7 @@ import type { Registry } from '../shards/registry.ts';
 import type { Applied, ApplyInput, EncryptionState, Stamp, StateIdentity, StateMachine, StateReader, TermRow } from './types.ts';
 import type { Keyring } from '../libraries/encryption/keyring.ts';
 
-/** Most terms that are remembered. Tokens of older terms are accepted without proof. */
+/** Maximum number of terms that are remembered. Tokens of older terms are accepted without proof. */
 export const TERMS_KEPT = 10_000;
 
 /** Header of a frame in the write-ahead log, which also contains one page. */
@@ -41,7 +41,7 @@ export interface OpenOptions {
   readonly create?: Genesis | undefined;
   /** Whether SQLite checks the whole file for damage before it is used. Takes time in proportion to its size. */
   readonly quickCheck?: boolean | undefined;
-  /** Most entries that the deletion of a namespace deletes in one step. For tests. */
+  /** Maximum number of entries that the deletion of a namespace deletes in one step. For tests. */
   readonly endedAtOnceMax?: number | undefined;
 }
 

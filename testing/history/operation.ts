@@ -53,9 +53,9 @@ export interface Model<State, Input, Output> {
 
 /** Limits of the search for one key. If it reaches one of them, the verdict is `undecided`. */
 export interface SearchLimits {
-  /** Most calls of `Model.step`, which limits the time. */
+  /** Maximum number of calls of `Model.step`, which limits the time. */
   readonly stepsMax: number;
-  /** Most memory for visited configurations and states, by estimate. */
+  /** Maximum memory for visited configurations and states, by estimate. */
   readonly memoryBytesMax: number;
 }
 

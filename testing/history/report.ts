@@ -12,7 +12,7 @@ export interface Report {
   readonly evidence: readonly string[];
 }
 
-/** Most items that are shown of a long list. */
+/** Maximum number of items that are shown of a long list. */
 const SHOWN_MAX = 12;
 
 const count = (number: number, what: string): string => `${number} ${what}${number === 1 ? '' : 's'}`;

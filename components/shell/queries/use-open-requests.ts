@@ -7,7 +7,7 @@ import { useHydrated } from '../../ui/use-hydrated.ts';
 import { useConsole } from '../console-provider.tsx';
 import { requestsQuery } from './requests.ts';
 
-/** Most pages of open requests that are loaded. The inbox has all of them. */
+/** Maximum number of pages of open requests that are loaded. The inbox has all of them. */
 const PAGES_MAX = 10;
 
 /** Returns the open change requests that the user may see, newest first. */

@@ -10,7 +10,7 @@ import { useLive, useStaleness } from '../live/live-provider.tsx';
 import { placementQuery } from '../queries/placement.ts';
 import { outageCause } from './outage-text.ts';
 
-/** Most namespaces whose group is looked up. A change of more probably touches every group. */
+/** Maximum number of namespaces whose group is looked up. A change of more probably touches every group. */
 const PLACEMENTS_MAX = 12;
 
 /**

@@ -14,7 +14,7 @@ export interface Debounce {
   readonly splayMs: number;
 }
 
-/** Most periods of `settleMs` before changes are acted on, even if they never stop. */
+/** Maximum number of periods of `settleMs` before changes are acted on, even if they never stop. */
 const settlesMax = 4;
 
 /** Adds a change. @param random uniform in [0, 1) */

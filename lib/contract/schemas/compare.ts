@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { PrefixQuery } from './queries.ts';
 import { EntryType, NamespaceName, NextCursor, Time, Version, Restricted } from './common.ts';
 
-/** Most namespaces in one comparison. */
+/** Maximum number of namespaces in one comparison. */
 export const COMPARED_MAX = 6;
 
 export const CompareQuery = PrefixQuery.extend({

@@ -10,7 +10,7 @@ export const READER_STATES = ['has', 'told', 'behind'] as const;
 /** Allowed names of readers, which they send in the header `X-Confman-Client`. */
 export const READER_NAME = /^[\w.:@/+-]{1,128}$/;
 
-/** Most key patterns in one list of a report. */
+/** Maximum number of key patterns in one list of a report. */
 export const READER_KEYS_MAX = 256;
 
 export const ReaderRow = z

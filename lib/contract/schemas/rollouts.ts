@@ -114,7 +114,7 @@ const RolloutInstance = z
   .meta({ id: 'RolloutInstance' });
 export type RolloutInstance = z.infer<typeof RolloutInstance>;
 
-/** Most services in one response. */
+/** Maximum number of services in one response. */
 export const SERVICES_LISTED_MAX = 100;
 
 const RolloutService = z

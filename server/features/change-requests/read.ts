@@ -23,7 +23,7 @@ import { checkSchemas } from './validate.ts';
 /** Rows that a list reads from each group at a time, and how often it does so for one page. */
 const [SCAN_ROWS, SCANS_MAX] = [200, 25];
 
-/** Most users among whom the eligible approvers of a request are counted. */
+/** Maximum number of users among whom the eligible approvers of a request are counted. */
 const USERS_MAX = 200;
 /** Steps that keep their iteration readable. Any other iteration may have been a private draft, or a mistake that was corrected at once. */
 const RETAINING_STEPS: ReadonlySet<StepKind> = new Set(['approve', 'request-changes', 'rollout-start']);

@@ -13,7 +13,7 @@ import { mergeReadFacts, fanOut } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { narrowedCaller } from '../../services/reauthorize.ts';
 
-/** Most bytes of entries in one response. A longer list is refused, never truncated. */
+/** Maximum bytes of entries in one response. A longer list is refused, never truncated. */
 export const PATHS_BYTES_MAX = 64 * 1024 * 1024;
 
 /** A query for one path, or for all paths that begin with a prefix. */

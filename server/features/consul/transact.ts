@@ -25,9 +25,9 @@ export type TransactionOutcome =
   | { readonly kind: 'refused'; readonly violations: readonly PathViolation[] };
 
 const WRITE_VERBS: readonly PathOperation['verb'][] = ['set', 'cas', 'delete', 'delete-cas', 'delete-tree'];
-/** Most attempts at a transaction that other writers keep overtaking. */
+/** Maximum number of attempts at a transaction that other writers keep overtaking. */
 const ATTEMPTS_MAX = 5;
-/** Most keys in one command of the log. Only `delete-tree` can exceed it. */
+/** Maximum number of keys in one command of the log. Only `delete-tree` can exceed it. */
 const KEYS_MAX = 200;
 
 export function isWrite({ verb }: PathOperation): boolean {

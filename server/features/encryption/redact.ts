@@ -20,7 +20,9 @@ import { requireCluster } from '../../services/guards.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { requireCommandLevel } from '../../services/rules/documents.ts';
 
-/** Most searches of one group. A publication can copy a title while it is being masked, so the last search has to find nothing. */
+/**
+ * Maximum number of searches of one group. A publication can copy a title while it is being masked, so the last search has to find nothing.
+ */
 const PASSES_MAX = 5;
 /** A redaction goes on when its caller disconnects, so that it also finishes in a large cluster. */
 const REDACTION_MS = 600_000;

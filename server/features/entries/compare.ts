@@ -19,10 +19,10 @@ import { readLayers } from '../../services/lists/layers.ts';
 import { readWithLinks } from '../../services/rules/links.ts';
 import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 
-/** Most entries, and most bytes of values, that one scan returns. */
+/** Maximum number of entries, and most bytes of values, that one scan returns. */
 const PAGE_ROWS = 5_000;
 const PAGE_BYTES = 32 * 1024 * 1024;
-/** Most entries of one namespace that can be compared. */
+/** Maximum number of entries of one namespace that can be compared. */
 const ENTRIES_MAX = 100_000;
 /** Shortest value that counts as renamed if another key has it. Shorter values can be equal by chance. */
 const RENAMED_LENGTH_MIN = 16;

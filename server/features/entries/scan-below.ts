@@ -14,7 +14,7 @@ const NAMESPACES_MAX = 1000;
 
 interface ScanLimits {
   readonly values: boolean;
-  /** Most entries in one page. */
+  /** Maximum number of entries in one page. */
   readonly limit: number;
   /** On the monotonic clock, in milliseconds. */
   readonly deadlineMs: number;

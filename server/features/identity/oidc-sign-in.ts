@@ -22,11 +22,11 @@ import { NO_CLAIMS } from '../../../lib/contract/users.ts';
 import { propagateEpoch } from '../../services/rules/documents.ts';
 
 const FLOW_LIFETIME_MS = 10 * 60_000;
-/** Most unfinished sign-ins in one browser, each in its own tab. */
+/** Maximum number of unfinished sign-ins in one browser, each in its own tab. */
 const FLOWS_MAX = 5;
 const CLAIMS_BYTES_MAX = 32 * 1024;
 const NAME_CHARS_MAX = 200;
-/** Most characters of the ID token and the return path together. By default nginx allows 4 KiB of response headers. */
+/** Maximum number of characters of the ID token and the return path together. By default nginx allows 4 KiB of response headers. */
 const REDIRECT_CHARS_MAX = 3_000;
 export const FLOW_PREFIX = 'confman_sign_in_';
 

@@ -17,7 +17,7 @@ import { fanOut } from '../../services/lists/fan-out.ts';
 import { isKnownPaused } from '../webhooks/storage.ts';
 import { localUserId, userStateOf } from './local-users.ts';
 
-/** Most unfinished change requests that are searched in each group. */
+/** Maximum number of unfinished change requests that are searched in each group. */
 const REQUESTS_MAX = 10_000;
 
 /** Returns the usable API keys that `creatorIds` have created, and adds the ids of all their keys to it, since keys create keys. */

@@ -15,7 +15,7 @@ import { revealRequired, type RevealAudit } from '../../services/reveal-permissi
 import type { ValueName } from './redact.ts';
 
 const WINDOW_MS = 3_600_000;
-/** Most keys that are recorded per caller and window. */
+/** Maximum number of keys that are recorded per caller and window. */
 const KEYS_MAX = 20;
 const CALLERS_MAX = 10_000;
 const BUFFER_MAX = 10_000;
@@ -49,10 +49,10 @@ class RefusalAudit {
   }
 }
 
-/** Most events that the command `audit-reads` accepts. */
+/** Maximum number of events that the command `audit-reads` accepts. */
 const AUDITED_READS_MAX = 200;
 const DAY_MS = 86_400_000;
-/** Most buffered events, and most reads that are remembered as audited. */
+/** Maximum number of buffered events, and most reads that are remembered as audited. */
 const EVENTS_MAX = 100_000;
 /** Timeout of one command of a flush, and the minimum timeout for auditing a user's read. */
 const COMMIT_MS = 1_000;

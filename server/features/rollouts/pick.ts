@@ -6,7 +6,7 @@ import { isDown } from './conditions.ts';
 import type { ConnectedInstance, Observation, Timers } from './observation.ts';
 import { type ServiceTally, hasServices, sum, affectedCount } from './tally.ts';
 
-/** Most instances in one command, which every log store has to accept. */
+/** Maximum number of instances in one command, which every log store has to accept. */
 const STEP_INSTANCES_MAX = 1000;
 
 /** How many instances of a service should have the candidate, and the stage that requires them. */

@@ -6,7 +6,7 @@ import type { Routing } from '../../services/routing/routing.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
-/** Most namespaces that are cached. */
+/** Maximum number of namespaces that are cached. */
 const CACHED_MAX = 10_000;
 
 export interface KnownRollout extends Omit<RolloutRow, 'instances'> {

@@ -33,7 +33,7 @@ import { requireCluster } from '../../services/guards.ts';
 import { partsOf } from './registry.ts';
 import { type AppliedWrite, writeCommand, writeDeadline } from '../../services/write/write-command.ts';
 
-/** Most attempts at a change of the registry that other changes keep overtaking. */
+/** Maximum number of attempts at a change of the registry that other changes keep overtaking. */
 const ATTEMPTS_MAX = 4;
 
 /** Outcome of a change, or its plan. */

@@ -12,13 +12,13 @@ import type { RegistryMove } from '../../shards/registry.ts';
 import type { QueryResult, CommandBody, CommandResult } from '../../state/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
-/** Most bytes of rows in one command, unless a single row is larger. */
+/** Maximum bytes of rows in one command, unless a single row is larger. */
 const CHUNK_BYTES = 900 * 1024;
-/** Most rows that one release drops. */
+/** Maximum number of rows that one release drops. */
 const RELEASE_ROWS = 500;
-/** Most rows in a pass after which the range can be fenced: so few are left that copying them behind the fence is quick. */
+/** Maximum number of rows in a pass after which the range can be fenced: so few are left that copying them behind the fence is quick. */
 const FENCE_ROWS_MAX = 200;
-/** Most passes before the range is fenced anyway. Under a steady load, few rows might never be left. */
+/** Maximum number of passes before the range is fenced anyway. Under a steady load, few rows might never be left. */
 const PASSES_MAX = 20;
 /** How long a move waits for an unreachable receiving group before it is aborted, if its range is not fenced yet. */
 const UNREACHABLE_TIMEOUT_MS = 30_000;

@@ -8,7 +8,7 @@ import type { ArchiveRecord } from '../../shards/archive.ts';
 import type { CommandBody, CommandResult } from '../../state/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
-/** Most bytes of events in one command, unless a single event is larger. */
+/** Maximum bytes of events in one command, unless a single event is larger. */
 const PAGE_BYTES = 900 * 1024;
 
 /** @returns whether the group has ended; if not, the call has to be repeated later */

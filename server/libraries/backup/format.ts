@@ -13,7 +13,7 @@ export const BACKUP_FORMAT = 2;
 
 const MAGIC = 'CONFMAN BACKUP ';
 const END = 'CONFMAN BACKUP END ';
-/** Most bytes of the first two lines. The header of thousands of groups fits. */
+/** Maximum bytes of the first two lines. The header of thousands of groups fits. */
 const HEAD_BYTES_MAX = 4 * 1024 * 1024;
 const TAIL_BYTES = END.length + 64 + 1;
 

@@ -62,7 +62,7 @@ export interface NodeSettings {
   readonly valueBytesMax: number;
   readonly readCacheBytes: number;
   readonly waitersMax: number;
-  /** Most blocking queries of the Consul protocol at a time. */
+  /** Maximum number of blocking queries of the Consul protocol at a time. */
   readonly blockingQueriesMax: number;
   /** Number of voters up to which learners are promoted. */
   readonly votersMax: number;

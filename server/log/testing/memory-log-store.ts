@@ -4,7 +4,7 @@ import { SegmentLog } from '../segment-log.ts';
 export interface MemoryLogStoreOptions {
   /** Bytes per segment; 64 KiB by default. */
   readonly segmentBytes?: number | undefined;
-  /** Most bytes of recent entries in memory; 1 MiB by default. */
+  /** Maximum bytes of recent entries in memory; 1 MiB by default. */
   readonly cacheBytes?: number | undefined;
   /** Returns 32 random bits; a fixed sequence by default. */
   readonly random?: (() => number) | undefined;

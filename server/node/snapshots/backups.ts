@@ -16,7 +16,10 @@ import type { BackupConsistency } from './backup-consistency.ts';
 import type { BackupSnapshot } from './file-state-storage.ts';
 import type { Logger } from '../runtime.ts';
 
-/** Most times that the states are copied while purges overtake the copies. A restore names the purges that the last attempt has missed. */
+/**
+ * Maximum number of times that the states are copied while purges overtake the copies. A restore names the purges that the last attempt has
+ * missed.
+ */
 const ATTEMPTS_MAX = 3;
 
 export interface BackupsOptions {

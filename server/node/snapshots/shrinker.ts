@@ -17,7 +17,7 @@ export interface ShrinkerOptions extends StateSwitch {
   readonly signal: AbortSignal;
 }
 
-/** Fewest free bytes in a state, and smallest part of it, for which a copy pays. */
+/** Minimum free bytes in a state, and smallest part of it, for which a copy pays. */
 const MIN_GAIN = { bytes: 16 * 1024 * 1024, part: 0.25 };
 const RETRY_MS = 60_000;
 

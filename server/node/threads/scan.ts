@@ -20,7 +20,7 @@ interface ScanResponse {
   readonly error: { readonly kind: 'corruption' | 'other' | EncryptionError['code']; readonly message: string } | null;
 }
 
-/** Most unfinished requests of one thread. More are refused at once. */
+/** Maximum number of unfinished requests of one thread. More are refused at once. */
 const SCANS_MAX = 256;
 
 export class ScanClient {
@@ -66,7 +66,7 @@ export class ScanClient {
 
 const BATCH_MS = 2;
 
-/** Most rows that are indexed at a time, and the time that this may take. */
+/** Maximum number of rows that are indexed at a time, and the time that this may take. */
 const INDEX_ROWS = 500;
 const INDEX_MS = 10;
 /** Pause after each portion. Indexing then uses a fifth of a processor, or half of one while nothing is written. */

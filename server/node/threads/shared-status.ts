@@ -15,9 +15,9 @@ const LONG = { term: 0, commit: 1, applied: 2, common: 3, contactAt: 4 } as cons
 /** Offsets in a slot of fields that fit in 32 bits, which are cheaper to read. */
 const SHORT = { role: 0, condition: 1, leader: 2, generation: 3, level: 4, sequence: 5 } as const;
 
-/** Most threads that can wait for applied indexes. */
+/** Maximum number of threads that can wait for applied indexes. */
 export const CLIENTS_MAX = 8;
-/** Most groups that one process can have had, removed ones included. */
+/** Maximum number of groups that one process can have had, removed ones included. */
 export const GROUPS_MAX = 1024;
 const LONGS_PER_SLOT = 16;
 const SHORTS_PER_SLOT = 8;

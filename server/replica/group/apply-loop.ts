@@ -24,12 +24,12 @@ export interface ApplyLoopOptions {
   readonly confChanged: (input: ApplyInput) => void;
 }
 
-/** Most entries that one turn applies, over all groups. */
+/** Maximum number of entries that one turn applies, over all groups. */
 const ENTRIES_MAX = 512;
-/** Least number of entries that a group may apply per turn. A smaller transaction is not worth its cost. */
+/** Minimum number of entries that a group may apply per turn. A smaller transaction is not worth its cost. */
 const ENTRIES_MIN = 16;
 const BYTES_MAX = 4 * 1024 * 1024;
-/** Most bytes of entries in one transaction. A larger entry gets its own transaction. */
+/** Maximum bytes of entries in one transaction. A larger entry gets its own transaction. */
 const TRANSACTION_BYTES = 64 * 1024;
 /**
  * Time after which a turn begins no further transaction. A follower with a backlog must keep answering its leader: if two followers fail to

@@ -37,7 +37,7 @@ import type { OpenedState, StagedState, StateStorage } from '../../node/snapshot
 
 /** Number of ticks after which a ReadIndex message counts as lost. */
 const READ_RETRY_TICKS = 5;
-/** Most proposals, and bytes of them, that one group may take in a turn, so that no group can starve another (rule T5). */
+/** Maximum number of proposals, and bytes of them, that one group may take in a turn, so that no group can starve another (rule T5). */
 const PROPOSALS_MAX = 1024;
 const PROPOSED_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -86,7 +86,7 @@ export interface GroupCallbacks {
   send(messages: readonly Message[]): void;
   /** Sends the state itself to a follower. */
   sendSnapshot(message: SnapMessage): void;
-  /** Makes a write durable after all earlier ones. The host calls `persisted(number)` afterwards. */
+  /** Makes a write durable after all earlier ones. The host calls `onPersisted(number, count)` afterwards. */
   write(number: number, write: GroupWrite | null): void;
   /** Passes on proposals that this node may not propose itself: to `leader`, or back to `requeue`. */
   forward(leader: PeerId, proposals: readonly Proposal[]): void;

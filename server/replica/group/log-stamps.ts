@@ -4,7 +4,7 @@ import { readStamp } from '../../state/codec.ts';
 import type { Stamp } from '../../state/types.ts';
 import { decodeConfContext } from './conf-context.ts';
 
-/** Most bytes that are read at a time. */
+/** Maximum bytes that are read at a time. */
 const TAIL_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Stamps of all entries after `index`. A new leader stamps above them. */

@@ -15,7 +15,7 @@ export interface MergeOrder<R, P> {
   /** Compares positions, also of different groups. Negative if `a` comes first. */
   readonly compare: (a: P, groupOfA: string, b: P, groupOfB: string) => number;
   readonly rowsMax: number;
-  /** Most bytes in a page. A single larger row still makes a page of its own. */
+  /** Maximum bytes in a page. A single larger row still makes a page of its own. */
   readonly bytesMax?: number | undefined;
   readonly bytesOf?: ((row: R) => number) | undefined;
 }

@@ -6,9 +6,9 @@ import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { withRestricted } from '../reveal-permission.ts';
 
-/** Most bytes of values in one page. A page that would exceed it ends earlier. */
+/** Maximum bytes of values in one page. A page that would exceed it ends earlier. */
 export const PAGE_BYTES_MAX = 4 * 1024 * 1024;
-/** Most characters of keys and values. A larger namespace is refused, never truncated. */
+/** Maximum number of characters of keys and values. A larger namespace is refused, never truncated. */
 const CHARS_MAX = 64 * 1024 * 1024;
 const RESTARTS_MAX = 2;
 

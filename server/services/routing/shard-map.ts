@@ -20,7 +20,7 @@ import { type LineageSource, LostVersions } from './lost-versions.ts';
 
 /** Shortest interval between two reads of the registry, unless `refresh` is called. */
 const AGE_MS_MAX = 20;
-/** Most namespaces whose partition is cached. */
+/** Maximum number of namespaces whose partition is cached. */
 const PARTITIONS_CACHED_MAX = 10_000;
 
 /** What a token demands of one group's replica (`server/shards/projection.ts`). */

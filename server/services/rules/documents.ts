@@ -14,7 +14,7 @@ import { ServiceError } from '../errors.ts';
 import { waitForLevel } from '../levels.ts';
 import { broadcastEpoch } from './propagate-epoch.ts';
 
-/** Most attempts at a change that changes of other documents keep overtaking. */
+/** Maximum number of attempts at a change that changes of other documents keep overtaking. */
 const ATTEMPTS_MAX = 8;
 
 /** @throws ServiceError `level-too-low` while the group is below the needed command level */

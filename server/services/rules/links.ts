@@ -7,7 +7,7 @@ import { requireNamespace } from '../guards.ts';
 import { type Cause, fencedRead } from '../lists/fence.ts';
 import { CLUSTER_GROUP } from '../routing/placement.ts';
 
-/** Most reads that changes of other rules may overtake. */
+/** Maximum number of reads that changes of other rules may overtake. */
 const ATTEMPTS_MAX = 4;
 
 /**

@@ -28,7 +28,7 @@ import { NODE_CALL, UnreadableGroups, errorOf } from './unreadable-groups.ts';
 const REMOTE_POLL_MS = 250;
 /** Bookmarks that become due within this time are sent together. */
 const TICK_MS = 100;
-/** Most time until the engine reports an index that was read from the state. */
+/** Maximum time until the engine reports an index that was read from the state. */
 const PUBLISH_MS = 1_000;
 /** Work between two iterations of the event loop, about a millisecond: a write to one stream counts 1, and 1 more per `WORK_BYTES`. */
 const [SLICE_WORK, WORK_BYTES] = [64, 8 * 1024];

@@ -6,7 +6,7 @@ import type { WatchCommand } from '../../state/watch-types.ts';
 import { type Filter, topicsOfFilter, topicsOfNamespace } from './audiences.ts';
 import type { StreamPosition } from './stream-position.ts';
 
-/** Most topics per group. Beyond that, the half that changed longest ago is forgotten. */
+/** Maximum number of topics per group. Beyond that, the half that changed longest ago is forgotten. */
 const TOPICS_MAX = 20_000;
 
 interface GroupChanges {

@@ -10,11 +10,11 @@ import { topicsOfFilter, topicsOfNamespace } from './audiences.ts';
 
 /** How long a subscriber stays in the list after its stream has ended, so that a rolling update does not look like a failure. */
 const DISCONNECTED_MS = 30_000;
-/** Most subscribers in the list. Beyond that, those that have been disconnected longest are dropped early. */
+/** Maximum number of subscribers in the list. Beyond that, those that have been disconnected longest are dropped early. */
 const ROWS_MAX = 20_000;
-/** Most confirmations kept per subscriber: its first ones and its latest. They date the revision that it runs. */
+/** Maximum number of confirmations kept per subscriber: its first ones and its latest. They date the revision that it runs. */
 const REPORTS_MAX = 16;
-/** Most characters of key patterns kept per list. A longer list counts as all keys. */
+/** Maximum number of characters of key patterns kept per list. A longer list counts as all keys. */
 const PATTERN_CHARS_MAX = 4096;
 
 /** A namespace, alone or with those below it; null for all that the subscriber may read. */

@@ -55,7 +55,7 @@ const NO_STAMP: Stamp = { ms: 0, counter: 0, node: 'none' };
  */
 const DELETED_AT_ONCE_MAX = 500;
 
-/** Most namespaces that are remembered as existing. Beyond that the memory is cleared. */
+/** Maximum number of namespaces that are remembered as existing. Beyond that the memory is cleared. */
 const KNOWN_NAMESPACES_MAX = 10_000;
 
 export class ApplyContext {
@@ -83,7 +83,7 @@ export class ApplyContext {
   #encryption: EncryptionState;
   #rolloutNamespaces: ReadonlySet<string> | null = null;
 
-  /** Most entries that the deletion of a namespace deletes in one step. */
+  /** Maximum number of entries that the deletion of a namespace deletes in one step. */
   readonly endedAtOnceMax: number;
 
   constructor(group: string, statements: Statements, progress: Progress, endedAtOnceMax = DELETED_AT_ONCE_MAX) {

@@ -24,7 +24,7 @@ type ExpireBody = Extract<CommandBody, { type: 'expire' }>;
 export const IDEMPOTENCY_AGE_MS_MIN = 24 * 3_600_000;
 export const IDEMPOTENCY_KEEP_MIN = 10_000;
 
-/** Least number of revisions for which an index answers `longHistories` (`entries_long` in entries/schema.ts). */
+/** Minimum number of revisions for which an index answers `longHistories` (`entries_long` in entries/schema.ts). */
 const LONG_HISTORY_INDEXED = 16;
 
 /** Number of rows that are read from the database at a time. */

@@ -15,7 +15,7 @@ import type { RequestChangeRow, RequestHead, RequestQueries, RequestRow } from '
 import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { isPurged } from '../stored-value.ts';
 
-/** Most bytes of base values in one result. */
+/** Maximum bytes of base values in one result. */
 const BASE_BYTES_MAX = 8 * 1024 * 1024;
 const PAGE_ROWS = 256;
 

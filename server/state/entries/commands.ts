@@ -28,7 +28,7 @@ import {
 } from '../commands/fields.ts';
 import { UNCHANGED } from '../change-requests/types.ts';
 
-/** Most operations in one command, because each is an ordinal in the id of an audit event. The API allows 128. */
+/** Maximum number of operations in one command, because each is an ordinal in the id of an audit event. The API allows 128. */
 const OPERATIONS_MAX = 200;
 
 const otherGroup = requiringLevel(2, text);

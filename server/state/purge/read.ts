@@ -10,7 +10,7 @@ import type { QueryResult, CommandResult, Query } from '../types.ts';
 import { preparePurgeStore } from './schema.ts';
 import type { PurgeQueries, PurgeTarget } from './types.ts';
 
-/** Most rows that one page examines. */
+/** Maximum number of rows that one page examines. */
 const SCAN_ROWS = 2000;
 
 type QueryHandlers = { readonly [N in Exclude<keyof PurgeQueries, 'textRows'>]: (query: Query<N>, point: ReadPoint) => QueryResult<N> };

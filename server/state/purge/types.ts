@@ -2,7 +2,7 @@
 import { type Infer, type InferShape, checked, count, flag, list, object, oneOf, text } from '../commands/fields.ts';
 import type { RedactBody, RedactionQueries } from '../redaction/types.ts';
 
-/** Most revisions in one command. Each takes an ordinal of the audit. */
+/** Maximum number of revisions in one command. Each takes an ordinal of the audit. */
 const REVISIONS_MAX = 200;
 
 const target = object({

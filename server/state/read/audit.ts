@@ -23,7 +23,7 @@ import { hasWildcard } from '../../../lib/contract/scope.ts';
 
 const p = sql.placeholder;
 
-/** Most events that one call reads. */
+/** Maximum number of events that one call reads. */
 export const AUDIT_SCAN_ROWS = 10_000;
 /** Number of rows that are read at a time when a text is searched for. */
 const SEARCH_ROWS = 500;

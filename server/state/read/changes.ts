@@ -20,7 +20,7 @@ import { type RevisionHeader, type ValueReader, resultBytes } from '../entries/r
 import type { TermTable } from './terms.ts';
 import { isPurged } from '../stored-value.ts';
 
-/** Most events that one call reads. One entry cannot write so many, so every call makes progress. */
+/** Maximum number of events that one call reads. One entry cannot write so many, so every call makes progress. */
 export const CHANGES_SCAN_ROWS = 2000;
 
 /** Rough size of a namespace's change in a result. */

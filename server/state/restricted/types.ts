@@ -1,7 +1,7 @@
 /** The fields of the command that audits reads of restricted values. */
 import { type Infer, type InferShape, checked, count, list, nullable, object, oneOf, text } from '../commands/fields.ts';
 
-/** Most events in one command. Each takes an ordinal of the audit. */
+/** Maximum number of events in one command. Each takes an ordinal of the audit. */
 const AUDITED_READS_MAX = 200;
 
 const read = object({

@@ -11,7 +11,7 @@ import { type RollingRequest, updateRollout, findRollout, refuseInProgress, isRo
 import { rolloutInstances } from './schema.ts';
 import type { RolloutHead, RolloutStep } from './types.ts';
 
-/** Most active rollouts in a group. Like the stored texts below, it is part of command level 4. */
+/** Maximum number of active rollouts in a group. Like the stored texts below, it is part of command level 4. */
 const ACTIVE_MAX = 100;
 
 const REJECTIONS: Readonly<Record<RejectionReason, string>> = {

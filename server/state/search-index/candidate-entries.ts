@@ -19,9 +19,9 @@ export interface CandidateFinder {
   readonly extraScans: number;
 }
 
-/** Most entries for which the index is used. A more frequent text is found soon without it. */
+/** Maximum number of entries for which the index is used. A more frequent text is found soon without it. */
 const CANDIDATES_MAX = 2_000;
-/** Most changes that the index has not seen, or that came after the queried state. */
+/** Maximum number of changes that the index has not seen, or that came after the queried state. */
 const CHANGES_MAX = 5_000;
 const EXTRA_SCANS = 100;
 

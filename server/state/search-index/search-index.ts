@@ -11,9 +11,9 @@ import type { Connection } from '../database.ts';
 const PIECE_LENGTH = 32 * 1024;
 const OVERLAP_LENGTH = 512;
 const PIECES_MAX = 512;
-/** Most trigrams in one query, of three characters each. More would hardly make it narrower. */
+/** Maximum number of trigrams in one query, of three characters each. More would hardly make it narrower. */
 const TRIGRAMS_MAX = 12;
-/** Fewest texts that one batch of a sweep checks. */
+/** Minimum number of texts that one batch of a sweep checks. */
 const SWEEP_MIN = 100;
 
 const CREATE = `

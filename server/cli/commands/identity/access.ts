@@ -11,7 +11,7 @@ import type { Run } from '../../declaration.ts';
 import { confirm, print } from '../../print.ts';
 import { withClient } from '../../with-client.ts';
 
-/** Most attempts at changing a rule that others keep changing. */
+/** Maximum number of attempts at changing a rule that others keep changing. */
 const ATTEMPTS_MAX = 5;
 
 export function grantsText(grants: Readonly<LocalUser['grants']>): string {

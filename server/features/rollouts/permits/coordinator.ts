@@ -27,7 +27,7 @@ import {
 
 /** Time in which every holder renews its permit, also through another node. A new coordinator grants none before. */
 export const GRACE_MS = 10_000;
-/** Most tickets of one API key or workload, up to two for each instance. Further instances wait. */
+/** Maximum number of tickets of one API key or workload, up to two for each instance. Further instances wait. */
 const PER_CALLER_MAX = 100_000;
 const PROVEN_MAX = 16;
 

@@ -3,7 +3,7 @@ import type { MonotonicMs } from '../../../clock/clock.ts';
 import type { Hold, HoldRow } from '../../../state/types.ts';
 import type { SwitchRequest } from './messages.ts';
 
-/** Most holds that one API key or workload can cause. */
+/** Maximum number of holds that one API key or workload can cause. */
 const PER_CALLER_MAX = 1000;
 
 export type NewHold = Omit<Hold, 'changedMs'>;

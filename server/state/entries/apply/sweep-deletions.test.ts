@@ -14,7 +14,7 @@ const ROWS_MAX = 100;
 const SWEEP: CommandBody = { type: 'sweep-deletions', rowsMax: ROWS_MAX };
 const RANGE: ShardRange = [{ prefix: 'big', except: [], partitions: null }];
 const DELETE: CommandBody = { type: 'delete-namespace', namespace: 'big' };
-/** Most rows that one command may write: two for each entry, and a few of its own. */
+/** Maximum number of rows that one command may write: two for each entry, and a few of its own. */
 const WRITTEN_MAX = 2 * ROWS_MAX + 10;
 
 const keyOf = (at: number): string => `k${String(at).padStart(5, '0')}`;

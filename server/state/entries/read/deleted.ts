@@ -15,7 +15,7 @@ import { type RevisionHeader, revisionFields, revisionRow } from './revision-row
 
 const p = sql.placeholder;
 
-/** Most keys that one call reads. */
+/** Maximum number of keys that one call reads. */
 export const DELETED_SCAN_ROWS = 10_000;
 
 function prepareStatements(db: BetterSQLite3Database) {

@@ -10,7 +10,7 @@ import { isPurged } from '../../stored-value.ts';
 
 const p = sql.placeholder;
 
-/** Most bytes in a page of history, not counting the last row. */
+/** Maximum bytes in a page of history, not counting the last row. */
 export const HISTORY_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Greater than every revision. */

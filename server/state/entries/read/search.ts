@@ -19,9 +19,9 @@ import { enclosingScope } from '../../../../lib/contract/scope.ts';
 import { isRestricted } from '../../../../lib/contract/restricted.ts';
 import { isPurged } from '../../stored-value.ts';
 
-/** Most entries and namespaces that one call reads. */
+/** Maximum number of entries and namespaces that one call reads. */
 export const SEARCH_SCAN_ROWS = 2000;
-/** Most bytes of values that one call reads, not counting the last value. */
+/** Maximum bytes of values that one call reads, not counting the last value. */
 export const SEARCH_SCAN_BYTES = 16 * 1024 * 1024;
 /** The same limits for encrypted values. Such a search makes many calls in a row, and other reads wait for one of them. */
 const DECRYPT_ROWS = 64;

@@ -8,9 +8,9 @@ import { DirectSelect } from '../../direct-statements.ts';
 import type { DeletionRow } from '../deletions.ts';
 import { AUDIT_ORDINALS, audit } from '../../schema.ts';
 
-/** Most keys for which this is used. With more, most entries are live again, and reading all of them soon fills a page. */
+/** Maximum number of keys for which this is used. With more, most entries are live again, and reading all of them soon fills a page. */
 const KEYS_MAX = 20_000;
-/** Most keys in one statement. */
+/** Maximum number of keys in one statement. */
 const PART_KEYS = 500;
 
 interface WrittenKeys {

@@ -9,7 +9,7 @@ import { NO_CLAIMS } from '../../../../lib/contract/users.ts';
 import { REVIEW_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { changeRules } from './documents.ts';
 
-/** Most people that a cluster keeps. */
+/** Maximum number of people that a cluster keeps. */
 const PEOPLE_MAX = 10_000;
 /** Time after a person's last sign-in for which they are kept. */
 const PEOPLE_RETENTION_MS = 400 * 24 * 3_600_000;

@@ -18,7 +18,7 @@ import { isPurged, plaintextBytesIn, storedIn, valueFields } from '../../stored-
 
 const p = sql.placeholder;
 
-/** Most events that one page of a copy reads. */
+/** Maximum number of events that one page of a copy reads. */
 const PAGE_ROWS = 1000;
 /** Rough size of an event besides its value. */
 const EVENT_BYTES = 400;

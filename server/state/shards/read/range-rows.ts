@@ -29,9 +29,9 @@ import { isPurged, valueFields } from '../../stored-value.ts';
 
 const p = sql.placeholder;
 
-/** Most rows of each table that one call reads. */
+/** Maximum number of rows of each table that one call reads. */
 export const RANGE_SCAN_ROWS = 5000;
-/** Most rows in one command, because the receiving group writes them in one step while other writes wait. */
+/** Maximum number of rows in one command, because the receiving group writes them in one step while other writes wait. */
 const PAGE_ROWS_MAX = 500;
 /** Rough size of a row in a command besides its texts. */
 const ROW_BYTES = 250;

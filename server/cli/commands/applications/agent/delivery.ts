@@ -6,7 +6,7 @@ import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
 import { Alarm } from '../../../../services/streams/stream-event.ts';
 import { hasCandidate } from '../subscription/candidates.ts';
 
-/** Most prefixes that are remembered for a namespace. With more, the application counts as reading all of it. */
+/** Maximum number of prefixes that are remembered for a namespace. With more, the application counts as reading all of it. */
 const PREFIXES_MAX = 100;
 /** Default time that the application has for fetching published values. */
 const PUBLISHED_FETCH_MS = 60_000;

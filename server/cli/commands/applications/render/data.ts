@@ -6,7 +6,7 @@ import { yamlString } from '../../../../../lib/values/yaml-text.ts';
 import { stringify } from '../../../yaml.ts';
 import type { Setting } from '../subscription/settings.ts';
 
-/** Most characters of a YAML value with its aliases written out, which could make it many times as long. */
+/** Maximum number of characters of a YAML value with its aliases written out, which could make it many times as long. */
 const expandedCharsMax = 20_000_000;
 
 /** A number that JavaScript would write differently, such as `1.10`, `12345678901234567890` or `1e400`. */

@@ -11,10 +11,10 @@ import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
 import { shellWord } from './shell-word.ts';
 import { isPlainObject, registerStrictTags, StrictContext } from './strict-liquid.ts';
 
-/** Most characters of a template, together with everything that it includes. */
+/** Maximum number of characters of a template, together with everything that it includes. */
 const templateCharsMax = 10_000_000;
 const renderMsMax = 5000;
-/** Most characters and items that Liquid counts itself. This does not limit the memory of the process. */
+/** Maximum number of characters and items that Liquid counts itself. This does not limit the memory of the process. */
 const liquidMemoryMax = 20_000_000;
 
 /** Data for templates. It is prepared once per change, for all templates together. */

@@ -28,7 +28,7 @@ export interface Variables {
   readonly errors: readonly string[];
 }
 
-/** Most bytes of one variable on Linux, including its name, `=` and a NUL: `MAX_ARG_STRLEN`, execve(2). */
+/** Maximum bytes of one variable on Linux, including its name, `=` and a NUL: `MAX_ARG_STRLEN`, execve(2). */
 const variableBytesMax = 131_072;
 
 /**

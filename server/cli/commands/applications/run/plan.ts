@@ -17,7 +17,9 @@ export interface PlanOptions {
   readonly onNotice: (text: string) => void;
 }
 
-/** Most keys of a candidate whose effect on the files is tested by rendering. Of more, it is enough that a template reads them. */
+/**
+ * Maximum number of keys of a candidate whose effect on the files is tested by rendering. Of more, it is enough that a template reads them.
+ */
 const testedKeysMax = 50;
 
 export function planOf(run: Run, { command, targets, reloads, ended, onNotice }: PlanOptions): Plan {
