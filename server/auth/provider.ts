@@ -146,10 +146,8 @@ export class Provider {
     const metadata = { client_id: clientId, [oidc.clockTolerance]: TOLERANCE_SECONDS };
     const fetch: oidc.CustomFetch = async (url, init: object) => fetchFromIssuer(url, init, caFile);
     // oxlint-disable-next-line typescript/no-deprecated -- marked so to stand out: settings allow it for a provider on this machine only
-    const allowInsecure: ((configuration: oidc.Configuration) => void) | null = issuer.startsWith('http:')
-      ? oidc.allowInsecureRequests
-      : null;
-    const execute = allowInsecure === null ? [] : [allowInsecure];
+    const allowHttp: ((configuration: oidc.Configuration) => void) | null = issuer.startsWith('http:') ? oidc.allowInsecureRequests : null;
+    const execute = allowHttp === null ? [] : [allowHttp];
     if (this.#discovery === null || this.#monotonicMs() - this.#discovery.atMs > freshMs) {
       const options = { timeout: RESPONSE_SECONDS_MAX, execute, [oidc.customFetch]: fetch };
       const found = await oidc.discovery(new URL(issuer), clientId, metadata, authentication, options);

@@ -49,7 +49,7 @@ export async function blockingRead(
     const currentIndex = Math.min(...read.data.map(shownIndex));
     if (currentIndex > index || (currentIndex < index && mode === 'linearizable')) return read;
     if (currentIndex < index) return readIfChanged(true);
-    poller.has(readToken(read));
+    poller.has(tokenOfState(read));
     return sources.monotonicMs() >= deadlineMs ? read : null;
   };
   try {
@@ -66,7 +66,7 @@ export async function blockingRead(
 }
 
 /** The state of every group that was read. */
-export function readToken({ group, applied, also = [] }: ReadFacts): Token {
+export function tokenOfState({ group, applied, also = [] }: ReadFacts): Token {
   return parseToken([{ group, applied }, ...also].map((part) => formatVersion(part.group, part.applied)).join(','));
 }
 

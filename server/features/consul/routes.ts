@@ -8,7 +8,7 @@ import { pathError, readablePath } from '../../../lib/contract/paths.ts';
 import type { WriteCall } from '../../services/call.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { LeaderForward, type ReadFacts, ServiceError } from '../../services/errors.ts';
-import { blockingRead, withMode, shownIndex, readToken } from './blocking-read.ts';
+import { blockingRead, withMode, shownIndex, tokenOfState } from './blocking-read.ts';
 import { CATALOG, Catalog } from './catalog.ts';
 import { type PathEntry, type PathMatches, type PathQuery, readPaths } from './read-paths.ts';
 import { kvPath, kvRead, kvResponse } from './kv-read.ts';
@@ -172,7 +172,7 @@ async function readOrWait(
   try {
     const { data, ...state } = await blockingRead(services, pathWaits, call, query, { index, waitMs, mode }, pollTracker);
     const found = data[0] ?? NO_MATCHES;
-    pollTracker.sent(shownIndex(found), readToken(state));
+    pollTracker.sent(shownIndex(found), tokenOfState(state));
     return { state, found };
   } finally {
     pollTracker.end();

@@ -19,7 +19,7 @@ import { readLayers } from '../../services/lists/layers.ts';
 import { readWithLinks } from '../../services/rules/links.ts';
 import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 
-/** Maximum number of entries, and most bytes of values, that one scan returns. */
+/** Maximum number of entries, and of bytes of values, that one scan returns. */
 const PAGE_ROWS = 5_000;
 const PAGE_BYTES = 32 * 1024 * 1024;
 /** Maximum number of entries of one namespace that can be compared. */

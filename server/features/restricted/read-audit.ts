@@ -52,7 +52,7 @@ class RefusalAudit {
 /** Maximum number of events that the command `audit-reads` accepts. */
 const AUDITED_READS_MAX = 200;
 const DAY_MS = 86_400_000;
-/** Maximum number of buffered events, and most reads that are remembered as audited. */
+/** Maximum number of buffered events, and of reads that are remembered as audited. */
 const EVENTS_MAX = 100_000;
 /** Timeout of one command of a flush, and the minimum timeout for auditing a user's read. */
 const COMMIT_MS = 1_000;

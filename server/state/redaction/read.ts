@@ -5,7 +5,7 @@ import type { QueryResult, CommandResult, Query } from '../types.ts';
 import { checksumOf, spansOf, TEXT_COLUMNS } from './texts.ts';
 import { TEXT_TABLES, type TextTable } from './types.ts';
 
-/** Maximum number of rows that one page examines, and most rows and occurrences from which it ends. */
+/** Maximum number of rows that one page examines, and of rows and occurrences from which it ends. */
 const SCAN_ROWS = 10_000;
 const PAGE_ROWS = 500;
 const PAGE_SPANS = 5_000;
