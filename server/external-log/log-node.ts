@@ -259,8 +259,7 @@ export class LogNode implements NodeServices {
     this.snapshots.tick();
     this.#comparisons?.tick();
     if (this.#group.checkCaughtUp()) this.#options.observer.published(DEFAULT_GROUP);
-    const { serving, machine, applying } = replica;
-    this.#checkpointer.run({ group: DEFAULT_GROUP, serving, machine, applying }, this.#options.runtime.monotonicMs());
+    this.#checkpointer.run(replica, this.#options.runtime.monotonicMs());
   }
 
   /**

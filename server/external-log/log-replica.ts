@@ -5,6 +5,7 @@
  * turns, and its responses start the next one.
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { ProposeOutcome, ReplicaCondition } from '../engine/types.ts';
 import type { OpenedState } from '../node/snapshots/state-storage.ts';
 import { type Proposal, ProposalQueue } from '../node/proposal-queue.ts';
@@ -56,6 +57,7 @@ export interface LogReplicaOptions {
 }
 
 export class LogReplica {
+  readonly group: string = DEFAULT_GROUP;
   readonly applying: LogApplyLoop;
   readonly #options: LogReplicaOptions;
   readonly #log: FetchedLog;

@@ -37,7 +37,7 @@ export const CHECKPOINT_LIMITS: CheckpointLimits = {
   intervalMs: 30_000,
 };
 
-/** The part of a replica that checkpoints need. */
+/** The part of a replica that checkpoints need. It must not be a copy: its fields are read again after a background checkpoint. */
 export interface CheckpointSubject {
   readonly group: string;
   readonly serving: boolean;

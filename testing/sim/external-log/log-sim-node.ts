@@ -22,6 +22,7 @@ export interface LogSimNodeOptions {
   readonly random: Random;
   readonly kind: MachineKind;
   readonly checkpoints: CheckpointLimits;
+  readonly backgroundCheckpoint?: () => Promise<void>;
   readonly watcher: StateWatcher;
   readonly published: (node: LogSimNode) => void;
   /** The process has ended by itself, because of a bug. */
@@ -149,6 +150,7 @@ export class LogSimNode {
       },
       relayServer: () => Promise.resolve(null),
       checkpoints,
+      backgroundCheckpoint: this.#options.backgroundCheckpoint,
     });
     if (box.transport === null) throw new Error('a node makes its transport when it is made');
     this.#process = { lifeline, node, transport: box.transport, runtime };

@@ -1,4 +1,5 @@
-import { expect, onTestFinished, test } from 'vitest';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { must } from '../../../lib/kernel/assert.ts';
@@ -8,7 +9,7 @@ import { REFERENCE } from '../machines.ts';
 import { SimNetwork } from '../network.ts';
 import { Random } from '../random.ts';
 import { Scheduler } from '../scheduler.ts';
-import { LogSimNode } from './log-sim-node.ts';
+import { LogSimNode, type LogSimNodeOptions } from './log-sim-node.ts';
 import { Stores } from './stores.ts';
 
 const NEVER_MS = 1e9;
@@ -32,7 +33,7 @@ class World {
     return new SimNetwork(this.#scheduler, this.#random.fork('network'));
   }
 
-  async add(name: string, network = this.#network): Promise<LogSimNode> {
+  async add(name: string, network = this.#network, overrides: Partial<LogSimNodeOptions> = {}): Promise<LogSimNode> {
     await this.stores.primary.create({ clusterId: 'c0c0c0c0', lineages: [{ id: '11110000', forkIndex: null }], level: 1 }, LOG_BEGINNING);
     const node = new LogSimNode({
       name,
@@ -47,6 +48,7 @@ class World {
       published: () => undefined,
       discardedState: failed,
       trace: () => undefined,
+      ...overrides,
     });
     onTestFinished(() => node.close());
     node.boot();
@@ -182,4 +184,20 @@ test('the cluster is unavailable while appends fail, although the store responds
   primary.append = append;
   expect(await world.write(two)).toBe('applied');
   expect((await world.status(two)).verdict).toBe('healthy');
+});
+
+test('a node that stops during a background checkpoint does not use its closed state', async () => {
+  const world = new World();
+  const copies: (() => void)[] = [];
+  const { node } = await world.add('n1', undefined, {
+    checkpoints: { walBytes: 1, aheadBytes: 0, restBytes: 1e9, intervalMs: 100 },
+    backgroundCheckpoint: async () => new Promise((resolve) => void copies.push(resolve)),
+  });
+  const machine = must(node?.replica?.machine, 'the node has a state');
+  await Promise.all([node?.stop(0), world.pass(1_000)]);
+  const [walBytes, checkpoint] = [vi.spyOn(machine, 'walBytes'), vi.spyOn(machine, 'checkpoint')];
+  must(copies[0], 'a checkpoint has begun')();
+  await nextTurn();
+  expect(walBytes).not.toHaveBeenCalled();
+  expect(checkpoint).not.toHaveBeenCalled();
 });
