@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import type { Engine } from '../engine/types.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 import { Authenticator, type AuthenticatorOptions } from './authenticate.ts';
+import { KeyTable } from './key-table.ts';
 import { hashSecret } from './secret.ts';
 
 const applied = { term: 1, index: 9 };
@@ -14,7 +16,7 @@ function withKeys(used: (id: string) => void = () => undefined): {
   const keys = {
     bySecretHash: (hash: string) => ({ row: table.get(hash) ?? null, applied }),
     byId: (id: string) => ({ row: [...table.values()].find((row) => row.id === id) ?? null, applied }),
-    isSeeded: () => true,
+    first: () => ({ row: keyOf('first', 'confman_first'), applied }),
   };
   return { table, authenticator: new Authenticator({ keys, wallMs: () => 0, used } as unknown as AuthenticatorOptions) };
 }
@@ -67,4 +69,19 @@ test('a key is in use while its stream is open', () => {
   table.set(hashSecret('confman_one'), keyOf('one', 'confman_one'));
   const found = authenticator.authenticate({ apiKey: 'confman_one', authorization: undefined, cookie: undefined });
   expect([found.kind === 'known' && authenticator.refresh(found.principal)?.keyId, used]).toEqual(['one', ['one', 'one']]);
+});
+
+test.each([
+  { presented: 'confman_first', revokedAt: null, kind: 'known' },
+  { presented: 'confman_wrong', revokedAt: null, kind: 'invalid' },
+  { presented: 'confman_first', revokedAt: 1, kind: 'invalid' },
+])('if the first key is applied between two lookups, $presented (revoked at $revokedAt) is $kind', ({ presented, revokedAt, kind }) => {
+  let reads = 0;
+  const engine = {
+    view: () => ({ commonIndex: 0, condition: 'ok' }),
+    read: () => ({ data: reads++ === 0 ? null : { ...keyOf('first', 'confman_first'), revokedAt }, applied }),
+  };
+  const options = { keys: new KeyTable(engine as unknown as Engine), wallMs: () => 2, used: () => undefined };
+  const authenticator = new Authenticator(options as unknown as AuthenticatorOptions);
+  expect(authenticator.resolve({ kind: 'key', hash: hashSecret(presented) }).kind).toBe(kind);
 });

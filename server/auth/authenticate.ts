@@ -127,11 +127,13 @@ export class Authenticator {
   }
 
   #byHash(key: Pick<LastKey, 'hash' | 'row'>): AuthResult {
-    const { row, applied } = this.#options.keys.bySecretHash(key.hash);
-    if (row === null && !this.#options.keys.isSeeded()) {
+    const found = this.#options.keys.bySecretHash(key.hash);
+    // Another thread may apply the first key between the two lookups, so its hash is compared as well.
+    const { row, applied } = found.row === null ? this.#options.keys.first() : found;
+    if (row === null) {
       return { kind: 'unseeded', detail: 'the cluster is being formed, and this node has no API keys yet: try again in a moment' };
     }
-    if (row === null || (row !== key.row && !sameHash(row.secretHash, key.hash))) return UNKNOWN_KEY;
+    if (row !== key.row && !sameHash(row.secretHash, key.hash)) return UNKNOWN_KEY;
     key.row = row;
     if (!this.#isInForce(row)) return UNKNOWN_KEY;
     this.#options.used(row.id);

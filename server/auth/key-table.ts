@@ -36,12 +36,12 @@ export class KeyTable {
   }
 
   /**
-   * Whether this node has applied the first key. Before that it cannot tell a wrong key from a right one.
+   * Looks up the cluster's first key. Until a node has applied it, the node cannot tell a wrong key from a right one.
    *
    * @throws ReplicaUnavailableError when this node has no readable state
    */
-  isSeeded(): boolean {
-    return this.byId(FIRST_KEY_ID).row !== null;
+  first(): KeyLookup {
+    return this.byId(FIRST_KEY_ID);
   }
 
   #lookUp(cacheKey: string, read: () => { readonly data: ApiKeyRow | null; readonly applied: LogPosition }): KeyLookup {
