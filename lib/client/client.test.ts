@@ -124,6 +124,26 @@ describe('a version that the cluster refuses', () => {
     expect(confman.session.export().token).toBe(`${history}/5:42`);
   });
 
+  test("is dropped if it is the session's, although the caller names an earlier one of its history", async () => {
+    server.script(({ headers }) =>
+      String(headers['x-confman-min-version']).includes('5:42')
+        ? problem('version-lost-in-restore', { history })
+        : versioned(`${restored}/9:50`, entry),
+    );
+    const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
+    const read = async () => confman.config.get('app', 'k', { minVersion: `${history}/5:7` });
+    await Promise.all([read(), read()]);
+    expect(minVersions(server).filter((token) => String(token).includes(`${history}/5:7`))).toHaveLength(2);
+    expect(notices).toMatchObject([{ type: 'version-dropped', version: '5:42' }]);
+  });
+
+  test.each(['5:42', '5:50', 'g1=2:9'])("stays in the session if it may be the caller's %s", async (version) => {
+    server.script(() => problem('version-lost-in-restore', { history }));
+    const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
+    expect((await failure(confman.config.get('app', 'k', { minVersion: `${history}/${version}` }))).code).toBe('version-lost-in-restore');
+    expect(confman.session.export().token).toBe(`${history}/5:42`);
+  });
+
   test('ends in the error when there is nothing left to drop', async () => {
     server.script(() => problem('version-from-the-future', { history }));
     const error = await failure(client({ session: new Session({ token: `${history}/5:42`, clock: null }) }).config.get('app', 'k'));

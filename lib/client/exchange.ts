@@ -2,7 +2,7 @@
  * Makes a whole call. It tries the endpoints, repeats reads without refused versions, and returns cached responses while the cluster is
  * down.
  */
-import { dropHistory, keepHistory, formatToken, parseToken } from '../contract/token.ts';
+import { keepHistory, formatToken, parseToken } from '../contract/token.ts';
 import { withNamesInQuery } from '../contract/api-paths.ts';
 import { HISTORY_PROBLEMS } from '../contract/problem-types.ts';
 import { blamesEndpoint, defaultRetry, mayRetry, pauseBefore } from './backoff.ts';
@@ -13,7 +13,7 @@ import { type Environment, pause, systemEnvironment } from './environment.ts';
 import { ConfmanError } from './errors.ts';
 import { explainDropped, explainsLess, withNoLeader } from './explain-failure.ts';
 import { type Attempt, type HttpDependencies, type OpenStream, type RawResponse, attemptOnce, openStream } from './http.ts';
-import { type Expecting, type ReadRequest, type Request, type WriteRequest, acceptsCached, headersOf } from './request.ts';
+import { type Expecting, type ReadRequest, type Request, type WriteRequest, acceptsCached, demandedToken, headersOf } from './request.ts';
 import { Session } from './session.ts';
 import { mayHaveTakenEffect, RETRY_MS_MIN, WAIT_MS_DEFAULT, withUnknownOutcome } from './write-outcome.ts';
 import type { ProblemCode } from '../contract/problems.ts';
@@ -71,6 +71,10 @@ export class Exchange {
   /** Returns an exchange with another session and everything else shared. */
   withSession(session: Session): Exchange {
     return new Exchange({ ...this.#options, session }, this.subscriptions);
+  }
+
+  get endpointCount(): number {
+    return this.#endpoints.count;
   }
 
   get canFailOver(): boolean {
@@ -322,22 +326,20 @@ export class Exchange {
   }
 
   /**
-   * Drops the refused history from the session and reports it once, so that the read can be repeated. If the caller demanded the version,
-   * the error is left to the caller.
+   * Drops the refused history from the session and reports it once, so that the read can be repeated. If the refused version may be the
+   * caller's own, the error is left to the caller.
    *
    * @returns whether to repeat the request; each repetition demands less, so this ends
    */
   #dropRefused(request: Request, attempt: Attempt, error: ConfmanError): boolean {
     const history = error.problem?.history;
     if (request.kind !== 'read' || history === undefined || !(HISTORY_PROBLEMS as ReadonlySet<string>).has(error.code)) return false;
-    const { minVersion, session } = request.options;
-    if (session === false || (minVersion !== undefined && keepHistory(parseToken(minVersion), history).length > 0)) return false;
-    const sent = attempt.headers['x-confman-min-version'];
-    if (sent === undefined) return false;
-    const sessionToken = this.session.token;
+    const partOf = (token: string | null | undefined): string => formatToken(keepHistory(parseToken(token ?? '0:0'), history));
+    const refused = partOf(attempt.headers['x-confman-min-version']);
+    if (request.options.session === false || refused === partOf(request.options.minVersion)) return false;
     // Another call has dropped the history already, and may have seen newer versions since.
-    if (formatToken(keepHistory(parseToken(sent), history)) !== formatToken(keepHistory(sessionToken, history))) return true;
-    if (dropHistory(sessionToken, history).length === sessionToken.length) return false;
+    if (refused !== partOf(demandedToken(request.options, this.session))) return true;
+    if (refused !== partOf(this.session.export().token)) return false;
     const version = this.session.drop(history) ?? '';
     this.notify({
       type: 'version-dropped',
