@@ -251,6 +251,14 @@ export class RealCluster {
     });
   }
 
+  /** Transfers the leadership of `default` to a node. A transfer can time out on a busy machine, and is then requested again. */
+  async makeLeader(node: NodeProcess): Promise<void> {
+    await until(`${node.id} leads`, async () => {
+      await this.api(node, '/cluster/groups/default/leader', { method: 'POST', body: { node: node.id } });
+      return (await this.leader([node])) === node;
+    });
+  }
+
   /** Returns a value from `/metrics`. The name includes the labels as they are printed. */
   async metric(node: NodeProcess, name: string): Promise<number> {
     const { text } = await this.api(node, '/metrics');

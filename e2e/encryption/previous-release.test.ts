@@ -20,13 +20,17 @@ const ONCE = { 'idempotency-key': 'once' };
 let previous: Build;
 
 async function upgrade(fixture: EncryptionFixture, node: NodeProcess): Promise<void> {
-  expect((await node.terminate()).code).toBe(0);
+  const { code } = await node.terminate();
+  // With an external log, the previous release exits with this error if it stops during a checkpoint.
+  expect(code === 0 || node.output.includes('The database connection is not open'), node.output.slice(-2000)).toBe(true);
   node.program = PROGRAM;
   fixture.writeKeys(node, [OLD_KEY]);
   await fixture.restart([node]);
 }
 
 async function expectLevelTooLow({ cluster }: EncryptionFixture, node: NodeProcess): Promise<void> {
+  // A lagging follower would forward the request to a leader of the release, which does not know it.
+  await cluster.makeLeader(node);
   const responses = await Promise.all([
     cluster.api(node, '/cluster/encryption', { method: 'PUT', body: { keyId: idOfKey(OLD_KEY) } }),
     cluster.api(node, `${entryPath('shop', 'restored')}/purge?confirm=shop`, { method: 'POST', body: { revisions: [1] } }),

@@ -86,8 +86,7 @@ async function relayToRelease(node: NodeProcess): Promise<void> {
     for (const other of others) expect(other.isRunning, `${after}: ${other.output.slice(-1000)}`).toBe(true);
   };
   const leader = others[0] as NodeProcess;
-  const transfer = { method: 'POST', body: { node: leader.id } };
-  await until('the release leads', async () => (await cluster.api(leader, '/cluster/groups/default/leader', transfer)).status === 200);
+  await cluster.makeLeader(leader);
 
   const { json: document } = await cluster.api(node, '/openapi.json');
   for (const [template, { get }] of Object.entries(document['paths'] as Record<string, { get?: unknown }>)) {
@@ -132,6 +131,8 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
         node.start();
         await cluster.ready();
         if (node !== cluster.nodes[0]) continue;
+        // A lagging follower would forward the request to a leader of the release, which does not know it.
+        await cluster.makeLeader(node);
         expect((await setPolicy(node, 'shared', { sharedWith: ['heir'] })).code).toBe(level < INHERITANCE_LEVEL ? 'level-too-low' : null);
         await relayToRelease(node);
         const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === 'n1,n2,n3').length;
