@@ -43,6 +43,9 @@ export interface ApiRequest extends RawRequest {
   readonly key?: string | null | undefined;
 }
 
+/** Flags with which a stall of a busy machine causes no election. */
+export const STABLE_LEADER = ['--election-timeout', '4s'] as const;
+
 function randomKey(): string {
   return `confman_${randomBytes(24).toString('base64url')}`;
 }

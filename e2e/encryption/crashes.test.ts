@@ -3,10 +3,11 @@ import { randomBytes } from 'node:crypto';
 import { watch } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { STABLE_LEADER } from '../cluster/cluster.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
-import { EncryptionFixture, OLD_KEY } from './fixture.ts';
+import { EncryptionFixture, LATEST, OLD_KEY } from './fixture.ts';
 import { logsOf, POSTGRES, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findStored } from './traces.ts';
@@ -30,13 +31,15 @@ function logs(message: string): Step {
     });
 }
 
-/** Polls without a pause, because these steps are short. */
+/** Polls without a pause, because these steps are short. It polls the leader, because a rewrite does not wait for a follower. */
 function rowsLeftBelow(rows: number): Step {
-  return async (_, fixture) => {
+  return async (leader, { cluster }) => {
     for (;;) {
-      const { phase, rowsLeft } = await fixture.status();
+      const { status, json, text } = await cluster.api(leader, '/cluster/encryption', { headers: LATEST });
+      expect([200, 503], text).toContain(status);
+      const { phase, rowsLeft } = json;
       expect(phase, 'the rewrite has ended before the crash').not.toBe('scrubbing');
-      if (phase === 'rewriting' && rowsLeft < rows) return;
+      if (phase === 'rewriting' && Number(rowsLeft) < rows) return;
     }
   };
 }
@@ -93,7 +96,7 @@ describe.each(['the leader', 'all nodes'])('kill -9 of %s', (victims) => {
     });
 
   test('while a purge and an activation have reached only some groups', async () => {
-    const fixture = await EncryptionFixture.start(RAFT);
+    const fixture = await EncryptionFixture.start(RAFT, { flags: STABLE_LEADER });
     const { cluster } = fixture;
     const [n1, , n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
     await fixture.distribute([OLD_KEY]);

@@ -26,7 +26,7 @@ test('a key file without encryption is reported, and so are nodes without the ke
   await fixture.distribute([OLD_KEY], [n3]);
   const isOff = 'n3 has an encryption key, but encryption is off';
   await expect.poll(async () => (await cli(fixture, 'status')).out).toContain(isOff);
-  expect.soft((await cli(fixture, 'encryption', 'status')).out).toContain(isOff);
+  await expect.poll(async () => (await cli(fixture, 'encryption', 'status')).out).toContain(isOff);
   await until('n3 logs it', () => n3.logged('encryption-off').length > 0);
 
   await fixture.distribute([OLD_KEY]);

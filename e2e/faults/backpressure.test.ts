@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type Socket, connect } from 'node:net';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { RawResponse } from '../cluster/http.ts';
@@ -21,6 +21,8 @@ let follower: NodeProcess;
 
 beforeAll(async () => {
   cluster = await takeCluster();
+});
+beforeEach(async () => {
   leader = await cluster.leader();
   follower = cluster.others(leader)[0] as NodeProcess;
 });

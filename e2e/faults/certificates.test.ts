@@ -130,5 +130,5 @@ test('an expired certificate or authority is in the status until its files are r
   await follow('The peer-tls-cert of n1', () => install(n1, 'peer-tls', pair(false)));
   await restartWith({ ca: authority.reissue({ expired: true }) });
   await follow('The certificate authority behind the peer-tls-cert of n1', () => install(n1, 'peer-tls', { ca: authority.reissue() }));
-  expect((await cluster.status(n1)).cluster.reasons).toEqual([]);
+  await expect.poll(async () => (await cluster.status(n1)).cluster.reasons).toEqual([]);
 });

@@ -65,11 +65,11 @@ test.each([
   const after = await fill(cluster, `after-${what}`, cluster.others(victim));
   const status = await until('the cluster page says so', async () => {
     const found = await cluster.status(leader);
+    expect(found.cluster.verdict).toBe('degraded');
+    expect(found.cluster.reasons).toContainEqual(expect.objectContaining({ code: 'replica-quarantined', node: victim.id }));
     return found.groups[0]?.members.some(({ node, role }) => node === victim.id && role === 'quarantined') === true ? found : null;
   });
-  expect(status.cluster.verdict).toBe('degraded');
   expect(status.cluster.canLose).toBe(0);
-  expect(status.cluster.reasons).toContainEqual(expect.objectContaining({ code: 'replica-quarantined', node: victim.id }));
   for (const node of cluster.others(victim)) await expectFilled(cluster, node, `after-${what}`, { 'x-confman-min-version': after });
   await replaceDisk(leader, victim);
   await expectFilled(cluster, victim, `after-${what}`, { 'x-confman-min-version': after });

@@ -101,7 +101,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     await cluster.put(writer, 'shop', 'k', 'held');
     const status = await until('it is degraded', async () => {
       const seen = (await cluster.status(writer)).cluster;
-      return seen.verdict === 'degraded' && seen;
+      return seen.verdict === 'degraded' && seen.reasons.some(({ code }) => code === 'apply-stalled') && seen;
     });
     expect(status).toMatchObject({ canLose: 0, reasons: [{ code: 'apply-stalled', node: other.id }] });
     await cluster.lab(other, { holdApply: false });

@@ -4,7 +4,6 @@ import { afterEach, beforeEach, expect, onTestFailed, test } from 'vitest';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { RawResponse } from '../cluster/http.ts';
-import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -70,7 +69,7 @@ async function lastAudited(real: RealCluster, node: NodeProcess, action: string)
 }
 
 test('grows from one node to three and shrinks to one while clients write, and loses and repeats nothing', async () => {
-  const real = await RealCluster.prepare({ joining: 2 });
+  const real = await RealCluster.prepare({ joining: 2, flags: ['--history-keep', '100000/90d'] });
   cluster = real;
   const [n1, n2, n3] = real.nodes as [NodeProcess, NodeProcess, NodeProcess];
   n1.start();
@@ -121,7 +120,7 @@ test('grows from one node to three and shrinks to one while clients write, and l
 });
 
 test('replaces a killed and wiped node in one change, and lets its old disk never run again', async () => {
-  const real = await takeCluster();
+  const real = await RealCluster.start({ flags: ['--history-keep', '100000/90d'] });
   cluster = real;
   const load = Load.begin(real, 3);
   const leader = await real.leader();

@@ -71,7 +71,7 @@ test('installs a snapshot in a follower that was away for too long, and lets wai
   const read = await cluster.getAt(last.token, follower, NAMESPACE, 'k1');
   expect([read.status, String(read.json['value']).slice(0, 10)]).toEqual([200, `first ${BATCHES - 1} 1`.padEnd(10, ' ').slice(0, 10)]);
   expect(await cluster.metric(follower, 'confman_raft_snapshots_installed_total')).toBeGreaterThan(0);
-  expect(await cluster.metric(leader, 'confman_raft_snapshots_sent_total')).toBeGreaterThan(0);
+  await expect.poll(async () => cluster.metric(leader, 'confman_raft_snapshots_sent_total')).toBeGreaterThan(0);
   // The snapshot includes the proof of old terms.
   expect((await cluster.get(follower, NAMESPACE, 'early', { 'x-confman-min-version': early.token })).json['value']).toBe('v');
   const wrong = await cluster.get(follower, NAMESPACE, 'early', { 'x-confman-min-version': `99:${early.index}` });

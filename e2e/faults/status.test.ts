@@ -30,6 +30,12 @@ function cut(one: NodeProcess, others: readonly NodeProcess[]): void {
   }
 }
 
+/** Hands leadership back if a chance election has given it to `node`. */
+async function keepFollower(node: NodeProcess, leader: NodeProcess): Promise<void> {
+  if ((await cluster.status(leader)).groups[0]?.leader === node.id)
+    await cluster.api(leader, '/cluster/groups/default/leader', { method: 'POST', body: { node: leader.id } });
+}
+
 async function replace({ witness, victim }: Roles): Promise<void> {
   await until('the member is replaced', async () => (await cluster.addMember(witness, victim, victim.id)).status < 300);
 }
@@ -158,13 +164,18 @@ test('a follower that applies nothing is named by every node, the CLI and the me
   expect(await probes()).toEqual([503, 200]);
   for (const node of cluster.nodes)
     await until(`${node.id} names it`, async () => {
+      await keepFollower(victim, leader);
       const reasons = [{ code: 'apply-stalled', node: victim.id, group: 'default' }];
       expect((await cluster.status(node)).cluster).toMatchObject({ verdict: 'degraded', canLose: 0, reasons });
       expect((await cluster.api(node, '/metrics')).text).toContain(`confman_cluster_reason{code="apply-stalled",member="${victim.id}"} 1`);
       return true;
     });
-  const { code, out } = await confman(['status', '--check', '--endpoint', victim.url], { CONFMAN_KEY: cluster.adminKey });
-  expect([code, out]).toEqual([1, expect.stringMatching(`Node ${victim.id} has applied nothing in group default for \\d+ (s|min)`)]);
+  await until('the CLI names it', async () => {
+    await keepFollower(victim, leader);
+    const { code, out } = await confman(['status', '--check', '--endpoint', victim.url], { CONFMAN_KEY: cluster.adminKey });
+    expect([code, out]).toEqual([1, expect.stringMatching(`Node ${victim.id} has applied nothing in group default for \\d+ (s|min)`)]);
+    return true;
+  });
 });
 
 test.each(cases)('the status names the cause, and is unavailable while writes fail: %s', async (kind, fault) => {
@@ -178,6 +189,7 @@ test.each(cases)('the status names the cause, and is unavailable while writes fa
     await until(
       `the status shows ${kind}`,
       async () => {
+        if (kind === 'partial') await keepFollower(witness, leader);
         const { status } = await cluster.put(witness, 'status', kind, 'v', { headers: { 'x-confman-max-wait': '1s' } });
         const { verdict, reasons } = (await cluster.status(witness)).cluster;
         expect([status >= 500, verdict]).toEqual(stopsWrites ? [true, 'unavailable'] : [false, reason === null ? 'healthy' : 'degraded']);

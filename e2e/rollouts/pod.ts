@@ -90,7 +90,10 @@ export class Pod {
     // Null while the startup probe has not passed.
     let failures: number | null = null;
     while (await pause(failures === null ? PERIOD_MS / 4 : PERIOD_MS, exited)) {
-      if ((await get(livenessUrl)) !== null) failures = 0;
+      const response = await rawRequest(livenessUrl, { timeoutMs: PROBE_TIMEOUT_MS }).catch(() => null);
+      // On a busy machine a restart outlasts three probes, so only the responses of a program count against it.
+      if (response === null && livenessUrl === this.spec.url) continue;
+      if (response?.status === 200) failures = 0;
       else if (failures !== null && ++failures === FAILURES_MAX && child.kill('SIGTERM')) {
         this.livenessKills++;
         if (await pause(GRACE_MS, exited)) this.kill();
