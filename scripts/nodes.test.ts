@@ -74,8 +74,8 @@ test.each([
   expect(stderr).toMatch(/Node\.js 24 are left out.*install micromamba.*CONFMAN_NODE_24\n$/);
 });
 
-test('are the lines that the README names', () => {
-  const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
+test('are the lines that the manual names', () => {
+  const manual = readFileSync(new URL('../docs/operating/installation.md', import.meta.url), 'utf8');
   const [, ...lines] = Object.keys(NODES);
-  expect(readme).toContain(`tested on ${lines.slice(0, -1).join(', ')} and ${lines.at(-1)}`);
+  expect(manual).toContain(`tested on ${lines.slice(0, -1).join(', ')} and ${lines.at(-1)}`);
 });

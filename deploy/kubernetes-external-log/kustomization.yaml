@@ -1,4 +1,4 @@
-# Nodes without persistent volumes, on a log in PostgreSQL or etcd. The steps: docs/operating/external-log-kubernetes.md
+# Nodes without persistent volumes, on a log in PostgreSQL or etcd. The steps: docs/operating/external-log.md#kubernetes
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

@@ -108,7 +108,7 @@ describe('documents', () => {
     expect(named.length).toBeGreaterThan(10);
   });
 
-  test('list exactly the existing metrics in docs/operating/monitoring.md', () => {
+  test('list exactly the existing metrics in docs/reference/metrics.md', () => {
     const sources = [
       'server/node/metrics.ts',
       'server/replica/cluster/metrics.ts',
@@ -118,14 +118,14 @@ describe('documents', () => {
       .map(textOf)
       .join('\n');
     const exported = [...sources.matchAll(/(?:name: |gauge\(\s*)'(confman_[a-z_]+)'/g)].map(([, name]) => name);
-    const documented = [...textOf('docs/operating/monitoring.md').matchAll(/`(confman_[a-z_]+)`/g)].map(([, name]) => name);
+    const documented = [...textOf('docs/reference/metrics.md').matchAll(/`(confman_(?!shared_log)[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(20);
     expect(new Set(documented)).toEqual(new Set(exported));
   });
 
   test('list exactly the existing metrics of an external log', () => {
     const exported = [...textOf('server/external-log/log-status.ts').matchAll(/'(confman_shared_log_[a-z_]+)'/g)].map(([, name]) => name);
-    const documented = [...textOf('docs/operating/external-log.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
+    const documented = [...textOf('docs/reference/metrics.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(5);
     expect(new Set(documented)).toEqual(new Set(exported));
   });
