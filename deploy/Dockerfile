@@ -5,7 +5,7 @@ WORKDIR /src
 COPY . .
 # Everything that the product loads, and nothing else, in one folder.
 RUN node scripts/image-folder.mjs /product
-# The command line for other images: docs/guides/images.md
+# The command line for other images: docs/guides/kubernetes.md#images-without-nodejs
 RUN node scripts/sidecar-folder.mjs /confman
 
 FROM node:24-trixie-slim

@@ -1,4 +1,4 @@
-/** How far each kind of bad value gets, on real servers under a supervisor. `docs/guides/rollout-guarantees.md` has the same cases. */
+/** How far each kind of bad value gets, on real servers under a supervisor. `docs/guides/rollouts.md` has the guarantees. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
