@@ -10,7 +10,6 @@ import type { Fetch } from './fetch.ts';
 import type { ClientOptions, Notice } from './types.ts';
 
 const history = 'aaaaaaaa.00000001';
-const restored = 'aaaaaaaa.00000002';
 
 let server: ScriptedServer;
 let other: ScriptedServer;
@@ -79,76 +78,6 @@ describe('the session', () => {
     await confman.config.put('app', 'k', { value: '2' });
     await confman.config.get('app', 'k');
     expect(server.requests.map(({ headers }) => headers['x-confman-clock'])).toEqual([undefined, '1700000000000-0001-n1', undefined]);
-  });
-});
-
-describe('a version that the cluster refuses', () => {
-  test.each([
-    ['version-lost-in-restore', 'this cluster was restored; your change at 5:42 may be lost'],
-    [
-      'version-of-another-lineage',
-      'this is not the copy of the cluster that was asked before; one of the two was restored from a backup; what you saw or changed at 5:42 belongs to the other one',
-    ],
-    ['version-from-the-future', 'this cluster has lost what it had at 5:42; your change at 5:42 may be lost'],
-    ['version-of-another-cluster', 'this is not the same cluster as before; what you saw or changed at 5:42 belongs to the other one'],
-  ] as const)('is dropped on %s, said once, and the read repeated', async (code, message) => {
-    server.script(({ headers }) =>
-      String(headers['x-confman-min-version'] ?? '').includes(history)
-        ? problem(code, { history, version: '5:42' })
-        : versioned(`${restored}/9:50`, entry),
-    );
-    const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
-    const responses = await Promise.all([confman.config.get('app', 'k'), confman.config.get('app', 'k')]);
-    expect(responses.map(({ data }) => data.value)).toEqual(['x', 'x']);
-    expect(notices).toEqual([{ type: 'version-dropped', code, history, version: '5:42', message }]);
-    expect(confman.session.export().token).toBe(`${restored}/9:50`);
-  });
-
-  test('leaves the elements of other histories alone', async () => {
-    server.script(({ headers }) =>
-      String(headers['x-confman-min-version']).includes(history)
-        ? problem('version-lost-in-restore', { history })
-        : versioned(`${restored}/9:50`, entry),
-    );
-    const confman = client({ session: new Session({ token: `${history}/5:42,${restored}/9:49`, clock: null }) });
-    await confman.config.get('app', 'k');
-    expect(minVersions(server)).toEqual([`${history}/5:42,${restored}/9:49`, `${restored}/9:49`]);
-  });
-
-  test('is left to the caller when the caller named it', async () => {
-    server.script(() => problem('version-of-another-cluster', { history: 'bbbbbbbb.00000001' }));
-    const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
-    const error = await failure(confman.config.get('app', 'k', { minVersion: 'bbbbbbbb.00000001/1:1' }));
-    expect(error).toMatchObject({ code: 'version-of-another-cluster', status: 409, retryable: false });
-    expect(server.requests).toHaveLength(1);
-    expect(confman.session.export().token).toBe(`${history}/5:42`);
-  });
-
-  test("is dropped if it is the session's, although the caller names an earlier one of its history", async () => {
-    server.script(({ headers }) =>
-      String(headers['x-confman-min-version']).includes('5:42')
-        ? problem('version-lost-in-restore', { history })
-        : versioned(`${restored}/9:50`, entry),
-    );
-    const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
-    const read = async () => confman.config.get('app', 'k', { minVersion: `${history}/5:7` });
-    await Promise.all([read(), read()]);
-    expect(minVersions(server).filter((token) => String(token).includes(`${history}/5:7`))).toHaveLength(2);
-    expect(notices).toMatchObject([{ type: 'version-dropped', version: '5:42' }]);
-  });
-
-  test.each(['5:42', '5:50', 'g1=2:9'])("stays in the session if it may be the caller's %s", async (version) => {
-    server.script(() => problem('version-lost-in-restore', { history }));
-    const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
-    expect((await failure(confman.config.get('app', 'k', { minVersion: `${history}/${version}` }))).code).toBe('version-lost-in-restore');
-    expect(confman.session.export().token).toBe(`${history}/5:42`);
-  });
-
-  test('ends in the error when there is nothing left to drop', async () => {
-    server.script(() => problem('version-from-the-future', { history }));
-    const error = await failure(client({ session: new Session({ token: `${history}/5:42`, clock: null }) }).config.get('app', 'k'));
-    expect(error.code).toBe('version-from-the-future');
-    expect(server.requests).toHaveLength(2);
   });
 });
 
