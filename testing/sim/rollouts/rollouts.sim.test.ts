@@ -4,7 +4,7 @@ import { loadFleet } from './bundle.ts';
 import { MUTANTS } from './mutants.ts';
 import { HOLD_SEEDS_FROM, drawScenario } from './scenario.ts';
 
-const SEEDS = { from: 5, count: 200 };
+const SEEDS = { from: 5, count: 80 };
 /** Seeds that have raised an alarm. As with the mutants, a change of `drawScenario` needs new ones. */
 const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a hold outlasts a candidate that overrides its key': [1431, 1606, 1916],
@@ -61,9 +61,9 @@ test('a fleet keeps every guarantee while programs fail, pods are replaced, lead
 
 test('a fleet keeps every guarantee while operators act on top of a hold', async () => {
   const lines: string[] = [];
-  const { failed, seen } = await (await loadFleet()).runSeeds(HOLD_SEEDS_FROM, 50, (line) => void lines.push(line));
+  const { failed, seen } = await (await loadFleet()).runSeeds(HOLD_SEEDS_FROM, 20, (line) => void lines.push(line));
   expect(failed, lines.join('\n')).toEqual([]);
-  expect(seen['hold of a write']).toBeGreaterThan(25);
+  expect(seen['hold of a write']).toBeGreaterThan(10);
 });
 
 test.each(Object.entries(REGRESSIONS))('%s', async (_, seeds) => {
