@@ -86,6 +86,13 @@ function emitDeclarations() {
   rmSync(settings);
 }
 
+/** Copies the client's guide or reference, and keeps the links between the two working. */
+function copyManualPage(/** @type {string} */ folder, /** @type {string} */ name) {
+  const text = readFileSync(join(ROOT, 'docs', folder, 'client.md'), 'utf8');
+  const linked = text.replaceAll('../guides/client.md', 'README.md').replaceAll('../reference/client.md', 'REFERENCE.md');
+  writeFileSync(join(CLIENT_DIR, name), linked);
+}
+
 /** Builds the package from scratch. */
 export async function buildClient() {
   const manifest = /** @type {Manifest} */ (JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')));
@@ -95,5 +102,6 @@ export async function buildClient() {
   emitDeclarations();
   writeFileSync(join(CLIENT_DIR, 'package.json'), `${JSON.stringify(manifestOf(manifest), null, 2)}\n`);
   cpSync(join(ROOT, 'LICENSE'), join(CLIENT_DIR, 'LICENSE'));
-  cpSync(join(ROOT, 'docs', 'guides', 'client.md'), join(CLIENT_DIR, 'README.md'));
+  copyManualPage('guides', 'README.md');
+  copyManualPage('reference', 'REFERENCE.md');
 }
