@@ -13,6 +13,7 @@ import { ensureChromium } from './browser.mjs';
 import { checkNode, ensureInstalled, ensurePackages, ROOT, SetupError, WORK_DIR } from './install.mjs';
 import { BUILD, STAGES } from './stages.mjs';
 import { ensureParsers } from './parsers.mjs';
+import { signalGroup } from './process-group.mjs';
 import { ensureStores } from './stores.mjs';
 import { chosenSuite } from './suites.mjs';
 import { closingLine, failSkipped, reconcile, tallyPlaywright, tallyVitest } from './tally.mjs';
@@ -30,17 +31,6 @@ const failed = (note) => ({ passed: 0, failed: 1, skipped: 0, notes: [note] });
 
 /** Process groups of running stages: each is ended with the runner. @type {Set<number>} */
 const groups = new Set();
-/**
- * @param {number} group
- * @param {NodeJS.Signals} signal
- */
-function endGroup(group, signal) {
-  try {
-    process.kill(-group, signal);
-  } catch (error) {
-    if (/** @type {NodeJS.ErrnoException} */ (error).code !== 'ESRCH') throw error;
-  }
-}
 
 /**
  * Gives a process group another priority.
@@ -80,14 +70,14 @@ async function run([program = '', ...args], env, { minutesMax, beside: mode }, o
   let timedOut = false;
   const timer = setTimeout(() => {
     timedOut = true;
-    endGroup(group, 'SIGKILL');
+    signalGroup(group, 'SIGKILL');
   }, minutesMax * 60_000);
   try {
     const [status, signal] = /** @type {[number | null, string | null]} */ (await once(child, 'exit'));
     return timedOut ? `the limit of ${minutesMax} minutes` : (status ?? signal ?? 'no status');
   } finally {
     clearTimeout(timer);
-    endGroup(group, 'SIGKILL');
+    signalGroup(group, 'SIGKILL');
     groups.delete(group);
   }
 }
@@ -271,7 +261,7 @@ async function runAll(stages) {
 
 for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
   process.once(signal, () => {
-    for (const group of groups) endGroup(group, signal);
+    for (const group of groups) signalGroup(group, signal);
     process.exit(1);
   });
 }

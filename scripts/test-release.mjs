@@ -1,0 +1,75 @@
+// `npm run test:release`: the checks under "Before a release" in docs/internals/testing.md.
+
+import { checkNode, ensureInstalled, ROOT, SetupError } from './install.mjs';
+import { ensureNode, OTHER_LINES } from './nodes.mjs';
+import { PARSERS } from './parsers.mjs';
+import { runRelease } from './release-runner.mjs';
+import { ETCD, POSTGRES } from './stores.mjs';
+import { ensureTool, hasCommands, succeeds } from './tools.mjs';
+
+/** @typedef {import('./release-runner.mjs').Prerequisite} Prerequisite */
+
+/** @type {(...names: string[]) => Prerequisite[]} */
+const commands = (...names) => names.map((title) => ({ title, isMet: () => hasCommands(title) }));
+/** A program that is installed in the checkout if it is missing. @type {(wanted: import('./tools.mjs').Tool) => Prerequisite} */
+const tool = (wanted) => ({ title: wanted.title, isMet: async () => (await ensureTool(wanted)) !== null });
+/** @type {(line: import('./nodes.mjs').Line) => Prerequisite} */
+const node = (line) => ({ title: `Node.js ${line}`, isMet: async () => (await ensureNode(line)) !== null });
+/** @type {(title: string, program: string, ...args: string[]) => Prerequisite} */
+const probe = (title, program, ...args) => ({ title, isMet: async () => succeeds(program, args, { cwd: ROOT, isQuiet: true }) });
+
+const [postgres, etcd] = [tool(POSTGRES), tool(ETCD)];
+const linux = { title: 'Linux', isMet: () => process.platform === 'linux' };
+const root = { title: 'root', isMet: () => process.getuid?.() === 0 };
+const userNamespaces = probe('user namespaces', 'unshare', '--map-root-user', '--mount', 'true');
+const pythonConsul = probe('python3-consul', '/usr/bin/python3', '-c', 'import consul');
+
+// The seeds lie beyond those of the suites. They are fixed, so that a new commit does not escape one that fails.
+const SIM = 'npm run sim -- --from 100001';
+const FAULTS = 'npm run faults -- --from 101 --runs 10';
+
+/** @type {readonly import('./release-runner.mjs').Check[]} */
+const CHECKS = [
+  { name: 'sim', command: `${SIM} --seeds 1000` },
+  { name: 'sim-groups', command: `${SIM} --seeds 200 --groups 2` },
+  { name: 'sim-moves', command: `${SIM} --seeds 50 --moves` },
+  { name: 'sim-members', command: `${SIM} --seeds 200 --members` },
+  { name: 'sim-read-replicas', command: `${SIM} --seeds 200 --read-replicas` },
+  { name: 'sim-log-honest', command: `${SIM} --seeds 200 --external-log honest` },
+  { name: 'sim-log-losses', command: `${SIM} --seeds 200 --external-log losses` },
+  { name: 'sim-log-wrong-states', command: `${SIM} --seeds 200 --external-log wrong-states` },
+  { name: 'sim-rollouts', command: `${SIM} --seeds 500 --rollouts` },
+  { name: 'sim-holds', command: 'npm run sim -- --from 10100001 --seeds 200 --rollouts' },
+  { name: 'faults-raft', command: FAULTS },
+  { name: 'faults-postgres', command: `${FAULTS} --standby synchronous`, needs: [postgres] },
+  { name: 'faults-postgres-async', command: `${FAULTS} --standby asynchronous`, needs: [postgres] },
+  { name: 'faults-etcd', command: `${FAULTS} --standby etcd`, needs: [etcd] },
+  // Shorter runs miss the write that is acknowledged without a quorum.
+  { name: 'faults-mistakes', command: 'npm run faults -- --mistakes --seconds 12' },
+  { name: 'encryption', command: 'npm run test:encryption', needs: [postgres, etcd] },
+  { name: 'nodes', command: 'npm run test:nodes', needs: [postgres, etcd, ...OTHER_LINES.map(node), ...Object.values(PARSERS).map(tool)] },
+  { name: 'stores', command: 'npm run test:stores', needs: [root, ...commands('micromamba', 'debootstrap')] },
+  { name: 'install', command: 'npm run test:install', needs: [node(24)] },
+  { name: 'upgrade', command: 'npm run test:upgrade' },
+  { name: 'image', command: 'npm run test:image', needs: [root, ...commands('buildah', 'debootstrap')] },
+  { name: 'kubernetes', command: 'npm run test:kubernetes', needs: [postgres, etcd, ...commands('micromamba')] },
+  {
+    name: 'agent',
+    command: 'npm run test:agent',
+    needs: [root, pythonConsul, ...commands('micromamba', 'java', 'curl', 'patchelf', 'tini', 'musl-gcc')],
+  },
+  { name: 'tools', command: 'npm run test:tools', needs: [postgres, userNamespaces, ...commands('micromamba')] },
+  { name: 'proxies', command: 'npm run test:proxies', needs: commands('apt-get', 'dpkg-deb') },
+  { name: 'soak-raft', command: 'npm run soak -- raft', needs: [linux] },
+  { name: 'soak-postgres', command: 'npm run soak -- postgres', needs: [linux, postgres] },
+  { name: 'soak-etcd', command: 'npm run soak -- etcd', needs: [linux, etcd] },
+];
+
+try {
+  checkNode();
+  process.exitCode = await runRelease(CHECKS, { root: ROOT, args: process.argv.slice(2), prepare: ensureInstalled });
+} catch (error) {
+  if (!(error instanceof SetupError)) throw error;
+  console.error(error.message);
+  process.exitCode = 2;
+}
