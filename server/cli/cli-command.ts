@@ -1,6 +1,6 @@
 import { Command, type ErrorOptions, type ParseOptions } from 'commander';
 import { withoutValues } from './hidden-values.ts';
-import { optionHint } from './option-hint.ts';
+import { optionHint, pathOf } from './option-hint.ts';
 import { separateProgram } from './run-arguments.ts';
 
 /** What other tools call our commands. The parser only suggests names with similar letters. */
@@ -9,6 +9,11 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map(Object.entries({ set: 'put
 /** Reports the first argument of a group as an unknown command, with the parser's suggestions. Its method for that has no types. */
 export function refuseSubcommand(group: Command): never {
   return (group as Command & { unknownCommand(): never }).unknownCommand();
+}
+
+/** Returns the lines that follow the message about an invalid command line. */
+export function usageText(command: Command): string {
+  return `Usage: ${command.createHelp().commandUsage(command)}\nSee ${pathOf(command)} --help`;
 }
 
 /** A command whose messages repeat no value, and tell where an option belongs that it does not have. */
@@ -31,7 +36,6 @@ export class CliCommand extends Command {
   }
 
   #hint(message: string): string | null {
-    if (message.startsWith('error: missing required argument')) return `Usage: ${this.createHelp().commandUsage(this)}`;
     const [, option] = /^error: unknown option '--([a-z-]+)/.exec(message) ?? [];
     if (option !== undefined) return optionHint(this, option);
     const suggestion = this.parent === null ? SYNONYMS.get(/^error: unknown command '(\w+)'/.exec(message)?.[1] ?? '') : undefined;
@@ -43,6 +47,7 @@ export class CliCommand extends Command {
     const hint = this.#hint(message);
     const takesValue = this.registeredArguments.some((argument) => argument.name() === 'value');
     const shown = withoutValues(message, takesValue);
-    return super.error(hint === null ? shown : `${shown.split('\n')[0]}\n(${hint})`, options);
+    const text = hint === null ? shown : `${shown.split('\n')[0]}\n(${hint})`;
+    return super.error(`${text}\n${usageText(this)}`, options);
   }
 }

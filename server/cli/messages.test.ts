@@ -42,8 +42,17 @@ test.each([
   expect(await outputOf(line)).toContain(`(Did you mean ${command}?)`);
 });
 
-test('a missing argument comes with the usage', async () => {
-  expect(await outputOf('get')).toMatch(/Usage: \S+ get \[options\] <namespace> <key>/);
+test.each([
+  ['get', 'get', '<namespace> <key>'],
+  ['get a b c', 'get', '<namespace> <key>'],
+  ['ls --limt 1', 'ls', '[namespace]'],
+  ['put app k', 'put', '<namespace> <key> [value]'],
+  ['keys frob', 'keys', '[command]'],
+  ['rollout start app --bake soon', 'rollout start', '<namespace> [number]'],
+])('the mistake in "%s" comes with the usage', async (line, name, args) => {
+  const { code, stdout, stderr } = await cli.confman(line);
+  expect([code, stdout]).toEqual([2, '']);
+  expect(stderr.replaceAll('./confman', 'confman')).toContain(`\nUsage: confman ${name} [options] ${args}\nSee confman ${name} --help\n`);
 });
 
 test.each(['--when-approved', '--propose'])('apply %s does not advise --propose', async (option) => {

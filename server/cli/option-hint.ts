@@ -35,7 +35,7 @@ export function optionHint(command: Command, option: string): string | null {
 }
 
 function hasOption(command: Command, name: string | undefined): boolean {
-  return command.options.some((option) => option.long === `--${name}`);
+  return command.options.some((option) => !option.hidden && option.long === `--${name}`);
 }
 
 /** Returns the command, the one that it belongs to, and so on up to the program. */
@@ -47,7 +47,8 @@ function commandsBelow(command: Command): readonly Command[] {
   return command.commands.flatMap((child) => [child, ...commandsBelow(child)]);
 }
 
-function pathOf(command: Command): string {
+/** Returns the name of a command as it is typed, beginning with the program. */
+export function pathOf(command: Command): string {
   return withParents(command)
     .map((part) => part.name())
     .toReversed()

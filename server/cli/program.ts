@@ -48,7 +48,13 @@ const DECLARATIONS: readonly Declaration[] = [
 
 export const COMMANDS: readonly CommandInfo[] = listCommands(DECLARATIONS);
 
-export function createProgram(io: Io, outcome: { exitCode: number }): Command {
+export interface Outcome {
+  exitCode: number;
+  /** The command whose action has started. */
+  command?: Command;
+}
+
+export function createProgram(io: Io, outcome: Outcome): Command {
   const program = new CliCommand(COMMAND).description('Distributed configuration with version tokens that every node honours.');
   program.exitOverride().configureOutput({
     writeOut: (text) => void io.stdout.write(text),
@@ -63,6 +69,7 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
       else subcommand.option(...option);
     }
     subcommand.action(async () => {
+      outcome.command = subcommand;
       const args = subcommand.args.map(unescapeValue);
       if (args.length > subcommand.registeredArguments.length && subcommand.registeredArguments.at(-1)?.variadic !== true)
         throw new UsageError('too many arguments');

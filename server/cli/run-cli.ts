@@ -2,16 +2,17 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
+import { usageText } from './cli-command.ts';
 import { exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
 import { examplesText } from './help/add-help.ts';
 import { escapeValues } from './hidden-values.ts';
-import { COMMANDS, createProgram } from './program.ts';
+import { COMMANDS, createProgram, type Outcome } from './program.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { Io } from './io.ts';
 
 /** @param argv arguments without the program and the script */
 export async function runCli(argv: readonly string[], io: Io): Promise<number> {
-  const outcome = { exitCode: EXIT.ok as number };
+  const outcome: Outcome = { exitCode: EXIT.ok };
   try {
     if (argv[0] === '--version') {
       await io.stdout.write(`${versionOf(io)}${buildOf(io)}\n`);
@@ -37,7 +38,7 @@ export async function runCli(argv: readonly string[], io: Io): Promise<number> {
     await createProgram(io, outcome).parseAsync([...escapeValues(argv)], { from: 'user' });
     return outcome.exitCode;
   } catch (error) {
-    return reportFailure(error, argv, io);
+    return reportFailure(error, argv, io, outcome);
   }
 }
 
@@ -58,11 +59,12 @@ function isHelp(argv: readonly string[]): boolean {
   return argv.includes('--help') || argv.includes('-h');
 }
 
-async function reportFailure(error: unknown, argv: readonly string[], io: Io): Promise<number> {
+async function reportFailure(error: unknown, argv: readonly string[], io: Io, { command }: Outcome): Promise<number> {
   // Commander has printed the error, the help text or the version already.
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : argv[0] === 'run' ? NOT_STARTED : EXIT.usage;
   try {
     await printError(error, argv, io);
+    if (error instanceof UsageError) await io.stderr.write(`${command === undefined ? 'confman: try --help' : usageText(command)}\n`);
   } catch {
     // If standard error is closed as well, only the exit code can report the failure.
   }
@@ -73,7 +75,6 @@ async function reportFailure(error: unknown, argv: readonly string[], io: Io): P
 async function printError(error: unknown, argv: readonly string[], io: Io): Promise<void> {
   if (isConfmanError(error) && error.problem !== null && wantsJson(argv)) await io.stderr.write(`${JSON.stringify(error.problem)}\n`);
   else await io.stderr.write(`confman: ${explain(error)}\n`);
-  if (error instanceof UsageError) await io.stderr.write('confman: try --help\n');
 }
 
 function wantsJson(argv: readonly string[]): boolean {

@@ -1,6 +1,10 @@
 /** Options that many commands have. */
 import { Option } from 'commander';
 import type { Setting } from '../libraries/config/setting.ts';
+import type { CommandDeclaration } from './declaration.ts';
+
+/** Title of the options that plan a rollout. Only the help of `rollout start` describes them. */
+export const ROLLOUT_OPTIONS = 'Rollout options';
 
 export const messageOption = ['-m, --message <text>', 'why the change is made; kept with the revision'] as const;
 export const limitOption = ['--limit <n>', 'at most this many'] as const;
@@ -13,6 +17,20 @@ export const confirmOption = repeatedOption(
   '--confirm <namespace>',
   'confirm a mass deletion in this protected namespace; may be given several times',
 );
+
+/** Returns options that several commands share. The help lists them under their title, and the reference prints them once. */
+export function optionSet(title: string, options: NonNullable<CommandDeclaration['options']>): readonly Option[] {
+  return options.map((option) => copyOf(option).helpGroup(`${title}:`));
+}
+
+/** Returns options that work, but that the help, the reference and completion leave out. */
+export function hiddenOptions(options: NonNullable<CommandDeclaration['options']>): readonly Option[] {
+  return options.map((option) => copyOf(option).hideHelp());
+}
+
+function copyOf(option: Option | readonly [flags: string, description: string]): Option {
+  return option instanceof Option ? Object.assign(new Option(option.flags), option) : new Option(...option);
+}
 
 /** Returns an option that may be given several times. */
 export function repeatedOption(flags: string, description: string): Option {

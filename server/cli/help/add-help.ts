@@ -1,8 +1,9 @@
-/** Adds grouped help, examples and the check of global options to the program. */
+/** Adds the overview, examples and the check of global options to the program. */
+import { type Command, Help } from 'commander';
 import { COMMAND } from '../../libraries/config/command-name.ts';
+import { ROLLOUT_OPTIONS } from '../shared-options.ts';
 import { checkGlobalOptions, unusedOptions } from './global-options.ts';
-import { SECTIONS } from './sections.ts';
-import type { Command } from 'commander';
+import { overviewText } from './overview.ts';
 import type { Flags } from '../connect.ts';
 import type { Io } from '../io.ts';
 import type { CommandInfo } from './list-commands.ts';
@@ -30,21 +31,23 @@ function globalsText(unused: readonly string[]): string {
   return examples.length === 0 ? '' : `\nGlobal options (${examples.map((option) => `--${option}`).join(', ')}, …): see ${COMMAND} --help`;
 }
 
+const defaultHelp = new Help();
+const listItems: Help['formatItemList'] = (heading, items, help) => defaultHelp.formatItemList(heading, items, help);
+
+const referToRolloutOptions: Help['formatItemList'] = (heading, items, help) =>
+  heading === `${ROLLOUT_OPTIONS}:` && items.length > 0
+    ? [`${ROLLOUT_OPTIONS} (--stages, --bake, --detach, …): see ${COMMAND} rollout start --help`, '']
+    : listItems(heading, items, help);
+
+const ownOptionsFirst: Help['groupItems'] = (all, visible, groupOf) =>
+  new Map([['Options:', []], ...defaultHelp.groupItems(all, visible, groupOf)]);
+
 export function addHelp(program: Command, commands: readonly CommandInfo[], io: Io, flags: () => Flags): void {
-  const sections = SECTIONS.map((section) => `${section}:`);
-  program.commandsGroup(sections.at(-1) ?? '').helpCommand('help [command]', 'show the options and examples of a command');
-  program.configureHelp({
-    subcommandTerm: (command) => command.name(),
-    // Commander would order the sections as the commands were registered.
-    groupItems: (_, visible, groupOf) =>
-      new Map(
-        [...new Set([...sections, ...visible.map(groupOf)])].map((group) => [group, visible.filter((item) => groupOf(item) === group)]),
-      ),
-  });
+  program.helpCommand('help [command]').configureHelp({ formatHelp: (_, help) => overviewText(program, help, commands) });
   for (const [name, command] of commandsByName(program)) {
     const [row] = rowsOf(commands, name);
     if (row === undefined) continue;
-    if (command.parent === program) command.helpGroup(`${row.section}:`);
+    command.configureHelp({ formatItemList: name === 'rollout start' ? listItems : referToRolloutOptions, groupItems: ownOptionsFirst });
     command.addHelpText('after', () => `${examplesText(commands, name)}\n${globalsText(row.name === name ? unusedOptions(row.kind) : [])}`);
     if (row.name !== name) continue;
     command.hook('preAction', async () => {

@@ -5,7 +5,8 @@ import { runBuiltCli } from '../testing/built-cli.ts';
 import { captureIo } from '../testing/test-io.ts';
 import { commandsByName } from './add-help.ts';
 import { unusedOptions } from './global-options.ts';
-import type { Command } from 'commander';
+import { DAILY_COMMANDS } from './sections.ts';
+import type { Option } from 'commander';
 import type { CommandInfo } from './list-commands.ts';
 
 const page = new URL('../../../docs/reference/cli.md', import.meta.url);
@@ -15,7 +16,7 @@ const commands = commandsByName(program);
 
 const escaped = (text: string): string => text.replaceAll('./confman ', 'confman ').replaceAll(/[|<*]/g, '\\$&');
 
-function optionTable({ options }: Command): string {
+function optionTable(options: readonly Option[]): string {
   const rows = options
     .filter(({ hidden }) => !hidden)
     .map(({ flags, description, argChoices, mandatory }) => {
@@ -25,19 +26,44 @@ function optionTable({ options }: Command): string {
   return rows.length === 0 ? '' : ['| Option | Description |', '|---|---|', ...rows].join('\n');
 }
 
-function commandText({ name, kind, examples }: CommandInfo): readonly string[] {
+const link = (title: string): string => `[${title}](#${title.toLowerCase().replaceAll(' ', '-')})`;
+const optionsOf = (name: string): readonly Option[] => commands.get(name)!.options.filter(({ hidden }) => !hidden);
+const setOf = (option: Option): string | undefined => option.helpGroupHeading?.slice(0, -1);
+const setsOf = (name: string): readonly string[] => [...new Set(optionsOf(name).flatMap((option) => setOf(option) ?? []))];
+
+function commandText({ name, examples }: CommandInfo): readonly string[] {
   const command = commands.get(name)!;
-  const unused = unusedOptions(kind);
-  const used = program.options.map((option) => option.name()).filter((option) => option !== 'version' && !unused.includes(option));
-  const list = (names: readonly string[]): string => names.map((option) => `\`--${option}\``).join(', ');
-  const globals = used.length === 0 ? 'none' : used.length < unused.length ? `only ${list(used)}` : `all except ${list(unused)}`;
   const usage = `confman ${name} ${command.usage().replace(/\[options\] ?/, '')}`.trim();
+  const sets = setsOf(name).map((title) => link(title.toLowerCase()));
   return [
     `### ${name}`,
-    `\`${usage}\`: ${escaped(command.description())}.${unused.length === 0 ? '' : ` Global options: ${globals}.`}`,
+    `\`${usage}\`: ${escaped(command.description())}.`,
     examples.map((line) => `    confman ${line}`).join('\n'),
-    optionTable(command),
+    optionTable(optionsOf(name).filter((option) => setOf(option) === undefined)),
+    sets.length === 0 ? '' : `Also: ${sets.join(', ')}.`,
   ];
+}
+
+function sharedOptionsText(): readonly string[] {
+  const names = COMMANDS.map(({ name }) => name);
+  return [...new Set(names.flatMap(setsOf))].flatMap((title) => {
+    const owners = names.filter((name) => setsOf(name).includes(title));
+    const tables = new Set(owners.map((name) => optionTable(optionsOf(name).filter((option) => setOf(option) === title))));
+    expect(tables.size, `${title} are the same in every command`).toBe(1);
+    return [`### ${title}`, `For ${owners.map(link).join(', ')}.`, ...tables];
+  });
+}
+
+function unusedOptionsTable(): string {
+  const list = (names: readonly string[]): string => names.map((option) => `\`--${option}\``).join(', ');
+  const rows = [...new Set(COMMANDS.map(({ kind }) => kind))].flatMap((kind) => {
+    const unused = unusedOptions(kind);
+    const used = program.options.map((option) => option.name()).filter((option) => option !== 'version' && !unused.includes(option));
+    const options = used.length === 0 ? 'all' : used.length < unused.length ? `all except ${list(used)}` : list(unused);
+    const names = COMMANDS.filter((row) => row.kind === kind).map(({ name }) => `\`${name}\``);
+    return unused.length === 0 ? [] : [`| ${options} | ${names.join(', ')} |`];
+  });
+  return ['| These options | Have no effect on |', '|---|---|', ...rows].join('\n');
 }
 
 async function help(name: string): Promise<string> {
@@ -50,8 +76,21 @@ test('every command is documented', () => {
   expect(COMMANDS.map(({ name }) => name).toSorted()).toEqual(names.toSorted());
 });
 
-test('the help is grouped, and each command has examples that use its own options', async () => {
-  expect((await help('')).match(/^\w[\w ]*(?=:$)/gm)).toEqual(['Options', ...new Set(COMMANDS.map(({ section }) => section))]);
+test('the help begins with the daily commands, and names all others', async () => {
+  const text = await help('');
+  expect(text.match(/^\w[\w ]*(?=:$)/gm)).toEqual(['Daily commands', 'All commands', 'Global options']);
+  const listed = text.split(/All commands:|Global options:/)[1]?.split(/[\s,]+/);
+  expect(listed).toEqual(expect.arrayContaining(program.commands.map((command) => command.name())));
+  for (const [usage] of DAILY_COMMANDS) expect([...commands.keys()]).toContain(usage.split(' ')[0]);
+});
+
+test('only rollout start describes the options of a rollout, and diff-env hides those of promote', async () => {
+  expect(await help('rollout start')).toContain('--max-silent');
+  expect(await help('promote')).toMatch(/--yes[^]+--propose[^]+\nRollout options .* rollout start --help\n\nExamples/);
+  expect(await help('diff-env')).not.toMatch(/--bring|--yes|--propose|Rollout/);
+});
+
+test('each command has examples that use its own options', async () => {
   for (const { name, kind, examples } of COMMANDS) {
     const [options, shown] = (await help(name)).split('\nExamples:\n');
     for (const example of examples) expect(shown).toContain(example);
@@ -75,8 +114,10 @@ test('the help of a command ends with one line for the global options, which the
 test('docs/reference/cli.md shows every command and option', () => {
   const parts = COMMANDS.flatMap((row, at) => [row.section === COMMANDS[at - 1]?.section ? '' : `## ${row.section}`, ...commandText(row)]);
   const text = readFileSync(page, 'utf8');
-  const generated = [START, '## Global options', optionTable(program), ...parts].filter((part) => part !== '').join('\n\n');
-  const expected = `${text.split(START)[0]}${generated}\n`;
+  const shared = ['## Shared options', '### Global options', optionTable(program.options), unusedOptionsTable(), ...sharedOptionsText()];
+  const generated = [START, ...parts, ...shared].filter((part) => part !== '').join('\n\n');
+  const daily = DAILY_COMMANDS.map(([usage, purpose]) => `| [\`${usage}\`](#${usage.split(' ')[0]}) | ${purpose} |\n`).join('');
+  const expected = `${text.split(START)[0]?.replace(/(?<=\| Daily command .*\n.*\n)(?:\|.*\n)*/, daily)}${generated}\n`;
   if (process.env['CONFMAN_REWRITE'] === '1') writeFileSync(page, expected);
   expect(readFileSync(page, 'utf8')).toBe(expected);
 });

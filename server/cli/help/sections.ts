@@ -17,3 +17,18 @@ export const SECTIONS = [
 ] as const;
 
 export type Section = (typeof SECTIONS)[number];
+
+/** The commands with which the help and the reference begin. */
+export const DAILY_COMMANDS = [
+  ['get <namespace> <key>', 'print a value'],
+  ['put <namespace> <key> [value]', 'store a value'],
+  ['ls [namespace]', 'list namespaces, or the entries of one'],
+  ['history <namespace> <key>', 'list the revisions of an entry'],
+  ['restore <namespace> <key> <revision>', 'roll back an entry'],
+  ['promote <from> <to> [keys...]', 'copy differences to another namespace'],
+  ['plan <path>', 'show what files would change'],
+  ['apply <path>', 'write those changes'],
+  ['run -n <namespace> -- <program...>', 'run a program with entries as variables'],
+  ['status', 'show the state of the cluster'],
+  ['up', 'start a cluster on this machine'],
+] as const;

@@ -1,8 +1,8 @@
 import { COMMAND } from '../../../libraries/config/command-name.ts';
-import { repeatedOption } from '../../shared-options.ts';
+import { optionSet, repeatedOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
-const sharedOptions = [
+const sharedOptions = optionSet('Application options', [
   ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
   ['--splay <duration>', 'add a random time up to this, so that a fleet does not act at once (0)'],
   ['--state <file>', 'save the last known good values here, for a start without a cluster'],
@@ -28,7 +28,7 @@ const sharedOptions = [
   ['--no-rollout', 'take no part in rollouts: get new values only when they are published'],
   ['--own', 'use only the own entries of the namespaces, without inherited values'],
   ['--hand-on-key', 'pass CONFMAN_KEY on to programs and commands'],
-] as const;
+]);
 
 /** The options of `run` and `render`. */
 const commonOptions = [

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import { REQUEST_STATES } from '../../../../lib/contract/change-requests.ts';
 import { ENTRY_TYPES } from '../../../../lib/contract/model.ts';
-import { confirmOption, iterationOption, limitOption, yesOption } from '../../shared-options.ts';
+import { confirmOption, iterationOption, limitOption, optionSet, yesOption } from '../../shared-options.ts';
 import { rolloutOptions } from '../rollouts/commands.ts';
 import type { Declaration } from '../../declaration.ts';
 
@@ -11,9 +11,11 @@ const reviewOptions = [iterationOption, ['-m, --message <text>', 'a comment on t
 
 /** The options by which a writing command goes through a change request. */
 export const proposeOptions: readonly Option[] = [
-  new Option('--propose', 'open a change request instead of writing; --message is its title').conflicts('emergency'),
-  new Option('--when-approved', 'like --propose, and publish the request as soon as it is approved'),
-  emergencyOption,
+  ...optionSet('Publishing options', [
+    new Option('--propose', 'open a change request instead of writing; --message is its title').conflicts('emergency'),
+    new Option('--when-approved', 'like --propose, and publish the request as soon as it is approved'),
+    emergencyOption,
+  ]),
   ...rolloutOptions,
 ];
 

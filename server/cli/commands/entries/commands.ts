@@ -1,6 +1,15 @@
 import { Option } from 'commander';
 import { ENTRY_TYPES } from '../../../../lib/contract/model.ts';
-import { confirmOption, dryRunOption, exitCodeOption, limitOption, messageOption, revealOption, yesOption } from '../../shared-options.ts';
+import {
+  confirmOption,
+  dryRunOption,
+  exitCodeOption,
+  hiddenOptions,
+  limitOption,
+  messageOption,
+  revealOption,
+  yesOption,
+} from '../../shared-options.ts';
 import { proposeOptions } from '../change-requests/commands.ts';
 import type { Declaration } from '../../declaration.ts';
 
@@ -165,11 +174,7 @@ export const environmentCommands: readonly Declaration[] = [
       ['--all', 'also show equal entries'],
       ['--own', 'compare own entries, without inherited values'],
       exitCodeOption,
-      ['--bring', 'the same as the command promote'],
-      confirmOption,
-      messageOption,
-      yesOption,
-      ...proposeOptions,
+      ...hiddenOptions([['--bring', 'the same as the command promote'], confirmOption, messageOption, yesOption, ...proposeOptions]),
     ],
     examples: ['diff-env shop/staging shop/prod'],
     load: async () => (await import('./diff-env.ts')).diffEnv,

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { INI_DIALECTS, LIST_STYLES } from '../../../../lib/values/shape.ts';
-import { confirmOption, dryRunOption, exitCodeOption, messageOption, repeatedOption, yesOption } from '../../shared-options.ts';
+import { confirmOption, dryRunOption, exitCodeOption, messageOption, optionSet, repeatedOption, yesOption } from '../../shared-options.ts';
 import { proposeOptions } from '../change-requests/commands.ts';
 import type { Declaration } from '../../declaration.ts';
 
@@ -10,7 +10,7 @@ function repeatable(flags: string, description: string): Option {
 
 const dialectOption = new Option('--dialect <program>', 'follow the INI rules of this program').choices(INI_DIALECTS);
 
-const sourceOptions = [
+const sourceOptions = optionSet('Source options', [
   ['-n, --namespace <namespace>', 'namespace of a document, or of the files at the top of a folder; subfolders go below it'],
   ['--prefix <namespace>', 'put the namespaces below this one'],
   ['--documents', 'each file of the folder is a namespace, such as shop/prod.yaml, instead of a key'],
@@ -25,7 +25,7 @@ const sourceOptions = [
   ['--retype', 'choose the types of existing entries as if they were new'],
   repeatable('--retype-key <key>', 'choose the type of this entry as if it were new'),
   ['--trim-newline', 'drop the line end of one-line values'],
-] as const;
+]);
 
 const pruneOptions = [
   repeatable('--keep <pattern>', 'never delete the keys, or NAMESPACE/KEY paths, that match'),

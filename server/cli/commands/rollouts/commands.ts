@@ -1,5 +1,5 @@
-import { Option } from 'commander';
-import { confirmOption, iterationOption } from '../../shared-options.ts';
+import type { Option } from 'commander';
+import { confirmOption, iterationOption, optionSet, ROLLOUT_OPTIONS } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const planOptions = [
@@ -19,9 +19,9 @@ const planOptions = [
  * all instances.
  */
 export const rolloutOptions: readonly Option[] = [
-  ['--rollout', 'roll the change out in stages and wait; exit code 7 if it is rolled back'] as const,
-  ...planOptions,
-].map(([flags, description]) => new Option(flags, description).implies({ rollout: true }).conflicts(['emergency', 'propose']));
+  ...optionSet('Publishing options', [['--rollout', 'roll the change out in stages and wait; exit code 7 if it is rolled back']]),
+  ...optionSet(ROLLOUT_OPTIONS, planOptions),
+].map((option) => option.implies({ rollout: true }).conflicts(['emergency', 'propose']));
 
 export const rolloutCommands: readonly Declaration[] = [
   {
@@ -33,7 +33,7 @@ export const rolloutCommands: readonly Declaration[] = [
         usage: 'start <namespace> [number]',
         description: 'roll out a change request once it is approved, by default the only open one',
         kind: 'write',
-        options: [...planOptions, iterationOption, confirmOption],
+        options: [...optionSet(ROLLOUT_OPTIONS, planOptions), iterationOption, confirmOption],
         examples: ['rollout start shop/prod 1', 'rollout start shop/prod 1 --stages 10,100 --bake 5m'],
         load: async () => (await import('./rollouts.ts')).start,
       },
