@@ -12,6 +12,7 @@ import { allSettingNames } from '../libraries/config/setting-names.ts';
 import { type ResolvedSettings, resolveSettings } from '../libraries/config/sources.ts';
 import { isLoopback } from '../libraries/config/units.ts';
 import { forwardingReads } from './forward-reads.ts';
+import { recallingVersions } from './recall-versions.ts';
 import { CookieJar, savedLogin } from './saved-logins.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
 import type { Fetch, FetchAnswer, FetchInit } from '../../lib/client/fetch.ts';
@@ -31,7 +32,7 @@ export type ClientValues = Values<typeof clientTable>;
 
 export interface Connection {
   readonly client: ConfmanClient;
-  /** Returns a client with the same credentials and session for another address. */
+  /** Returns a client with the same credentials and session for another address. Its first read is a probe, and may be stale. */
   readonly clientAt: (endpoint: string) => ConfmanClient;
   readonly endpoints: readonly string[];
   /** What identifies the credential: the API key, the token's file, or the saved session. */
@@ -90,12 +91,14 @@ export async function connect(
   const { fetch: directFetch, close } = httpFetch({ ca: values.ca === null ? undefined : followAuthorities(values.ca) });
   const fetch =
     files.key === undefined ? directFetch : followingKeyFile(directFetch, files.key, values.key ?? '', (next) => onKeyChange?.(next));
+  const send = recordingHistories(jar.wrap(WRITING_KINDS.has(kind) ? forwardingReads(fetch) : fetch), endpoints, histories);
+  const recalling = recallingVersions(session, state.loadByHistory());
   const options: ClientOptions = {
     source: 'cli',
     headers: subscriber === null ? {} : { 'x-confman-client': subscriber.name },
     endpoints,
     key: key ?? undefined,
-    fetch: recordingHistories(jar.wrap(WRITING_KINDS.has(kind) ? forwardingReads(fetch) : fetch), endpoints, histories),
+    fetch: recalling(send, { repeatsReads: true }),
     session,
     onNotice: (notice) => {
       if (notice.type === 'version-dropped') {
@@ -110,7 +113,7 @@ export async function connect(
   };
   return {
     client: createClient(options),
-    clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint] }),
+    clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint], fetch: recalling(send, { repeatsReads: false }) }),
     endpoints,
     key: typeof key === 'function' ? tokenFile : (key ?? jar.cookie),
     onKeyChange: (listener) => {

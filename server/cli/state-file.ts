@@ -8,7 +8,7 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { makeDirectory } from '../../lib/client/node/make-directory.ts';
 import { readFileIfAny, replaceFile } from '../../lib/client/node/atomic-file.ts';
 import { Session, type SessionState } from '../../lib/client/session.ts';
-import { formatToken, isHistory, parseToken, TokenError } from '../../lib/contract/token.ts';
+import { formatToken, historiesOf, isHistory, keepHistory, parseToken, TokenError } from '../../lib/contract/token.ts';
 import { CommandError } from './exit.ts';
 
 interface StateDocument {
@@ -70,6 +70,15 @@ export class StateFile {
       if (storedSession !== undefined) session.import(readSession(storedSession).export());
     }
     return session;
+  }
+
+  /** Returns the stored state of every history, whatever its addresses. */
+  loadByHistory(): ReadonlyMap<string, SessionState> {
+    const states = new Map<string, SessionState>();
+    for (const { token, clock } of Object.values(this.#read().clusters).map(readSession))
+      for (const history of historiesOf(token))
+        if (history !== null) states.set(history, { token: formatToken(keepHistory(token, history)), clock });
+    return states;
   }
 
   /**
