@@ -1,6 +1,6 @@
-import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { readKeyFile } from '../../../libraries/encryption/key-file.ts';
 import { idOfKey } from '../../../libraries/encryption/keyring.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from '../../../features/encryption/testing/encryption-fixture.ts';
@@ -8,6 +8,8 @@ import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 
 const workspace = new TestWorkspace();
 afterAll(() => workspace.remove());
+// The clusters of all tests have the same id, so none may get the version token of another.
+afterEach(() => rmSync(join(workspace.cwd, 'state'), { recursive: true, force: true }));
 
 async function cli(n: EncryptionFixture, line: string): Promise<CliResult> {
   return workspace.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.fixture.urls.join(), CONFMAN_KEY: n.fixture.apis.adminKey } });
