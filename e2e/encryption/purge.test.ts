@@ -12,7 +12,7 @@ import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { ETCD, logsOf, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
-import { envelopeTraces, findTraces } from './traces.ts';
+import { buildIndexes, envelopeTraces, findTraces } from './traces.ts';
 
 const PASSWORD = entryPath('shop', 'password');
 
@@ -30,6 +30,7 @@ async function leak(fixture: EncryptionFixture, markers: Markers): Promise<{ rea
     for (const node of fixture.running)
       await until('the group is gone', async () => (await fixture.cluster.status(node)).groups.length === 2);
   }
+  await buildIndexes(fixture);
   await markers.put('password', 'replacement');
   return { start, leaked };
 }

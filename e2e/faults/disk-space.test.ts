@@ -30,6 +30,8 @@ async function start(cluster: RealCluster, node: NodeProcess, changed: Readonly<
     'it serves reads',
     async () => (await cluster.get(node, 'small', 'k', { 'x-confman-consistency': 'linearizable' })).status < 500,
   );
+  // A search starts the index, which competes for the space.
+  await cluster.api(node, '/configs?search=absent&in=key');
 }
 
 async function cli(cluster: RealCluster, ...args: readonly string[]): ReturnType<typeof confman> {
@@ -123,6 +125,20 @@ test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reu
   await node.kill();
   await start(cluster, node);
   expect([(await cluster.get(node, 'small', 'k')).json['value'], (await cluster.get(node, 'kept', 'k209')).status]).toEqual(['next', 200]);
+});
+
+test('opening the console starts the search index, and a restart removes it', async () => {
+  const [cluster, node] = await singleNode();
+  const indexBytes = (): number => bytesIn(join(node.spec.data, 'state'), /-find/);
+  node.start();
+  await cluster.ready();
+  const events = await fetch(`${node.url}/api/v1/events?topics=cluster`, { headers: { authorization: `Bearer ${cluster.adminKey}` } });
+  await events.body?.cancel();
+  await until('there is an index', () => indexBytes() > 0);
+  await node.kill();
+  node.start();
+  await cluster.ready();
+  expect(indexBytes()).toBe(0);
 });
 
 test('the log has a bound in bytes', async () => {

@@ -227,6 +227,9 @@ export interface Engine {
   /** Reads this replica's state on the reader thread. For searches, exports, audit scans, long lists and hashes. */
   scan<N extends QueryName>(group: string, query: Query<N>): Promise<StateReadResult<N>>;
 
+  /** Starts this node's search indexes, as a search does. Never rejects: a group that cannot be read is indexed from its next scan on. */
+  prepareSearch(): Promise<void>;
+
   /** Returns the term of the entry at `index`, as `StateReader.termAt` does. */
   termAt(group: string, index: number): number | 'below-floor' | 'not-applied';
 

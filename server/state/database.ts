@@ -115,24 +115,16 @@ export function truncateWal({ sqlite }: Connection): void {
   }
 }
 
-/**
- * Opens the index beside a state (`search-index/`), and creates the file if there is none.
- *
- * @returns the connection, and the number with which the file was marked; 0 for a new one
- */
-export function connectIndex(
-  path: string,
-  synchronous: 'OFF' | 'NORMAL',
-): { readonly sqlite: Connection['sqlite']; readonly mark: number } {
+/** Creates the index beside a state (`search-index/`). It is not synced: that would delay the log, and no later process reads the file. */
+export function connectIndex(path: string): Connection['sqlite'] {
   const sqlite = new Database(path);
   try {
     // Returns freed pages to the file system. It takes effect only as the first setting of a new file.
     sqlite.pragma('auto_vacuum = FULL');
-    for (const pragma of ['journal_mode = WAL', `synchronous = ${synchronous}`, 'cache_size = -8192', 'temp_store = MEMORY'])
-      sqlite.pragma(pragma);
+    for (const pragma of ['journal_mode = WAL', 'synchronous = OFF', 'cache_size = -8192', 'temp_store = MEMORY']) sqlite.pragma(pragma);
     // The index has automatic checkpoints, at 4 MiB.
     sqlite.pragma(`journal_size_limit = ${8 * 1024 * 1024}`);
-    return { sqlite, mark: sqlite.pragma('user_version', { simple: true }) as number };
+    return sqlite;
   } catch (error) {
     sqlite.close();
     throw error;

@@ -141,8 +141,12 @@ export class SqliteStateReader implements StateReader {
     this.#searchIndex?.pause();
   }
 
+  removeIndex(): void {
+    this.#searchIndex?.remove();
+  }
+
   close(): void {
-    this.#searchIndex?.close();
+    this.removeIndex();
     if (this.#ownsConnection) this.#connection.sqlite.close();
   }
 }

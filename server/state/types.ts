@@ -362,9 +362,11 @@ export interface StateReader {
    * applied index.
    */
   termAt(index: number): number | 'below-floor' | 'not-applied';
-  /** Indexes up to `rows` more rows of each kind, if there is an index beside the state, and begins no other row once `shouldStop` says so. */
+  /** Indexes up to `rows` more rows of each kind, if this reader keeps an index, and begins no other row once `shouldStop` says so. */
   advanceIndex?(rows: number, shouldStop: () => boolean): IndexProgress;
   /** Called instead of `advanceIndex` while disk space is low. Removes the index if deleted values still take space in it. */
   pauseIndex?(): void;
+  /** Removes the index with its file, as `close` does. The next `advanceIndex` begins a new one. */
+  removeIndex?(): void;
   close(): void;
 }

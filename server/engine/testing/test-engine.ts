@@ -216,6 +216,10 @@ export class TestEngine implements Engine {
     return Promise.resolve(this.read(group, query));
   }
 
+  prepareSearch(): Promise<void> {
+    return Promise.resolve();
+  }
+
   /** The state of a group as the bytes of a database file. */
   serialize(group: string): Uint8Array {
     return this.#replica(group).state.serialize();

@@ -61,6 +61,8 @@ export async function startEvents(
     withoutMissingGroups(sinceToken(input.since)),
     allGroupsBut(missingGroups),
   );
+  // Whoever opens the console is likely to search.
+  void services.engine.prepareSearch();
   return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(positions, missingGroups) };
 }
 

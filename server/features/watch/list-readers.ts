@@ -14,6 +14,7 @@ import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { toEntry } from '../../services/rows.ts';
 import { type KnownSubscriber, type Subscribers, mergeSubscribers } from '../../services/streams/subscribers.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
+import type { Query, QueryResult } from '../../state/types.ts';
 
 /** Longest time that another node may take to respond. Nodes that take longer are named in the result. */
 const RELAY_TIMEOUT_MS = 1_000;
@@ -129,16 +130,26 @@ function toRelayedRow(reader: KnownSubscriber): ReaderRow {
 /** What readers are compared with: an entry, or the latest change of any entry in a namespace. */
 type LatestChange = Pick<Entry, 'namespace' | 'version' | 'updatedAt'> & Partial<Pick<Entry, 'key' | 'revision'>>;
 
+/** The first page that has events. Without the search index, empty pages can come before it. */
+async function firstEvents(
+  services: Services,
+  call: Call,
+  query: Query<'audit'> & { readonly namespace: string },
+): Promise<QueryResult<'audit'>> {
+  const { data } = await services.reads.scan<'audit'>(query.namespace, query, call);
+  return data.rows.length > 0 || data.next === null ? data : firstEvents(services, call, { ...query, before: data.next });
+}
+
 async function latestChange(services: Services, call: Call, namespace: string): Promise<LatestChange> {
   const unfiltered = { key: null, actor: null, action: null, search: null, fromMs: null, toMs: null, before: null, asOf: null };
   const query = { type: 'audit', scope: call.principal.scope, namespace, subtree: false, rowsMax: REVISIONS_MAX, ...unfiltered } as const;
-  const { rows } = (await services.reads.scan(namespace, query, call)).data;
+  const { rows, more } = await firstEvents(services, call, query);
   const actions = ['config.created', 'config.updated', 'config.deleted', 'config.restored'];
   let event = rows.find(({ action }) => actions.includes(action));
   // Other events, such as reads of restricted values, can fill the page.
-  if (event === undefined && rows.length === REVISIONS_MAX) {
-    const reads = await Promise.all(actions.map(async (action) => services.reads.scan(namespace, { ...query, action, rowsMax: 1 }, call)));
-    [event] = reads.flatMap(({ data }) => data.rows).toSorted((a, b) => b.index - a.index);
+  if (event === undefined && more) {
+    const reads = await Promise.all(actions.map(async (action) => firstEvents(services, call, { ...query, action, rowsMax: 1 })));
+    [event] = reads.flatMap((page) => page.rows).toSorted((a, b) => b.index - a.index);
   }
   // If the audit of the group has no such change, every confirmed version is current.
   return { namespace, version: event?.version ?? '0:0', updatedAt: event?.time ?? new Date(0).toISOString() };

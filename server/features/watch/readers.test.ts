@@ -66,6 +66,20 @@ test('every node lists who has the current entry, who was only sent it, and who 
   }, PATIENCE);
 });
 
+test('finds the latest change of a namespace behind a page of the audit log without any', async () => {
+  const { data } = await client(0).config.put('shop', 'k', { value: '1' });
+  await client(0, 'old').readers.report('shop', data.version);
+  await client(0).config.put('shop', 'k', { value: '2' });
+  const engine = apis.cluster.engine('n1');
+  // Without a search index, a page ends after a fixed number of events.
+  vi.spyOn(engine, 'scan').mockImplementation(async (group, query) => {
+    const read = engine.read(group, query);
+    if (!('before' in query) || query.before !== null) return read;
+    return { ...read, data: { rows: [], more: true, next: { hlc: '~', index: 0, ordinal: 0 }, oldestKeptMs: null } };
+  });
+  expect((await client(0).readers.list('shop')).data.counts).toEqual({ has: 0, told: 0, behind: 1 });
+});
+
 test('a request that another node has relayed or forwarded gets the readers of all nodes', async () => {
   const { data } = await client(0).config.put('shop', 'k', { value: '1' });
   for (const node of [0, 1, 2]) await client(node, `at-${node}`).readers.report('shop', data.version);

@@ -59,8 +59,9 @@ export class FileStateStorage implements StateStorage {
   constructor(dir: string, snapshotThread: SnapshotThread) {
     this.#dir = dir;
     this.#snapshotThread = snapshotThread;
-    // Unfinished copies of an earlier process are of no use.
-    for (const name of readdirSync(dir)) if (name.startsWith('side-')) rmSync(join(dir, name), { force: true });
+    // Unfinished copies of an earlier process are of no use. Its search indexes were not synced, and would keep deleted values.
+    for (const name of readdirSync(dir))
+      if (/^side-|^state-.*\.db-find/.test(name)) rmSync(join(dir, name), { recursive: true, force: true });
   }
 
   #path(group: string, generation: number): string {

@@ -30,7 +30,7 @@ import { SharedStatus, processNowMs } from './shared-status.ts';
 import type { ClientMessage, EngineClientInit, HostMessage, NodeAddress, Operation, Operations } from './protocol.ts';
 import { type OpenGroup, OpenGroups } from './open-groups.ts';
 import { PortBatch } from './port-batch.ts';
-import type { ScanClient } from './scan.ts';
+import { EMPTY_SEARCH, type ScanClient } from './scan.ts';
 import { CommandLevelError } from '../../state/commands/body.ts';
 
 interface PendingRequest {
@@ -333,6 +333,11 @@ export class EngineClient implements Engine {
       if (!this.#groups.isReplaced(opened)) throw this.#reportIfDamaged(group, error);
     }
     return this.scan(group, query);
+  }
+
+  async prepareSearch(): Promise<void> {
+    // One group at a time, so that consoles which reconnect together do not fill the queue of scans.
+    for (const group of this.groups()) await this.scan(group, EMPTY_SEARCH).catch(() => undefined);
   }
 
   #reportingDamage<T>(group: string, run: () => T): T {

@@ -1,8 +1,9 @@
 import { MessageChannel } from 'node:worker_threads';
 import { expect, test, vi } from 'vitest';
 import { GROUPS_MAX } from '../../shards/changes.ts';
-import type { StateReader } from '../../state/types.ts';
-import { ScanClient, ScanServer } from './scan.ts';
+import { ALL_AUDIT } from '../../state/testing/harness.ts';
+import type { Query, StateReader } from '../../state/types.ts';
+import { EMPTY_SEARCH, ScanClient, ScanServer } from './scan.ts';
 
 test('a search over all groups opens each state once, however often it runs', async () => {
   const opened: string[] = [];
@@ -54,7 +55,7 @@ test('an index leaves the processor to writes while there are many, and catches 
   const client = new ScanClient(port1);
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
   try {
-    await client.scan('state-g-1.db', 1, { type: 'registry' });
+    await client.scan('state-g-1.db', 1, EMPTY_SEARCH);
     vi.advanceTimersByTime(10_000);
     expect(portions).toBeLessThan(25);
     [portions, perPortion] = [0, 0];
@@ -79,13 +80,45 @@ test('an index does not grow while space is short, and continues afterwards', as
   const client = new ScanClient(port1);
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   try {
-    await client.scan('state-g-1.db', 1, { type: 'registry' });
+    await client.scan('state-g-1.db', 1, EMPTY_SEARCH);
     vi.advanceTimersByTime(10_000);
     expect(disk.portions).toBe(0);
     disk.hasSpace = true;
     vi.advanceTimersByTime(10_000);
     expect(disk.portions).toBeGreaterThan(0);
   } finally {
+    vi.useRealTimers();
+    client.close();
+  }
+});
+
+test('only searches and audit filters start an index, and a day without them removes it', async () => {
+  let hasIndex = false;
+  const reader = { read: () => ({ data: null }), advanceIndex: () => void (hasIndex = true), removeIndex: () => void (hasIndex = false) };
+  const { port1, port2 } = new MessageChannel();
+  new ScanServer(() => reader as unknown as StateReader).serve(port2);
+  const client = new ScanClient(port1);
+  let nowMs = 0;
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  const steps: readonly (readonly [Query, hoursLater: number, hasIndex: boolean])[] = [
+    [{ type: 'registry' }, 0, false],
+    [{ ...EMPTY_SEARCH, search: '' }, 0, false],
+    [{ type: 'audit', ...ALL_AUDIT }, 0, false],
+    [EMPTY_SEARCH, 23, true],
+    [EMPTY_SEARCH, 23, true],
+    [{ type: 'registry' }, 2, false],
+    [{ type: 'audit', ...ALL_AUDIT, key: 'k' }, 0, true],
+  ];
+  try {
+    for (const [query, hours, expected] of steps) {
+      await client.scan('state-g-1.db', 1, query);
+      nowMs += hours * 3_600_000;
+      vi.advanceTimersByTime(1_000);
+      expect(hasIndex, JSON.stringify(query)).toBe(expected);
+    }
+  } finally {
+    clock.mockRestore();
     vi.useRealTimers();
     client.close();
   }

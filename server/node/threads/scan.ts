@@ -3,6 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { ReplicaUnavailableError, ScanBusyError } from '../../engine/types.ts';
 import { GROUPS_MAX } from '../../shards/changes.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
+import { hasEventFilter } from '../../state/search-index/event-filter.ts';
 import type { Query, QueryName, StateReadResult, StateReader } from '../../state/types.ts';
 import { PortBatch } from './port-batch.ts';
 import { EncryptionError } from '../../libraries/encryption/envelope.ts';
@@ -22,6 +23,20 @@ interface ScanResponse {
 
 /** Maximum number of unfinished requests of one thread. More are refused at once. */
 const SCANS_MAX = 256;
+
+/** A search in no namespace, which only starts the indexing. */
+export const EMPTY_SEARCH: Query<'search'> = {
+  type: 'search',
+  search: '-',
+  scope: [],
+  prefix: '',
+  inKey: true,
+  inValue: false,
+  after: null,
+  asOf: null,
+  rowsMax: 1,
+  bytesMax: 1,
+};
 
 export class ScanClient {
   readonly #port: MessagePort;
@@ -74,6 +89,8 @@ const INDEX_PAUSE_MS = 40;
 const INDEX_CALM_PAUSE_MS = 10;
 /** Pause while there is nothing to index. */
 const INDEX_IDLE_MS = 1_000;
+/** Time without a search after which the indexes are removed. */
+const INDEX_UNUSED_MS = 24 * 3_600_000;
 
 /** Changes per second above which writes have priority, and the pause of indexing then. The index catches up later. */
 const BUSY_CHANGES_PER_SECOND = 500;
@@ -94,6 +111,7 @@ export class ScanServer {
   #indexTimer: NodeJS.Timeout | null = null;
   /** Sum of the newest revisions of all states when they were last checked, and the time of that. */
   #lastCheck = { newest: 0, atMs: 0 };
+  #lastSearchMs = -Infinity;
 
   /** @param hasSpace whether the indexes may grow */
   constructor(
@@ -113,6 +131,10 @@ export class ScanServer {
     const isOver = (): boolean => performance.now() - startedMs > INDEX_MS;
     // An open connection would keep the disk blocks of a removed state and of its index.
     for (const path of this.#readers.keys()) if (!this.#exists(path)) this.#close(path);
+    if (startedMs - this.#lastSearchMs > INDEX_UNUSED_MS) {
+      for (const reader of this.#readers.values()) reader.removeIndex?.();
+      return this.#scheduleIndexing(INDEX_IDLE_MS);
+    }
     if (!this.#hasSpace()) {
       for (const reader of this.#readers.values()) reader.pauseIndex?.();
       return this.#scheduleIndexing(INDEX_IDLE_MS);
@@ -150,6 +172,7 @@ export class ScanServer {
   }
 
   #handle({ id, path, query }: ScanRequest): ScanResponse {
+    if (isSearch(query)) this.#lastSearchMs = performance.now();
     try {
       return { id, answer: this.#reader(path).read(query), error: null };
     } catch (error) {
@@ -187,6 +210,12 @@ export class ScanServer {
     this.#readers.get(path)?.close();
     this.#readers.delete(path);
   }
+}
+
+/** Whether a query looks for a text or filters the audit log. Exports and event streams use the same queries without doing so. */
+function isSearch(query: Query): boolean {
+  if (query.type === 'audit') return hasEventFilter(query);
+  return query.type === 'search' && query.search !== '';
 }
 
 function withoutGeneration(path: string): string {

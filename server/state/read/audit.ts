@@ -14,6 +14,7 @@ import { formatVersion } from '../../../lib/contract/token.ts';
 import { formatClock } from '../../clock/hlc.ts';
 import { namespaceRanges } from '../access.ts';
 import type { DisposableIndex } from '../search-index/disposable-index.ts';
+import { hasEventFilter } from '../search-index/event-filter.ts';
 import { AUDIT_ORDINALS, audit } from '../schema.ts';
 import { timeText } from '../time-text.ts';
 import type { QueryResult, Query } from '../types.ts';
@@ -25,6 +26,8 @@ const p = sql.placeholder;
 
 /** Maximum number of events that one call reads. */
 export const AUDIT_SCAN_ROWS = 10_000;
+/** The same while the index is absent or behind, so that a first page still has the rare events that the index would find. */
+const UNINDEXED_SCAN_ROWS = 200_000;
 /** Number of rows that are read at a time when a text is searched for. */
 const SEARCH_ROWS = 500;
 /** Number of events that are read from the index at a time. Nearly all of them match, except those that the caller may not see. */
@@ -158,6 +161,13 @@ function exactRangeJson(namespace: string | null): string | null {
   return namespace === null ? null : JSON.stringify([[namespace, `${namespace}\0`]]);
 }
 
+interface ScanPlan {
+  /** Last event that a scan reads; undefined if it reaches the oldest. */
+  readonly scanEnd: Pick<AuditRecord, 'id' | 'hlc'> | undefined;
+  /** The index, if it knows the filter and has seen the events beyond the scan. */
+  readonly usableIndex: DisposableIndex | null;
+}
+
 /**
  * @returns a function that reads the events of `group`; `auditFloorIndex` is the greatest log index of an expired event there, 0 if none
  * has expired
@@ -168,6 +178,13 @@ export function prepareAudit(
   searchIndex: DisposableIndex | null = null,
 ): (query: Query<'audit'>, group: string, point: Pick<ReadPoint, 'auditFloorIndex'>) => QueryResult<'audit'> {
   const statements = prepareStatements(db, source);
+
+  function planScan(query: Query<'audit'>, of: string, below: number): ScanPlan {
+    const scanEnd = statements.scanEnd.get({ of, below, skip: AUDIT_SCAN_ROWS - 1 });
+    const usableIndex = query.search === null && hasEventFilter(query) ? searchIndex : null;
+    if (usableIndex === null || scanEnd === undefined || scanEnd.id <= usableIndex.seenEvent) return { scanEnd, usableIndex };
+    return { scanEnd: statements.scanEnd.get({ of, below, skip: UNINDEXED_SCAN_ROWS - 1 }), usableIndex: null };
+  }
 
   return (query, of, point) => {
     const firstIdAt = (hlc: string): number => statements.firstFrom.get({ of, hlc })?.id ?? Number.MAX_SAFE_INTEGER;
@@ -180,7 +197,7 @@ export function prepareAudit(
     if (before !== null) below = Math.min(below, firstIdAt(`${before.hlc}\0`));
     const from = query.fromMs === null ? 0 : firstIdAtMs(query.fromMs);
 
-    const scanEnd = statements.scanEnd.get({ of, below, skip: AUDIT_SCAN_ROWS - 1 });
+    const { scanEnd, usableIndex } = planScan(query, of, below);
     const bounds = {
       of,
       from: Math.max(from, scanEnd?.id ?? 0),
@@ -194,7 +211,7 @@ export function prepareAudit(
       scope: rangesJson(query.scope),
       wildcards: JSON.stringify(query.scope?.filter(hasWildcard) ?? []),
     };
-    const indexedRecords = searchIndex === null || query.search !== null ? null : findIndexed(searchIndex, bounds);
+    const indexedRecords = usableIndex === null ? null : findIndexed(usableIndex, bounds);
     const records =
       indexedRecords ??
       (query.search === null ? statements.page.all({ ...bounds, below, rows: rowsMax + 1 }) : findByText(query.search, bounds, below));
@@ -202,7 +219,6 @@ export function prepareAudit(
     /** Events that the index finds, after those that it has not seen yet; null if it cannot help with this query. */
     function findIndexed(index: DisposableIndex, rest: typeof bounds): readonly AuditRecord[] | null {
       const { seenEvent } = index;
-      if (scanEnd !== undefined && scanEnd.id > seenEvent) return null;
       const found = statements.page.all({ ...rest, from: Math.max(from, seenEvent + 1), below, rows: rowsMax + 1 });
       let end = Math.min(below, seenEvent + 1);
       for (let pages = 0; found.length <= rowsMax; pages += 1) {

@@ -1,5 +1,5 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Database } from '../../libraries/sqlite/driver.ts';
 import { SqliteStateMachine } from '../sqlite-state-machine.ts';
@@ -40,40 +40,24 @@ function withState(work: (open: () => SqliteStateReader, index: string) => void)
 
 test.each<[string, (index: string) => void]>([
   ['is no database', (index) => writeFileSync(index, 'x'.repeat(50_000))],
-  ['is damaged in the middle', (index) => writeFileSync(index, readFileSync(index).fill(0xa5, 100))],
-  [
-    'is a directory',
-    (index) => {
-      rmSync(index);
-      mkdirSync(index);
-    },
-  ],
-  ['is gone', (index) => rmSync(index)],
-])('an index that %s is rebuilt', (_what, damage) => {
+  ['is a directory', (index) => mkdirSync(index)],
+])('a file in the place of the index that %s is replaced', (_what, damage) => {
   withState((open, index) => {
-    const before = open();
-    while (before.advanceIndex(500).isMore);
-    before.close();
     damage(index);
-    const after = open();
-    expect(found(after)).toEqual([['x'], 1]);
-    after.close();
+    expect(found(open())).toEqual([['x'], 1]);
   });
 });
 
-test('an index from before a reboot is rebuilt, because it was not synced', () => {
+test.each(['removeIndex', 'close'] as const)('an index has files only from its first batch until %s', (end) => {
   withState((open, index) => {
-    const before = open();
-    while (before.advanceIndex(500).isMore);
-    before.close();
-    const old = new Database(index);
-    const mark = old.pragma('user_version', { simple: true }) as number;
-    // As if a write had been lost: the index claims to have seen an entry that it does not have.
-    old.exec(`PRAGMA user_version = ${mark + 1}; DELETE FROM texts WHERE rowid > 0; UPDATE seen SET revision = 1`);
-    old.close();
-    const after = open();
-    expect(found(after)).toEqual([['x'], 1]);
-    after.close();
+    const hasFiles = (): boolean => readdirSync(dirname(index)).some((name) => name.includes('-find'));
+    const reader = open();
+    reader.pauseIndex();
+    expect([found(reader), hasFiles()]).toEqual([[['x'], 1], false]);
+    reader.advanceIndex(500);
+    expect(hasFiles()).toBe(true);
+    reader[end]();
+    expect(hasFiles()).toBe(false);
   });
 });
 
@@ -91,20 +75,5 @@ test('an index that fails in use changes no result, and is removed and rebuilt l
     expect(calls).toBeGreaterThan(100);
     expect(found(reader)).toEqual([['x'], 1]);
     reader.close();
-  });
-});
-
-test('an index that cannot return its free pages, as those of 0.4.0, is rebuilt', () => {
-  withState((open, path) => {
-    open().close();
-    const run = (sql: string): unknown => {
-      const index = new Database(path);
-      const mode: unknown = index.exec(sql).pragma('auto_vacuum', { simple: true });
-      index.close();
-      return mode;
-    };
-    expect(run('PRAGMA auto_vacuum = NONE; VACUUM')).toBe(0);
-    open().close();
-    expect(run('')).toBe(1);
   });
 });

@@ -1,12 +1,13 @@
 /**
  * The search index of a state. No result depends on it: after any failure it is removed, queries run without it, and it is rebuilt later.
  * If indexing hits corruption of the state itself, the next query that hits it reports it.
+ *
+ * Its file exists only from the first `advance` until `remove`, because an index that is not updated would keep deleted values.
  */
-import { readFileSync } from 'node:fs';
-import { crc32c } from '@node-rs/crc32';
 import { removeDatabase } from '../database-files.ts';
 import { type Connection, connectIndex } from '../database.ts';
-import { type EventFilter, SearchIndex, type IndexProgress } from './search-index.ts';
+import type { EventFilter } from './event-filter.ts';
+import { SearchIndex, type IndexProgress } from './search-index.ts';
 
 /** Number of calls of `advance` for which an index that failed is left alone. While nothing else happens, one comes every second. */
 const RETRY_AFTER_CALLS = 600;
@@ -14,51 +15,17 @@ const RETRY_AFTER_CALLS = 600;
 const PAUSE_ROWS = 2000;
 const NO_PROGRESS: IndexProgress = { isMore: false, newest: 0 };
 
-/** Number that differs after each reboot; 0 if the system has no boot id. */
-function readBootId(): number {
-  try {
-    return crc32c(readFileSync('/proc/sys/kernel/random/boot_id')) >> 1;
-  } catch {
-    return 0;
-  }
-}
-
-/**
- * Opens the index at `path`, or creates one.
- *
- * Its file is not synced, because syncs would delay those of the log. A killed process loses nothing by that. After a reboot the file may
- * contain anything, so the index is rebuilt. Only systems without a boot id sync the file.
- */
-function openIndex(state: Connection, path: string): SearchIndex {
-  const bootId = readBootId();
-  const synchronous = bootId === 0 ? 'NORMAL' : 'OFF';
-  try {
-    const { sqlite, mark } = connectIndex(path, synchronous);
-    // Files of 0.4.0 and older never shrink.
-    if (mark === bootId && sqlite.pragma('auto_vacuum', { simple: true }) === 1) return new SearchIndex(state, sqlite);
-    sqlite.close();
-  } catch {
-    // The file is damaged.
-  }
-  removeDatabase(path);
-  const { sqlite } = connectIndex(path, synchronous);
-  sqlite.pragma(`user_version = ${bootId}`);
-  return new SearchIndex(state, sqlite);
-}
-
 export class DisposableIndex {
   readonly #state: Connection;
   readonly #path: string;
-  /** Null after a failure. */
+  /** Null while there is no index. */
   #index: SearchIndex | null = null;
   /** Number of calls of `advance` before the index is rebuilt. */
   #callsUntilRetry = 0;
 
-  /** @param path path of the index, which is created if there is none */
   constructor(state: Connection, path: string) {
     this.#state = state;
     this.#path = path;
-    this.#open();
   }
 
   /** Id up to which revisions are in the index. */
@@ -71,11 +38,11 @@ export class DisposableIndex {
     return this.#index?.seenEvent ?? -1;
   }
 
-  /** As in `SearchIndex`. */
+  /** As in `SearchIndex`. Creates the index if there is none. */
   advance(rows: number, shouldStop: () => boolean): IndexProgress {
     if (this.#index === null) {
       this.#callsUntilRetry -= 1;
-      if (this.#callsUntilRetry <= 0) this.#open();
+      if (this.#callsUntilRetry <= 0) this.#create();
     }
     return this.#tryWithIndex((index) => index.advance(rows, shouldStop)) ?? NO_PROGRESS;
   }
@@ -95,15 +62,22 @@ export class DisposableIndex {
     return this.#tryWithIndex((index) => index.eventsWith(filter, from, below, rows));
   }
 
-  close(): void {
+  remove(): void {
     const index = this.#index;
+    if (index === null) return;
     this.#index = null;
-    index?.close();
+    try {
+      index.close();
+      removeDatabase(this.#path);
+    } catch {
+      // What cannot be removed now is removed when the index is rebuilt, or at the next start.
+    }
   }
 
-  #open(): void {
+  #create(): void {
     try {
-      this.#index = openIndex(this.#state, this.#path);
+      removeDatabase(this.#path);
+      this.#index = new SearchIndex(this.#state, connectIndex(this.#path));
     } catch {
       this.#discard();
     }
@@ -121,11 +95,6 @@ export class DisposableIndex {
 
   #discard(): void {
     this.#callsUntilRetry = RETRY_AFTER_CALLS;
-    try {
-      this.close();
-      removeDatabase(this.#path);
-    } catch {
-      // What cannot be removed now is removed when the index is rebuilt.
-    }
+    this.remove();
   }
 }

@@ -71,6 +71,34 @@ describe('the index beside a state', () => {
     });
   });
 
+  test.each([1, 2])('finds what a scan finds while it is started, behind and removed (seed %i)', (seed) => {
+    withIndex((h, reader, path) => {
+      const plain = SqliteStateReader.open(path);
+      let draws = 0;
+      const below = (count: number): number => createHash('sha256').update(`${seed} ${draws++}`).digest().readUInt32BE() % count;
+      const putOne = (): unknown => h.run(write(`n${below(2)}`, [put(`k${below(6)}`, `word${below(3)}`)]));
+      const advance = (): unknown => reader.advanceIndex(1 + below(30));
+      const steps = [
+        ...Array.from({ length: 4 }, () => [putOne, putOne, advance]).flat(),
+        () => h.run(write(`n${below(2)}`, [del(`k${below(6)}`)])),
+        () => h.run({ type: 'delete-namespace', namespace: 'n0' }),
+        () => h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 1, auditBeforeMs: h.log.ms - 20_000 }),
+        () => reader.removeIndex(),
+      ];
+      let hits = 0;
+      for (let step = 0; step < 200; step += 1) {
+        h.log.ms += 1000;
+        steps[below(steps.length)]?.();
+        const [word, audit] = [`word${below(3)}`, { type: 'audit', ...ALL_AUDIT, key: `k${below(6)}` } as const];
+        expect(found(reader, word)).toEqual(found(plain, word));
+        expect(reader.read(audit)).toEqual(plain.read(audit));
+        if (existsSync(`${path}-find`)) hits += found(reader, word).length;
+      }
+      expect(hits).toBeGreaterThan(100);
+      plain.close();
+    });
+  });
+
   test('binds every rowid bound as an integer, so that FTS5 seeks instead of scanning', () => {
     const h = new Harness();
     for (const value of ['old', 'new']) h.run(write('a', [put('k', value)]));
@@ -109,6 +137,7 @@ describe('the index beside a state', () => {
     withIndex((h, reader, path) => {
       const noise = (seed: string): string => createHash('shake128', { outputLength: 300 }).update(seed).digest('base64');
       const keys = Array.from({ length: 200 }, (_, at) => `k${at}`);
+      reader.advanceIndex(500);
       const index = new Database(`${path}-find`);
       const count = (table: string): unknown => index.prepare(`SELECT count(*) FROM ${table}_docsize`).pluck().get();
       const fileBytes = (): number => {
@@ -183,6 +212,8 @@ describe('the index beside a state', () => {
       for (const q of [{ actor: 'bob', rowsMax: 7 }, { key: 'k10907' }, { rowsMax: 3 }])
         expect(queryAudit(reader, q).rows).toEqual(queryAudit(plain, q).rows);
       expect(queryAudit(reader, { key: 'k10907' }).rows).toHaveLength(1);
+      reader.removeIndex();
+      expect(queryAudit(reader, { key: 'rare' })).toEqual(rare);
       plain.close();
     });
   });

@@ -6,6 +6,7 @@
 import { crc32c } from '@node-rs/crc32';
 import type { Database, Statement } from 'better-sqlite3';
 import type { Connection } from '../database.ts';
+import type { EventFilter } from './event-filter.ts';
 
 /** Length of the pieces in which a long text is indexed. They overlap by the longest text that can be searched for. */
 const PIECE_LENGTH = 32 * 1024;
@@ -49,14 +50,6 @@ export interface IndexProgress {
   readonly isMore: boolean;
   /** Id of the newest revision in the state, which rises by one with each change of an entry. */
   readonly newest: number;
-}
-
-/** Filter for events. Every given field has to match. */
-export interface EventFilter {
-  readonly namespace: string | null;
-  readonly key: string | null;
-  readonly actor: string | null;
-  readonly action: string | null;
 }
 
 /** Bounds for a range of rowids. The driver binds a number as REAL, and FTS5 scans the whole table unless a bound is an INTEGER. */
