@@ -236,6 +236,9 @@ export interface Engine {
   /** Calls `listener` when the applied index has risen, until the returned function is called. Several rises may cause one call. */
   onApplied(group: string, listener: (appliedIndex: number) => void): () => void;
 
+  /** Like `onApplied`, but plain writes need not cause a call, nor anything that is applied while another node leads the group. */
+  onCommonApplied(group: string, listener: () => void): () => void;
+
   /** Returns the status of the whole cluster as this node sees it, within 1 s even if other nodes are down. */
   status(): Promise<ClusterStatus>;
 

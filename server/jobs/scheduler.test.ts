@@ -7,8 +7,13 @@ afterEach(() => void vi.useRealTimers());
 function running({ isLeft = false, leads = true } = {}) {
   vi.useFakeTimers();
   const listeners = new Set<(appliedIndex: number) => void>();
+  const commonListeners = new Set<() => void>();
   let rounds = 0;
   const engine = {
+    onCommonApplied: (_group: string, listener: () => void) => {
+      commonListeners.add(listener);
+      return () => void commonListeners.delete(listener);
+    },
     onApplied: (_group: string, listener: (appliedIndex: number) => void) => {
       listeners.add(listener);
       return () => void listeners.delete(listener);
@@ -23,16 +28,17 @@ function running({ isLeft = false, leads = true } = {}) {
   };
   const loop = new JobScheduler(engine, driver, (error) => expect.unreachable(String(error)));
   loop.start();
-  return { loop, listeners, rounds: () => rounds, write: () => [...listeners].forEach((listener) => listener(1)) };
+  return { loop, listeners, commonListeners, rounds: () => rounds, write: () => [...listeners].forEach((listener) => listener(1)) };
 }
 
-test('checks for moves soon after a write to `default`, and once a second without one', async () => {
-  const { rounds, write } = running();
+test('an idle job runs soon after any command but a plain write, and once a second without one', async () => {
+  const { rounds, write, commonListeners } = running();
   await vi.advanceTimersByTimeAsync(50);
   expect(rounds()).toBe(1);
+  write();
   await vi.advanceTimersByTimeAsync(900);
   expect(rounds()).toBe(1);
-  write();
+  for (const listener of commonListeners) listener();
   await vi.advanceTimersByTimeAsync(50);
   expect(rounds()).toBe(2);
   await vi.advanceTimersByTimeAsync(1_000);
@@ -40,7 +46,7 @@ test('checks for moves soon after a write to `default`, and once a second withou
 });
 
 test('writes that never pause neither delay the next round nor wake the thread each time', async () => {
-  const { rounds, write, listeners } = running();
+  const { rounds, write, listeners } = running({ isLeft: true });
   let notified = 0;
   for (let ms = 0; ms < 1_000; ms += 2) {
     notified += listeners.size;
@@ -62,9 +68,9 @@ test('after it has stopped, it neither listens nor makes a round', async () => {
 });
 
 test('a node that does not lead is notified of no write, and checks once a second whether it leads now', async () => {
-  const { rounds, listeners } = running({ leads: false });
+  const { rounds, listeners, commonListeners } = running({ leads: false });
   await vi.advanceTimersByTimeAsync(3_100);
-  expect(listeners.size).toBe(0);
+  expect(listeners.size + commonListeners.size).toBe(0);
   expect(rounds()).toBe(4);
 });
 
@@ -76,7 +82,11 @@ test('a failure that repeats is reported once, and again after a round without o
     if (failure !== null) throw new Error(failure);
     return false;
   };
-  const loop = new JobScheduler({ onApplied: () => () => {} }, { leads: () => true, step }, (error) => void reported.push(String(error)));
+  const loop = new JobScheduler(
+    { onApplied: () => () => {}, onCommonApplied: () => () => {} },
+    { leads: () => true, step },
+    (error) => void reported.push(String(error)),
+  );
   loop.start();
   await vi.advanceTimersByTimeAsync(10_000);
   expect(reported).toEqual(['Error: disk full']);

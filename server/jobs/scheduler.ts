@@ -16,18 +16,21 @@ const BUSY_MS = 250;
 const IDLE_MS = 1_000;
 
 export class JobScheduler {
-  readonly #engine: Pick<Engine, 'onApplied'>;
+  readonly #engine: Pick<Engine, 'onApplied' | 'onCommonApplied'>;
   readonly #job: Job;
   readonly #onFailure: (error: unknown) => void;
   #timer: NodeJS.Timeout | null = null;
-  #unsubscribe: (() => void) | null = null;
+  #unsubscribeCommon: (() => void) | null = null;
+  #unsubscribeWrites: (() => void) | null = null;
   #isRunning = false;
   #hasChanged = false;
+  /** Whether the last round has left work. */
+  #hasWork = false;
   #isStopped = false;
   /** Failure of the last round; empty if it had none. A failure that repeats, as on a full disk, is reported once. */
   #failure = '';
 
-  constructor(engine: Pick<Engine, 'onApplied'>, job: Job, onFailure: (error: unknown) => void) {
+  constructor(engine: Pick<Engine, 'onApplied' | 'onCommonApplied'>, job: Job, onFailure: (error: unknown) => void) {
     this.#engine = engine;
     this.#job = job;
     this.#onFailure = onFailure;
@@ -39,18 +42,29 @@ export class JobScheduler {
 
   stop(): void {
     this.#isStopped = true;
-    this.#unsubscribe?.();
+    this.#unsubscribe();
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
-  /** Listens for one change. The next round listens anew, so a change that follows at once neither wakes this thread nor delays the round. */
+  /**
+   * Listens for one change. The next round listens anew, so a change that follows at once neither wakes this thread nor delays the round.
+   * Plain writes count only while work is left, because they give an idle job none.
+   */
   #listen(): void {
-    this.#unsubscribe ??= this.#engine.onApplied('default', () => {
-      this.#unsubscribe?.();
-      this.#unsubscribe = null;
+    const onChange = (): void => {
+      this.#unsubscribe();
       this.#hasChanged = true;
       if (!this.#isRunning) this.#schedule(PAUSE_MS);
-    });
+    };
+    this.#unsubscribeCommon ??= this.#engine.onCommonApplied('default', onChange);
+    if (this.#hasWork) this.#unsubscribeWrites ??= this.#engine.onApplied('default', onChange);
+  }
+
+  #unsubscribe(): void {
+    this.#unsubscribeCommon?.();
+    this.#unsubscribeWrites?.();
+    this.#unsubscribeCommon = null;
+    this.#unsubscribeWrites = null;
   }
 
   #schedule(ms: number): void {
@@ -74,6 +88,8 @@ export class JobScheduler {
       this.#failure = String(error);
     }
     this.#isRunning = false;
+    this.#hasWork = hasMoreWork;
+    if (this.#unsubscribeCommon !== null) this.#listen();
     this.#schedule(this.#hasChanged ? PAUSE_MS : hasMoreWork ? BUSY_MS : IDLE_MS);
   }
 }

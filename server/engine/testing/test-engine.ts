@@ -233,6 +233,10 @@ export class TestEngine implements Engine {
     return () => undefined;
   }
 
+  onCommonApplied(group: string, listener: () => void): () => void {
+    return this.onApplied(group, () => listener());
+  }
+
   onApplied(group: string, listener: (appliedIndex: number) => void): () => void {
     const { listeners } = this.#replica(group);
     listeners.add(listener);

@@ -29,6 +29,7 @@ import { startBackup } from './backup-stream.ts';
 import { SharedStatus, processNowMs } from './shared-status.ts';
 import type { ClientMessage, EngineClientInit, HostMessage, NodeAddress, Operation, Operations } from './protocol.ts';
 import { type OpenGroup, OpenGroups } from './open-groups.ts';
+import { withDeadline } from './deadline.ts';
 import { PortBatch } from './port-batch.ts';
 import { EMPTY_SEARCH, type ScanClient } from './scan.ts';
 import { CommandLevelError } from '../../state/commands/body.ts';
@@ -93,6 +94,8 @@ export class EngineClient implements Engine {
         return this.#onResponse(message);
       case 'wake':
         return this.#groups.wake(message.slot);
+      case 'common-applied':
+        return this.#groups.notifyCommonApplied(message.group);
       case 'opened':
         if (this.#groups.addOrReplace(message.opened)) this.#notifyGroupListeners();
         return;
@@ -286,6 +289,10 @@ export class EngineClient implements Engine {
     return this.#groups.onApplied(group, listener);
   }
 
+  onCommonApplied(group: string, listener: () => void): () => void {
+    return this.#groups.onCommonApplied(group, listener);
+  }
+
   // ------------------------------------------------------------------------------------------------------- reads
 
   #requireReader(group: string): StateReader {
@@ -365,28 +372,6 @@ export class EngineClient implements Engine {
     this.#scans.close();
     this.#port.close();
   }
-}
-
-/** Extra time for the consensus thread beyond the caller's deadline, because its response says more than a timeout here. */
-const GRACE_MS = 250;
-
-/** Ends the wait for the consensus thread at the caller's deadline, or when the caller gives up. */
-function withDeadline<T>(pending: Promise<T>, options: WaitOptions, ifTimedOut: T, ifStopping: T, ifAborted: T = ifTimedOut): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const finish = (value: T): void => {
-      clearTimeout(timer);
-      options.signal?.removeEventListener('abort', onAbort);
-      resolve(value);
-    };
-    const onAbort = (): void => finish(ifAborted);
-    const timer = setTimeout(() => finish(ifTimedOut), options.timeoutMs + GRACE_MS);
-    options.signal?.addEventListener('abort', onAbort, { once: true });
-    pending.then(finish, (error: unknown) => {
-      if (error instanceof ReplicaUnavailableError) return finish(ifStopping);
-      clearTimeout(timer);
-      return reject(error instanceof Error ? error : new Error(String(error)));
-    });
-  });
 }
 
 /**

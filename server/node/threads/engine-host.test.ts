@@ -1,4 +1,4 @@
-import { MessageChannel } from 'node:worker_threads';
+import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 import { expect, test, vi } from 'vitest';
 import type { RelayRequest } from '../../engine/types.ts';
 import { relayTo } from '../relay.ts';
@@ -6,7 +6,7 @@ import { EngineHost, type EngineHostOptions } from './engine-host.ts';
 
 const request: RelayRequest = { method: 'GET', url: '/', headers: {}, body: null, principal: '{}' };
 
-function host(): EngineHost {
+function host(services: object = {}): EngineHost {
   return new EngineHost({
     nodeId: 'n1',
     runtime: { monotonicMs: () => 0, wallMs: () => 0, random: () => 0, defer: setImmediate, after: () => () => undefined },
@@ -14,7 +14,7 @@ function host(): EngineHost {
     hasOneGroup: false,
     staleAfterMs: 1,
     waitersMax: 1,
-    services: {},
+    services,
     backups: { end: () => undefined },
   } as unknown as EngineHostOptions);
 }
@@ -52,4 +52,21 @@ test('fails requests to an exited thread at once, uses another thread from then 
   expect(engines.connect(new MessageChannel().port1).client).toBe(1);
   main.port2.close();
   await expect(last).rejects.toThrow('has not responded');
+});
+
+test('a thread that waits for no index is notified only of commands other than plain writes, and only at the leader', () => {
+  const view = { term: 1, commitIndex: 9, appliedIndex: 0, commonIndex: 0, role: 'leader', level: 1, leader: null, contactMs: null };
+  const engines = host({ view: () => view });
+  const { port1, port2 } = new MessageChannel();
+  engines.connect(port1);
+  const publish = (changes: Partial<typeof view>): unknown => {
+    Object.assign(view, changes);
+    engines.publish('default');
+    return receiveMessageOnPort(port2)?.message;
+  };
+  publish({});
+  expect(publish({ appliedIndex: 1, commonIndex: 1 })).toEqual([{ type: 'common-applied', group: 'default' }]);
+  expect(publish({ appliedIndex: 2 })).toBeUndefined();
+  expect(publish({ appliedIndex: 3, commonIndex: 3, role: 'follower' })).toBeUndefined();
+  port2.close();
 });

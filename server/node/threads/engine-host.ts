@@ -157,9 +157,11 @@ export class EngineHost {
       contactAtMs,
       generation,
     };
+    const isCommonNew = role === 'leader' && commonIndex !== this.#sharedStatus.common(slot);
     // A client whose index was applied already finds that out when it looks at the shared status again.
     if (this.#sharedStatus.write(slot, row))
       for (const client of this.#sharedStatus.takeWakes(slot)) this.#clients[client]?.out.send({ type: 'wake', slot });
+    if (isCommonNew) this.#broadcast({ type: 'common-applied', group });
     // The turn ends here, so responses and wake-ups are sent without waiting for the event loop.
     for (const one of this.#clients) one?.out.flush();
   }

@@ -33,6 +33,7 @@ export class OpenGroups {
   readonly #bySlot = new Map<number, string>();
   /** Listeners of each group. They may come before the group does. */
   readonly #listeners = new Map<string, Set<AppliedListener>>();
+  readonly #commonListeners = new Set<{ readonly group: string; readonly listener: () => void }>();
   #waiterCount = 0;
 
   constructor(options: OpenGroupsOptions) {
@@ -165,6 +166,16 @@ export class OpenGroups {
       listeners.delete(listener);
       if (listeners.size === 0 && this.#listeners.get(group) === listeners) this.#listeners.delete(group);
     };
+  }
+
+  onCommonApplied(group: string, listener: () => void): () => void {
+    const subscription = { group, listener };
+    this.#commonListeners.add(subscription);
+    return () => void this.#commonListeners.delete(subscription);
+  }
+
+  notifyCommonApplied(group: string): void {
+    for (const subscription of this.#commonListeners) if (subscription.group === group) subscription.listener();
   }
 
   /**

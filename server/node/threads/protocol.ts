@@ -94,6 +94,8 @@ export type HostMessage =
       readonly error: string | null;
     }
   | { readonly type: 'wake'; readonly slot: number }
+  /** Reports that the common index of a group that this node leads has risen. */
+  | { readonly type: 'common-applied'; readonly group: string }
   | { readonly type: 'opened'; readonly opened: GroupOpened }
   /** Reports that a group was removed from this node. */
   | { readonly type: 'closed'; readonly group: string }

@@ -76,6 +76,10 @@ export class SharedStatus {
     return this.#long(slot, LONG.applied);
   }
 
+  common(slot: number): number {
+    return this.#long(slot, LONG.common);
+  }
+
   condition(slot: number): ReplicaCondition {
     return CONDITIONS[this.#short(slot, SHORT.condition)] ?? 'joining';
   }
@@ -103,7 +107,7 @@ export class SharedStatus {
       term: this.#long(slot, LONG.term),
       commitIndex: this.#long(slot, LONG.commit),
       appliedIndex: this.applied(slot),
-      commonIndex: this.#long(slot, LONG.common),
+      commonIndex: this.common(slot),
       role: ROLES[this.#short(slot, SHORT.role)] ?? 'follower',
       condition: this.condition(slot),
       leader: leader < 0 ? null : leader,
