@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 
 /** Parts of the realistic workload. They run by default. */
 export const WORKLOAD_PARTS = [
+  'latency',
   'mixed',
   'mixed-large',
   'reads',
@@ -39,6 +40,8 @@ export interface Options {
   readonly json: boolean;
   /** Whether an encrypted cluster is one more subject of the workload. */
   readonly encrypted: boolean;
+  /** The same for a cluster with encryption, and TLS on all ports. */
+  readonly secure: boolean;
   readonly only: readonly Part[];
   /** Duration of one measurement of one subject. */
   readonly seconds: number;
@@ -67,7 +70,7 @@ export interface Options {
 
 export const USAGE = `usage: npm run bench -- [options]
 
-  --only PARTS     separated by commas; docs/reference/benchmarks.md describes them
+  --only PARTS     separated by commas; bench/README.md describes them
                    by default: ${WORKLOAD_PARTS.join(', ')},
                    and fleet, which is ${FLEET_PARTS.join(', ')}
                    others (also a to n): ${OTHER_PARTS.join(', ')}
@@ -79,7 +82,9 @@ export const USAGE = `usage: npm run bench -- [options]
   --kills N        of leaders, in (failover) (20)
   --missed N       writes, in (catch-up) (100000)
   --copy-mb N      of state, in (snapshot) (1024)
+  --entries N      in (million), if fewer than a million
   --encrypted      an encrypted cluster as one more subject of the workload
+  --secure         the same with encryption and TLS, as in production
   --against DIR    another built checkout, measured in turn with this one
   --checkout DIR   another built checkout, measured instead of this one
   --json           one JSON document instead of tables
@@ -96,6 +101,7 @@ export function parseOptions(argv: readonly string[]): Options {
   return {
     json: values.json === true,
     encrypted: values.encrypted === true,
+    secure: values.secure === true,
     only: partsOf(values.only ?? [...WORKLOAD_PARTS, ...FLEET_PARTS].join(',')),
     seconds: whole('seconds', values.seconds ?? '2'),
     rounds: whole('rounds', values.rounds ?? (quick ? '1' : '3')),
@@ -107,7 +113,7 @@ export function parseOptions(argv: readonly string[]): Options {
     kills: whole('kills', values.kills ?? '20'),
     missed: whole('missed', values.missed ?? '100000'),
     copyMb: whole('copy-mb', values['copy-mb'] ?? '1024'),
-    entries: quick ? 20_000 : 1_000_000,
+    entries: values.entries === undefined ? (quick ? 20_000 : 1_000_000) : whole('entries', values.entries),
     against: values.against ?? null,
   };
 }
@@ -116,6 +122,7 @@ function parse(argv: readonly string[]): {
   readonly values: {
     json?: boolean;
     encrypted?: boolean;
+    secure?: boolean;
     quick?: boolean;
     only?: string;
     seconds?: string;
@@ -126,6 +133,7 @@ function parse(argv: readonly string[]): {
     kills?: string;
     missed?: string;
     'copy-mb'?: string;
+    entries?: string;
     against?: string;
   };
 } {
@@ -135,6 +143,7 @@ function parse(argv: readonly string[]): {
       options: {
         json: { type: 'boolean' },
         encrypted: { type: 'boolean' },
+        secure: { type: 'boolean' },
         quick: { type: 'boolean' },
         only: { type: 'string' },
         seconds: { type: 'string' },
@@ -145,6 +154,7 @@ function parse(argv: readonly string[]): {
         kills: { type: 'string' },
         missed: { type: 'string' },
         'copy-mb': { type: 'string' },
+        entries: { type: 'string' },
         against: { type: 'string' },
       },
     });

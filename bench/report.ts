@@ -82,10 +82,20 @@ export function formatReport(report: Report): string {
   return `${sections.join('\n\n')}\n`;
 }
 
-function workloadSections({ rows, memoryMb, newConnections, view }: Workload): readonly string[] {
+function workloadSections({ rows, memoryMb, latencies, newConnections, view }: Workload): readonly string[] {
   const sections = rows.map(
     ({ scenario, point }) => `(${scenario.part}) ${scenario.title}; ratio: confman to this\n${pointTable([point])}`,
   );
+  if (latencies.length > 0) {
+    const head = ['request', 'subject', 'samples', 'p50 ms', 'p99 ms', 'ratio'];
+    const cells = latencies.map(({ request, name, samples, p50Ms, p99Ms, ratio }) => [
+      request,
+      name,
+      ...[samples, p50Ms, p99Ms].map(figure),
+      ratio === null ? '' : spread(ratio),
+    ]);
+    sections.push(`(latency) Below saturation; ratio: speed of confman to this, at p50\n${table([head, ...cells])}`);
+  }
   if (memoryMb.length > 0) sections.push(`(reads-large) MB per node: ${memoryMb.map(figure).join(', ')}`);
   if (newConnections !== null) {
     const { newMs, establishedMs } = newConnections;

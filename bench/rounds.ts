@@ -29,15 +29,20 @@ export interface Point {
   readonly cpuRatios: Readonly<Record<string, Spread>>;
 }
 
-export async function measurePoint(subjects: readonly Subject[], connections: number, rounds: number): Promise<Point> {
-  const runs = new Map(subjects.map(({ name }) => [name, [] as Awaited<ReturnType<Subject['run']>>[]]));
+/** Yields each subject once per round. */
+export function* inTurns<T>(subjects: readonly T[], rounds: number): Iterable<T> {
   for (let round = 0; round < rounds; round += 1) {
     // The subjects take turns to begin, because the first one finds the machine rested. Every other round goes backwards, because each
     // subject is affected by the one before it.
     const turn = Math.floor(round / 2) % subjects.length;
     const order = [...subjects.slice(turn), ...subjects.slice(0, turn)];
-    for (const subject of round % 2 === 0 ? order : order.toReversed()) runs.get(subject.name)?.push(await subject.run(connections));
+    yield* round % 2 === 0 ? order : order.toReversed();
   }
+}
+
+export async function measurePoint(subjects: readonly Subject[], connections: number, rounds: number): Promise<Point> {
+  const runs = new Map(subjects.map(({ name }) => [name, [] as Awaited<ReturnType<Subject['run']>>[]]));
+  for (const subject of inTurns(subjects, rounds)) runs.get(subject.name)?.push(await subject.run(connections));
   const rates = (name: string): readonly number[] => (runs.get(name) ?? []).map(({ load }) => load.perSecond);
   const [first, ...others] = subjects;
   const ratios = Object.fromEntries(others.map(({ name }) => [name, ratioOf(rates(first?.name ?? ''), rates(name))]));

@@ -1,14 +1,12 @@
 /** Measures what one node needs at a steady load, with TLS, the console and real clients. `npm run bench:sizing`. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes, randomInt } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { RealCluster } from '../e2e/cluster/cluster.ts';
 import { rawRequest } from '../e2e/cluster/http.ts';
 import { createNodeClient, type NodeClient } from '../lib/client/node/create-node-client.ts';
 import { must } from '../lib/kernel/assert.ts';
-import { TestAuthority } from '../server/peers/testing/certificates.ts';
+import { atRate } from './load/at-rate.ts';
+import { startWithTls } from './subjects/tls.ts';
 import { cpuMsOf, memoryMbOf } from './usage.ts';
 
 interface Size {
@@ -26,31 +24,6 @@ const ENTRIES = 50;
 const SECONDS = 60;
 
 const value = (): string => randomBytes(768).toString('base64');
-
-function secure({ nodes, folder }: RealCluster, authority: TestAuthority): void {
-  const fileWith = (name: string, text: string): string => {
-    writeFileSync(join(folder, name), text, { mode: 0o600 });
-    return join(folder, name);
-  };
-  for (const node of nodes) {
-    const issued = authority.issue(node.id);
-    const [cert, key] = [fileWith(`${node.id}.crt`, issued.cert), fileWith(`${node.id}.key`, issued.key)];
-    const peers = ['--peer-tls-cert', cert, '--peer-tls-key', key, '--peer-tls-ca', fileWith('ca.pem', authority.ca)];
-    const flags = [...node.spec.flags, '--tls-cert', cert, '--tls-key', key, ...peers];
-    node.spec = { ...node.spec, ca: authority.ca, url: node.url.replace('http:', 'https:'), flags };
-  }
-}
-
-/** Makes calls at a fixed rate, however long each takes. */
-async function atRate(perSecond: number, call: () => Promise<unknown>): Promise<void> {
-  const [startMs, calls]: [number, Promise<unknown>[]] = [performance.now(), []];
-  while (calls.length < perSecond * SECONDS) {
-    const earlyMs = startMs + (calls.length * 1000) / perSecond - performance.now();
-    if (earlyMs > 0) await sleep(earlyMs);
-    calls.push(call());
-  }
-  await Promise.all(calls);
-}
 
 async function measure(cluster: RealCluster, ca: string, size: Size): Promise<object> {
   const { nodes, adminKey: key } = cluster;
@@ -71,8 +44,8 @@ async function measure(cluster: RealCluster, ca: string, size: Size): Promise<ob
   for (const { url } of nodes) await rawRequest(`${url}/sign-in`, { ca });
   const [before, startMs] = [nodes.map(({ pid }) => cpuMsOf(pid)), performance.now()];
   await Promise.all([
-    atRate(size.readsPerSecond, async () => anyClient().config.get(...anyEntry())),
-    atRate(size.writesPerSecond, async () => anyClient().config.put(...anyEntry(), { value: value() })),
+    atRate(size.readsPerSecond, SECONDS, async () => anyClient().config.get(...anyEntry())),
+    atRate(size.writesPerSecond, SECONDS, async () => anyClient().config.put(...anyEntry(), { value: value() })),
   ]);
   const tookMs = performance.now() - startMs;
   const result = {
@@ -87,13 +60,10 @@ async function measure(cluster: RealCluster, ca: string, size: Size): Promise<ob
 }
 
 for (const size of SIZES) {
-  const authority = new TestAuthority();
   const cluster = await RealCluster.prepare({ compares: true, env: { CONFMAN_WEB: 'true', CONFMAN_LAB: '0' } });
   try {
-    secure(cluster, authority);
-    for (const node of cluster.nodes) node.start();
-    await cluster.ready();
-    process.stdout.write(`${JSON.stringify(await measure(cluster, authority.ca, size))}\n`);
+    const ca = await startWithTls(cluster);
+    process.stdout.write(`${JSON.stringify(await measure(cluster, ca, size))}\n`);
   } finally {
     await cluster.stop();
   }

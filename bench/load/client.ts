@@ -9,7 +9,7 @@ export interface Client {
 }
 
 /** @param method that of the requests, which decides the protocol */
-export async function openClient(port: number, { method }: Pick<RequestTemplate, 'method'>): Promise<Client> {
+export async function openClient(port: number, { method, ca }: Pick<RequestTemplate, 'method' | 'ca'>): Promise<Client> {
   if (method === 'gRPC') {
     const connection = await GrpcConnection.open(port);
     return {
@@ -22,7 +22,7 @@ export async function openClient(port: number, { method }: Pick<RequestTemplate,
       close: () => connection.close(),
     };
   }
-  const connection = await Connection.open(port);
+  const connection = await Connection.open(port, ca);
   const texts = new WeakMap<RequestTemplate, string>();
   return {
     send: async (template, values) => {

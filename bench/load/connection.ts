@@ -1,6 +1,7 @@
 /** A keep-alive connection with one open request at a time, directly on a socket, so that nothing else is measured. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 
 export interface HttpResponse {
   readonly status: number;
@@ -29,9 +30,11 @@ export class Connection {
     for (const event of ['error', 'close'] as const) socket.on(event, () => this.#onClose());
   }
 
-  static async open(port: number): Promise<Connection> {
-    const socket = connect({ host: '127.0.0.1', port, noDelay: true });
-    await once(socket, 'connect');
+  /** @param ca certificate authority, if the port has TLS */
+  static async open(port: number, ca?: string): Promise<Connection> {
+    const address = { host: '127.0.0.1', port };
+    const socket = ca === undefined ? connect(address) : connectTls({ ...address, ca });
+    await once(socket.setNoDelay(), ca === undefined ? 'connect' : 'secureConnect');
     return new Connection(socket);
   }
 

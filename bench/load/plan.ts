@@ -14,6 +14,8 @@ export interface RequestTemplate {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | undefined;
+  /** Certificate authority of a port with TLS. Not for wrk or gRPC. */
+  readonly ca?: string | undefined;
   /** Size below which a response counts as an error. wrk does not check it. */
   readonly responseBytesMin?: number | undefined;
 }

@@ -31,7 +31,7 @@ export interface Latency {
 export interface ManyEntries {
   readonly entries: number;
   readonly loadSeconds: number;
-  /** Time from the last write until the index finds a rare word. */
+  /** Time from the first search, right after the last write, until the index finds a rare word. */
   readonly indexSeconds: number;
   /** Duration of a search for a word that five entries contain. */
   readonly searchMs: Latency;
@@ -112,8 +112,7 @@ export async function measureManyEntries({ processes, generator, root, log, opti
   const search = async (): Promise<SearchResponse> => cluster.request(follower, `/configs?search=${RARE}&limit=100`);
   const indexSeconds =
     (await timed(async () => {
-      for (let found = await search(); found.items.length < RARE_ENTRIES || found.nextCursor !== null; found = await search())
-        await pause(1_000);
+      for (let found = await search(); found.items.length === 0 || found.nextCursor !== null; found = await search()) await pause(1_000);
     })) / 1_000;
   const searches: number[] = [];
   while (searches.length < SEARCHES) searches.push(await timed(search));

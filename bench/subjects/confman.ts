@@ -1,9 +1,11 @@
 /** A cluster of three Confman nodes on loopback, started with `confman up --json` as a user would do it. */
-import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
+import { Agent, fetch, type RequestInit, type Response } from 'undici';
+import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { launchUp, type RunningUp } from '../../testing/harness/confman-up.ts';
 import type { Processes } from '../processes.ts';
+import { startWithTls } from './tls.ts';
 
 export interface ConfmanNode {
   readonly id: string;
@@ -33,12 +35,15 @@ export interface Change {
 export class ConfmanCluster {
   readonly nodes: readonly ConfmanNode[];
   readonly adminKey: string;
-  readonly #processes: Processes;
-  readonly #child: ChildProcess;
+  /** Certificate authority of the public ports; undefined without TLS. */
+  readonly ca: string | undefined;
+  readonly stop: () => Promise<void>;
+  readonly #dispatcher: Agent;
 
-  private constructor(processes: Processes, up: RunningUp) {
-    this.#processes = processes;
-    this.#child = up.child;
+  private constructor(up: Pick<RunningUp, 'adminKey' | 'nodes'>, stop: () => Promise<void>, ca?: string) {
+    this.ca = ca;
+    this.stop = stop;
+    this.#dispatcher = new Agent(ca === undefined ? {} : { connect: { ca } });
     this.adminKey = up.adminKey;
     this.nodes = up.nodes.map(({ id, url, pid }) => ({ id, port: Number(new URL(url).port), pid }));
   }
@@ -53,15 +58,28 @@ export class ConfmanCluster {
         env: { ...process.env, ...env, CONFMAN_API_DOOR: entryPoint, CONFMAN_LOG_LEVEL: 'warn' },
       }),
     );
-    return new ConfmanCluster(processes, up);
+    return new ConfmanCluster(up, async () => processes.stop(up.child));
+  }
+
+  /** Starts the nodes one by one, because `confman up` has no TLS. */
+  static async startWithTls(processes: Processes, { root, env }: Pick<StartOptions, 'root' | 'env'>): Promise<ConfmanCluster> {
+    const cluster = await RealCluster.prepare({
+      program: join(root, 'dist', 'node.mjs'),
+      compares: true,
+      env: { ...env, CONFMAN_LAB: '0', CONFMAN_LOG_LEVEL: 'warn' },
+    });
+    const stop = async (): Promise<void> => cluster.stop();
+    processes.atEnd(stop);
+    return new ConfmanCluster(cluster, stop, await startWithTls(cluster));
   }
 
   get headers(): Readonly<Record<string, string>> {
     return { Authorization: `Bearer ${this.adminKey}` };
   }
 
-  async #get(node: ConfmanNode, path: string): Promise<Response> {
-    return fetch(`http://127.0.0.1:${node.port}${path}`, { headers: this.headers });
+  async fetch(node: ConfmanNode, path: string, init: RequestInit = {}): Promise<Response> {
+    const url = `${this.ca === undefined ? 'http' : 'https'}://127.0.0.1:${node.port}${path}`;
+    return fetch(url, { headers: this.headers, dispatcher: this.#dispatcher, ...init });
   }
 
   /** Sends a request to the API. @throws Error with the response if the request fails */
@@ -69,7 +87,7 @@ export class ConfmanCluster {
     const headers = { ...this.headers, 'Content-Type': 'application/json', 'X-Confman-Max-Wait': '20s' };
     // Routes that take no body refuse even an empty one.
     const init = change === null ? {} : { method: change.method, body: change.body === undefined ? null : JSON.stringify(change.body) };
-    const response = await fetch(`http://127.0.0.1:${node.port}/api/v1${path}`, { headers, ...init });
+    const response = await this.fetch(node, `/api/v1${path}`, { headers, ...init });
     const text = await response.text();
     if (!response.ok) throw new Error(`${change?.method ?? 'GET'} ${path} was answered with ${response.status}: ${text}`);
     return JSON.parse(text) as T;
@@ -79,7 +97,7 @@ export class ConfmanCluster {
   async roles(): Promise<{ readonly leader: ConfmanNode; readonly follower: ConfmanNode }> {
     const [first] = this.nodes;
     if (first === undefined) throw new Error('a cluster has nodes');
-    const status = (await (await this.#get(first, '/api/v1/cluster')).json()) as ClusterStatus;
+    const status = (await (await this.fetch(first, '/api/v1/cluster')).json()) as ClusterStatus;
     const id = status.groups[0]?.leader;
     const leader = this.nodes.find((node) => node.id === id);
     const follower = this.nodes.find((node) => node.id !== id);
@@ -89,23 +107,19 @@ export class ConfmanCluster {
 
   /** Returns the metrics of a node as Prometheus text. */
   async metrics(node: ConfmanNode): Promise<string> {
-    return (await this.#get(node, '/metrics')).text();
+    return (await this.fetch(node, '/metrics')).text();
   }
 
   /** Waits until the console of a node responds. */
   async untilPages(node: ConfmanNode, path: string): Promise<void> {
     const deadlineMs = performance.now() + 60_000;
     for (;;) {
-      const { status } = await this.#get(node, path);
+      const { status } = await this.fetch(node, path);
       if (status === 200) return;
       if (performance.now() > deadlineMs) throw new Error(`${path} answers ${status}`);
       await new Promise((resolve) => {
         setTimeout(resolve, 100);
       });
     }
-  }
-
-  async stop(): Promise<void> {
-    await this.#processes.stop(this.#child);
   }
 }

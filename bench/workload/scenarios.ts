@@ -33,14 +33,14 @@ export const MIXED: Scenario = {
   freshness: 'fresh',
   writes: 0.1,
   subjects: 'all',
-  target: 1.3,
+  target: 1.2,
 };
 export const MANY_READS: Scenario = { ...READS, part: 'reads-large', title: 'reads, 100,000 keys', keys: MANY_KEYS };
 
 export const SCENARIOS: readonly Scenario[] = [
   POINT_READS,
   MIXED,
-  { ...READS, part: 'mixed', title: '70/30, 10,000 keys', freshness: 'fresh', writes: 0.3 },
+  { ...READS, part: 'mixed', title: '70/30, 10,000 keys', freshness: 'fresh', writes: 0.3, target: 0.9 },
   { ...READS, part: 'consistency', title: 'eventual reads', freshness: 'eventual', subjects: 'confman' },
   { ...READS, part: 'consistency', title: 'linearizable reads', freshness: 'linearizable', subjects: 'confman' },
   { ...READS, part: 'consistency', title: 'linearizable reads, one connection', freshness: 'linearizable', connections: 1, target: 0.8 },

@@ -89,7 +89,7 @@ export async function confmanStores(
   root: string,
   name: string,
   keys: number,
-  isEncrypted = false,
+  { isEncrypted = false, hasTls = false }: { readonly isEncrypted?: boolean; readonly hasTls?: boolean } = {},
 ): Promise<ConfmanStores> {
   const issuer = await TestIssuer.start();
   processes.atEnd(async () => issuer.stop());
@@ -98,7 +98,9 @@ export async function confmanStores(
   const keyFile = join(processes.tempDir(), 'keys');
   writeFileSync(keyFile, randomBytes(32).toString('base64'));
   const env = { CONFMAN_TRUSTED_ISSUERS: issuers, ...(isEncrypted ? { CONFMAN_ENCRYPTION_KEY_FILE: keyFile } : {}) };
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node', env });
+  const cluster = hasTls
+    ? await ConfmanCluster.startWithTls(processes, { root, env })
+    : await ConfmanCluster.start(processes, { root, web: false, entryPoint: 'node', env });
   const { leader, follower } = await cluster.roles();
   if (isEncrypted && (await cluster.request<{ activeKeyId: string | null }>(leader, '/cluster/encryption')).activeKeyId === null)
     throw new Error(`${name} has no active encryption key`);
@@ -118,9 +120,8 @@ export async function confmanStores(
     exp: iat + 86_400,
     'kubernetes.io': { namespace: 'bench', pod: { name: 'web-7d9f' } },
   });
-  // A node maintains its search index from its first list on, so the measured follower has that background work.
-  const url = `http://127.0.0.1:${follower.port}/api/v1/namespaces/bench%2F${paddedNumber(0)}/config?consistency=linearizable`;
-  const token = (await fetch(url, { method: 'HEAD', headers: cluster.headers })).headers.get('x-confman-token') ?? '';
+  const list = `/api/v1/namespaces/bench%2F${paddedNumber(0)}/config?consistency=linearizable`;
+  const token = (await cluster.fetch(follower, list, { method: 'HEAD' })).headers.get('x-confman-token') ?? '';
 
   const store = (title: string, credential: string): Store => {
     const headers = { Authorization: `Bearer ${credential}`, ...TRACE };
@@ -128,7 +129,7 @@ export async function confmanStores(
     const read = (rest: string, freshness: Freshness): RequestTemplate => {
       const mode =
         freshness === 'local' || freshness === 'fresh' ? { 'X-Confman-Min-Version': '{token}' } : { 'X-Confman-Consistency': freshness };
-      return { method: 'GET', path: `${path}${rest}`, headers: { ...headers, ...mode } };
+      return { method: 'GET', path: `${path}${rest}`, headers: { ...headers, ...mode }, ca: cluster.ca };
     };
     return {
       name: title,
@@ -142,6 +143,7 @@ export async function confmanStores(
         path: `${path}/{n}`,
         headers: { ...headers, 'Content-Type': 'application/json' },
         body: JSON.stringify({ value: VALUE }),
+        ca: cluster.ca,
       },
       get: (freshness) => ({ ...read('/{n}', freshness), ...ONE }),
       list: (freshness) => ({ ...read('?values=true&limit=1000', freshness), ...ALL }),

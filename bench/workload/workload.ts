@@ -6,6 +6,7 @@ import { type Context, type Expectation, expectation } from '../parts/context.ts
 import { VALUE } from '../payload.ts';
 import { measurePoint, type Point } from '../rounds.ts';
 import { memoryMbOf } from '../usage.ts';
+import { measureLatency, type RequestLatency } from './latency.ts';
 import { measureNewConnections, type NewConnections } from './new-connections.ts';
 import { FEW_KEYS, MANY_READS, MIXED, POINT_READS, SCENARIOS, type Scenario, planOf, subjectOf } from './scenarios.ts';
 import { confmanStores, consulStore, etcdStore, followerOf, type Store } from './stores.ts';
@@ -20,6 +21,7 @@ export interface Workload {
   readonly rows: readonly { readonly scenario: Scenario; readonly point: Point }[];
   /** Resident memory of Confman's nodes after the reads of 100,000 keys; empty without that part. */
   readonly memoryMb: readonly number[];
+  readonly latencies: readonly RequestLatency[];
   readonly newConnections: NewConnections | null;
   readonly view: ViewReads | null;
 }
@@ -56,13 +58,18 @@ export async function measureWorkload(context: Context): Promise<Workload | null
   log(`loading ${keys} entries`);
   const confman = await confmanStores(processes, root, 'confman', keys);
   const against = options.against === null ? null : await confmanStores(processes, options.against, 'other checkout', keys);
-  const encrypted = options.encrypted ? await confmanStores(processes, root, 'encrypted', keys, true) : null;
-  const compared = scenarios.length === 0 ? [] : [await etcdStore(processes, keys), await consulStore(processes, FEW_KEYS)];
-  const others = [...compared, against?.byKey ?? null, encrypted?.byKey ?? null].filter((store) => store !== null);
+  const encrypted = options.encrypted ? await confmanStores(processes, root, 'encrypted', keys, { isEncrypted: true }) : null;
+  const secure = options.secure
+    ? await confmanStores(processes, root, 'TLS and encryption', keys, { isEncrypted: true, hasTls: true })
+    : null;
+  const variants = [against, encrypted, secure].filter((one) => one !== null);
+  const hasLatency = options.only.includes('latency');
+  const compared = scenarios.length === 0 && !hasLatency ? [] : [await etcdStore(processes, keys), await consulStore(processes, FEW_KEYS)];
+  const others = [...compared, ...variants.map(({ byKey }) => byKey)].filter((store) => store !== null);
   const stores = [confman.byKey, ...others];
   for (const store of [...stores, confman.byToken]) await checkReads(store);
   log('warming up, and waiting for background work');
-  for (const { cluster, byToken } of [confman, against, encrypted].filter((one) => one !== null)) {
+  for (const { cluster, byToken } of [confman, ...variants]) {
     const { port } = (await cluster.roles()).follower;
     for (const scenario of scenarios.filter(({ part }) => part === 'consistency' || part === 'overwrites'))
       await generator.run({ port, connections: scenario.connections, seconds: 2, plan: planOf(byToken, scenario) });
@@ -71,6 +78,7 @@ export async function measureWorkload(context: Context): Promise<Workload | null
     const seconds = store.token === undefined ? WARM_UP_SECONDS.others : WARM_UP_SECONDS.confman;
     await subjectOf(generator, store, MIXED, seconds).run(MIXED.connections);
   }
+  const latencies = hasLatency ? await measureLatency(context, stores) : [];
   const rows: Workload['rows'][number][] = [];
   let memoryMb: readonly number[] = [];
   for (const scenario of scenarios) {
@@ -92,10 +100,10 @@ export async function measureWorkload(context: Context): Promise<Workload | null
   const newConnections = options.only.includes('connections') ? await measureNewConnections(context, confman) : null;
   const view = options.only.includes('view') ? await measureView(confman.cluster, options.rounds) : null;
   await Promise.all(stores.map(async (store) => store.stop()));
-  return { rows, memoryMb, newConnections, view };
+  return { rows, memoryMb, latencies, newConnections, view };
 }
 
-export function expectWorkload({ rows, memoryMb, newConnections, view }: Workload): readonly Expectation[] {
+export function expectWorkload({ rows, memoryMb, latencies, newConnections, view }: Workload): readonly Expectation[] {
   const expectations: Expectation[] = [];
   const expect = (...args: Parameters<typeof expectation>): void => void expectations.push(...expectation(...args));
   const ratioTo = (name: string, scenario: Scenario, kind: 'ratios' | 'cpuRatios' = 'ratios'): number => {
@@ -113,6 +121,8 @@ export function expectWorkload({ rows, memoryMb, newConnections, view }: Workloa
     const errors = point.subjects.reduce((sum, subject) => sum + subject.errors, 0);
     if (errors > 0) expect(part, `${title}, failed requests`, errors, 'most', 0);
   }
+  const loneWrite = latencies.find(({ request, name }) => request === 'lone write' && name.startsWith('etcd'));
+  expect('latency', 'speed of a lone write, to etcd', loneWrite?.ratio?.median, 'least', 0.8);
   expect('reads-large', 'rate of reads of 100,000 keys, to 10,000', ratioTo(FEW_KEYS_SUBJECT, MANY_READS), 'least', 0.9);
   if (memoryMb.length > 0) expect('reads-large', 'MB of the largest node', Math.max(...memoryMb), 'most', 400);
   expect('connections', 'time on new connections, to established ones', newConnections?.ratio.median, 'most', 2);
