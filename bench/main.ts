@@ -112,7 +112,7 @@ async function run(argv: readonly string[]): Promise<void> {
   const end = (): void => {
     void processes.end().then(() => process.exit(130));
   };
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, end);
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, end);
   try {
     const log = (text: string): void => void process.stderr.write(`${text}\n`);
     const needsGrpc = options.only.some((part) => ETCD_PARTS.includes(part));

@@ -1,7 +1,7 @@
 /** Starts all processes of a run, and stops them by their ids at the end, even after an error. */
 import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -31,6 +31,17 @@ export class Processes {
     const dir = mkdtempSync(join(tmpdir(), 'confman-bench-'));
     this.#dirs.push(dir);
     return dir;
+  }
+
+  /**
+   * Returns a program that runs this one in its own session, as `confman up` runs its nodes. Linux shares busy cores equally among
+   * sessions (autogroups), so servers in the load generator's session would be at a disadvantage.
+   */
+  inOwnSession(program: string): string {
+    if (process.platform !== 'linux') return program;
+    const script = join(this.tempDir(), 'launch');
+    writeFileSync(script, `#!/bin/sh\nexec setsid "${program}" "$@"\n`, { mode: 0o755 });
+    return script;
   }
 
   /** Starts a program whose standard output the caller reads. Its standard error is shown unless `quiet` is set. */

@@ -1,6 +1,6 @@
 /** Generates load over HTTP/1.1 or gRPC, in its own process, one load at a time. It saturates earlier than wrk. */
 import { percentile } from '../stats.ts';
-import { hasSucceeded, openClient } from './client.ts';
+import { type Client, hasSucceeded, openClient } from './client.ts';
 import { headerOf } from './connection.ts';
 import { type Load, type LoadResult, requestsByTurns } from './plan.ts';
 
@@ -13,10 +13,12 @@ async function run({ port, connections, seconds, plan }: Load): Promise<LoadResu
   const timesMs: number[] = [];
   let errors = 0;
   let next = 0;
+  const opened = Array.from({ length: connections }, async () => openClient(port, plan));
+  // Handshakes of TLS would take a large share of a short measurement.
+  await Promise.allSettled(opened);
   const startedMs = performance.now();
   const endMs = startedMs + seconds * 1_000;
-  const client = async (): Promise<void> => {
-    const connection = await openClient(port, plan);
+  const client = async (connection: Client): Promise<void> => {
     while (performance.now() < endMs) {
       const n = plan.first + (plan.isRandom === true ? Math.floor(Math.random() * plan.count) : next % plan.count);
       const request = writes !== undefined && Math.random() < writes.share ? writes.request : (requests[next % requests.length] ?? plan);
@@ -30,8 +32,8 @@ async function run({ port, connections, seconds, plan }: Load): Promise<LoadResu
     connection.close();
   };
   await Promise.all(
-    Array.from({ length: connections }, async () =>
-      client().catch(() => {
+    opened.map(async (connection) =>
+      connection.then(client).catch(() => {
         errors += 1;
       }),
     ),

@@ -5,7 +5,7 @@
 import { paddedNumber } from '../load/plan.ts';
 import { percentile, spreadOf } from '../stats.ts';
 import { ConfmanCluster, type ConfmanNode } from '../subjects/confman.ts';
-import { memoryMbOf } from '../usage.ts';
+import { memoryMbOf, untilIdle } from '../usage.ts';
 import type { Context, Expectation } from './context.ts';
 
 const LARGE = { namespace: 'large', share: 0.3 } as const;
@@ -31,7 +31,7 @@ export interface Latency {
 export interface ManyEntries {
   readonly entries: number;
   readonly loadSeconds: number;
-  /** Time from the first search, right after the last write, until the index finds a rare word. */
+  /** Time from the first search, right after the last write, until the index is complete. */
   readonly indexSeconds: number;
   /** Duration of a search for a word that five entries contain. */
   readonly searchMs: Latency;
@@ -113,6 +113,8 @@ export async function measureManyEntries({ processes, generator, root, log, opti
   const indexSeconds =
     (await timed(async () => {
       for (let found = await search(); found.items.length === 0 || found.nextCursor !== null; found = await search()) await pause(1_000);
+      // Searches use the index before it has the last few thousand entries.
+      await untilIdle([follower.pid], 2);
     })) / 1_000;
   const searches: number[] = [];
   while (searches.length < SEARCHES) searches.push(await timed(search));

@@ -68,6 +68,7 @@ export class ConfmanCluster {
       compares: true,
       env: { ...env, CONFMAN_LAB: '0', CONFMAN_LOG_LEVEL: 'warn' },
     });
+    for (const node of cluster.nodes) node.spec = { ...node.spec, launcher: [processes.inOwnSession('env')] };
     const stop = async (): Promise<void> => cluster.stop();
     processes.atEnd(stop);
     return new ConfmanCluster(cluster, stop, await startWithTls(cluster));

@@ -41,7 +41,11 @@ export async function startConsul(processes: Processes): Promise<ConsulCluster |
       log_level: 'err',
     };
     writeFileSync(join(dir, 'consul.json'), JSON.stringify(config));
-    const child = processes.start({ program: 'consul', args: ['agent', '-config-file', join(dir, 'consul.json')], quiet: true });
+    const child = processes.start({
+      program: processes.inOwnSession('consul'),
+      args: ['agent', '-config-file', join(dir, 'consul.json')],
+      quiet: true,
+    });
     child.stdout?.resume();
     return { port, pid: child.pid ?? 0, child };
   });

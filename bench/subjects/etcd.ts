@@ -36,9 +36,10 @@ export async function startEtcd(processes: Processes, version: string): Promise<
   const client = (port: number): string => `http://127.0.0.1:${port}`;
   const flags = { 'log-level': 'error', 'initial-cluster-token': `bench-${process.pid}` };
   const env = { ...process.env, ETCD_UNSUPPORTED_ARCH: process.arch };
+  const program = processes.inOwnSession(etcdProgram());
   // etcd has two loggers, and one of them ignores the log level.
   const children = members.map((self) =>
-    processes.keep(launchEtcd(self, members, { dir: processes.tempDir(), flags, env, stderr: 'ignore' })),
+    processes.keep(launchEtcd(self, members, { dir: processes.tempDir(), program, flags, env, stderr: 'ignore' })),
   );
   const findLeader = async (): Promise<number | null> => {
     for (const port of ports) if (await leads(client(port))) return port;

@@ -42,19 +42,28 @@ async function followerPorts(store: Store): Promise<{ readonly writing: number; 
 async function measureRound(store: Store, seconds: number): Promise<TimesMs> {
   const { writing, reading } = await followerPorts(store);
   const get = store.get('fresh');
-  const openReader = async (): Promise<Client> => openClient(reading, get);
   const writer = await openClient(writing, store.put);
-  const idleReaders = await Promise.all(Array.from({ length: READ_CONNECTIONS }, openReader));
+  const idleReaders = await Promise.all(Array.from({ length: READ_CONNECTIONS }, async () => openClient(reading, get)));
+  const waiting: ((reader: Client) => void)[] = [];
   const times: TimesMs = { 'lone write': [], 'its read': [], 'other reads': [] };
   let { token } = store;
   let serial = 0;
-  // A read never waits for a busy connection, so that a stall does not hold back the reads that would show it.
+  // The wait for a free connection counts, so that a stall shows in every read that it delays.
   const read = async (request: keyof TimesMs, n: number): Promise<void> => {
     const startedMs = performance.now();
-    const reader = idleReaders.shift() ?? (await openReader());
-    await sendChecked(reader, get, { n, serial: ++serial, token });
-    times[request].push(performance.now() - startedMs);
-    idleReaders.push(reader);
+    const reader =
+      idleReaders.shift() ??
+      (await new Promise<Client>((resolve) => {
+        waiting.push(resolve);
+      }));
+    try {
+      await sendChecked(reader, get, { n, serial: ++serial, token });
+      times[request].push(performance.now() - startedMs);
+    } finally {
+      const next = waiting.shift();
+      if (next === undefined) idleReaders.push(reader);
+      else next(reader);
+    }
   };
   const write = async (): Promise<void> => {
     for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs; await pause(WRITE_PAUSE_MS)) {

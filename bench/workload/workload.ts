@@ -44,6 +44,11 @@ async function checkReads(store: Store): Promise<void> {
 /** Reads each key once, as the follower of a cluster that has run for a while has done. */
 async function readAll({ generator }: Context, store: Store, scenario: Scenario): Promise<void> {
   const { port } = await followerOf(store);
+  if (scenario.read === 'list') {
+    // There are so few namespaces that random lists reach them all.
+    await generator.run({ port, connections: scenario.connections, seconds: 3, plan: planOf(store, scenario) });
+    return;
+  }
   for (let first = 0; first < scenario.keys;) {
     const plan = { ...planOf(store, scenario), isRandom: false, first, count: scenario.keys - first };
     first += (await generator.run({ port, connections: scenario.connections, seconds: 1, plan })).requests;
