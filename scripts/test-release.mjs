@@ -41,6 +41,7 @@ const CHECKS = [
   { name: 'sim-rollouts', command: `${SIM} --seeds 500 --rollouts` },
   { name: 'sim-holds', command: 'npm run sim -- --from 10100001 --seeds 200 --rollouts' },
   { name: 'faults-raft', command: FAULTS },
+  { name: 'faults-read-replicas', command: `${FAULTS} --read-replicas 1` },
   { name: 'faults-postgres', command: `${FAULTS} --standby synchronous`, needs: [postgres] },
   { name: 'faults-postgres-async', command: `${FAULTS} --standby asynchronous`, needs: [postgres] },
   { name: 'faults-etcd', command: `${FAULTS} --standby etcd`, needs: [etcd] },

@@ -5,7 +5,7 @@ import { connect } from '../../connect.ts';
 import { historyOfToken } from '../../state-file.ts';
 import type { Run } from '../../declaration.ts';
 
-/** Prints the version that the next read will demand. */
+/** Prints the saved token of the clusters last seen at these addresses. */
 export async function showToken(run: Run): Promise<undefined> {
   const { client } = await connect(run);
   await run.io.stdout.write(`${client.session.export().token}\n`);
