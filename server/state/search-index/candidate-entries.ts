@@ -15,8 +15,10 @@ export interface CandidateFinder {
    * the index cannot help.
    */
   find(query: Query<'search'>, asOf: number | null, ranges: readonly NameRange[]): readonly EntryName[] | null;
-  /** Number of further scans that a search makes while it has found nothing. */
+  /** Number of further scans that a search may make without the index. */
   readonly extraScans: number;
+  /** Whether the index is absent, or too far behind to be used. */
+  isBehind(): boolean;
 }
 
 /** Maximum number of entries for which the index is used. A more frequent text is found soon without it. */
@@ -38,8 +40,9 @@ function compare(a: EntryName, b: EntryName): number {
 }
 
 export function prepareCandidates({ sqlite }: Connection, index: DisposableIndex | null): CandidateFinder {
-  if (index === null) return { find: () => null, extraScans: 0 };
+  if (index === null) return { find: () => null, extraScans: 0, isBehind: () => false };
   const selectById = sqlite.prepare('SELECT namespace, key FROM revisions WHERE id = ?');
+  const selectUnseen = sqlite.prepare(`SELECT id FROM revisions WHERE id > ? LIMIT 1 OFFSET ${CHANGES_MAX}`);
   const selectLatest = sqlite.prepare(
     'SELECT id, namespace, key, deleted, position_index AS positionIndex, origin FROM revisions ORDER BY id DESC LIMIT ?',
   );
@@ -58,6 +61,7 @@ export function prepareCandidates({ sqlite }: Connection, index: DisposableIndex
 
   return {
     extraScans: EXTRA_SCANS,
+    isBehind: () => index.seenRevision === 0 || selectUnseen.get(index.seenRevision) !== undefined,
     find: ({ search, prefix, after }, asOf, ranges) => {
       const ids = index.revisionsWith(search, CANDIDATES_MAX);
       if (ids === null) return null;

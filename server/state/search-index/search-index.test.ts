@@ -55,6 +55,21 @@ describe('the index beside a state', () => {
     });
   });
 
+  test('fills the first page while it is absent or behind', () => {
+    withIndex((h, reader) => {
+      for (let at = 0; at < 5200; at += 100) h.run(many(at, 100, 'hay'));
+      for (const namespace of ['a', 'z']) h.run(write(namespace, [put('first', 'needle')]));
+      for (const state of ['absent', 'behind']) {
+        expect(found(reader, 'needle'), state).toEqual(['a first', 'z first']);
+        expect(found(reader, 'needle', { rowsMax: 1 })).toEqual(['a first', '…']);
+        expect(found(reader, 'needle', { bytesMax: 1 })).toEqual(['a first', '…']);
+        reader.advanceIndex(10);
+      }
+      // An export still reads one slice at a time.
+      expect(found(reader, '', { rowsMax: 10_000 }).at(-1)).toBe('…');
+    });
+  });
+
   test('follows changes and deletions, and searches as of an earlier state', () => {
     withIndex((h, reader) => {
       h.run(write('a', [put('x', 'needle'), put('y', 'needle'), put('z', 'needle')]));

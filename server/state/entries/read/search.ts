@@ -61,6 +61,7 @@ class Search {
   #cursor: EntryName | null;
   #rowsLeft = SEARCH_SCAN_ROWS;
   #bytesLeft = SEARCH_SCAN_BYTES;
+  /** Bytes of the matches, including one that did not fit. */
   #resultBytes = 0;
   readonly #tools: SearchTools;
   readonly #query: Query<'search'>;
@@ -89,6 +90,11 @@ class Search {
   /** Entry to continue from; null before the first entry was read. */
   get cursor(): EntryName | null {
     return this.#cursor;
+  }
+
+  /** Whether the page has no room for the next match. */
+  get isFull(): boolean {
+    return this.rows.length >= this.#query.rowsMax || this.#resultBytes > this.#query.bytesMax;
   }
 
   /** Searches the names in a range. False if it had to stop before the end. */
@@ -131,7 +137,7 @@ class Search {
     return true;
   }
 
-  /** Allows as much work again, because nothing was found yet. */
+  /** Allows as much work again. */
   resetBudget(): void {
     this.#rowsLeft = SEARCH_SCAN_ROWS;
     this.#bytesLeft = SEARCH_SCAN_BYTES;
@@ -168,9 +174,8 @@ class Search {
       const value = this.#tools.valueOf(header);
       this.#bytesLeft -= header.bytes ?? 0;
       if (hitInKey || (value.toLowerCase().includes(this.#needle) && !isHidden())) {
-        const bytes = resultBytes(header, true);
-        if (this.rows.length > 0 && this.#resultBytes + bytes > this.#query.bytesMax) return this.#stopBefore(header);
-        this.#resultBytes += bytes;
+        this.#resultBytes += resultBytes(header, true);
+        if (this.rows.length > 0 && this.isFull) return this.#stopBefore(header);
         this.rows.push(entryRow(header, value));
         this.scanned?.upToRow.push(this.scanned.all + 1);
       }
@@ -193,18 +198,20 @@ export function searchEntries(tools: SearchTools, query: Query<'search'>, point:
   const { scanned } = search;
   const mustDecrypt = scanned !== undefined;
   // The index covers restricted values too, so the page boundaries of an indexed search would depend on them.
-  const candidates =
-    mustDecrypt || (query.restrictions ?? []).length > 0 ? null : tools.candidates.find(query, effectiveAsOf(query.asOf, point), ranges);
+  const mayUseIndex = !mustDecrypt && (query.restrictions ?? []).length === 0;
+  const candidates = mayUseIndex ? tools.candidates.find(query, effectiveAsOf(query.asOf, point), ranges) : null;
   if (candidates !== null) {
     const more = !search.scanCandidates(candidates);
     return { rows: search.rows, more, next: more ? search.cursor : null, asOfGone: search.isExpired };
   }
   const extraScans = mustDecrypt ? 0 : tools.candidates.extraScans;
+  // A scan that replaces the index fills the page as the index would. Any other ends with the first slice that has a match.
+  const mustFill = mayUseIndex && query.search !== '' && tools.candidates.isBehind();
+  const needsMore = (): boolean => (mustFill ? !search.isFull : search.rows.length === 0);
   for (const range of ranges) {
     if (after !== null && range.to !== null && range.to <= after.namespace) continue;
     let isComplete = search.scanRange(range);
-    // Without the index, a frequent or short text is usually found within a few more scans.
-    for (let scans = 0; !isComplete && search.rows.length === 0 && scans < extraScans; scans += 1) {
+    for (let scans = 0; !isComplete && needsMore() && scans < extraScans; scans += 1) {
       search.resetBudget();
       isComplete = search.scanRange(range);
     }
