@@ -2,6 +2,7 @@ import { type UseQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
 import { failureCount } from '../shell/queries/retry.ts';
+import { newestEvents } from '../audit/newest-events.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
@@ -33,13 +34,13 @@ const ACTIONS: readonly AuditAction[] = ['cluster.formed', 'member.added', 'memb
 const EVENTS_PER_ACTION = 20;
 
 /** Query for the audit events about the cluster itself. */
-export function clusterAuditQuery(api: ConsoleApi) {
+export function clusterAuditQuery(api: ConsoleApi, pagesMax: number = Infinity) {
   return queryOptions({
     queryKey: keys.clusterAudit(),
     queryFn: async ({ client, queryKey, signal }): Promise<readonly AuditEvent[]> => {
       const options = { ...api.options(failureCount(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
-      const pages = await Promise.all(ACTIONS.map((action) => api.client.audit({ ...options, action }).page()));
-      return pages.flatMap(({ data }) => data.items);
+      const events = await Promise.all(ACTIONS.map((action) => newestEvents(api, { ...options, action }, pagesMax)));
+      return events.flat();
     },
   });
 }

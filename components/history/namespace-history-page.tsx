@@ -1,7 +1,7 @@
 'use client';
 
 import { useInfiniteQuery } from '@tanstack/react-query';
-import { type ReactElement, useMemo } from 'react';
+import { type ReactElement, useEffect, useMemo } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
@@ -16,7 +16,7 @@ import { paths } from '../shell/paths.ts';
 import { useMomentText, useZoneChoice } from '../ui/time.tsx';
 import { TextInput } from '../ui/field.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { changesQuery } from '../entries/queries/history.ts';
+import { CHANGES_PAGE, changesQuery } from '../entries/queries/history.ts';
 import { PathHeader } from '../entries/path-header.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
 import { Comparison, type ComparisonView } from '../compare/comparison.tsx';
@@ -72,6 +72,11 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
   const events = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const { hasNextPage, isFetching, isError, fetchNextPage } = list;
+  // A node without a current search index can return short or empty pages before the end.
+  useEffect(() => {
+    if (hasNextPage && !isFetching && !isError && events.length < CHANGES_PAGE) void fetchNextPage({ cancelRefetch: false });
+  }, [hasNextPage, isFetching, isError, events, fetchNextPage]);
   const changes = useMemo(() => changesOf(events.filter(({ action }) => /^(?:config|namespace)\./.test(action))), [events]);
   const originOf = useOrigins(namespace, events);
   const state = readState(list, failure);

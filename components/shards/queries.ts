@@ -1,6 +1,7 @@
 import { queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
+import { newestEvents } from '../audit/newest-events.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { failureCount } from '../shell/queries/retry.ts';
@@ -36,13 +37,13 @@ const ACTIONS: readonly AuditAction[] = ['range.fenced', 'move.completed'];
 const EVENTS_PER_ACTION = 100;
 
 /** Query for the end and fence time of finished moves, by move. */
-export function moveTimesQuery(api: ConsoleApi) {
+export function moveTimesQuery(api: ConsoleApi, pagesMax: number = Infinity) {
   return queryOptions({
     queryKey: keys.moveTimes(),
     queryFn: async ({ client, queryKey, signal }): Promise<Readonly<Record<string, MoveTimes>>> => {
       const options = { ...api.options(failureCount(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
-      const pages = await Promise.all(ACTIONS.map((action) => api.client.audit({ ...options, action }).page()));
-      return moveTimesOf(pages.flatMap(({ data }) => data.items));
+      const events = await Promise.all(ACTIONS.map((action) => newestEvents(api, { ...options, action }, pagesMax)));
+      return moveTimesOf(events.flat());
     },
   });
 }

@@ -18,7 +18,8 @@ export default async function Page(): Promise<ReactElement> {
   // A node that does not respond at once would delay the page, so the browser asks it instead.
   const nodes = status?.nodes.filter(({ state, ageMs }) => state === 'live' && ageMs === 0).map(({ id }) => id) ?? [];
   await Promise.all([
-    failureOf(queries.query(clusterAuditQuery(api))),
+    // If one page of the audit log is not enough, the browser reads the events instead.
+    queries.query(clusterAuditQuery(api, 1)).catch(() => null),
     ...(group === undefined ? [] : nodes.map(async (node) => failureOf(queries.query(journalQuery(api, group, node))))),
   ]);
   return (

@@ -22,7 +22,8 @@ export default async function Page({ searchParams }: Props): Promise<ReactElemen
   const queries = createRenderQueryClient();
   const [failure] = await Promise.all([
     failureOf(queries.query(registryQuery(api))),
-    failureOf(queries.query(moveTimesQuery(api))),
+    // If one page of the audit log is not enough, the browser reads the events instead.
+    queries.query(moveTimesQuery(api, 1)).catch(() => null),
     ...(requestedNamespace === null ? [] : [failureOf(queries.query(placementQuery(api, requestedNamespace)))]),
   ]);
   return (

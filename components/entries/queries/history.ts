@@ -9,7 +9,7 @@ import { failureCount } from '../../shell/queries/retry.ts';
 /** Revisions per page. There are few, because each includes its value. */
 const HISTORY_PAGE = 30;
 const DELETED_PAGE = 100;
-const CHANGES_PAGE = 200;
+export const CHANGES_PAGE = 200;
 
 /** Query for all retained revisions of a key, newest first. Works for a deleted key too. */
 export function historyQuery(api: ConsoleApi, namespace: string, key: string) {
