@@ -29,9 +29,10 @@ try {
   const namespaces = Array.from({ length: KEYS / NAMESPACE_KEYS }, (_, at) => `bench/${paddedNumber(at)}`);
   const connection = { CONFMAN_ENDPOINT: `http://127.0.0.1:${node.port}`, CONFMAN_KEY: cluster.adminKey };
   const env = { ...process.env, ...connection, XDG_STATE_HOME: processes.tempDir() };
+  const program = processes.inOwnSession(process.execPath);
   const startAgent = async (): Promise<ChildProcess> => {
     const args = [CLI, 'agent', '--listen', `127.0.0.1:${port}`, ...namespaces.flatMap((namespace) => ['-n', namespace])];
-    const child = processes.start({ program: process.execPath, args, env, quiet: true });
+    const child = processes.start({ program, args, env, quiet: true });
     const path = `/v1/kv/${namespaces[0]}/${paddedNumber(0)}`;
     // A read that arrives early waits until the agent is ready.
     while (child.exitCode === null && (await fetch(`http://127.0.0.1:${port}${path}`).catch(() => null))?.ok !== true) await pause(10);

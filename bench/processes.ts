@@ -50,8 +50,8 @@ export class Processes {
   }
 
   /** Starts a module of the benchmark in its own process, with a channel for messages. */
-  fork(module: URL, args: readonly string[] = []): ChildProcess {
-    return this.keep(fork(module, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }));
+  fork(module: URL, args: readonly string[] = [], execPath: string = process.execPath): ChildProcess {
+    return this.keep(fork(module, args, { execPath, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }));
   }
 
   /** Registers a process that has to be stopped after the run. */

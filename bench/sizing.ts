@@ -7,7 +7,7 @@ import { createNodeClient, type NodeClient } from '../lib/client/node/create-nod
 import { must } from '../lib/kernel/assert.ts';
 import { atRate } from './load/at-rate.ts';
 import { startWithTls } from './subjects/tls.ts';
-import { cpuMsOf, memoryMbOf } from './usage.ts';
+import { cpuMsOf, memoryMbOf, untilIdle } from './usage.ts';
 
 interface Size {
   readonly namespaces: number;
@@ -42,6 +42,12 @@ async function measure(cluster: RealCluster, ca: string, size: Size): Promise<ob
   const subscribers = clients.splice(nodes.length);
   // The console's thread loads its pages at the first request.
   for (const { url } of nodes) await rawRequest(`${url}/sign-in`, { ca });
+  // A node builds its search index only after a search or a visit to the console.
+  for (const { client } of clients) await client.search({ search: 'absent' }).page();
+  await untilIdle(
+    nodes.map(({ pid }) => pid),
+    3,
+  );
   const [before, startMs] = [nodes.map(({ pid }) => cpuMsOf(pid)), performance.now()];
   await Promise.all([
     atRate(size.readsPerSecond, SECONDS, async () => anyClient().config.get(...anyEntry())),

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 const TICK_MS = 10;
 /** Longer than the pause of the search index between two portions under load. */
-const IDLE_WINDOW_MS = 600;
+export const IDLE_WINDOW_MS = 600;
 /** Share of one core below which processes count as idle. */
 const IDLE_SHARE = 0.15;
 const IDLE_WINDOWS_MAX = 200;

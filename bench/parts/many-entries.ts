@@ -5,7 +5,7 @@
 import { paddedNumber } from '../load/plan.ts';
 import { percentile, spreadOf } from '../stats.ts';
 import { ConfmanCluster, type ConfmanNode } from '../subjects/confman.ts';
-import { memoryMbOf, untilIdle } from '../usage.ts';
+import { IDLE_WINDOW_MS, memoryMbOf, untilIdle } from '../usage.ts';
 import type { Context, Expectation } from './context.ts';
 
 const LARGE = { namespace: 'large', share: 0.3 } as const;
@@ -18,6 +18,7 @@ const BATCH = 128;
 const LOADERS = 6;
 const READ_SECONDS = 20;
 const SEARCHES = 25;
+const IDLE_WINDOWS = 2;
 const WATCHED_MS = 30_000;
 /** Pause between two writes of the client that writes during the deletion. */
 const WRITE_PAUSE_MS = 5;
@@ -110,12 +111,12 @@ export async function measureManyEntries({ processes, generator, root, log, opti
 
   log('(million) a rare word');
   const search = async (): Promise<SearchResponse> => cluster.request(follower, `/configs?search=${RARE}&limit=100`);
-  const indexSeconds =
-    (await timed(async () => {
-      for (let found = await search(); found.items.length === 0 || found.nextCursor !== null; found = await search()) await pause(1_000);
-      // Searches use the index before it has the last few thousand entries.
-      await untilIdle([follower.pid], 2);
-    })) / 1_000;
+  const untilIdleMs = await timed(async () => {
+    for (let found = await search(); found.items.length === 0 || found.nextCursor !== null; found = await search()) await pause(1_000);
+    // Searches use the index before it has the last few thousand entries.
+    await untilIdle([follower.pid], IDLE_WINDOWS);
+  });
+  const indexSeconds = (untilIdleMs - IDLE_WINDOWS * IDLE_WINDOW_MS) / 1_000;
   const searches: number[] = [];
   while (searches.length < SEARCHES) searches.push(await timed(search));
 
