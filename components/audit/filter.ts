@@ -11,6 +11,7 @@ export interface AuditFilter {
   /** Name of a namespace. Events of the namespaces below it are included. */
   readonly namespace?: string | undefined;
   readonly key?: string | undefined;
+  /** Name or id of the actor. */
   readonly actor?: string | undefined;
   /** Time of the first event, RFC 3339 in UTC. */
   readonly from?: string | undefined;
@@ -60,7 +61,7 @@ export function matchesAudit(filter: AuditFilter, event: AuditEvent): boolean {
   if (action !== undefined && event.action !== action) return false;
   if (namespace !== undefined && (event.namespace === null || !isWithin(event.namespace, namespace))) return false;
   if (key !== undefined && event.key !== key) return false;
-  if (actor !== undefined && event.actor !== actor) return false;
+  if (actor !== undefined && event.actor !== actor && event.actorId !== actor) return false;
   const atMs = Date.parse(event.time);
   if (from !== undefined && atMs < Date.parse(from)) return false;
   if (to !== undefined && atMs >= Date.parse(to)) return false;
