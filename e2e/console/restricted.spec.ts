@@ -58,6 +58,20 @@ test('no page loads a restricted value, and Reveal fetches one', async ({ as, ap
   await api.client.changeRequests.close({ namespace: prod, number: 1 }, { iteration: 1 });
 });
 
+test('the menu of a restricted key does not offer to unmask it', async ({ as, api, namespace }) => {
+  await api.fill(`${namespace}/prod`, { password: MARKER });
+  const page = await as('admin', { at: paths.service(namespace) });
+  for (const [key, marks] of [
+    ['password', ['Unmark as secret', 'Mark as environment-specific']],
+    ['pin', ['Mark as environment-specific']],
+  ] as const) {
+    await page.getByRole('button', { name: `Actions for ${key}`, exact: true }).click();
+    await expect(page.getByRole('menuitem', { name: /mark as/i })).toHaveText(marks);
+    await page.locator('[role=menu]:focus-within').press('Escape');
+    await expect(page.getByRole('menu')).toHaveCount(0);
+  }
+});
+
 test.describe('without the permission', () => {
   test.use({ tolerated: /403/ });
 

@@ -158,13 +158,14 @@ function useMarkActions({ path, entryKey: key, cells }: RowMenuProps): readonly 
       async (target) => updatePolicy(api, target, (policy) => ({ ...policy, own: policy.own?.filter((pattern) => pattern !== key) })),
     );
   };
+  const isRestricted = ({ namespace }: CellValue): boolean => isRestrictedKey(policyOf(namespace), key);
+  // No pattern unmasks a restricted value.
+  const staysMasked = cells.some(isRestricted) && cells.every((cell) => cell.stored === null || isRestricted(cell));
   return [
     { kind: 'line' },
-    action(secret ? 'Unmark as secret' : 'Mark as secret', secret ? Eye : EyeOff, markSecret),
+    ...(staysMasked ? [] : [action(secret ? 'Unmark as secret' : 'Mark as secret', secret ? Eye : EyeOff, markSecret)]),
     // Settings shows who would lose access, and splits its input at commas.
-    ...(key.includes(',') || cells.every(({ namespace }) => isRestrictedKey(policyOf(namespace), key))
-      ? []
-      : [action('Restrict', Lock, () => router.push(paths.settings(path, key)))]),
+    ...(key.includes(',') || cells.every(isRestricted) ? [] : [action('Restrict', Lock, () => router.push(paths.settings(path, key)))]),
     lockedRule === undefined
       ? action(ownRules.length === 0 ? 'Mark as environment-specific' : 'Unmark as environment-specific', Pin, markOwn)
       : { kind: 'note', title: 'Environment-specific', lines: [patternHint(lockedRule.value, lockedRule.from)] },
