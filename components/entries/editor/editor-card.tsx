@@ -10,6 +10,7 @@ import { Button } from '../../ui/button.tsx';
 import { TextInput } from '../../ui/field.tsx';
 import { Kbd } from '../../ui/kbd.tsx';
 import { Switch } from '../../ui/switch.tsx';
+import { useHydrated } from '../../ui/use-hydrated.ts';
 import { checkValue, formatValue } from '../../ui/editor/check-value.ts';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import type { Editor } from '../../ui/editor/codemirror.ts';
@@ -143,6 +144,7 @@ function SimpleValueInput({
   onChange,
   onSave,
 }: SimpleValueInputProps): ReactElement {
+  const hydrated = useHydrated();
   const container = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (takesFocus) container.current?.querySelector<HTMLElement>('input, select, button')?.focus();
@@ -150,13 +152,19 @@ function SimpleValueInput({
   return (
     <div ref={container} className="flex flex-1 items-start p-4">
       {type === 'boolean' && (value === 'true' || value === 'false') ? (
-        <Switch label="Value" checked={value === 'true'} disabled={readOnly} stateText={value} onChange={(on) => onChange(String(on))} />
+        <Switch
+          label="Value"
+          checked={value === 'true'}
+          disabled={readOnly || !hydrated}
+          stateText={value}
+          onChange={(on) => onChange(String(on))}
+        />
       ) : allowed !== null ? (
         <AllowedSelect
           allowed={allowed}
           value={value}
           aria-label="Value"
-          disabled={readOnly}
+          disabled={readOnly || !hydrated}
           onChange={(event) => onChange(event.target.value)}
           className="max-w-xs font-mono"
         />
@@ -164,7 +172,7 @@ function SimpleValueInput({
         <TextInput
           aria-label="Value"
           value={value}
-          readOnly={readOnly}
+          readOnly={readOnly || !hydrated}
           inputMode={type === 'number' ? 'decimal' : undefined}
           onChange={(event) => onChange(event.target.value)}
           onKeyDown={(event) => {

@@ -1,10 +1,12 @@
 'use client';
 
 import { type ReactElement, useEffect, useEffectEvent, useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { reportMissing } from '../missing-parts.ts';
 import type { ValueViolation } from '../../../lib/values/violation.ts';
 import { useNonce } from '../nonce.tsx';
+import { useHydrated } from '../use-hydrated.ts';
 import type * as CodeMirror from './codemirror.ts';
 
 export interface CodeEditorProps {
@@ -28,20 +30,20 @@ export interface CodeEditorProps {
 export function CodeEditor(props: CodeEditorProps): ReactElement {
   const { value, type, readOnly, label, takesFocus = false, onChange, onValidate, onSave, onReady } = props;
   const nonce = useNonce();
+  const hydrated = useHydrated();
   const [editor, setEditor] = useState<CodeMirror.Editor | null>(null);
   const [failed, setFailed] = useState(false);
   const container = useRef<HTMLDivElement>(null);
   const field = useRef<HTMLTextAreaElement>(null);
-  const hadFocus = useRef(false);
   const emitChange = useEffectEvent(onChange);
   const emitValidation = useEffectEvent(onValidate);
   const emitSave = useEffectEvent(onSave);
 
   const create = useEffectEvent((createEditor: typeof CodeMirror.createEditor): CodeMirror.Editor | null => {
-    if (container.current === null) return null;
-    hadFocus.current = document.activeElement === field.current && field.current !== null;
+    if (container.current === null || field.current === null) return null;
     const created = createEditor({
       parent: container.current,
+      field: field.current,
       value,
       type,
       readOnly,
@@ -51,7 +53,8 @@ export function CodeEditor(props: CodeEditorProps): ReactElement {
       onValidate: (error) => emitValidation(error),
       onSave: () => emitSave(),
     });
-    setEditor(created);
+    // No frame shows both the field and the editor.
+    flushSync(() => setEditor(created));
     onReady?.(created);
     return created;
   });
@@ -80,25 +83,21 @@ export function CodeEditor(props: CodeEditorProps): ReactElement {
     };
   }, []);
 
-  // A hidden element cannot get the focus, so this waits until the text field has been replaced.
-  useEffect(() => {
-    if (hadFocus.current) editor?.focus();
-  }, [editor]);
   useEffect(() => editor?.setValue(value), [editor, value]);
   useEffect(() => editor?.setType(type), [editor, type]);
   useEffect(() => editor?.setReadOnly(readOnly), [editor, readOnly]);
 
   return (
     <div className="relative flex min-h-0 flex-1 flex-col">
-      <div ref={container} className={editor === null ? 'hidden' : 'min-h-0 flex-1 overflow-hidden [&>.cm-editor]:h-full'} />
+      <div ref={container} className="min-h-0 flex-1 overflow-hidden empty:hidden [&>.cm-editor]:h-full" />
       {editor === null ? (
         <textarea
           ref={field}
           // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has opened this value, and can continue by keyboard
           autoFocus={takesFocus}
           value={value}
-          // The field is read-only if the value contains carriage returns, because a text field would change all line ends.
-          readOnly={readOnly || value.includes('\r')}
+          // Input before hydration would be lost. In a value with carriage returns, a text field would change all line ends.
+          readOnly={readOnly || !hydrated || value.includes('\r')}
           aria-label={label}
           spellCheck={false}
           onChange={(event) => onChange(event.target.value)}

@@ -10,7 +10,7 @@ import { bracketMatching, foldGutter, foldKeymap, HighlightStyle, indentOnInput,
 import { type Diagnostic, forceLinting, lintGutter, lintKeymap, linter } from '@codemirror/lint';
 import { MergeView, unifiedMergeView } from '@codemirror/merge';
 import { highlightSelectionMatches, search, searchKeymap } from '@codemirror/search';
-import { Compartment, EditorState, type Extension, type Transaction } from '@codemirror/state';
+import { Compartment, EditorSelection, EditorState, type Extension, type Transaction } from '@codemirror/state';
 import { drawSelection, EditorView, highlightActiveLine, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import type { EntryType } from '../../../lib/contract/model.ts';
@@ -111,8 +111,14 @@ function lineEnd(value: string): string {
   return value.includes('\r\n') && !/(?:^|[^\r])\n/.test(value) ? '\r\n' : '\n';
 }
 
+function selectionOf({ selectionStart: start, selectionEnd: end, selectionDirection }: HTMLTextAreaElement): EditorSelection {
+  return selectionDirection === 'backward' ? EditorSelection.single(end, start) : EditorSelection.single(start, end);
+}
+
 export interface EditorOptions {
   readonly parent: HTMLElement;
+  /** The plain field that the editor replaces. The editor takes over its selection and its focus. */
+  readonly field: HTMLTextAreaElement;
   readonly value: string;
   readonly type: EntryType;
   readonly readOnly: boolean;
@@ -157,6 +163,7 @@ export function createEditor(options: EditorOptions): Editor {
     parent: options.parent,
     state: EditorState.create({
       doc: options.value,
+      selection: selectionOf(options.field),
       extensions: [
         EditorView.cspNonce.of(options.nonce),
         EditorState.lineSeparator.of(lineEnd(options.value)),
@@ -176,6 +183,8 @@ export function createEditor(options: EditorOptions): Editor {
         EditorView.lineWrapping,
         keymap.of([
           { key: 'Mod-s', preventDefault: true, run: () => (options.onSave(), true) },
+          // Dialogs save on this key, so it must not insert a blank line as it does by default.
+          { key: 'Mod-Enter', run: () => true },
           ...closeBracketsKeymap,
           ...defaultKeymap,
           ...searchKeymap,
@@ -199,6 +208,12 @@ export function createEditor(options: EditorOptions): Editor {
       ],
     }),
   });
+
+  // The focus moves while the field still exists: a dialog takes the focus itself when its focused element is removed.
+  if (document.activeElement === options.field) {
+    view.focus();
+    if (view.state.selection.main.head > 0) view.dispatch({ scrollIntoView: true });
+  }
 
   return {
     setValue(value) {
