@@ -57,7 +57,8 @@ test('creates a key whose secret is shown once and works, and revokes it by name
   await expect(dialog).toHaveCount(0);
   await expect(table).toBeVisible();
   await expect(row).toHaveCount(0);
-  await expect(service.signIn.whoAmI()).rejects.toMatchObject({ code: 'unauthenticated' });
+  // The table may come from the leader, before this node has applied the revocation.
+  await expect.poll(async () => service.signIn.whoAmI().catch((error: unknown) => error)).toMatchObject({ code: 'unauthenticated' });
   await page.getByRole('button', { name: /^Show .* revoked or expired/ }).click();
   await expect(row).toContainText('revoked');
 });

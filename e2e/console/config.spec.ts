@@ -180,8 +180,9 @@ test('selects what is clicked right after typing into the filter, while the addr
   await config.open(namespace);
   await expect(page.getByText('2 keys', { exact: true })).toBeVisible();
   // The address is written after a pause, which does not end while the clock stands still.
-  await page.clock.install();
-  await page.clock.pauseAt(Date.now() + 1_000);
+  const nowMs = Date.now();
+  await page.clock.setFixedTime(nowMs);
+  await page.clock.pauseAt(nowMs);
   await config.filter.fill('on');
   await expect(page.getByText('1 of 2 keys')).toBeVisible();
   expect(new URL(page.url()).search).toBe('');

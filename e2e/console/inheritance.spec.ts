@@ -1,6 +1,7 @@
 import { paths } from '../../components/shell/paths.ts';
 import { createClient } from '../../lib/client/create-client.ts';
 import { problemOf } from '../../server/http/problem-body.ts';
+import { EntryPage } from '../pages/entry-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { expect, test } from '../support/fixtures.ts';
@@ -38,7 +39,7 @@ test(
     };
     try {
       await page.goto(paths.newEntry(shared, 'broker'));
-      await page.getByRole('textbox', { name: /^Value/ }).fill(BROKER);
+      await new EntryPage(page).replaceValue(BROKER);
       await page.keyboard.press('Control+s');
       await table.dialog.getByRole('button', { name: /^(?:Save|Create)/ }).click();
       await expect(table.dialog).toBeHidden();

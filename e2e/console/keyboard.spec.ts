@@ -64,7 +64,7 @@ test('opens and leaves a menu by keyboard, and comes back to its button', async 
   const account = page.getByRole('button', { name: /^Account/ });
   await account.focus();
   await page.keyboard.press('Enter');
-  await expect(page.getByRole('menu')).toBeVisible();
+  await expect(page.locator('[role=menu]:focus-within')).toBeVisible();
   await page.keyboard.press('Escape');
   await expect(page.getByRole('menu')).toHaveCount(0);
   await expect(account).toBeFocused();

@@ -124,7 +124,8 @@ test('Connect offers the reveal permission where keys are restricted', async ({ 
     expect((await dialog.getByRole('figure', { name: 'confman run' }).innerText()).includes('--skip-restricted')).toBe(!reveal);
     const secret = await dialog.getByLabel('API key').inputValue();
     const url = new URL(`${namespacePath(`${namespace}/prod`)}/config`, page.url());
-    expect((await fetch(url, { headers: { authorization: `Bearer ${secret}` } })).status).toBe(reveal ? 200 : 403);
+    // The node may not have applied the new key yet.
+    await expect.poll(async () => (await fetch(url, { headers: { authorization: `Bearer ${secret}` } })).status).toBe(reveal ? 200 : 403);
     await page.keyboard.press('Escape');
     await expect(dialog).toBeHidden();
   }

@@ -2,6 +2,7 @@ import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
+import { expectNothingMoved } from '../support/appearance.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
 test('goes anywhere by the palette, by keyboard alone', async ({ as, api, namespace }) => {
@@ -133,23 +134,15 @@ test('has its pages in a drawer on a phone', async ({ as }) => {
 test('has no layout shift while it loads', async ({ as, api, namespace }) => {
   await api.client.namespaces.put(namespace, { description: 'Nothing jumps here' });
   await api.client.config.put(namespace, 'limits', { value: '{\n  "max": 1\n}\n', type: 'json' });
+  // The strip of a cluster that is not healthy rightly moves the page.
+  await api.roles();
   const page = await as('editor', { closed: true });
-  // Collected from the first moment of every page.
-  await page.addInitScript(() => {
-    const seen = { shift: 0 };
-    Object.assign(window, { seen });
-    new PerformanceObserver((list) => {
-      for (const entry of list.getEntries() as (PerformanceEntry & { value: number; hadRecentInput: boolean })[]) {
-        if (!entry.hadRecentInput) seen.shift += entry.value;
-      }
-    }).observe({ type: 'layout-shift', buffered: true });
-  });
   const config = new ConfigPages(page);
   const entry = new EntryPage(page);
   await config.open(namespace);
   await expect(config.entry('limits')).toBeVisible();
-  expect(await page.evaluate(() => (window as unknown as { seen: { shift: number } }).seen.shift)).toBeLessThan(0.01);
+  await expectNothingMoved(page, 0.01);
   await entry.open(namespace, 'limits');
   await expect(entry.editor).toContainText('"max"');
-  expect(await page.evaluate(() => (window as unknown as { seen: { shift: number } }).seen.shift)).toBeLessThan(0.01);
+  await expectNothingMoved(page, 0.01);
 });

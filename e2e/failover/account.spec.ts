@@ -6,6 +6,7 @@ import { freePorts } from '../../testing/harness/ports.ts';
 import { publishAndRevert, RequestPage } from '../pages/request-page.ts';
 import { SignInPage } from '../pages/sign-in-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { awaitingHydration, untilHydrated } from '../support/hydration.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
 const BUTTON = 'Sign in with SSO';
@@ -66,6 +67,8 @@ test('an administrator sees why somebody has no access', async ({ page, browser 
 
   await page.goto(`${url}/sign-in?next=/access/rules`);
   await new SignInPage(page).signIn(cluster.adminKey);
+  await page.waitForURL(({ pathname }) => pathname === '/access/rules');
+  await untilHydrated(page);
   await page.getByRole('button', { name: 'Test rules' }).click();
   await page.getByLabel('Issuer and claims (JSON)').fill(shown);
   await page.getByRole('button', { name: 'Test', exact: true }).click();
@@ -89,6 +92,7 @@ test('SSO users propose, approve, publish and revert a change request', async ({
     await page.goto(`${url}/sign-in?next=/service/shop`);
     await page.getByRole('link', { name: BUTTON }).click();
     await passProvider(page, login);
+    await untilHydrated(page);
     return new RequestPage(page);
   };
   const [cy, di] = [await signIn('cy'), await signIn('di')];
@@ -103,6 +107,8 @@ test('people sign in with their account, and stay while their provider is down',
   await expect(page.getByRole('link', { name: BUTTON })).toBeFocused();
   await expectAccessible(page);
   await new SignInPage(page).signIn(cluster.adminKey);
+  await page.waitForURL(({ pathname }) => pathname === '/access/rules');
+  await untilHydrated(page);
   await page.getByRole('button', { name: 'New access rule' }).click();
   await page.getByLabel('Name', { exact: true }).fill('platform');
   await expect(page.getByLabel('Issuer')).toHaveValue(provider.issuer);
@@ -121,13 +127,14 @@ test('people sign in with their account, and stay while their provider is down',
   await page.getByRole('button', { name: 'Cancel' }).click();
 
   const people = await browser.newContext();
-  const ann = await people.newPage();
+  const ann = awaitingHydration(await people.newPage());
   await ann.goto(`${first}/access/mine`);
   await ann.getByRole('link', { name: BUTTON }).click();
   await passProvider(ann, 'ann');
   // Back at the page that was asked for, on one node; and on another.
   await expect(ann).toHaveURL(`${first}/access/mine`);
   await expect(ann.getByRole('button', { name: 'Account: Ann' })).toBeVisible();
+  await untilHydrated(ann);
   await ann.getByRole('button', { name: 'New token' }).click();
   await expectDialogFits(ann);
   await ann.getByLabel('Name', { exact: true }).fill('laptop');

@@ -28,6 +28,7 @@ test('hands leadership over from the page, by keyboard', async ({ as, api }) => 
   await cluster.open();
   await expect(new Shell(page).strip).toContainText('live');
   await cluster.actions(follower).press('Enter');
+  await expect(page.locator('[role=menu]:focus-within')).toBeVisible();
   await page.getByRole('menuitem', { name: 'Make leader' }).focus();
   await page.keyboard.press('Enter');
   await expect(cluster.dialog).toContainText('Nothing is lost');

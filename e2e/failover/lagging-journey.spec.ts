@@ -13,6 +13,7 @@ import { ShardsPage } from '../pages/shards-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { SignInPage } from '../pages/sign-in-page.ts';
 import { expect } from '../support/fixtures.ts';
+import { awaitingHydration } from '../support/hydration.ts';
 import { testOnProcesses } from '../support/processes.ts';
 
 const test = testOnProcesses({ nodes: 4, joining: 1 });
@@ -37,7 +38,7 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
   const appliedAtStart = await applied();
   const errors: Error[] = [];
   const open = async (path: string): Promise<Page> => {
-    const opened = await (await browser.newContext({ baseURL: url })).newPage();
+    const opened = awaitingHydration(await (await browser.newContext({ baseURL: url })).newPage());
     opened.on('pageerror', (error) => errors.push(error));
     await opened.goto(path);
     return opened;
@@ -48,6 +49,7 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
 
   await test.step('create the first account', async () => {
     await new SignInPage(page).signIn(api.cluster.adminKey);
+    await expect(new Shell(page).strip).toContainText('live');
     await click(page, 'Create your account');
     await page.getByLabel('Username').fill('root');
     await click(page, 'Continue');

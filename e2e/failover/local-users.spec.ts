@@ -2,6 +2,7 @@ import type { Page } from '@playwright/test';
 import { createClient } from '../../lib/client/create-client.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { awaitingHydration } from '../support/hydration.ts';
 import { Shell } from '../pages/shell.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
@@ -25,7 +26,7 @@ test('an administrator signs in by link, invites a user, ends their session and 
   const { url: link } = (await issued.json()) as { url: string };
   await page.goto(link);
   await expect(page.getByRole('button', { name: 'Account: admin' })).toBeVisible();
-  const ana = await (await browser.newContext()).newPage();
+  const ana = awaitingHydration(await (await browser.newContext()).newPage());
   await ana.goto(link);
   await expect(ana.getByText('already used')).toBeVisible();
 
@@ -53,6 +54,7 @@ test('an administrator signs in by link, invites a user, ends their session and 
   for (const label of ['Password', 'Repeat password']) await ana.getByLabel(label, { exact: true }).fill('the first of two');
   await expectAccessible(ana);
   await click(ana, 'Set password and sign in');
+  await expect(new Shell(ana).strip).toContainText('live');
   await click(ana, 'Account: ana');
   const late = await (await browser.newContext()).newPage();
   await late.goto(invitation);

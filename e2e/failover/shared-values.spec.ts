@@ -13,6 +13,7 @@ import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import type { Api } from '../support/api.ts';
 import { expect, expectAccessible, REFUSED_DRY_RUN } from '../support/fixtures.ts';
+import { awaitingHydration } from '../support/hydration.ts';
 import { acceptInvitation } from '../support/invitation.ts';
 import { testOnProcesses } from '../support/processes.ts';
 
@@ -69,7 +70,7 @@ test('values of three services move into a source, also under review, and no pro
     await page.getByRole('button', { name: new RegExp(`^Actions.*${key}`) }).click();
     await page.getByRole('menuitem', { name: action }).click();
   };
-  const reviewer = new RequestPage(await (await browser.newContext({ baseURL: api.cluster.node('n1').url })).newPage());
+  const reviewer = new RequestPage(awaitingHydration(await (await browser.newContext({ baseURL: api.cluster.node('n1').url })).newPage()));
   try {
     await expect.poll(starts).toEqual(consumers.map(() => ['amqp://one redis://one']));
     await test.step('link the services', async () => {

@@ -45,20 +45,24 @@ export async function expectUsableEverywhere(page: Page, within?: 'dialog', comp
 /** More than this is seen as a jump. */
 const SHIFT_MAX = 0.02;
 
+interface LayoutShift extends PerformanceEntry {
+  readonly value: number;
+  readonly hadRecentInput: boolean;
+  readonly sources: readonly { readonly node: Node | null }[];
+}
+
 /** Expects no layout shift since the page was loaded, except after user input. */
-export async function expectNothingMoved(page: Page): Promise<void> {
-  const shift = await page.evaluate(
-    () =>
-      new Promise<number>((resolve) => {
-        let sum = 0;
-        new PerformanceObserver((list) => {
-          for (const entry of list.getEntries() as (PerformanceEntry & { readonly value: number; readonly hadRecentInput: boolean })[])
-            if (!entry.hadRecentInput) sum += entry.value;
-        }).observe({ type: 'layout-shift', buffered: true });
-        requestAnimationFrame(() => requestAnimationFrame(() => resolve(sum)));
-      }),
-  );
-  expect(shift).toBeLessThan(SHIFT_MAX);
+export async function expectNothingMoved(page: Page, max = SHIFT_MAX): Promise<void> {
+  const shifts = await page.evaluate(async () => {
+    await new Promise((resolve) => void requestAnimationFrame(() => requestAnimationFrame(resolve)));
+    const observer = new PerformanceObserver(() => undefined);
+    observer.observe({ type: 'layout-shift', buffered: true });
+    return (observer.takeRecords() as LayoutShift[])
+      .filter(({ hadRecentInput }) => !hadRecentInput)
+      .map(({ value, sources }) => ({ value, moved: sources.map(({ node }) => node?.textContent?.slice(0, 40)) }));
+  });
+  const total = shifts.reduce((sum, { value }) => sum + value, 0);
+  expect(total, `layout shifts: ${JSON.stringify(shifts)}`).toBeLessThan(max);
 }
 
 /** Changes the system's colour scheme, which the page follows unless the user has chosen a theme. */

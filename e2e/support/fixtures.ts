@@ -7,6 +7,7 @@ import type { Role } from '../../lib/contract/model.ts';
 import { Api } from './api.ts';
 import { Cluster, type ConsoleCluster } from './cluster.ts';
 import { expectDialogFits, MODAL } from './dialog-fit.ts';
+import { awaitingHydration } from './hydration.ts';
 import { PagePool } from './page-pool.ts';
 import { uniqueName } from './names.ts';
 
@@ -63,6 +64,8 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
     { scope: 'worker' },
   ],
 
+  page: async ({ page }, provide) => provide(awaitingHydration(page)),
+
   tolerated: [null, { option: true }],
 
   as: async ({ api, cluster, pagePool, tolerated }, provide) => {
@@ -70,7 +73,7 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
     const consoleErrors: string[] = [];
     await provide(async (role, { node = 'n1', context: given, at, closed = false } = {}) => {
       const { url } = cluster.node(node);
-      const page = given === undefined ? await pagePool.take(url) : await given.newPage();
+      const page = given === undefined ? await pagePool.take(url) : awaitingHydration(await given.newPage());
       const context = page.context();
       if (given === undefined) {
         taken.push({ page, url, closed });

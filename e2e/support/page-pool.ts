@@ -1,4 +1,5 @@
 import type { Browser, BrowserContext, Page } from '@playwright/test';
+import { awaitingHydration } from './hydration.ts';
 
 /**
  * Media settings of a fresh page, which tests may change. Animations are off, because painting and awaiting them takes an eighth of a
@@ -33,7 +34,7 @@ export class PagePool {
     if (pooled !== undefined) return pooled;
     const context = await this.#browser.newContext({ baseURL, reducedMotion: DEFAULT_MEDIA.reducedMotion });
     await this.#prepare(context);
-    const page = await context.newPage();
+    const page = awaitingHydration(await context.newPage());
     this.#size = page.viewportSize();
     return page;
   }
