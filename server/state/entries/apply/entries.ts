@@ -107,7 +107,7 @@ function moveHead(
   const { term, index } = context.position;
   const { revision, revisionId, type, deleted, createdAtMs } = next;
   const change = context.changeNumber();
-  // Objects that every put makes are spelled out, because spreading them costs more than SQLite does (docs/reference/benchmarks.md).
+  // Objects that every put makes are spelled out, because spreading them costs more than SQLite does.
   if (head === null) {
     const { namespace, key } = entryName;
     context.statements.insertHead.run({ namespace, key, revision, revisionId, type, deleted, createdAtMs, term, index, change });
