@@ -1,7 +1,7 @@
 import { defineConfig, devices } from '@playwright/test';
 
 import { systemChromium } from './scripts/browser.mjs';
-import { chosenSuite } from './scripts/suites.mjs';
+import { chosenSuite, filesOf } from './scripts/suites.mjs';
 
 const executablePath = systemChromium();
 
@@ -20,7 +20,7 @@ const QUICK = /@quick:/;
 export default defineConfig({
   ...{ quick: { grep: QUICK }, long: { grepInvert: QUICK }, all: {} }[chosenSuite()],
   testDir: 'e2e',
-  testMatch: '**/*.spec.ts',
+  testMatch: filesOf({ name: 'browser', include: ['**/*.spec.ts'], exclude: [] }, chosenSuite()).include,
   outputDir: 'test-results',
   forbidOnly: true,
   // A test that passes at the second try has failed once.

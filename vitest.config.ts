@@ -77,7 +77,7 @@ export default defineConfig({
       // Its tests run the bundle that is shipped.
       project('cli', ['server/cli/**/*.test.ts'], { ...shared, ...SERVER_BUILT }),
       // It runs at a low priority, beside other stages.
-      project('sim', ['testing/sim/**/*.sim.test.ts'], { ...shared, testTimeout: 1_800_000 }),
+      project('sim', ['testing/sim/**/*.sim.test.ts'], { ...shared, testTimeout: 3_600_000 }),
       project('api', ['{lib,server}/**/*.api.test.ts'], { ...shared, ...BUILT }),
       // The longest take a minute where nothing else runs.
       project('faults', ['e2e/faults/**/*.test.ts'], { ...shared, ...BUILT, testTimeout: 2 * HANGS_MS, hookTimeout: 2 * HANGS_MS }),

@@ -74,7 +74,7 @@ const SIM = { ...vitest('sim', 'simulation', 'installation', 70), beside: 'compu
 const UNIT = vitest('unit', 'unit tests', 'installation', 40);
 const CLI = vitest('cli', 'command line', 'build', 30);
 const API = vitest('api', 'API, on real processes', 'build', 15);
-const FAULTS = vitest('faults', 'faults, on real processes', 'build', 60);
+const FAULTS = vitest('faults', 'faults, on real processes', 'build', 90);
 /** It mostly waits, so it runs while the simulation can use the processors. */
 const ROLLOUTS = vitest('rollouts', 'rollouts to real programs', 'build', 30);
 const PACKAGES = vitest('packages', 'packages and manual', 'build', 20);
@@ -86,13 +86,13 @@ const BROWSER = {
   command: ['playwright', 'test'],
   needs: 'build',
   apart: true,
-  minutesMax: 30,
+  minutesMax: 60,
 };
 
 /** @type {readonly Stage[]} */
 const LONG = [
   SIM,
-  { ...vitest('encryption', 'encryption, on every log', 'build', 60), beside: 'waits' },
+  vitest('encryption', 'encryption, on every log', 'build', 60),
   ROLLOUTS,
   FAULTS,
   UNIT,

@@ -1,5 +1,6 @@
 // Which test files belong to `npm test` (quick), and which to `npm run test:long`. For each Vitest project one suite is listed, and the
-// other one has all remaining files, so a new file always runs in exactly one. Browser tests are quick if they have a tag `@quick:FEATURE`.
+// other one has all remaining files, unless `LONG_SELECTION` narrows them.
+// Browser tests are quick if they have a tag `@quick:FEATURE`.
 
 /** @typedef {'quick' | 'long' | 'all'} Suite */
 
@@ -90,6 +91,43 @@ export const LISTED = {
   packages: { suite: 'quick', files: ['e2e/packages/manual.test.ts'] },
 };
 
+/** @type {(folder: string, suffix: string, names: readonly string[]) => string[]} */
+const e2e = (folder, suffix, names) => names.map((name) => `e2e/${folder}/${name}.${suffix}.ts`);
+
+/**
+ * Stages of which the long suite runs only these files, so that CI fits into an hour on two slow cores. Lost writes, stale reads, access
+ * and upgrades come first. `--suite all` and the release checks run every file.
+ * @type {Readonly<Record<string, readonly string[]>>}
+ */
+export const LONG_SELECTION = {
+  faults: e2e('faults', 'test', [
+    'agent-routes',
+    'backpressure',
+    'certificates',
+    'checker',
+    'disk',
+    'external-log',
+    'forming',
+    'git-recipe',
+    'kill',
+    'membership',
+    'network',
+    'node-recovery',
+    'read-replicas',
+    'restore',
+    'seeded',
+    'shards',
+    'snapshot',
+    'upgrade',
+  ]),
+  rollouts: e2e('rollouts', 'test', ['agent', 'availability', 'bad-values', 'delivery']),
+  encryption: e2e('encryption', 'test', ['full-disk', 'lifecycle', 'purge', 'texts']),
+  browser: [
+    ...e2e('console', 'spec', ['access', 'conflict', 'editor', 'namespace-history', 'restricted', 'secrets', 'sign-in']),
+    ...e2e('failover', 'spec', ['held-follower', 'no-quorum', 'stale-page']),
+  ],
+};
+
 /** Suite that the test runner has chosen. Vitest and Playwright run any test when they are started directly. */
 export const chosenSuite = () => /** @type {Suite} */ (process.env['CONFMAN_SUITE'] ?? 'all');
 
@@ -100,6 +138,8 @@ export const chosenSuite = () => /** @type {Suite} */ (process.env['CONFMAN_SUIT
  * @returns {{ include: string[], exclude: string[] }}
  */
 export function filesOf({ name, include, exclude }, suite) {
+  const selection = suite === 'long' ? LONG_SELECTION[name] : undefined;
+  if (selection !== undefined) return { include: [...selection], exclude };
   const listed = LISTED[name];
   if (listed === undefined || suite === 'all') return { include, exclude };
   return listed.suite === suite ? { include: [...listed.files], exclude } : { include, exclude: [...exclude, ...listed.files] };

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 
 import { ROOT } from './install.mjs';
 import { STAGES } from './stages.mjs';
-import { filesOf, LISTED, ON_PROCESSES } from './suites.mjs';
+import { filesOf, LISTED, LONG_SELECTION, ON_PROCESSES } from './suites.mjs';
 
 const featuresIn = (folder: string): string[] =>
   readdirSync(join(ROOT, folder), { withFileTypes: true })
@@ -14,6 +14,14 @@ const featuresIn = (folder: string): string[] =>
 
 test('every listed file exists', () => {
   expect(Object.values(LISTED).flatMap(({ files }) => files.filter((file) => !existsSync(join(ROOT, file))))).toEqual([]);
+});
+
+test.each(Object.entries(LONG_SELECTION))('the long suite runs a selection of %s, and a release check runs all of it', (name, files) => {
+  const project = { name, include: ['e2e/**'], exclude: [] };
+  expect(files.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
+  expect(filesOf(project, 'long').include).toEqual(files);
+  expect(filesOf(project, 'all').include).toEqual(project.include);
+  expect(readFileSync(join(ROOT, 'scripts/test-release.mjs'), 'utf8')).toMatch(new RegExp(`(--suite all --only |run test:)${name}'`));
 });
 
 test('the files that one suite lists are excluded from the other, which has all the rest', () => {

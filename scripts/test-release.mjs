@@ -47,6 +47,9 @@ const CHECKS = [
   { name: 'faults-etcd', command: `${FAULTS} --standby etcd`, needs: [etcd] },
   // Shorter runs miss the write that is acknowledged without a quorum.
   { name: 'faults-mistakes', command: 'npm run faults -- --mistakes --seconds 12' },
+  { name: 'all-faults', command: 'npm test -- --suite all --only faults', needs: [postgres, etcd, userNamespaces] },
+  { name: 'all-rollouts', command: 'npm test -- --suite all --only rollouts', needs: [postgres] },
+  { name: 'all-browser', command: 'npm test -- --suite all --only browser' },
   { name: 'encryption', command: 'npm run test:encryption', needs: [postgres, etcd] },
   { name: 'nodes', command: 'npm run test:nodes', needs: [postgres, etcd, ...OTHER_LINES.map(node), ...Object.values(PARSERS).map(tool)] },
   { name: 'stores', command: 'npm run test:stores', needs: [root, ...commands('micromamba', 'debootstrap')] },
