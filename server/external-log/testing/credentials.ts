@@ -10,7 +10,8 @@ let authority: TestAuthority | undefined;
 /** Writes `ca.crt`, and `server.crt` and `server.key` for 127.0.0.1. All servers of a process share one private CA. @returns the paths */
 export function writeCertificates(dir: string): readonly string[] {
   authority ??= new TestAuthority();
-  const { ca, cert, key } = authority.issue('store');
+  // psql 14 ignores IP addresses among the alternative names, and compares the common name.
+  const { ca, cert, key } = authority.issue('127.0.0.1');
   return Object.entries({ 'ca.crt': ca, 'server.crt': cert, 'server.key': key }).map(([name, content]) => {
     writeFileSync(join(dir, name), content, { mode: 0o600 });
     return join(dir, name);
