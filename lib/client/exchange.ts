@@ -288,19 +288,20 @@ export class Exchange {
   }
 
   #buildAttempt(request: Request, idempotencyKey: string | null, deadline: Deadline, number: number): Attempt {
-    const { headers } = this.#options;
     const key = this.#apiKey();
     this.#endpoints.recheck();
     const endpoint = this.#endpoints.current();
+    const headers = { ...this.#options.headers, ...(key === undefined ? {} : { authorization: `Bearer ${key}` }) };
+    const updateHeaders = (): void => {
+      Object.assign(headers, headersOf(request, this.session, idempotencyKey, deadline.remainingMs()));
+    };
+    updateHeaders();
     return {
       method: request.method,
       endpoint,
       path: this.#pathOnlyEndpoints.has(endpoint) ? request.path : withNamesInQuery(request.path),
-      headers: {
-        ...headers,
-        ...(key === undefined ? {} : { authorization: `Bearer ${key}` }),
-        ...headersOf(request, this.session, idempotencyKey, deadline.remainingMs()),
-      },
+      headers,
+      updateMinVersion: request.kind === 'read' && request.options.session !== false ? updateHeaders : undefined,
       body: request.body === undefined ? null : JSON.stringify(request.body),
       timeoutMs: (attemptMsOf(request) ?? this.timeouts.attemptMs) + (request.options.maxWaitMs ?? WAIT_MS_DEFAULT),
       lasting: request.kind === 'write' && request.lasting === true,
@@ -331,11 +332,14 @@ export class Exchange {
     const history = error.problem?.history;
     if (request.kind !== 'read' || history === undefined || !(HISTORY_PROBLEMS as ReadonlySet<string>).has(error.code)) return false;
     const partOf = (token: string | null | undefined): string => formatToken(keepHistory(parseToken(token ?? '0:0'), history));
-    const refused = partOf(attempt.headers['x-confman-min-version']);
+    const sent = attempt.headers['x-confman-min-version'];
+    if (sent === this.#options.headers?.['x-confman-min-version']) return false;
+    const refused = partOf(sent);
     if (request.options.session === false || refused === partOf(request.options.minVersion)) return false;
     // Another call has dropped the history already, and may have seen newer versions since.
     if (refused !== partOf(demandedToken(request.options, this.session))) return true;
-    if (refused !== partOf(this.session.export().token)) return false;
+    const held = partOf(this.session.export().token);
+    if (refused !== held && !held.split(',').includes(error.problem?.version ?? '')) return false;
     const version = this.session.drop(history) ?? '';
     this.notify({
       type: 'version-dropped',

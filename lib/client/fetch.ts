@@ -10,6 +10,8 @@ export interface FetchInit {
   readonly cache: 'no-store';
   /** Whether the request opens a long-lasting stream, which must not take a connection from other requests. Browsers need no such hint. */
   readonly lasting?: true;
+  /** Present if the request demands the session's token. Updates `headers`, for an adapter that adds to the session and sends again. */
+  readonly updateMinVersion?: (() => void) | undefined;
 }
 
 export interface FetchAnswer {

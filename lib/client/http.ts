@@ -11,7 +11,7 @@ import type { Answer, Notice } from './types.ts';
 
 const redirectsMax = 3;
 
-export interface Attempt {
+export interface Attempt extends Pick<FetchInit, 'updateMinVersion'> {
   readonly method: string;
   readonly endpoint: string;
   readonly path: string;
@@ -124,6 +124,7 @@ async function fetchWithRedirects(
   const init: FetchInit = {
     method: attempt.method,
     headers: attempt.headers,
+    updateMinVersion: attempt.updateMinVersion,
     signal,
     redirect: 'manual',
     credentials: 'same-origin',

@@ -77,10 +77,27 @@ describe('a version that the cluster refuses', () => {
   });
 
   test.each(['5:42', '5:50', 'g1=2:9'])("stays in the session if it may be the caller's %s", async (version) => {
-    server.script(() => problem('version-lost-in-restore', { history }));
+    server.script(() => problem('version-lost-in-restore', { history, version: `${history}/${version}` }));
     const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
     expect((await failure(confman.config.get('app', 'k', { minVersion: `${history}/${version}` }))).code).toBe('version-lost-in-restore');
     expect(confman.session.export().token).toBe(`${history}/5:42`);
+  });
+
+  test("is dropped if it is the session's, although the caller names another group", async () => {
+    const [lost, valid] = [`${history}/5:42`, `${history}/g1=2:9`];
+    server.script(({ headers }) =>
+      String(headers['x-confman-min-version']).includes(lost)
+        ? problem('version-lost-in-restore', { history, version: lost })
+        : versioned(`${restored}/9:50`, entry),
+    );
+    await client({ session: new Session({ token: lost, clock: null }) }).config.get('app', 'k', { minVersion: valid });
+    expect(minVersions()).toEqual([`${lost},${valid}`, valid]);
+  });
+
+  test("is left to the caller when it is in the client's headers", async () => {
+    server.script(() => (server.requests.length > 2 ? problem('forbidden') : problem('version-lost-in-restore', { history })));
+    const error = await failure(client({ headers: { 'x-confman-min-version': `${history}/5:42` } }).config.get('app', 'k'));
+    expect([error.code, server.requests.length]).toEqual(['version-lost-in-restore', 1]);
   });
 
   test('ends in the error when there is nothing left to drop', async () => {

@@ -32,7 +32,7 @@ export type ClientValues = Values<typeof clientTable>;
 
 export interface Connection {
   readonly client: ConfmanClient;
-  /** Returns a client with the same credentials and session for another address. Its first read is a probe, and may be stale. */
+  /** Returns a client with the same credentials and session for another address. */
   readonly clientAt: (endpoint: string) => ConfmanClient;
   readonly endpoints: readonly string[];
   /** What identifies the credential: the API key, the token's file, or the saved session. */
@@ -92,13 +92,12 @@ export async function connect(
   const fetch =
     files.key === undefined ? directFetch : followingKeyFile(directFetch, files.key, values.key ?? '', (next) => onKeyChange?.(next));
   const send = recordingHistories(jar.wrap(WRITING_KINDS.has(kind) ? forwardingReads(fetch) : fetch), endpoints, histories);
-  const recalling = recallingVersions(session, state.loadByHistory());
   const options: ClientOptions = {
     source: 'cli',
     headers: subscriber === null ? {} : { 'x-confman-client': subscriber.name },
     endpoints,
     key: key ?? undefined,
-    fetch: recalling(send, { repeatsReads: true }),
+    fetch: recallingVersions(send, session, state.loadByHistory()),
     session,
     onNotice: (notice) => {
       if (notice.type === 'version-dropped') {
@@ -113,7 +112,7 @@ export async function connect(
   };
   return {
     client: createClient(options),
-    clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint], fetch: recalling(send, { repeatsReads: false }) }),
+    clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint] }),
     endpoints,
     key: typeof key === 'function' ? tokenFile : (key ?? jar.cookie),
     onKeyChange: (listener) => {

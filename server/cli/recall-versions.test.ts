@@ -1,5 +1,6 @@
 /** The first command at an address that no command has used before. */
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { problem, ScriptedServer } from '../../lib/client/testing/scripted-server.ts';
 import { shardsFixture } from '../features/shards/testing/shards-fixture.ts';
 import { type CliResult, TestWorkspace } from './testing/test-io.ts';
 import { apiKey, TestNode } from './testing/test-node.ts';
@@ -39,6 +40,33 @@ test.each([
 
 test('a read fails if the node stays behind', async () => {
   expect(await confman(await laggingNode(), 'get app changed --max-wait 1ms')).toMatchObject({ code: 5, stdout: '' });
+});
+
+test('the read is repeated at the same endpoint', async () => {
+  const second = await ScriptedServer.start();
+  onTestFinished(() => second.stop());
+  second.script(() => problem('forbidden'));
+  const ended = await confman(`${await laggingNode()},${second.url}`, 'get app changed --max-wait 1ms --on-timeout forward');
+  expect([ended.stdout, second.requests]).toEqual(['new', []]);
+});
+
+test('run starts no program on older values', async () => {
+  expect((await confman(await laggingNode(), 'run -n app --no-state --max-wait 1ms -- true')).stderr).toContain('was asked for');
+});
+
+test('a saved version that the cluster refuses is dropped', async () => {
+  const [before, after] = await Promise.all([TestNode.start(), TestNode.start()]);
+  for (const node of [before, after]) {
+    onTestFinished(() => node.stop());
+    node.put('app', 'k', 'kept');
+  }
+  await confman(before.url, 'put app k lost');
+  after.intercept = ({ headers }) => {
+    const [history = ''] = String(headers['x-confman-min-version'] ?? '').split('/');
+    return history === '' ? null : problem('version-from-the-future', { history });
+  };
+  const { stdout, stderr } = await confman(after.url, 'get app k');
+  expect([stdout, stderr]).toEqual(['kept', expect.stringContaining('may be lost')]);
 });
 
 test('status does not wait for the version', async () => {
