@@ -1,16 +1,18 @@
 import { QueryClient } from '@tanstack/react-query';
 import { expect, test } from 'vitest';
+import { Listing } from '../../lib/client/listing.ts';
 import { clusterAuditQuery } from '../cluster/queries.ts';
 import { moveTimesQuery } from '../shards/queries.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 
 /** An audit log whose pages have these numbers of events, for every action. */
 function apiWith(sizes: readonly number[]): ConsoleApi {
-  const audit = ({ action, cursor = '0' }: { readonly action: string; readonly cursor?: string }): unknown => {
-    const at = Number(cursor);
-    const items = Array.from({ length: sizes[at] ?? 0 }, () => ({ action, message: 'm1', time: new Date(5).toISOString() }));
-    return { page: () => Promise.resolve({ data: { items, nextCursor: at + 1 < sizes.length ? String(at + 1) : null } }) };
-  };
+  const audit = ({ action }: { readonly action: string }): unknown =>
+    new Listing((cursor = '0') => {
+      const at = Number(cursor);
+      const items = Array.from({ length: sizes[at] ?? 0 }, () => ({ action, message: 'm1', time: new Date(5).toISOString() }));
+      return Promise.resolve({ data: { items, nextCursor: at + 1 < sizes.length ? String(at + 1) : null }, meta: {} as never });
+    }, undefined);
   return { client: { audit }, options: () => ({}) } as unknown as ConsoleApi;
 }
 

@@ -13,12 +13,11 @@ export async function newestEvents(
   pagesMax: number,
 ): Promise<readonly AuditEvent[]> {
   const events: AuditEvent[] = [];
-  let cursor: string | undefined;
-  for (let page = 0; page < pagesMax; page += 1) {
-    const { data } = await api.client.audit({ ...options, cursor }).page();
+  let pages = 0;
+  for await (const { data } of api.client.audit(options).pages()) {
     events.push(...data.items);
-    if (events.length >= options.limit || data.nextCursor === null) return events.slice(0, options.limit);
-    cursor = data.nextCursor;
+    if (events.length >= options.limit) break;
+    if (++pages >= pagesMax && data.nextCursor !== null) throw new Error('the audit log has more pages');
   }
-  throw new Error('the audit log has more pages');
+  return events.slice(0, options.limit);
 }
