@@ -8,7 +8,7 @@ import { expectAllWritten } from '../cluster/convergence.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, LATEST, OLD_KEY } from './fixture.ts';
-import { logsOf, POSTGRES, RAFT } from './logs.ts';
+import { LOGS, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findStored } from './traces.ts';
 
@@ -63,7 +63,7 @@ async function crash(fixture: EncryptionFixture, victims: string, step: Step, wo
 }
 
 describe.each(['the leader', 'all nodes'])('kill -9 of %s', (victims) => {
-  for (const log of logsOf(victims === 'the leader' ? POSTGRES : RAFT))
+  for (const log of LOGS)
     describe.runIf(log.isInstalled)(log.title, () => {
       test('at each step of a scrub and of a rewrite, under load', async () => {
         const fixture = await EncryptionFixture.start(log);

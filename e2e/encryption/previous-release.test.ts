@@ -11,7 +11,7 @@ import { type Build, buildOfCommit, hasCommit, PRE_RELEASE } from '../cluster/bu
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
-import { logsOf, POSTGRES, RAFT } from './logs.ts';
+import { LOGS, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { findStored, findTraces } from './traces.ts';
 
@@ -71,7 +71,7 @@ describe.runIf(hasCommit(PRE_RELEASE))('with the git history of the previous rel
   });
   afterAll(async () => previous?.remove());
 
-  for (const log of logsOf(RAFT, POSTGRES))
+  for (const log of LOGS)
     describe.runIf(log.isInstalled)(log.title, () => {
       test('its data is encrypted under load, while leaders are killed and a node is down', async () => {
         // That release does not pass `log-password` on to PostgreSQL.

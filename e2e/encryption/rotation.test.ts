@@ -13,7 +13,7 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, LATEST, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { expectNoDisruption } from './clients.ts';
-import { logsOf, POSTGRES, RAFT } from './logs.ts';
+import { LOGS, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findStored, findTraces } from './traces.ts';
 
@@ -53,7 +53,7 @@ function swapEnvelopes(node: NodeProcess, versions: Readonly<Record<'a' | 'b', s
   sqlite.close();
 }
 
-for (const log of logsOf(RAFT, POSTGRES))
+for (const log of LOGS)
   describe.runIf(log.isInstalled)(log.title, () => {
     test.each([1, 3])('a rotation on %i node(s) disrupts no client, and all history is readable without the old key', async (nodes) => {
       // An election on a busy machine would fail a write.
