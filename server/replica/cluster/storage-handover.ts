@@ -67,7 +67,9 @@ export class StorageHandover {
 
   async #transfer(group: string, attempts: Attempts): Promise<void> {
     const { host, status, logger } = this.#options;
-    const candidates = successors(await status(), group);
+    let candidates = successors(await status(), group);
+    // A report may only have been late. If all came at once, the status is still cached.
+    if (candidates.length === 0) candidates = successors(await status(), group);
     const replica = host.leads(group) ? host.replica(group) : null;
     const to = candidates[attempts.count % candidates.length];
     const id = replica?.raft.confState.voters.find((voter) => nameOfPeer(voter) === to);
