@@ -270,7 +270,7 @@ export const nodeTable = {
     placeholder: 'NAME',
     parse: parseClusterName,
     fallback: 'confman',
-    doc: 'Display name of the cluster.',
+    doc: 'Name of the cluster in the console, the status and backups. With an external log it selects the log in the store, so it must not change.',
   }),
   'default-consistency': choice({
     words: CONSISTENCY_MODES,

@@ -36,6 +36,13 @@ test.each([
   ]);
 });
 
+test.each([true, false])('--detach says whether approval is pending (%s)', async (isReviewed) => {
+  const r = await prepared(isReviewed ? { review: { approvals: 1 } } : {});
+  await r.connect();
+  const { code, stdout } = await cli(r, 'apply - --from env -n NS --yes --rollout --detach');
+  expect([code, stdout.includes('waits for approval')]).toEqual([0, isReviewed]);
+});
+
 test('a refused rollout leaves no open request', async () => {
   const r = await prepared();
   const { code, stderr } = await cli(r, 'put NS a 2 --rollout');

@@ -90,10 +90,10 @@ export async function watchRollout(run: Run, connection: Connection, name: Reque
 export async function watchOrDetach(run: Run, connection: Connection, receipt: RequestReceipt): Promise<void> {
   const { namespace, number } = receipt;
   if (!flagOption(run, 'detach')) return watchRollout(run, connection, receipt, true);
-  return print(
-    run.io,
-    connection.output,
-    receipt,
-    () => `${namespace} #${number}: rollout requested; see confman rollout status ${namespace} ${number}\n`,
-  );
+  // The rollout is requested, so a failure of this read must not fail the command.
+  const options = { ...connection.write, restricted: 'omit', retry: false } as const;
+  const request = (await connection.client.changeRequests.get(receipt, options).catch(() => null))?.data;
+  const isPending = request !== undefined && request.whenApproved !== null && !request.approved;
+  const next = isPending ? ', and waits for approval; see confman requests show' : '; see confman rollout status';
+  return print(run.io, connection.output, receipt, () => `${namespace} #${number}: rollout requested${next} ${namespace} ${number}\n`);
 }

@@ -32,7 +32,7 @@ export async function recover(run: Run): Promise<undefined> {
     await run.io.stdout.write(
       [
         `${dir} is ${findings.node}, the one node of ${findings.clusterName} (${findings.clusterId}) in its new lineage ${lineageId}: ${forks}.`,
-        'Console sessions have ended. Access that was withdrawn by a lost write is back: see docs/operating/backup.md#after-a-restore.',
+        `Sessions of the console and of ${COMMAND} login have ended. Access that was withdrawn by a lost write is back: see docs/operating/backup.md#after-a-restore.`,
         `The files as they were are in ${keptIn}; remove them when all is well.`,
         `Start it as before (${COMMAND} node --id ${findings.node} --data ${dir} …), then add new, empty nodes. Never start the other old members again.`,
         '',

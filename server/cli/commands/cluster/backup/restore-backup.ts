@@ -2,6 +2,8 @@ import { COMMAND } from '../../../../libraries/config/command-name.ts';
 import { resolve } from 'node:path';
 import { truncateList } from '../../../../../lib/kernel/truncate.ts';
 import { loadNodeSettings } from '../../../../libraries/config/load-node-settings.ts';
+import { parseFlags } from '../../../../libraries/config/flags.ts';
+import { nodeTable } from '../../../../libraries/config/node-table.ts';
 import { UsageError } from '../../../exit.ts';
 import { printable } from '../../../text-table.ts';
 import { Progress } from '../../../progress.ts';
@@ -16,7 +18,7 @@ function accessLines({ keys, users, rules }: RestoredAccess): readonly string[] 
     printable(`  ${title}: ${truncateList(names, NAMED_MAX).join(', ') || 'none'}`);
   return [
     '',
-    'Console sessions have ended. These give access as they did at the time of the backup, even if that was withdrawn since:',
+    `Sessions of the console and of ${COMMAND} login have ended. These give access as they did at the time of the backup, even if that was withdrawn since:`,
     line('API keys', keys),
     line('Local users, with their passwords of that time', users),
     line('Access rules', rules),
@@ -60,12 +62,14 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
     );
     return 0;
   }
+  const { config } = parseFlags(nodeTable, argv);
+  const configFlag = config === undefined ? '' : ` --config ${config}`;
   await io.stdout.write(
     [
       `${settings.data} is ${member.name}, the one node of ${header.clusterName} (${header.clusterId}) in its new lineage ${lineageId}.`,
       `It holds what the backup of ${header.createdAt} held, up to version ${versions}.`,
       `Versions up to that one stay valid; versions of later writes are refused as lost (409 version-lost-in-restore).`,
-      `Start it with: ${COMMAND} node --id ${member.name} --data ${settings.data}${keyFlag} and its addresses (${member.url}, peers ${member.peer})`,
+      `Start it with: ${COMMAND} node${configFlag} --id ${member.name} --data ${settings.data}${keyFlag} and its addresses (${member.url}, peers ${member.peer})`,
       ...accessLines(access),
       '',
     ].join('\n'),
