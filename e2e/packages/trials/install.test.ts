@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ensureNode, ensureStrictNpm } from '../../../scripts/nodes.mjs';
 import { makePackages } from '../../../scripts/package.mjs';
+import { expectConsoleBlocks } from '../console-blocks.ts';
 import { Console } from '../console.ts';
 import { InstallDirectory, startUp } from '../install-directory.ts';
 
@@ -42,9 +43,19 @@ async function tryOut(directory: InstallDirectory, confman: string, env: Record<
 }
 const WORKS = { complaints: '', read: 'hello', shown: 'greeting', ending: 0 };
 
+async function expectTutorialToWork(directory: InstallDirectory, confman: string): Promise<void> {
+  const up = await startUp(directory, confman, ['--demo']);
+  try {
+    const shell = async (line: string) => (await directory.run('sh', ['-c', line.replaceAll('./confman', `'${confman}'`)])).out;
+    await expectConsoleBlocks('docs/tutorial.md', Number(new URL(up.urls[0]!).port), shell);
+  } finally {
+    await up.stop();
+  }
+}
+
 test('the packed file, under a prefix of its own: called through a link, read-only, by a user without a home', async () => {
   const directory = newDirectory();
-  await install(directory, product);
+  await expectTutorialToWork(directory, await install(directory, product));
   directory.freeze('prefix');
   symlinkSync(join(directory.dir, 'prefix'), join(directory.put('links'), 'confman'));
   expect(await tryOut(directory, join(directory.dir, 'links', 'confman', 'bin', 'confman'), { HOME: '/nonexistent' })).toEqual({
@@ -55,7 +66,9 @@ test('the packed file, under a prefix of its own: called through a link, read-on
 
 test('a file that npm packs from the git URL of a clone', async () => {
   const directory = newDirectory();
-  expect(await tryOut(directory, await install(directory, await directory.pack(directory.clone('clone'))))).toEqual(WORKS);
+  const confman = await install(directory, await directory.pack(directory.clone('clone')));
+  expect(await tryOut(directory, confman)).toEqual(WORKS);
+  await expectTutorialToWork(directory, confman);
 });
 
 describe.runIf(node !== null)('with Node.js 24 (by micromamba, or CONFMAN_NODE_24)', () => {
