@@ -73,6 +73,10 @@ export class Exchange {
     return new Exchange({ ...this.#options, session }, this.subscriptions);
   }
 
+  get endpointCount(): number {
+    return this.#endpoints.count;
+  }
+
   get canFailOver(): boolean {
     return this.#endpoints.count > 1;
   }

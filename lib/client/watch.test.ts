@@ -4,7 +4,8 @@ import { systemEnvironment } from './environment.ts';
 import { type ScriptedResponse, ScriptedServer, eventText, problem, versioned } from './testing/scripted-server.ts';
 import type { ServerResponse } from 'node:http';
 import type { ClientOptions } from './types.ts';
-import type { WatchItem, WatchOptions } from './watch.ts';
+import { Exchange } from './exchange.ts';
+import { type WatchItem, type WatchOptions, watchLive } from './watch.ts';
 
 const history = 'aaaaaaaa.00000001';
 
@@ -208,5 +209,36 @@ describe('console events', () => {
     }
     expect(items).toEqual(['connected', 'cluster {"node":"n1"}', 'disconnected', 'connected']);
     expect(server.requests[0]?.path).toBe('/api/v1/events?topics=cluster%2Cchanges');
+  });
+});
+
+describe('a live stream at a stale node', () => {
+  /** A stream whose heartbeats are stale (`s`) or fresh (`f`). */
+  const heartbeats = (pattern: string): ScriptedResponse =>
+    stream(
+      `f${pattern}`.split('').map((kind) => eventText('bookmark', `${history}/1:1`, { version: '1:1', stale: kind === 's' })),
+      'stay',
+    );
+
+  /** Returns the first heartbeats, with a space for each reconnection. */
+  async function observe(length: number): Promise<string> {
+    const exchange = new Exchange({ endpoints: [server.url, other.url], environment: { ...systemEnvironment, random: () => 0 } });
+    let seen = '';
+    for await (const item of watchLive(exchange, { namespace: 'app' })) {
+      seen += item.type === 'heartbeat' ? (item.stale ? 's' : 'f') : ' ';
+      if (seen.length === length) break;
+    }
+    return seen;
+  }
+
+  test('stays for a while after each round in which all endpoints were stale', async () => {
+    for (const node of [server, other]) node.script(() => heartbeats('ssssss'));
+    expect(await observe(14)).toBe('s ssss s ssss ');
+  });
+
+  test('leaves at once if the node was fresh in between', async () => {
+    server.script(() => heartbeats('ssssss'));
+    other.script(() => heartbeats('sfssss'));
+    expect(await observe(6)).toBe('s sfs ');
   });
 });

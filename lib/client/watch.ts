@@ -7,6 +7,7 @@ import { pause } from './environment.ts';
 import { ConfmanError, staleReplicaError } from './errors.ts';
 import { query } from './request.ts';
 import { type ServerEvent, readEvents } from './sse.ts';
+import { StaleFailover } from './stale-failover.ts';
 import { type NamespaceFilter, withSubtreeFallback, matchesFilter } from './subtree.ts';
 import type { WatchBookmark, WatchCompacted, WatchEvent } from '../contract/schemas/audit.ts';
 import type { Exchange } from './exchange.ts';
@@ -76,11 +77,12 @@ export function watchLive(exchange: Exchange, options: LiveOptions): AsyncGenera
 async function* watchWithRetries(exchange: Exchange, options: LiveOptions, isLive: boolean): AsyncGenerator<LiveItem, void, undefined> {
   const lifetime = startDeadline(exchange.environment, Number.POSITIVE_INFINITY, options.signal);
   const position = new Position(options.since);
+  const failover = isLive ? new StaleFailover(exchange.endpointCount, () => exchange.environment.random()) : null;
   let failures = 0;
   try {
     for (;;) {
       try {
-        for await (const item of watchOnce(exchange, options, position, lifetime, isLive)) {
+        for await (const item of watchOnce(exchange, options, position, lifetime, failover)) {
           failures = item.type === 'rollout' || (item.type === 'heartbeat' && item.stale) ? failures : 0;
           yield item;
         }
@@ -133,13 +135,15 @@ function historyChangedItem(error: unknown): WatchItem | null {
 /**
  * Reads one connection to its end, which is normal only after `compacted`. @throws ConfmanError `unreachable` if the stream ends without an
  * error; otherwise the error that ended it
+ *
+ * @param failover null for a plain watch, which has no heartbeats and stays at a stale node
  */
 async function* watchOnce(
   exchange: Exchange,
   options: LiveOptions,
   position: Position,
   lifetime: Deadline,
-  isLive: boolean,
+  failover: StaleFailover | null,
 ): AsyncGenerator<LiveItem, void, undefined> {
   const resume = position.resumeText();
   const since = resume === null ? options.since : undefined;
@@ -165,13 +169,13 @@ async function* watchOnce(
       readEvents(response, exchange.timeouts.streamIdleMs, exchange.environment),
     )) {
       events++;
-      if (isLive && event.event === 'bookmark') {
+      if (failover !== null && event.event === 'bookmark') {
         // The first bookmark precedes the changes that the consumer has missed, so it proves nothing.
         if (events === 1) continue;
         const { version, stale = false } = parseData(event) as WatchBookmark;
         position.advance(event.id ?? version);
         yield { type: 'heartbeat', token: position.text(), stale };
-        if (stale && exchange.canFailOver) throw staleReplicaError();
+        if (failover.shouldLeave(stale)) throw staleReplicaError();
         continue;
       }
       if (event.event === 'rollout') {
