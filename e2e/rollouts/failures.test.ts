@@ -6,7 +6,7 @@ import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
 import type { CliResult } from '../cluster/cli.ts';
-import { RealCluster } from '../cluster/cluster.ts';
+import { RealCluster, STABLE_LEADER } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { SHARED } from '../nemesis/workload.ts';
 import { runSeed } from '../nemesis/run.ts';
@@ -56,6 +56,8 @@ test.concurrent.for(Object.entries(FAULTS))(
   '%s causes no rollback, and an interrupted bake starts over',
   async ([name, fault], { expect, onTestFinished }) => {
     const cluster = await RealCluster.start({
+      // Each election starts the bake over.
+      flags: STABLE_LEADER,
       proxied: name.includes('partition'),
       log: name.includes('PostgreSQL') ? store.url : undefined,
     });
@@ -93,7 +95,8 @@ test.concurrent('without a quorum, the commands of a rollout say so', async ({ e
   expect([rollback.code, rollback.err]).toEqual([5, expect.stringMatching(/^.*\n {2}without a quorum.*\n$/)]);
 });
 
-test.concurrent('the history checker passes while candidates for a contended key come and go', async ({ expect }) => {
+// The checker blocks this process, in which the proxies of the partition run.
+test('the history checker passes while candidates for a contended key come and go', async ({ expect }) => {
   const seen: Snapshot[] = [];
   const alongside = async ({ nodes, adminKey }: RealCluster) => {
     const { client, close } = createNodeClient({ endpoints: nodes.map(({ url }) => url), key: adminKey });

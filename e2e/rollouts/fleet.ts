@@ -118,7 +118,8 @@ export class Fleet {
         { namespace: this.namespace, number: this.#number },
         { consistency: 'linearizable' },
       );
-      return (data.state !== 'running' || matches(data)) && data;
+      if (data.state === 'running' && !matches(data)) throw new Error(JSON.stringify(data));
+      return data;
     });
   }
 
