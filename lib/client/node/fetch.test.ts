@@ -85,6 +85,27 @@ describe.each([
     silent.close();
   });
 
+  test('requests that are aborted in the queue cost no connection, and the others keep their order', async () => {
+    const narrow = create({ connectionsMax: 1 });
+    const sockets = new Set();
+    server.script(() => ({
+      handle: (response) => {
+        sockets.add(response.socket);
+        response.end('1');
+      },
+    }));
+    const [kept, expired] = [new AbortController(), new AbortController()];
+    const results = Promise.allSettled(
+      [kept, expired, kept, expired, expired, kept].map(async ({ signal }, at) =>
+        (await narrow.fetch(`${server.url}/${at}`, { ...plain, method: 'GET', headers: {}, signal })).text(),
+      ),
+    );
+    expired.abort();
+    await results;
+    await narrow.close();
+    expect([server.requests.map(({ path }) => path), sockets.size]).toEqual([['/0', '/2', '/5'], 1]);
+  });
+
   test('streams that stay open take no connection from other requests', async () => {
     const narrow = create({ connectionsMax: 1 });
     server.script(({ path }) => (path === '/stream' ? { handle: (response) => response.write('x') } : { body: '1' }));

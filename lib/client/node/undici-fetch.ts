@@ -1,5 +1,6 @@
 /** `Fetch` with undici agents. For services that make requests all the time. */
-import { Agent } from 'undici';
+import { Agent, type Dispatcher } from 'undici';
+import { RequestQueue } from './request-queue.ts';
 import { toFetchAnswer } from './response.ts';
 import { secureContextFor } from './certificate-authorities.ts';
 import { untilAborted } from './until-aborted.ts';
@@ -11,6 +12,8 @@ import type { NodeFetch, NodeFetchOptions } from './http-fetch.ts';
 const CONNECT_MS_MAX = 5_000;
 
 export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
+  const connectionsMax = options.connectionsMax ?? 64;
+  const queues = new Map<string, RequestQueue>();
   const agentWith = (connections: number | null, secureContext: SecureContext | null): Agent =>
     new Agent({
       connections,
@@ -26,7 +29,7 @@ export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
    */
   const agentFor = (secure: boolean, lasting: boolean): Agent => {
     const trust = secure ? secureContextFor(options.ca) : null;
-    const pair = agents.get(trust) ?? { requests: agentWith(options.connectionsMax ?? 64, trust), streams: agentWith(null, trust) };
+    const pair = agents.get(trust) ?? { requests: agentWith(connectionsMax, trust), streams: agentWith(null, trust) };
     agents.set(trust, pair);
     return lasting ? pair.streams : pair.requests;
   };
@@ -34,7 +37,11 @@ export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
     const { origin, pathname, search, protocol } = new URL(url);
     const { method, headers, body, signal, lasting = false } = init;
     const agent = agentFor(protocol === 'https:', lasting);
-    const responded = agent.request({ origin, path: `${pathname}${search}`, method, headers, body: body ?? null, signal });
+    const send = async (): Promise<Dispatcher.ResponseData> =>
+      agent.request({ origin, path: `${pathname}${search}`, method, headers, body: body ?? null, signal });
+    const queue = queues.get(origin) ?? new RequestQueue(connectionsMax);
+    queues.set(origin, queue);
+    const responded = lasting ? send() : queue.run(signal, send);
     const response = await untilAborted(signal, responded, (late) => late.body.on('error', () => undefined).destroy());
     return toFetchAnswer(response.statusCode, response.headers, response.body);
   };
