@@ -6,7 +6,7 @@ import { rawRequest } from '../e2e/cluster/http.ts';
 import { createNodeClient, type NodeClient } from '../lib/client/node/create-node-client.ts';
 import { must } from '../lib/kernel/assert.ts';
 import { atRate } from './load/at-rate.ts';
-import { startWithTls } from './subjects/tls.ts';
+import { startWithTls } from '../e2e/cluster/tls.ts';
 import { cpuMsOf, memoryMbOf, untilIdle } from './usage.ts';
 
 interface Size {

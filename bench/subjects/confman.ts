@@ -5,7 +5,7 @@ import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { launchUp, type RunningUp } from '../../testing/harness/confman-up.ts';
 import type { Processes } from '../processes.ts';
-import { startWithTls } from './tls.ts';
+import { startWithTls } from '../../e2e/cluster/tls.ts';
 
 export interface ConfmanNode {
   readonly id: string;

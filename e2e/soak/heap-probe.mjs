@@ -1,4 +1,4 @@
-// Preloaded into every thread of a node under soak. Regularly collects garbage, and writes the thread's live heap and buffers to a file.
+// Preloaded into every thread of a process under soak. Regularly collects garbage, and writes the thread's live heap and buffers to a file.
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';

@@ -1,6 +1,7 @@
-/** `npm run soak -- [--minutes 30] [raft] [postgres] [etcd]` soaks the logs side by side, each in its own process. Needs Linux. */
+/** `npm run soak -- [--minutes 30] [raft] [postgres] [etcd]` soaks the logs in turn, each in its own process. Needs Linux. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type Subject, SUBJECTS } from './outages.ts';
 import { Soak } from './soak.ts';
@@ -12,15 +13,16 @@ async function soakOne(name: string, start: () => Promise<Subject>, minutes: num
     const mark = ok === undefined ? '' : ok ? 'ok' : 'FAILED';
     process.stdout.write(`${(performance.now() / 60_000).toFixed(1).padStart(5)} min  ${name.padEnd(9)}${mark.padEnd(7)}${text}\n`);
   };
+  const logDir = join('.build', 'soak', name);
   const subject = await start();
   try {
-    await new Soak({ subject, minutes, signal, report }).run();
+    await new Soak({ subject, minutes, logDir, signal, report }).run();
   } catch (error) {
     report(String(error), false);
   } finally {
     await subject.remove?.();
   }
-  report(failures === 0 ? 'soak passed' : 'soak failed');
+  report(failures === 0 ? 'soak passed' : `soak failed; the logs of the nodes are in ${logDir}`);
   return failures === 0;
 }
 
@@ -35,17 +37,15 @@ async function main(): Promise<number> {
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => stop.abort());
   const only = SUBJECTS.get(names.join());
   if (only !== undefined) return (await soakOne(names.join(), only, Number(values.minutes), stop.signal)) ? 0 : 1;
-  const codes = await Promise.all(
-    names.map(async (name, at) => {
-      const child = fork(import.meta.filename, ['--minutes', values.minutes, name], {
-        env: { ...process.env, TEST_PARALLEL_INDEX: String(at) },
-      });
-      stop.signal.addEventListener('abort', () => child.kill());
-      await once(child, 'exit');
-      return child.exitCode;
-    }),
-  );
-  return codes.every((code) => code === 0) ? 0 : 1;
+  let hasFailed = false;
+  for (const name of names) {
+    if (stop.signal.aborted) return 1;
+    const child = fork(import.meta.filename, ['--minutes', values.minutes, name]);
+    stop.signal.addEventListener('abort', () => child.kill());
+    await once(child, 'exit');
+    hasFailed ||= child.exitCode !== 0;
+  }
+  return hasFailed ? 1 : 0;
 }
 
 // The writers of a failed run would retry for ever.

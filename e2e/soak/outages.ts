@@ -7,6 +7,7 @@ import { until } from '../../testing/harness/until.ts';
 
 export interface Stage {
   readonly cluster: RealCluster;
+  readonly voters: readonly NodeProcess[];
   /** Lets the outage last. With a reason, the status of these nodes has to show it all the time. */
   readonly sustain: (reason: string | null, nodes?: readonly NodeProcess[]) => Promise<void>;
   /** Called right after a promotion or an election: measures the time until each of these nodes has acknowledged a write. */
@@ -83,7 +84,7 @@ async function etcd(): Promise<Subject> {
 async function withoutLeader({ cluster, sustain, promoted }: Stage, leader: NodeProcess): Promise<void> {
   const others = cluster.others(leader);
   await until('another node leads', async () =>
-    (await Promise.all(others.map((node) => cluster.metric(node, 'confman_raft_is_leader')))).includes(1),
+    (await Promise.all(others.map((node) => cluster.metric(node, 'confman_raft_is_leader{group="default"}')))).includes(1),
   );
   await promoted(others);
   await sustain('node-unreachable', others);
@@ -104,11 +105,12 @@ async function raft(): Promise<Subject> {
         await withoutLeader(stage, leader);
         leader.resume();
       },
-      'majority frozen': async ({ cluster, sustain }) => {
+      'majority frozen': async ({ cluster, voters, sustain }) => {
         const leader = await cluster.leader();
-        for (const node of cluster.others(leader)) node.pause();
+        const followers = voters.filter((node) => node !== leader);
+        for (const node of followers) node.pause();
         await sustain('no-leader', [leader]);
-        for (const node of cluster.others(leader)) node.resume();
+        for (const node of followers) node.resume();
       },
     },
   };

@@ -1,32 +1,39 @@
-/** Runs three nodes on one log under a paced load, through each of its outages. */
-import { mkdtempSync, rmSync } from 'node:fs';
+/** Takes a cluster under its workload through each outage of its log. */
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { isDeepStrictEqual } from 'node:util';
-import { RealCluster } from '../cluster/cluster.ts';
-import { Load } from '../cluster/load.ts';
-import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
+import type { RealCluster } from '../cluster/cluster.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
+import { Applications } from './applications.ts';
 import type { Subject } from './outages.ts';
-import { heapMiBOf, checkGrowth, socketsOf, type Usage } from './usage.ts';
+import { Production } from './production.ts';
+import { checkGrowth, diskMiBOf, heapMiBOf, residentMiBOf, socketsOf, type Usage } from './usage.ts';
+import { type Report, Workload } from './workload.ts';
 
 /** Three outages, and a calm period before and after each. */
 const PERIODS = 7;
-const WRITERS = 2;
-const REST_MS = 700;
 const RESUME_MS_MAX = 3_000;
+/** Time that an activity may take beyond an outage. */
+const PATIENCE_MS = 300_000;
+/** Reasons of the status under which no node can know that it is current. */
+const STALE_REASONS: ReadonlySet<string> = new Set(['no-leader', 'store-unreachable']);
 
 export interface SoakOptions {
   readonly subject: Subject;
   readonly minutes: number;
+  /** Folder to which the logs of the nodes are copied at the end. */
+  readonly logDir: string;
   readonly signal: AbortSignal;
-  readonly report: (text: string, ok?: boolean) => void;
+  readonly report: Report;
 }
 
 export class Soak {
   readonly #options: SoakOptions;
   readonly #heapDir = mkdtempSync(join(tmpdir(), 'confman-soak-'));
+  readonly #applications = new Applications();
   readonly #periodMs: number;
   readonly #sampleMs: number;
   readonly #samples: Usage[] = [];
@@ -34,89 +41,117 @@ export class Soak {
   constructor(options: SoakOptions) {
     this.#options = options;
     this.#periodMs = (options.minutes * 60_000) / PERIODS;
-    this.#sampleMs = Math.max(5_000, this.#periodMs / 8);
+    this.#sampleMs = this.#periodMs / Math.min(8, Math.ceil(this.#periodMs / 20_000));
   }
 
   async run(): Promise<void> {
-    const env = {
+    const { subject, logDir, signal } = this.#options;
+    const probe = {
       NODE_OPTIONS: `--expose-gc --import ${new URL('heap-probe.mjs', import.meta.url).href}`,
       SOAK_HEAP_DIR: this.#heapDir,
       SOAK_HEAP_MS: String(this.#sampleMs),
     };
-    const cluster = await RealCluster.start({
-      log: this.#options.subject.url,
-      compares: true,
-      flags: ['--history-keep', '1000000/90d', '--compare-interval', '50s'],
-      env,
-    });
+    const production = await Production.prepare(subject.url, probe, this.#periodMs + PATIENCE_MS);
     try {
-      await this.#stages(cluster);
-    } catch (error) {
-      for (const { id, output } of cluster.nodes) this.#options.report(`end of the log of ${id}:\n${output.slice(-2_000)}`);
-      throw error;
+      const interrupted = once(signal, 'abort').then(() => signal.throwIfAborted());
+      await Promise.race([this.#stages(production, probe), interrupted]);
     } finally {
-      await cluster.stop();
+      this.#applications.stop();
+      for (const { id, spec, output } of production.cluster.nodes) if (output !== '') cpSync(spec.logFile, join(logDir, `${id}.log`));
+      await production.cluster.stop();
       rmSync(this.#heapDir, { recursive: true, force: true });
     }
   }
 
-  async #stages(cluster: RealCluster): Promise<void> {
+  async #stages(production: Production, probe: Readonly<Record<string, string>>): Promise<void> {
     const { subject, report } = this.#options;
-    const load = Load.begin(cluster, WRITERS);
-    load.pauseMs = REST_MS;
+    const { cluster, voters } = production;
+    const workload = new Workload(production, this.#applications, report);
+    const env = await production.start();
+    await workload.warmUp();
+    await this.#applications.start({ ...env, ...probe });
+    workload.begin();
+    report('the workload has begun');
     const first = await this.#period(cluster, 'calm');
     let last = first;
+    // The first outage interrupts the rotation.
+    const rotation = production.rotateKey().then(
+      () => report('the encryption key is rotated', true),
+      (error: unknown) => report(`key rotation: ${String(error)}`, false),
+    );
+    await until('the rotation has begun', async () => (await production.admin.cluster.encryption()).data.phase !== 'idle');
     for (const [name, outage] of Object.entries(subject.outages)) {
       await outage({
         cluster,
+        voters,
         sustain: (reason, nodes = cluster.nodes) => this.#sustain(cluster, name, reason, nodes),
         promoted: async (nodes = cluster.nodes) => {
           const ms = await timeToWrite(cluster, nodes);
           report(`${name}: all nodes wrote again ${ms} ms after the promotion`, ms <= RESUME_MS_MAX);
         },
       });
-      await timeToWrite(cluster, cluster.nodes);
-      for (const node of cluster.nodes)
-        await until(`${node.id} is healthy`, async () => (await cluster.status(node)).cluster.verdict === 'healthy');
+      await this.#recover(production, name);
       last = await this.#period(cluster, 'calm');
     }
-    await load.end();
+    await Promise.all([rotation, workload.end()]);
+    await this.#recover(production, 'workload ended');
     for (const { text, ok } of checkGrowth(first, last, this.#samples)) report(text, ok);
-    for (const error of load.violations) report(error, false);
-    const wrong = await wrongHistories(cluster, load);
-    report(`${load.acknowledged} writes acknowledged, ${wrong} histories differ from them`, load.acknowledged > 0 && wrong === 0);
+  }
+
+  async #recover(production: Production, name: string): Promise<void> {
+    const { cluster } = production;
+    const startMs = performance.now();
+    await timeToWrite(cluster, cluster.nodes);
+    for (const node of cluster.nodes)
+      await production.until(`${node.id} is healthy`, async () => {
+        const { verdict, reasons } = (await cluster.status(node)).cluster;
+        if (verdict !== 'healthy') throw new Error(JSON.stringify(reasons));
+        return true;
+      });
+    await production.until('no application is stale', async () => (await this.#applications.survey()).stale === 0);
+    this.#options.report(`${name}: nodes and applications were healthy after ${Math.round((performance.now() - startMs) / 1000)} s`, true);
   }
 
   async #sustain(cluster: RealCluster, name: string, reason: string | null, nodes: readonly NodeProcess[]): Promise<void> {
     if (reason === null) return void (await this.#period(cluster, name));
-    const isShown = async (): Promise<boolean> =>
-      (await Promise.all(nodes.map((node) => cluster.status(node)))).every(
-        ({ cluster: { verdict, reasons } }) => verdict !== 'healthy' && reasons.some(({ code }) => code === reason),
-      );
-    await until(`the status shows ${reason}`, isShown, 30_000);
+    const isShown = async (): Promise<boolean> => {
+      const statuses = await Promise.all(nodes.map((node) => cluster.status(node)));
+      const { stale, total } = await this.#applications.survey();
+      if (STALE_REASONS.has(reason) && stale < total) return false;
+      return statuses.every(({ cluster: { verdict, reasons } }) => verdict !== 'healthy' && reasons.some(({ code }) => code === reason));
+    };
+    const what = `the status showed ${reason}${STALE_REASONS.has(reason) ? ', and all applications were stale,' : ''}`;
+    await until(what, isShown, { timeoutMs: 60_000, intervalMs: 1_000 });
     const shown: boolean[] = [];
-    await this.#period(cluster, name, async () => shown.push(await isShown()));
-    this.#options.report(
-      `${name}: the status showed ${reason} in ${shown.filter(Boolean).length} of ${shown.length} samples`,
-      !shown.includes(false),
-    );
+    await this.#period(cluster, name, async () => shown.push(await isShown().catch(() => false)));
+    this.#options.report(`${name}: ${what} in ${shown.filter(Boolean).length} of ${shown.length} samples`, !shown.includes(false));
   }
 
   async #period(cluster: RealCluster, name: string, check?: () => Promise<unknown>): Promise<readonly Usage[]> {
-    const { subject, signal, report } = this.#options;
     const from = this.#samples.length;
-    for (let left = Math.ceil(this.#periodMs / this.#sampleMs); left > 0; left -= 1) {
-      await pause(this.#sampleMs, undefined, { signal });
-      const pids = cluster.nodes.filter(({ isRunning }) => isRunning).map(({ pid }) => pid);
-      this.#samples.push({
-        heapMiB: Math.max(...pids.map((pid) => heapMiBOf(pid, this.#heapDir, 1.5 * this.#sampleMs))),
-        sockets: Math.max(...pids.map(socketsOf)),
-        sessions: subject.sessions?.() ?? 0,
-      });
+    const before = await this.#applications.survey();
+    for (let left = Math.round(this.#periodMs / this.#sampleMs); left > 0; left -= 1) {
+      await pause(this.#sampleMs);
+      this.#samples.push(this.#measure(cluster));
       await check?.();
     }
-    report(`${name}: ${JSON.stringify(this.#samples.at(-1))}`);
+    const retries = (await this.#applications.survey()).retries - before.retries;
+    this.#options.report(`${name}: ${JSON.stringify({ ...this.#samples.at(-1), retries })}`);
     return this.#samples.slice(from);
+  }
+
+  #measure({ nodes }: RealCluster): Usage {
+    const pids = nodes.filter(({ isRunning }) => isRunning).map(({ pid }) => pid);
+    const heapOf = (pid: number): number => heapMiBOf(pid, this.#heapDir, 1.5 * this.#sampleMs);
+    return {
+      heapMiB: Math.max(...pids.map(heapOf)),
+      residentMiB: Math.max(...pids.map(residentMiBOf)),
+      diskMiB: Math.max(...nodes.map(({ spec }) => diskMiBOf(spec.data))),
+      sockets: pids.reduce((sum, pid) => sum + socketsOf(pid), 0),
+      sessions: this.#options.subject.sessions?.() ?? 0,
+      agentHeapMiB: Math.max(...this.#applications.agentPids.map(heapOf)),
+      subscribersHeapMiB: Math.max(...this.#applications.subscriberPids.map(heapOf)),
+    };
   }
 }
 
@@ -127,23 +162,4 @@ async function timeToWrite(cluster: RealCluster, nodes: readonly NodeProcess[]):
     cluster.put(node, 'soak', node.id, String(performance.now()), { headers: { 'x-confman-max-wait': '1s' } });
   await Promise.all(nodes.map((node) => until(`${node.id} writes`, async () => (await write(node)).status < 300)));
   return Math.round(performance.now() - startMs);
-}
-
-/** Counts the keys, on each node, whose history is not exactly the acknowledged writes. */
-async function wrongHistories(cluster: RealCluster, load: Load): Promise<number> {
-  let wrong = 0;
-  for (const { namespace, key, written } of load.entries())
-    for (const node of cluster.nodes) {
-      const headers = { 'x-confman-min-version': written.at(-1)?.token ?? '', 'x-confman-max-wait': '20s' };
-      const { items } = await cluster.history(node, namespace, key, headers);
-      const found = items.map(({ value, version }) => [value, version]).toReversed();
-      if (
-        !isDeepStrictEqual(
-          found,
-          written.map(({ value, version }) => [value, version]),
-        )
-      )
-        wrong += 1;
-    }
-  return wrong;
 }

@@ -1,19 +1,22 @@
-/** Measures what the nodes of a soak use, and checks that it stays level. */
+/** Measures what the processes of a soak use, and checks that it stays level. */
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Heap and sockets of the node that has most, and the database sessions of all nodes. */
-export type Usage = Readonly<Record<'heapMiB' | 'sockets' | 'sessions', number>>;
-
 /**
- * Allowed growth over the first calm period: in the last one, and at any time. The heap holds compiled code and the newest log records.
- * During an outage there are probes and waiting clients.
+ * Allowed growth over the first calm period: in the last one, and at any time. Memory and disk are those of the process that has most.
+ * Sockets and database sessions are summed over the nodes.
  */
-const GROWTH: Readonly<Record<keyof Usage, { readonly end: number; readonly peak: number }>> = {
-  heapMiB: { end: 10, peak: 30 },
-  sockets: { end: 4, peak: 20 },
+const GROWTH = {
+  heapMiB: { end: 20, peak: 100 },
+  residentMiB: { end: 150, peak: 300 },
+  diskMiB: { end: 64, peak: 300 },
+  sockets: { end: 200, peak: 3000 },
   sessions: { end: 2, peak: 8 },
-};
+  agentHeapMiB: { end: 5, peak: 10 },
+  subscribersHeapMiB: { end: 50, peak: 150 },
+} as const;
+
+export type Usage = Readonly<Record<keyof typeof GROWTH, number>>;
 
 /** Reads something that may vanish meanwhile. */
 function zeroIfMissing(read: () => number): number {
@@ -30,6 +33,20 @@ export function socketsOf(pid: number): number {
   return readdirSync(dir).reduce((sum, fd) => sum + zeroIfMissing(() => Number(readlinkSync(join(dir, fd)).startsWith('socket:'))), 0);
 }
 
+/** Anonymous memory, which includes that of SQLite and OpenSSL, but no mapped files. */
+export function residentMiBOf(pid: number): number {
+  return Math.round(Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024);
+}
+
+export function diskMiBOf(dir: string): number {
+  const bytesOf = (path: string): number =>
+    zeroIfMissing(() => {
+      const stats = statSync(path);
+      return stats.isDirectory() ? readdirSync(path).reduce((sum, name) => sum + bytesOf(join(path, name)), 0) : stats.blocks * 512;
+    });
+  return Math.round(bytesOf(dir) / 2 ** 20);
+}
+
 /** Sums the reports of `heap-probe.mjs`. Older ones are from threads that were terminated. */
 export function heapMiBOf(pid: number, dir: string, ageMsMax: number): number {
   const files = readdirSync(dir).filter((name) => name.startsWith(`${pid}-`) && name.endsWith('.bytes'));
@@ -42,7 +59,7 @@ export function checkGrowth(
   last: readonly Usage[],
   all: readonly Usage[],
 ): readonly { readonly text: string; readonly ok: boolean }[] {
-  return (['heapMiB', 'sockets', 'sessions'] as const).flatMap((name) => {
+  return (Object.keys(GROWTH) as (keyof Usage)[]).flatMap((name) => {
     const median = (samples: readonly Usage[]): number =>
       samples.map((each) => each[name]).toSorted((a, b) => a - b)[Math.floor(samples.length / 2)] ?? 0;
     const [start, end, peak] = [median(first), median(last), Math.max(...all.map((each) => each[name]))];

@@ -16,7 +16,8 @@ export class EtcdMembers implements StandbyStore {
 
   /** Starts the members, and creates a log of this name. */
   static async start(clusterName: string): Promise<EtcdMembers> {
-    const members = new EtcdMembers(await EtcdServer.startCluster(3));
+    const flags = { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '10m' };
+    const members = new EtcdMembers(await EtcdServer.startCluster(3, { flags }));
     try {
       await createLog({ log: members.#servers.map(({ url }) => url), logPassword: STORE_PASSWORD, clusterName }, () => 'c0c0c0c0');
       return members;
