@@ -16,6 +16,7 @@ export class Applications {
   readonly #agentUrls: string[] = [];
   readonly #subscribers: ChildProcess[] = [];
   readonly #surveys = new Map<string, Survey>();
+  #agentTokenFailures = 0;
 
   async start(variables: Readonly<Record<string, string>>): Promise<void> {
     const env = variables as NodeJS.ProcessEnv;
@@ -45,6 +46,15 @@ export class Applications {
     for (const child of [...this.#subscribers, ...this.#agents.map((agent) => agent.child)]) child.kill('SIGKILL');
   }
 
+  get hasStaleInstances(): boolean {
+    return this.#surveys.get('instances')?.stale !== 0;
+  }
+
+  get agentLogs(): readonly string[] {
+    return this.#agents.map(({ log }) => log);
+  }
+
+  /** The process of the instances, and that of the other subscribers. */
   get subscriberPids(): readonly number[] {
     return this.#subscribers.flatMap(({ pid }) => pid ?? []);
   }
@@ -57,11 +67,13 @@ export class Applications {
   async survey(): Promise<Survey> {
     if (this.#subscribers.some(({ connected }) => !connected)) throw new Error('a process of subscribers has ended');
     const parts = [...(await this.#readAgents()).map(surveyOfAgent), ...this.#surveys.values()];
-    const sum = (name: 'total' | 'stale' | 'tokenReads' | 'retries'): number => parts.reduce((all, part) => all + part[name], 0);
+    const sum = (name: 'total' | 'stale' | 'tokenReads' | 'tokenFailures' | 'retries'): number =>
+      parts.reduce((all, part) => all + part[name], 0);
     return {
       total: sum('total'),
       stale: sum('stale'),
       tokenReads: sum('tokenReads'),
+      tokenFailures: sum('tokenFailures') + this.#agentTokenFailures,
       retries: sum('retries'),
       lowestCounter: Math.min(...parts.map(({ lowestCounter }) => lowestCounter)),
       releases: [...new Set(parts.flatMap(({ releases }) => releases))],
@@ -74,7 +86,8 @@ export class Applications {
     for (const child of this.#subscribers) child.send(write);
     if (write.namespace !== CONSUMER) return;
     for (const { status, json, text } of await this.#readAgents({ 'x-confman-min-version': write.token }))
-      if (status !== 503 && !(Number(json[COUNTER]) >= write.counter))
+      if (status === 503) this.#agentTokenFailures += 1;
+      else if (!(Number(json[COUNTER]) >= write.counter))
         throw new Error(`an agent at ${write.token} lacks the counter ${write.counter}: ${status} ${text}`);
   }
 
@@ -90,6 +103,7 @@ function surveyOfAgent({ status, text, headers, json }: RawResponse): Survey {
     total: 1,
     stale: Number(headers['x-confman-replica']?.includes('stale=?1') === true),
     tokenReads: 0,
+    tokenFailures: 0,
     retries: 0,
     lowestCounter: Number(json[COUNTER]),
     releases: RELEASE_KEYS.map(([, key]) => String(json[key])),

@@ -22,7 +22,7 @@ async function soakOne(name: string, start: () => Promise<Subject>, minutes: num
   } finally {
     await subject.remove?.();
   }
-  report(failures === 0 ? 'soak passed' : `soak failed; the logs of the nodes are in ${logDir}`);
+  report(failures === 0 ? 'soak passed' : `soak failed; the logs are in ${logDir}`);
   return failures === 0;
 }
 

@@ -14,6 +14,7 @@ const VOTERS = 3;
 const SECOND_GROUP = 'second';
 /** Each of these moves to the second group and back. */
 const MOVED_PREFIXES = [SOURCE, 'load', CONSUMER, PLAIN];
+export const MOVES_PER_CYCLE = 2 * MOVED_PREFIXES.length;
 
 export class Production {
   readonly cluster: RealCluster;
@@ -56,7 +57,8 @@ export class Production {
     const keyFile = this.#writeKeys([this.#key]);
     for (const node of cluster.nodes) node.spec = { ...node.spec, flags: [...node.spec.flags, '--encryption-key-file', keyFile] };
     await startWithTls(cluster, this.voters);
-    await this.#encryptWith(this.#key);
+    await this.#activateKey();
+    await this.finishRotation();
     if (this.hasGroups) {
       await admin.shards.createGroup({ id: SECOND_GROUP });
       await cluster.addReadReplica(cluster.node('n1'), cluster.node('n4'));
@@ -74,13 +76,22 @@ export class Production {
     };
   }
 
-  /** Rotates the encryption key, and removes the old one from the key file. */
-  async rotateKey(): Promise<void> {
+  async beginRotation(): Promise<void> {
     const key = randomBytes(32);
     this.#writeKeys([this.#key, key]);
-    await this.#encryptWith(key);
-    this.#writeKeys([key]);
     this.#key = key;
+    await this.#activateKey();
+  }
+
+  /** Waits until only the active key is in use, and removes the others from the key file. */
+  async finishRotation(): Promise<void> {
+    const activeId = idOfKey(this.#key);
+    await this.until('no other key is in use', async () => {
+      const { data } = await this.admin.cluster.encryption({ consistency: 'linearizable' });
+      if (data.phase === 'idle' && data.keys.every(({ id, state }) => state === (id === activeId ? 'active' : 'unused'))) return true;
+      throw new Error(JSON.stringify(data));
+    });
+    this.#writeKeys([this.#key]);
   }
 
   async move(round: number): Promise<void> {
@@ -99,14 +110,8 @@ export class Production {
     return until(what, check, { timeoutMs: this.patienceMs, intervalMs: 1_000 });
   }
 
-  async #encryptWith(key: Buffer): Promise<void> {
-    const { cluster } = this.admin;
-    await this.until('the key is activated', async () => cluster.activateKey({ keyId: idOfKey(key) }));
-    await this.until('no other key is in use', async () => {
-      const { data } = await cluster.encryption({ consistency: 'linearizable' });
-      if (data.phase === 'idle' && data.keys.every(({ id, state }) => state === (id === idOfKey(key) ? 'active' : 'unused'))) return true;
-      throw new Error(JSON.stringify(data));
-    });
+  async #activateKey(): Promise<void> {
+    await this.until('the key is activated', async () => this.admin.cluster.activateKey({ keyId: idOfKey(this.#key) }));
   }
 
   #writeKeys(keys: readonly Buffer[]): string {

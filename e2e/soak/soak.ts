@@ -1,6 +1,6 @@
 /** Takes a cluster under its workload through each outage of its log. */
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -10,12 +10,16 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import { Applications } from './applications.ts';
 import type { Subject } from './outages.ts';
 import { Production } from './production.ts';
-import { checkGrowth, diskMiBOf, heapMiBOf, residentMiBOf, socketsOf, type Usage } from './usage.ts';
+import { checkGrowth, checkStore, diskMiBOf, heapMiBOf, residentMiBOf, socketsOf, type Usage } from './usage.ts';
 import { type Report, Workload } from './workload.ts';
 
 /** Three outages, and a calm period before and after each. */
 const PERIODS = 7;
 const RESUME_MS_MAX = 3_000;
+/** The other subscribers take longer than the instances, because one thread makes all their TLS handshakes. */
+const RECOVER_SECONDS_MAX = { instances: 60, all: 240 } as const;
+/** Mean of all subscribers, in any period. */
+const RETRIES_PER_MINUTE_MAX = 20;
 /** Time that an activity may take beyond an outage. */
 const PATIENCE_MS = 300_000;
 /** Reasons of the status under which no node can know that it is current. */
@@ -24,7 +28,7 @@ const STALE_REASONS: ReadonlySet<string> = new Set(['no-leader', 'store-unreacha
 export interface SoakOptions {
   readonly subject: Subject;
   readonly minutes: number;
-  /** Folder to which the logs of the nodes are copied at the end. */
+  /** Folder to which the logs of nodes and agents are copied at the end. */
   readonly logDir: string;
   readonly signal: AbortSignal;
   readonly report: Report;
@@ -53,10 +57,13 @@ export class Soak {
     };
     const production = await Production.prepare(subject.url, probe, this.#periodMs + PATIENCE_MS);
     try {
+      signal.throwIfAborted();
       const interrupted = once(signal, 'abort').then(() => signal.throwIfAborted());
       await Promise.race([this.#stages(production, probe), interrupted]);
     } finally {
       this.#applications.stop();
+      mkdirSync(logDir, { recursive: true });
+      for (const [at, log] of this.#applications.agentLogs.entries()) writeFileSync(join(logDir, `agent-${at}.log`), log);
       for (const { id, spec, output } of production.cluster.nodes) if (output !== '') cpSync(spec.logFile, join(logDir, `${id}.log`));
       await production.cluster.stop();
       rmSync(this.#heapDir, { recursive: true, force: true });
@@ -72,14 +79,16 @@ export class Soak {
     await this.#applications.start({ ...env, ...probe });
     workload.begin();
     report('the workload has begun');
-    const first = await this.#period(cluster, 'calm');
+    const first = await this.#calm(cluster, workload);
+    const { tokenFailures } = await this.#applications.survey();
+    report(`${tokenFailures} reads with a token have failed before the first outage`, tokenFailures === 0);
     let last = first;
     // The first outage interrupts the rotation.
-    const rotation = production.rotateKey().then(
+    await production.beginRotation();
+    const rotation = production.finishRotation().then(
       () => report('the encryption key is rotated', true),
       (error: unknown) => report(`key rotation: ${String(error)}`, false),
     );
-    await until('the rotation has begun', async () => (await production.admin.cluster.encryption()).data.phase !== 'idle');
     for (const [name, outage] of Object.entries(subject.outages)) {
       await outage({
         cluster,
@@ -91,10 +100,17 @@ export class Soak {
         },
       });
       await this.#recover(production, name);
-      last = await this.#period(cluster, 'calm');
+      last = await this.#calm(cluster, workload);
     }
-    await Promise.all([rotation, workload.end()]);
-    await this.#recover(production, 'workload ended');
+    await rotation;
+    const comparisons = cluster.nodes.flatMap((node) => node.logged('states-equal')).length;
+    report(`the nodes have logged ${comparisons} comparisons with equal states`, comparisons > 0);
+    await workload.end();
+    await this.#recover(production, 'n1 restarted');
+    if (subject.url !== undefined) {
+      const { text, ok } = await checkStore(subject.url);
+      report(text, ok);
+    }
     for (const { text, ok } of checkGrowth(first, last, this.#samples)) report(text, ok);
   }
 
@@ -108,8 +124,21 @@ export class Soak {
         if (verdict !== 'healthy') throw new Error(JSON.stringify(reasons));
         return true;
       });
+    const elapsedSeconds = (): number => Math.round((performance.now() - startMs) / 1000);
+    await production.until('no instance is stale', () => !this.#applications.hasStaleInstances);
+    const instances = elapsedSeconds();
     await production.until('no application is stale', async () => (await this.#applications.survey()).stale === 0);
-    this.#options.report(`${name}: nodes and applications were healthy after ${Math.round((performance.now() - startMs) / 1000)} s`, true);
+    const all = elapsedSeconds();
+    const ok = instances <= RECOVER_SECONDS_MAX.instances && all <= RECOVER_SECONDS_MAX.all;
+    this.#options.report(`${name}: nodes and instances had recovered after ${instances} s, all applications after ${all} s`, ok);
+  }
+
+  async #calm(cluster: RealCluster, workload: Workload): Promise<readonly Usage[]> {
+    const before = { nodes: workload.tokenReads, views: (await this.#applications.survey()).tokenReads };
+    const samples = await this.#period(cluster, 'calm');
+    const [atNodes, inViews] = [workload.tokenReads - before.nodes, (await this.#applications.survey()).tokenReads - before.views];
+    this.#options.report(`calm: ${atNodes} reads with a token at nodes, ${inViews} in views`, atNodes > 0 && inViews > 0);
+    return samples;
   }
 
   async #sustain(cluster: RealCluster, name: string, reason: string | null, nodes: readonly NodeProcess[]): Promise<void> {
@@ -135,14 +164,19 @@ export class Soak {
       this.#samples.push(this.#measure(cluster));
       await check?.();
     }
-    const retries = (await this.#applications.survey()).retries - before.retries;
-    this.#options.report(`${name}: ${JSON.stringify({ ...this.#samples.at(-1), retries })}`);
+    const { retries, total } = await this.#applications.survey();
+    const retriesPerMinute = Number((((retries - before.retries) / total / this.#periodMs) * 60_000).toFixed(1));
+    this.#options.report(
+      `${name}: ${JSON.stringify({ ...this.#samples.at(-1), retriesPerMinute })}`,
+      retriesPerMinute <= RETRIES_PER_MINUTE_MAX,
+    );
     return this.#samples.slice(from);
   }
 
   #measure({ nodes }: RealCluster): Usage {
     const pids = nodes.filter(({ isRunning }) => isRunning).map(({ pid }) => pid);
     const heapOf = (pid: number): number => heapMiBOf(pid, this.#heapDir, 1.5 * this.#sampleMs);
+    const [instancesHeapMiB = 0, readersHeapMiB = 0] = this.#applications.subscriberPids.map(heapOf);
     return {
       heapMiB: Math.max(...pids.map(heapOf)),
       residentMiB: Math.max(...pids.map(residentMiBOf)),
@@ -150,7 +184,8 @@ export class Soak {
       sockets: pids.reduce((sum, pid) => sum + socketsOf(pid), 0),
       sessions: this.#options.subject.sessions?.() ?? 0,
       agentHeapMiB: Math.max(...this.#applications.agentPids.map(heapOf)),
-      subscribersHeapMiB: Math.max(...this.#applications.subscriberPids.map(heapOf)),
+      instancesHeapMiB,
+      readersHeapMiB,
     };
   }
 }

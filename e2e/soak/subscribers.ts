@@ -20,8 +20,9 @@ export interface Survey {
   readonly lowestCounter: number;
   /** The distinct values of the release keys, in views and as instances have applied them. */
   readonly releases: readonly string[];
-  /** Reads with a token that have succeeded so far. */
+  /** Reads with a token that have succeeded so far, and those that have failed. */
   readonly tokenReads: number;
+  readonly tokenFailures: number;
   readonly retries: number;
   readonly violations: readonly string[];
 }
@@ -40,7 +41,7 @@ const applied = new Map<string, Snapshot>();
 /** The instances that each bad value has reached. */
 const reached = new Map<string, Set<string>>();
 const violations = new Set<string>();
-const counts = { tokenReads: 0, retries: 0 };
+const counts = { tokenReads: 0, tokenFailures: 0, retries: 0 };
 
 const counterOf = (view: View): number => Number(view.entry(COUNTER)?.value);
 const releasesOf = ({ entries }: Snapshot): readonly string[] => RELEASE_KEYS.map(([, key]) => entries.get(key)?.value ?? 'missing');
@@ -83,6 +84,7 @@ async function readAt(view: View, { counter, token }: CounterWrite): Promise<voi
     counts.tokenReads += 1;
     if (!(counterOf(view) >= counter)) violations.add(`a view at ${token} shows ${counterOf(view)} instead of ${counter}`);
   } catch (error) {
+    counts.tokenFailures += 1;
     if (!isConfmanError(error) || !error.retryable) violations.add(`atLeast failed: ${String(error)}`);
   }
 }

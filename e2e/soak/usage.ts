@@ -1,6 +1,8 @@
 /** Measures what the processes of a soak use, and checks that it stays level. */
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
+import { openStore } from '../../server/main/open-store.ts';
 
 /**
  * Allowed growth over the first calm period: in the last one, and at any time. Memory and disk are those of the process that has most.
@@ -13,8 +15,12 @@ const GROWTH = {
   sockets: { end: 200, peak: 3000 },
   sessions: { end: 2, peak: 8 },
   agentHeapMiB: { end: 5, peak: 10 },
-  subscribersHeapMiB: { end: 50, peak: 150 },
+  instancesHeapMiB: { end: 10, peak: 30 },
+  readersHeapMiB: { end: 50, peak: 150 },
 } as const;
+
+/** A snapshot follows every 64 MiB. Two are kept, besides one that awaits its comparison. */
+const STORE_MAX = { logMiB: 192, snapshots: 3 } as const;
 
 export type Usage = Readonly<Record<keyof typeof GROWTH, number>>;
 
@@ -54,6 +60,18 @@ export function heapMiBOf(pid: number, dir: string, ageMsMax: number): number {
   return Number((files.reduce((sum, name) => sum + zeroIfMissing(() => bytesIn(join(dir, name))), 0) / 2 ** 20).toFixed(1));
 }
 
+/** Checks that an external log has been trimmed. */
+export async function checkStore(url: string): Promise<{ readonly text: string; readonly ok: boolean }> {
+  const store = await openStore({ log: url.split(','), logPassword: STORE_PASSWORD, clusterName: 'confman' });
+  try {
+    const [logMiB, { length: snapshots }] = [Math.round((await store.bytesAfter(0)) / 2 ** 20), await store.snapshots()];
+    const ok = logMiB <= STORE_MAX.logMiB && snapshots <= STORE_MAX.snapshots;
+    return { text: `the store keeps ${logMiB} MiB of log and ${snapshots} snapshots`, ok };
+  } finally {
+    await store.close();
+  }
+}
+
 export function checkGrowth(
   first: readonly Usage[],
   last: readonly Usage[],
@@ -64,7 +82,7 @@ export function checkGrowth(
       samples.map((each) => each[name]).toSorted((a, b) => a - b)[Math.floor(samples.length / 2)] ?? 0;
     const [start, end, peak] = [median(first), median(last), Math.max(...all.map((each) => each[name]))];
     if (name === 'sessions' && peak === 0) return [];
-    const ok = start > 0 && end <= start + GROWTH[name].end && peak <= start + GROWTH[name].peak;
+    const ok = start > 0 && end > 0 && end <= start + GROWTH[name].end && peak <= start + GROWTH[name].peak;
     return [{ text: `${name}: ${start} at the start, ${end} at the end, ${peak} at most`, ok }];
   });
 }

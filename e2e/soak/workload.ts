@@ -6,11 +6,13 @@ import { must } from '../../lib/kernel/assert.ts';
 import { Load } from '../cluster/load.ts';
 import type { Applications } from './applications.ts';
 import { CONSUMER, COUNTER, PLAIN, RELEASE_KEYS, SOURCE, STAGES } from './layout.ts';
-import type { Production } from './production.ts';
+import { MOVES_PER_CYCLE, type Production } from './production.ts';
 
 /** Prints a line. With `ok`, it is the result of a check. */
 export type Report = (text: string, ok?: boolean) => void;
 
+/** Every so many rollouts, the value is bad. */
+const BAD_EVERY = 3;
 const WRITERS = 2;
 const WRITER_PAUSE_MS = 700;
 /** The default of `history-keep`. */
@@ -26,6 +28,7 @@ export class Workload {
   readonly #report: Report;
   readonly #ended = new AbortController();
   readonly #runs: Promise<void>[] = [];
+  readonly #reportedViolations = new Set<string>();
   #load: Load | null = null;
 
   constructor(production: Production, applications: Applications, report: Report) {
@@ -41,11 +44,11 @@ export class Workload {
   begin(): void {
     this.#load = Load.begin(this.#production.cluster, WRITERS);
     this.#load.pauseMs = WRITER_PAUSE_MS;
-    this.#repeat('reads of the agents', 500, async () => this.#applications.survey());
+    this.#repeat('reads of the agents', 500, async () => this.#reportViolations());
     this.#repeat(`writes of ${BULK_BYTES / 1024} KiB`, 1_000, async () => this.#writeBulk());
     this.#repeat('changes for all subscribers', 10_000, async (round) => this.#count(round + 1));
-    this.#repeat('rollouts', 10_000, async (round) => this.#rollOut(round));
-    if (this.#production.hasGroups) this.#repeat('moves', 45_000, async (round) => this.#production.move(round));
+    this.#repeat('rollouts', 10_000, async (round) => this.#rollOut(round), BAD_EVERY * RELEASE_KEYS.length);
+    if (this.#production.hasGroups) this.#repeat('moves', 45_000, async (round) => this.#production.move(round), MOVES_PER_CYCLE);
   }
 
   /** Lets each activity finish its round, and checks what the nodes have stored. */
@@ -53,22 +56,38 @@ export class Workload {
     const load = must(this.#load, 'the workload has begun');
     this.#ended.abort();
     await Promise.all([load.end(), ...this.#runs]);
-    const { violations, tokenReads } = await this.#applications.survey();
-    for (const text of [...load.violations, ...violations]) this.#report(text, false);
-    this.#report(`${load.readBack} reads with a token at nodes, ${tokenReads} in views`, load.readBack > 0 && tokenReads > 0);
+    await this.#reportViolations();
+    // A restarted node has only the keys of the file, and nothing in its caches.
+    const node = load.cluster.node('n1');
+    await node.terminate();
+    node.start();
+    await load.cluster.ready();
     const wrong = await wrongHistories(load);
     this.#report(`${load.acknowledged} writes acknowledged, ${wrong} histories differ from them`, load.acknowledged > 0 && wrong === 0);
   }
 
-  #repeat(name: string, pauseMs: number, step: (round: number) => Promise<unknown>): void {
+  /** Reads with a token that have succeeded at the nodes. */
+  get tokenReads(): number {
+    return this.#load?.readBack ?? 0;
+  }
+
+  async #reportViolations(): Promise<void> {
+    for (const text of [...(this.#load?.violations ?? []), ...(await this.#applications.survey()).violations]) {
+      if (!this.#reportedViolations.has(text)) this.#report(text, false);
+      this.#reportedViolations.add(text);
+    }
+  }
+
+  /** @param roundsMin the number of rounds after which every variant has run */
+  #repeat(name: string, pauseMs: number, step: (round: number) => Promise<unknown>, roundsMin = 1): void {
     const { signal } = this.#ended;
     const run = async (): Promise<void> => {
       let round = 0;
-      for (; !signal.aborted; round++) {
+      for (; !signal.aborted || round < roundsMin; round++) {
         await step(round).catch((error: unknown) => this.#report(`${name}: ${String(error)}`, false));
         await pause(pauseMs, undefined, { signal }).catch(() => undefined);
       }
-      this.#report(`${round} ${name}`, round > 1);
+      this.#report(`${round} ${name}`);
     };
     this.#runs.push(run());
   }
@@ -88,25 +107,25 @@ export class Workload {
     await this.#production.until(`all have ${counter}`, async () => (await this.#applications.survey()).lowestCounter === counter);
   }
 
-  /** Every third value is bad, and has to be rolled back. No outage or move may stop the others. */
+  /** A bad value has to be rejected. No outage or move may stop a good one. */
   async #rollOut(round: number): Promise<void> {
     const production = this.#production;
     const { changeRequests, config } = production.admin;
     const [namespace, key] = must(RELEASE_KEYS[round % RELEASE_KEYS.length], 'there are release keys');
-    const isBad = round % 3 === 2;
+    const isBad = (round + 1) % BAD_EVERY === 0;
     const value = `${isBad ? 'bad' : 'good'}-${round}`;
     // A rollout covers only the instances that are connected.
     await production.until('all are connected', async () => (await this.#applications.survey()).stale === 0);
     const { data: request } = await changeRequests.create(namespace, { title: value, operations: [{ op: 'put', key, value }] });
     await changeRequests.publish(request, { iteration: 1, rollout: { stages: [...STAGES], bake: '5s' } });
-    const { id, state, status } = await production.until(`the rollout of ${value} ends`, async () => {
+    const { id, state, cause, status } = await production.until(`the rollout of ${value} ends`, async () => {
       await this.#applications.survey();
       const { data } = await changeRequests.rollout(request, { consistency: 'linearizable' });
       if (data.state === 'running') throw new Error(data.status);
       return data;
     });
     if (state === 'paused') await changeRequests.controlRollout(request, { id, action: 'rollback' });
-    if (state !== (isBad ? 'rolled-back' : 'published')) throw new Error(`${value} in ${namespace}: ${status}`);
+    if (isBad ? cause !== 'rejected' : state !== 'published') throw new Error(`${value} in ${namespace}: ${status}`);
     const published = await Promise.all(RELEASE_KEYS.map(async ([its, name]) => (await config.get(its, name)).data.value));
     if (published.includes(value) === isBad) throw new Error(`${value} is ${state}, but the values are ${published.join()}`);
     await production.until(`all run ${published.join()}`, async () => {
