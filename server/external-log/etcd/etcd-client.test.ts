@@ -30,6 +30,19 @@ test('abandons a transaction that an election has lost, although a read has alre
   expect(await lost).toContain('the connection was closed');
 });
 
+test('abandons a lost transaction if only its own member responds after the election, and stays at that member', async () => {
+  const [own, other] = [
+    { term: 1, status: 0 },
+    { term: 1, status: STATUS.permissionDenied },
+  ];
+  const client = new EtcdClient({ urls: [await member(own), await member(other)], password: null }, 'k');
+  onTestFinished(() => client.close());
+  await client.get('k');
+  own.term = 2;
+  await expect(client.transact([], [])).rejects.toThrow('the connection was closed');
+  expect(await client.get('k')).toBeNull();
+});
+
 test('has no facts, and no error, from a version that shows its status and members only to root', async () => {
   const server = createServer().on('stream', (stream) => {
     stream.on('error', () => undefined).resume();

@@ -30,7 +30,7 @@ export type Change =
   | { readonly remove: string; readonly end?: string | undefined };
 
 const CALL_TIMEOUT_MS = 5_000;
-/** Time between two probes of the other members while a call is slow. */
+/** Time between two probes of the members while a call is slow. */
 const PROBE_MS = 500;
 /** Time without any data after which a member is left for one that responds. */
 const SILENT_MS = 1_500;
@@ -47,6 +47,8 @@ export class EtcdClient {
   readonly #password: string | null;
   /** Index of the member that responded last. */
   #memberIndex = 0;
+  /** When a probe last chose the member. Calls that it has ended do not move on from there. */
+  #chosenMs = -Infinity;
   #token: Promise<string | null> | null = null;
   /** Raft term of the last response. */
   #term = 0;
@@ -96,7 +98,8 @@ export class EtcdClient {
       const at = this.#memberIndex;
       const call = { at, term: this.#term, sinceMs: performance.now(), isRunning: true };
       const watchdog = setInterval(() => {
-        for (const otherIndex of this.#endpoints.keys()) if (otherIndex !== at) void this.#probe(otherIndex, call);
+        // After an election, reads can hang at all other members, so that only a transaction's own member shows the new term.
+        for (const index of this.#endpoints.keys()) if (index !== at || method === 'KV/Txn') void this.#probe(index, call);
       }, PROBE_MS);
       try {
         const response = await this.#callWithToken(this.#endpoints[at] as GrpcEndpoint, method, request);
@@ -106,7 +109,7 @@ export class EtcdClient {
         if (!isUnavailable(error)) throw error;
         errors.add(error.message);
         // Calls that fail together move on by one member, not by one each.
-        if (this.#memberIndex === at) this.#memberIndex = (at + 1) % this.#endpoints.length;
+        if (this.#memberIndex === at && this.#chosenMs < call.sinceMs) this.#memberIndex = (at + 1) % this.#endpoints.length;
       } finally {
         call.isRunning = false;
         clearInterval(watchdog);
@@ -115,9 +118,9 @@ export class EtcdClient {
     throw new UnansweredCallError([...errors].toSorted().join('; '));
   }
 
-  /** Abandons a slow call if another member has a quorum, and the call's member is silent or an election may have lost the call. */
-  async #probe(otherIndex: number, call: RunningCall): Promise<void> {
-    const [slowEndpoint, endpoint] = [this.#endpoints[call.at], this.#endpoints[otherIndex]] as [GrpcEndpoint, GrpcEndpoint];
+  /** Abandons a slow call if the probed member has a quorum, and the call's member is silent or an election may have lost the call. */
+  async #probe(index: number, call: RunningCall): Promise<void> {
+    const [slowEndpoint, endpoint] = [this.#endpoints[call.at], this.#endpoints[index]] as [GrpcEndpoint, GrpcEndpoint];
     if (this.#probingEndpoints.has(endpoint)) return;
     this.#probingEndpoints.add(endpoint);
     const response = await this.#callWithToken(endpoint, 'KV/Range', { 1: this.#probeKey }).catch(() => null);
@@ -126,7 +129,7 @@ export class EtcdClient {
     this.#term = termOf(response);
     const isSilent = performance.now() - Math.max(call.sinceMs, slowEndpoint.lastDataMs) >= SILENT_MS;
     if (!isSilent && (call.term === 0 || this.#term <= call.term)) return;
-    this.#memberIndex = otherIndex;
+    [this.#memberIndex, this.#chosenMs] = [index, performance.now()];
     slowEndpoint.close();
   }
 
