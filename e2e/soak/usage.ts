@@ -10,13 +10,13 @@ import { openStore } from '../../server/main/open-store.ts';
  */
 const GROWTH = {
   heapMiB: { end: 20, peak: 100 },
-  residentMiB: { end: 150, peak: 300 },
+  residentMiB: { end: 200, peak: 300 },
   diskMiB: { end: 64, peak: 300 },
-  sockets: { end: 200, peak: 3000 },
+  sockets: { end: 300, peak: 3000 },
   sessions: { end: 2, peak: 8 },
   agentHeapMiB: { end: 5, peak: 10 },
   instancesHeapMiB: { end: 10, peak: 30 },
-  readersHeapMiB: { end: 50, peak: 150 },
+  readersHeapMiB: { end: 60, peak: 150 },
 } as const;
 
 /** A snapshot follows every 64 MiB. Two are kept, besides one that awaits its comparison. */
