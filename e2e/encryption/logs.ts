@@ -48,7 +48,7 @@ async function startEtcd(): Promise<Store> {
 
 export const RAFT: LogKind = { title: 'with embedded Raft', isInstalled: true };
 
-const POSTGRES: LogKind = {
+export const POSTGRES: LogKind = {
   title: 'with a PostgreSQL (apt-get install postgresql)',
   isInstalled: hasPostgres,
   startStore: startPostgres,
