@@ -31,8 +31,8 @@ afterAll(async () => {
   rmSync(cwd, { recursive: true });
 });
 
+const shell = async (line: string) => text(spawn('sh', ['-c', line], { cwd, env, stdio: ['ignore', 'pipe', 'ignore'] }).stdout);
+
 test.each(['README.md', 'docs/tutorial.md'])('the commands of %s print what it shows', async (page) => {
-  await expectConsoleBlocks(page, port, async (line) =>
-    text(spawn('sh', ['-c', line], { cwd, env, stdio: ['ignore', 'pipe', 'ignore'] }).stdout),
-  );
+  await expectConsoleBlocks(page, port, shell);
 });
