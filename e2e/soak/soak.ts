@@ -1,6 +1,6 @@
 /** Takes a cluster under its workload through each outage of its log. */
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -83,7 +83,8 @@ export class Soak {
     const { tokenFailures } = await this.#applications.survey();
     report(`${tokenFailures} reads with a token have failed before the first outage`, tokenFailures === 0);
     let last = first;
-    // The first outage interrupts the rotation.
+    let equalBefore = 0;
+    // The first outage is likely to interrupt the rotation.
     await production.beginRotation();
     const rotation = production.finishRotation().then(
       () => report('the encryption key is rotated', true),
@@ -100,11 +101,13 @@ export class Soak {
         },
       });
       await this.#recover(production, name);
+      equalBefore = countLogged(cluster, 'states-equal');
       last = await this.#calm(cluster, workload);
     }
     await rotation;
-    const comparisons = cluster.nodes.flatMap((node) => node.logged('states-equal')).length;
-    report(`the nodes have logged ${comparisons} comparisons with equal states`, comparisons > 0);
+    await production.until('the states are compared again', () => countLogged(cluster, 'states-equal') > equalBefore);
+    const differences = countLogged(cluster, 'states-differ');
+    report(`${differences} comparisons have found different states`, differences === 0);
     await workload.end();
     await this.#recover(production, 'n1 restarted');
     if (subject.url !== undefined) {
@@ -188,6 +191,11 @@ export class Soak {
       readersHeapMiB,
     };
   }
+}
+
+/** Counts a message in the logs of all nodes, over all their starts. */
+function countLogged({ nodes }: RealCluster, message: string): number {
+  return nodes.reduce((sum, { spec }) => sum + readFileSync(spec.logFile, 'utf8').split(`"msg":"${message}"`).length - 1, 0);
 }
 
 /** Time until each node has acknowledged a write. */
