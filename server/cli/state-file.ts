@@ -20,8 +20,9 @@ interface StateDocument {
 }
 
 const EMPTY_STATE: StateDocument = { format: 1, clusters: {}, endpoints: {} };
-const lockWaitMsMax = 2000;
 const lockAgeMsMax = 10_000;
+/** Outlasts the lock of a killed command: without the saved token, the next command could read stale data. */
+const lockWaitMsMax = 2 * lockAgeMsMax + 2000;
 
 /**
  * Returns the directory for everything that is kept between calls. A relative XDG_STATE_HOME is ignored (XDG Base Directory Specification),
@@ -217,7 +218,8 @@ function isExistsError(error: unknown): boolean {
 
 function ageMs(path: string): number {
   try {
-    return Date.now() - statSync(path).mtimeMs;
+    // The clock may have been set back.
+    return Math.abs(Date.now() - statSync(path).mtimeMs);
   } catch {
     // The lock was released meanwhile.
     return 0;
