@@ -28,7 +28,7 @@ describe('entries as variables', () => {
       plain,
       {},
     );
-    expect(errors.join('\n')).toMatch(/a-b and a\/b are both A_B.*\nbig: .*128 KiB.*BIG.*\nnul: .*NUL/);
+    expect(errors.join('\n')).toMatch(/a-b and a\/b are both A_B.*\nbig: .*128 KiB.*BIG.*--only.*\nnul: .*NUL/);
     expect(errors).toHaveLength(3);
   });
 

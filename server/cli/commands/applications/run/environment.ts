@@ -93,7 +93,7 @@ export function variablesOf(
     if (options.keep && typeof base[name] === 'string') continue;
     const error = validationErrorOf(name, value);
     if (error === null) variables.set(name, value);
-    else errors.push(`${key}: ${error}; a file made by --template can hold it`);
+    else errors.push(`${key}: ${error}; select the other keys with --only, and put this one in a file with --template`);
   }
   const keys = [...values.keys()];
   const unmatched = options.only.filter((_, at) => !keys.some((key) => only[at]?.test(key) === true));
