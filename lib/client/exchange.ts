@@ -77,10 +77,6 @@ export class Exchange {
     return this.#endpoints.count;
   }
 
-  get canFailOver(): boolean {
-    return this.#endpoints.count > 1;
-  }
-
   notify(notice: Notice): void {
     this.#options.onNotice?.(notice);
   }

@@ -153,7 +153,7 @@ export class SnapshotSource {
   async #listFreshest(options: ReadOptions): Promise<LoadedSnapshot> {
     const loaded = await this.list(options);
     const endpoint = loaded.error?.endpoint ?? null;
-    if (endpoint === null || !this.#exchange.canFailOver) return loaded;
+    if (endpoint === null || this.#exchange.endpointCount === 1) return loaded;
     this.#exchange.streamFailed(endpoint);
     const other = await this.list({ ...options, timeoutMs: this.#exchange.timeouts.beforeCacheMs }).catch(() => loaded);
     return other.error === null ? other : loaded;
