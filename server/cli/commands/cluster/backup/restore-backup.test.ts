@@ -8,9 +8,9 @@ test('the hint after a restore names the settings file, and both kinds of sessio
   const [workspace, node] = [new TestWorkspace(), await TestNode.start()];
   onTestFinished(async () => node.stop().then(() => workspace.remove()));
   await workspace.run(['backup', 'saved'], { env: { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: apiKey } });
-  const config = join(workspace.cwd, 'node.yaml');
+  const config = join(workspace.cwd, 'my node.yaml');
   writeFileSync(config, 'id: first\n');
   const { stdout, stderr } = await workspace.run(['restore-backup', 'saved', '--data', 'data', '--config', config]);
-  expect(stdout, stderr).toContain(`node --config ${config} --id first`);
+  expect(stdout, stderr).toContain(`node --config '${config}' --id first --data ${join(workspace.cwd, 'data')} `);
   expect(stdout).toContain('login have ended');
 });

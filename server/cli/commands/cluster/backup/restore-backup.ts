@@ -5,6 +5,7 @@ import { loadNodeSettings } from '../../../../libraries/config/load-node-setting
 import { parseFlags } from '../../../../libraries/config/flags.ts';
 import { nodeTable } from '../../../../libraries/config/node-table.ts';
 import { UsageError } from '../../../exit.ts';
+import { shellWord } from '../../../shell-word.ts';
 import { printable } from '../../../text-table.ts';
 import { Progress } from '../../../progress.ts';
 import type { RestoredAccess } from '../../../../main/offline/restored-access.ts';
@@ -26,6 +27,8 @@ function accessLines({ keys, users, rules }: RestoredAccess): readonly string[] 
   ];
 }
 
+const pathArgument = (path: string): string => (/^[\w./-]+$/.test(path) ? path : shellWord(path));
+
 /** Runs `confman restore-backup FILE --data DIR`. The other flags are settings of the node that will run there. */
 export async function runRestoreBackup([file, ...argv]: readonly string[], io: Io): Promise<number> {
   if (file === undefined || file.startsWith('-')) throw new UsageError(`name the backup first: ${COMMAND} restore-backup FILE --data DIR`);
@@ -45,7 +48,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
   await (progress as Progress | null)?.end();
   for (const text of warnings) await io.stderr.write(`confman: WARNING: ${printable(text)}\n`);
   const versions = versionsOf(header);
-  const keyFlag = settings.encryptionKeyFile === null ? '' : ` --encryption-key-file ${settings.encryptionKeyFile}`;
+  const keyFlag = settings.encryptionKeyFile === null ? '' : ` --encryption-key-file ${pathArgument(settings.encryptionKeyFile)}`;
   if (keyFlag !== '' && header.keyIds === undefined)
     await io.stderr.write(
       `confman: this backup is not encrypted, and neither is its cluster until you run ${COMMAND} encryption activate\n`,
@@ -63,13 +66,13 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
     return 0;
   }
   const { config } = parseFlags(nodeTable, argv);
-  const configFlag = config === undefined ? '' : ` --config ${config}`;
+  const configFlag = config === undefined ? '' : ` --config ${pathArgument(config)}`;
   await io.stdout.write(
     [
       `${settings.data} is ${member.name}, the one node of ${header.clusterName} (${header.clusterId}) in its new lineage ${lineageId}.`,
       `It holds what the backup of ${header.createdAt} held, up to version ${versions}.`,
       `Versions up to that one stay valid; versions of later writes are refused as lost (409 version-lost-in-restore).`,
-      `Start it with: ${COMMAND} node${configFlag} --id ${member.name} --data ${settings.data}${keyFlag} and its addresses (${member.url}, peers ${member.peer})`,
+      `Start it with: ${COMMAND} node${configFlag} --id ${member.name} --data ${pathArgument(settings.data)}${keyFlag} and its addresses (${member.url}, peers ${member.peer})`,
       ...accessLines(access),
       '',
     ].join('\n'),
