@@ -1,7 +1,6 @@
 /** A real cluster for one test, with a key file for each node. */
 import { execFile } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
-import { renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
@@ -11,6 +10,7 @@ import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { type ApiRequest, RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import { type RawResponse, rawRequest } from '../cluster/http.ts';
+import { writeKeyFile } from '../cluster/key-file.ts';
 import { Load } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
@@ -97,8 +97,7 @@ export class EncryptionFixture {
   /** Replaces the key file of a node. A node that had none uses it from its next start. */
   writeKeys(node: NodeProcess, keys: readonly Buffer[]): void {
     const file = join(this.cluster.folder, `${node.id}.keys`);
-    writeFileSync(`${file}.new`, keys.map((key) => `${key.toString('base64')}\n`).join(''), { mode: 0o600 });
-    renameSync(`${file}.new`, file);
+    writeKeyFile(file, keys);
     if (!node.spec.flags.includes(file)) node.spec = { ...node.spec, flags: [...node.spec.flags, '--encryption-key-file', file] };
   }
 

@@ -50,6 +50,11 @@ export class Applications {
     return this.#surveys.get('instances')?.stale !== 0;
   }
 
+  get retriesPerInstance(): number {
+    const { retries, total } = must(this.#surveys.get('instances'), 'the instances have subscribed');
+    return retries / total;
+  }
+
   get agentLogs(): readonly string[] {
     return this.#agents.map(({ log }) => log);
   }

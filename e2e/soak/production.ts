@@ -1,11 +1,11 @@
 /** The cluster of a soak, configured as in production, and the administrative changes that it goes through. */
 import { randomBytes } from 'node:crypto';
-import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type NodeClient, createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { until } from '../../testing/harness/until.ts';
 import { RealCluster } from '../cluster/cluster.ts';
+import { writeKeyFile } from '../cluster/key-file.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { startWithTls } from '../cluster/tls.ts';
 import { CONSUMER, COUNTER, PLAIN, RELEASE_KEYS, SOURCE } from './layout.ts';
@@ -116,8 +116,7 @@ export class Production {
 
   #writeKeys(keys: readonly Buffer[]): string {
     const file = join(this.cluster.folder, 'encryption-keys');
-    writeFileSync(`${file}.new`, keys.map((key) => `${key.toString('base64')}\n`).join(''), { mode: 0o600 });
-    renameSync(`${file}.new`, file);
+    writeKeyFile(file, keys);
     return file;
   }
 }

@@ -18,7 +18,7 @@ const PERIODS = 7;
 const RESUME_MS_MAX = 3_000;
 /** The other subscribers take longer than the instances, because one thread makes all their TLS handshakes. */
 const RECOVER_SECONDS_MAX = { instances: 60, all: 240 } as const;
-/** Mean of all subscribers, in any period. */
+/** Mean of the instances, in any period. The other subscribers would saturate their thread before they reached it. */
 const RETRIES_PER_MINUTE_MAX = 20;
 /** Time that an activity may take beyond an outage. */
 const PATIENCE_MS = 300_000;
@@ -161,14 +161,13 @@ export class Soak {
 
   async #period(cluster: RealCluster, name: string, check?: () => Promise<unknown>): Promise<readonly Usage[]> {
     const from = this.#samples.length;
-    const before = await this.#applications.survey();
+    const before = this.#applications.retriesPerInstance;
     for (let left = Math.round(this.#periodMs / this.#sampleMs); left > 0; left -= 1) {
       await pause(this.#sampleMs);
       this.#samples.push(this.#measure(cluster));
       await check?.();
     }
-    const { retries, total } = await this.#applications.survey();
-    const retriesPerMinute = Number((((retries - before.retries) / total / this.#periodMs) * 60_000).toFixed(1));
+    const retriesPerMinute = Number((((this.#applications.retriesPerInstance - before) / this.#periodMs) * 60_000).toFixed(1));
     this.#options.report(
       `${name}: ${JSON.stringify({ ...this.#samples.at(-1), retriesPerMinute })}`,
       retriesPerMinute <= RETRIES_PER_MINUTE_MAX,
