@@ -69,7 +69,7 @@ describe('formatting JSON', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
         const text = JSON.stringify(value);
-        expect(formatJson(text)).toBe(`${JSON.stringify(JSON.parse(text), null, 2)}\n`);
+        expect(formatJson(text)).toBe(`${JSON.stringify(value, null, 2)}\n`);
       }),
       { seed: 7 },
     );

@@ -4,6 +4,7 @@
  */
 import { ENTRY_TYPES, type EntryType } from '../contract/model.ts';
 import { typeOfName } from './file-type.ts';
+import { jsonData } from './json-data.ts';
 
 export const MANIFEST_NAME = '.confman.json';
 
@@ -55,7 +56,7 @@ export function entryOfPath(
 export function parseManifest(text: string): Manifest | null {
   let content: unknown;
   try {
-    content = JSON.parse(text);
+    content = jsonData(text);
   } catch {
     return null;
   }

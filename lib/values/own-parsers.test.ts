@@ -8,6 +8,7 @@ import { writeStructured } from './structured/structured.ts';
 import { type Parser, bash, configparser, gitConfig, javaProperties, mysqlOptions, phpIni, pyYaml, tomllib } from './testing/parsers.ts';
 import type { ParsedEntry } from './entry.ts';
 import type { IniDialect, Shape } from './shape.ts';
+import { jsonData } from './json-data.ts';
 
 const sample = <T>(arbitrary: fc.Arbitrary<T>, numRuns: number): readonly T[] => fc.sample(arbitrary, { seed: 7, numRuns });
 const oneOf = (...texts: readonly string[]): fc.Arbitrary<string> => fc.constantFrom(...texts);
@@ -84,7 +85,7 @@ const TOML = some(
 );
 
 function dataOf({ type, value }: ParsedEntry): unknown {
-  return type === 'text' ? value : type === 'yaml' ? parseYaml(value, { merge: true }) : JSON.parse(value);
+  return type === 'text' ? value : type === 'yaml' ? parseYaml(value, { merge: true }) : jsonData(value);
 }
 
 /** Flattens data as an import does, and drops the sign of zero. */

@@ -5,6 +5,7 @@ import type { ProblemDetailError } from '../../lib/contract/schemas/problem.ts';
 import { ServiceError } from '../services/errors.ts';
 import { violationAt } from '../../lib/values/violation.ts';
 import { readJson } from '../../lib/values/json.ts';
+import { jsonData } from '../../lib/values/json-data.ts';
 
 const ERRORS_MAX = 20;
 
@@ -17,7 +18,7 @@ export function parseJson(bytes: Buffer): unknown {
   if (!isUtf8(bytes)) throw new ServiceError('malformed-json', 'the body is not UTF-8');
   const text = bytes.toString('utf8');
   try {
-    return JSON.parse(text) as unknown;
+    return jsonData(text);
   } catch (cause) {
     const syntaxError = readJson(text);
     const error = violationAt(text, syntaxError?.offset ?? 0, syntaxError?.detail ?? 'it is not JSON');

@@ -24,6 +24,7 @@ import { type MemberInfo, confOfMembers } from './member-info.ts';
 import { prepareEncryptionRow } from './encryption/schema.ts';
 import { REWRITE_START, UNENCRYPTED } from './encryption/types.ts';
 import type { KeyUse } from './encryption/key-ids.ts';
+import { jsonData } from '../../lib/values/json-data.ts';
 
 export interface GroupStart {
   readonly group: string;
@@ -153,7 +154,7 @@ function restrictAgain({ db }: Connection, restrictions: readonly Restriction[],
       db.select().from(documents).where(matchesPath).orderBy(desc(documents.revision)).get(),
       'a lifted restriction had a policy',
     );
-    const policy = JSON.parse(last.content ?? '{}') as PolicyContent;
+    const policy = jsonData(last.content ?? '{}') as PolicyContent;
     const restricted = [...(policy.restricted ?? []), ...patterns];
     db.insert(documents)
       .values({

@@ -1,5 +1,6 @@
 /** Prepares a JSON Schema for the validator, and finds what is invalid, unsupported or probably a typo in it. */
 import { dereference, escapePointer, format, type Schema, type SchemaDraft, schemaMapKeyword } from '@cfworker/json-schema';
+import { jsonData } from '../json-data.ts';
 
 export interface CompiledSchema {
   readonly schema: Schema | boolean;
@@ -103,7 +104,7 @@ function draftOf(schema: unknown): SchemaDraft | undefined {
 
 /** @param text JSON of a schema in which `lintSchema` finds no error */
 export function compileSchema(text: string): CompiledSchema {
-  const schema = JSON.parse(text) as Schema | boolean;
+  const schema = jsonData(text) as Schema | boolean;
   const draft = draftOf(schema);
   if (draft === undefined) throw new TypeError('$schema must name draft 4, 6, 7, 2019-09 or 2020-12 of json-schema.org');
   return { schema, draft, lookup: dereference(schema, undefined, new URL('https://schema.invalid/')) };

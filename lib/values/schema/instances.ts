@@ -4,6 +4,7 @@ import type { EntryType } from '../../contract/model.ts';
 import { isViolation } from '../violation.ts';
 import { readJson } from '../json.ts';
 import { composeYaml, type YamlDocument } from '../yaml.ts';
+import { jsonData } from '../json-data.ts';
 
 export interface Instance {
   readonly data: unknown;
@@ -59,9 +60,9 @@ function jsonInstance(text: string): Instance {
     const parts = inexact.map(
       ({ offset, rounded }, at) => text.slice(inexact[at - 1]?.end ?? 0, offset) + JSON.stringify(adjacentDouble(rounded, direction)),
     );
-    return JSON.parse(parts.join('') + text.slice(inexact.at(-1)?.end ?? 0));
+    return jsonData(parts.join('') + text.slice(inexact.at(-1)?.end ?? 0));
   };
-  return { data: JSON.parse(text) as unknown, offsetOf: (path) => jsonOffset(text, path), inexact, shifted };
+  return { data: jsonData(text), offsetOf: (path) => jsonOffset(text, path), inexact, shifted };
 }
 
 /** Gives `!!omap`, `!!set` and `!!binary` the form that they have without their tags. */
@@ -74,7 +75,7 @@ function untagged(this: Readonly<Record<string, unknown>>, name: string, value: 
 
 function yamlInstance(document: YamlDocument): Instance {
   // Schemas describe JSON. `.nan` would satisfy every range, and becomes null.
-  const toData = (): unknown => JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 }), untagged));
+  const toData = (): unknown => jsonData(JSON.stringify(document.toJS({ maxAliasCount: 1000 }), untagged));
   const inexact: (InexactNumber & { readonly node: { value: unknown } })[] = [];
   visit(document, {
     Scalar(role, node) {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PARSERS } from '../../../scripts/parsers.mjs';
 import { programsOf } from '../../../scripts/tools.mjs';
+import { jsonData } from '../json-data.ts';
 
 /** The data of a text, with `/` between a section and a name. */
 export type Reading = Readonly<Record<string, unknown>> | null;
@@ -31,7 +32,7 @@ function parser(name: keyof typeof PARSERS, read: (program: string, files: reado
 /** Runs a program that prints one line of JSON for each file. */
 function jsonLines(program: string, args: readonly string[], cwd: string): readonly Reading[] {
   const lines = execFileSync(program, args, { cwd, encoding: 'utf8', maxBuffer: 1 << 26 }).trimEnd();
-  return lines.split('\n').map((line) => JSON.parse(line) as Reading);
+  return lines.split('\n').map((line) => jsonData(line) as Reading);
 }
 
 function python(imports: string, expression: string): Parser {

@@ -16,6 +16,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import { changeDocument } from '../../services/rules/documents.ts';
 import { type LinkEdit, describeConsumers, unsharedConsumers } from './link-rules.ts';
 import { emergencyStatus } from './relink.ts';
+import { jsonData } from '../../../lib/values/json-data.ts';
 
 const [LISTED_MAX, NAMED_MAX] = [100, 10];
 
@@ -119,7 +120,7 @@ export async function removeLinks(
   const stepCall = { ...call, write: { ...call.write, idempotencyKey: null } };
   for (const { consumer, isEmergency } of removals)
     await changeDocument(services, stepCall, { kind: 'policy', name: consumer }, (current) => {
-      const policy = JSON.parse(current?.content ?? '{}') as PolicyContent;
+      const policy = jsonData(current?.content ?? '{}') as PolicyContent;
       const inherits = (policy.inherits ?? []).filter((one) => one !== source);
       const content = JSON.stringify({ ...policy, inherits: inherits.length === 0 ? undefined : inherits });
       const message = `${isEmergency ? `Emergency: ${reason}\n` : ''}${source} is no longer shared with this namespace`;

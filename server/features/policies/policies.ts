@@ -41,6 +41,7 @@ import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 import { SHARING_HEADLINE } from '../../../lib/contract/policy-text.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import { jsonData } from '../../../lib/values/json-data.ts';
 
 const KIND = 'policy';
 
@@ -57,7 +58,7 @@ export function revisionOf(row: DocumentRow): PolicyRevision {
   return {
     path: row.name,
     revision: row.revision,
-    policy: row.content === null ? null : (JSON.parse(row.content) as PolicyRevision['policy']),
+    policy: row.content === null ? null : (jsonData(row.content) as PolicyRevision['policy']),
     version: formatVersion(CLUSTER_GROUP, row.position),
     author: row.actor,
     message: row.message,
@@ -182,7 +183,7 @@ function validateEdit(
 ): PolicyEdit {
   const { path, body, expected } = input;
   checkRevision(path, current, expected);
-  const before = current === null ? {} : (JSON.parse(current.content ?? '{}') as PolicyContent);
+  const before = current === null ? {} : (jsonData(current.content ?? '{}') as PolicyContent);
   if (body === null) {
     if (current === null) throw new ServiceError('document-not-found', `${path === '' ? 'the cluster' : path} has no policy`);
     requireMayChange(services, call, path, before, {});

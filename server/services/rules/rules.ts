@@ -24,6 +24,7 @@ import { stoppingError } from '../routing/read-errors.ts';
 import type { MaxUnavailable } from '../../../lib/contract/instances.ts';
 import { type RolloutInForce, pacingInForce, rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
+import { jsonData } from '../../../lib/values/json-data.ts';
 
 const GROUP = 'default';
 /** Longest time that a request takes from its headers to its command. */
@@ -98,7 +99,7 @@ export class Rules {
     const { epoch, rows } = this.#engine.read(GROUP, { type: 'documents', kind: 'policy' }).data;
     const before = { policies: this.#policies, links: this.#links, revisions: this.#revisions };
     this.#revisions = new Map(rows.map(({ name, revision }) => [name, revision]));
-    this.#policies = new Map(rows.map(({ name, content }) => [name, JSON.parse(content ?? '{}') as PolicyContent]));
+    this.#policies = new Map(rows.map(({ name, content }) => [name, jsonData(content ?? '{}') as PolicyContent]));
     this.#folders = foldersOf(this.#policies);
     this.#links = [...this.#policies].flatMap(([consumer, { inherits = [] }]) => inherits.map((source) => ({ consumer, source })));
     this.#consumers = consumersOf(this.#links);

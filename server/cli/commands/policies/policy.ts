@@ -12,6 +12,7 @@ import { stringify } from '../../yaml.ts';
 import { withClient } from '../../with-client.ts';
 import { truncateList } from '../../../../lib/kernel/truncate.ts';
 import type { Run } from '../../declaration.ts';
+import { jsonData } from '../../../../lib/values/json-data.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -194,7 +195,7 @@ async function assign(run: Run, policy: Fields, assignment: string): Promise<Fie
   const parts = text.split(',').map((part) => part.trim());
   const values: unknown[] = [text, parts, parts.map(Number)];
   try {
-    values.unshift(JSON.parse(text));
+    values.unshift(jsonData(text));
   } catch (cause) {
     if (/^[[{]/.test(text)) throw new UsageError(`the value of ${name} is not valid JSON: check its quotes`, { cause });
   }

@@ -5,6 +5,7 @@ import { JSON_NUMBER } from '../../../../../lib/values/plain-violation.ts';
 import { yamlString } from '../../../../../lib/values/yaml-text.ts';
 import { stringify } from '../../../yaml.ts';
 import type { Setting } from '../subscription/settings.ts';
+import { jsonData } from '../../../../../lib/values/json-data.ts';
 
 /** Maximum number of characters of a YAML value with its aliases written out, which could make it many times as long. */
 const expandedCharsMax = 20_000_000;
@@ -67,18 +68,13 @@ export function dataOf({ type, value }: Setting): unknown {
   }
 }
 
-const numberMark = '\u{10fffd}number';
-
 function parseJson(text: string): unknown {
-  // The pattern also matches quoted texts, which are skipped, so that everything else that it matches is a number.
-  const marked = text.replaceAll(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (token) =>
-    token.startsWith('"') || String(Number(token)) === token ? token : JSON.stringify({ [numberMark]: token }),
+  return jsonData(text, (source) =>
+    /^[-\d]/.test(source) && String(Number(source)) !== source ? new WrittenNumber(source) : JSON.parse(source),
   );
-  return JSON.parse(marked, (_, value: unknown) => {
-    if (typeof value !== 'object' || value === null || !(numberMark in value)) return value;
-    return new WrittenNumber(String(value[numberMark]));
-  }) as unknown;
 }
+
+const numberMark = '\u{10fffd}number';
 
 /** Parses YAML. Documents without content are left out; if more than one is left, returns a list of them. */
 function parseYaml(text: string): unknown {

@@ -8,6 +8,7 @@ import { parse } from 'yaml';
 import { dataOf, toJson, toYaml } from './data.ts';
 import { renderTemplate, templateData } from './templates.ts';
 import type { Setting } from '../subscription/settings.ts';
+import { jsonData } from '../../../../../lib/values/json-data.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -113,7 +114,7 @@ test('JSON comes out as it went in, whatever it holds', () => {
     fc.property(plain, fc.bigInt(), (value, big) => {
       const text = `{"v":${JSON.stringify(value)},"n":[${big},${big}.0,1e400]}`;
       expect(toJson(dataOf({ key: 'k', type: 'json', value: text }))).toBe(text);
-      expect(parse(toJson(value))).toEqual(JSON.parse(JSON.stringify(value)));
+      expect(parse(toJson(value))).toEqual(jsonData(JSON.stringify(value)));
     }),
     { numRuns: 200 },
   );
