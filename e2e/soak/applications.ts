@@ -16,7 +16,7 @@ export class Applications {
   readonly #agentUrls: string[] = [];
   readonly #subscribers: ChildProcess[] = [];
   readonly #surveys = new Map<string, Survey>();
-  #agentTokenFailures = 0;
+  #agentTokenFailure: string | null = null;
 
   async start(variables: Readonly<Record<string, string>>): Promise<void> {
     const env = variables as NodeJS.ProcessEnv;
@@ -72,13 +72,12 @@ export class Applications {
   async survey(): Promise<Survey> {
     if (this.#subscribers.some(({ connected }) => !connected)) throw new Error('a process of subscribers has ended');
     const parts = [...(await this.#readAgents()).map(surveyOfAgent), ...this.#surveys.values()];
-    const sum = (name: 'total' | 'stale' | 'tokenReads' | 'tokenFailures' | 'retries'): number =>
-      parts.reduce((all, part) => all + part[name], 0);
+    const sum = (name: 'total' | 'stale' | 'tokenReads' | 'retries'): number => parts.reduce((all, part) => all + part[name], 0);
     return {
       total: sum('total'),
       stale: sum('stale'),
       tokenReads: sum('tokenReads'),
-      tokenFailures: sum('tokenFailures') + this.#agentTokenFailures,
+      tokenFailure: parts.find(({ tokenFailure }) => tokenFailure !== null)?.tokenFailure ?? this.#agentTokenFailure,
       retries: sum('retries'),
       lowestCounter: Math.min(...parts.map(({ lowestCounter }) => lowestCounter)),
       releases: [...new Set(parts.flatMap(({ releases }) => releases))],
@@ -91,7 +90,7 @@ export class Applications {
     for (const child of this.#subscribers) child.send(write);
     if (write.namespace !== CONSUMER) return;
     for (const { status, json, text } of await this.#readAgents({ 'x-confman-min-version': write.token }))
-      if (status === 503) this.#agentTokenFailures += 1;
+      if (status === 503) this.#agentTokenFailure ??= `${new Date().toISOString()}, an agent at ${write.token}: ${text}`;
       else if (!(Number(json[COUNTER]) >= write.counter))
         throw new Error(`an agent at ${write.token} lacks the counter ${write.counter}: ${status} ${text}`);
   }
@@ -108,7 +107,7 @@ function surveyOfAgent({ status, text, headers, json }: RawResponse): Survey {
     total: 1,
     stale: Number(headers['x-confman-replica']?.includes('stale=?1') === true),
     tokenReads: 0,
-    tokenFailures: 0,
+    tokenFailure: null,
     retries: 0,
     lowestCounter: Number(json[COUNTER]),
     releases: RELEASE_KEYS.map(([, key]) => String(json[key])),

@@ -80,8 +80,8 @@ export class Soak {
     workload.begin();
     report('the workload has begun');
     const first = await this.#calm(cluster, workload);
-    const { tokenFailures } = await this.#applications.survey();
-    report(`${tokenFailures} reads with a token have failed before the first outage`, tokenFailures === 0);
+    const { tokenFailure } = await this.#applications.survey();
+    report(`failed reads with a token before the first outage: ${tokenFailure ?? 'none'}`, tokenFailure === null);
     let last = first;
     let equalBefore = 0;
     // The first outage is likely to interrupt the rotation.

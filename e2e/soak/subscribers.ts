@@ -20,9 +20,9 @@ export interface Survey {
   readonly lowestCounter: number;
   /** The distinct values of the release keys, in views and as instances have applied them. */
   readonly releases: readonly string[];
-  /** Reads with a token that have succeeded so far, and those that have failed. */
+  /** Reads with a token that have succeeded so far, and the first that has failed. */
   readonly tokenReads: number;
-  readonly tokenFailures: number;
+  readonly tokenFailure: string | null;
   readonly retries: number;
   readonly violations: readonly string[];
 }
@@ -41,7 +41,8 @@ const applied = new Map<string, Snapshot>();
 /** The instances that each bad value has reached. */
 const reached = new Map<string, Set<string>>();
 const violations = new Set<string>();
-const counts = { tokenReads: 0, tokenFailures: 0, retries: 0 };
+const counts = { tokenReads: 0, retries: 0 };
+let tokenFailure: string | null = null;
 
 const counterOf = (view: View): number => Number(view.entry(COUNTER)?.value);
 const releasesOf = ({ entries }: Snapshot): readonly string[] => RELEASE_KEYS.map(([, key]) => entries.get(key)?.value ?? 'missing');
@@ -84,7 +85,7 @@ async function readAt(view: View, { counter, token }: CounterWrite): Promise<voi
     counts.tokenReads += 1;
     if (!(counterOf(view) >= counter)) violations.add(`a view at ${token} shows ${counterOf(view)} instead of ${counter}`);
   } catch (error) {
-    counts.tokenFailures += 1;
+    tokenFailure ??= `${new Date().toISOString()}, a view of ${view.namespace} at ${token}: ${String(error)}`;
     if (!isConfmanError(error) || !error.retryable) violations.add(`atLeast failed: ${String(error)}`);
   }
 }
@@ -97,6 +98,7 @@ function sendSurvey(): void {
     lowestCounter: Math.min(...views.map(counterOf)),
     releases: [...new Set(snapshots.flatMap(releasesOf))],
     ...counts,
+    tokenFailure,
     violations: [...violations],
   } satisfies Survey);
 }
