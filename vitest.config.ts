@@ -62,7 +62,7 @@ export default defineConfig({
     execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
     // A test that passes because it looked at nothing is not a test.
     expect: { requireAssertions: true, poll: { timeout: 60_000 } },
-    setupFiles: ['scripts/setup-waits.ts'],
+    setupFiles: ['scripts/setup-waits.ts', 'scripts/setup-seed.ts'],
     allowOnly: false,
     restoreMocks: true,
     sequence: { sequencer: InOrder },
