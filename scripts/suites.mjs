@@ -146,7 +146,7 @@ export const LONG_SELECTION = {
   rollouts: e2e('rollouts', 'test', ['agent', 'availability', 'bad-values', 'delivery']),
   encryption: e2e('encryption', 'test', ['full-disk', 'lifecycle', 'purge', 'texts']),
   browser: [
-    ...e2e('console', 'spec', ['access', 'conflict', 'editor', 'namespace-history', 'restricted', 'secrets', 'sign-in']),
+    ...e2e('console', 'spec', ['access', 'conflict', 'editor', 'inheritance', 'namespace-history', 'restricted', 'secrets', 'sign-in']),
     ...e2e('failover', 'spec', ['held-follower', 'no-quorum', 'stale-page']),
   ],
 };

@@ -11,78 +11,74 @@ test.use({ tolerated: /status of 404/ });
 
 const BROKER = 'amqp://broker';
 
-test(
-  'moves a value of three services into a shared namespace, overrides and resets it',
-  { tag: '@quick:inheritance' },
-  async ({ as, api, namespace }) => {
-    const shared = `${namespace}/shared`;
-    const services = ['cart', 'search', 'web'].map((name) => `${namespace}/${name}/prod`);
-    const client = createClient({
-      endpoints: api.cluster.nodes.map(({ url }) => url),
-      key: api.cluster.adminKey,
-      onNotice: () => undefined,
-    });
-    const closed = new AbortController();
-    const seen = services.map((): unknown[] => []);
-    for (const [at, one] of services.entries()) {
-      await api.fill(one, { broker: BROKER, port: 80 });
-      await client.subscribe(one, { signal: closed.signal, apply: ({ entries }) => void seen[at]?.push(entries.get('broker')?.value) });
-    }
-    const page = await as('admin');
-    const [settings, table] = [new SettingsPage(page), new ServicePage(page)];
-    const row = page.getByRole('row', { name: /broker/ });
-    const reset = async (): Promise<void> => {
-      await row.getByRole('button', { name: /^Actions/ }).click();
-      await page.getByRole('menuitem', { name: /^Reset.* to inherited/ }).click();
-      await table.dialog.getByRole('button', { name: 'Reset to inherited' }).click();
-      await expect(row).toContainText('from shared');
-    };
-    try {
-      await page.goto(paths.newEntry(shared, 'broker'));
-      await new EntryPage(page).replaceValue(BROKER);
-      await page.keyboard.press('Control+s');
-      await table.dialog.getByRole('button', { name: /^(?:Save|Create)/ }).click();
-      await expect(table.dialog).toBeHidden();
-      await page.goto(paths.settings(shared));
-      await settings.fill('Shared with', `${namespace}/*/prod`);
-      await settings.confirm('can let their readers see');
-      for (const one of services) {
-        await page.goto(paths.settings(one));
-        await settings.fill('Inherits from', shared);
-        await settings.unsaved.getByRole('button', { name: 'Save' }).click();
-        await expect(settings.unsaved).toBeHidden();
-        await page.goto(paths.namespace(one));
-        await expect(row).toContainText('overrides shared');
-        await reset();
-      }
-      expect(new Set(seen.flat())).toEqual(new Set([BROKER]));
-
-      await page.goto(paths.service(`${namespace}/web`));
-      await table.edit('broker in prod', 'amqp://mine');
-      await table.review.click();
-      await table.save.click();
-      await expect.poll(() => seen.map((values) => values.at(-1))).toEqual([BROKER, BROKER, 'amqp://mine']);
-
-      await page.goto(paths.namespace(shared));
-      await expect(page.getByRole('region', { name: 'Shared values' })).toContainText('Inherited by 3 namespaces');
-      await table.edit('broker', 'amqp://next');
-      await table.review.click();
-      await expect(table.dialog).toContainText('Reaches 2 inheriting namespaces with 2 running instances; 1 overrides it.');
-      await table.save.click();
-      await expect(table.dialog).toBeHidden();
-      await page.goto(paths.service(`${namespace}/web`));
+test('moves a value of three services into a shared namespace, overrides and resets it', async ({ as, api, namespace }) => {
+  const shared = `${namespace}/shared`;
+  const services = ['cart', 'search', 'web'].map((name) => `${namespace}/${name}/prod`);
+  const client = createClient({
+    endpoints: api.cluster.nodes.map(({ url }) => url),
+    key: api.cluster.adminKey,
+    onNotice: () => undefined,
+  });
+  const closed = new AbortController();
+  const seen = services.map((): unknown[] => []);
+  for (const [at, one] of services.entries()) {
+    await api.fill(one, { broker: BROKER, port: 80 });
+    await client.subscribe(one, { signal: closed.signal, apply: ({ entries }) => void seen[at]?.push(entries.get('broker')?.value) });
+  }
+  const page = await as('admin');
+  const [settings, table] = [new SettingsPage(page), new ServicePage(page)];
+  const row = page.getByRole('row', { name: /broker/ });
+  const reset = async (): Promise<void> => {
+    await row.getByRole('button', { name: /^Actions/ }).click();
+    await page.getByRole('menuitem', { name: /^Reset.* to inherited/ }).click();
+    await table.dialog.getByRole('button', { name: 'Reset to inherited' }).click();
+    await expect(row).toContainText('from shared');
+  };
+  try {
+    await page.goto(paths.newEntry(shared, 'broker'));
+    await new EntryPage(page).replaceValue(BROKER);
+    await page.keyboard.press('Control+s');
+    await table.dialog.getByRole('button', { name: /^(?:Save|Create)/ }).click();
+    await expect(table.dialog).toBeHidden();
+    await page.goto(paths.settings(shared));
+    await settings.fill('Shared with', `${namespace}/*/prod`);
+    await settings.confirm('can let their readers see');
+    for (const one of services) {
+      await page.goto(paths.settings(one));
+      await settings.fill('Inherits from', shared);
+      await settings.unsaved.getByRole('button', { name: 'Save' }).click();
+      await expect(settings.unsaved).toBeHidden();
+      await page.goto(paths.namespace(one));
+      await expect(row).toContainText('overrides shared');
       await reset();
-      await expect.poll(() => seen.map((values) => values.at(-1))).toEqual(services.map(() => 'amqp://next'));
-
-      await page.goto(paths.namespace(shared));
-      await page.getByRole('button', { name: 'Actions for broker' }).click();
-      await page.getByRole('menuitem', { name: /^Delete/ }).click();
-      await expect(table.dialog).toContainText('They lose the deleted keys');
-    } finally {
-      closed.abort();
     }
-  },
-);
+    expect(new Set(seen.flat())).toEqual(new Set([BROKER]));
+
+    await page.goto(paths.service(`${namespace}/web`));
+    await table.edit('broker in prod', 'amqp://mine');
+    await table.review.click();
+    await table.save.click();
+    await expect.poll(() => seen.map((values) => values.at(-1))).toEqual([BROKER, BROKER, 'amqp://mine']);
+
+    await page.goto(paths.namespace(shared));
+    await expect(page.getByRole('region', { name: 'Shared values' })).toContainText('Inherited by 3 namespaces');
+    await table.edit('broker', 'amqp://next');
+    await table.review.click();
+    await expect(table.dialog).toContainText('Reaches 2 inheriting namespaces with 2 running instances; 1 overrides it.');
+    await table.save.click();
+    await expect(table.dialog).toBeHidden();
+    await page.goto(paths.service(`${namespace}/web`));
+    await reset();
+    await expect.poll(() => seen.map((values) => values.at(-1))).toEqual(services.map(() => 'amqp://next'));
+
+    await page.goto(paths.namespace(shared));
+    await page.getByRole('button', { name: 'Actions for broker' }).click();
+    await page.getByRole('menuitem', { name: /^Delete/ }).click();
+    await expect(table.dialog).toContainText('They lose the deleted keys');
+  } finally {
+    closed.abort();
+  }
+});
 
 test('renames a consumer with its link, but no source', async ({ as, api, namespace }) => {
   const [shared, before, after] = ['shared', 'old', 'new'].map((name) => `${namespace}/${name}`) as [string, string, string];

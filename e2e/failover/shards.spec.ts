@@ -74,7 +74,7 @@ test('moves a prefix with its plan first, and shows it done with its fence', { t
   expect(await api.entry(NAMESPACE, 'limit')).toMatchObject({ value: 'typed before the move', revision: 2 });
 });
 
-test('picks partitions by keyboard, moves them, and spreads all of them evenly', { tag: '@quick:shards' }, async ({ as }) => {
+test('picks partitions by keyboard, moves them, and spreads all of them evenly', async ({ as }) => {
   const page = await as('admin');
   const shards = new ShardsPage(page);
   await shards.open();
@@ -101,67 +101,59 @@ test('picks partitions by keyboard, moves them, and spreads all of them evenly',
   await expectDialogFits(page);
 });
 
-test(
-  'lets a viewer look and nothing else, and has all groups on the pages of cluster and audit',
-  { tag: '@quick:shards' },
-  async ({ as, api }) => {
-    const page = await as('viewer');
-    const shards = new ShardsPage(page);
-    await shards.open();
-    await expect(page.getByText('Changing groups and routes requires an admin key')).toBeVisible();
-    await expect(shards.group('payments')).toContainText('128 of 256');
-    for (const name of ['Create a group', 'Rebalance', 'Move partitions', 'Add route', 'Retire payments'])
-      await expect(shards.button(name)).toHaveCount(0);
-    await shards.lookUp(OTHER);
-    const { data: place } = await api.client.shards.placement(OTHER, { consistency: 'linearizable' });
-    await expect(page.getByText(`so partition ${place.partition}`)).toBeVisible();
-    await expect(shards.partition(place.partition)).toHaveAccessibleName(new RegExp(`: ${place.group}$`));
+test('lets a viewer look and nothing else, and has all groups on the pages of cluster and audit', async ({ as, api }) => {
+  const page = await as('viewer');
+  const shards = new ShardsPage(page);
+  await shards.open();
+  await expect(page.getByText('Changing groups and routes requires an admin key')).toBeVisible();
+  await expect(shards.group('payments')).toContainText('128 of 256');
+  for (const name of ['Create a group', 'Rebalance', 'Move partitions', 'Add route', 'Retire payments'])
+    await expect(shards.button(name)).toHaveCount(0);
+  await shards.lookUp(OTHER);
+  const { data: place } = await api.client.shards.placement(OTHER, { consistency: 'linearizable' });
+  await expect(page.getByText(`so partition ${place.partition}`)).toBeVisible();
+  await expect(shards.partition(place.partition)).toHaveAccessibleName(new RegExp(`: ${place.group}$`));
 
-    const cluster = new ClusterPage(page);
-    await cluster.open();
-    await expect(cluster.table('Raft groups').getByRole('row', { name: /^Show the group payments/ })).toContainText(/up to date/);
-    await page.getByRole('button', { name: 'Show the group payments' }).click();
-    await expect(cluster.picture).toHaveAccessibleName(/^Picture of group payments: n[123] leads/);
-    await expectAccessible(page);
-    await expectNoSidewaysScroll(page);
+  const cluster = new ClusterPage(page);
+  await cluster.open();
+  await expect(cluster.table('Raft groups').getByRole('row', { name: /^Show the group payments/ })).toContainText(/up to date/);
+  await page.getByRole('button', { name: 'Show the group payments' }).click();
+  await expect(cluster.picture).toHaveAccessibleName(/^Picture of group payments: n[123] leads/);
+  await expectAccessible(page);
+  await expectNoSidewaysScroll(page);
 
-    const audit = new AuditPage(page);
-    await audit.open();
-    await expect(page.getByText('across all 2 groups')).toBeVisible();
-    await expect(page.getByRole('row', { name: /Range taken over.*payments/ }).first()).toBeVisible();
-  },
-);
+  const audit = new AuditPage(page);
+  await audit.open();
+  await expect(page.getByText('across all 2 groups')).toBeVisible();
+  await expect(page.getByRole('row', { name: /Range taken over.*payments/ }).first()).toBeVisible();
+});
 
-test(
-  'says which group did not answer instead of an audit with holes, and which cannot be saved in',
-  { tag: '@quick:shards' },
-  async ({ as, api, processes }) => {
-    test.slow();
-    // A group with one replica is unavailable while its node is down. The other groups keep working.
-    await api.client.shards.createGroup({ id: 'lonely', members: ['n3'] });
-    const page = await as('viewer');
-    const shell = new Shell(page);
-    const cluster = new ClusterPage(page);
-    await cluster.open();
-    await expect(cluster.table('Raft groups').getByRole('row', { name: /^Show the group lonely n3/ })).toBeVisible(LONG);
-    await processes.node('n3').kill();
-    try {
-      await expect(cluster.verdict('Unavailable')).toContainText('Cannot save in group lonely', LONG);
-      await expect(shell.strip).toContainText('Unavailable');
-      await page.goto(paths.audit);
-      await expect(page.getByText('no replica of the group lonely')).toBeVisible(LONG);
-      await expect(shell.replication).toContainText('Cannot save in group lonely');
-      await expect(page.getByRole('table', { name: 'Audit events' })).toHaveCount(0);
-      await expect(page.getByRole('switch', { name: 'Live' })).toHaveAttribute('title', /^A group cannot be reached/);
-    } finally {
-      processes.node('n3').start();
-    }
-    await expect(page.getByRole('table', { name: 'Audit events' })).toBeVisible(LONG);
-    await expect(shell.strip).toContainText('Healthy', LONG);
-  },
-);
+test('says which group did not answer instead of an audit with holes, and which cannot be saved in', async ({ as, api, processes }) => {
+  test.slow();
+  // A group with one replica is unavailable while its node is down. The other groups keep working.
+  await api.client.shards.createGroup({ id: 'lonely', members: ['n3'] });
+  const page = await as('viewer');
+  const shell = new Shell(page);
+  const cluster = new ClusterPage(page);
+  await cluster.open();
+  await expect(cluster.table('Raft groups').getByRole('row', { name: /^Show the group lonely n3/ })).toBeVisible(LONG);
+  await processes.node('n3').kill();
+  try {
+    await expect(cluster.verdict('Unavailable')).toContainText('Cannot save in group lonely', LONG);
+    await expect(shell.strip).toContainText('Unavailable');
+    await page.goto(paths.audit);
+    await expect(page.getByText('no replica of the group lonely')).toBeVisible(LONG);
+    await expect(shell.replication).toContainText('Cannot save in group lonely');
+    await expect(page.getByRole('table', { name: 'Audit events' })).toHaveCount(0);
+    await expect(page.getByRole('switch', { name: 'Live' })).toHaveAttribute('title', /^A group cannot be reached/);
+  } finally {
+    processes.node('n3').start();
+  }
+  await expect(page.getByRole('table', { name: 'Audit events' })).toBeVisible(LONG);
+  await expect(shell.strip).toContainText('Healthy', LONG);
+});
 
-test('retires a group by its typed name once nothing is routed to it', { tag: '@quick:shards' }, async ({ as }) => {
+test('retires a group by its typed name once nothing is routed to it', async ({ as }) => {
   const page = await as('admin');
   const shards = new ShardsPage(page);
   await shards.open();
@@ -177,7 +169,7 @@ test('retires a group by its typed name once nothing is routed to it', { tag: '@
   await expect(shards.group('lonely')).toHaveCount(0);
 });
 
-test('has an accessible shards page, on a desktop and on a phone', { tag: '@quick:shards' }, async ({ as }) => {
+test('has an accessible shards page, on a desktop and on a phone', async ({ as }) => {
   test.slow();
   const page = await as('admin');
   const shards = new ShardsPage(page);
