@@ -1,6 +1,7 @@
 import { once } from 'node:events';
+import { createServer as createHttp, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { eventText, ScriptedServer } from '../testing/scripted-server.ts';
 import { type NodeFetch, httpFetch } from './http-fetch.ts';
 import { undiciFetch } from './undici-fetch.ts';
@@ -104,6 +105,31 @@ describe.each([
     await results;
     await narrow.close();
     expect([server.requests.map(({ path }) => path), sockets.size]).toEqual([['/0', '/2', '/5'], 1]);
+  });
+
+  test.each(['cancelled', 'aborted', 'aborted before its headers'])('a stream that is %s opens no further connection', async (end) => {
+    const counting = createHttp().listen(0, '127.0.0.1');
+    onTestFinished(() => void counting.close());
+    await once(counting, 'listening');
+    let connections = 0;
+    counting.on('connection', () => connections++);
+    const [url, stream] = [`http://127.0.0.1:${(counting.address() as AddressInfo).port}/`, new AbortController()];
+    const init = { ...plain, method: 'GET', headers: {} };
+    const opened = node.fetch(url, { ...init, lasting: true, signal: stream.signal }).catch(() => null);
+    const [, response] = (await once(counting, 'request')) as [unknown, ServerResponse];
+    const closed = once(response, 'close');
+    if (end !== 'aborted before its headers') {
+      response.write('x');
+      const reader = (await opened)!.body!.getReader();
+      await reader.read();
+      if (end === 'cancelled') await reader.cancel();
+    }
+    if (end !== 'cancelled') stream.abort();
+    await closed;
+    // Connections are accepted in order, so a further one would precede this request's.
+    counting.on('request', (_request, next: ServerResponse) => next.end());
+    await (await node.fetch(url, { ...init, signal: new AbortController().signal })).text();
+    expect(connections).toBe(2);
   });
 
   test('streams that stay open take no connection from other requests', async () => {
