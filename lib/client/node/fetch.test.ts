@@ -160,3 +160,19 @@ describe.each([
     );
   });
 });
+
+test('undici reuses the connection of a refused stream, and opens no stream after close', async () => {
+  const [server, node, sockets] = [await ScriptedServer.start(), undiciFetch(), new Set()];
+  onTestFinished(async () => server.stop());
+  server.script(() => ({
+    handle: (response) => {
+      sockets.add(response.socket);
+      response.writeHead(503).end('busy');
+    },
+  }));
+  const init = { ...plain, method: 'GET', headers: {}, lasting: true, signal: new AbortController().signal } as const;
+  for (let at = 0; at < 3; at++) await (await node.fetch(server.url, init)).text();
+  await node.close();
+  expect.soft(sockets.size).toBe(1);
+  await expect(node.fetch(server.url, init)).rejects.toThrow('destroyed');
+});
