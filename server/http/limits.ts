@@ -6,6 +6,8 @@ export const URL_BYTES_MAX = 16 * 1024;
 export const HEADERS_BYTES_MAX = 32 * 1024;
 /** Maximum bytes of a body that contains no value. */
 export const SMALL_BODY_BYTES_MAX = 64 * 1024;
+/** Maximum bytes of a body with a policy. */
+export const POLICY_BYTES_MAX = 1024 * 1024;
 /** Maximum bytes of JSON for one byte of a value, as in `\u0001`. */
 const JSON_EXPANSION_MAX = 6;
 

@@ -6,6 +6,7 @@ import { ServiceError } from '../services/errors.ts';
 import { violationAt } from '../../lib/values/violation.ts';
 import { readJson } from '../../lib/values/json.ts';
 import { jsonData } from '../../lib/values/json-data.ts';
+import { POLICY_BYTES_MAX } from './limits.ts';
 
 const ERRORS_MAX = 20;
 
@@ -18,7 +19,8 @@ export function parseJson(bytes: Buffer): unknown {
   if (!isUtf8(bytes)) throw new ServiceError('malformed-json', 'the body is not UTF-8');
   const text = bytes.toString('utf8');
   try {
-    return jsonData(text);
+    // Users choose property names only in the schemas of a policy. On a larger body, `jsonData` could block the thread for seconds.
+    return bytes.length <= POLICY_BYTES_MAX ? jsonData(text) : (JSON.parse(text) as unknown);
   } catch (cause) {
     const syntaxError = readJson(text);
     const error = violationAt(text, syntaxError?.offset ?? 0, syntaxError?.detail ?? 'it is not JSON');

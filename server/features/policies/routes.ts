@@ -8,8 +8,7 @@ import { checkNamespace } from '../schemas/stored-entries.ts';
 import { type RouteResponse, readResponse, writeResponse } from '../../http/response.ts';
 import { expectedRevision } from '../../http/preconditions.ts';
 import { type RouteContext, route, type ApiRoute } from '../../http/route.ts';
-
-const POLICY_BYTES_MAX = 1024 * 1024;
+import { POLICY_BYTES_MAX } from '../../http/limits.ts';
 
 const HEADERS = {
   'If-Match': 'Only when the policy has this revision, in double quotes',
