@@ -80,7 +80,7 @@ export async function connect(
   const key = values.key ?? (tokenFile === null ? (jar.cookie === null ? localKey(endpoints, io.cwd) : null) : tokenReader(tokenFile));
   if (values.key !== null && flags['token-file'] !== undefined)
     await io.stderr.write('confman: --token-file has no effect, because an API key is set (--key, CONFMAN_KEY or a settings file)\n');
-  const state = new StateFile(stateFilePath(io.env));
+  const state = new StateFile(stateFilePath(io.env), () => subscriber !== null || io.interrupted.aborted);
   const session = state.load(endpoints);
   const sessionBefore = session.export();
   const histories = new Map<string, string>();

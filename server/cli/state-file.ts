@@ -23,6 +23,7 @@ const EMPTY_STATE: StateDocument = { format: 1, clusters: {}, endpoints: {} };
 const lockAgeMsMax = 10_000;
 /** Outlasts the lock of a killed command: without the saved token, the next command could read stale data. */
 const lockWaitMsMax = 2 * lockAgeMsMax + 2000;
+const urgentLockWaitMsMax = 2000;
 
 /**
  * Returns the directory for everything that is kept between calls. A relative XDG_STATE_HOME is ignored (XDG Base Directory Specification),
@@ -52,10 +53,15 @@ function clusterOf(history: string): string {
 
 export class StateFile {
   readonly #path: string | null;
+  readonly #isUrgent: () => boolean;
 
-  /** @param path null if there is no place for the file */
-  constructor(path: string | null) {
+  /**
+   * @param path null if there is no place for the file
+   * @param isUrgent whether the command has to exit soon, even without saving
+   */
+  constructor(path: string | null, isUrgent: () => boolean) {
     this.#path = path;
+    this.#isUrgent = isUrgent;
   }
 
   get path(): string | null {
@@ -151,7 +157,7 @@ export class StateFile {
     if (path === null) throw new CommandError('there is no home directory: set XDG_STATE_HOME to a writable directory');
     const lock = `${path}.lock`;
     makeDirectory(dirname(lock), 0o700);
-    const giveUpAt = performance.now() + lockWaitMsMax;
+    const startMs = performance.now();
     for (;;) {
       try {
         closeSync(openSync(lock, 'wx', 0o600));
@@ -160,7 +166,8 @@ export class StateFile {
         if (!isExistsError(error)) throw error;
         // The lock may belong to a command that was killed, which will never release it.
         if (ageMs(lock) > lockAgeMsMax) rmSync(lock, { force: true });
-        else if (performance.now() > giveUpAt) throw new Error(`${lock} is held by another command`, { cause: error });
+        else if (performance.now() - startMs > (this.#isUrgent() ? urgentLockWaitMsMax : lockWaitMsMax))
+          throw new Error(`${lock} is held by another command`, { cause: error });
         else await new Promise((resolve) => setTimeout(resolve, 5 + Math.random() * 20));
       }
     }
