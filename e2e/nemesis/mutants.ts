@@ -42,7 +42,8 @@ export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
     kinds: ['isolate'],
     // The node's own consistency checks sometimes detect the mistake and end the process.
     found: ['linearizable', 'session', 'exactly-once', 'processes'],
-    runsMax: 10,
+    // About one run in three isolates the leader for long enough.
+    runsMax: 20,
   },
   {
     name: 'a repeated request that happens again',

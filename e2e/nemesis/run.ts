@@ -110,15 +110,20 @@ class Run {
     // An entry is written through every node, and all nodes must show the last one.
     let token = '';
     for (const node of intact) token = await writeUntilAcknowledged(cluster, node, this.recorder, OWN, `end-${node.id}`);
+    const stuck = new Map<NodeProcess, Finding>();
     for (const node of intact) {
       const headers = { 'x-confman-min-version': token, 'x-confman-max-wait': '20s' };
       const read = await cluster.get(node, OWN, `end-${intact.at(-1)?.id ?? ''}`, headers);
-      if (read.status !== 200) throw new Error(`${node.id} does not get as far as ${token}: ${read.status} ${read.text}`);
+      if (read.status !== 200)
+        stuck.set(node, { rule: 'replicas', text: `${node.id} does not reach ${token}: ${read.status} ${read.text}` });
     }
     const behind = await workload.endConsumers(token.slice(token.lastIndexOf('/') + 1));
-    this.evidence = await collectEvidence(cluster, this.recorder, intact, token);
+    // A stuck node must not hide that the others have lost a write.
+    const current = intact.filter((node) => !stuck.has(node));
+    if (current.length === 0) return [...stuck.values(), ...this.unexpectedExits()];
+    this.evidence = await collectEvidence(cluster, this.recorder, current, token);
     const watch = behind.map((text): Finding => ({ rule: 'watch', text }));
-    return [...watch, ...checkEvidence(this.evidence), ...(await this.#otherFindings(intact))];
+    return [...stuck.values(), ...watch, ...checkEvidence(this.evidence), ...(await this.#otherFindings(current))];
   }
 
   async #otherFindings(intact: readonly NodeProcess[]): Promise<readonly Finding[]> {
