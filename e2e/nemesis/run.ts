@@ -115,7 +115,7 @@ class Run {
       const headers = { 'x-confman-min-version': token, 'x-confman-max-wait': '20s' };
       const read = await cluster.get(node, OWN, `end-${intact.at(-1)?.id ?? ''}`, headers);
       if (read.status !== 200)
-        stuck.set(node, { rule: 'replicas', text: `${node.id} does not reach ${token}: ${read.status} ${read.text}` });
+        stuck.set(node, { rule: 'answers', text: `${node.id} does not reach ${token}: ${read.status} ${read.text}` });
     }
     const behind = await workload.endConsumers(token.slice(token.lastIndexOf('/') + 1));
     // A stuck node must not hide that the others have lost a write.
@@ -123,7 +123,8 @@ class Run {
     if (current.length === 0) return [...stuck.values(), ...this.unexpectedExits()];
     this.evidence = await collectEvidence(cluster, this.recorder, current, token);
     const watch = behind.map((text): Finding => ({ rule: 'watch', text }));
-    return [...stuck.values(), ...watch, ...checkEvidence(this.evidence), ...(await this.#otherFindings(current))];
+    const others = stuck.size > 0 ? [...stuck.values(), ...this.unexpectedExits()] : await this.#otherFindings(intact);
+    return [...watch, ...checkEvidence(this.evidence), ...others];
   }
 
   async #otherFindings(intact: readonly NodeProcess[]): Promise<readonly Finding[]> {
