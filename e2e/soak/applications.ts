@@ -10,6 +10,8 @@ import { CONSUMER, COUNTER, RELEASE_KEYS } from './layout.ts';
 import type { CounterWrite, Survey } from './subscribers.ts';
 
 const AGENTS = 2;
+/** One for the consumer, and one for its source. */
+const STREAMS_PER_INSTANCE = 2;
 
 export class Applications {
   readonly #agents: { readonly child: ChildProcess; log: string }[] = [];
@@ -50,9 +52,9 @@ export class Applications {
     return this.#surveys.get('instances')?.stale !== 0;
   }
 
-  get retriesPerInstance(): number {
+  get retriesPerStream(): number {
     const { retries, total } = must(this.#surveys.get('instances'), 'the instances have subscribed');
-    return retries / total;
+    return retries / total / STREAMS_PER_INSTANCE;
   }
 
   get agentLogs(): readonly string[] {

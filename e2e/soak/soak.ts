@@ -8,7 +8,7 @@ import { until } from '../../testing/harness/until.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { Applications } from './applications.ts';
-import type { Subject } from './outages.ts';
+import { MAJORITY_FROZEN, type Subject } from './outages.ts';
 import { Production } from './production.ts';
 import { checkGrowth, checkStore, diskMiBOf, heapMiBOf, residentMiBOf, socketsOf, type Usage } from './usage.ts';
 import { type Report, Workload } from './workload.ts';
@@ -16,9 +16,9 @@ import { type Report, Workload } from './workload.ts';
 /** Three outages, and a calm period before and after each. */
 const PERIODS = 7;
 const RESUME_MS_MAX = 3_000;
-/** The other subscribers take longer than the instances, because one thread makes all their TLS handshakes. */
-const RECOVER_SECONDS_MAX = { instances: 60, all: 240 } as const;
-/** Mean of the instances, in any period. The other subscribers would saturate their thread before they reached it. */
+/** `withHandshakes` applies where one thread first has to make thousands of TLS handshakes. */
+const RECOVER_SECONDS_MAX = { plain: 60, withHandshakes: 240 } as const;
+/** Mean of the instances' streams, in any period. The other subscribers would saturate their thread before they reached it. */
 const RETRIES_PER_MINUTE_MAX = 20;
 /** Time that an activity may take beyond an outage. */
 const PATIENCE_MS = 300_000;
@@ -120,6 +120,10 @@ export class Soak {
   async #recover(production: Production, name: string): Promise<void> {
     const { cluster } = production;
     const startMs = performance.now();
+    const elapsedSeconds = (): number => Math.round((performance.now() - startMs) / 1000);
+    await production.until('no instance is stale', () => !this.#applications.hasStaleInstances);
+    const instances = elapsedSeconds();
+    for (const node of cluster.nodes) await production.until(`${node.id} responds`, async () => cluster.status(node));
     await timeToWrite(cluster, cluster.nodes);
     for (const node of cluster.nodes)
       await production.until(`${node.id} is healthy`, async () => {
@@ -127,13 +131,16 @@ export class Soak {
         if (verdict !== 'healthy') throw new Error(JSON.stringify(reasons));
         return true;
       });
-    const elapsedSeconds = (): number => Math.round((performance.now() - startMs) / 1000);
-    await production.until('no instance is stale', () => !this.#applications.hasStaleInstances);
-    const instances = elapsedSeconds();
+    const nodes = elapsedSeconds();
     await production.until('no application is stale', async () => (await this.#applications.survey()).stale === 0);
     const all = elapsedSeconds();
-    const ok = instances <= RECOVER_SECONDS_MAX.instances && all <= RECOVER_SECONDS_MAX.all;
-    this.#options.report(`${name}: nodes and instances had recovered after ${instances} s, all applications after ${all} s`, ok);
+    const { plain, withHandshakes } = RECOVER_SECONDS_MAX;
+    // Without a quorum, subscribers fill the accept queues of frozen nodes.
+    const ok = instances <= plain && (nodes <= plain || name === MAJORITY_FROZEN) && all <= withHandshakes;
+    this.#options.report(
+      `${name}: instances had recovered after ${instances} s, nodes after ${nodes} s, all applications after ${all} s`,
+      ok,
+    );
   }
 
   async #calm(cluster: RealCluster, workload: Workload): Promise<readonly Usage[]> {
@@ -161,13 +168,13 @@ export class Soak {
 
   async #period(cluster: RealCluster, name: string, check?: () => Promise<unknown>): Promise<readonly Usage[]> {
     const from = this.#samples.length;
-    const before = this.#applications.retriesPerInstance;
+    const before = this.#applications.retriesPerStream;
     for (let left = Math.round(this.#periodMs / this.#sampleMs); left > 0; left -= 1) {
       await pause(this.#sampleMs);
       this.#samples.push(this.#measure(cluster));
       await check?.();
     }
-    const retriesPerMinute = Number((((this.#applications.retriesPerInstance - before) / this.#periodMs) * 60_000).toFixed(1));
+    const retriesPerMinute = Number((((this.#applications.retriesPerStream - before) / this.#periodMs) * 60_000).toFixed(1));
     this.#options.report(
       `${name}: ${JSON.stringify({ ...this.#samples.at(-1), retriesPerMinute })}`,
       retriesPerMinute <= RETRIES_PER_MINUTE_MAX,
