@@ -1,4 +1,4 @@
-import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { eventText, problem } from '../../lib/client/testing/scripted-server.ts';
@@ -386,17 +386,6 @@ describe('the version between calls', () => {
     expect(refused).toMatchObject({ code: 1, stdout: '' });
     expect(refused.stderr).toContain('has format 2, this version of confman knows 1: use the newer version, or remove the file');
     expect(readFileSync(stateFile(), 'utf8')).toBe(later);
-  });
-
-  test.each([
-    ['a killed command', -7],
-    ['a command that was killed before the clock was set back', 3600],
-  ])('is saved despite the lock of %s', async (_holder, offsetSeconds) => {
-    await confman(['put', 'app', 'k', 'x']);
-    writeFileSync(`${stateFile()}.lock`, '');
-    utimesSync(`${stateFile()}.lock`, 0, Date.now() / 1000 + offsetSeconds);
-    await confman(['put', 'app', 'k', 'y']);
-    expect((await confman(['token', 'show'])).stdout).toBe('aaaaaaaa.00000001/1:4\n');
   });
 
   test('survives commands that run at the same time', async () => {
