@@ -9,7 +9,7 @@ const nextConfig: NextConfig = {
   skipTrailingSlashRedirect: true,
   // The node is loaded at run time from its own bundle; Next must not look into what it stands on.
   serverExternalPackages: ['better-sqlite3', 'fastify', 'pino', 'prom-client', 'undici', '@node-rs/crc32'],
-  // `npm test` checks the types of the whole tree; starting a node must not wait for that, nor fail for a test's sake.
+  // `npm run check` checks the types of the whole tree; starting a node must not wait for that, nor fail for a test's sake.
   typescript: { ignoreBuildErrors: true },
   turbopack: {
     rules: {

@@ -44,9 +44,8 @@ export const BUILD = {
   minutesMax: 15,
 };
 
-/** Stages that only read the sources. The build begins among them. @type {readonly Stage[]} */
-const CHECKS = [
-  { name: 'format', title: 'formatting', kind: 'check', command: ['oxfmt', '--check'], needs: 'packages', minutesMax: 3 },
+/** Static analysis, which takes minutes. @type {readonly Stage[]} */
+export const ANALYSIS = [
   { name: 'lint', title: 'lint and types', kind: 'check', command: ['oxlint'], needs: 'packages', minutesMax: 15 },
   { name: 'dead', title: 'dead code', kind: 'check', command: ['knip'], needs: 'packages', minutesMax: 5 },
   {
@@ -57,7 +56,12 @@ const CHECKS = [
     needs: 'packages',
     minutesMax: 5,
   },
+];
+
+/** The build, and the fast checks that run beside it. @type {readonly Stage[]} */
+const CHECKS = [
   BUILD,
+  { name: 'format', title: 'formatting', kind: 'check', command: ['oxfmt', '--check'], needs: 'packages', minutesMax: 3 },
   {
     name: 'audit',
     title: 'vulnerabilities of packages',
@@ -105,7 +109,7 @@ const LONG = [
 
 /** @type {Readonly<Record<import('./suites.mjs').Suite, readonly Stage[]>>} */
 export const STAGES = {
-  quick: [...CHECKS, { ...FAULTS, beside: 'waits' }, UNIT, SIM, CLI, API, PACKAGES, BROWSER],
-  long: [BUILD, ...LONG],
-  all: [...CHECKS, ...LONG],
+  quick: [...CHECKS, { ...FAULTS, beside: 'waits' }, SIM, UNIT, CLI, { ...BROWSER, beside: 'waits' }, API, PACKAGES],
+  long: [...ANALYSIS, BUILD, ...LONG],
+  all: [...ANALYSIS, ...CHECKS, ...LONG],
 };

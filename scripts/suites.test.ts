@@ -12,8 +12,9 @@ const featuresIn = (folder: string): string[] =>
     .map(({ name }) => name)
     .toSorted();
 
-test('every listed file exists', () => {
-  expect(Object.values(LISTED).flatMap(({ files }) => files.filter((file) => !existsSync(join(ROOT, file))))).toEqual([]);
+test('every listed file or folder exists', () => {
+  const paths = Object.values(LISTED).flatMap(({ files }) => files.map((file) => file.replace('**/*.test.ts', '')));
+  expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
 });
 
 test.each(Object.entries(LONG_SELECTION))('the long suite runs a selection of %s, and a release check runs all of it', (name, files) => {
@@ -38,6 +39,10 @@ test('a project that is split runs in both suites, and every other one in exactl
   const runs = (name: string): number => [...STAGES.quick, ...STAGES.long].filter((stage) => stage.name === name).length;
   expect(projects).toEqual(expect.arrayContaining(Object.keys(LISTED)));
   expect(projects.map((name) => [name, runs(name)])).toEqual(projects.map((name) => [name, name in LISTED ? 2 : 1]));
+});
+
+test('the two suites together have every stage', () => {
+  expect(new Set([...STAGES.quick, ...STAGES.long].map(({ name }) => name))).toEqual(new Set(STAGES.all.map(({ name }) => name)));
 });
 
 test('the quick suite tests every feature of the server on real processes', () => {

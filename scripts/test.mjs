@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { NOT_RUN } from './audit.mjs';
 import { ensureChromium } from './browser.mjs';
 import { checkNode, ensureInstalled, ensurePackages, ROOT, SetupError, WORK_DIR } from './install.mjs';
-import { BUILD, STAGES } from './stages.mjs';
+import { ANALYSIS, BUILD, STAGES } from './stages.mjs';
 import { ensureParsers } from './parsers.mjs';
 import { signalGroup } from './process-group.mjs';
 import { ensureStores } from './stores.mjs';
@@ -102,6 +102,8 @@ const strictly = (tally) => (chosenSuite() === 'long' ? failSkipped(tally) : tal
 async function runStage(stage, output) {
   const file = join(REPORTS, `${chosenSuite()}-${stage.name}.json`);
   rmSync(file, { force: true });
+  // Nodes of a stage that runs beside others listen on other ports than theirs.
+  const ports = output === 'inherit' ? {} : { TEST_PORTS: '6' };
   switch (stage.kind) {
     case 'check': {
       const exitStatus = await run(stage.command, {}, stage, output);
@@ -114,15 +116,13 @@ async function runStage(stage, output) {
     }
     case 'vitest': {
       const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
-      // Nodes of a stage that runs beside others listen on other ports than theirs.
-      const ports = output === 'inherit' ? {} : { TEST_PORTS: '6' };
       const exitStatus = await run([...stage.command, ...reporters], { CONFMAN_BUILD: 'none', ...ports }, stage, output);
       const report = /** @type {import('./tally.mjs').VitestReport | null} */ (readReport(file));
       return strictly(reconcile(report === null ? null : tallyVitest(report), exitStatus));
     }
     case 'playwright': {
       ensureChromium();
-      const env = { CONFMAN_BUILD: 'none', PLAYWRIGHT_JSON_OUTPUT_FILE: file };
+      const env = { CONFMAN_BUILD: 'none', PLAYWRIGHT_JSON_OUTPUT_FILE: file, ...ports };
       const exitStatus = await run([...stage.command, '--reporter=list,json'], env, stage, output);
       const report = /** @type {import('./tally.mjs').PlaywrightReport | null} */ (readReport(file));
       return strictly(reconcile(report === null ? null : tallyPlaywright(report), exitStatus));
@@ -198,14 +198,16 @@ function choiceOf(args) {
   const { suite: requested, only } = optionsOf(args);
   const suite = /** @type {const} */ (['quick', 'long', 'all']).find((known) => known === requested);
   if (suite === undefined) throw new SetupError(USAGE);
-  const known = STAGES[suite].map(({ name }) => name);
+  // `--only` selects static analysis in any suite.
+  const stages = only === undefined ? STAGES[suite] : [...new Set([...ANALYSIS, ...STAGES[suite]])];
+  const known = stages.map(({ name }) => name);
   // `tidy` is the name that the stage has in version 0.1.0.
   const names = only?.split(',').map((name) => (name === 'tidy' ? 'architecture' : name)) ?? known;
   if (names.some((name) => !known.includes(name)))
     throw new SetupError(`${USAGE}; the stages of the ${suite} suite are ${known.join(', ')}`);
-  const chosen = STAGES[suite].filter(({ name }) => names.includes(name));
+  const chosen = stages.filter(({ name }) => names.includes(name));
   const builds = chosen.some(({ needs }) => needs === 'build');
-  return { suite, stages: STAGES[suite].filter((stage) => chosen.includes(stage) || (stage === BUILD && builds)) };
+  return { suite, stages: stages.filter((stage) => chosen.includes(stage) || (stage === BUILD && builds)) };
 }
 
 /**
