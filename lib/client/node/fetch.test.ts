@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { createServer as createHttp, type ServerResponse } from 'node:http';
-import { type AddressInfo, createServer } from 'node:net';
-import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import tls from 'node:tls';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { eventText, ScriptedServer } from '../testing/scripted-server.ts';
 import { type NodeFetch, httpFetch } from './http-fetch.ts';
 import { undiciFetch } from './undici-fetch.ts';
@@ -131,6 +132,25 @@ describe.each([
     await (await node.fetch(url, { ...init, signal: new AbortController().signal })).text();
     expect(connections).toBe(2);
   });
+
+  // `httpFetch` leaves streams to their signals.
+  test.each(create === httpFetch ? ['abort'] : ['abort', 'close'])(
+    'a stream gives up its TLS handshake on %s, before any timeout',
+    async (end) => {
+      const silent = createServer().listen(0, '127.0.0.1');
+      onTestFinished(() => void silent.close());
+      await once(silent, 'listening');
+      const connect = vi.spyOn(tls, 'connect');
+      const [url, stream] = [`https://127.0.0.1:${(silent.address() as AddressInfo).port}/`, new AbortController()];
+      const opened = node.fetch(url, { ...plain, method: 'GET', headers: {}, lasting: true, signal: stream.signal }).catch(() => null);
+      const [accepted] = (await once(silent, 'connection')) as [Socket];
+      await once(accepted, 'data');
+      if (end === 'abort') stream.abort();
+      else await node.close();
+      await opened;
+      expect(connect.mock.results.map(({ value }) => (value as Socket).destroyed)).toEqual([true]);
+    },
+  );
 
   test('streams that stay open take no connection from other requests', async () => {
     const narrow = create({ connectionsMax: 1 });
