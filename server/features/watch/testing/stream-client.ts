@@ -1,9 +1,12 @@
 /** The client of one event stream on a socket in memory, so that a test decides when it takes data. */
-import { Socket } from 'node:net';
+import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { FastifyInstance } from 'fastify';
 import type { Received } from '../../../http/testing/sse.ts';
 
 type Done = (error?: Error | null) => void;
+
+/** The default depends on the version of Node.js. */
+const SOCKET_OPTIONS: SocketConstructorOpts & { readonly highWaterMark: number } = { highWaterMark: 16 * 1024 };
 
 export class StreamClient extends Socket {
   readonly events: Received[] = [];
@@ -19,7 +22,7 @@ export class StreamClient extends Socket {
   #text = '';
 
   constructor(app: FastifyInstance, path: string, headers: Readonly<Record<string, string>>) {
-    super();
+    super(SOCKET_OPTIONS);
     app.server.emit('connection', this);
     const lines = Object.entries({ host: 'node.invalid', ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
     this.push(`GET ${path} HTTP/1.1\r\n${lines.join('')}\r\n`);
