@@ -25,6 +25,7 @@ export class StreamPool {
 
   async request(request: StreamRequest): Promise<Dispatcher.ResponseData> {
     if (this.#isDestroyed) throw new errors.ClientDestroyedError();
+    request.signal.throwIfAborted();
     const idle = this.#idleByOrigin.get(request.origin) ?? [];
     this.#idleByOrigin.set(request.origin, idle);
     const client = idle.pop() ?? this.#createClient(request.origin);
