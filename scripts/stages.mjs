@@ -1,4 +1,4 @@
-// The stages of `npm test` and `npm run test:long`, in order: cheap ones first.
+// The stages of `npm test` and `npm run test:long`, in order.
 
 /**
  * @typedef {object} Stage
@@ -9,9 +9,9 @@
  * @property {readonly string[]} command a program of node_modules/.bin, or node, and its arguments; reporters are added by kind
  * @property {'packages' | 'installation' | 'build'} needs what must be there before: packages as they come, SQLite compiled as well, or
  * what `npm run build` makes too
- * @property {'waits' | 'computes'} [beside] it runs concurrently with later stages: `waits` if it mostly leaves processors idle, `computes`
+ * @property {'waits' | 'computes'} [beside] it runs concurrently with later stages: `waits` if it often leaves a processor idle, `computes`
  * if it is CPU-bound and independent of time, so it gets the lowest priority
- * @property {true} [apart] it begins when the stages that wait have ended
+ * @property {true} [apart] it begins when the stages that wait have ended, which frees their ports
  * @property {number} minutesMax a stage that takes longer hangs: it is ended and has failed
  */
 
@@ -102,7 +102,7 @@ const LONG = [
   UNIT,
   CLI,
   API,
-  // Packing writes to dist/, from which the other stages start their nodes.
+  // Packing writes to dist/, from which the other stages start their nodes. The quick suite does not pack.
   { ...PACKAGES, apart: true },
   BROWSER,
 ];

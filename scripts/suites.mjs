@@ -35,7 +35,7 @@ const onProcesses = [...new Set(Object.values(ON_PROCESSES).flat())];
 
 /** @type {Readonly<Record<string, { suite: Suite, files: readonly string[] }>>} */
 export const LISTED = {
-  // Features on clusters in memory, comparisons with other programs, the stores of the external log, and the slowest files.
+  // Features, which `ON_PROCESSES` covers; comparisons with other programs; the stores of the external log; the slowest files.
   unit: {
     suite: 'long',
     files: [
@@ -47,7 +47,8 @@ export const LISTED = {
       'server/external-log/postgres/pooler.test.ts',
       'server/external-log/postgres/postgres-log.test.ts',
       'server/external-log/postgres/psql.test.ts',
-      'server/features/**/*.test.ts',
+      'server/features/!(api-reference)/**/*.test.ts',
+      'server/features/*.test.ts',
       'server/log/crash.test.ts',
       'server/main/offline/restore-backup.test.ts',
       'server/main/public-server.test.ts',
@@ -60,7 +61,14 @@ export const LISTED = {
   },
   cli: {
     suite: 'long',
-    files: ['server/cli/commands/**/*.test.ts', 'server/cli/help/global-options.test.ts', 'server/cli/real-api.test.ts'],
+    files: [
+      'server/cli/commands/!(applications)/**/*.test.ts',
+      'server/cli/commands/applications/agent/agent.test.ts',
+      'server/cli/commands/applications/agent/api-suite.test.ts',
+      'server/cli/commands/applications/supervision/scenarios.test.ts',
+      'server/cli/help/global-options.test.ts',
+      'server/cli/real-api.test.ts',
+    ],
   },
   sim: { suite: 'quick', files: ['testing/sim/seeds-1.sim.test.ts', 'testing/sim/rollouts/quick.sim.test.ts'] },
   api: { suite: 'quick', files: [API] },

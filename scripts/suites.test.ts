@@ -13,7 +13,7 @@ const featuresIn = (folder: string): string[] =>
     .toSorted();
 
 test('every listed file or folder exists', () => {
-  const paths = Object.values(LISTED).flatMap(({ files }) => files.map((file) => file.replace('**/*.test.ts', '')));
+  const paths = Object.values(LISTED).flatMap(({ files }) => files.map((file) => file.replace(/[!*].*/, '')));
   expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
 });
 
