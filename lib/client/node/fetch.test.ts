@@ -181,6 +181,24 @@ describe.each([
   });
 });
 
+test('undici limits the concurrent handshakes of streams to one origin, and skips those that were aborted', async () => {
+  const [silent, other, node] = [createServer().listen(0, '127.0.0.1'), await ScriptedServer.start(), undiciFetch({ connectionsMax: 1 })];
+  onTestFinished(async () => void (await Promise.all([node.close(), silent.close(), other.stop()])));
+  const connect = vi.spyOn(tls, 'connect');
+  const init = { ...plain, method: 'GET', headers: {}, lasting: true } as const;
+  const [first, second, third] = [new AbortController(), new AbortController(), new AbortController()];
+  for (const { signal } of [first, second, third])
+    node.fetch(`https://127.0.0.1:${(silent.address() as AddressInfo).port}/`, { ...init, signal }).catch(() => null);
+  await once(silent, 'connection');
+  expect(connect).toHaveBeenCalledTimes(1);
+  second.abort();
+  first.abort();
+  await once(silent, 'connection');
+  other.script(() => ({ body: '1' }));
+  expect(await (await node.fetch(other.url, { ...init, signal: third.signal })).text()).toBe('1');
+  expect(connect).toHaveBeenCalledTimes(2);
+});
+
 test('undici reuses the connection of a refused stream, and opens no stream after close', async () => {
   const [server, node, sockets] = [await ScriptedServer.start(), undiciFetch(), new Set()];
   onTestFinished(async () => server.stop());

@@ -1,5 +1,5 @@
 /**
- * Limits the requests to one origin that await a response. undici's own queue keeps aborted requests, and closes a connection for each of
+ * Limits the pending requests or handshakes to one origin. undici's own queue keeps aborted requests, and closes a connection for each of
  * them. After an outage, those handshakes would make further requests expire, so that a busy client never recovers.
  */
 import { onAbort } from '../../kernel/on-abort.ts';

@@ -1,26 +1,29 @@
 /**
  * Gives each stream or long poll a connection, without a limit. undici's own pool reconnects after each aborted request, which would double
- * the TLS handshakes of a failover. It also leaves an aborted handshake to a timeout that takes minutes on a busy event loop.
+ * the TLS handshakes of a failover.
  */
-import { Socket } from 'node:net';
+import { callbackify } from 'node:util';
 import { type buildConnector, Client, type Dispatcher, errors } from 'undici';
 import { onAbort } from '../../kernel/on-abort.ts';
+import { type Connector, connectSocket } from './connect.ts';
+import { RequestQueue } from './request-queue.ts';
 
-/** undici's connector returns its socket, although its type does not say so. */
-type Connector = (...args: Parameters<buildConnector.connector>) => unknown;
 type StreamRequest = Dispatcher.RequestOptions & { readonly origin: string; readonly signal: AbortSignal };
 
 export class StreamPool {
   readonly #settings: Client.Options;
   readonly #connect: Connector;
-  readonly #clients = new Set<Client>();
-  readonly #connecting = new WeakMap<Client, Socket>();
+  readonly #handshakesMax: number;
+  readonly #handshakesByOrigin = new Map<string, RequestQueue>();
+  readonly #clients = new Map<Client, AbortController>();
   readonly #idleByOrigin = new Map<string, Client[]>();
   #isDestroyed = false;
 
-  constructor(settings: Client.Options, connect: Connector) {
+  /** @param handshakesMax per origin. A thousand concurrent handshakes can all miss their deadlines, at each retry again. */
+  constructor(settings: Client.Options, connect: Connector, handshakesMax: number) {
     this.#settings = settings;
     this.#connect = connect;
+    this.#handshakesMax = handshakesMax;
   }
 
   async request(request: StreamRequest): Promise<Dispatcher.ResponseData> {
@@ -48,26 +51,24 @@ export class StreamPool {
 
   async destroy(): Promise<void> {
     this.#isDestroyed = true;
-    await Promise.all([...this.#clients].map(async (client) => this.#discard(client)));
+    await Promise.all([...this.#clients.keys()].map(async (client) => this.#discard(client)));
   }
 
   #createClient(origin: string): Client {
-    const connect: buildConnector.connector = (options, callback) => {
-      const socket = this.#connect(options, (...result) => {
-        this.#connecting.delete(client);
-        callback(...result);
-      });
-      if (socket instanceof Socket) this.#connecting.set(client, socket);
-    };
-    const client = new Client(origin, { ...this.#settings, connect });
-    this.#clients.add(client);
+    const queue = this.#handshakesByOrigin.get(origin) ?? new RequestQueue(this.#handshakesMax);
+    this.#handshakesByOrigin.set(origin, queue);
+    const lifetime = new AbortController();
+    const connect = callbackify(async (options: buildConnector.Options) =>
+      queue.run(lifetime.signal, async () => connectSocket(this.#connect, options, lifetime.signal)),
+    );
+    const client = new Client(origin, { ...this.#settings, connect: connect as buildConnector.connector });
+    this.#clients.set(client, lifetime);
     return client;
   }
 
   async #discard(client: Client): Promise<void> {
+    this.#clients.get(client)?.abort();
     this.#clients.delete(client);
-    // Only an error makes the connector cancel its timeout.
-    this.#connecting.get(client)?.destroy(new errors.ClientDestroyedError());
     await client.destroy();
   }
 }

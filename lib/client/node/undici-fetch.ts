@@ -24,7 +24,7 @@ function createAgents(connections: number, secureContext: SecureContext | null):
   return {
     requests: new Agent({ ...timeouts, connect, connections }),
     // Streams share a connector, which resumes TLS sessions.
-    streams: new StreamPool(timeouts, buildConnector(connect)),
+    streams: new StreamPool(timeouts, buildConnector(connect), connections),
   };
 }
 
