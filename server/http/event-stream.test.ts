@@ -1,6 +1,8 @@
-import { EventEmitter } from 'node:events';
-import type { ServerResponse } from 'node:http';
-import { describe, expect, test } from 'vitest';
+import { EventEmitter, once } from 'node:events';
+import { createServer, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { encodeEvent, framesOf } from '../services/streams/stream-event.ts';
 import { encodeLines, pumpStream, sendEvents } from './event-stream.ts';
 
@@ -107,6 +109,46 @@ describe('pumpStream', () => {
     expect([await pumped, source.returned()]).toEqual(['cut', true]);
   });
 });
+
+/** Makes a response buffer its writes until the next tick, as Node.js 26 does. */
+function bufferWrites(response: ServerResponse): void {
+  const write = response.write.bind(response);
+  let buffered = 0;
+  Object.defineProperty(response, 'writableLength', { get: () => buffered + (response.socket?.writableLength ?? 0) });
+  response.write = (piece: Uint8Array) => {
+    buffered += piece.length;
+    process.nextTick(() => {
+      buffered -= piece.length;
+      write(piece);
+    });
+    return true;
+  };
+}
+
+test.each([false, true])('a small event does not overtake a large one on a real socket; forced buffering: %s', async (isForced) => {
+  const events = [1, 20_000, 1, 9_000, 9_000, 1, 70_000, 1].map((size, at) => ({ event: 'change', data: `${at}`.repeat(size) }));
+  const server = createServer().listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const received = fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}`).then(async (response) => response.text());
+  const [, response] = (await once(server, 'request')) as [unknown, ServerResponse];
+  response.flushHeaders();
+  if (isForced) bufferWrites(response);
+  await sendEvents(
+    response,
+    async (sink) => {
+      for (const event of events) {
+        sink.write(framesOf(event));
+        await sink.flushed();
+      }
+      await nextTurn();
+    },
+    new AbortController().signal,
+  );
+  expect(abridge(await received)).toBe(abridge(`retry: 1000\n\n${events.map((event) => encodeEvent(event)).join('')}`));
+});
+
+const abridge = (text: string): string => text.replaceAll(/(\d)\1{9,}/g, (run) => `${run.length} times ${run[0]}`);
 
 describe('encoding', () => {
   test('keeps an event in its frame, whatever its data', () => {

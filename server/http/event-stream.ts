@@ -102,8 +102,10 @@ class ResponseSink implements EventSink {
 
   /** Writes to an idle socket directly. The response would frame the same bytes again for every stream, in four buffers. */
   #writeAtOnce(frames: Frames): boolean {
-    const { socket, chunkedEncoding } = this.#response;
+    const { socket, chunkedEncoding, writableLength } = this.#response;
     if (!(socket instanceof Socket) || !chunkedEncoding || socket.writableLength + frames.bytes.length >= PIECE_BYTES) return false;
+    // Node.js 26 buffers writes in the response, which these frames must not overtake.
+    if (writableLength > socket.writableLength) return false;
     if (socket.writable) socket.write(chunkOf(frames));
     return true;
   }
