@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer as createHttp, type ServerResponse } from 'node:http';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import net, { type AddressInfo, createServer, type Socket } from 'node:net';
 import tls from 'node:tls';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { eventText, ScriptedServer } from '../testing/scripted-server.ts';
@@ -197,6 +197,17 @@ test('undici limits the concurrent handshakes of streams to one origin, and skip
   other.script(() => ({ body: '1' }));
   expect(await (await node.fetch(other.url, { ...init, signal: third.signal })).text()).toBe('1');
   expect(connect).toHaveBeenCalledTimes(2);
+});
+
+test('undici connects the newest waiting stream first', async () => {
+  const [server, node] = [await ScriptedServer.start(), undiciFetch({ connectionsMax: 1 })];
+  onTestFinished(async () => void (await Promise.all([node.close(), server.stop()])));
+  server.script(({ path }) => ({ handle: (response) => response.end(`${response.socket?.remotePort} ${path}`) }));
+  const connect = vi.spyOn(net, 'connect');
+  const init = { ...plain, method: 'GET', headers: {}, lasting: true, signal: new AbortController().signal } as const;
+  const texts = await Promise.all([0, 1, 2].map(async (at) => (await node.fetch(`${server.url}/${at}`, init)).text()));
+  const [first, second, third] = connect.mock.results.map(({ value }) => (value as Socket).localPort);
+  expect(texts).toEqual([`${first} /0`, `${third} /1`, `${second} /2`]);
 });
 
 test('undici reuses the connection of a refused stream, and opens no stream after close', async () => {

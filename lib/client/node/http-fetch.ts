@@ -14,7 +14,7 @@ export interface NodeFetch {
 }
 
 export interface NodeFetchOptions {
-  /** Maximum number of connections for requests. Streams have connections of their own, which do not count. */
+  /** Maximum number of connections for requests. Streams have their own, of which `undiciFetch` opens as many at a time. */
   readonly connectionsMax?: number | undefined;
   /** Certificate authorities (PEM) to trust instead of the system's. A function is called before each request. */
   readonly ca?: Authorities | undefined;

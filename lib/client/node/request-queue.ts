@@ -6,9 +6,11 @@ import { onAbort } from '../../kernel/on-abort.ts';
 
 export class RequestQueue {
   readonly #waiting = new Set<() => void>();
+  readonly #order: 'fifo' | 'lifo';
   #freeSlots: number;
 
-  constructor(slots: number) {
+  constructor(slots: number, order: 'fifo' | 'lifo' = 'fifo') {
+    this.#order = order;
     this.#freeSlots = slots;
   }
 
@@ -20,7 +22,7 @@ export class RequestQueue {
       signal.throwIfAborted();
       return await send();
     } finally {
-      const [next] = this.#waiting;
+      const [next] = this.#order === 'fifo' ? this.#waiting : [...this.#waiting].slice(-1);
       if (next === undefined) this.#freeSlots++;
       else next();
     }

@@ -55,7 +55,8 @@ export class StreamPool {
   }
 
   #createClient(origin: string): Client {
-    const queue = this.#handshakesByOrigin.get(origin) ?? new RequestQueue(this.#handshakesMax);
+    // Under overload, the oldest stream would expire during its handshake.
+    const queue = this.#handshakesByOrigin.get(origin) ?? new RequestQueue(this.#handshakesMax, 'lifo');
     this.#handshakesByOrigin.set(origin, queue);
     const lifetime = new AbortController();
     const connect = callbackify(async (options: buildConnector.Options) =>
