@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 
 import { NOT_RUN } from './audit.mjs';
 import { ensureChromium } from './browser.mjs';
-import { checkNode, ensureInstalled, ensurePackages, ROOT, SetupError, WORK_DIR } from './install.mjs';
+import { checkNode, ensureInstalled, ensurePackages, isInstalled as isCompiled, ROOT, SetupError, WORK_DIR } from './install.mjs';
 import { ANALYSIS, BUILD, STAGES } from './stages.mjs';
 import { ensureParsers } from './parsers.mjs';
 import { signalGroup } from './process-group.mjs';
@@ -225,7 +225,7 @@ async function runAll(stages) {
   /** Ends of the stages that run beside others. @type {Record<NonNullable<Stage['beside']>, (() => Promise<Outcome>)[]>} */
   const background = { waits: [], computes: [] };
   // SQLite is compiled on one processor while the other does what can be done without it.
-  isCompiling = true;
+  isCompiling = !isCompiled();
   const compilation = timed('compiled packages', async () => ensureInstalled().then(() => PASSED)).finally(() => {
     isCompiling = false;
   });
