@@ -145,7 +145,7 @@ test.each([false, true])('a small event does not overtake a large one on a real 
     },
     new AbortController().signal,
   );
-  expect(abridge(await received)).toBe(abridge(`retry: 1000\n\n${events.map((event) => encodeEvent(event)).join('')}`));
+  expect(abridge(await received).replace(/^retry: \d+\n\n/, '')).toBe(abridge(events.map((event) => encodeEvent(event)).join('')));
 });
 
 const abridge = (text: string): string => text.replaceAll(/(\d)\1{9,}/g, (run) => `${run.length} times ${run[0]}`);

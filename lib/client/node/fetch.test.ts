@@ -183,7 +183,8 @@ describe.each([
 
 test('undici limits the concurrent handshakes of streams to one origin, and skips those that were aborted', async () => {
   const [silent, other, node] = [createServer().listen(0, '127.0.0.1'), await ScriptedServer.start(), undiciFetch({ connectionsMax: 1 })];
-  onTestFinished(async () => void (await Promise.all([node.close(), silent.close(), other.stop()])));
+  onTestFinished(async () => void (await Promise.all([node.close(), other.stop()])));
+  onTestFinished(() => void silent.close());
   const connect = vi.spyOn(tls, 'connect');
   const init = { ...plain, method: 'GET', headers: {}, lasting: true } as const;
   const [first, second, third] = [new AbortController(), new AbortController(), new AbortController()];

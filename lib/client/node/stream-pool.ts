@@ -2,7 +2,6 @@
  * Gives each stream or long poll a connection, without a limit. undici's own pool reconnects after each aborted request, which would double
  * the TLS handshakes of a failover.
  */
-import { callbackify } from 'node:util';
 import { type buildConnector, Client, type Dispatcher, errors } from 'undici';
 import { onAbort } from '../../kernel/on-abort.ts';
 import { type Connector, connectSocket } from './connect.ts';
@@ -59,10 +58,16 @@ export class StreamPool {
     const queue = this.#handshakesByOrigin.get(origin) ?? new RequestQueue(this.#handshakesMax, 'lifo');
     this.#handshakesByOrigin.set(origin, queue);
     const lifetime = new AbortController();
-    const connect = callbackify(async (options: buildConnector.Options) =>
-      queue.run(lifetime.signal, async () => connectSocket(this.#connect, options, lifetime.signal)),
-    );
-    const client = new Client(origin, { ...this.#settings, connect: connect as buildConnector.connector });
+    const connect = async (...[options, callback]: Parameters<buildConnector.connector>): Promise<void> => {
+      let socket;
+      try {
+        socket = await queue.run(lifetime.signal, async () => connectSocket(this.#connect, options, lifetime.signal));
+      } catch (error) {
+        return callback(error as Error, null);
+      }
+      return callback(null, socket);
+    };
+    const client = new Client(origin, { ...this.#settings, connect: (...args) => void connect(...args) });
     this.#clients.set(client, lifetime);
     return client;
   }
