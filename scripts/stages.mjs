@@ -11,7 +11,7 @@
  * what `npm run build` makes too
  * @property {'waits' | 'computes'} [beside] it runs concurrently with later stages: `waits` if it often leaves a processor idle, `computes`
  * if it is CPU-bound and independent of time, so it gets the lowest priority
- * @property {true} [apart] it begins when the stages that wait have ended, which frees their ports
+ * @property {3 | 6 | 9} [ports] `TEST_PORTS` for its nodes, if it runs beside other stages that start some
  * @property {number} minutesMax a stage that takes longer hangs: it is ended and has failed
  */
 
@@ -89,27 +89,15 @@ const BROWSER = {
   kind: 'playwright',
   command: ['playwright', 'test'],
   needs: 'build',
-  apart: true,
   minutesMax: 60,
 };
 
-/** @type {readonly Stage[]} */
-const LONG = [
-  SIM,
-  vitest('encryption', 'encryption, on every log', 'build', 60),
-  ROLLOUTS,
-  FAULTS,
-  UNIT,
-  CLI,
-  API,
-  // Packing writes to dist/, from which the other stages start their nodes. The quick suite does not pack.
-  { ...PACKAGES, apart: true },
-  BROWSER,
-];
+/** No stage with nodes runs beside these, because packing writes to dist/. The quick suite does not pack. @type {readonly Stage[]} */
+const LONG = [SIM, vitest('encryption', 'encryption, on every log', 'build', 60), ROLLOUTS, FAULTS, UNIT, CLI, API, PACKAGES, BROWSER];
 
 /** @type {Readonly<Record<import('./suites.mjs').Suite, readonly Stage[]>>} */
 export const STAGES = {
-  quick: [...CHECKS, { ...FAULTS, beside: 'waits' }, SIM, UNIT, CLI, { ...BROWSER, beside: 'waits' }, API, PACKAGES],
+  quick: [...CHECKS, SIM, UNIT, { ...BROWSER, beside: 'waits', ports: 3 }, { ...FAULTS, beside: 'waits', ports: 6 }, API, PACKAGES, CLI],
   long: [...ANALYSIS, BUILD, ...LONG],
   all: [...ANALYSIS, ...CHECKS, ...LONG],
 };

@@ -1,5 +1,5 @@
-// Which test files belong to `npm test` (quick), and which to `npm run test:long`. For each Vitest project one suite is listed, and the
-// other one has all remaining files, unless `LONG_SELECTION` narrows them.
+// Which test files belong to `npm test` (quick), and which to `npm run test:long`. The long suite has all files that are not
+// listed as quick, unless `LONG_SELECTION` narrows them.
 // Browser tests are quick if they have a tag `@quick:FEATURE`.
 
 /** @typedef {'quick' | 'long' | 'all'} Suite */
@@ -33,47 +33,21 @@ export const ON_PROCESSES = {
 
 const onProcesses = [...new Set(Object.values(ON_PROCESSES).flat())];
 
-/** @type {Readonly<Record<string, { suite: Suite, files: readonly string[] }>>} */
-export const LISTED = {
-  // Features, which `ON_PROCESSES` covers; comparisons with other programs; the stores of the external log; the slowest files.
-  unit: {
-    suite: 'long',
-    files: [
-      'lib/values/ini/order.test.ts',
-      'lib/values/own-parsers.test.ts',
-      'scripts/confman.test.ts',
-      'scripts/release-runner.test.ts',
-      'server/external-log/etcd/etcd-log.test.ts',
-      'server/external-log/postgres/pooler.test.ts',
-      'server/external-log/postgres/postgres-log.test.ts',
-      'server/external-log/postgres/psql.test.ts',
-      'server/features/!(api-reference)/**/*.test.ts',
-      'server/features/*.test.ts',
-      'server/log/crash.test.ts',
-      'server/main/offline/restore-backup.test.ts',
-      'server/main/public-server.test.ts',
-      'server/state/replicas.test.ts',
-      'server/state/search-index/search-index.test.ts',
-      'testing/history/linearizability.test.ts',
-      'testing/history/search.property.test.ts',
-      'testing/sim/external-log/operation.test.ts',
-    ],
-  },
-  cli: {
-    suite: 'long',
-    files: [
-      'server/cli/commands/!(applications)/**/*.test.ts',
-      'server/cli/commands/applications/agent/agent.test.ts',
-      'server/cli/commands/applications/agent/api-suite.test.ts',
-      'server/cli/commands/applications/supervision/scenarios.test.ts',
-      'server/cli/help/global-options.test.ts',
-      'server/cli/real-api.test.ts',
-    ],
-  },
-  sim: { suite: 'quick', files: ['testing/sim/seeds-1.sim.test.ts', 'testing/sim/rollouts/quick.sim.test.ts'] },
-  api: { suite: 'quick', files: [API] },
-  faults: { suite: 'quick', files: onProcesses.filter((file) => file !== API) },
-  packages: { suite: 'quick', files: ['e2e/packages/manual.test.ts'] },
+/** The files of the quick suite, by project. @type {Readonly<Record<string, readonly string[]>>} */
+export const QUICK = {
+  // Consensus, tokens and authentication, and the checks of generated references and of these lists.
+  unit: [
+    ...['changes', 'contract', 'kernel'].map((folder) => `lib/${folder}/**/*.test.ts`),
+    ...['auth', 'clock', 'consistency', 'raft', 'replica', 'shards'].map((folder) => `server/${folder}/**/*.test.ts`),
+    'scripts/suites.test.ts',
+    'server/features/api-reference/reference-docs.test.ts',
+    'server/libraries/config/settings-doc.test.ts',
+  ],
+  cli: ['server/cli/commands/applications/applications.test.ts', 'server/cli/help/reference.test.ts'],
+  sim: ['testing/sim/determinism.sim.test.ts'],
+  api: [API],
+  faults: onProcesses.filter((file) => file !== API),
+  packages: ['e2e/packages/manual.test.ts'],
 };
 
 /** @type {(folder: string, suffix: string, names: readonly string[]) => string[]} */
@@ -104,6 +78,7 @@ export const LONG_SELECTION = {
     'shards',
     'snapshot',
     'upgrade',
+    'webhooks-stores',
   ]),
   rollouts: e2e('rollouts', 'test', ['agent', 'availability', 'bad-values', 'delivery']),
   encryption: e2e('encryption', 'test', ['full-disk', 'lifecycle', 'purge', 'texts']),
@@ -125,7 +100,7 @@ export const chosenSuite = () => /** @type {Suite} */ (process.env['CONFMAN_SUIT
 export function filesOf({ name, include, exclude }, suite) {
   const selection = suite === 'long' ? LONG_SELECTION[name] : undefined;
   if (selection !== undefined) return { include: [...selection], exclude };
-  const listed = LISTED[name];
-  if (listed === undefined || suite === 'all') return { include, exclude };
-  return listed.suite === suite ? { include: [...listed.files], exclude } : { include, exclude: [...exclude, ...listed.files] };
+  const quick = QUICK[name];
+  if (quick === undefined || suite === 'all') return { include, exclude };
+  return suite === 'quick' ? { include: [...quick], exclude } : { include, exclude: [...exclude, ...quick] };
 }

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 
 import { ROOT } from './install.mjs';
 import { STAGES } from './stages.mjs';
-import { filesOf, LISTED, LONG_SELECTION, ON_PROCESSES } from './suites.mjs';
+import { filesOf, LONG_SELECTION, ON_PROCESSES, QUICK } from './suites.mjs';
 
 const featuresIn = (folder: string): string[] =>
   readdirSync(join(ROOT, folder), { withFileTypes: true })
@@ -13,7 +13,7 @@ const featuresIn = (folder: string): string[] =>
     .toSorted();
 
 test('every listed file or folder exists', () => {
-  const paths = Object.values(LISTED).flatMap(({ files }) => files.map((file) => file.replace(/[!*].*/, '')));
+  const paths = Object.values(QUICK).flatMap((files) => files.map((file) => file.replace(/\*.*/, '')));
   expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
 });
 
@@ -25,9 +25,9 @@ test.each(Object.entries(LONG_SELECTION))('the long suite runs a selection of %s
   expect(readFileSync(join(ROOT, 'scripts/test-release.mjs'), 'utf8')).toMatch(new RegExp(`(--suite all --only |run test:)${name}'`));
 });
 
-test('the files that one suite lists are excluded from the other, which has all the rest', () => {
+test('the quick files are excluded from the long suite, which has all the rest', () => {
   const project = { name: 'sim', include: ['testing/sim/**'], exclude: ['dist'] };
-  const files = LISTED['sim']!.files;
+  const files = QUICK['sim']!;
   expect(filesOf(project, 'quick')).toEqual({ include: files, exclude: ['dist'] });
   expect(filesOf(project, 'long')).toEqual({ include: ['testing/sim/**'], exclude: ['dist', ...files] });
   expect(filesOf(project, 'all')).toEqual({ include: ['testing/sim/**'], exclude: ['dist'] });
@@ -37,8 +37,8 @@ test('a project that is split runs in both suites, and every other one in exactl
   const config = readFileSync(join(ROOT, 'vitest.config.ts'), 'utf8');
   const projects = [...config.matchAll(/^ +project\('(\w+)'/gm)].map(([, name]) => name!).filter((name) => name !== 'trials');
   const runs = (name: string): number => [...STAGES.quick, ...STAGES.long].filter((stage) => stage.name === name).length;
-  expect(projects).toEqual(expect.arrayContaining(Object.keys(LISTED)));
-  expect(projects.map((name) => [name, runs(name)])).toEqual(projects.map((name) => [name, name in LISTED ? 2 : 1]));
+  expect(projects).toEqual(expect.arrayContaining(Object.keys(QUICK)));
+  expect(projects.map((name) => [name, runs(name)])).toEqual(projects.map((name) => [name, name in QUICK ? 2 : 1]));
 });
 
 test('the two suites together have every stage', () => {

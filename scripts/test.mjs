@@ -102,8 +102,7 @@ const strictly = (tally) => (chosenSuite() === 'long' ? failSkipped(tally) : tal
 async function runStage(stage, output) {
   const file = join(REPORTS, `${chosenSuite()}-${stage.name}.json`);
   rmSync(file, { force: true });
-  // Nodes of a stage that runs beside others listen on other ports than theirs.
-  const ports = output === 'inherit' ? {} : { TEST_PORTS: '6' };
+  const ports = output === 'inherit' || stage.ports === undefined ? {} : { TEST_PORTS: String(stage.ports) };
   switch (stage.kind) {
     case 'check': {
       const exitStatus = await run(stage.command, {}, stage, output);
@@ -216,14 +215,14 @@ function choiceOf(args) {
  */
 async function runAll(stages) {
   // npm waits for the network for much of its time.
-  const packages = await runAndPrint('packages and stores', async () =>
-    Promise.all([ensurePackages(), ensureStores(), chosenSuite() === 'quick' ? null : ensureParsers()]).then(() => PASSED),
+  const packages = await runAndPrint('installation', async () =>
+    Promise.all([ensurePackages(), ...(chosenSuite() === 'quick' ? [] : [ensureStores(), ensureParsers()])]).then(() => PASSED),
   );
   if (packages.tally.failed > 0) return [packages];
 
   const outcomes = [packages];
-  /** Ends of the stages that run beside others. @type {Record<NonNullable<Stage['beside']>, (() => Promise<Outcome>)[]>} */
-  const background = { waits: [], computes: [] };
+  /** Ends of the stages that run beside others. @type {(() => Promise<Outcome>)[]} */
+  const background = [];
   // SQLite is compiled on one processor while the other does what can be done without it.
   isCompiling = !isCompiled();
   const compilation = timed('compiled packages', async () => ensureInstalled().then(() => PASSED)).finally(() => {
@@ -248,16 +247,15 @@ async function runAll(stages) {
       outcomes.push(build);
     }
     const runnable = isBuilt || stage.needs !== 'build';
-    if (stage.apart === true) for (const end of background.waits.splice(0)) outcomes.push(await end());
     if (stage === BUILD) building = startInBackground(stage);
-    else if (stage.beside !== undefined && runnable && stage !== stages.at(-1)) background[stage.beside].push(startInBackground(stage));
+    else if (stage.beside !== undefined && runnable && stage !== stages.at(-1)) background.push(startInBackground(stage));
     else
       outcomes.push(
         await runAndPrint(stage.title, async () => (runnable ? runStage(stage, 'inherit') : failed('not run, because the build failed'))),
       );
   }
   if (!isInstalled) outcomes.push(await compilation);
-  for (const end of [...(building === null ? [] : [building]), ...background.waits, ...background.computes]) outcomes.push(await end());
+  for (const end of [...(building === null ? [] : [building]), ...background]) outcomes.push(await end());
   return outcomes;
 }
 

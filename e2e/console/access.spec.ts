@@ -6,7 +6,7 @@ import { expect, test } from '../support/fixtures.ts';
 import { expectNothingMoved } from '../support/appearance.ts';
 import { uniqueName } from '../support/names.ts';
 
-test('creates a key whose secret is shown once and works, and revokes it by name', { tag: '@quick:identity' }, async ({ as, cluster }) => {
+test('creates a key whose secret is shown once and works, and revokes it by name', async ({ as, cluster }) => {
   const name = uniqueName();
   const page = await as('admin');
   await page.goto(paths.access);

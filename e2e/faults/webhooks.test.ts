@@ -1,56 +1,10 @@
-/** Webhooks on real processes: the delivering node is killed during a delivery, on each of the three logs. */
+/** Webhooks through a failover and a restore, on embedded Raft. */
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-receiver.ts';
-import { createLog } from '../../server/main/offline/create-log.ts';
-import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
-import { EtcdServer, hasEtcd } from '../../server/external-log/testing/etcd-server.ts';
-import { hasPostgres, PostgresServer } from '../../server/external-log/testing/postgres-server.ts';
+import { expect, onTestFinished, test } from 'vitest';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
-
-const KEYS = Array.from({ length: 30 }, (_, at) => `k${at}`);
-const env = { CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' };
-
-async function put(cluster: RealCluster, node: NodeProcess, path: string, body: object): Promise<Readonly<Record<string, unknown>>> {
-  return until(`${path} is written`, async () => {
-    const { status, json, text } = await cluster.api(node, path, {
-      method: 'PUT',
-      body,
-      headers: { 'idempotency-key': Object.keys(body).join() },
-    });
-    if (status >= 300) throw new Error(text);
-    return json;
-  });
-}
-
-async function killWhileDelivering(store?: PostgresServer | EtcdServer) {
-  onTestFinished(() => store?.remove());
-  if (store !== undefined) await createLog({ log: [store.url], logPassword: STORE_PASSWORD, clusterName: 'confman' }, () => 'c0c0c0c0');
-  const cluster = await RealCluster.start({ nodes: store === undefined ? 3 : 2, log: store?.url, compares: false, env });
-  onTestFinished(() => cluster.stop());
-  const receiver = await WebhookReceiver.start();
-  onTestFinished(() => receiver.stop());
-  const leader = await cluster.leader();
-  const [other] = cluster.others(leader) as [NodeProcess];
-  const { secret } = await put(cluster, other, '/webhooks/ci', { url: receiver.url, events: ['config.created'] });
-  const delivered = (): readonly unknown[] => receiver.messages(String(secret)).map(({ data }) => data.key);
-  const write = async (from: number): Promise<void> => {
-    for (const key of KEYS.slice(from, from + 10)) await put(cluster, other, `/namespaces/shop/config/${key}`, { value: 'v' });
-  };
-  await write(0);
-  await until('the first events are delivered', () => delivered().length === 10);
-  receiver.status = null;
-  await write(10);
-  await until('a delivery hangs', () => receiver.requests.at(-1)?.status === null);
-  await leader.kill();
-  receiver.status = 204;
-  await write(20);
-  await until('the last event is delivered', () => delivered().includes('k29'));
-  return { cluster, other, delivered };
-}
+import { env, KEYS, killWhileDelivering, put } from './webhook-failover.ts';
 
 test('no event is missing after a leader change, and a restored cluster with another secret is paused until it is resumed', async () => {
   const { cluster, other, delivered } = await killWhileDelivering();
@@ -67,16 +21,4 @@ test('no event is missing after a leader change, and a restored cluster with ano
   await put(restored, node, '/webhooks/ci', { paused: false });
   await until('the new event is delivered', () => delivered().includes('later'));
   expect(delivered()).toHaveLength(31);
-});
-
-describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', () => {
-  test('no event is missing after the writer is killed', async () => {
-    expect((await killWhileDelivering(await PostgresServer.start())).delivered()).toEqual(KEYS);
-  });
-});
-
-describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
-  test('no event is missing after the writer is killed', async () => {
-    expect((await killWhileDelivering(await EtcdServer.start())).delivered()).toEqual(KEYS);
-  });
 });

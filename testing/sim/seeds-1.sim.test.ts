@@ -1,3 +1,3 @@
-import { testSeeds, QUICK_SEEDS } from './test-seeds.ts';
+import { testSeeds, SEEDS_PER_FILE } from './test-seeds.ts';
 
-testSeeds(1, QUICK_SEEDS);
+testSeeds(1, SEEDS_PER_FILE);

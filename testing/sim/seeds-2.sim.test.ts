@@ -1,3 +1,3 @@
-import { testSeeds, QUICK_SEEDS, SEEDS_PER_FILE } from './test-seeds.ts';
+import { testSeeds, SEEDS_PER_FILE } from './test-seeds.ts';
 
-testSeeds(1 + QUICK_SEEDS, SEEDS_PER_FILE);
+testSeeds(1 + SEEDS_PER_FILE, SEEDS_PER_FILE);

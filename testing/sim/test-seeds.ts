@@ -4,9 +4,8 @@ import { loadBundled } from './bundled.ts';
 import type { ProfileOverrides } from './profile.ts';
 import type * as Runs from './runs.ts';
 
-/** Seeds of the quick suite, and of each of the two files of the long one. Together they are twice as many as the hardest mutant needs. */
-export const QUICK_SEEDS = 80;
-export const SEEDS_PER_FILE = 60;
+/** Both files together have twice as many seeds as the hardest mutant needs. */
+export const SEEDS_PER_FILE = 100;
 
 const LINES = 60;
 

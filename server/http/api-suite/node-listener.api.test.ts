@@ -3,8 +3,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rawRequest } from '../../../e2e/cluster/http.ts';
 import { RealCluster } from '../../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../../e2e/cluster/node-process.ts';
-import { SuiteApi } from '../testing/suite-api.ts';
-import { generatedClientSuite } from './generated-client-suite.ts';
 import { runApiSuite } from './run-api-suite.ts';
 
 let cluster: RealCluster;
@@ -29,7 +27,6 @@ const target = {
 };
 
 runApiSuite(target);
-generatedClientSuite(new SuiteApi(target), target);
 
 test('a page at the advertised address signs in through a proxy that uses another host name', async () => {
   const signIn = async (origin: string): Promise<string | number> => {

@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { generateApi } from 'swagger-typescript-api';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type SuiteApi, type SuiteTarget, uniqueName } from '../testing/suite-api.ts';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { RealCluster } from '../../../e2e/cluster/cluster.ts';
+import { uniqueName } from '../testing/suite-api.ts';
 import { openapiViolations } from '../../features/api-reference/testing/openapi-violations.ts';
 
 const COMPILER = join(import.meta.dirname, '../../../node_modules/.bin/tsc');
@@ -174,48 +175,49 @@ interface Program {
   readonly callAll: (baseUrl: string, key: string, namespace: string, customFetch: typeof fetch) => Promise<void>;
 }
 
-export function generatedClientSuite(api: SuiteApi, target: SuiteTarget): void {
-  describe('a client that is generated from the OpenAPI document', () => {
-    let directory = '';
-    beforeAll(async () => {
-      directory = await mkdtemp(join(tmpdir(), 'confman-generated-'));
-    });
-    afterAll(async () => {
-      await rm(directory, { recursive: true, force: true });
-    });
-
-    test('compiles, and calls every route', async () => {
-      const document = (await api.get('/api/v1/openapi.json')).json;
-      const { files } = await generateApi({
-        fileName: 'api.ts',
-        output: false,
-        spec: document,
-        httpClientType: 'fetch',
-        generateUnionEnums: true,
-        silent: true,
-      });
-      await writeFile(join(directory, 'package.json'), '{"type":"module"}');
-      await writeFile(join(directory, 'api.ts'), files[0]?.fileContent ?? '');
-      await writeFile(join(directory, 'program.ts'), PROGRAM);
-      const compiled = await promisify(execFile)(COMPILER, [...OPTIONS, 'program.ts'], { cwd: directory }).catch((error: unknown) => error);
-      expect(compiled).toEqual({ stdout: '', stderr: '' });
-
-      const called: string[] = [];
-      const program = (await import(pathToFileURL(join(directory, 'out/program.js')).href)) as Program;
-      await program.callAll(target.baseUrl(), target.adminKey(), uniqueName('generated'), async (url, init) => {
-        const response = await fetch(url, init);
-        const { pathname } = new URL(url as string);
-        called.push(`${init?.method} ${pathname}`);
-        if (response.headers.get('content-type')?.includes('json') === true)
-          expect(openapiViolations(init?.method ?? '', pathname, response.status, await response.clone().json())).toEqual([]);
-        return response;
-      });
-
-      const patterns = Object.entries(document['paths'] as Readonly<Record<string, object>>).flatMap(([path, methods]) =>
-        Object.keys(methods).map((method) => new RegExp(`^${method.toUpperCase()} ${path.replaceAll(/\{[a-z]+\}/g, '[^/]+')}$`)),
-      );
-      expect(patterns.length).toBeGreaterThan(40);
-      expect(patterns.filter((pattern) => !called.some((call) => pattern.test(call)))).toEqual([]);
-    });
+describe('a client that is generated from the OpenAPI document', () => {
+  let directory = '';
+  beforeAll(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'confman-generated-'));
   });
-}
+  afterAll(async () => {
+    await rm(directory, { recursive: true, force: true });
+  });
+
+  test('compiles, and calls every route', async () => {
+    const cluster = await RealCluster.start();
+    onTestFinished(() => cluster.stop());
+    const leader = await cluster.leader();
+    const document = (await cluster.api(leader, '/api/v1/openapi.json')).json;
+    const { files } = await generateApi({
+      fileName: 'api.ts',
+      output: false,
+      spec: document,
+      httpClientType: 'fetch',
+      generateUnionEnums: true,
+      silent: true,
+    });
+    await writeFile(join(directory, 'package.json'), '{"type":"module"}');
+    await writeFile(join(directory, 'api.ts'), files[0]?.fileContent ?? '');
+    await writeFile(join(directory, 'program.ts'), PROGRAM);
+    const compiled = await promisify(execFile)(COMPILER, [...OPTIONS, 'program.ts'], { cwd: directory }).catch((error: unknown) => error);
+    expect(compiled).toEqual({ stdout: '', stderr: '' });
+
+    const called: string[] = [];
+    const program = (await import(pathToFileURL(join(directory, 'out/program.js')).href)) as Program;
+    await program.callAll(leader.url, cluster.adminKey, uniqueName('generated'), async (url, init) => {
+      const response = await fetch(url, init);
+      const { pathname } = new URL(url as string);
+      called.push(`${init?.method} ${pathname}`);
+      if (response.headers.get('content-type')?.includes('json') === true)
+        expect(openapiViolations(init?.method ?? '', pathname, response.status, await response.clone().json())).toEqual([]);
+      return response;
+    });
+
+    const patterns = Object.entries(document['paths'] as Readonly<Record<string, object>>).flatMap(([path, methods]) =>
+      Object.keys(methods).map((method) => new RegExp(`^${method.toUpperCase()} ${path.replaceAll(/\{[a-z]+\}/g, '[^/]+')}$`)),
+    );
+    expect(patterns.length).toBeGreaterThan(40);
+    expect(patterns.filter((pattern) => !called.some((call) => pattern.test(call)))).toEqual([]);
+  });
+});
