@@ -1,6 +1,17 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -8,8 +19,10 @@ import { fileURLToPath } from 'node:url';
 
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 
+import { until } from '../testing/harness/until.ts';
 import { partsFor } from './confman.mjs';
 import { isSameTree } from './install.mjs';
+import { withLock } from './lock.mjs';
 
 const CHECKOUT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -136,7 +149,7 @@ describe('./confman on a machine without a C++ toolchain', () => {
 });
 
 describe('./confman with packages that another version of Node has installed', () => {
-  test('installs nothing, and says nothing about it', async () => {
+  async function installForAnotherNode() {
     // This writes the stamp, unless it is there.
     const { stdout } = await run(['ls']);
     const packages = join(root, 'node_modules');
@@ -147,6 +160,27 @@ describe('./confman with packages that another version of Node has installed', (
     const own = JSON.parse(readFileSync(stamp, 'utf8')) as object;
     rmSync(stamp);
     writeFileSync(stamp, JSON.stringify({ ...own, abi: 'of another version' }));
+    return { stdout, stamp, own };
+  }
+
+  test('builds while another process compiles SQLite', async () => {
+    const { stdout } = await installForAnotherNode();
+    const built = join(root, '.build', 'server.stamp.json');
+    rmSync(built);
+    const { ended } = await withLock(
+      join(root, '.build', 'install.lock'),
+      () => undefined,
+      async () => {
+        const running = run(['ls']);
+        await until('the build', () => existsSync(built));
+        return { ended: running };
+      },
+    );
+    expect(await ended).toMatchObject({ stdout, code: 0 });
+  });
+
+  test('installs nothing, and says nothing about it', async () => {
+    const { stdout, stamp, own } = await installForAnotherNode();
     const bin = join(root, 'bin');
     mkdirSync(bin);
     writeFileSync(join(bin, 'npm'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });

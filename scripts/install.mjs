@@ -257,7 +257,10 @@ async function whileLocked(work) {
 }
 
 /** Installs the packages of the lockfile if they are missing. This is enough to build and to check sources, but not to start a node. */
-export const ensurePackages = () => whileLocked(installPackages);
+export async function ensurePackages() {
+  // Another process may hold the lock for minutes while it compiles SQLite.
+  if (!isStamped(expectedPackages())) await whileLocked(installPackages);
+}
 
 /** Installs the packages of the lockfile and the binding of SQLite if any of them is missing. */
 export const ensureInstalled = () =>
