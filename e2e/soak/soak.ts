@@ -83,7 +83,6 @@ export class Soak {
     const { tokenFailure } = await this.#applications.survey();
     report(`failed reads with a token before the first outage: ${tokenFailure ?? 'none'}`, tokenFailure === null);
     let last = first;
-    let equalBefore = 0;
     // The first outage is likely to interrupt the rotation.
     await production.beginRotation();
     const rotation = production.finishRotation().then(
@@ -101,15 +100,16 @@ export class Soak {
         },
       });
       await this.#recover(production, name);
-      equalBefore = countLogged(cluster, 'states-equal');
       last = await this.#calm(cluster, workload);
     }
     await rotation;
+    const equalBefore = countLogged(cluster, 'states-equal');
+    // This restarts a node, whose return triggers a comparison.
+    await workload.end();
+    await this.#recover(production, 'n1 restarted');
     await production.until('the states are compared again', () => countLogged(cluster, 'states-equal') > equalBefore);
     const differences = countLogged(cluster, 'states-differ');
     report(`${differences} comparisons have found different states`, differences === 0);
-    await workload.end();
-    await this.#recover(production, 'n1 restarted');
     if (subject.url !== undefined) {
       const { text, ok } = await checkStore(subject.url);
       report(text, ok);

@@ -19,8 +19,8 @@ const GROWTH = {
   readersHeapMiB: { end: 60, peak: 150 },
 } as const;
 
-/** A snapshot follows every 64 MiB. Two are kept, besides one that awaits its comparison. */
-const STORE_MAX = { logMiB: 192, snapshots: 3 } as const;
+/** A snapshot follows every 64 MiB. Two are kept, besides one that briefly awaits its comparison. */
+const STORE_MAX = { logMiB: 140, snapshots: 3 } as const;
 
 export type Usage = Readonly<Record<keyof typeof GROWTH, number>>;
 
@@ -64,6 +64,7 @@ export function heapMiBOf(pid: number, dir: string, ageMsMax: number): number {
 export async function checkStore(url: string): Promise<{ readonly text: string; readonly ok: boolean }> {
   const store = await openStore({ log: url.split(','), logPassword: STORE_PASSWORD, clusterName: 'confman' });
   try {
+    if ((await store.identity()) === null) return { text: 'the store has no log', ok: false };
     const [logMiB, { length: snapshots }] = [Math.round((await store.bytesAfter(0)) / 2 ** 20), await store.snapshots()];
     const ok = logMiB <= STORE_MAX.logMiB && snapshots <= STORE_MAX.snapshots;
     return { text: `the store keeps ${logMiB} MiB of log and ${snapshots} snapshots`, ok };

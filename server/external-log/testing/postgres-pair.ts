@@ -25,7 +25,8 @@ export class PostgresPair implements StandbyStore {
   /** Starts both servers, and creates a log of this name. */
   static async start(kind: StandbyKind, clusterName: string): Promise<PostgresPair> {
     const settings = kind === 'synchronous' ? [`synchronous_standby_names=${STANDBY}`] : [];
-    const primary = await PostgresServer.start({ settings });
+    // Without a replication slot, a checkpoint could recycle WAL that a stopped standby needs.
+    const primary = await PostgresServer.start({ settings: [...settings, 'wal_keep_size=128MB'] });
     try {
       const pair = new PostgresPair(primary, await PostgresServer.start({ follows: primary }));
       await createLog({ log: [primary.url], logPassword: null, clusterName }, () => 'c0c0c0c0');
