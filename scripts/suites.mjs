@@ -40,7 +40,7 @@ export const QUICK = {
     ...['changes', 'contract', 'kernel'].map((folder) => `lib/${folder}/**/*.test.ts`),
     ...['auth', 'clock', 'consistency', 'raft', 'replica', 'shards'].map((folder) => `server/${folder}/**/*.test.ts`),
     'scripts/suites.test.ts',
-    'server/features/api-reference/reference-docs.test.ts',
+    'server/features/api-reference/*.test.ts',
     'server/libraries/config/settings-doc.test.ts',
   ],
   cli: ['server/cli/commands/applications/applications.test.ts', 'server/cli/help/reference.test.ts'],

@@ -11,7 +11,7 @@ const TRIES = 500;
 
 /**
  * Number of port ranges for the processes of one stage. Parallel test processes use different ones, because the port of a stopped node looks
- * free to other processes. A stage that runs beside others has as many ranges of its own, above theirs.
+ * free to other processes.
  */
 const RANGES = 6;
 const RANGE_PORTS = (PORT_MAX - PORT_MIN) / (2 * RANGES);

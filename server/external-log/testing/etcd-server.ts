@@ -19,7 +19,7 @@ import { waitForOutput } from './wait-for-output.ts';
 const MEMORY = '/dev/shm';
 const PROGRAMS = programsOf(ETCD);
 
-/** Whether this machine can run etcd. If not, `npm test` reports how many tests were left out, by the title of their `runIf`. */
+/** Whether this machine can run etcd. If not, its tests are skipped, which fails the long suite. */
 export const hasEtcd = PROGRAMS !== null;
 export const ETCD_PROGRAM = etcdProgram();
 
