@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawResponse } from '../cluster/http.ts';
+import { rawRequest, type RawResponse } from '../cluster/http.ts';
 import { releaseCluster, SHORT_LOG, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -116,4 +116,30 @@ test('installs a snapshot in a follower whose links were cut, and survives a kil
   const seen = await cluster.getAt(again.token, follower, NAMESPACE, 'k0');
   expect([seen.status, String(seen.json['value']).startsWith('third')]).toEqual([200, true]);
   await expectEqualContents(cluster.nodes);
+});
+
+test.each(['killed', 'frozen'])('a follower that was %s does not claim to be current before it has its snapshot', async (outage) => {
+  const leader = await cluster.leader();
+  const follower = cluster.others(leader)[0] as NodeProcess;
+  await cluster.getAt((await cluster.put(leader, NAMESPACE, outage, 'old')).token, follower, NAMESPACE, outage);
+  if (outage === 'killed') await follower.kill();
+  else follower.pause();
+  await givenUp(leader, follower);
+  await writeMuch(leader, outage);
+  const missed = await cluster.put(leader, NAMESPACE, outage, 'new');
+  await writeMuch(leader, 'filler');
+  await behindTheLog(leader, missed.index);
+
+  if (outage === 'killed') follower.start();
+  else follower.resume();
+  const claims = new Set<string>();
+  const hasCaughtUp = async (): Promise<boolean> => {
+    const { status } = await rawRequest(`${follower.url}/health/ready`);
+    const { json, headers } = await cluster.get(follower, NAMESPACE, outage);
+    if (json['value'] === 'old' && /;lag=0\b/.test(String(headers['x-confman-replica']))) claims.add('lag=0');
+    if (json['value'] === 'old' && outage === 'killed' && status === 200) claims.add('ready');
+    return json['value'] === 'new' && status === 200;
+  };
+  await until('it has caught up', hasCaughtUp, { timeoutMs: 120_000, intervalMs: 1 });
+  expect([...claims]).toEqual([]);
 });

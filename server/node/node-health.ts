@@ -51,7 +51,7 @@ export function nodeReasons({ node, groups, disk, clockAheadMs }: NodeHealthInpu
   return reasons;
 }
 
-/** @param stall as `StatusCollector.applyStall` */
+/** @param stall why the node does not keep up, whatever its lag */
 export function healthChecks(
   { groups, view, disk, readyLagEntriesMax, detail }: NodeHealthInput,
   stall: string | null,

@@ -39,7 +39,7 @@ export class StallWatch {
     const leaders = this.#stalledReplicas(replicas).filter(({ leads }) => leads);
     const others = replicas.filter(({ leads }) => !leads);
     const stall = this.applyStall(others, nowMs);
-    const help = `Its reads are outdated, and those with a newer version time out. Check the disk of ${node}, or restart it.`;
+    const help = `Its reads are outdated, and those with a newer version time out. Unless it is receiving a snapshot, check the disk of ${node}, or restart it.`;
     return [
       ...leaders.map((replica) => leaderReason(node, replica)),
       ...(stall === null ? [] : [{ code: 'apply-stalled', node, group: stall.group, text: `Node ${node} ${stall.detail}.`, help }]),

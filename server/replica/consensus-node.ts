@@ -277,7 +277,9 @@ export class ConsensusNode implements NodeServices {
   }
 
   async health(): Promise<readonly HealthCheck[]> {
-    return healthChecks(this.#healthInput(), this.#serving?.status.applyStall() ?? null);
+    const behind = this.host?.groups().find((group) => this.host?.replica(group)?.isCatchingUp === true);
+    const backlog = behind === undefined ? null : `has not caught up in group ${behind} since its start`;
+    return healthChecks(this.#healthInput(), this.#serving?.status.applyStall() ?? backlog);
   }
 
   metrics(): readonly MetricSample[] {

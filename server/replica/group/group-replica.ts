@@ -25,6 +25,7 @@ import { ApplyLoop } from './apply-loop.ts';
 import { ApplyPace } from './apply-pace.ts';
 import { type ConfContext, encodeConfContext } from './conf-context.ts';
 import { Freshness } from './freshness.ts';
+import { LeaderContact } from './leader-contact.ts';
 import { stampsAfter } from './log-stamps.ts';
 import { admitProposals } from '../../node/admission.ts';
 import { type Proposal, ProposalQueue } from '../../node/proposal-queue.ts';
@@ -122,8 +123,7 @@ export class GroupReplica {
   readonly applying: ApplyLoop;
   readonly #pace: ApplyPace;
   #stagedSnapshot: StagedState | null = null;
-  /** Time at which this replica last heard from its leader; null if it never has. */
-  #leaderContactMs: number | null = null;
+  readonly #contact: LeaderContact;
   /** Time at which this replica last had applied everything that it knew to be committed. */
   #caughtUpMs: number;
   #lastRole: string;
@@ -142,7 +142,9 @@ export class GroupReplica {
     this.#logger = options.logger;
     this.#stamper = options.stamper;
     this.#timing = options.timing;
-    this.#freshness = new Freshness(options.timing.electionTicks * options.timing.tickIntervalMs);
+    const electionTimeoutMs = options.timing.electionTicks * options.timing.tickIntervalMs;
+    this.#freshness = new Freshness(electionTimeoutMs);
+    this.#contact = new LeaderContact(electionTimeoutMs, () => this.#runtime.monotonicMs());
     this.#core = this.#startCore(options.limits ?? CORE_LIMITS);
     this.applying = new ApplyLoop({
       group: this.group,
@@ -234,12 +236,16 @@ export class GroupReplica {
     if (!this.serving) return;
     for (const message of messages) {
       this.#core.step(message);
-      if (message.type === 'app' || message.type === 'heartbeat' || message.type === 'snap') this.#noteContact(message.from);
+      if (message.type === 'app' || message.type === 'heartbeat' || message.type === 'snap') this.#noteContact(message);
     }
   }
 
-  #noteContact(peer: PeerId): void {
-    if (this.#core.leader === peer) this.#leaderContactMs = this.#runtime.monotonicMs();
+  #noteContact(message: Message): void {
+    if (this.#core.leader !== message.from) return;
+    // Joining members and read replicas report their backlog in their own ways.
+    if (!this.#core.confState.voters.includes(this.#self)) return this.#contact.confirm(0);
+    const request = this.#contact.onMessage(message.type === 'app' ? message.commit : 0);
+    if (request !== null) this.reads.push(request);
   }
 
   /**
@@ -395,6 +401,7 @@ export class GroupReplica {
 
   #onRoleChanged(role: string): void {
     if (role === 'candidate' && this.#lastRole !== 'candidate') this.#counters.elections += 1;
+    if (role === 'leader') this.#contact.onElected();
     this.#lastRole = role;
     this.#counters.leaderChanges += 1;
     const { term, leader } = this.#core;
@@ -481,7 +488,7 @@ export class GroupReplica {
   applySome(share: number): void {
     if (!this.serving || this.#shouldDelayApply()) return;
     this.applying.run(share);
-    if (this.machine.applied().index >= this.#core.commit) this.#caughtUpMs = this.#runtime.monotonicMs();
+    if (this.machine.applied().index >= this.commitIndex) this.#caughtUpMs = this.#runtime.monotonicMs();
   }
 
   /** Whether committed entries are left for a later turn. A leader applies at once, because its clients wait for the results. */
@@ -510,11 +517,21 @@ export class GroupReplica {
   contactMs(): number | null {
     if (this.#core.role === 'leader') return 0;
     if (this.isReadReplica) return this.#freshness.ageMs(this.#runtime.monotonicMs(), this.machine.applied().index);
-    return this.#leaderContactMs === null ? null : this.#runtime.monotonicMs() - this.#leaderContactMs;
+    return this.#contact.ageMs();
+  }
+
+  /** The highest index that is known to be committed, even if this replica has yet to receive it. */
+  get commitIndex(): number {
+    return Math.max(this.#core.commit, this.#contact.commitIndex);
+  }
+
+  /** Whether it follows a leader, and may still lack entries that were committed before its start. */
+  get isCatchingUp(): boolean {
+    return this.serving && this.#core.leader !== null && !this.#contact.hasCaughtUp(this.machine.applied().index);
   }
 
   lagMs(): number {
-    return this.machine.applied().index >= this.#core.commit ? 0 : this.#runtime.monotonicMs() - this.#caughtUpMs;
+    return this.machine.applied().index >= this.commitIndex ? 0 : this.#runtime.monotonicMs() - this.#caughtUpMs;
   }
 
   /**

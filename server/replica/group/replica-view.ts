@@ -29,7 +29,7 @@ export function viewOf(group: string, replica: GroupReplica | null, condition: R
       contactMs: null,
       leader: null,
     };
-  const { role: raftRole, leader, term, commit, confState, removed } = replica.raft;
+  const { role: raftRole, leader, term, confState, removed } = replica.raft;
   const passiveRole = replica.isReadReplica ? 'read-replica' : confState.learners.includes(context.self) ? 'learner' : 'follower';
   // A replica out of service leads nobody, whatever role its core had last.
   const role = replica.serving ? raftRole : 'follower';
@@ -38,7 +38,7 @@ export function viewOf(group: string, replica: GroupReplica | null, condition: R
     condition: removed && replica.condition === 'ok' ? 'removed' : condition,
     role: role === 'leader' ? 'leader' : role !== 'follower' ? 'candidate' : passiveRole,
     term,
-    commitIndex: commit,
+    commitIndex: replica.commitIndex,
     appliedIndex: replica.machine.applied().index,
     commonIndex: replica.machine.commonIndex(),
     level: replica.machine.level(),
