@@ -84,6 +84,7 @@ test('versions of lost writes are refused wherever their namespaces are now, and
   expect(await read('goes', [`${goes[1]},${backedUp[0]?.split(',').find((element) => element.includes('registry'))}`])).toEqual([LOST]);
   expect(await read('unrelated', [...backedUp, ...(await write('stays/other', 'new')), ...(await write('other', 'new'))])).toEqual(['old']);
 
+  expect(await read('stays', stays)).toEqual([LOST]);
   await route('stays', 'default');
   expect(await read('stays', stays)).toEqual([LOST]);
   expect(await read('stays', backedUp)).toEqual(['old']);

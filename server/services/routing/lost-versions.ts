@@ -43,8 +43,8 @@ export class LostVersions {
     for (const element of token) {
       const elementGroup = registry.groups.find(({ id }) => id === element.group);
       if (elementGroup === undefined) continue;
-      // The replica that responds checks the forks of its own group.
-      const forks = elementGroup.id === group ? [] : this.#forksOf(elementGroup, ancestry);
+      // The replica that responds checks the lineage of its own group, which a short version does not name.
+      const forks = elementGroup.id === group && element.history !== null ? [] : this.#forksOf(elementGroup, ancestry);
       if (this.#isOfNamesake(element, elementGroup, ancestry) || isCutOff(element, forks))
         throw lostError(element, `the cluster was restored since then, and has not kept that version of the group ${elementGroup.id}`);
     }
