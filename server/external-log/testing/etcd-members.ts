@@ -31,9 +31,14 @@ export class EtcdMembers implements StandbyStore {
     return this.#servers.map(({ url }) => url).join(',');
   }
 
-  /** Resolves when another member leads than the one that was killed or paused. */
+  /**
+   * Resolves when another member leads than the one that was killed or paused, and a member serves linearizable reads. etcd 3.4.16 can drop
+   * a read index request in an election, and then blocks them until its request timeout.
+   */
   async elected(): Promise<void> {
     await this.#leader(this.#victim);
+    const survivors = this.#servers.filter((server) => server !== this.#victim);
+    await Promise.any(survivors.map(async (server) => until('etcd serves reads', async () => server.admin('KV/Range', { 1: 'any' }))));
   }
 
   async #leader(except: EtcdServer | null = null): Promise<EtcdServer> {
