@@ -103,9 +103,8 @@ export class Soak {
       last = await this.#calm(cluster, workload);
     }
     await rotation;
-    const equalBefore = countLogged(cluster, 'states-equal');
-    // This restarts a node, whose return triggers a comparison.
     await workload.end();
+    const equalBefore = countLogged(cluster, 'states-equal');
     await this.#recover(production, 'n1 restarted');
     await production.until('the states are compared again', () => countLogged(cluster, 'states-equal') > equalBefore);
     const differences = countLogged(cluster, 'states-differ');
