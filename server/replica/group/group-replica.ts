@@ -8,6 +8,7 @@
 import { assert } from '../../../lib/kernel/assert.ts';
 import type { ProposeOutcome, ReplicaCondition } from '../../engine/types.ts';
 import type { GroupLog, GroupWrite } from '../../log/types.ts';
+import { isMember } from '../../raft/confchange.ts';
 import { RawNode } from '../../raft/raw-node.ts';
 import type {
   ConfChange,
@@ -242,8 +243,8 @@ export class GroupReplica {
 
   #noteContact(message: Message): void {
     if (this.#core.leader !== message.from) return;
-    // Joining members and read replicas report their backlog in their own ways.
-    if (!this.#core.confState.voters.includes(this.#self)) return this.#contact.confirm(0);
+    // A replica that awaits its first state serves nothing, and a read replica has its `Freshness`.
+    if (!isMember(this.#core.confState, this.#self) || this.isReadReplica) return this.#contact.confirm(0);
     const request = this.#contact.onMessage(message.type === 'app' ? message.commit : 0);
     if (request !== null) this.reads.push(request);
   }
@@ -264,7 +265,9 @@ export class GroupReplica {
     if (this.proposals.queued + this.proposals.pending + this.reads.size === 0) return;
     const now = this.#runtime.monotonicMs();
     this.proposals.expire(now, (proposal) => Math.max(0, now - proposal.deadlineMs));
-    const retryTicks = isReadReplica ? Math.max(READ_RETRY_TICKS, this.#timing.electionTicks) : READ_RETRY_TICKS;
+    // Contact must resume on any link that is fast enough for the election timeout.
+    const retryTicks =
+      isReadReplica || this.#contact.isRequesting ? Math.max(READ_RETRY_TICKS, this.#timing.electionTicks) : READ_RETRY_TICKS;
     this.reads.expire(now, retryTicks * this.#timing.tickIntervalMs, this.#core.leader !== null);
   }
 
@@ -525,9 +528,10 @@ export class GroupReplica {
     return Math.max(this.#core.commit, this.#contact.commitIndex);
   }
 
-  /** Whether it follows a leader, and may still lack entries that were committed before its start. */
+  /** Whether it may still lack entries that were committed before its start. False until it has known a leader. */
   get isCatchingUp(): boolean {
-    return this.serving && this.#core.leader !== null && !this.#contact.hasCaughtUp(this.machine.applied().index);
+    const hasKnownLeader = this.#core.leader !== null || this.#contact.ageMs() !== null;
+    return this.serving && hasKnownLeader && !this.#contact.hasCaughtUp(this.machine.applied().index);
   }
 
   lagMs(): number {

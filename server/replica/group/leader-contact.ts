@@ -24,6 +24,10 @@ export class LeaderContact {
     return this.#commitIndex;
   }
 
+  get isRequesting(): boolean {
+    return this.#isRequesting;
+  }
+
   /** Time since the last contact; null if there was none. */
   ageMs(): number | null {
     return this.#contactMs === null ? null : this.#monotonicMs() - this.#contactMs;
@@ -39,7 +43,7 @@ export class LeaderContact {
     this.#startIndex ??= 0;
   }
 
-  /** Records a message of the leader to a voter. @returns the read index request to send, if one is due */
+  /** Records a message of the leader. @returns the read index request to send, if one is due */
   onMessage(commitIndex: number): PendingRead | null {
     if ((this.ageMs() ?? Infinity) <= this.#timeoutMs) {
       this.confirm(commitIndex);
