@@ -2,6 +2,7 @@
 import type { FastifyInstance } from 'fastify';
 import { describe, expect, test } from 'vitest';
 import { TEST_ADMIN_SECRET } from '../engine/testing/test-cluster.ts';
+import { SYSTEM_SOURCES } from '../services/settings.ts';
 import { ENTRY, apiFixture, sendRequest, codeOf } from './testing/api-fixture.ts';
 
 const start = apiFixture();
@@ -95,10 +96,14 @@ describe('writes', () => {
     expect((await late).json()).toMatchObject({ type: 'text', revision: 5 });
   });
 
-  test('that are refused on a paused replica still name the entry', async () => {
+  test.each([0, 50])('that are refused on a paused replica still name the entry, after %i ms of their 50', async (elapsedMs) => {
+    let nowMs = 0;
     const {
       apis: { cluster, apps },
-    } = start({ nodes: ['n1', 'n2'] });
+    } = start({ nodes: ['n1', 'n2'], sources: { ...SYSTEM_SOURCES, monotonicMs: () => nowMs } });
+    const engine = cluster.engine('n2');
+    const propose = engine.propose.bind(engine);
+    engine.propose = async (...args) => propose(...args).finally(() => (nowMs += elapsedMs));
     const [leader, behind] = apps as [FastifyInstance, FastifyInstance];
     cluster.engine('n2').pauseApply(true);
     await sendRequest(leader, 'PUT', ENTRY, { value: 'v' });
@@ -106,6 +111,20 @@ describe('writes', () => {
     expect(refused.statusCode).toBe(412);
     expect(refused.json()).toMatchObject({ current: { key: 'k', revision: 1 } });
     expect(refused.headers['x-confman-version']).toBe('1:3');
+  });
+
+  test.each([
+    ['a new type', ENTRY, {}],
+    ['a new entry', `${ENTRY}2`, { 'if-match': '"1:4"' }],
+  ] as const)('in a dry run without a wait are not called invalid by a replica that lacks %s', async (_, path, headers) => {
+    const { cluster, apps } = start({ nodes: ['n1', 'n2'] }).apis;
+    const [leader, behind] = apps as [FastifyInstance, FastifyInstance];
+    await sendRequest(leader, 'PUT', ENTRY, { value: '1', type: 'number' });
+    cluster.engine('n2').pauseApply(true);
+    await sendRequest(leader, 'PUT', ENTRY, { value: 'words', type: 'text' });
+    await sendRequest(leader, 'PUT', `${ENTRY}2`, { value: 'v' });
+    const response = await sendRequest(behind, 'PUT', `${path}?dryRun=true`, { value: 'w' }, { ...headers, 'x-confman-max-wait': '0s' });
+    expect(response.statusCode).toBeOneOf([200, 503]);
   });
 
   test('that are refused while the local replica leaves service still name the version at which they were refused', async () => {

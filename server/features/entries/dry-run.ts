@@ -1,7 +1,7 @@
 /** Validates a write as `writeEntries` would, predicts the state machine's result, and writes nothing. */
 import type { OriginChange } from '../../../lib/contract/schemas/inheritance.ts';
 import type { EntryRow, EntryState, Precondition } from '../../state/types.ts';
-import { linearizable } from '../../services/routing/linearizable.ts';
+import { linearizableFallback } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -62,7 +62,7 @@ export async function dryRunEntries(
       services.reads.read(namespace, { type: 'entry', namespace, key: operation.key }, withRestricted(readCall, 'omit'));
     let entryRead = await readEntry(call);
     // This replica may be behind. Only a linearizable read can tell whether the write itself would be refused.
-    if (refusalOf(namespace, operation, entryRead, at) !== null) entryRead = await readEntry(linearizable(call));
+    if (refusalOf(namespace, operation, entryRead, at) !== null) entryRead = await readEntry(linearizableFallback(call));
     const refusal = refusalOf(namespace, operation, entryRead, inputs.length > 1 ? at : undefined);
     if (refusal !== null) throw refusal;
     entries.push(entryRead.data);

@@ -1,7 +1,7 @@
 /** Validates values before they are proposed: applying a command never parses a value. */
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { Precondition, PutOperation } from '../../state/types.ts';
-import { linearizable } from '../../services/routing/linearizable.ts';
+import { linearizableFallback } from '../../services/routing/linearizable.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -49,7 +49,7 @@ export async function validatePut(
   const error = await services.values.validate(assumedType, value);
   if (error === null) return put(assumedType === 'text' ? ['text'] : ['text', assumedType]);
   // This replica may be behind, so the value is refused only for the type that a linearizable read returns.
-  const { data } = await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizable(call));
+  const { data } = await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizableFallback(call));
   const currentType = data ?? 'text';
   if (currentType === assumedType) throw invalidValue(assumedType, error, key, pointer);
   await checkValue(services, currentType, value, key, pointer);
