@@ -89,6 +89,16 @@ class Trial {
     if (!isRight(response)) this.findings.push(`${id} ${what}: ${call.path}: ${response.status} ${response.text.slice(0, 400)}`);
   }
 
+  /** A group that the node lacks is read within the caller's wait. If that is too brief for a quorum, a longer one has to succeed. */
+  async forwardedRead(id: string, call: RouteCall, headers: Credential): Promise<void> {
+    let isTooBrief = false;
+    await this.check(id, 'forwarded', call, headers, (response) => {
+      isTooBrief = response.text.includes('needs a quorum') && !response.text.includes(`"node":"${this.node.id}"`);
+      return isTooBrief || succeeds(response, call);
+    });
+    if (isTooBrief) await this.check(id, 'given time', call, { ...headers, 'x-confman-max-wait': '10s' }, (one) => succeeds(one, call));
+  }
+
   async write(id: string, what: string, scene: Scene, row: Row, call: RouteCall, headers: Credential = {}): Promise<void> {
     const as = call.as ?? (row.needs === 'user' ? scene.user : this.admin);
     await this.check(id, what, call, { ...as, ...headers }, (response) => succeeds(response, call));
@@ -203,7 +213,8 @@ for (const [log, role] of [
         await trial.check(id, 'revoked', call, { ...revokedFor(row), ...token, ...BRIEFLY }, isRefused);
         // Consul's protocol has none of these headers.
         if (id.startsWith('consul ')) return call;
-        await trial.check(id, 'forwarded', call, { ...as, ...forward }, isRelayed ? (response) => succeeds(response, call) : isCurrent);
+        if (isRelayed) await trial.forwardedRead(id, call, { ...as, ...forward });
+        else await trial.check(id, 'forwarded', call, { ...as, ...forward }, isCurrent);
         for (const headers of [forward, { ...BRIEFLY, 'x-confman-consistency': 'linearizable' }])
           await trial.check(id, `revoked, ${JSON.stringify(headers)}`, call, { ...revokedFor(row), ...headers }, isRefused);
         return call;
