@@ -93,7 +93,7 @@ class Trial {
   async forwardedRead(id: string, call: RouteCall, headers: Credential): Promise<void> {
     let isTooBrief = false;
     await this.check(id, 'forwarded', call, headers, (response) => {
-      isTooBrief = response.text.includes('needs a quorum') && !response.text.includes(`"node":"${this.node.id}"`);
+      isTooBrief = response.text.includes('read of g needs a quorum') && !response.text.includes(`"node":"${this.node.id}"`);
       return isTooBrief || succeeds(response, call);
     });
     if (isTooBrief) await this.check(id, 'given time', call, { ...headers, 'x-confman-max-wait': '10s' }, (one) => succeeds(one, call));
@@ -213,8 +213,8 @@ for (const [log, role] of [
         await trial.check(id, 'revoked', call, { ...revokedFor(row), ...token, ...BRIEFLY }, isRefused);
         // Consul's protocol has none of these headers.
         if (id.startsWith('consul ')) return call;
-        if (isRelayed) await trial.forwardedRead(id, call, { ...as, ...forward });
-        else await trial.check(id, 'forwarded', call, { ...as, ...forward }, isCurrent);
+        if (isRelayed && role === 'read replica') await trial.forwardedRead(id, call, { ...as, ...forward });
+        else await trial.check(id, 'forwarded', call, { ...as, ...forward }, isRelayed ? (one) => succeeds(one, call) : isCurrent);
         for (const headers of [forward, { ...BRIEFLY, 'x-confman-consistency': 'linearizable' }])
           await trial.check(id, `revoked, ${JSON.stringify(headers)}`, call, { ...revokedFor(row), ...headers }, isRefused);
         return call;
