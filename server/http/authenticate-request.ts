@@ -79,10 +79,7 @@ function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Rig
   );
 }
 
-/**
- * Verifies a token. This replica may be behind, so before a refusal the credentials are retried against the latest state that this node
- * knows of.
- */
+/** Verifies a token. This replica may be behind, so before a refusal the credentials are retried against the latest state. */
 async function verifyOrRetry(
   api: ApiRuntime,
   request: ApiRequest,

@@ -50,7 +50,7 @@ export interface ApiRuntime {
   /** Principals of relayed requests by the nonce of the injected request. Each is removed when its request arrives. */
   readonly relayed: Map<string, Principal>;
   /** Handlers of relayed requests that features send between nodes, by a method that HTTP does not have. */
-  readonly nodeMethods: ReadonlyMap<string, (body: RelayRequest['body']) => RelayResponse>;
+  readonly nodeMethods: ReadonlyMap<string, (body: RelayRequest['body']) => RelayResponse | Promise<RelayResponse>>;
   /** Aborts when the node stops, and ends every stream. */
   readonly stopping: AbortSignal;
   /**

@@ -2,15 +2,13 @@
  * Makes a new API key, session or access rule usable at once on a node that has not applied it: the node waits a moment, and then lets the
  * leader authenticate the caller. The leader gets the hash of a key, never its secret.
  *
- * Anybody can send an unknown API key, so little is spent on one: the leader has to confirm that the awaited version is committed, few
- * requests may wait at a time, and fewer from one address.
+ * Anybody can send an unknown API key, so few of them are checked at a time, and fewer from one address.
  */
 import type { Claims } from '../auth/access-rules.ts';
 import type { Authenticator, Claim, AuthResult } from '../auth/authenticate.ts';
 import type { Grant } from '../auth/principal.ts';
 import { sourceOf } from '../auth/sign-in-limit.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
-import { historyOf } from '../consistency/token-check.ts';
 import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import type { Call } from './call.ts';
 import { CLUSTER_GROUP } from './routing/placement.ts';
@@ -24,9 +22,11 @@ const WAITING_MAX = 64;
 const WAITING_PER_SOURCE_MAX = 4;
 const WAIT_MS_MAX = 5_000;
 const LEADER_MS_MAX = 1_000;
+/** Stands for the leader's read index, or without a quorum for the last index that this node knows to be committed. */
+const LATEST = Infinity;
 
 export interface LateRequest {
-  readonly consistency: Pick<ConsistencyRequest, 'token' | 'maxWaitMs'>;
+  readonly consistency: Pick<ConsistencyRequest, 'maxWaitMs'>;
   readonly address: string;
   readonly disconnectSignal: () => AbortSignal;
 }
@@ -47,19 +47,13 @@ export class LateCredentials {
     this.#authenticator = authenticator;
   }
 
-  /** Authenticates a caller whom this node has refused. @returns null at once if the node knows of no newer state than its own */
+  /** Authenticates a caller whom this node has refused, by the latest state: a node may be behind without knowing it. */
   retry(claim: Claim, request: LateRequest): Outcome | null {
-    const { engine } = this.#routing;
-    const { appliedIndex, commitIndex, condition } = engine.view(CLUSTER_GROUP);
-    if (condition !== 'ok') return null;
-    const history = historyOf(engine, CLUSTER_GROUP);
-    const element = request.consistency.token.find((one) => one.group === CLUSTER_GROUP && (one.history ?? history) === history);
-    const index = Math.max(commitIndex, Number(element?.index ?? 0n), claim.kind === 'session' ? (claim.signedInIndex ?? 0) : 0);
-    if (index <= appliedIndex) return null;
-    return claim.kind === 'key' ? this.#authenticateKey(claim, index, request) : this.authenticateAt(claim, index, request);
+    if (this.#routing.engine.view(CLUSTER_GROUP).condition !== 'ok') return null;
+    return claim.kind === 'key' ? this.#authenticateKey(claim, request) : this.authenticateAt(claim, LATEST, request);
   }
 
-  #authenticateKey(claim: Extract<Claim, { kind: 'key' }>, index: number, request: LateRequest): Outcome | null {
+  #authenticateKey(claim: Extract<Claim, { kind: 'key' }>, request: LateRequest): Outcome | null {
     const shared = this.#outcomesByHash.get(claim.hash);
     if (shared !== undefined) return shared;
     const source = sourceOf(request.address);
@@ -67,7 +61,7 @@ export class LateCredentials {
     if (this.#outcomesByHash.size >= WAITING_MAX || waitingCount >= WAITING_PER_SOURCE_MAX) return null;
     this.#waitingBySource.set(source, waitingCount + 1);
     // Others may share the outcome, so it does not end when this client leaves.
-    const outcome = this.authenticateAt(claim, index, { ...request, disconnectSignal: () => new AbortController().signal }).finally(() => {
+    const outcome = this.authenticateAt(claim, LATEST, { ...request, disconnectSignal: () => new AbortController().signal }).finally(() => {
       this.#outcomesByHash.delete(claim.hash);
       const left = (this.#waitingBySource.get(source) ?? 1) - 1;
       if (left === 0) this.#waitingBySource.delete(source);
@@ -85,11 +79,12 @@ export class LateCredentials {
     let index = requiredIndex;
     if (index > engine.view(CLUSTER_GROUP).commitIndex) {
       const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: LEADER_MS_MAX, signal });
-      if (confirmed.kind !== 'ok') return null;
-      index = Math.min(index, confirmed.index);
+      if (confirmed.kind !== 'ok' && index !== LATEST) return null;
+      index = Math.min(index, confirmed.kind === 'ok' ? confirmed.index : engine.view(CLUSTER_GROUP).commitIndex);
     }
     const result = (await lag.isBehind(CLUSTER_GROUP, index, signal)) ? await this.#authenticateAtLeader(claim, index, signal) : null;
-    if (result !== null) return result;
+    // A node that has caught up meanwhile may know of a revocation that the leader's result lacks.
+    if (result !== null && engine.view(CLUSTER_GROUP).appliedIndex < index) return result;
     const waited = await engine.waitApplied(CLUSTER_GROUP, index, { timeoutMs: Math.max(0, deadlineMs - performance.now()), signal });
     return waited.kind === 'applied' ? this.#authenticator.resolve(claim) : null;
   }
@@ -115,9 +110,10 @@ export class LateCredentials {
   }
 
   /** Authenticates a claim that another node has sent to this one, its leader. */
-  respond(body: RelayRequest['body']): RelayResponse {
+  async respond(body: RelayRequest['body']): Promise<RelayResponse> {
     const { engine, rules } = this.#routing;
     const { claim, index } = JSON.parse(Buffer.from(body ?? []).toString()) as { readonly claim: Claim; readonly index: number };
+    await engine.waitApplied(CLUSTER_GROUP, index, { timeoutMs: LEADER_MS_MAX });
     const { appliedIndex, condition } = engine.view(CLUSTER_GROUP);
     const result = condition === 'ok' && appliedIndex >= index ? this.#authenticator.resolve(claim) : null;
     const marks = { authenticatedIndex: engine.view(CLUSTER_GROUP).appliedIndex, rulesEpoch: rules.epoch() };

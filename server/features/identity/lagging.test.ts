@@ -14,6 +14,9 @@ async function lagging(): Promise<IdentityFixture> {
   return fixture;
 }
 
+const newSecret = async (fixture: IdentityFixture): Promise<string> =>
+  String((await fixture.ok('POST /keys', { name: 'app', role: 'viewer' }))['secret']);
+
 test('an invited user signs in, writes and changes her password, which never reaches another node', async () => {
   const fixture = await lagging();
   const relay = vi.spyOn(fixture.apis.cluster.engine('n2'), 'relay');
@@ -92,6 +95,73 @@ test('a new key waits for the node if the leader cannot authenticate it', async 
   await expect.poll(() => relay.mock.calls.map(([, { headers }]) => headers[NODE_METHOD_HEADER])).toEqual([AUTHENTICATE_METHOD]);
   n2.pauseApply(false);
   expect(new Set(await Promise.all(parallel))).toEqual(new Set([200]));
+});
+
+test('a new key, its session and a new rule work at a node that has not heard of their commit', async () => {
+  const fixture = await lagging();
+  const n2 = fixture.apis.cluster.engine('n2');
+  vi.spyOn(n2, 'view').mockReturnValue(n2.view('default'));
+  const secret = await newSecret(fixture);
+  await fixture.rule('viewer');
+  const signedIn = await fixture.send({}, 'POST /session', { key: secret }, 1);
+  expect(signedIn.status).toBe(200);
+  for (const credential of [bearer(secret), signedIn.session, bearer(await fixture.token())])
+    expect((await fixture.send(credential, 'GET /session', undefined, 1)).json).toMatchObject({ role: 'viewer', node: 'n2' });
+});
+
+test('a new key works if the node applies it just after the lookup', async () => {
+  const fixture = await lagging();
+  const n2 = fixture.apis.cluster.engine('n2');
+  const key = bearer(await newSecret(fixture));
+  const read = n2.read.bind(n2);
+  vi.spyOn(n2, 'read').mockImplementation((group, query) => {
+    const result = read(group, query);
+    if (query.type === 'keyBySecretHash') n2.pauseApply(false);
+    return result;
+  });
+  expect((await fixture.send(key, `GET ${ENTRY}?minVersion=1:${fixture.apis.cluster.commitIndex}`, undefined, 1)).status).toBe(200);
+});
+
+test('a new key works while the leader has yet to apply a later write', async () => {
+  const fixture = await lagging();
+  const { cluster } = fixture.apis;
+  const n1 = cluster.engine('n1');
+  const key = { ...bearer(await newSecret(fixture)), ...BRIEFLY };
+  n1.pauseApply(true);
+  const before = cluster.commitIndex;
+  const write = fixture.ok(`PUT ${ENTRY}`, { value: 'later' });
+  await expect.poll(() => cluster.commitIndex).toBeGreaterThan(before);
+  const waitApplied = n1.waitApplied.bind(n1);
+  vi.spyOn(n1, 'waitApplied').mockImplementation(async (...args) => {
+    queueMicrotask(() => n1.pauseApply(false));
+    return waitApplied(...args);
+  });
+  const { status } = await fixture.send(key, 'GET /session', undefined, 1);
+  n1.pauseApply(false);
+  await write;
+  expect(status).toBe(200);
+});
+
+test('a key is refused if the node applies its revocation before the leader has responded', async () => {
+  const fixture = await lagging();
+  const n2 = fixture.apis.cluster.engine('n2');
+  const { id, secret } = await fixture.ok('POST /keys', { name: 'app', role: 'viewer' });
+  const relay = n2.relay.bind(n2);
+  vi.spyOn(n2, 'relay').mockImplementation(async (...args) => {
+    const outcome = await relay(...args);
+    await fixture.ok(`DELETE /keys/${String(id)}`);
+    n2.pauseApply(false);
+    return outcome;
+  });
+  expect((await fixture.send({}, 'POST /session', { key: secret }, 1)).status).toBe(401);
+});
+
+test('without a quorum, a key that is known to be committed works, and a wrong one is refused', async () => {
+  const fixture = await lagging();
+  const secret = await newSecret(fixture);
+  vi.spyOn(fixture.apis.cluster.engine('n2'), 'readIndex').mockResolvedValue({ kind: 'timeout' });
+  expect((await fixture.send(bearer(secret), 'GET /session', undefined, 1)).status).toBe(200);
+  expect((await fixture.send(bearer(`${secret}x`), 'GET /session', undefined, 1)).status).toBe(401);
 });
 
 test('a forwarded invitation has the address of the node that received it', async () => {
