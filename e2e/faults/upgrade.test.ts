@@ -29,7 +29,7 @@ afterAll(async () => next?.remove());
 
 async function startFrom(commit: string): Promise<void> {
   previous = await buildOfCommit(commit);
-  cluster = await RealCluster.prepare({ flags: ['--compare-interval', '2s'] });
+  cluster = await RealCluster.prepare({ flags: ['--compare-interval', '2s', '--history-keep', '100000/1d'] });
   for (const node of cluster.nodes) {
     node.program = previous.program;
     node.start();
