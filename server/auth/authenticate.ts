@@ -104,6 +104,12 @@ export class Authenticator {
     return row === null ? null : (row.person ?? row.id);
   }
 
+  /** Whether an API key has ended, so that no later state makes it valid. */
+  isRevokedOrExpired(secretHash: string): boolean {
+    const { row } = this.#options.keys.bySecretHash(secretHash);
+    return row !== null && !this.#isInForce(row);
+  }
+
   /** @returns null if the credentials are invalid whatever the state is */
   claimOf(credentials: Credentials): Claim | null {
     const secret = presentedSecret(credentials);

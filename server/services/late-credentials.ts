@@ -21,6 +21,7 @@ export const NODE_METHOD_HEADER = 'x-confman-node-method';
 const WAITING_MAX = 64;
 const WAITING_PER_SOURCE_MAX = 4;
 const WAIT_MS_MAX = 5_000;
+const LEADER_MS_MIN = 250;
 const LEADER_MS_MAX = 1_000;
 /** Stands for the leader's read index, or without a quorum for the last index that this node knows to be committed. */
 const LATEST = Infinity;
@@ -54,6 +55,7 @@ export class LateCredentials {
   }
 
   #authenticateKey(claim: Extract<Claim, { kind: 'key' }>, request: LateRequest): Outcome | null {
+    if (this.#authenticator.isRevokedOrExpired(claim.hash)) return null;
     const shared = this.#outcomesByHash.get(claim.hash);
     if (shared !== undefined) return shared;
     const source = sourceOf(request.address);
@@ -78,13 +80,14 @@ export class LateCredentials {
     const deadlineMs = performance.now() + Math.min(consistency.maxWaitMs ?? WAIT_MS_MAX, WAIT_MS_MAX);
     let index = requiredIndex;
     if (index > engine.view(CLUSTER_GROUP).commitIndex) {
-      const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: LEADER_MS_MAX, signal });
+      const timeoutMs = Math.min(Math.max(consistency.maxWaitMs ?? LEADER_MS_MAX, LEADER_MS_MIN), LEADER_MS_MAX);
+      const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs, signal });
       if (confirmed.kind !== 'ok' && index !== LATEST) return null;
       index = Math.min(index, confirmed.kind === 'ok' ? confirmed.index : engine.view(CLUSTER_GROUP).commitIndex);
     }
     const result = (await lag.isBehind(CLUSTER_GROUP, index, signal)) ? await this.#authenticateAtLeader(claim, index, signal) : null;
     // A node that has caught up meanwhile may know of a revocation that the leader's result lacks.
-    if (result !== null && engine.view(CLUSTER_GROUP).appliedIndex < index) return result;
+    if (result !== null && (result.kind !== 'known' || engine.view(CLUSTER_GROUP).appliedIndex < index)) return result;
     const waited = await engine.waitApplied(CLUSTER_GROUP, index, { timeoutMs: Math.max(0, deadlineMs - performance.now()), signal });
     return waited.kind === 'applied' ? this.#authenticator.resolve(claim) : null;
   }

@@ -164,6 +164,28 @@ test('without a quorum, a key that is known to be committed works, and a wrong o
   expect((await fixture.send(bearer(`${secret}x`), 'GET /session', undefined, 1)).status).toBe(401);
 });
 
+test('a refusal waits for a quorum within the wait of the request, and not at all for a revoked key', async () => {
+  const fixture = await IdentityFixture.start();
+  const { id, secret } = await fixture.ok('POST /keys', { name: 'app', role: 'viewer' });
+  const readIndex = vi.spyOn(fixture.apis.cluster.engine('n2'), 'readIndex').mockResolvedValue({ kind: 'timeout' });
+  for (const wait of ['0s', '750ms', '30s'])
+    expect((await fixture.send({ ...bearer(secret), 'x-confman-max-wait': wait }, `PUT ${ENTRY}`, { value: 'v' }, 1)).status).toBe(403);
+  await fixture.ok(`DELETE /keys/${String(id)}`);
+  expect((await fixture.send(bearer(secret), 'GET /session', undefined, 1)).status).toBe(401);
+  expect(readIndex.mock.calls.map(([, { timeoutMs }]) => timeoutMs)).toEqual([250, 750, 1000]);
+});
+
+test('sign-ins that wait for the leader count for the limit of their address', async () => {
+  const fixture = await IdentityFixture.start();
+  const statuses: number[] = [];
+  const limited = vi.waitUntil(() => statuses.length === 5, { timeout: 20_000 });
+  fixture.apis.cluster.readIndexDelay = limited.then(() => undefined);
+  await Promise.all(
+    Array.from({ length: 15 }, async () => statuses.push((await fixture.send({}, 'POST /session', { key: 'confman_wrong' }, 1)).status)),
+  );
+  expect(statuses).toEqual([...Array<number>(5).fill(429), ...Array<number>(10).fill(401)]);
+});
+
 test('a forwarded invitation has the address of the node that received it', async () => {
   const fixture = await lagging();
   await fixture.ok(`PUT ${ENTRY}`, { value: 'new' });

@@ -86,7 +86,12 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
       : ({ kind: 'known', principal: linkPrincipal, applied: services.replicas.position(CLUSTER_GROUP) } as const);
   const claim =
     authentication.kind === 'known' ? null : tools.authenticator.claimOf({ authorization: undefined, apiKey: secret, cookie: undefined });
-  if (claim?.kind === 'key') authentication = (await services.lateCredentials.retry(claim, request)) ?? authentication;
+  if (claim?.kind === 'key') {
+    // The attempt counts while it waits, or parallel ones would exceed the limit.
+    tools.limit.recordFailure(address, wallMs);
+    authentication = (await services.lateCredentials.retry(claim, request)) ?? authentication;
+    tools.limit.refund(address, wallMs);
+  }
   if (authentication.kind === 'unseeded') throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
   if (authentication.kind !== 'known') {
     tools.limit.recordFailure(address, wallMs);
