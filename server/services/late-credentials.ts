@@ -80,7 +80,8 @@ export class LateCredentials {
     const deadlineMs = performance.now() + Math.min(consistency.maxWaitMs ?? WAIT_MS_MAX, WAIT_MS_MAX);
     let index = requiredIndex;
     if (index > engine.view(CLUSTER_GROUP).commitIndex) {
-      const timeoutMs = Math.min(Math.max(consistency.maxWaitMs ?? LEADER_MS_MAX, LEADER_MS_MIN), LEADER_MS_MAX);
+      const waitMs = index === LATEST ? consistency.maxWaitMs : null;
+      const timeoutMs = Math.min(Math.max(waitMs ?? LEADER_MS_MAX, LEADER_MS_MIN), LEADER_MS_MAX);
       const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs, signal });
       if (confirmed.kind !== 'ok' && index !== LATEST) return null;
       index = Math.min(index, confirmed.kind === 'ok' ? confirmed.index : engine.view(CLUSTER_GROUP).commitIndex);
