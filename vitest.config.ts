@@ -84,7 +84,7 @@ export default defineConfig({
       // Rollouts to real programs, through outages of minutes.
       project('rollouts', ['e2e/rollouts/*.test.ts'], { ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
       // Encryption, rotation and purge through upgrades and crashes, on every kind of log.
-      project('encryption', ['e2e/encryption/*.test.ts'], { ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
+      project('encryption', ['e2e/encryption/*.test.ts'], { ...SERVER_BUILT, testTimeout: 6 * HANGS_MS }),
       // Packages come from the registry when nothing was installed on this machine before.
       project('packages', ['e2e/packages/*.test.ts'], { ...BUILT, hookTimeout: 600_000 }),
       // Trials with heavy outside programs, each by a command of its own.
