@@ -44,11 +44,11 @@ export class ScriptedServer {
     });
   }
 
-  static async start(script?: Script): Promise<ScriptedServer> {
+  static async start(script?: Script, port = 0): Promise<ScriptedServer> {
     const server = new ScriptedServer();
     if (script !== undefined) server.#script = script;
     await new Promise<void>((resolve) => {
-      server.#server.listen(0, '127.0.0.1', resolve);
+      server.#server.listen(port, '127.0.0.1', resolve);
     });
     return server;
   }

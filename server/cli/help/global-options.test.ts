@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { type RecordedRequest, ScriptedServer, problem } from '../../../lib/client/testing/scripted-server.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
 import { COMMANDS, createProgram } from '../program.ts';
 import { CliFixture } from '../testing/cli-fixture.ts';
 import { type CliResult, captureIo } from '../testing/test-io.ts';
@@ -77,12 +78,14 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
       for (const path of ['state', 'out', 'confman.backup']) rmSync(cli.path(path), { recursive: true, force: true });
 
       const stop = new AbortController();
+      // A port that the system assigns may get requests from parallel tests that have stopped their server.
+      const [port] = await freePorts(1);
       // Each run has its own proxy, because requests of a failed command may arrive after it has ended.
       const proxy = await ScriptedServer.start((request) => {
         if (kind === 'watch' || (name === 'agent' && option !== 'timeout')) stop.abort();
         if (option === 'timeout' && kind !== 'download') return { handle: () => undefined };
         return request.headers.authorization === `Bearer ${apiKey}` ? cli.api.pass(request) : problem('unauthenticated');
-      });
+      }, port);
       onTestFinished(() => proxy.stop());
       // These commands retry until --wait is over.
       const wait = option === 'timeout' && ['run', 'render', 'agent'].includes(name) ? ' --wait 200ms' : '';
@@ -94,7 +97,7 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
         ...(/login|password/.test(name) ? { stdin: 'current\nnew' } : {}),
       });
       const reported = new RegExp(`--${option} has no effect on ${name}`).test(ended.stderr);
-      if (!reported && !hasEffect(proxy.requests, ended)) silent.push(`--${option}: ${ended.stderr}`);
+      if (!reported && !hasEffect(proxy.requests, ended)) silent.push(`--${option}: ${ended.stderr}${JSON.stringify(proxy.requests)}`);
     }
     expect(silent).toEqual([]);
   },
