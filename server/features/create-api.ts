@@ -39,7 +39,7 @@ import { AUTHENTICATE_METHOD, LateCredentials } from '../services/late-credentia
 import { openapiDocument } from './api-reference/openapi.ts';
 import type { AnyRoute } from '../http/route.ts';
 import { routeTable, type FeatureRuntime } from './route-table.ts';
-import type { ApiSettings, ApiRuntime } from '../http/runtime.ts';
+import type { ApiSettings, ApiRuntime, NodeMethod } from '../http/runtime.ts';
 import { VersionHeaders } from '../http/version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from './identity/password-sign-in.ts';
@@ -217,7 +217,7 @@ function runtimeOf(
 }
 
 function nodeMethodsOf({ instances, lateCredentials, restarts }: RolloutServices): ApiRuntime['nodeMethods'] {
-  return new Map([
+  return new Map<string, NodeMethod>([
     [CENSUS_METHOD, (body) => instances.respond(body)],
     [AUTHENTICATE_METHOD, (body) => lateCredentials.respond(body)],
     ...restarts.methods,

@@ -50,7 +50,7 @@ export interface ApiRuntime {
   /** Principals of relayed requests by the nonce of the injected request. Each is removed when its request arrives. */
   readonly relayed: Map<string, Principal>;
   /** Handlers of relayed requests that features send between nodes, by a method that HTTP does not have. */
-  readonly nodeMethods: ReadonlyMap<string, (body: RelayRequest['body']) => RelayResponse | Promise<RelayResponse>>;
+  readonly nodeMethods: ReadonlyMap<string, NodeMethod>;
   /** Aborts when the node stops, and ends every stream. */
   readonly stopping: AbortSignal;
   /**
@@ -59,3 +59,5 @@ export interface ApiRuntime {
    */
   readonly takeStream: () => () => void;
 }
+
+export type NodeMethod = (body: RelayRequest['body']) => RelayResponse | Promise<RelayResponse>;
