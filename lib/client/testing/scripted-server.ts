@@ -1,4 +1,5 @@
 /** An HTTP server for tests. It responds according to a script, and records the requests. */
+import { once } from 'node:events';
 import { type IncomingHttpHeaders, type Server, type ServerResponse, createServer } from 'node:http';
 import { PROBLEMS, type ProblemCode, problemType } from '../../contract/problems.ts';
 import type { AddressInfo } from 'node:net';
@@ -47,9 +48,7 @@ export class ScriptedServer {
   static async start(script?: Script, port = 0): Promise<ScriptedServer> {
     const server = new ScriptedServer();
     if (script !== undefined) server.#script = script;
-    await new Promise<void>((resolve) => {
-      server.#server.listen(port, '127.0.0.1', resolve);
-    });
+    await once(server.#server.listen(port, '127.0.0.1'), 'listening');
     return server;
   }
 
