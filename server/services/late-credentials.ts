@@ -9,6 +9,7 @@ import type { Authenticator, Claim, AuthResult } from '../auth/authenticate.ts';
 import type { Grant } from '../auth/principal.ts';
 import { sourceOf } from '../auth/sign-in-limit.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
+import { historyOf } from '../consistency/token-check.ts';
 import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import type { Call } from './call.ts';
 import { CLUSTER_GROUP } from './routing/placement.ts';
@@ -23,11 +24,9 @@ const WAITING_PER_SOURCE_MAX = 4;
 const WAIT_MS_MAX = 5_000;
 const LEADER_MS_MIN = 250;
 const LEADER_MS_MAX = 1_000;
-/** Stands for the leader's read index, or without a quorum for the last index that this node knows to be committed. */
-const LATEST = Infinity;
 
 export interface LateRequest {
-  readonly consistency: Pick<ConsistencyRequest, 'maxWaitMs'>;
+  readonly consistency: Pick<ConsistencyRequest, 'token' | 'maxWaitMs'>;
   readonly address: string;
   readonly disconnectSignal: () => AbortSignal;
 }
@@ -35,13 +34,17 @@ export interface LateRequest {
 /** Null if the request could not be authenticated by a newer state than before. */
 type Outcome = Promise<AuthResult | null>;
 
+function deadlineOf({ maxWaitMs }: LateRequest['consistency']): number {
+  return performance.now() + Math.min(maxWaitMs ?? WAIT_MS_MAX, WAIT_MS_MAX);
+}
+
 export class LateCredentials {
   readonly #routing: Pick<Routing, 'engine' | 'lag' | 'rules'>;
   readonly #authenticator: Authenticator;
   /** Number of unknown API keys that wait, by the source of their requests. */
   readonly #waitingBySource = new Map<string, number>();
-  /** Outcomes of the waiting API keys by hash, which parallel requests of one client share. */
-  readonly #outcomesByHash = new Map<string, Outcome>();
+  /** Outcomes of the waiting API keys by hash and timeout, which parallel requests of one client share. */
+  readonly #outcomes = new Map<string, Outcome>();
 
   constructor(routing: Pick<Routing, 'engine' | 'lag' | 'rules'>, authenticator: Authenticator) {
     this.#routing = routing;
@@ -51,41 +54,53 @@ export class LateCredentials {
   /** Authenticates a caller whom this node has refused, by the latest state: a node may be behind without knowing it. */
   retry(claim: Claim, request: LateRequest): Outcome | null {
     if (this.#routing.engine.view(CLUSTER_GROUP).condition !== 'ok') return null;
-    return claim.kind === 'key' ? this.#authenticateKey(claim, request) : this.authenticateAt(claim, LATEST, request);
+    return claim.kind === 'key'
+      ? this.#authenticateKey(claim, request)
+      : this.#authenticateLatest(claim, request.consistency, request.disconnectSignal());
   }
 
   #authenticateKey(claim: Extract<Claim, { kind: 'key' }>, request: LateRequest): Outcome | null {
     if (this.#authenticator.isRevokedOrExpired(claim.hash)) return null;
-    const shared = this.#outcomesByHash.get(claim.hash);
+    const id = `${claim.hash} ${this.#readIndexTimeoutMs(claim, request.consistency) < LEADER_MS_MAX ? 'short' : 'full'}`;
+    const shared = this.#outcomes.get(id);
     if (shared !== undefined) return shared;
     const source = sourceOf(request.address);
     const waitingCount = this.#waitingBySource.get(source) ?? 0;
-    if (this.#outcomesByHash.size >= WAITING_MAX || waitingCount >= WAITING_PER_SOURCE_MAX) return null;
+    if (this.#outcomes.size >= WAITING_MAX || waitingCount >= WAITING_PER_SOURCE_MAX) return null;
     this.#waitingBySource.set(source, waitingCount + 1);
     // Others may share the outcome, so it does not end when this client leaves.
-    const outcome = this.authenticateAt(claim, LATEST, { ...request, disconnectSignal: () => new AbortController().signal }).finally(() => {
-      this.#outcomesByHash.delete(claim.hash);
+    const outcome = this.#authenticateLatest(claim, request.consistency, new AbortController().signal).finally(() => {
+      this.#outcomes.delete(id);
       const left = (this.#waitingBySource.get(source) ?? 1) - 1;
       if (left === 0) this.#waitingBySource.delete(source);
       else this.#waitingBySource.set(source, left);
     });
-    this.#outcomesByHash.set(claim.hash, outcome);
+    this.#outcomes.set(id, outcome);
     return outcome;
   }
 
-  /** Authenticates by a state that includes an index of `default`, or the latest one if that is not committed. */
-  async authenticateAt(claim: Claim, requiredIndex: number, { consistency, disconnectSignal }: Omit<LateRequest, 'address'>): Outcome {
+  /** Authenticates at the leader's read index, or without a quorum at the last index that this node knows to be committed. */
+  async #authenticateLatest(claim: Claim, consistency: LateRequest['consistency'], signal: AbortSignal): Outcome {
+    const { engine } = this.#routing;
+    const deadlineMs = deadlineOf(consistency);
+    const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: this.#readIndexTimeoutMs(claim, consistency), signal });
+    const index = confirmed.kind === 'ok' ? confirmed.index : engine.view(CLUSTER_GROUP).commitIndex;
+    return this.#authenticateAt(claim, index, deadlineMs, signal);
+  }
+
+  /** A short wait shortens the timeout, unless the caller's token or session says that this node is behind. */
+  #readIndexTimeoutMs(claim: Claim, { token, maxWaitMs }: LateRequest['consistency']): number {
+    const { engine } = this.#routing;
+    const history = historyOf(engine, CLUSTER_GROUP);
+    const element = token.find((one) => one.group === CLUSTER_GROUP && (one.history ?? history) === history);
+    const seenIndex = Math.max(Number(element?.index ?? 0n), claim.kind === 'session' ? (claim.signedInIndex ?? 0) : 0);
+    if (maxWaitMs === null || seenIndex > engine.view(CLUSTER_GROUP).commitIndex) return LEADER_MS_MAX;
+    return Math.min(Math.max(maxWaitMs, LEADER_MS_MIN), LEADER_MS_MAX);
+  }
+
+  /** Authenticates by a state that includes a committed index of `default`. */
+  async #authenticateAt(claim: Claim, index: number, deadlineMs: number, signal: AbortSignal): Outcome {
     const { engine, lag } = this.#routing;
-    const signal = disconnectSignal();
-    const deadlineMs = performance.now() + Math.min(consistency.maxWaitMs ?? WAIT_MS_MAX, WAIT_MS_MAX);
-    let index = requiredIndex;
-    if (index > engine.view(CLUSTER_GROUP).commitIndex) {
-      const waitMs = index === LATEST ? consistency.maxWaitMs : null;
-      const timeoutMs = Math.min(Math.max(waitMs ?? LEADER_MS_MAX, LEADER_MS_MIN), LEADER_MS_MAX);
-      const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs, signal });
-      if (confirmed.kind !== 'ok' && index !== LATEST) return null;
-      index = Math.min(index, confirmed.kind === 'ok' ? confirmed.index : engine.view(CLUSTER_GROUP).commitIndex);
-    }
     const result = (await lag.isBehind(CLUSTER_GROUP, index, signal)) ? await this.#authenticateAtLeader(claim, index, signal) : null;
     // A node that has caught up meanwhile may know of a revocation that the leader's result lacks.
     if (result !== null && (result.kind !== 'known' || engine.view(CLUSTER_GROUP).appliedIndex < index)) return result;
@@ -93,10 +108,10 @@ export class LateCredentials {
     return waited.kind === 'applied' ? this.#authenticator.resolve(claim) : null;
   }
 
-  /** What the access rules grant to a user, by a state that includes an index of `default`. @returns null if none could be reached */
+  /** What the access rules grant to a user, by a state that includes a committed index of `default`. @returns null if none could be reached */
   async grantsAt(issuer: string, claims: Claims, index: number, call: Call): Promise<readonly Grant[] | null> {
     const claim = { kind: 'token', id: '', name: '', issuer, claims, expiresAtMs: 0, isTrusted: () => true } as const;
-    const result = await this.authenticateAt(claim, index, call);
+    const result = await this.#authenticateAt(claim, index, deadlineOf(call.consistency), call.disconnectSignal());
     return result === null ? null : result.kind === 'known' ? result.principal.grants : [];
   }
 

@@ -1,5 +1,6 @@
 /** Credentials and invitations on a node that applies nothing, and results that the log has twice. */
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { SignInLimit } from '../../auth/sign-in-limit.ts';
 import { AUTHENTICATE_METHOD, NODE_METHOD_HEADER } from '../../services/late-credentials.ts';
 import { IdentityFixture, PASSWORD, bearer } from './testing/identity-fixture.ts';
 
@@ -16,6 +17,15 @@ async function lagging(): Promise<IdentityFixture> {
 
 const newSecret = async (fixture: IdentityFixture): Promise<string> =>
   String((await fixture.ok('POST /keys', { name: 'app', role: 'viewer' }))['secret']);
+
+/** Delays every read index until the returned function is called. */
+function holdReadIndexes(fixture: IdentityFixture): () => void {
+  let release: () => void;
+  fixture.apis.cluster.readIndexDelay = new Promise((resolve) => {
+    release = resolve;
+  });
+  return () => release();
+}
 
 test('an invited user signs in, writes and changes her password, which never reaches another node', async () => {
   const fixture = await lagging();
@@ -175,15 +185,75 @@ test('a refusal waits for a quorum within the wait of the request, and not at al
   expect(readIndex.mock.calls.map(([, { timeoutMs }]) => timeoutMs)).toEqual([250, 750, 1000]);
 });
 
-test('sign-ins that wait for the leader count for the limit of their address', async () => {
+test('the leader has a full second to confirm a version that a token or a session requires', async () => {
+  const fixture = await lagging();
+  const { cluster } = fixture.apis;
+  const n2 = cluster.engine('n2');
+  const known = `1:${cluster.commitIndex}`;
+  vi.spyOn(n2, 'view').mockReturnValue(n2.view('default'));
+  const key = bearer(await newSecret(fixture));
+  const { session } = await fixture.accept((await fixture.ok('POST /users', ANN))['url'], PASSWORD);
+  const readIndex = vi.spyOn(n2, 'readIndex');
+  for (const [credential, expectedMs] of [
+    [{ ...key, 'x-confman-min-version': known }, 250],
+    [{ ...key, 'x-confman-min-version': `1:${cluster.commitIndex}` }, 1000],
+    [session, 1000],
+  ] as const) {
+    readIndex.mockClear();
+    expect((await fixture.send({ ...credential, ...BRIEFLY }, `GET ${ENTRY}?onTimeout=forward`, undefined, 1)).status).toBe(200);
+    expect(readIndex.mock.calls[0]?.[1].timeoutMs).toBe(expectedMs);
+  }
+});
+
+test('a request with a version token does not share the shorter timeout of a parallel one', async () => {
+  const fixture = await lagging();
+  const { cluster } = fixture.apis;
+  const n2 = cluster.engine('n2');
+  vi.spyOn(n2, 'view').mockReturnValue(n2.view('default'));
+  const key = { ...bearer(await newSecret(fixture)), ...BRIEFLY };
+  const readIndex = vi.spyOn(n2, 'readIndex');
+  const confirm = holdReadIndexes(fixture);
+  const first = fixture.send(key, `GET ${ENTRY}`, undefined, 1);
+  await expect.poll(() => readIndex.mock.calls.length).toBe(1);
+  const second = fixture.send(key, `GET ${ENTRY}?onTimeout=forward&minVersion=1:${cluster.commitIndex}`, undefined, 1);
+  await expect.poll(() => readIndex.mock.calls.map(([, { timeoutMs }]) => timeoutMs)).toEqual([250, 1000]);
+  confirm();
+  expect([(await first).status, (await second).status]).toEqual([200, 200]);
+});
+
+test('a sign-in returns the permissions of a rule whose commit the node has not heard of', async () => {
+  const fixture = await lagging();
+  const n2 = fixture.apis.cluster.engine('n2');
+  vi.spyOn(n2, 'view').mockReturnValue(n2.view('default'));
+  const { url } = await fixture.ok('POST /users', ANN);
+  expect((await fixture.accept(url, PASSWORD, 1)).json).toMatchObject({ role: 'editor', node: 'n2' });
+});
+
+test.for([
+  { kind: 'new', suffix: '', expected: Array<number>(15).fill(200) },
+  { kind: 'wrong', suffix: 'x', expected: [...Array<number>(10).fill(401), ...Array<number>(5).fill(429)] },
+])('of parallel sign-ins that wait for the leader, only failures count for the limit: a $kind key', async ({ suffix, expected }) => {
+  const fixture = await lagging();
+  const key = (await newSecret(fixture)) + suffix;
+  const attempts = vi.spyOn(SignInLimit.prototype, 'waitMs');
+  onTestFinished(() => attempts.mockRestore());
+  const confirm = holdReadIndexes(fixture);
+  const statuses = Promise.all(expected.map(async () => (await fixture.send({}, 'POST /session', { key }, 1)).status));
+  await expect.poll(() => attempts.mock.calls.length).toBe(expected.length);
+  confirm();
+  expect((await statuses).toSorted((a, b) => a - b)).toEqual(expected);
+});
+
+test('parallel guesses reach the limit while four of them wait for the leader', async () => {
   const fixture = await IdentityFixture.start();
+  const signIn = async (key: string): Promise<number> => (await fixture.send({}, 'POST /session', { key }, 1)).status;
+  const confirm = holdReadIndexes(fixture);
   const statuses: number[] = [];
-  const limited = vi.waitUntil(() => statuses.length === 5, { timeout: 20_000 });
-  fixture.apis.cluster.readIndexDelay = limited.then(() => undefined);
-  await Promise.all(
-    Array.from({ length: 15 }, async () => statuses.push((await fixture.send({}, 'POST /session', { key: 'confman_wrong' }, 1)).status)),
-  );
-  expect(statuses).toEqual([...Array<number>(5).fill(429), ...Array<number>(10).fill(401)]);
+  const guesses = Promise.all(Array.from({ length: 14 }, async (_, i) => statuses.push(await signIn(`confman_wrong${i}`))));
+  await expect.poll(() => statuses).toEqual(Array<number>(10).fill(401));
+  expect(await signIn(fixture.apis.adminKey)).toBe(429);
+  confirm();
+  await guesses;
 });
 
 test('a forwarded invitation has the address of the node that received it', async () => {

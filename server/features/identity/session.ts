@@ -56,6 +56,11 @@ function presentedKeyId({ keyId, by }: Principal): string {
   return by !== undefined && 'key' in by ? by.key : keyId;
 }
 
+function requireBelowLimit(limit: SignInLimit, address: string, wallMs: number): void {
+  const retryAfterMs = limit.waitMs(address, wallMs);
+  if (retryAfterMs > 0) throw new ServiceError('rate-limited', 'too many failed sign-ins: wait before the next one', { retryAfterMs });
+}
+
 export interface SignedIn {
   readonly session: Session;
   readonly applied: LogPosition;
@@ -73,8 +78,7 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
   const { address } = request;
   const { sources } = services;
   const wallMs = sources.wallMs();
-  const waitMs = tools.limit.waitMs(address, wallMs);
-  if (waitMs > 0) throw new ServiceError('rate-limited', 'too many failed sign-ins: wait before the next one', { retryAfterMs: waitMs });
+  requireBelowLimit(tools.limit, address, wallMs);
   const clusterId = clusterIdOf(services);
   if (clusterId === null) throw new ServiceError('node-not-ready', 'this node is not part of a cluster yet', { retryAfterMs: 1000 });
   requireFreshEnough(services.engine.view(CLUSTER_GROUP), services.staleMsMax);
@@ -86,15 +90,12 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
       : ({ kind: 'known', principal: linkPrincipal, applied: services.replicas.position(CLUSTER_GROUP) } as const);
   const claim =
     authentication.kind === 'known' ? null : tools.authenticator.claimOf({ authorization: undefined, apiKey: secret, cookie: undefined });
-  if (claim?.kind === 'key') {
-    // The attempt counts while it waits, or parallel ones would exceed the limit.
-    tools.limit.recordFailure(address, wallMs);
-    authentication = (await services.lateCredentials.retry(claim, request)) ?? authentication;
-    tools.limit.refund(address, wallMs);
-  }
+  if (claim?.kind === 'key') authentication = (await services.lateCredentials.retry(claim, request)) ?? authentication;
   if (authentication.kind === 'unseeded') throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
   if (authentication.kind !== 'known') {
-    tools.limit.recordFailure(address, wallMs);
+    // Parallel attempts may have reached the limit during the wait.
+    requireBelowLimit(tools.limit, address, sources.wallMs());
+    tools.limit.recordFailure(address, sources.wallMs());
     throw new ServiceError('unauthenticated', authentication.detail);
   }
   if (authentication.principal.backupOnly === true) throw new ServiceError('forbidden', 'a backup-only key cannot sign in');
