@@ -94,6 +94,8 @@ describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
     await log.create(identity, LOG_BEGINNING);
     const next = encodeRecord(LOG_BEGINNING, 5, 'n1', [Buffer.from('a')]);
     expect(await log.append(LOG_BEGINNING, next)).toEqual({ kind: 'appended' });
+    // Before 3.4.21 a single member acknowledges its last write before it is in the WAL (https://github.com/etcd-io/etcd/issues/14370).
+    await log.announce(card);
     await server.end('SIGKILL');
     await expect(log.head()).rejects.toThrow(StoreUnreachableError);
     expect((await log.append({ term: 5, index: 2 }, next)).kind).toBe('unknown');
