@@ -55,6 +55,6 @@ function durabilityText(store: LogStore | null): string {
       : store.membersHidden === true
         ? 'It shows its members only to root: it is unknown how many machines have a saved change.'
         : store.name.startsWith('etcd')
-          ? 'It has a single member: saved changes are on one machine.'
+          ? 'It has a single voting member: saved changes may be on only one machine.'
           : 'It has no synchronous standby of its own: a failover may lose the newest changes.';
 }

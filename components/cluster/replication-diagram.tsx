@@ -361,6 +361,6 @@ function pictureLabel(group: string, leader: string | null, nodes: readonly stri
 
 function leaderText(leader: string, quorum: number, voters: number): string {
   return voters === 1
-    ? `${leader} is the only node. A change is saved once it is on its disk.`
+    ? `${leader} is the only voting node. A change is saved once it is on its disk.`
     : `${leader} leads: every change goes there first and is copied to the others. Once ${quorum} of ${voters} nodes have it on disk, it is committed: it survives the loss of any single machine.`;
 }

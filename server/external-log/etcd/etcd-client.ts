@@ -40,6 +40,7 @@ const AUTH_RETRY_MS = 1_000;
 const STALE_TOKEN = /invalid auth token|revision (?:of auth store|in header) is old|user name is empty/;
 const [EQUAL, GREATER] = [0, 1];
 const [VERSION, VALUE] = [0, 3];
+const IS_LEARNER = 5;
 
 export class EtcdClient {
   readonly #endpoints: readonly GrpcEndpoint[];
@@ -79,7 +80,7 @@ export class EtcdClient {
     return response.number(2) === 1;
   }
 
-  /** Some versions show their status, or their members too, only to root. `members` is null then. */
+  /** Some versions show their status, or their members too, only to root. `members`, which counts voters, is null then. */
   async clusterInfo(): Promise<{ readonly version: string; readonly members: number | null }> {
     const ifPermitted = async (method: string): Promise<Message | null> =>
       this.#call(method, {}).catch((error: unknown) => {
@@ -87,7 +88,9 @@ export class EtcdClient {
         throw error;
       });
     const [status, list] = [await ifPermitted('Maintenance/Status'), await ifPermitted('Cluster/MemberList')];
-    return { version: status?.text(2) ?? '(version unknown)', members: list?.messages(2).length ?? null };
+    // A learner is not part of the quorum, so no write waits for it.
+    const voters = list?.messages(2).filter((member) => member.number(IS_LEARNER) === 0);
+    return { version: status?.text(2) ?? '(version unknown)', members: voters?.length ?? null };
   }
 
   /** Calls the member that responded last. A read then tries the others; a transaction may have taken effect, so its caller decides. */

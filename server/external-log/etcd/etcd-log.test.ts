@@ -89,6 +89,23 @@ describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
     expect(await log.append(LOG_BEGINNING, record)).toMatchObject({ kind: 'refused', code: 'full' });
   });
 
+  test('two voters count as replicated', async () => {
+    const servers = await EtcdServer.startCluster(2, { insecure: true });
+    for (const each of servers) onTestFinished(() => each.remove());
+    const urls = servers.map(({ url }) => url);
+    const log = connect('voters', urls);
+    // etcd 3.5 listens before it has a leader.
+    await expect.poll(() => log.facts()).toMatchObject({ replicated: true });
+  });
+
+  test('a voter and a learner do not count as replicated', async () => {
+    const voter = await EtcdServer.start({ flags: { 'strict-reconfig-check': 'false' } });
+    onTestFinished(() => voter.remove());
+    const added = await voter.admin('Cluster/MemberAdd', { 1: `http://127.0.0.1:${(await freePorts(1)).join()}`, 2: true });
+    expect(added.messages(3)).toHaveLength(2);
+    expect(await connect('learner', [voter.url]).facts()).toMatchObject({ replicated: false });
+  });
+
   test('reconnects to a server that has crashed', async () => {
     const log = connect('crash');
     await log.create(identity, LOG_BEGINNING);

@@ -74,7 +74,7 @@ function storeLine(store: LogStore | null): string {
     : membersHidden === true
       ? 'it shows its members only to root, so it is unknown how many machines have a write'
       : name.startsWith('etcd')
-        ? 'it has a single member, so acknowledged writes are on one machine'
+        ? 'it has a single voting member, so acknowledged writes may be on only one machine'
         : 'it has no synchronous standby of its own, so a failover may lose the newest writes';
   const copy = snapshotIndex === null ? '' : `, with a snapshot at ${snapshotIndex}`;
   return `${name} keeps the log, from ${from} on${copy}; ${safety}.`;
