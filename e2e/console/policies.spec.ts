@@ -59,6 +59,8 @@ test('Settings shows inherited rules with their source, and exempts one environm
   await expect(settings.field('Approval in all environments')).toBeChecked();
 
   await expect(settings.field('Approval in prod')).toBeChecked();
+  // The checkbox is disabled until the policy has loaded, and `press` does not wait for that.
+  await expect(settings.field('Approval in prod')).toBeEnabled();
   await settings.field('Approval in prod').press('Space');
   await expect(page.getByRole('row', { name: 'All environments' })).toContainText(/except .*prod/);
   await settings.confirm(`changes in ${namespace}/prod no longer need review`);
