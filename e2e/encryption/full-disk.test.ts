@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { until } from '../../testing/harness/until.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { EncryptionFixture, LATEST, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { RAFT } from './logs.ts';
@@ -25,6 +26,7 @@ test('a node whose disk is too full for a scrub says so, keeps serving, and resu
   const full = fixture.cluster.node('n1');
   await full.kill();
   full.start({ '--disk-reserve': `${Math.round((bavail * bsize + FILLER_BYTES / 2) / 2 ** 20)}MiB` });
+  await until('n1 listens', () => full.logged('listening').length > 0);
   const load = fixture.load(markers.value('load'));
 
   await fixture.activate(NEW_KEY);

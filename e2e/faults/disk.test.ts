@@ -40,6 +40,7 @@ async function replaceDisk(by: NodeProcess, node: NodeProcess): Promise<void> {
   node.start();
   await until(`${node.id} is replaced`, async () => (await cluster.addMember(by, node, node.id)).status < 300);
   await until('one may be lost again', async () => (await cluster.status(by)).cluster.canLose === 1);
+  await cluster.ready([node]);
 }
 
 test.each([

@@ -125,13 +125,14 @@ test('shows the first key of a cluster that was started without one, also when t
   const other = createServer().listen({ host, port: Number(port) });
   await once(other, 'listening');
   node.start();
-  // The log has the key by then, and nobody has seen it.
+  // The log usually has the key by then. The node shows it already if the cluster forms before the port is refused.
   expect((await node.ended()).code).toBe(1);
-  expect(node.output).toContain('EADDRINUSE');
+  const firstOutput = node.output;
+  expect(firstOutput).toContain('EADDRINUSE');
   other.close();
   await once(other, 'close');
   node.start();
   await cluster.ready();
-  const key = await until('the key is shown', () => /shown only now: (confman_\S+)/.exec(node.output)?.[1] ?? null);
+  const key = await until('the key is shown', () => /shown only now: (confman_\S+)/.exec(firstOutput + node.output)?.[1] ?? null);
   expect((await cluster.api(node, '/session', { key })).json['role']).toBe('admin');
 });

@@ -79,6 +79,7 @@ test('grows from one node to three and shrinks to one while clients write, and l
   // Whoever comes first waits for the other: the node, or the administrator.
   n2.start();
   await waitsFor(n2, /n2 is not a member of this cluster yet/);
+  await until('n2 listens', () => n2.logged('listening').length > 0);
   expect((await real.api(n2, '/cluster', {})).status).toBe(503);
   await retryChange('n2 is added', async () => real.addMember(n1, n2));
   n3.start({ '--cluster-secret': 'a-secret-of-somewhere-else' });

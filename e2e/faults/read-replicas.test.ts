@@ -168,6 +168,7 @@ test('is promoted and demoted on request, and keeps its role with a new disk and
   await replica.wipe();
   await until('it is replaced', async () => (await cli('members', 'replace', replica.id)).out.includes('a read replica'));
   replica.start();
+  await cluster.ready([replica]);
   await hasRole(replica.id, 'read-replica');
 
   await until('n3 is removed', async () => (await cluster.removeMember(n1, 'n3')).status === 200);

@@ -153,7 +153,7 @@ test('a pod whose volume is lost says so, and comes back once it is replaced', a
   rmSync(volume('confman-2'), { recursive: true });
   startPod('confman-2');
   await until('it says that its disk was wiped', () => outputs.get('confman-2')?.includes('wiped-node'));
-  expect(await readiness('confman-2')).toContain('wiped-node');
+  await expect.poll(async () => readiness('confman-2')).toContain('wiped-node');
   const replaced = confman('members', 'replace', 'confman-2', '--yes');
   expect(replaced, replaced.stderr).toMatchObject({ status: 0 });
   await ready('confman-2');
