@@ -11,6 +11,7 @@ import { usedStateAndReport } from '../../server/cli/commands/applications/subsc
 import { compareWithModel, linkMany, routesExposing } from '../../server/features/inheritance/testing/acceptance.ts';
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
+import { stopProcess } from '../../server/external-log/testing/stop-process.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -79,7 +80,7 @@ function run(namespace: string, at: number): () => string {
   const flags = ['-n', namespace, '--service', 'app', '--name', `app-${at}`, '--min-uptime', '1s', '--no-state'];
   const env = { PATH: process.env['PATH'], HOME: workspace.cwd, ...envOf(viewerKey, at % 3) } as unknown as NodeJS.ProcessEnv;
   const child = spawn(process.execPath, [CLI, 'run', ...flags, '--', ...program], { env, stdio: ['pipe', 'pipe', 'ignore'] });
-  onTestFinished(() => void child.kill());
+  onTestFinished(async () => stopProcess(child, 'SIGTERM'));
   let output = '';
   child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
   return () => output.trim().replaceAll('\n', ' ');

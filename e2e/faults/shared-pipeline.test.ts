@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
+import { stopProcess } from '../../server/external-log/testing/stop-process.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { changeRegistry } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -56,7 +57,7 @@ test('no program restarts, in whichever order the requests are approved', async 
     };
     const words = ['run', '-n', `shop/${name}/prod`, '--no-state', '--', 'sh', '-c', 'echo "$CACHE"; exec cat'];
     const child = spawn(process.execPath, [CLI, ...words], { env: env as unknown as NodeJS.ProcessEnv, stdio: ['pipe', 'pipe', 'ignore'] });
-    onTestFinished(() => void child.kill());
+    onTestFinished(async () => stopProcess(child, 'SIGTERM'));
     const lines: string[] = [];
     child.stdout.on('data', (chunk: Buffer) => lines.push(...chunk.toString().trim().split('\n')));
     return lines;
