@@ -111,6 +111,9 @@ test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reu
     await fill();
     return hasShortLogs() && (await hasMeasured()) && !(await fill());
   });
+  // The last refusal can rest on a measurement that was only just below the reserve, and the next one be above it.
+  appendFileSync(ballast, Buffer.alloc(MIB));
+  await until('the node has measured', hasMeasured);
   for (const [number, key] of written.entries()) expect((await cluster.get(node, 'big', key)).json['value'] === large(number)).toBe(true);
 
   await deleteAsDocumented(cluster, node, 'disk-reserve', written.at(-1) ?? '');
