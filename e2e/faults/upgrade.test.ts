@@ -1,5 +1,5 @@
 /** A rolling upgrade: node by node, under load, from each release to a program of the next level. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -13,6 +13,8 @@ import { until } from '../../testing/harness/until.ts';
 
 /** `CONFMAN_UPGRADE_FROM` names other commits to start from. */
 const FROM: readonly string[] = process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? [PRE_RELEASE, ...Object.values(RELEASES)];
+/** First commit whose leader authenticates a new key for a lagging node of this version. */
+const RELAYED_AUTHENTICATION = 'e729e148';
 const WRITERS = 4;
 const NEXT = COMMAND_LEVEL_MAX + 1;
 
@@ -79,8 +81,8 @@ async function levelRaises(node: NodeProcess): Promise<readonly unknown[]> {
   return (json['items'] as readonly Record<string, unknown>[]).map(({ message }) => message);
 }
 
-/** Has an upgraded node send what it can to nodes of the release, which end on a relayed method that they do not know. */
-async function relayToRelease(node: NodeProcess): Promise<void> {
+/** Has an upgraded node send what it can to nodes of the release. Up to 0.4.0, they exit on an unknown relayed method. */
+async function relayToRelease(node: NodeProcess, commit: string): Promise<void> {
   const others = cluster.others(node);
   const expectRunning = (after: string): void => {
     for (const other of others) expect(other.isRunning, `${after}: ${other.output.slice(-1000)}`).toBe(true);
@@ -99,9 +101,13 @@ async function relayToRelease(node: NodeProcess): Promise<void> {
   await cluster.lab(node, { holdApply: true });
   const { json, token } = await cluster.api(leader, '/keys', { method: 'POST', body: { name: 'late', role: 'viewer' } });
   const request = { key: String(json['secret']), headers: { 'x-confman-min-version': token, 'x-confman-max-wait': '1s' } };
-  expect((await cluster.api(node, '/session', request)).status).toBe(401);
+  const canAuthenticate = spawnSync('git', ['merge-base', '--is-ancestor', RELAYED_AUTHENTICATION, commit]).status === 0;
+  const status = async (): Promise<number> => (await cluster.api(node, '/session', request)).status;
+  // The relay times out after a second, which a busy machine can exceed.
+  if (canAuthenticate) await until('the leader authenticates the key', async () => (await status()) === 200);
+  else expect(await status()).toBe(401);
   await cluster.lab(node, { holdApply: false });
-  await until('the key works', async () => (await cluster.api(node, '/session', request)).status === 200);
+  await until('the key works', async () => (await status()) === 200);
   expectRunning('a new key');
 }
 
@@ -134,7 +140,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
         // A lagging follower would forward the request to a leader of the release, which does not know it.
         await cluster.makeLeader(node);
         expect((await setPolicy(node, 'shared', { sharedWith: ['heir'] })).code).toBe(level < INHERITANCE_LEVEL ? 'level-too-low' : null);
-        await relayToRelease(node);
+        await relayToRelease(node, commit);
         const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === 'n1,n2,n3').length;
         const before = agreements();
         await until('both versions compute the same state hash', () => agreements() > before);
