@@ -5,6 +5,8 @@ import type { NextConfig } from 'next';
 
 const nextConfig: NextConfig = {
   poweredByHeader: false,
+  // Turns off the image optimizer, which the console does not use, and which would respond without authentication.
+  images: { unoptimized: true },
   // A trailing slash in an API path is the API's to judge, not Next's to redirect away.
   skipTrailingSlashRedirect: true,
   // The node is loaded at run time from its own bundle; Next must not look into what it stands on.

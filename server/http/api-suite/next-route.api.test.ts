@@ -1,7 +1,7 @@
 /**
  * Runs the parts of the API suite that depend on the entry point, on a cluster of two processes, through the catch-all route of Next.js.
  */
-import { afterAll, beforeAll } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { RealCluster } from '../../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../../e2e/cluster/node-process.ts';
 import { until } from '../../../testing/harness/until.ts';
@@ -34,3 +34,8 @@ runApiSuite(
   },
   'door',
 );
+
+test('the image optimizer of Next.js is off', async () => {
+  // The optimizer would refuse this address with 400.
+  expect((await fetch(`${leader.url}/_next/image?url=elsewhere&w=64&q=75`)).status).toBe(404);
+});
