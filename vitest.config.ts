@@ -53,6 +53,8 @@ export default defineConfig({
   resolve: { alias: { '@': import.meta.dirname } },
   test: {
     environment: 'node',
+    // The bundles are ready for Node.js. To transform them again would double the time to load the CLI.
+    server: { deps: { external: [/\/dist\//] } },
     // All stages import much the same modules: what one has compiled, the next ones take from there. Its names are hashes of the sources.
     experimental: { fsModuleCache: true, fsModuleCachePath: '.build/vitest' },
     pool: 'forks',

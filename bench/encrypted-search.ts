@@ -25,7 +25,7 @@ function report(name: string, times: readonly number[]): void {
 
 const folder = mkdtempSync(join(tmpdir(), 'confman-bench-keys-'));
 writeFileSync(join(folder, 'keys'), randomBytes(32).toString('base64'));
-const cluster = await RealCluster.start({ nodes: 1, flags: ['--encryption-key-file', join(folder, 'keys')] });
+const cluster = await RealCluster.start({ productDefaults: true, nodes: 1, flags: ['--encryption-key-file', join(folder, 'keys')] });
 try {
   const client = createClient({ endpoints: [cluster.node('n1').url], key: cluster.adminKey });
   for (let from = 0; from < ENTRIES; from += BATCH)

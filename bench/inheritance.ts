@@ -11,7 +11,7 @@ const ROUNDS = 1000;
 
 const median = (times: readonly number[]): number => times.toSorted((a, b) => a - b)[times.length >> 1] ?? Number.NaN;
 
-const cluster = await RealCluster.start({ nodes: 1 });
+const cluster = await RealCluster.start({ productDefaults: true, nodes: 1 });
 try {
   const node = cluster.nodes[0] as NodeProcess;
   const { config, policies } = createClient({ endpoints: [node.url], key: cluster.adminKey });

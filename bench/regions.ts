@@ -50,7 +50,7 @@ const writeAndRead = (client: ConfmanClient) => async (): Promise<void> => {
 };
 
 async function withReplicas(count: number, flags: readonly string[] = []): Promise<RealCluster> {
-  const cluster = await RealCluster.prepare({ nodes: 3 + count, joining: count, proxied: true, flags });
+  const cluster = await RealCluster.prepare({ productDefaults: true, nodes: 3 + count, joining: count, proxied: true, flags });
   cleanups.push(async () => cluster.stop());
   const voters = VOTERS.map((id) => cluster.node(id));
   for (const node of voters) node.start();
@@ -64,7 +64,7 @@ async function withReplicas(count: number, flags: readonly string[] = []): Promi
 
 async function latency(): Promise<void> {
   const far = await withReplicas(2);
-  const near = await RealCluster.start({ nodes: 5, proxied: true });
+  const near = await RealCluster.start({ productDefaults: true, nodes: 5, proxied: true });
   cleanups.push(async () => near.stop());
   const leader = await far.leader();
   const [replica, follower] = [clientOf(far, far.node('n4')), clientOf(far, far.others(leader)[0] ?? leader)];
@@ -129,7 +129,7 @@ async function externalLog(): Promise<void> {
   const urlOf = (at: number): string => `postgres://confman@127.0.0.1:${at}/confman?sslmode=require`;
   await link.serve('store', port, server.port);
   link.distance('store', [null]);
-  const cluster = await RealCluster.prepare({ log: urlOf(server.port), proxied: true });
+  const cluster = await RealCluster.prepare({ productDefaults: true, log: urlOf(server.port), proxied: true });
   cleanups.push(async () => cluster.stop());
   await confman(['log', 'create', '--log', urlOf(server.port)], { CONFMAN_LOG_PASSWORD: STORE_PASSWORD });
   cluster.network.distance('n3', ['n1', 'n2']);

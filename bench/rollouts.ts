@@ -116,7 +116,7 @@ async function measure(cluster: RealCluster, count: number): Promise<object> {
 }
 
 for (const count of process.argv.length > 2 ? process.argv.slice(2).map(Number) : [1000, 10_000]) {
-  const cluster = await RealCluster.start();
+  const cluster = await RealCluster.start({ productDefaults: true });
   try {
     process.stdout.write(`${JSON.stringify(await measure(cluster, count))}\n`);
   } finally {

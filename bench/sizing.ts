@@ -66,7 +66,7 @@ async function measure(cluster: RealCluster, ca: string, size: Size): Promise<ob
 }
 
 for (const size of SIZES) {
-  const cluster = await RealCluster.prepare({ compares: true, env: { CONFMAN_WEB: 'true', CONFMAN_LAB: '0' } });
+  const cluster = await RealCluster.prepare({ productDefaults: true, compares: true, env: { CONFMAN_WEB: 'true', CONFMAN_LAB: '0' } });
   try {
     const ca = await startWithTls(cluster);
     process.stdout.write(`${JSON.stringify(await measure(cluster, ca, size))}\n`);

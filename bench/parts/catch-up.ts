@@ -31,7 +31,7 @@ export async function measureCatchUp(context: Context): Promise<readonly CatchUp
 
 async function measure({ options, generator, log }: Context, way: CatchUp['way']): Promise<CatchUp> {
   log(`(catch-up) a follower misses ${options.missed} writes, and comes back by the ${way}`);
-  const cluster = await RealCluster.start({ compares: true, flags: FLAGS[way] });
+  const cluster = await RealCluster.start({ productDefaults: true, compares: true, flags: FLAGS[way] });
   try {
     const leader = await cluster.leader();
     const follower = cluster.others(leader)[0] as NodeProcess;

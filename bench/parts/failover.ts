@@ -75,7 +75,7 @@ async function kill(cluster: RealCluster): Promise<{ readonly leaderMs: number; 
 }
 
 export async function measureFailover({ options, log }: Context): Promise<Failover> {
-  const cluster = await RealCluster.start({ compares: true });
+  const cluster = await RealCluster.start({ productDefaults: true, compares: true });
   const found: { readonly leaderMs: number; readonly gapMs: number }[] = [];
   try {
     for (let round = 0; round < options.kills; round += 1) {

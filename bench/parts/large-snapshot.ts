@@ -48,7 +48,11 @@ async function fill(cluster: RealCluster, leader: NodeProcess, megabytes: number
 
 export async function measureLargeSnapshot({ options, log }: Context): Promise<LargeSnapshot> {
   log(`(snapshot) a copy of ${options.copyMb} MB`);
-  const cluster = await RealCluster.start({ compares: true, flags: ['--log-tail-entries', '2', '--checkpoint-interval', '1s'] });
+  const cluster = await RealCluster.start({
+    productDefaults: true,
+    compares: true,
+    flags: ['--log-tail-entries', '2', '--checkpoint-interval', '1s'],
+  });
   try {
     const leader = await cluster.leader();
     const [follower, other] = cluster.others(leader) as [NodeProcess, NodeProcess];

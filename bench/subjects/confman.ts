@@ -64,6 +64,7 @@ export class ConfmanCluster {
   /** Starts the nodes one by one, because `confman up` has no TLS. */
   static async startWithTls(processes: Processes, { root, env }: Pick<StartOptions, 'root' | 'env'>): Promise<ConfmanCluster> {
     const cluster = await RealCluster.prepare({
+      productDefaults: true,
       program: join(root, 'dist', 'node.mjs'),
       compares: true,
       env: { ...env, CONFMAN_LAB: '0', CONFMAN_LOG_LEVEL: 'warn' },

@@ -18,21 +18,21 @@ export async function prepare(options: RealClusterOptions) {
     reports: async (node: NodeProcess, code: string): Promise<Reason> =>
       until(`${node.id} reports ${code}`, async () => {
         const reasons = await reasonsAt(node);
-        return reasons.find((reason) => reason.code === code) ?? expect.unreachable(JSON.stringify(reasons));
+        const found = reasons.find((reason) => reason.code === code);
+        if (found === undefined) throw new Error(JSON.stringify(reasons));
+        return found;
       }),
     /** A node without a state can authenticate nobody, so it has no status. */
     isNotReady: async (node: NodeProcess, cause: string): Promise<void> => {
-      await until(`${node.id} names its cause`, async () => {
-        expect((await cluster.api(node, '/health/ready', { key: null })).text).toContain(cause);
-        return true;
-      });
+      await expect.poll(async () => (await cluster.api(node, '/health/ready', { key: null })).text).toContain(cause);
       expect((await cluster.api(node, '/cluster')).json['detail']).toContain('/health/ready');
     },
     /** Waits until no running node reports anything, and each of them accepts a write. */
     cleared: async (): Promise<void> => {
       for (const node of cluster.nodes.filter(({ isRunning }) => isRunning))
         await until(`${node.id} reports nothing`, async () => {
-          expect(await reasonsAt(node)).toEqual([]);
+          const reasons = await reasonsAt(node);
+          if (reasons.length > 0) throw new Error(JSON.stringify(reasons));
           return (await cluster.put(node, 'shop', node.id, 'v')).status < 300;
         });
     },
@@ -40,7 +40,8 @@ export async function prepare(options: RealClusterOptions) {
     run: async (node: NodeProcess, ...args: readonly string[]): Promise<string> =>
       until(`confman ${args.join(' ')}`, async () => {
         const { code, out, err } = await confman([...args, '--endpoint', node.url], { CONFMAN_KEY: cluster.adminKey });
-        return code === 0 ? out : expect.unreachable(err);
+        if (code !== 0) throw new Error(err);
+        return out;
       }),
   };
 }

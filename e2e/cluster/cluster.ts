@@ -8,9 +8,9 @@ import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { type RawResponse, type RawRequest, rawRequest } from './http.ts';
 import { NodeProcess } from './node-process.ts';
-import { PeerNetwork } from './peer-network.ts';
+import { type Network, startPeerNetwork } from './peer-network-thread.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
-import { until } from '../../testing/harness/until.ts';
+import { FatalError, until } from '../../testing/harness/until.ts';
 
 export interface RealClusterOptions {
   /** Number of nodes, whose names are n1, n2 and so on; 3 by default. */
@@ -32,6 +32,8 @@ export interface RealClusterOptions {
    * external log they always do, because that log is truncated only up to states that were compared.
    */
   readonly compares?: boolean | undefined;
+  /** Whether the nodes run without `TEST_SETTINGS`, as benchmarks and soaks need. */
+  readonly productDefaults?: boolean | undefined;
   /** Whether there is a proxy in front of every peer port. See `network`. */
   readonly proxied?: boolean | undefined;
   /** Path of another build of the program (`NodeSpec.program`); that of this checkout by default. */
@@ -43,8 +45,11 @@ export interface ApiRequest extends RawRequest {
   readonly key?: string | null | undefined;
 }
 
-/** Flags with which a stall of a busy machine causes no election. */
-export const STABLE_LEADER = ['--election-timeout', '4s'] as const;
+/** Settings with which a stall of a busy machine causes no election, and a fast one prunes no history. Flags override them. */
+export const TEST_SETTINGS = { CONFMAN_ELECTION_TIMEOUT: '4s', CONFMAN_HISTORY_KEEP: '100000/90d' } as const;
+
+/** The product's own election timeout, for tests that wait for many elections or for what is measured in that timeout. */
+export const QUICK_ELECTIONS = ['--election-timeout', '1s'] as const;
 
 function randomKey(): string {
   return `confman_${randomBytes(24).toString('base64url')}`;
@@ -55,9 +60,9 @@ export class RealCluster {
   readonly adminKey: string;
   /** Folder with a data directory and a log file for each node. */
   readonly folder: string;
-  readonly #network: PeerNetwork | null;
+  readonly #network: Network | null;
 
-  private constructor(nodes: readonly NodeProcess[], adminKey: string, folder: string, network: PeerNetwork | null) {
+  private constructor(nodes: readonly NodeProcess[], adminKey: string, folder: string, network: Network | null) {
     this.nodes = nodes;
     this.adminKey = adminKey;
     this.folder = folder;
@@ -65,7 +70,7 @@ export class RealCluster {
   }
 
   /** The proxies between the peer ports of a cluster that was started with `proxied`. */
-  get network(): PeerNetwork {
+  get network(): Network {
     if (this.#network === null) throw new Error('this cluster has no proxies between its nodes');
     return this.#network;
   }
@@ -79,14 +84,15 @@ export class RealCluster {
     adminKey = randomKey(),
     log,
     compares = log !== undefined,
+    productDefaults = false,
     proxied = false,
     program,
   }: RealClusterOptions = {}): Promise<RealCluster> {
     const folder = await mkdtemp(join(tmpdir(), 'confman-real-'));
     const ports = await freePorts(3 * nodes);
-    const network = proxied ? new PeerNetwork() : null;
+    const network = proxied ? startPeerNetwork() : null;
     const secret = randomBytes(24).toString('hex');
-    const comparing = compares ? {} : { CONFMAN_COMPARE_INTERVAL: '0s' };
+    const settings = { ...(productDefaults ? {} : TEST_SETTINGS), ...(compares ? {} : { CONFMAN_COMPARE_INTERVAL: '0s' }) };
     const givenKey = adminKey === null ? {} : { CONFMAN_ADMIN_KEY: adminKey };
     const password = log === undefined ? {} : { CONFMAN_LOG_PASSWORD: STORE_PASSWORD };
     const ids = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
@@ -114,12 +120,12 @@ export class RealCluster {
         peer: peerOf(at),
         data,
         flags: ['--id', id, '--data', data, '--listen', listen, '--peer-listen', ownPeer(at), ...membershipFlags, ...flags],
-        env: { CONFMAN_CLUSTER_SECRET: secret, ...givenKey, ...password, CONFMAN_LAB: '1', CONFMAN_WEB: 'false', ...comparing, ...env },
+        env: { CONFMAN_CLUSTER_SECRET: secret, ...givenKey, ...password, CONFMAN_LAB: '1', CONFMAN_WEB: 'false', ...settings, ...env },
         logFile: join(folder, `${id}.log`),
         program,
       });
     });
-    if (network !== null) for (const [at, id] of ids.entries()) await network.serve(id, portOf(at, 2), portOf(at, 1));
+    if (network !== null) for (const [at, id] of ids.entries()) network.serve(id, portOf(at, 2), portOf(at, 1));
     return new RealCluster(processes, adminKey ?? '', folder, network);
   }
 
@@ -158,7 +164,7 @@ export class RealCluster {
     await Promise.all(
       nodes.map(async (node) =>
         until(`${node.id} is ready`, async () => {
-          if (!node.isRunning) throw new Error(`${node.id} ended: ${node.output.slice(-2000)}`);
+          if (!node.isRunning) throw new FatalError(`${node.id} ended: ${node.output.slice(-2000)}`);
           const { status, text } = await rawRequest(`${node.url}/health/ready`, { timeoutMs: 5_000, ca: node.spec.ca });
           if (status !== 200) throw new Error(text);
           return true;

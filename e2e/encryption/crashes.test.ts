@@ -3,7 +3,6 @@ import { randomBytes } from 'node:crypto';
 import { watch } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { STABLE_LEADER } from '../cluster/cluster.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -96,7 +95,7 @@ describe.each(['the leader', 'all nodes'])('kill -9 of %s', (victims) => {
     });
 
   test('while a purge and an activation have reached only some groups', async () => {
-    const fixture = await EncryptionFixture.start(RAFT, { flags: STABLE_LEADER });
+    const fixture = await EncryptionFixture.start(RAFT);
     const { cluster } = fixture;
     const [n1, , n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
     await fixture.distribute([OLD_KEY]);

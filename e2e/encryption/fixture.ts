@@ -40,7 +40,7 @@ export class EncryptionFixture {
   /** Starts the log store, but no node. */
   static async prepare(log: LogKind, { keys, flags = [], ...options }: FixtureOptions = {}): Promise<EncryptionFixture> {
     const store = await log.startStore?.();
-    const cluster = await RealCluster.prepare({ ...options, log: store?.url, flags: ['--history-keep', '100000/90d', ...flags] });
+    const cluster = await RealCluster.prepare({ ...options, log: store?.url, flags });
     onTestFinished(async ({ task }) => {
       if (task.result?.state === 'fail')
         for (const { id, output } of cluster.nodes) process.stderr.write(`${id}: ${output.slice(-2000)}\n`);

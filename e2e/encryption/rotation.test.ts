@@ -57,7 +57,7 @@ for (const log of LOGS)
   describe.runIf(log.isInstalled)(log.title, () => {
     test.each([1, 3])('a rotation on %i node(s) disrupts no client, and all history is readable without the old key', async (nodes) => {
       // An election on a busy machine would fail a write.
-      const fixture = await EncryptionFixture.start(log, { nodes, keys: [OLD_KEY], flags: ['--election-timeout', '4s'] });
+      const fixture = await EncryptionFixture.start(log, { nodes, keys: [OLD_KEY] });
       const markers = await Markers.byEveryRoute(fixture, 'shop');
       await fixture.fill();
       const before = await markers.readAll();

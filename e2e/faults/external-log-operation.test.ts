@@ -35,7 +35,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
   beforeAll(async () => {
     server = await PostgresServer.start();
     const log = `postgres://confman@127.0.0.1:${server.port}/confman?sslmode=require`;
-    cluster = await RealCluster.prepare({ nodes: 2, log, compares: false, flags: ['--history-keep', '100000/1d'] });
+    cluster = await RealCluster.prepare({ nodes: 2, log, compares: false });
     const file = join(cluster.folder, 'password');
     writeFileSync(file, `${STORE_PASSWORD}\n`, { mode: 0o600 });
     const { code, err } = await confman(['log', 'create', '--log', log, '--log-password-file', file]);

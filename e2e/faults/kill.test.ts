@@ -14,7 +14,7 @@ const LARGE = 'x'.repeat(50_000);
 let cluster: RealCluster;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start({ flags: ['--checkpoint-interval', '100ms', '--history-keep', '100000/1d'] });
+  cluster = await RealCluster.start({ flags: ['--checkpoint-interval', '100ms'] });
 });
 afterAll(async () => {
   await cluster.stop();

@@ -69,7 +69,7 @@ async function lastAudited(real: RealCluster, node: NodeProcess, action: string)
 }
 
 test('grows from one node to three and shrinks to one while clients write, and loses and repeats nothing', async () => {
-  const real = await RealCluster.prepare({ joining: 2, flags: ['--history-keep', '100000/90d'] });
+  const real = await RealCluster.prepare({ joining: 2 });
   cluster = real;
   const [n1, n2, n3] = real.nodes as [NodeProcess, NodeProcess, NodeProcess];
   n1.start();
@@ -121,7 +121,7 @@ test('grows from one node to three and shrinks to one while clients write, and l
 });
 
 test('replaces a killed and wiped node in one change, and lets its old disk never run again', async () => {
-  const real = await RealCluster.start({ flags: ['--history-keep', '100000/90d'] });
+  const real = await RealCluster.start();
   cluster = real;
   const load = Load.begin(real, 3);
   const leader = await real.leader();

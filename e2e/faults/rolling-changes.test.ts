@@ -18,7 +18,7 @@ type Change = (spec: NodeSpec) => NodeSpec;
 let cluster: RealCluster;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start({ env: { CONFMAN_CLUSTER_SECRET: OLD }, flags: ['--history-keep', '100000/1d'] });
+  cluster = await RealCluster.start({ env: { CONFMAN_CLUSTER_SECRET: OLD } });
 });
 afterAll(async () => {
   await cluster.stop();

@@ -45,7 +45,7 @@ async function all(by: NodeProcess, path: string, limit: number): Promise<readon
 }
 
 beforeAll(async () => {
-  cluster = await RealCluster.start({ flags: ['--history-keep', '100000/90d'] });
+  cluster = await RealCluster.start();
   early = await cluster.put(node(1), 'team0/service00', 'early', 'older than all moves');
   if (early.status !== 201) throw new Error(early.text);
   for (const id of GROUPS) await change('/groups', 'POST', { id });

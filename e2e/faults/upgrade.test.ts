@@ -31,7 +31,7 @@ afterAll(async () => next?.remove());
 
 async function startFrom(commit: string): Promise<void> {
   previous = await buildOfCommit(commit);
-  cluster = await RealCluster.prepare({ flags: ['--compare-interval', '2s', '--history-keep', '100000/1d'] });
+  cluster = await RealCluster.prepare({ flags: ['--compare-interval', '2s'] });
   for (const node of cluster.nodes) {
     node.program = previous.program;
     node.start();

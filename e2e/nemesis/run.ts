@@ -198,7 +198,15 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const store = await startStore(profile.standby);
   const { program } = options;
   const size = { nodes: 3 + profile.readReplicas, joining: profile.readReplicas };
-  const cluster = await RealCluster.prepare({ ...size, proxied: true, compares: true, flags: profile.flags, program, log: store?.url });
+  const cluster = await RealCluster.prepare({
+    productDefaults: true,
+    ...size,
+    proxied: true,
+    compares: true,
+    flags: profile.flags,
+    program,
+    log: store?.url,
+  });
   try {
     const run = new Run(profile, cluster, store);
     const findings = await execute(run, cluster, options);

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { RealCluster, STABLE_LEADER } from '../cluster/cluster.ts';
+import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { Deployment, HTTP_PROBE, trigger } from './deployment.ts';
 import { Fleet } from './fleet.ts';
@@ -14,7 +14,7 @@ const OFTEN = ['--health-interval', '2s'];
 
 let cluster: RealCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start({ flags: ['--webhook-allow', '127.0.0.1', ...STABLE_LEADER] });
+  cluster = await RealCluster.start({ flags: ['--webhook-allow', '127.0.0.1'] });
 });
 afterAll(async () => cluster.stop());
 

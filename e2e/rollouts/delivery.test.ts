@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { RealCluster, STABLE_LEADER } from '../cluster/cluster.ts';
+import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
 import { Fleet } from './fleet.ts';
@@ -11,7 +11,7 @@ import { get } from './pod.ts';
 
 let cluster: RealCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start({ flags: STABLE_LEADER });
+  cluster = await RealCluster.start();
 });
 afterAll(async () => cluster.stop());
 

@@ -6,7 +6,7 @@ import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
 import type { CliResult } from '../cluster/cli.ts';
-import { RealCluster, STABLE_LEADER } from '../cluster/cluster.ts';
+import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { SHARED } from '../nemesis/workload.ts';
 import { runSeed } from '../nemesis/run.ts';
@@ -57,7 +57,6 @@ test.concurrent.for(Object.entries(FAULTS))(
   async ([name, fault], { expect, onTestFinished }) => {
     const cluster = await RealCluster.start({
       // Each election starts the bake over.
-      flags: STABLE_LEADER,
       proxied: name.includes('partition'),
       log: name.includes('PostgreSQL') ? store.url : undefined,
     });

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { RealCluster, STABLE_LEADER } from '../cluster/cluster.ts';
+import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { Deployment, HTTP_PROBE, setFault } from './deployment.ts';
 import { Fleet } from './fleet.ts';
@@ -18,7 +18,7 @@ const PACED = { rollout: { paceWrites: true } };
 
 let cluster: RealCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start({ flags: STABLE_LEADER });
+  cluster = await RealCluster.start();
 });
 afterAll(async () => cluster.stop());
 

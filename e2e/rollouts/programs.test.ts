@@ -7,7 +7,7 @@ import { afterAll, beforeAll, test } from 'vitest';
 import { must } from '../../lib/kernel/assert.ts';
 import { condaForge, debian, ensureTool, onPath } from '../../scripts/tools.mjs';
 import { buildOfCommit, PRE_RELEASE, RELEASES } from '../cluster/builds.ts';
-import { RealCluster, STABLE_LEADER } from '../cluster/cluster.ts';
+import { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
 import { until } from '../../testing/harness/until.ts';
 import { Deployment } from './deployment.ts';
@@ -16,7 +16,7 @@ import { Pod } from './pod.ts';
 
 let cluster: RealCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start({ flags: STABLE_LEADER });
+  cluster = await RealCluster.start();
 });
 afterAll(async () => cluster.stop());
 

@@ -40,7 +40,10 @@ export class Production {
   static async prepare(log: string | undefined, env: Readonly<Record<string, string>>, patienceMs: number): Promise<Production> {
     const joining = log === undefined ? 1 : 0;
     const flags = ['--compare-interval', '2m'];
-    return new Production(await RealCluster.prepare({ nodes: VOTERS + joining, joining, log, compares: true, flags, env }), patienceMs);
+    return new Production(
+      await RealCluster.prepare({ productDefaults: true, nodes: VOTERS + joining, joining, log, compares: true, flags, env }),
+      patienceMs,
+    );
   }
 
   get voters(): readonly NodeProcess[] {

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { TEST_SETTINGS } from '../cluster/cluster.ts';
 import { type ClusterNode, launchUp, type RunningUp } from '../../testing/harness/confman-up.ts';
 
 /** What tests of the console need of a cluster, whoever has started it. */
@@ -33,7 +34,7 @@ export class Cluster {
   static async start(): Promise<Cluster> {
     const folder = await mkdtemp(join(tmpdir(), 'confman-e2e-'));
     const program = join(import.meta.dirname, '..', '..', 'confman');
-    const env = { ...process.env, CONFMAN_LAB: '1', CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' };
+    const env = { ...process.env, ...TEST_SETTINGS, CONFMAN_LAB: '1', CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' };
     let up: RunningUp | undefined;
     try {
       up = await launchUp((args) => spawn(program, [...args, '--data', join(folder, 'data')], { stdio: ['ignore', 'pipe', 'pipe'], env }), {

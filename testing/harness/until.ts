@@ -16,8 +16,17 @@ interface Timing {
 /** Timing for state in the test's own process, which is cheap to check. */
 export const IN_PROCESS: Timing = { timeoutMs: 60_000, intervalMs: 5 };
 
+/** Ends an `until` at once, because its condition can no longer come true. */
+export class FatalError extends Error {}
+
+/** Vitest and `node:assert` name their failures, and Playwright marks its own. */
+function isFatal(error: unknown): boolean {
+  return error instanceof FatalError || (error instanceof Error && (error.name === 'AssertionError' || 'matcherResult' in error));
+}
+
 /**
- * Calls `check` until it returns something other than null, undefined or false. An exception counts as "not yet".
+ * Calls `check` until it returns something other than null, undefined or false. An exception counts as "not yet", except for a
+ * `FatalError` and a failed assertion. `expect.poll` and `vi.waitFor` are for assertions that describe the awaited state.
  *
  * @param what description of the condition for the error, which also contains the last result
  * @param timing a number is the `timeoutMs`
@@ -37,6 +46,7 @@ export async function until<T>(
       if (found !== null && found !== undefined && found !== false) return found;
       last = found;
     } catch (error) {
+      if (isFatal(error)) throw error;
       last = error;
     }
     const pauseMs = intervalMs ?? Math.min(POLL_MS.max, Math.max(POLL_MS.min, POLL_FRACTION * (performance.now() - startMs)));

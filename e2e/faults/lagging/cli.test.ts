@@ -7,8 +7,7 @@ import { RealCluster } from '../../cluster/cluster.ts';
 import type { NodeProcess } from '../../cluster/node-process.ts';
 
 test('every kind of command that writes succeeds, and one that only reads still fails', async () => {
-  // No election may make the lagging node a leader.
-  const cluster = await RealCluster.start({ flags: ['--election-timeout', '3s'] });
+  const cluster = await RealCluster.start();
   onTestFinished(() => cluster.stop());
   const leader = await cluster.leader();
   const node = cluster.others(leader)[0] as NodeProcess;

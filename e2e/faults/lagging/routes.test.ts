@@ -113,8 +113,7 @@ async function start(log: LogKind, role: 'follower' | 'read replica'): Promise<T
     joining,
     keys: [OLD_KEY],
     compares: false,
-    // No election may make the lagging node a leader.
-    flags: ['--webhook-allow', '127.0.0.1', ...(log === RAFT ? ['--election-timeout', '3s'] : [])],
+    flags: ['--webhook-allow', '127.0.0.1'],
   });
   const receiver = await WebhookReceiver.start();
   onTestFinished(() => receiver.stop());

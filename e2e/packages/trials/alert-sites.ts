@@ -25,7 +25,7 @@ export interface Site {
 }
 
 async function prepare(onEnd: OnEnd, options: RealClusterOptions): Promise<RealCluster> {
-  const cluster = await RealCluster.prepare(options);
+  const cluster = await RealCluster.prepare({ productDefaults: true, ...options });
   onEnd(async () => cluster.stop());
   return cluster;
 }
@@ -39,7 +39,8 @@ async function monitor(onEnd: OnEnd, cluster: RealCluster, scrapeSeconds = 2): P
     until(`confman ${args.join(' ')}`, async () => {
       const env = { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: cluster.folder };
       const { code, out, err } = await confman(args, env);
-      return code === 0 ? out.trim() : expect.unreachable(err);
+      if (code !== 0) throw new Error(err);
+      return out.trim();
     });
   const prometheus = await Prometheus.start(cluster, await run(nodes[0], 'keys', 'create', 'metrics', '--role', 'viewer'), scrapeSeconds);
   onEnd(async () => prometheus.stop());

@@ -6,6 +6,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
 import { confman } from '../../cluster/cli.ts';
@@ -200,7 +201,7 @@ test.runIf(prometheus !== null)('Prometheus reads the metrics of every node, and
       };
       // Free disk space depends on the machine.
       const active = data.alerts.map(({ labels }) => labels.alertname.replace('Confman', '')).filter((name) => name !== 'DiskLow');
-      expect(new Set(active)).toEqual(new Set(names));
+      if (!isDeepStrictEqual(new Set(active), new Set(names))) throw new Error(active.join(', '));
       return true;
     });
   await alerts('BackupMissing');

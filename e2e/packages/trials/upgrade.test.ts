@@ -41,7 +41,7 @@ beforeAll(async () => {
   newer = (await makePackages(directory.put('files'))).product;
   // Installing takes minutes on a busy machine. All revisions that are written in this time must be kept, because they are checked
   // afterwards.
-  cluster = await RealCluster.prepare({ flags: ['--history-keep', '100000/1d'] });
+  cluster = await RealCluster.prepare();
   const commit = execFileSync('git', ['rev-parse', '--verify', `${FROM}^{commit}`], { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
   await install('n1', await directory.pack(`${directory.clone('clone')}#${commit}`));
   for (const node of cluster.nodes) {
