@@ -15,12 +15,14 @@ const QUIET = [
   '--no-first-run',
 ];
 
-const QUICK = /@quick:/;
+const QUICK = /@quick/;
+const { include, exclude } = filesOf({ name: 'browser', include: ['**/*.spec.ts'], exclude: [] }, chosenSuite());
 
 export default defineConfig({
   ...{ quick: { grep: QUICK }, long: { grepInvert: QUICK }, all: {} }[chosenSuite()],
   testDir: 'e2e',
-  testMatch: filesOf({ name: 'browser', include: ['**/*.spec.ts'], exclude: [] }, chosenSuite()).include,
+  testMatch: include,
+  testIgnore: exclude,
   outputDir: 'test-results',
   forbidOnly: true,
   // A test that passes at the second try has failed once.
