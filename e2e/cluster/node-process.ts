@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { FatalError, until } from '../../testing/harness/until.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 /** Path of the build under test. */
@@ -87,11 +88,15 @@ export class NodeProcess {
 
   /** Returns the log lines with this message from the current process, or from the last one. */
   logged(message: string): readonly LogLine[] {
-    return this.#output.split('\n').flatMap((line) => {
-      if (!line.startsWith('{')) return [];
-      const parsed = JSON.parse(line) as LogLine;
-      return parsed.msg === message ? [parsed] : [];
-    });
+    // The last line may be incomplete.
+    return this.#output
+      .split('\n')
+      .slice(0, -1)
+      .flatMap((line) => {
+        if (!line.startsWith('{')) return [];
+        const parsed = JSON.parse(line) as LogLine;
+        return parsed.msg === message ? [parsed] : [];
+      });
   }
 
   /**
@@ -126,6 +131,14 @@ export class NodeProcess {
       this.#child = null;
       log.end();
       return { code: code as number | null, signal: signal as NodeJS.Signals | null };
+    });
+  }
+
+  /** Resolves when the public port is open. The node need not be ready. */
+  async listening(): Promise<void> {
+    await until(`${this.id} listens`, () => {
+      if (!this.isRunning) throw new FatalError(`${this.id} ended: ${this.#output.slice(-2000)}`);
+      return this.logged('listening').length > 0;
     });
   }
 

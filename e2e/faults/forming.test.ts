@@ -75,11 +75,11 @@ describe('a list of three nodes', () => {
   test('forms nothing from lists that differ, and says where they do', async () => {
     const [n1, n2, n3] = three.nodes as [NodeProcess, NodeProcess, NodeProcess];
     n3.start();
-    await until('n3 listens', () => n3.logged('listening').length > 0);
+    await n3.listening();
     expect((await three.api(n3, '/health/ready', { key: null })).status).toBe(503);
     n1.start();
     await until('n1 waits for n2', () => n1.logged('forming-waits').some((line) => line['for'] === 'n2'));
-    await until('n1 listens', () => n1.logged('listening').length > 0);
+    await n1.listening();
     const early = await three.put(n1, 'forming', 'early', 'v', { headers: { 'x-confman-max-wait': '100ms' } });
     expect(early.status).toBe(503);
     const list = n2.spec.flags[n2.spec.flags.indexOf('--initial-cluster') + 1] ?? '';

@@ -67,7 +67,7 @@ test('installs a snapshot in a follower that was away for too long, and lets wai
   await behindTheLog(leader, missed.index);
 
   follower.start();
-  await until('it listens', () => follower.logged('listening').length > 0);
+  await follower.listening();
   const read = await cluster.getAt(last.token, follower, NAMESPACE, 'k1');
   expect([read.status, String(read.json['value']).slice(0, 10)]).toEqual([200, `first ${BATCHES - 1} 1`.padEnd(10, ' ').slice(0, 10)]);
   expect(await cluster.metric(follower, 'confman_raft_snapshots_installed_total')).toBeGreaterThan(0);

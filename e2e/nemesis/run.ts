@@ -133,7 +133,7 @@ class Run {
     const findings: Finding[] = this.recorder.unexpected.map((text) => ({ rule: 'answers', text }));
     for (const { kind, what } of this.faults) if (kind === 'ended') findings.push({ rule: 'processes', text: what });
     for (const node of lost) {
-      await until(`${node.id} listens`, () => node.logged('listening').length > 0);
+      await node.listening();
       const { status, text } = await cluster.get(node, SHARED, 's0');
       if (status !== 503)
         findings.push({ rule: 'answers', text: `${node.id} has lost its disk and answers ${status}: ${text.slice(0, 300)}` });
