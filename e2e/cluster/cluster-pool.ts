@@ -12,10 +12,9 @@ export const SHORT_LOG: RealClusterOptions = {
   proxied: true,
   flags: ['--log-tail-entries', '2', '--checkpoint-interval', '500ms', '--history-keep', '3/1h', '--audit-keep', '1h'],
 };
-const DEFAULTS: RealClusterOptions = {};
 
-/** Clusters that no test uses at the moment, by their settings. */
-const idle = new Map<RealClusterOptions, RealCluster[]>();
+/** Clusters that no test uses at the moment, by their settings as JSON. */
+const idle = new Map<string, RealCluster[]>();
 
 /** Vitest ends its processes by this signal. */
 process.once('SIGTERM', () => {
@@ -47,12 +46,13 @@ async function isReusable(cluster: RealCluster): Promise<boolean> {
 }
 
 /** Returns a cluster as `RealCluster.start()` does. Whoever takes it gives it back, or stops it. */
-export async function takeCluster(settings = DEFAULTS): Promise<RealCluster> {
-  return idle.get(settings)?.pop() ?? RealCluster.start(settings);
+export async function takeCluster(settings: RealClusterOptions = {}): Promise<RealCluster> {
+  return idle.get(JSON.stringify(settings))?.pop() ?? RealCluster.start(settings);
 }
 
 /** Keeps a cluster of three nodes with these settings for the next file. If anything is wrong with it, it is stopped. */
-export async function releaseCluster(cluster: RealCluster, settings = DEFAULTS): Promise<void> {
-  if (await isReusable(cluster)) idle.set(settings, [...(idle.get(settings) ?? []), cluster]);
+export async function releaseCluster(cluster: RealCluster, settings: RealClusterOptions = {}): Promise<void> {
+  const key = JSON.stringify(settings);
+  if (await isReusable(cluster)) idle.set(key, [...(idle.get(key) ?? []), cluster]);
   else await cluster.stop();
 }
