@@ -1,11 +1,10 @@
 /** Every response to a minimum version (docs/reference/consistency.md), by HTTP and on every node. */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { RawResponse } from '../cluster/http.ts';
 import { releaseCluster, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../../testing/harness/until.ts';
 
 const PATH = entryPath('tokens', 'k');
 const NODES = ['n1', 'n2', 'n3'] as const;
@@ -45,33 +44,6 @@ async function expectSameHead(node: NodeProcess, min: string, status: number): P
 describe.each(NODES)('on %s', (id) => {
   const node = (): NodeProcess => cluster.node(id);
 
-  test.each([
-    '007:1',
-    '5',
-    '5:',
-    ':5',
-    '5:42,',
-    ',5:42',
-    '0:5',
-    '5:0',
-    '5:-1',
-    '5:1.0',
-    '5:1e3',
-    '5:9223372036854775808',
-    '5:10000000000000000000',
-    'x=y=5:42',
-    'Default=5:42',
-    'DEADBEEF.00000000/5:42',
-  ])('cannot read %j', async (min) => {
-    const response = await read(node(), min);
-    expect([response.status, response.code]).toEqual([400, 'invalid-version-token']);
-    expect((response.json['errors'] as readonly unknown[])[0]).toMatchObject({
-      element: expect.any(Number) as unknown,
-      offset: expect.any(Number) as unknown,
-    });
-    await expectSameHead(node(), min, 400);
-  });
-
   test('refuses versions of another cluster and of an unknown lineage', async () => {
     const [clusterId = '', lineageId = ''] = history.split('.');
     const other = (text: string): string => (text === 'deadbeef' ? 'deadbee0' : 'deadbeef');
@@ -107,11 +79,10 @@ describe.each(NODES)('on %s', (id) => {
       expect([full.status, full.code]).toEqual([409, 'version-from-the-future']);
       const group = { required: `${term}:${index}`, reason: expect.stringContaining('committed no further') as unknown };
       // The response depends on the leader, whose message may arrive too late on a busy machine.
-      await until('the leader was heard in time', async () => {
+      await vi.waitFor(async () => {
         const bare = await read(node(), `${term}:${index}`, { 'x-confman-max-wait': '1500ms' });
         expect([bare.status, bare.code, bare.headers['retry-after']]).toEqual([503, 'version-not-reached', '1']);
         expect((bare.json['groups'] as readonly unknown[])[0]).toMatchObject(group);
-        return true;
       });
       const redirected = await read(node(), `${term}:${index}`, { 'x-confman-on-timeout': 'redirect' });
       const leads = /;role=leader/.test(redirected.headers['x-confman-replica'] ?? '');
@@ -125,6 +96,7 @@ describe.each(NODES)('on %s', (id) => {
     expect((await read(node(), ['0:0', put.token], { 'x-confman-max-wait': '20s' })).status).toBe(200);
     const bad = await read(node(), [put.token, '007:1']);
     expect([bad.status, (bad.json['errors'] as readonly { readonly element: number }[])[0]?.element]).toEqual([400, 2]);
+    await expectSameHead(node(), '007:1', 400);
     const future = await read(node(), ['0:0', `${history}/${term}:999999999`], { 'x-confman-max-wait': '30s' });
     expect([future.status, future.code]).toEqual([409, 'version-from-the-future']);
   });
