@@ -1,4 +1,4 @@
-/** Runs the parts of the API suite that depend on the log, on three replicas of the test engine. Its requests go to the leader. */
+/** Runs the whole API suite on three replicas of the test engine. Its requests go to the leader. */
 import { afterAll, beforeAll } from 'vitest';
 import { startTestApis } from '../../features/testing/test-api.ts';
 import { runApiSuite } from './run-api-suite.ts';
@@ -14,12 +14,9 @@ afterAll(async () => {
   await apis.close();
 });
 
-runApiSuite(
-  {
-    name: 'the API on a leader of the engine for tests',
-    baseUrl: () => urls[0] ?? '',
-    adminKey: () => apis.adminKey,
-    follower: () => ({ node: 'n2', url: urls[1] ?? '' }),
-  },
-  'log',
-);
+runApiSuite({
+  name: 'the API on a leader of the engine for tests',
+  baseUrl: () => urls[0] ?? '',
+  adminKey: () => apis.adminKey,
+  follower: () => ({ node: 'n2', url: urls[1] ?? '' }),
+});

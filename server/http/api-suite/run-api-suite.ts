@@ -51,12 +51,12 @@ const isWhole = process.env['CONFMAN_WHOLE_SUITE'] === '1';
 /**
  * Declares the suite. Call it at the top of a test file that starts `target`.
  *
- * @param part declares only what this part of the cluster can break
+ * @param parts declares only what these parts of the cluster can break; everything by default
  */
-export function runApiSuite(target: SuiteTarget, part: Part | null = null): void {
+export function runApiSuite(target: SuiteTarget, ...parts: readonly Part[]): void {
   const api = new SuiteApi(target);
   describe(target.name, () => {
     for (const [suite, ...brokenBy] of SUITES)
-      if ((isWhole && part !== 'agent') || part === null || brokenBy.includes(part)) suite(api, target);
+      if ((isWhole && !parts.includes('agent')) || parts.length === 0 || parts.some((part) => brokenBy.includes(part))) suite(api, target);
   });
 }
