@@ -36,7 +36,7 @@ async function clientsOf(fleet: Fleet, node: NodeProcess, credential: Readonly<R
       const printed = fleet.members[0]?.output.trim().split('\n').at(-1);
       const fetched = `${await served('v')} ${await served('other')}`;
       const all = [fetched, printed, readFileSync(join(fleet.folder, 'v.txt'), 'utf8')];
-      expect(all, fleet.members.map(({ log }) => log).join('')).toEqual([values, values, values]);
+      if (all.some((one) => one !== values)) throw new Error([...all, ...fleet.members.map(({ log }) => log)].join('\n'));
       return true;
     });
   };
@@ -60,8 +60,8 @@ async function clientsOf(fleet: Fleet, node: NodeProcess, credential: Readonly<R
   };
 }
 
-async function securedCluster(): Promise<{ readonly cluster: RealCluster; readonly caFile: string }> {
-  const cluster = await RealCluster.prepare({ nodes: 3 });
+async function securedCluster(nodes: number): Promise<{ readonly cluster: RealCluster; readonly caFile: string }> {
+  const cluster = await RealCluster.prepare({ nodes });
   onTestFinished(async () => cluster.stop());
   const authority = new TestAuthority();
   const fileOf = (name: string, text: string): string => {
@@ -79,9 +79,9 @@ async function securedCluster(): Promise<{ readonly cluster: RealCluster; readon
 }
 
 test.each(['current', 'lagging'])('an API key file rotates with TLS, at a %s node', async (kind) => {
-  const { cluster, caFile } = await securedCluster();
+  const { cluster, caFile } = await securedCluster(kind === 'current' ? 1 : 2);
   const leader = await cluster.leader();
-  const node = cluster.others(leader)[0] as NodeProcess;
+  const node = cluster.others(leader)[0] ?? leader;
   const fleet = await Fleet.open(cluster, onTestFinished);
   const keyFile = join(fleet.folder, 'key');
   const installKey = async (): Promise<{ readonly id: string; readonly token: string }> => {

@@ -11,7 +11,7 @@ import { get } from './pod.ts';
 
 let cluster: RealCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await RealCluster.start({ nodes: 1 });
 });
 afterAll(async () => cluster.stop());
 

@@ -1,7 +1,6 @@
 /** Pods that follow the namespace of a fleet. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
 import { must } from '../../lib/kernel/assert.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
@@ -13,11 +12,10 @@ const SERVER = join(import.meta.dirname, 'server.mjs');
 export const HTTP_PROBE = ['--health-http', 'http://127.0.0.1:$PORT/'];
 
 interface ServiceOptions {
-  readonly service?: string;
   /** Flags of `run`; an HTTP probe by default. */
   readonly flags?: readonly string[];
-  /** What the supervisor probes: the liveness endpoint of `run`, which needs a health check, the program, or nothing. */
-  readonly liveness?: 'run' | 'program' | null;
+  /** Whether the supervisor probes the liveness endpoint of `run`, which needs a health check. */
+  readonly liveness?: boolean;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -37,23 +35,20 @@ export class Deployment {
   }
 
   /** Starts servers under `run`. */
-  async launch(
-    count: number,
-    { service = 'web', flags = HTTP_PROBE, liveness = 'run', env }: ServiceOptions = {},
-  ): Promise<readonly Pod[]> {
+  async launch(count: number, { flags = HTTP_PROBE, liveness = true, env }: ServiceOptions = {}): Promise<readonly Pod[]> {
     const { namespace, folder } = this.fleet;
     const ports = await freePorts(2 * count);
     const pods = Array.from({ length: count }, (_, at) => {
       const [port, livenessPort] = ports.slice(2 * at);
-      const name = ['--service', service, '--name', `${service}-${this.pods.length + at}`];
-      const own = [...name, '--min-uptime', '1s', ...(liveness === 'run' ? ['--liveness', `127.0.0.1:${livenessPort}`] : []), ...flags];
+      const name = ['--service', 'web', '--name', `web-${this.pods.length + at}`];
+      const own = [...name, '--min-uptime', '1s', ...(liveness ? ['--liveness', `127.0.0.1:${livenessPort}`] : []), ...flags];
       const cwd = mkdtempSync(join(folder, 'pod-'));
       return new Pod({
         args: [CLI, 'run', '-n', namespace, ...own, '--', process.execPath, SERVER],
         cwd,
-        env: { ...this.fleet.env, HOME: cwd, PORT: String(port), ROLE: service, ...env },
+        env: { ...this.fleet.env, HOME: cwd, PORT: String(port), ...env },
         url: `http://127.0.0.1:${port}/`,
-        livenessUrl: liveness === null ? null : `http://127.0.0.1:${liveness === 'run' ? livenessPort : port}/`,
+        livenessUrl: liveness ? `http://127.0.0.1:${livenessPort}/` : null,
       });
     });
     this.pods.push(...pods);
@@ -70,7 +65,8 @@ export class Deployment {
   }
 
   /** Waits until all servers respond with a value. */
-  async serve(value: string, pods: readonly Pod[] = this.pods): Promise<void> {
+  async serve(value: string): Promise<void> {
+    const { pods } = this;
     await until(`all serve ${value}`, async () => {
       const served = await Promise.all(pods.map(async ({ spec }) => get(spec.url)));
       if (served.some((one) => one !== value)) throw new Error(pods.map(({ stderr }, at) => `${served[at]}: ${stderr}`).join('\n'));
@@ -79,35 +75,25 @@ export class Deployment {
   }
 
   /** The pods whose program has ever had a value. */
-  reachedBy(value: string, pods: readonly Pod[] = this.pods): readonly Pod[] {
-    return pods.filter(({ values }) => values.includes(value));
+  reachedBy(value: string): readonly Pod[] {
+    return this.pods.filter(({ values }) => values.includes(value));
   }
 
   /** Starts a rollout, and waits until its canary has accepted. */
-  async canaryOf(value: string, plan: Parameters<Fleet['start']>[1] = {}): Promise<Pod> {
-    await this.fleet.start(value, { bake: 'manual', ...plan });
+  async canaryOf(value: string): Promise<Pod> {
+    await this.fleet.start(value, { bake: 'manual' });
     await this.fleet.until(({ counts }) => counts.accepted === 1);
     return must(this.reachedBy(value)[0], 'an instance has the value');
   }
-
-  /** Ends a manual bake, and waits until so many instances have accepted. */
-  async advanceTo(accepted: number): Promise<Rollout> {
-    await this.fleet.control('advance');
-    return this.fleet.until(({ counts }) => counts.accepted === accepted);
-  }
 }
 
-/** Makes a server fail that has one of the values which fail later. */
+/** Crashes a server that has the value `crash-later`. */
 export async function trigger({ spec }: Pod): Promise<void> {
   await get(`${spec.url}trigger`);
 }
 
-/** A server responds with 500 from now on, or its next start crashes or never ends. */
-type Fault = 'fails' | 'crashes' | 'stalls';
-
-export function setFault(pods: readonly Pod[], fault: Fault, isSet = true): void {
-  for (const { spec } of pods) {
-    if (isSet) writeFileSync(join(spec.cwd, fault), '');
-    else rmSync(join(spec.cwd, fault));
-  }
+/** Sets whether a server responds with 500, whatever its values are. */
+export function setFailing({ spec }: Pod, isFailing: boolean): void {
+  if (isFailing) writeFileSync(join(spec.cwd, 'fails'), '');
+  else rmSync(join(spec.cwd, 'fails'));
 }

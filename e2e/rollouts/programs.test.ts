@@ -5,6 +5,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, test } from 'vitest';
 import { must } from '../../lib/kernel/assert.ts';
+import { casesOf } from '../../scripts/suites.mjs';
 import { condaForge, debian, ensureTool, onPath } from '../../scripts/tools.mjs';
 import { buildOfCommit, PRE_RELEASE, RELEASES } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
@@ -16,7 +17,7 @@ import { Pod } from './pod.ts';
 
 let cluster: RealCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await RealCluster.start({ nodes: 1 });
 });
 afterAll(async () => cluster.stop());
 
@@ -45,38 +46,6 @@ async function findNginx(): Promise<string> {
 
 const NGINX_PATHS = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path tmp;`).join(' ');
 
-test.concurrent('of twenty programs, a bad value reaches one, and a good one restarts each once', async ({ expect, onTestFinished }) => {
-  const fleet = await Fleet.open(cluster, onTestFinished);
-  fleet.run(20);
-  await fleet.connected();
-  const consul = async (query = ''): Promise<Response> =>
-    fetch(`${cluster.node('n1').url}/v1/kv/${fleet.namespace}/v?raw${query}`, { headers: { 'x-consul-token': cluster.adminKey } });
-  const blocked = consul(`&wait=280s&index=${(await consul()).headers.get('x-consul-index')}`);
-  const changes: unknown[] = [];
-  (await fleet.client.subscribe(fleet.namespace)).onChange(([change]) => changes.push(change?.entry?.value));
-
-  const bad = await fleet.put('bad');
-  expect([bad.code, bad.out]).toEqual([
-    7,
-    expect.stringMatching(/^stage 1 of 4: 1 of 20 instances\nrolled back: web-\d+ exited .*; 19 instances never saw it\n$/),
-  ]);
-  await until('the program has recovered', () => fleet.starts.includes('good bad good'));
-
-  const good = await fleet.put('better', '--bake', '1s');
-  // A paced stage prints a line per batch, of which the last one counts.
-  const reached = [...good.out.matchAll(/(\d+) of 20 instances\n(?=stage|published)/g)].map(([, count]) => count);
-  expect([good.code, reached]).toEqual([0, ['1', '2', '10', '20']]);
-  await until(
-    'all have confirmed the publication',
-    async () =>
-      (await fleet.client.readers.list(fleet.namespace, { key: 'v' })).data.readers.filter(
-        ({ name, revision }) => name.startsWith('web-') && revision === 2,
-      ).length === 20,
-  );
-  expect(fleet.starts.toSorted()).toEqual(['good bad good better', ...Array.from({ length: 19 }, () => 'good better')]);
-  expect([await fleet.revision(), changes, await (await blocked).text()]).toEqual([2, ['better'], 'better']);
-});
-
 test.concurrent('nginx keeps serving through a bad value, gets a good one, and loses a candidate when render stops', async ({
   expect,
   onTestFinished,
@@ -97,6 +66,11 @@ test.concurrent('nginx keeps serving through a bad value, gets a good one, and l
   const command = [nginx, ...flags].join(' ');
   fleet.spawn('render', [`nginx.tpl:nginx.conf:${command} -t && ${command} -s reload && touch reloaded`]);
   await fleet.connected();
+  const consul = async (query = ''): Promise<Response> =>
+    fetch(`${cluster.node('n1').url}/v1/kv/${fleet.namespace}/v?raw${query}`, { headers: { 'x-consul-token': cluster.adminKey } });
+  const blocked = consul(`&wait=280s&index=${(await consul()).headers.get('x-consul-index')}`);
+  const changes: unknown[] = [];
+  (await fleet.client.subscribe(fleet.namespace)).onChange(([change]) => changes.push(change?.entry?.value));
 
   expect((await fleet.put('two words')).out).toContain('rolled back: web-0 failed to reload');
   await until('the published file was reloaded', () => existsSync(join(fleet.folder, 'reloaded')));
@@ -107,6 +81,8 @@ test.concurrent('nginx keeps serving through a bad value, gets a good one, and l
   await serves('unproven');
   await fleet.stop(0);
   await serves('better');
+  // Other readers have seen only the publication.
+  expect([changes, await (await blocked).text()]).toEqual([['better'], 'better']);
 });
 
 test.concurrent.for([
@@ -134,36 +110,6 @@ test.concurrent.for([
   expect([code, out]).toEqual(isChecked ? [7, expect.stringContaining('404')] : [0, expect.stringContaining('no health check')]);
   await web.serve('good');
   expect([/nothing verifies/.test(pod.stderr), pod.exits]).toEqual([!isChecked, 0]);
-});
-
-test.concurrent('a program without a health check is replaced once if it shuts down, and then the rollout pauses', async ({
-  expect,
-  onTestFinished,
-}) => {
-  const fleet = await Fleet.open(cluster, onTestFinished);
-  fleet.run(3);
-  await fleet.connected();
-  await fleet.start('better', { bake: 'manual' });
-  for (const left of [0, 1]) {
-    await fleet.until(({ counts }) => counts.accepted === 1 && counts.left === left);
-    await fleet.stop(fleet.starts.lastIndexOf('good better'));
-  }
-  // The replacement is whichever has connected last.
-  expect([await fleet.until(), fleet.starts.toSorted()]).toMatchObject([
-    { state: 'paused', cause: 'left' },
-    ['good', 'good better', 'good better'],
-  ]);
-});
-
-test.concurrent('SIGKILL for the first instance during a bake of 1 s rolls back', async ({ expect, onTestFinished }) => {
-  const fleet = await Fleet.open(cluster, onTestFinished);
-  fleet.run(2);
-  await fleet.connected();
-  await fleet.start('better', { bake: '1s' });
-  await fleet.until(({ counts }) => counts.accepted === 1);
-  await fleet.stop(fleet.starts.indexOf('good better'), 'SIGKILL');
-  // On a busy machine the signal may come after the first stage, so the second instance may have the value.
-  expect([await fleet.until(), await fleet.revision()]).toMatchObject([{ state: 'rolled-back', cause: 'silent' }, 1]);
 });
 
 test.concurrent.for([
@@ -199,16 +145,22 @@ test.concurrent('a release without rollouts and --no-rollout see one change, at 
   expect(fleet.members[2]?.output).toBe('\n');
 });
 
-test.concurrent.for(Object.entries(RELEASES))('run of %s takes part in a rollout and its rollback', async ([, commit], context) => {
-  const { expect, onTestFinished } = context;
-  const release = await buildOfCommit(commit);
-  onTestFinished(async () => release.remove());
-  const fleet = await Fleet.open(cluster, onTestFinished);
-  fleet.run(1, [], join(dirname(release.program), 'cli.mjs'));
-  await fleet.connected();
-  await fleet.start('better', { stages: [100], bake: 'manual' });
-  const rollout = await fleet.until(({ counts }) => counts.accepted === 1);
-  await fleet.client.changeRequests.controlRollout(rollout, { id: rollout.id, action: 'rollback' });
-  await until('the program has the published value again', () => fleet.starts[0] !== 'good better');
-  expect(fleet.starts).toEqual(['good better good']);
-});
+const releases = Object.entries(RELEASES);
+const oldestAndNewest = [...releases.slice(0, 1), ...releases.slice(-1)];
+
+test.concurrent.for(casesOf(oldestAndNewest, releases.slice(1, -1)))(
+  'run of %s takes part in a rollout and its rollback',
+  async ([, commit], context) => {
+    const { expect, onTestFinished } = context;
+    const release = await buildOfCommit(commit);
+    onTestFinished(async () => release.remove());
+    const fleet = await Fleet.open(cluster, onTestFinished);
+    fleet.run(1, [], join(dirname(release.program), 'cli.mjs'));
+    await fleet.connected();
+    await fleet.start('better', { stages: [100], bake: 'manual' });
+    const rollout = await fleet.until(({ counts }) => counts.accepted === 1);
+    await fleet.client.changeRequests.controlRollout(rollout, { id: rollout.id, action: 'rollback' });
+    await until('the program has the published value again', () => fleet.starts[0] !== 'good better');
+    expect(fleet.starts).toEqual(['good better good']);
+  },
+);

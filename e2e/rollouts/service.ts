@@ -1,16 +1,20 @@
 /** A kubelet's readiness probe, and a Service that follows it with a delay. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Outage } from './outages.ts';
 import { get, type Pod } from './pod.ts';
 
 /** Time until a change of readiness has reached the Service. */
 export const PROPAGATION_MS = 1500;
 const PAUSE_MS = 20;
 
+/** A time in which a pod was certainly not in the Service. */
+interface Outage {
+  readonly fromMs: number;
+  toMs: number;
+}
+
 export interface Traffic {
   served: number;
   lost: number;
-  /** The times in which a pod was certainly not in the Service. */
   readonly absences: Outage[];
 }
 
@@ -27,7 +31,7 @@ export function sendToReady(pods: readonly Pod[], onEnd: (stop: () => void) => v
     for (let absence: Outage | null = null; !stopped.signal.aborted; await delay(PAUSE_MS)) {
       const sentMs = performance.now();
       if ((await get(`${pod.spec.livenessUrl}ready`)) !== null) [routedUntilMs, absence] = [sentMs + PROPAGATION_MS, null];
-      else if (absence === null) traffic.absences.push((absence = { pod, fromMs: performance.now(), toMs: 0 }));
+      else if (absence === null) traffic.absences.push((absence = { fromMs: performance.now(), toMs: 0 }));
       else absence.toMs = sentMs + PROPAGATION_MS;
       if (performance.now() >= routedUntilMs) continue;
       if ((await get(pod.spec.url)) !== null) traffic.served++;
@@ -40,4 +44,8 @@ export function sendToReady(pods: readonly Pod[], onEnd: (stop: () => void) => v
     await Promise.all(loops);
     return traffic;
   };
+}
+
+export function mostAtOnce(outages: readonly Outage[]): number {
+  return Math.max(0, ...outages.map(({ fromMs: atMs }) => outages.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs).length));
 }

@@ -10,11 +10,10 @@ import { must } from '../../lib/kernel/assert.ts';
 import { shellWord } from '../../server/cli/shell-word.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
-import { Deployment, HTTP_PROBE, setFault, trigger } from './deployment.ts';
+import { Deployment, HTTP_PROBE, setFailing, trigger } from './deployment.ts';
 import { CLI, Fleet } from './fleet.ts';
-import { mostAtOnce } from './outages.ts';
 import { get, type Pod } from './pod.ts';
-import { sendToReady, PROPAGATION_MS } from './service.ts';
+import { mostAtOnce, sendToReady, PROPAGATION_MS } from './service.ts';
 
 let cluster: RealCluster;
 beforeAll(async () => {
@@ -142,9 +141,9 @@ test.concurrent('a drain keeps the program serving and alive, and ends when it e
   };
 
   await until('the pod is ready', async () => isReady(pod));
-  setFault([pod], 'fails');
+  setFailing(pod, true);
   await until('readiness follows the health check', async () => !(await isReady(pod)));
-  setFault([pod], 'fails', false);
+  setFailing(pod, false);
 
   await drainFor('better');
   expect([await isReady(pod), await get(`${pod.spec.livenessUrl}`), await get(pod.spec.url)]).toEqual([false, 'ok\n', 'crash-later']);

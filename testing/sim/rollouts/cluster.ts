@@ -51,7 +51,7 @@ export class Cluster {
     const engine = log.engine(node);
     if (this.#isFaulty) return;
     this.#isFaulty = true;
-    if (type === 'election' || log.leader === node) this.#elect(type === 'election' ? node : NODES[1 - at], Math.min(forMs, 2000));
+    if (type === 'election' || log.leader === node) this.elect(type === 'election' ? node : NODES[1 - at], Math.min(forMs, 2000));
     if (type === 'node-restart') this.#stop(node);
     if (type === 'node-restart' || type === 'node-cut') log.partitioned.add(node);
     if (type === 'node-cut') engine.contactMs = 1000;
@@ -65,7 +65,8 @@ export class Cluster {
     });
   }
 
-  #elect(node: string | undefined, afterMs: number): void {
+  /** Leaves the cluster without a leader for a while. */
+  elect(node: string | undefined, afterMs: number): void {
     const { log } = this;
     log.leader = null;
     kernel().after(afterMs, this.process, () => {

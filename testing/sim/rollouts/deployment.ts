@@ -55,7 +55,7 @@ export class Deployment {
     const { service } = this;
     const number = this.allPods.length + 1;
     const name = `${service.name}-${number}`;
-    const pod: Pod = { service, number, name, disk: new Map(), isIll: false, troubleMs: -Infinity, leftMs: -Infinity };
+    const pod: Pod = { service, number, name, disk: new Map(), taken: [], exits: 0, isIll: false, troubleMs: -Infinity, leftMs: -Infinity };
     this.allPods.push(pod);
     this.#pods.add(pod);
     this.#launch(pod, 0);
@@ -92,6 +92,7 @@ export class Deployment {
   #launch(pod: Pod, restarts: number): void {
     const { world } = kernel();
     const onExit = (): void => {
+      pod.exits += 1;
       lifetime.endMs = kernel().nowMs;
       const pauseMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 4 ** restarts);
       kernel().after(pauseMs, world, () => void (this.#pods.has(pod) && this.#launch(pod, restarts + 1)));

@@ -69,7 +69,11 @@ export class Guarantees {
 
   constructor(fleet: Fleet, { steps }: Scenario) {
     this.#fleet = fleet;
-    for (const { action } of steps) if ('harm' in action && action.harm !== null) this.#harms.set(action.value, action.harm);
+    for (const { action } of steps) if ('harm' in action && action.harm !== null) this.addHarm(action.value, action.harm);
+  }
+
+  addHarm(value: string, harm: Harm): void {
+    this.#harms.set(value, harm);
   }
 
   harmOf({ service, number }: Pick<Pod, 'service' | 'number'>, values: Values): Harm | null {

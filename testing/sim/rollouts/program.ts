@@ -12,6 +12,10 @@ export interface Pod {
   readonly number: number;
   readonly name: string;
   readonly disk: Map<string, string>;
+  /** The values of each start and reload of its program. */
+  readonly taken: Values[];
+  /** How many of its processes have ended. */
+  exits: number;
   /** While it is ill, its program runs and returns errors. */
   isIll: boolean;
   /** When something last went wrong that Confman cannot tell from a bad value: an illness began, a value did harm, or it was killed. */
@@ -147,6 +151,7 @@ export class Program {
   #take(values: Values, verb: string): void {
     this.#cancel();
     kernel().log(this.pod.name, `${verb} with ${describe(values)}`);
+    this.pod.taken.push(values);
     if (this.values !== null && describe(this.values) !== describe(values)) this.#listener.onValues(this, values);
     [this.values, this.isHarmed, this.takenMs, this.hungMs] = [values, false, kernel().nowMs, Infinity];
   }

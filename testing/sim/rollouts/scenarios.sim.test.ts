@@ -1,24 +1,9 @@
 /** Sequences of steps that seeds rarely draw. */
 import { describe, expect, test } from 'vitest';
-import { loadFleet } from './bundle.ts';
-import type { Action, Scenario, Service } from './scenario.ts';
+import type { Action, Scenario } from './scenario.ts';
+import { scenarioOf, simulate } from './scripted.ts';
 
-const { simulate } = await loadFleet();
 const ERRORS = { service: 'web', effect: 'errors', afterMs: 0, pod: null } as const;
-
-/** Three instances under `run`, of which one may be down. */
-function scenarioOf(steps: Readonly<Record<number, Action>>, overrides: Partial<Service> = {}): Scenario {
-  const program = { checked: true, fallback: false, ignores: null, startMs: 300, restarts: true, pollMs: 0, reloadMs: 0 };
-  const service = { name: 'web', namespace: 'shop', size: 3, fromMs: -15_000, startupTimeoutMs: 20_000, liveness: null };
-  return {
-    seed: 1,
-    plan: { stages: [1, 100], bake: '60s', timeout: '40s', maxSilent: 5, healthUrl: undefined, maxUnavailable: 1 },
-    inherits: false,
-    paceWrites: true,
-    services: [{ ...service, ...program, driver: 'run', ...overrides }],
-    steps: Object.entries(steps).map(([atMs, action]) => ({ id: atMs, atMs: Number(atMs), action })),
-  };
-}
 
 const oneStage = (scenario: Scenario): Scenario => ({ ...scenario, plan: { ...scenario.plan, stages: [100] } });
 
@@ -172,18 +157,4 @@ test('a new leader does not blame a candidate for the death of an instance that 
   } as const;
   const { alarm, seen } = await simulate(scenarioOf(steps));
   expect([alarm, seen]).toEqual([null, expect.arrayContaining(['published'])]);
-});
-
-test('the checks notice a skipped bake, also if the value hangs just before the next stage', async () => {
-  const harm = { service: 'web', effect: 'hang', afterMs: 3000, pod: null } as const;
-  const scenario = scenarioOf({ 0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm } }, { size: 8 });
-  const roomy = { ...scenario, plan: { ...scenario.plan, maxUnavailable: 2 } };
-  const mutant = {
-    name: 'a short bake',
-    file: 'server/features/rollouts/decide.ts',
-    find: 'nowMs + planMs(head.plan.bake)',
-    put: 'nowMs + 1000',
-  };
-  expect((await (await loadFleet(mutant)).simulate(roomy)).alarm?.message).toMatch(/^containment: v1 has reached/);
-  expect((await simulate(roomy)).alarm).toBeNull();
 });

@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers';
 import { Random } from '../random.ts';
 import { Cluster } from './cluster.ts';
 import { Deployment } from './deployment.ts';
+import { Director } from './director.ts';
 import { Ending } from './ending.ts';
 import { History } from './history.ts';
 import type { Instance, InstanceListener } from './instance.ts';
@@ -22,6 +23,9 @@ export interface Result {
   readonly atMs: number;
   readonly traceHash: number;
 }
+
+/** Takes the place of the steps and of the repairs at the end. */
+type Script = (director: Director) => Promise<void>;
 
 /** Time after an operator's call at which the agents are read. */
 const READ_MS = [50, 1500, 6000];
@@ -72,12 +76,16 @@ class World implements Fleet {
     this.deployments = scenario.services.map((service) => new Deployment(service, this.network, listener));
   }
 
-  async play(): Promise<void> {
+  async play(script?: Script): Promise<void> {
     const { scenario, deployments } = this;
     await this.#operator.prepare(scenario);
     for (const deployment of deployments) {
       const { fromMs, size } = deployment.service;
       this.#after(SETTLE_MS + fromMs, () => Array.from({ length: size }, () => deployment.add()));
+    }
+    if (script !== undefined) {
+      await kernel().sleep(SETTLE_MS);
+      return script(new Director(this, this.#guarantees, this.#operator.client));
     }
     for (const { id, atMs, action } of scenario.steps)
       this.#after(SETTLE_MS + atMs, async () => {
@@ -174,14 +182,14 @@ class World implements Fleet {
   }
 }
 
-export async function simulate(scenario: Scenario, trace?: (line: string) => void): Promise<Result> {
+export async function simulate(scenario: Scenario, trace?: (line: string) => void, script?: Script): Promise<Result> {
   const system = Kernel.boot(new Random(scenario.seed, 'world'), trace);
   const { scheduler } = system;
   const world = new World(scenario);
   const fail = (error: unknown): void => system.fail(error);
   let isOver = false;
   process.on('unhandledRejection', fail);
-  system.after(1, system.world, () => void world.play().then(() => (isOver = true), fail));
+  system.after(1, system.world, () => void world.play(script).then(() => (isOver = true), fail));
   await scheduler
     .run(
       Number.MAX_SAFE_INTEGER,

@@ -1,0 +1,39 @@
+/** Scenarios that tests write down. */
+import { loadFleet } from './bundle.ts';
+import type { Director } from './director.ts';
+import { type Action, SETTLE_MS, type Scenario, type Service } from './scenario.ts';
+
+export const { simulate } = await loadFleet();
+
+/** A service without a health check. */
+export const UNCHECKED = { checked: false, startupTimeoutMs: null } as const;
+
+/** Three instances under `run`, of which one may be down. */
+export function scenarioOf(steps: Readonly<Record<number, Action>>, ...services: readonly Partial<Service>[]): Scenario {
+  const program = { checked: true, fallback: false, ignores: null, startMs: 300, restarts: true, pollMs: 0, reloadMs: 0 };
+  const service = { name: 'web', namespace: 'shop', size: 3, fromMs: -SETTLE_MS, startupTimeoutMs: 20_000, liveness: null };
+  return {
+    seed: 1,
+    plan: { stages: [1, 100], bake: '60s', timeout: '40s', maxSilent: 5, healthUrl: undefined, maxUnavailable: 1 },
+    inherits: false,
+    paceWrites: true,
+    services: (services.length > 0 ? services : [{}]).map((overrides) => ({ ...service, ...program, driver: 'run', ...overrides })),
+    steps: Object.entries(steps).map(([atMs, action]) => ({ id: atMs, atMs: Number(atMs), action })),
+  };
+}
+
+interface Setting extends Partial<Pick<Scenario, 'inherits' | 'paceWrites'>>, Partial<Service> {
+  readonly plan?: Partial<Scenario['plan']>;
+  /** A second service. */
+  readonly beside?: Partial<Service>;
+}
+
+/** Runs a script once the fleet has settled. It fails at a broken guarantee, and shows the end of the trace. */
+export async function scripted(setting: Setting, script: (sim: Director) => Promise<void>): Promise<void> {
+  const { plan, beside, inherits = false, paceWrites = true, ...web } = setting;
+  const usual = scenarioOf({}, web, ...(beside === undefined ? [] : [beside]));
+  const trace: string[] = [];
+  const scenario = { ...usual, inherits, paceWrites, plan: { ...usual.plan, ...plan } };
+  const { alarm } = await simulate(scenario, (line) => void trace.push(line), script);
+  if (alarm !== null) throw new Error(`the trace ends with:\n${trace.slice(-30).join('\n')}`, { cause: alarm });
+}
