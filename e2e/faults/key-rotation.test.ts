@@ -29,8 +29,7 @@ async function service() {
     onTestFinished(stop);
     let output = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
-    const runsWith = async (value: string) =>
-      until(`the program runs with ${value}`, () => output.includes(`V=${value}\n`) || expect.unreachable(output));
+    const runsWith = async (value: string) => expect.poll(() => output).toContain(`V=${value}\n`);
     return { stop, runsWith };
   };
   const settings = join(cluster.folder, 'confman', 'settings');
@@ -63,5 +62,5 @@ test.each(['by default', 'in --state'])('run follows its key file, and saves its
 
   await saved('second');
   await Promise.all([client.stop(), node.kill()]);
-  expect(await run({ CONFMAN_KEY: next.secret }, flags).runsWith('second')).toBe(true);
+  await run({ CONFMAN_KEY: next.secret }, flags).runsWith('second');
 });

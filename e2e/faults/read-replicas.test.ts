@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createClient, type ConfmanClient } from '../../lib/client/create-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import { confman } from '../cluster/cli.ts';
-import { RealCluster } from '../cluster/cluster.ts';
+import { QUICK_ELECTIONS, RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
@@ -32,7 +32,8 @@ async function hasRole(id: string, ...roles: string[]): Promise<void> {
 }
 
 beforeAll(async () => {
-  const flags = ['--log-tail-entries', '2', '--checkpoint-interval', '500ms'];
+  // Staleness is measured in election timeouts.
+  const flags = [...QUICK_ELECTIONS, '--log-tail-entries', '2', '--checkpoint-interval', '500ms'];
   cluster = await RealCluster.prepare({ nodes: 4, joining: 1, proxied: true, flags });
   [n1, replica] = [cluster.node('n1'), cluster.node('n4')];
   for (const id of VOTERS) cluster.node(id).start();
@@ -80,13 +81,12 @@ test('is stale while it cannot apply, although it hears its leader', async () =>
   await cluster.lab(replica, { holdApply: true });
   await clientOf(n1).config.put('shop', 'k', { value: 'held' });
   await until('it says so', async () => (await freshness('shop')).includes('role=read-replica;group=default;stale=?1'));
-  await until('the status says so', async () => {
-    expect((await cluster.status(n1)).cluster.reasons).toMatchObject([
+  await expect
+    .poll(async () => (await cluster.status(n1)).cluster.reasons, { interval: 250 })
+    .toMatchObject([
       { code: 'apply-stalled', node: replica.id, group: 'default' },
       { code: 'read-replica-stale', node: replica.id, group: 'default' },
     ]);
-    return true;
-  });
   expect((await clientOf(n1).changeRequests.previewRollout('shop')).data.coverage?.missing).toEqual([replica.id]);
   await cluster.lab(replica, { holdApply: false });
   await until('it is current', async () => (await freshness('shop')).includes('lag=0'));

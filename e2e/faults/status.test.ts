@@ -1,7 +1,7 @@
 /** Holds each kind of fault that the nemesis injects, until the status names it. Meanwhile the status must not hide failing writes. */
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { confman } from '../cluster/cli.ts';
-import { RealCluster } from '../cluster/cluster.ts';
+import { QUICK_ELECTIONS, RealCluster } from '../cluster/cluster.ts';
 import { damageState } from '../cluster/damage.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -20,6 +20,8 @@ interface Case {
   readonly stopsWrites?: boolean;
   readonly heal?: (roles: Roles) => unknown;
 }
+
+const POLL = { interval: 250 };
 
 let cluster: RealCluster;
 
@@ -136,7 +138,8 @@ const CASES: Readonly<Record<Exclude<FaultKind, StoreFault>, Case | FaultKind>> 
 };
 
 beforeAll(async () => {
-  cluster = await RealCluster.start({ proxied: true });
+  // The status judges delays and silence by the election timeout.
+  cluster = await RealCluster.start({ proxied: true, flags: QUICK_ELECTIONS });
 });
 afterAll(async () => {
   await cluster.stop();
@@ -163,19 +166,17 @@ test('a follower that applies nothing is named by every node, the CLI and the me
   await until('it is not ready', async () => (await probes())[0] === 503);
   expect(await probes()).toEqual([503, 200]);
   for (const node of cluster.nodes)
-    await until(`${node.id} names it`, async () => {
+    await vi.waitFor(async () => {
       await keepFollower(victim, leader);
       const reasons = [{ code: 'apply-stalled', node: victim.id, group: 'default' }];
       expect((await cluster.status(node)).cluster).toMatchObject({ verdict: 'degraded', canLose: 0, reasons });
       expect((await cluster.api(node, '/metrics')).text).toContain(`confman_cluster_reason{code="apply-stalled",member="${victim.id}"} 1`);
-      return true;
-    });
-  await until('the CLI names it', async () => {
+    }, POLL);
+  await vi.waitFor(async () => {
     await keepFollower(victim, leader);
     const { code, out } = await confman(['status', '--check', '--endpoint', victim.url], { CONFMAN_KEY: cluster.adminKey });
     expect([code, out]).toEqual([1, expect.stringMatching(`Node ${victim.id} has applied nothing in group default for \\d+ (s|min)`)]);
-    return true;
-  });
+  }, POLL);
 });
 
 test.each(cases)('the status names the cause, and is unavailable while writes fail: %s', async (kind, fault) => {
@@ -186,19 +187,14 @@ test.each(cases)('the status names the cause, and is unavailable while writes fa
   const { reason, of, stopsWrites = false } = fault;
   await fault.inject(roles);
   try {
-    await until(
-      `the status shows ${kind}`,
-      async () => {
-        if (kind === 'partial') await keepFollower(witness, leader);
-        const { status } = await cluster.put(witness, 'status', kind, 'v', { headers: { 'x-confman-max-wait': '1s' } });
-        const { verdict, reasons } = (await cluster.status(witness)).cluster;
-        expect([status >= 500, verdict]).toEqual(stopsWrites ? [true, 'unavailable'] : [false, reason === null ? 'healthy' : 'degraded']);
-        const named = reasons.filter(({ node }) => of === undefined || node === roles[of].id).map(({ code }) => code);
-        expect(named).toEqual(reason === null ? [] : expect.arrayContaining([reason]));
-        return true;
-      },
-      60_000,
-    );
+    await vi.waitFor(async () => {
+      if (kind === 'partial') await keepFollower(witness, leader);
+      const { status } = await cluster.put(witness, 'status', kind, 'v', { headers: { 'x-confman-max-wait': '1s' } });
+      const { verdict, reasons } = (await cluster.status(witness)).cluster;
+      expect([status >= 500, verdict]).toEqual(stopsWrites ? [true, 'unavailable'] : [false, reason === null ? 'healthy' : 'degraded']);
+      const named = reasons.filter(({ node }) => of === undefined || node === roles[of].id).map(({ code }) => code);
+      expect(named).toEqual(reason === null ? [] : expect.arrayContaining([reason]));
+    }, POLL);
     expect((await cluster.api(witness, '/health/readable', { key: null })).status).toBe(200);
   } finally {
     cluster.network.healAll();
