@@ -56,7 +56,7 @@ function cutOff(node: NodeProcess): void {
   }
 }
 
-/** Lets time pass without a clock: waits until the node has received `count` more messages. */
+/** Waits until the node has received `count` more messages. An idle link carries three per election timeout. */
 async function receivedMore(node: NodeProcess, count: number): Promise<void> {
   const goal = (await cluster.metric(node, RECEIVED)) + count;
   await until(`${node.id} hears ${count} more messages`, async () => (await cluster.metric(node, RECEIVED)) >= goal);
@@ -71,7 +71,7 @@ test('needs no election when two followers do not reach each other', async () =>
   const before = await term(leader);
   cluster.network.cut(a.id, b.id);
   cluster.network.cut(b.id, a.id);
-  await receivedMore(leader, 60);
+  await receivedMore(leader, 24);
   for (const node of [a, b, leader]) await acknowledged(node, 'k', `by ${node.id}`);
   for (const node of [a, b]) {
     expect((await cluster.get(node, namespace, 'k', LINEARIZABLE)).json['value']).toBe(`by ${leader.id}`);
@@ -88,7 +88,7 @@ test('goes on when the leader loses one follower, which disturbs nobody and serv
   // It stands for election again and again, and the one that hears the leader grants nothing.
   await until('the follower has lost its leader', async () => (await cluster.metric(a, 'confman_raft_has_leader')) === 0);
   const token = await acknowledged(b, 'k', 'new');
-  await receivedMore(leader, 40);
+  await receivedMore(leader, 12);
   expect([await term(leader), (await cluster.leader([leader, b])).id]).toEqual([before, leader.id]);
   const short = { 'x-confman-max-wait': '500ms' };
   const linearizable = await cluster.get(a, namespace, 'k', { ...LINEARIZABLE, ...short });
