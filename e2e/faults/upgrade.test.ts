@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX, INHERITANCE_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
+import { casesOf } from '../../scripts/suites.mjs';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { type Build, PRE_RELEASE, RELEASES, buildOfCommit, hasCommit, nextLevelBuild } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
@@ -11,8 +12,9 @@ import { Load } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
-/** `CONFMAN_UPGRADE_FROM` names other commits to start from. */
-const FROM: readonly string[] = process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? [PRE_RELEASE, ...Object.values(RELEASES)];
+const COMMITS = [PRE_RELEASE, ...Object.values(RELEASES)];
+/** CI starts from the oldest and the newest version. `CONFMAN_UPGRADE_FROM` names other commits. */
+const FROM = process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? casesOf([PRE_RELEASE, ...COMMITS.slice(-1)], COMMITS.slice(1, -1));
 /** First commit whose leader authenticates a new key for a lagging node of this version. */
 const RELAYED_AUTHENTICATION = 'e729e148';
 const WRITERS = 4;
