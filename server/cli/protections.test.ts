@@ -2,12 +2,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
-import { confman } from '../cluster/cli.ts';
-import { RealCluster } from '../cluster/cluster.ts';
-import type { NodeProcess } from '../cluster/node-process.ts';
-import { changeRegistry, movesEnd } from '../cluster/registry.ts';
+import { RealCluster } from '../../e2e/cluster/cluster.ts';
+import { confman } from '../../e2e/cluster/cli.ts';
+import { changeRegistry, movesEnd } from '../../e2e/cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
+import { ShardsFixture } from '../features/shards/testing/shards-fixture.ts';
+import { TestWorkspace } from './testing/test-io.ts';
+import { apiKey } from './testing/test-node.ts';
 
 /** Too large for the schema. It is the first revision of `db/pin`, and what each entry point tries to write. */
 const PIN = '7654321';
@@ -32,25 +33,25 @@ interface Location {
 }
 
 const workspace = new TestWorkspace();
+let memory: ShardsFixture;
 const clusters: RealCluster[] = [];
+let url: string;
 let viewerKey: string;
 let services = 0;
 
-const cluster = (): RealCluster => clusters.at(-1) as RealCluster;
-const node = (): NodeProcess => cluster().nodes[0] as NodeProcess;
 const at = (namespace: string): string => `/api/v1/namespaces/${encodeURIComponent(namespace)}`;
 const put = (key: string, value: string): object => ({ op: 'put', key, value, type: 'number' });
 const deletions = (prefix: string): readonly object[] => OTHERS.map((key) => ({ op: 'delete', key: prefix + key }));
 
 /** Returns `ok` or `refused`, and the response. */
-async function send(method: string, path: string, body?: unknown, key: string = cluster().adminKey): Promise<string> {
+async function send(method: string, path: string, body?: unknown, key: string = apiKey): Promise<string> {
   const headers = { authorization: `Bearer ${key}`, ...(body === undefined ? {} : { 'content-type': 'application/json' }) };
-  const response = await fetch(node().url + path, { method, headers, body: body === undefined ? null : JSON.stringify(body) });
+  const response = await fetch(url + path, { method, headers, body: body === undefined ? null : JSON.stringify(body) });
   return `${response.ok ? 'ok' : 'refused'} ${await response.text()}`;
 }
 
 async function run(...argv: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await workspace.run(argv, { env: { CONFMAN_ENDPOINT: node().url, CONFMAN_KEY: cluster().adminKey } });
+  const { code, stdout, stderr } = await workspace.run(argv, { env: { CONFMAN_ENDPOINT: url, CONFMAN_KEY: apiKey } });
   return `${code === 0 ? 'ok' : 'refused'} ${stdout}${stderr}`;
 }
 
@@ -165,21 +166,31 @@ async function expectEnforced(protection: Protection, entryPoint: EntryPoint, lo
   expect(await stored()).toBe(before);
 }
 
-async function backUpAndRestore(): Promise<void> {
-  expect(await run('backup', 'all.confman-backup')).toMatch(/^ok/);
-  clusters.push(await RealCluster.prepare({ nodes: 1, adminKey: cluster().adminKey }));
-  expect((await confman(['restore-backup', join(workspace.cwd, 'all.confman-backup'), ...node().spec.flags])).code).toBe(0);
-  node().start();
-  await cluster().ready();
-  await until('every group has a leader', async () => (await cluster().status(node())).groups.every(({ leader }) => leader !== null));
+async function createViewer(): Promise<void> {
+  viewerKey = /"secret":"(.+?)"/.exec(await send('POST', '/api/v1/keys', { name: 'viewer', role: 'viewer' }))?.[1] ?? '';
+}
+
+/** Directs all requests to a new process. Only backups need one, because they copy and write data directories. */
+async function startNode(backup?: string): Promise<RealCluster> {
+  const cluster = await RealCluster.prepare({ nodes: 1, adminKey: apiKey });
+  clusters.push(cluster);
+  const node = cluster.node('n1');
+  if (backup !== undefined) expect(await confman(['restore-backup', backup, ...node.spec.flags])).toMatchObject({ code: 0 });
+  node.start();
+  await cluster.ready();
+  await until('every group has a leader', async () => (await cluster.status(node)).groups.every(({ leader }) => leader !== null));
+  ({ url } = node);
+  return cluster;
 }
 
 beforeAll(async () => {
-  clusters.push(await RealCluster.start({ nodes: 1 }));
-  viewerKey = String((await cluster().api(node(), '/keys', { method: 'POST', body: { name: 'viewer', role: 'viewer' } })).json['secret']);
+  memory = await ShardsFixture.start({ nodes: ['n1'] });
+  memory.apis.cluster.raiseLevel();
+  [url = ''] = memory.urls;
+  await createViewer();
 });
 afterAll(async () => {
-  await Promise.all(clusters.map(async (each) => each.stop()));
+  await Promise.all([memory.apis.close(), ...clusters.map(async (cluster) => cluster.stop())]);
   workspace.remove();
 });
 
@@ -216,30 +227,6 @@ describe('through inheritance', () => {
   });
 });
 
-describe.each([
-  [
-    'a move to another group',
-    'moved',
-    async (): Promise<void> => {
-      await changeRegistry(cluster(), '/groups', 'POST', { id: 'second' });
-      await changeRegistry(cluster(), '/routes', 'PUT', { prefix: 'moved', group: 'second' });
-      await movesEnd(cluster(), node());
-    },
-  ],
-  ['a backup and its restore', 'moved/saved', backUpAndRestore],
-])('after %s', (_, parent, relocate) => {
-  const locations = new Map<Protection, readonly Location[]>();
-  beforeAll(async () => {
-    for (const protection of protections) locations.set(protection, await prepare(protection, `${parent}/`));
-    await relocate();
-  });
-
-  test.each(protections)('%s holds', async (protection) => {
-    expect(locations.get(protection)).toHaveLength(3);
-    for (const location of locations.get(protection) ?? []) await expectEnforced(protection, rest, location);
-  });
-});
-
 test.each(protections.filter((one) => one !== 'protected'))(
   '%s holds for a Consul write before the namespace exists',
   async (protection) => {
@@ -252,3 +239,37 @@ test.each(protections.filter((one) => one !== 'protected'))(
     else expect(response).toMatch(new RegExp(`^refused .*policy of ${service}/prod`));
   },
 );
+
+async function move(fill: () => Promise<void>): Promise<void> {
+  await fill();
+  await memory.group('second');
+  await memory.routed('moved', 'second');
+}
+
+async function backUpAndRestore(fill: () => Promise<void>): Promise<void> {
+  const cluster = await startNode();
+  await changeRegistry(cluster, '/groups', 'POST', { id: 'second' });
+  await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'moved', group: 'second' });
+  await movesEnd(cluster, cluster.node('n1'));
+  await createViewer();
+  await fill();
+  expect(await run('backup', 'all.confman-backup')).toMatch(/^ok/);
+  await startNode(join(workspace.cwd, 'all.confman-backup'));
+}
+
+describe.each([
+  ['a move to another group', move],
+  ['a backup and its restore', backUpAndRestore],
+])('after %s', (_, relocate) => {
+  const locations = new Map<Protection, readonly Location[]>();
+  beforeAll(async () =>
+    relocate(async () => {
+      for (const protection of protections) locations.set(protection, await prepare(protection, 'moved/'));
+    }),
+  );
+
+  test.each(protections)('%s holds', async (protection) => {
+    expect(locations.get(protection)).toHaveLength(3);
+    for (const location of locations.get(protection) ?? []) await expectEnforced(protection, rest, location);
+  });
+});
