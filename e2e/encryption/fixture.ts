@@ -145,9 +145,19 @@ export class EncryptionFixture {
     return response;
   }
 
+  /** Repeats a request while the state of the cluster conflicts with it. */
+  async accepted(...request: Parameters<EncryptionFixture['send']>): Promise<RawResponse> {
+    return until(`${request[1]} is accepted`, async () => {
+      const response = await this.send(...request);
+      if (response.status === 409) throw new Error(response.text);
+      expect(response.status, response.text).toBeLessThan(300);
+      return response;
+    });
+  }
+
   /** Activates a key as soon as all members have reported it and their level. */
   async activate(key: Buffer, headers?: ApiRequest['headers']): Promise<RawResponse> {
-    return until('the key is activated', async () => this.ok('PUT', '/api/v1/cluster/encryption', { keyId: idOfKey(key) }, headers));
+    return this.accepted('PUT', '/api/v1/cluster/encryption', { keyId: idOfKey(key) }, headers);
   }
 
   async purge(namespace: string, key: string, revisions: readonly number[], headers?: ApiRequest['headers']): Promise<RawResponse> {
@@ -189,7 +199,7 @@ export class EncryptionFixture {
   /** Starts writers whose values end with `padding`. */
   load(padding: string): Load {
     const load = Load.begin(this.cluster, 2, padding);
-    load.pauseMs = 50;
+    load.pauseMs = 150;
     onTestFinished(() => void load.end());
     return load;
   }

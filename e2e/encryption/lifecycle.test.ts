@@ -1,12 +1,14 @@
-/** Purge and activation on the external logs. `e2e/faults/encryption.test.ts` has the same test on embedded Raft. */
-import { describe, test } from 'vitest';
+/** Purge and activation on each log. `e2e/faults/encryption.test.ts` has the same test on two nodes with embedded Raft. */
+import { test } from 'vitest';
+import { casesOf } from '../../scripts/suites.mjs';
 import { EncryptionFixture } from './fixture.ts';
 import { expectPurgeAndActivationToRemoveTraces } from './lifecycle.ts';
-import { LOGS, RAFT } from './logs.ts';
+import { ETCD, POSTGRES, RAFT } from './logs.ts';
 
-for (const log of LOGS.filter((kind) => kind !== RAFT))
-  describe.runIf(log.isInstalled)(log.title, () => {
-    test('a purge and an activation remove every trace of the values', async () => {
-      await expectPurgeAndActivationToRemoveTraces(await EncryptionFixture.start(log, { nodes: 1 }));
-    });
+const alone = [POSTGRES, ETCD].map((log) => ({ log, nodes: 1 }));
+const replicated = [RAFT, POSTGRES, ETCD].map((log) => ({ log, nodes: 3 }));
+
+for (const { log, nodes } of casesOf(alone, replicated))
+  test.runIf(log.isInstalled)(`${log.title}, a purge and an activation remove every trace from ${nodes} node(s)`, async () => {
+    await expectPurgeAndActivationToRemoveTraces(await EncryptionFixture.start(log, { nodes }));
   });

@@ -1,4 +1,4 @@
-/** From plaintext through a purge to encryption. `npm test` runs it on few nodes, `npm run test:encryption` on three. */
+/** From plaintext through a purge to encryption. */
 import { expect } from 'vitest';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import { type EncryptionFixture, OLD_KEY } from './fixture.ts';

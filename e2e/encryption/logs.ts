@@ -1,6 +1,6 @@
 /** The kinds of log that the tests run on, and dumps of the external ones. */
 import { gunzipSync } from 'node:zlib';
-import { chosenSuite } from '../../scripts/suites.mjs';
+import { casesOf } from '../../scripts/suites.mjs';
 import { EtcdServer, hasEtcd } from '../../server/external-log/testing/etcd-server.ts';
 import { hasPostgres, PostgresServer } from '../../server/external-log/testing/postgres-server.ts';
 
@@ -55,11 +55,8 @@ export const POSTGRES: LogKind = {
 };
 export const ETCD: LogKind = { title: 'with an etcd (apt-get install etcd-server)', isInstalled: hasEtcd, startStore: startEtcd };
 
-export const LOGS: readonly LogKind[] = [RAFT, POSTGRES, ETCD];
-
-/**
- * The logs of a slow test: these in the long suite, and all under `npm run test:encryption`. Both stores share all code above their drivers.
- */
-export function logsOf(...chosen: readonly LogKind[]): readonly LogKind[] {
-  return chosenSuite() === 'long' ? chosen : LOGS;
+/** The logs of a test: these in CI, and the others too at night. Both stores share all code above their drivers. */
+export function logsOf(...always: readonly LogKind[]): readonly LogKind[] {
+  const others = [RAFT, POSTGRES, ETCD].filter((log) => !always.includes(log));
+  return casesOf(always, others);
 }

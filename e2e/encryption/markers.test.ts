@@ -2,12 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
-import { expectPurgeAndActivationToRemoveTraces } from './lifecycle.ts';
-import { LOGS } from './logs.ts';
+import { logsOf, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { findStored, findTraces } from './traces.ts';
 
-for (const log of LOGS)
+for (const log of logsOf(RAFT))
   describe.runIf(log.isInstalled)(log.title, () => {
     test('a cluster that is formed with a key file encrypts from its first write', async () => {
       const fixture = await EncryptionFixture.prepare(log, { keys: [OLD_KEY, NEW_KEY] });
@@ -22,12 +21,8 @@ for (const log of LOGS)
       expect(fixture.running.flatMap((node) => node.logged('scrub-copying'))).toEqual([]);
     });
 
-    test('a purge and an activation remove every trace from three nodes', async () => {
-      await expectPurgeAndActivationToRemoveTraces(await EncryptionFixture.start(log));
-    });
-
     test('a node that has not applied the activation puts no plaintext in the log', async () => {
-      const fixture = await EncryptionFixture.start(log);
+      const fixture = await EncryptionFixture.start(log, { nodes: 2 });
       await fixture.distribute([OLD_KEY]);
       const markers = new Markers(fixture, 'shop');
       const { token } = await markers.put('early');

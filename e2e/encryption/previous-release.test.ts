@@ -11,7 +11,7 @@ import { type Build, buildOfCommit, hasCommit, PRE_RELEASE } from '../cluster/bu
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
-import { LOGS, RAFT } from './logs.ts';
+import { logsOf, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { findStored, findTraces } from './traces.ts';
 
@@ -71,7 +71,7 @@ describe.runIf(hasCommit(PRE_RELEASE))('with the git history of the previous rel
   });
   afterAll(async () => previous?.remove());
 
-  for (const log of LOGS)
+  for (const log of logsOf(RAFT))
     describe.runIf(log.isInstalled)(log.title, () => {
       test('its data is encrypted under load, while leaders are killed and a node is down', async () => {
         // That release does not pass `log-password` on to PostgreSQL.
@@ -94,9 +94,7 @@ describe.runIf(hasCommit(PRE_RELEASE))('with the git history of the previous rel
         for (const node of [n1, n2]) await upgrade(fixture, node);
         await expectLevelTooLow(fixture, n1);
         await upgrade(fixture, n3);
-        await until('the level has risen', async () =>
-          fixture.ok('POST', `${entryPath('shop', 'put')}/purge?dryRun=true`, { revisions: [] }),
-        );
+        await fixture.accepted('POST', `${entryPath('shop', 'put')}/purge?dryRun=true`, { revisions: [] });
         await markers.writeChangeRequests();
         const before = await markers.readAll();
         expect(await fixture.status()).toMatchObject({ activeKeyId: null, phase: 'idle' });

@@ -3,18 +3,21 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
+import { casesOf } from '../../scripts/suites.mjs';
 import { EventReader } from '../../server/http/testing/sse.ts';
 import { connectReader } from '../../server/state/database.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RawResponse } from '../cluster/http.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
-import { ETCD, logsOf, RAFT } from './logs.ts';
+import { logsOf, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
-import { buildIndexes, envelopeTraces, findTraces } from './traces.ts';
+import { buildIndexes, envelopeTraces, findStored, findTraces } from './traces.ts';
 
 const PASSWORD = entryPath('shop', 'password');
+const PURGED = { purged: true };
 
 /** Writes the marker `leaked` as revisions 1 and 2, in a closed change request and in a refused write. */
 async function leak(fixture: EncryptionFixture, markers: Markers): Promise<{ readonly start: RawResponse; readonly leaked: RawResponse }> {
@@ -82,10 +85,10 @@ function storedEnvelopes({ cluster }: EncryptionFixture): number {
   return count;
 }
 
-for (const log of logsOf(RAFT, ETCD))
+for (const log of logsOf(RAFT))
   describe.runIf(log.isInstalled)(`${log.title}${log === RAFT ? ', after moves and the removal of a group' : ''}`, () => {
     test('a purge leaves no plaintext', async () => {
-      const fixture = await EncryptionFixture.start(log);
+      const fixture = await EncryptionFixture.start(log, { nodes: 2 });
       const markers = new Markers(fixture, 'shop');
       const versions = await leak(fixture, markers);
       // `at` does not reach back before a move.
@@ -95,16 +98,12 @@ for (const log of logsOf(RAFT, ETCD))
       expect(await leakingReads(fixture, markers, versions, token)).toEqual([]);
       await fixture.idle();
       expect(await findTraces(fixture, markers.tracesOf('leaked'))).toEqual([]);
-      expect(await markers.history('password')).toMatchObject([
-        { value: markers.value('replacement') },
-        { purged: true },
-        { purged: true },
-      ]);
+      expect(await markers.history('password')).toMatchObject([{ value: markers.value('replacement') }, PURGED, PURGED]);
       await expectEqualContents(fixture.running);
     });
 
     test('a purge during a rotation leaves no envelope', async () => {
-      const fixture = await EncryptionFixture.start(log, { keys: [OLD_KEY] });
+      const fixture = await EncryptionFixture.start(log, { nodes: 1, keys: [OLD_KEY] });
       const markers = new Markers(fixture, 'shop');
       const versions = await leak(fixture, markers);
       expect(storedEnvelopes(fixture)).toBeGreaterThan(2);
@@ -118,11 +117,38 @@ for (const log of logsOf(RAFT, ETCD))
       expect(await leakingReads(fixture, markers, versions, token)).toEqual([]);
       expect(await findTraces(fixture, [...markers.traces, ...envelopeTraces(OLD_KEY)])).toEqual([]);
       expect(storedEnvelopes(fixture)).toBe(1);
-      expect(await markers.history('password')).toMatchObject([
-        { value: markers.value('replacement') },
-        { purged: true },
-        { purged: true },
-      ]);
+      expect(await markers.history('password')).toMatchObject([{ value: markers.value('replacement') }, PURGED, PURGED]);
       await expectEqualContents(fixture.running);
     });
   });
+
+const VICTIMS = casesOf(['all nodes'], ['the leader']);
+
+test.each(VICTIMS)('kill -9 of %s while a purge and an activation have reached only some groups', async (victims) => {
+  const fixture = await EncryptionFixture.start(RAFT);
+  const { cluster } = fixture;
+  const [n1, , n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+  await fixture.distribute([OLD_KEY]);
+  const markers = new Markers(fixture, 'shop');
+  await fixture.move('shop', 'slow', [n3.id]);
+  await markers.put('kept');
+  await markers.put('password', 'leaked');
+  await fixture.move('shop', 'last', [n1.id]);
+  await markers.put('password', 'replacement');
+  const brief = { 'x-confman-max-wait': '3s' };
+  for (const [phase, traces, begin] of [
+    ['purging', markers.tracesOf('leaked'), async () => fixture.purge('shop', 'password', [1], brief)],
+    ['rewriting', markers.traces, async () => fixture.activate(OLD_KEY, brief)],
+  ] as const) {
+    await fixture.accepted('POST', '/api/v1/cluster/groups/default/leader', { node: 'n2' });
+    await fixture.holdApply(n3, true);
+    expect((await begin()).json['pending']).toContain('slow');
+    expect((await fixture.status()).phase).toBe(phase);
+    const killed = victims === 'the leader' ? [await cluster.leader(fixture.running)] : cluster.nodes;
+    await Promise.all(killed.map(async (node) => node.kill()));
+    await Promise.all([fixture.restart(killed), until('n3 applies', async () => fixture.holdApply(n3, false).then(() => true))]);
+    await fixture.idle();
+    expect(await findStored(fixture, traces)).toEqual([]);
+  }
+  expect(await markers.history('password')).toMatchObject([{ value: markers.value('replacement') }, { purged: true }]);
+});

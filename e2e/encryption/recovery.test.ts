@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { casesOf } from '../../scripts/suites.mjs';
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { confman } from '../cluster/cli.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
@@ -10,11 +11,14 @@ import { Markers } from './markers.ts';
 import { envelopeTraces, findTraces } from './traces.ts';
 import { until } from '../../testing/harness/until.ts';
 
-test.each([
-  { behind: 'default', what: 'the first activation', options: {} },
-  { behind: 'default', what: 'a rotation', options: { keys: [OLD_KEY] } },
-  { behind: 'other', what: 'a rotation', options: { keys: [OLD_KEY] } },
-])('a recovery completes $what that group $behind has missed', async ({ behind, options }) => {
+const always = { behind: 'default', what: 'a rotation' };
+const nightly = [
+  { ...always, what: 'the first activation' },
+  { ...always, behind: 'other' },
+];
+
+test.each(casesOf([always], nightly))('a recovery completes $what that group $behind has missed', async ({ behind, what }) => {
+  const options = what === 'a rotation' ? { keys: [OLD_KEY] } : {};
   const fixture = await EncryptionFixture.start(RAFT, { nodes: 1, ...options });
   const node = fixture.cluster.node('n1');
   const { data } = node.spec;

@@ -18,7 +18,7 @@ const trace = (of: string, text: string): Trace => ({ kind: 'value', of, bytes: 
 for (const log of logsOf(RAFT))
   describe.runIf(log.isInstalled)(log.title, () => {
     test('a redaction leaves the text in no file and in no response', async () => {
-      const fixture = await EncryptionFixture.start(log);
+      const fixture = await EncryptionFixture.start(log, { nodes: 2 });
       const text = randomBytes(12).toString('hex');
       const traces = [trace('password', text)];
       await fixture.ok('POST', REQUEST, { title: `Edited ${text}`, operations: [{ op: 'put', key: 'other', value: 'v' }] });
@@ -39,8 +39,8 @@ for (const log of logsOf(RAFT))
         }
         return count;
       };
-      expect(await showing()).toBe(15);
-      expect((await findTraces(fixture, traces)).join()).toMatch(/n3\/state.*backup/);
+      expect(await showing()).toBe(10);
+      expect((await findTraces(fixture, traces)).join()).toMatch(/n2\/state.*backup/);
       await fixture.ok('POST', '/api/v1/redactions?confirm=true', { text });
       expect(await showing()).toBe(0);
       await fixture.idle();
@@ -51,7 +51,7 @@ for (const log of logsOf(RAFT))
     test('webhooks are encrypted by an activation, and deliver after a rotation without the old key', async () => {
       const receiver = await WebhookReceiver.start();
       onTestFinished(() => receiver.stop());
-      const fixture = await EncryptionFixture.start(log, { flags: ['--webhook-allow', '127.0.0.1'] });
+      const fixture = await EncryptionFixture.start(log, { nodes: 1, flags: ['--webhook-allow', '127.0.0.1'] });
       const markers = new Markers(fixture, 'shop');
       await markers.put('before');
       const secrets = [String((await fixture.ok('PUT', HOOK, { url: receiver.url, events: ['config.created'] })).json['secret'])];

@@ -1,0 +1,92 @@
+/** `kill -9` at each step of an activation, a rewrite, a scrub and a purge loses nothing, and the work resumes by itself. */
+import { randomBytes } from 'node:crypto';
+import { watch } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { expectAllWritten } from '../cluster/convergence.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
+import { EncryptionFixture, LATEST } from './fixture.ts';
+import { type LogKind, RAFT } from './logs.ts';
+import { Markers } from './markers.ts';
+import { envelopeTraces, findStored } from './traces.ts';
+
+type Victims = 'the leader' | 'all nodes';
+
+/** Resolves when a node has reached a step. It is called before the work begins. */
+type Step = (node: NodeProcess, fixture: EncryptionFixture) => Promise<unknown>;
+
+function fileAppears(pattern: RegExp): Step {
+  return async ({ spec }) =>
+    new Promise((resolve) => {
+      const watcher = watch(join(spec.data, 'state'), { persistent: false }, (event, name) => {
+        if (event === 'rename' && pattern.test(name ?? '')) resolve(watcher.close());
+      });
+    });
+}
+
+function logs(message: string): Step {
+  return async (node) =>
+    new Promise((resolve) => {
+      node.onOutput = (text) => text.includes(`"${message}"`) && resolve(null);
+    });
+}
+
+/** Polls without a pause, because these steps are short. It polls the leader, because a rewrite does not wait for a follower. */
+function rowsLeftBelow(rows: number): Step {
+  return async (leader, { cluster }) => {
+    for (;;) {
+      const { status, json, text } = await cluster.api(leader, '/cluster/encryption', { headers: LATEST });
+      expect([200, 503], text).toContain(status);
+      const { phase, rowsLeft } = json;
+      expect(phase, 'the rewrite has ended before the crash').not.toBe('scrubbing');
+      if (phase === 'rewriting' && Number(rowsLeft) < rows) return;
+    }
+  };
+}
+
+const SCRUB_STEPS: Readonly<Record<string, Step>> = {
+  'copying the state': fileAppears(/^side-scrub-/),
+  'catching up the copy': fileAppears(/^state-default-\d+\.db$/),
+  'switching to the copy': fileAppears(/^state-default\.json$/),
+  'cleaning the log': logs('scrub-cleaning-log'),
+};
+const REWRITE_STEPS: Readonly<Record<string, Step>> = { rewriting: rowsLeftBelow(11_000), activating: rowsLeftBelow(Infinity) };
+
+/** Restarts the victims when the leader reaches a step of the work, and waits until the work is done. */
+async function crash(fixture: EncryptionFixture, victims: Victims, step: Step, work: () => Promise<unknown>): Promise<void> {
+  const leader = await fixture.cluster.leader();
+  await Promise.all([
+    step(leader, fixture).then(async () => fixture.restart(victims === 'the leader' ? [leader] : fixture.cluster.nodes)),
+    work(),
+  ]);
+  await fixture.until('all nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === fixture.cluster.nodes.length);
+}
+
+export async function crashAtEachStep(victims: Victims, log: LogKind, nodes = 3): Promise<void> {
+  const fixture = await EncryptionFixture.start(log, { nodes });
+  const markers = await Markers.byEveryRoute(fixture, 'shop');
+  const before = await markers.readAll();
+  await fixture.fill(100);
+  const load = fixture.load(markers.value('load'));
+  const keys = Object.keys(REWRITE_STEPS).map(() => randomBytes(32));
+  for (const node of fixture.running) fixture.writeKeys(node, keys);
+
+  const storeSteps = log === RAFT ? {} : { 'making a snapshot for the store': fileAppears(/^side-out-/) };
+  for (const [at, [name, step]] of Object.entries<Step>({ ...SCRUB_STEPS, ...storeSteps }).entries()) {
+    const leak = new Markers(fixture, `leak-${at}`);
+    await leak.put('password', name);
+    await leak.put('password', 'replacement');
+    await crash(fixture, victims, step, async () => fixture.purge(`leak-${at}`, 'password', [1]));
+    expect(await findStored(fixture, leak.tracesOf(name))).toEqual([]);
+  }
+
+  await fixture.restart(fixture.running.filter((node) => node.logged('encryption-keys-loaded').length === 0));
+  for (const [at, [name, step]] of Object.entries(REWRITE_STEPS).entries()) {
+    await crash(fixture, victims, step, async () => fixture.activate(keys[at] as Buffer));
+    expect(await findStored(fixture, [...markers.traces, ...keys.slice(0, at).flatMap(envelopeTraces)]), name).toEqual([]);
+  }
+  await load.end();
+  await fixture.distribute(keys.slice(-1));
+  expect(await markers.readAll()).toEqual(before);
+  await expectAllWritten(fixture.cluster, load);
+}
