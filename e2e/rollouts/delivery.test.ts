@@ -1,5 +1,8 @@
-/** Rollouts to applications behind agents that fetch late, or never. */
-import { writeFileSync } from 'node:fs';
+/** Rollouts to applications that fetch or reload late, or never. */
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, test } from 'vitest';
@@ -8,6 +11,7 @@ import { until } from '../../testing/harness/until.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
 import { Fleet } from './fleet.ts';
 import { get } from './pod.ts';
+import { mostAtOnce } from './service.ts';
 
 let cluster: RealCluster;
 beforeAll(async () => {
@@ -136,4 +140,34 @@ describe.concurrent('an agent whose application has not been started', () => {
     await fleet.control('resume');
     expect(await fleet.until()).toMatchObject({ state: 'published', counts: { accepted: 2 } });
   });
+});
+
+test.concurrent('one of two keeps serving through a rollback, if they restart a while after render has switched', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  writeFileSync(join(fleet.folder, 'v.tpl'), '{{ config.v }}');
+  const outages: { readonly file: string; readonly fromMs: number; readonly toMs: number }[] = [];
+  // The reload command calls an application, which is then down from 0.5 to 2 s later.
+  const server = createServer(({ url = '', method }, response) => {
+    const [file, nowMs] = [url.slice(1), performance.now()];
+    if (method === 'POST') outages.push({ file, fromMs: nowMs + 500, toMs: nowMs + 2000 });
+    const isDown = method !== 'POST' && outages.some((one) => one.file === file && one.fromMs <= nowMs && nowMs < one.toMs);
+    response.writeHead(isDown ? 503 : 200, { connection: 'close' }).end();
+  });
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  for (const file of ['a', 'b']) {
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/${file}`;
+    fleet.spawn('render', ['--service', 'web', '--min-uptime', '4s', '--health-http', url, `v.tpl:${file}:curl -fsS -X POST ${url}`]);
+  }
+  await fleet.confirmed(2);
+  const before = outages.length;
+  await fleet.start('better', { stages: [100], bake: 'manual' });
+  await fleet.until(({ counts }) => counts.accepted === 2);
+  await fleet.control('rollback');
+  await until('both have returned', () => outages.length >= before + 4);
+  const files = ['a', 'b'].map((file) => readFileSync(join(fleet.folder, file), 'utf8'));
+  expect([files, outages.length - before, mostAtOnce(outages.slice(before))]).toEqual([['good', 'good'], 4, 1]);
 });

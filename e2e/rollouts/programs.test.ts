@@ -22,26 +22,10 @@ beforeAll(async () => {
 afterAll(async () => cluster.stop());
 
 async function findNginx(): Promise<string> {
-  const tool = {
-    name: 'nginx',
-    version: '1.28',
-    title: 'nginx',
-    program: 'nginx',
-    probe: '-v',
-    variable: 'CONFMAN_TOOL_NGINX',
-    advice: 'install nginx',
-  };
-  return join(
-    must(
-      await ensureTool({
-        ...tool,
-        folders: () => [...onPath(), '/usr/sbin'],
-        ways: () => [...debian('nginx', 'usr/sbin'), ...condaForge()],
-      }),
-      'nginx is installed',
-    ),
-    'nginx',
-  );
+  const tool = { name: 'nginx', version: '1.28', title: 'nginx', program: 'nginx', probe: '-v', variable: 'CONFMAN_TOOL_NGINX' };
+  const ways = () => [...debian('nginx', 'usr/sbin'), ...condaForge()];
+  const folder = await ensureTool({ ...tool, advice: 'install nginx', folders: () => [...onPath(), '/usr/sbin'], ways });
+  return join(must(folder, 'nginx is installed'), 'nginx');
 }
 
 const NGINX_PATHS = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path tmp;`).join(' ');
@@ -164,3 +148,16 @@ test.concurrent.for(casesOf(oldestAndNewest, releases.slice(1, -1)))(
     expect(fleet.starts).toEqual(['good better good']);
   },
 );
+
+test.concurrent('a process that reads a source directly and through a consumer counts once', async ({ expect, onTestFinished }) => {
+  const consumer = await Fleet.open(cluster, onTestFinished);
+  const source = await Fleet.open(cluster, onTestFinished, 'broker');
+  const paced = { rollout: { paceWrites: true } };
+  await source.client.policies.put(source.namespace, { ...paced, sharedWith: [consumer.namespace] });
+  await consumer.client.policies.put(consumer.namespace, { ...paced, inherits: [source.namespace] });
+  source.run(2, ['-n', consumer.namespace]);
+  await consumer.confirmed(2);
+  const refused = await source.put('b1', '--min-instances', '4', '--detach');
+  expect([refused.code, refused.err]).toEqual([4, expect.stringContaining('2 instances can take part')]);
+  expect((await source.put('b1', '--min-instances', '2', '--bake', '1s')).code).toBe(0);
+});

@@ -165,3 +165,13 @@ test.concurrent('a program that has never been ready is not drained', async ({ e
   await fleet.client.config.put(fleet.namespace, 'v', { value: 'better' });
   await web.serve('better');
 });
+
+test.concurrent('a program that starts more slowly than its liveness probe allows is not killed in a restart', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const web = await Deployment.open(cluster, onTestFinished);
+  await web.add(1, { env: { WARM_UP_MS: '6000' } });
+  expect((await web.fleet.put('better', '--bake', '1s')).code).toBe(0);
+  expect(web.pods).toMatchObject([{ values: ['good', 'better'], livenessKills: 0 }]);
+});

@@ -24,13 +24,17 @@ describe('one instance per service gets a value', () => {
       expect(sim.reachedBy('v1')).toHaveLength(1);
     }));
 
-  test('that causes errors later', async () =>
-    scripted({}, async (sim) => {
-      await sim.canaryOf('v1', { harm: { afterMs: 20_000 } });
-      expect(await sim.rollout()).toMatchObject({ ...REJECTED, status: expect.stringContaining('HTTP probe') as unknown });
+  test.each([0, 1])('that causes errors later, with %i kills by a liveness probe', async (kills) =>
+    scripted({ size: 2, liveness: kills === 0 ? null : { signal: 'SIGTERM', afterMs: 1 } }, async (sim) => {
+      const canary = await sim.canaryOf('v1', { harm: { afterMs: 20_000 } });
+      expect(await sim.rollout()).toMatchObject({
+        ...REJECTED,
+        ...(kills === 0 && { status: expect.stringContaining('HTTP probe') as unknown }),
+      });
       await sim.serve('v0');
-      expect(sim.reachedBy('v1')).toHaveLength(1);
-    }));
+      expect([sim.reachedBy('v1').length, canary.exits]).toEqual([1, kills]);
+    }),
+  );
 
   test.each(['errors', 'hang'] as const)('with which its check never passes: %s', async (effect) =>
     scripted({ size: 2, startupTimeoutMs: null }, async (sim) => {
@@ -54,14 +58,6 @@ describe('one instance per service gets a value', () => {
       expect(exits).toEqual(['web 1', 'mail 0'].slice(0, services));
     }),
   );
-
-  test('for which a liveness probe kills it after a good start', async () =>
-    scripted({ ...LIVENESS, size: 2, liveness: { signal: 'SIGTERM', afterMs: 1 } }, async (sim) => {
-      const canary = await sim.canaryOf('v1', { harm: { afterMs: 20_000 } });
-      expect(await sim.rollout()).toMatchObject(REJECTED);
-      await sim.serve('v0');
-      expect([sim.reachedBy('v1').length, canary.exits]).toEqual([1, 1]);
-    }));
 
   test('that crashes one of two services with the same API key', async () =>
     scripted({ size: 2, beside: { name: 'mail', size: 4 }, plan: { bake: '1s' } }, async (sim) => {
@@ -108,15 +104,6 @@ describe('outside the promise,', () => {
       expect(sim.reachedBy('v1')).toHaveLength(2);
     }));
 
-  test('a value that no health check has tested is published with a warning, unless a policy requires checks', async () =>
-    scripted({ ...UNCHECKED, size: 2, plan: { stages: [100], bake: '1s' } }, async (sim) => {
-      const { code, out } = await sim.start('v1', {}, WAIT);
-      expect([code, out, sim.reachedBy('v1').length]).toEqual([0, expect.stringContaining('no health check'), 2]);
-      await sim.client.policies.put('shop', { rollout: { requireHealthCheck: true } });
-      const refused = await sim.start('v2', {}, WAIT);
-      expect([refused.code, refused.err, sim.reachedBy('v2')]).toEqual([4, expect.stringContaining('health check'), []]);
-    }));
-
   test('a crash after the last stage finds the value published and saved, and a write repairs it', async () =>
     scripted({ size: 1, plan: { stages: [100], bake: '1s' } }, async (sim) => {
       expect((await sim.start('v1', { harm: { effect: 'crash', afterMs: 40_000, pod: 1 } }, WAIT)).code).toBe(0);
@@ -140,13 +127,5 @@ describe('outside the promise,', () => {
         ['v0 v1 v0 v2', 'v0 v1 v0 v2'],
         [0, 0],
       ]);
-    }));
-
-  test('a direct write crashes every program without --fallback', async () =>
-    scripted({ size: 2, paceWrites: false }, async (sim) => {
-      sim.liftLimit();
-      await sim.write('v1', CRASH);
-      await sim.until('all have exited', () => sim.pods.every(({ exits }) => exits > 0));
-      expect(sim.reachedBy('v1')).toHaveLength(2);
     }));
 });

@@ -7,10 +7,10 @@ import { clients, release } from '../../../server/cli/commands/rollouts/restarts
 import { control, start, status } from '../../../server/cli/commands/rollouts/rollouts.ts';
 import type { Run } from '../../../server/cli/declaration.ts';
 import { exitCodeOf, explain } from '../../../server/cli/exit.ts';
-import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.ts';
 import { ENDPOINTS } from './cluster.ts';
 import type { Deployment } from './deployment.ts';
 import type { Fleet, Guarantees } from './guarantees.ts';
+import { commandOf } from './instance.ts';
 import type { Pod } from './program.ts';
 import { type Harm, KEYS } from './scenario.ts';
 import { kernel } from './system/kernel.ts';
@@ -20,11 +20,7 @@ const COMMANDS = { start, status, release, clients, rollback: control('rollback'
 const POLL_MS = 250;
 const DEADLINE_MS = 600_000;
 
-interface CliResult {
-  code: number;
-  out: string;
-  err: string;
-}
+type CliResult = Readonly<{ code: number; out: string; err: string }>;
 
 /** By default, a change is to the first key of `shop`, and does no harm. */
 interface Details {
@@ -95,19 +91,11 @@ export class Director {
   async cli(command: keyof typeof COMMANDS, options: Run['options'] = {}): Promise<CliResult> {
     const { namespace, number } = this.#request;
     const result = { code: 0, out: '', err: '' };
-    const to = (name: 'out' | 'err'): Run['io']['stdout'] => ({
-      isTerminal: false,
-      columns: 200,
-      write: async (text) => void (result[name] += String(text)),
-    });
-    const stdin = { isTerminal: false, readAll: async () => new Uint8Array(), readLine: async () => null };
-    const streams = { stdin, stdout: to('out'), stderr: to('err'), interrupted: new AbortController().signal };
-    const io = { env: { XDG_STATE_HOME: '/state' }, cwd: '/', programs: '/', ...streams };
-    const flags = { endpoint: ENDPOINTS.join(), key: TEST_ADMIN_SECRET, output: 'table' };
+    const run = commandOf(options, ENDPOINTS, new AbortController().signal, (stream, text) => (result[stream] += text));
     const args = command === 'start' ? [namespace, String(number)] : [namespace];
     if (options['immediate'] === true) this.liftLimit();
     if (command === 'release') this.#guarantees.releasedMs = Infinity;
-    await COMMANDS[command]({ io, flags, kind: 'write', options, explicit: () => true }, args).catch((error: unknown) =>
+    await COMMANDS[command]({ ...run, flags: { ...run.flags, output: 'table' } }, args).catch((error: unknown) =>
       Object.assign(result, { code: exitCodeOf(error), err: result.err + explain(error) }),
     );
     return result;

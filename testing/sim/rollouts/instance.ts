@@ -47,6 +47,19 @@ export function minUptimeMs({ checked, reloadMs, startMs }: Service): number {
   return checked ? reloadMs + 2000 : startMs + 4000;
 }
 
+/** What a command of the CLI gets besides its arguments. */
+export function commandOf(
+  options: Run['options'],
+  endpoints: readonly string[],
+  interrupted: AbortSignal,
+  onText: (stream: 'out' | 'err', text: string) => void,
+): Run {
+  const to = (stream: 'out' | 'err') => ({ isTerminal: false, columns: 80, write: async (text: unknown) => onText(stream, String(text)) });
+  const stdin = { isTerminal: false, readAll: async () => new Uint8Array(), readLine: async () => null };
+  const io = { env: { XDG_STATE_HOME: '/state' }, cwd: '/', programs: '/', interrupted, stdin, stdout: to('out'), stderr: to('err') };
+  return { io, flags: { endpoint: endpoints.join(), key: TEST_ADMIN_SECRET }, kind: 'text', options, explicit: () => true };
+}
+
 export class Instance implements Link {
   readonly process: Process;
   readonly program: Program;
@@ -182,16 +195,7 @@ export class Instance implements Link {
       healthHttp: checked ? 'http://program.invalid/health' : undefined,
       startupTimeout: startupTimeoutMs === null ? undefined : `${startupTimeoutMs}ms`,
     };
-    const output = { isTerminal: false, columns: 80, write: async (text: string | Uint8Array) => this.#log(String(text).trim()) };
-    const stdin = { isTerminal: false, readAll: async () => new Uint8Array(), readLine: async () => null };
-    const streams = { stdin, stdout: output, stderr: output };
-    return {
-      io: { env: { XDG_STATE_HOME: '/state' }, cwd: '/', programs: '/', interrupted: this.#interrupted.signal, ...streams },
-      flags: { endpoint: this.#endpoints.join(), key: TEST_ADMIN_SECRET },
-      kind: 'text',
-      options,
-      explicit: () => true,
-    };
+    return commandOf(options, this.#endpoints, this.#interrupted.signal, (_, text) => this.#log(text.trim()));
   }
 
   /** The program of `run`. */

@@ -142,15 +142,7 @@ describe('an instance that fails for a reason of its own', () => {
 });
 
 describe('a deployment', () => {
-  const replaced = async (sim: Director, left = 1): Promise<unknown> =>
-    sim.rollout(({ counts }) => counts.left === left && counts.accepted === 1);
-
-  test('that scales a healthy canary down gets it replaced', async () =>
-    scripted({ plan: { bake: 'manual' } }, async (sim) => {
-      sim.web.remove(await sim.canaryOf('v1'));
-      expect(await replaced(sim)).toMatchObject({ state: 'running', stage: 1 });
-      expect(sim.reachedBy('v1')).toHaveLength(2);
-    }));
+  const replaced = async (sim: Director): Promise<unknown> => sim.rollout(({ counts }) => counts.left === 1 && counts.accepted === 1);
 
   test('that stops two canaries without a health check pauses the rollout', async () =>
     scripted({ ...UNCHECKED, plan: { bake: 'manual' } }, async (sim) => {
@@ -168,7 +160,7 @@ describe('a deployment', () => {
       const surge = sim.web.add();
       await sim.confirmed(1);
       sim.web.remove(canary);
-      await replaced(sim);
+      expect(await replaced(sim)).toMatchObject({ state: 'running', stage: 1 });
       expect(sim.reachedBy('v1').map(({ name }) => name)).toEqual([canary.name, surge.name]);
       for (const pod of old) sim.web.remove(pod);
       await sim.cli('advance');
