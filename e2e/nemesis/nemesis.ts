@@ -62,12 +62,14 @@ export class Nemesis {
     return this.#options.cluster.nodes;
   }
 
-  /** Causes faults until the time of the profile has passed. */
+  /** Causes faults until the pauses between them add up to the time of the profile, so that a busy machine draws no fewer. */
   async run(): Promise<void> {
-    const { profile, nowMs } = this.#options;
-    const endMs = nowMs() + profile.seconds * 1_000;
-    while (nowMs() < endMs && profile.kinds.length > 0) {
-      await this.#wait(PAUSE_MS.min + this.#seeded.below(PAUSE_MS.max - PAUSE_MS.min));
+    const { profile } = this.#options;
+    let leftMs = profile.seconds * 1_000;
+    while (leftMs > 0 && profile.kinds.length > 0) {
+      const pauseMs = PAUSE_MS.min + this.#seeded.below(PAUSE_MS.max - PAUSE_MS.min);
+      leftMs -= pauseMs;
+      await this.#wait(pauseMs);
       const drawn = this.#seeded.pick(profile.kinds);
       // Every run with a store begins with a failover, because such runs are about that.
       const kind = this.faults.length === 0 && profile.kinds.includes('fail-over') ? 'fail-over' : drawn;
