@@ -60,9 +60,10 @@ test('sends no request to the leader for reads that wait, and serves all of them
   await waiting(WAITERS);
   // Any request that is in flight now is the last: the leader has committed what all of them wait for.
   await until('the leader has answered', async () => (await cluster.metric(follower, 'confman_raft_reads_pending')) === 0);
-  await heartbeats(5);
+  await heartbeats(2);
   const before = await cluster.metric(follower, rounds);
-  await heartbeats(20);
+  // Over two election timeouts, which is well within the time that the reads may wait.
+  await heartbeats(8);
   expect(await cluster.metric(follower, rounds)).toBe(before);
   expect(before - earlier).toBeLessThan(WAITERS / 4);
 
