@@ -1,5 +1,6 @@
 import { defineConfig, devices } from '@playwright/test';
 
+import type { WorkerOptions } from './e2e/support/fixtures.ts';
 import { systemChromium } from './scripts/browser.mjs';
 import { chosenSuite, filesOf } from './scripts/suites.mjs';
 
@@ -18,8 +19,7 @@ const QUIET = [
 const QUICK = /@quick/;
 const { include, exclude } = filesOf({ name: 'browser', include: ['**/*.spec.ts'], exclude: [] }, chosenSuite());
 
-export default defineConfig({
-  ...{ quick: { grep: QUICK }, long: { grepInvert: QUICK }, all: {} }[chosenSuite()],
+export default defineConfig<object, WorkerOptions>({
   testDir: 'e2e',
   testMatch: include,
   testIgnore: exclude,
@@ -42,9 +42,11 @@ export default defineConfig({
     screenshot: 'only-on-failure',
   },
   projects: [
-    // The pages, all on one cluster: each test has a namespace of its own, and signs in by the API.
-    { name: 'console', testDir: 'e2e/console', workers: 1 },
-    // Holds, cuts and kills, on clusters that no other test uses meanwhile. Both projects take the same time, so that neither waits long.
-    { name: 'failover', testDir: 'e2e/failover', workers: 1 },
-  ],
+    // The daily path, on one cluster.
+    { name: 'quick', grep: QUICK, workers: 1, use: { setup: { nodes: 3 } } },
+    // Holds, cuts and kills. A second worker would start a second cluster.
+    { name: 'failover', testDir: 'e2e/failover', grepInvert: QUICK, workers: 1, use: { setup: { nodes: 5, joining: 2 } } },
+    // The pages, on one node per worker. It comes last, so that both workers share what is left of it.
+    { name: 'console', testDir: 'e2e/console', grepInvert: QUICK },
+  ].filter(({ name }) => chosenSuite() === 'all' || (name === 'quick') === (chosenSuite() === 'quick')),
 });

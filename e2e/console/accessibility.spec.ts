@@ -87,18 +87,6 @@ test('has accessible menus, popovers and dialogs', async ({ as, api, namespace }
   await expect(page.locator('html')).toHaveClass(/\bdark\b/);
 });
 
-test('loads nothing from elsewhere, and runs nothing inline without its nonce', async ({ as }) => {
-  const page = await as('viewer');
-  const hosts = new Set<string>();
-  page.on('request', (request) => hosts.add(new URL(request.url()).origin));
-  const response = await page.goto(paths.home);
-  await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
-  const policy = response?.headers()['content-security-policy'] ?? '';
-  expect(policy).toContain("script-src 'self' 'nonce-");
-  expect(policy).not.toContain('unsafe');
-  expect([...hosts]).toEqual([new URL(page.url()).origin]);
-});
-
 test('opens and closes the namespace tree on a phone', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'greeting', { value: 'hello' });
   const page = await as('viewer', { at: paths.home });

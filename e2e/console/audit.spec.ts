@@ -3,46 +3,42 @@ import { AuditPage } from '../pages/audit-page.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectNothingMoved } from '../support/appearance.ts';
 
-test(
-  'shows who changed what, opens to the change, and keeps its filters in the address',
-  { tag: '@quick:audit' },
-  async ({ as, api, namespace }) => {
-    const { config } = api.client;
-    await config.put(namespace, 'limits', { value: 'max = 1', message: 'A first limit' });
-    await config.put(namespace, 'limits', { value: 'max = 2', message: 'Doubled the limit' });
-    await config.put(namespace, 'other', { value: 'x' });
-    await config.delete(namespace, 'other');
-    const page = await as('viewer');
-    const audit = new AuditPage(page);
-    await audit.open(`?namespace=${encodeURIComponent(namespace)}`);
-    await expect(audit.events).toHaveCount(5);
-    await expectNothingMoved(page);
-    await expect(audit.filters).toContainText('1');
+test('shows who changed what, opens to the change, and keeps its filters in the address', async ({ as, api, namespace }) => {
+  const { config } = api.client;
+  await config.put(namespace, 'limits', { value: 'max = 1', message: 'A first limit' });
+  await config.put(namespace, 'limits', { value: 'max = 2', message: 'Doubled the limit' });
+  await config.put(namespace, 'other', { value: 'x' });
+  await config.delete(namespace, 'other');
+  const page = await as('viewer');
+  const audit = new AuditPage(page);
+  await audit.open(`?namespace=${encodeURIComponent(namespace)}`);
+  await expect(audit.events).toHaveCount(5);
+  await expectNothingMoved(page);
+  await expect(audit.filters).toContainText('1');
 
-    await audit.event(/^Key changed .* limits/).click();
-    await expect(audit.table.getByRole('textbox', { name: 'Revision 1' })).toHaveText('max = 1');
-    await expect(audit.table.getByRole('textbox', { name: 'Revision 2' })).toHaveText('max = 2');
-    await audit.event(/^Key changed .* limits/).click();
+  await audit.event(/^Key changed .* limits/).click();
+  await expect(audit.table.getByRole('textbox', { name: 'Revision 1' })).toHaveText('max = 1');
+  await expect(audit.table.getByRole('textbox', { name: 'Revision 2' })).toHaveText('max = 2');
+  await audit.event(/^Key changed .* limits/).click();
 
-    await page.keyboard.press('Escape');
-    await audit.search.fill('DOUBLED');
-    await expect(audit.events).toHaveCount(1);
-    await expect(page).toHaveURL(/search=DOUBLED/);
-    await page.reload();
-    await expect(audit.events).toHaveCount(1);
-    await expect(audit.search).toHaveValue('DOUBLED');
+  await page.keyboard.press('Escape');
+  await audit.search.fill('DOUBLED');
+  await expect(audit.events).toHaveCount(1);
+  await expect(page).toHaveURL(/search=DOUBLED/);
+  await page.reload();
+  await expect(audit.events).toHaveCount(1);
+  await expect(audit.search).toHaveValue('DOUBLED');
 
-    await audit.search.fill('nothing like it');
-    await expect(page.getByRole('heading', { name: 'No matching events' })).toBeVisible();
-    await page.getByRole('button', { name: 'Clear all filters' }).last().click();
-    await expect(audit.search).toHaveValue('');
-    await expect(page).toHaveURL(/\/audit$/);
+  await audit.search.fill('nothing like it');
+  await expect(page.getByRole('heading', { name: 'No matching events' })).toBeVisible();
+  await page.getByRole('button', { name: 'Clear all filters' }).last().click();
+  await expect(audit.search).toHaveValue('');
+  await expect(page).toHaveURL(/\/audit$/);
 
-    await page.getByRole('combobox', { name: 'Action' }).selectOption('Key deleted');
-    await expect(page).toHaveURL(/action=config.deleted/);
-    await expect(audit.event(/^Key deleted .* other/).first()).toBeVisible();
-  },
-);
+  await page.getByRole('combobox', { name: 'Action' }).selectOption('Key deleted');
+  await expect(page).toHaveURL(/action=config.deleted/);
+  await expect(audit.event(/^Key deleted .* other/).first()).toBeVisible();
+});
 
 test('counts new events, and shows them only when asked', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'k', { value: 'one' });

@@ -5,7 +5,7 @@ import { expect, test } from '../support/fixtures.ts';
 
 test(
   'creates a namespace and an entry, edits it, and shows what was saved after a refresh',
-  { tag: '@quick:entries' },
+  { tag: '@quick' },
   async ({ as, namespace }) => {
     const page = await as('admin', { at: paths.home });
     const config = new ConfigPages(page);

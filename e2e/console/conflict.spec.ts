@@ -1,4 +1,5 @@
 import { EntryPage } from '../pages/entry-page.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
 const base = '{\n  "name": "shop",\n  "limits": {\n    "max": 10,\n    "burst": 5\n  },\n  "region": "eu",\n  "debug": false\n}\n';
@@ -23,7 +24,7 @@ test('merges two people who edit the same entry in different places', async ({ a
   await expect(first.review).toContainText('“Looking for the leak”');
   await expect(first.mergeResult).toContainText('"shop-eu"');
   await expect(first.mergeResult).toContainText('"debug": true');
-  await expectAccessible(first.page, 'dialog');
+  await expectDialogFits(first.page);
   await first.saveResult.click();
   await expect(first.committed).toBeVisible();
 

@@ -5,41 +5,37 @@ import { HistoryPage } from '../pages/history-page.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectNothingMoved } from '../support/appearance.ts';
 
-test(
-  'compares any two revisions, and restores one after saying what it will do',
-  { tag: '@quick:history' },
-  async ({ as, api, namespace }) => {
-    const { config } = api.client;
-    await config.put(namespace, 'limits', { value: '{\n  "max": 1\n}\n', type: 'json', message: 'First' });
-    await config.put(namespace, 'limits', { value: '{\n  "max": 2\n}\n', message: 'Doubled' });
-    await config.put(namespace, 'limits', { value: 'three', type: 'text', message: 'Broke it' });
-    const page = await as('editor');
-    const history = new HistoryPage(page);
-    await history.open(namespace, 'limits');
-    await expect(history.timeline.getByRole('listitem')).toHaveCount(3);
-    await expect(history.page.getByRole('main')).toContainText('via client library');
-    await expect(history.timeline).toContainText('This is the complete history');
-    await expect(history.side('Revision 2')).toContainText('"max": 2');
-    await expect(history.side('Revision 3')).toHaveText('three');
-    await expectNothingMoved(page);
-    await expect(history.comparison).toContainText('The type changed from JSON to Text');
+test('compares any two revisions, and restores one after saying what it will do', { tag: '@quick' }, async ({ as, api, namespace }) => {
+  const { config } = api.client;
+  await config.put(namespace, 'limits', { value: '{\n  "max": 1\n}\n', type: 'json', message: 'First' });
+  await config.put(namespace, 'limits', { value: '{\n  "max": 2\n}\n', message: 'Doubled' });
+  await config.put(namespace, 'limits', { value: 'three', type: 'text', message: 'Broke it' });
+  const page = await as('editor');
+  const history = new HistoryPage(page);
+  await history.open(namespace, 'limits');
+  await expect(history.timeline.getByRole('listitem')).toHaveCount(3);
+  await expect(history.page.getByRole('main')).toContainText('via client library');
+  await expect(history.timeline).toContainText('This is the complete history');
+  await expect(history.side('Revision 2')).toContainText('"max": 2');
+  await expect(history.side('Revision 3')).toHaveText('three');
+  await expectNothingMoved(page);
+  await expect(history.comparison).toContainText('The type changed from JSON to Text');
 
-    await history.comparison.getByRole('combobox', { name: 'Compare' }).selectOption('Revision 3');
-    await history.comparison.getByRole('combobox', { name: 'with' }).selectOption('Revision 1');
-    await expect(page).toHaveURL(/from=3&to=1$/);
-    await expect(history.side('Revision 1')).toContainText('"max": 1');
-    await page.reload();
-    await expect(history.side('Revision 1')).toContainText('"max": 1');
+  await history.comparison.getByRole('combobox', { name: 'Compare' }).selectOption('Revision 3');
+  await history.comparison.getByRole('combobox', { name: 'with' }).selectOption('Revision 1');
+  await expect(page).toHaveURL(/from=3&to=1$/);
+  await expect(history.side('Revision 1')).toContainText('"max": 1');
+  await page.reload();
+  await expect(history.side('Revision 1')).toContainText('"max": 1');
 
-    await history.restoreButton.click();
-    await expect(history.dialog).toContainText('The value of revision 1 becomes revision 4 (JSON)');
-    await history.message.fill('Back to the first');
-    await history.submit.click();
-    await expect(history.timeline.getByRole('listitem').first()).toContainText('Back to the first');
-    await expect(history.page.getByRole('main')).toContainText('via console');
-    expect(await api.entry(namespace, 'limits')).toMatchObject({ revision: 4, type: 'json', message: 'Back to the first' });
-  },
-);
+  await history.restoreButton.click();
+  await expect(history.dialog).toContainText('The value of revision 1 becomes revision 4 (JSON)');
+  await history.message.fill('Back to the first');
+  await history.submit.click();
+  await expect(history.timeline.getByRole('listitem').first()).toContainText('Back to the first');
+  await expect(history.page.getByRole('main')).toContainText('via console');
+  expect(await api.entry(namespace, 'limits')).toMatchObject({ revision: 4, type: 'json', message: 'Back to the first' });
+});
 
 test('keeps both choices of somebody who is quicker than the page', async ({ as, api, namespace }) => {
   for (const value of ['one', 'two', 'three']) await api.client.config.put(namespace, 'quick', { value });

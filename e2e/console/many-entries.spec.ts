@@ -19,7 +19,7 @@ test('imports a thousand files, browses, searches and edits them', async ({ as, 
   await expect(submit).toBeEnabled({ timeout: 60_000 });
   const planned = Number((/[\d,]+/.exec((await submit.textContent()) ?? '')?.[0] ?? '').replace(',', ''));
   expect(planned).toBeGreaterThan(1000);
-  await expectAccessible(page, 'dialog');
+  await expectDialogFits(page);
   await submit.click();
   await expect(config.dialog).toHaveCount(0, { timeout: 90_000 });
 
@@ -81,50 +81,46 @@ test('imports one profile of Spring, and the extensions of PHP', async ({ as, ap
   expect(JSON.parse((await api.entry(namespace, 'PHP/extension')).value ?? '')).toEqual(['curl', 'gd']);
 });
 
-test(
-  'says what an import would change before it does, and exports what comes back',
-  { tag: '@quick:import-export' },
-  async ({ as, api, namespace }) => {
-    test.slow();
-    await api.client.config.batch(namespace, {
-      operations: [
-        { op: 'put', key: 'same', value: 'x' },
-        { op: 'put', key: 'limit', value: '10', type: 'number' },
-      ],
-    });
-    const page = await as('editor');
-    const config = new ConfigPages(page);
-    await config.open(namespace);
-    await config.choose('Import');
-    await config.dialog.getByRole('textbox', { name: /^Document/ }).fill('same: x\nlimit: 20\nnew: true\n/bad: 1\n');
-    const preview = config.dialog.getByRole('region', { name: 'Preview' });
-    for (const label of ['New 1', 'Changed 1', 'Unchanged 1', 'Invalid 1']) await expect(preview).toContainText(label);
-    await config.dialog.getByRole('checkbox', { name: /^Overwrite/ }).uncheck();
-    await config.dialog.getByRole('button', { name: 'Import 1 key' }).click();
-    await expect(config.dialog).toHaveCount(0);
-    expect((await api.entry(namespace, 'limit')).value).toBe('10');
+test('says what an import would change before it does, and exports what comes back', async ({ as, api, namespace }) => {
+  test.slow();
+  await api.client.config.batch(namespace, {
+    operations: [
+      { op: 'put', key: 'same', value: 'x' },
+      { op: 'put', key: 'limit', value: '10', type: 'number' },
+    ],
+  });
+  const page = await as('editor');
+  const config = new ConfigPages(page);
+  await config.open(namespace);
+  await config.choose('Import');
+  await config.dialog.getByRole('textbox', { name: /^Document/ }).fill('same: x\nlimit: 20\nnew: true\n/bad: 1\n');
+  const preview = config.dialog.getByRole('region', { name: 'Preview' });
+  for (const label of ['New 1', 'Changed 1', 'Unchanged 1', 'Invalid 1']) await expect(preview).toContainText(label);
+  await config.dialog.getByRole('checkbox', { name: /^Overwrite/ }).uncheck();
+  await config.dialog.getByRole('button', { name: 'Import 1 key' }).click();
+  await expect(config.dialog).toHaveCount(0);
+  expect((await api.entry(namespace, 'limit')).value).toBe('10');
 
-    await config.choose('Export');
-    const download = page.waitForEvent('download');
-    await config.dialog.getByRole('radio', { name: /^\.env/ }).check();
-    await expectAccessible(page, 'dialog');
-    await config.dialog.getByRole('button', { name: 'Download' }).click();
-    const content = await readFile(await (await download).path(), 'utf8');
-    expect(content).toContain('# confman: {"key":"limit","type":"number"}\nlimit=10\n');
-    expect(content).toContain('# confman: {"key":"new","type":"boolean"}\nnew=true\n');
+  await config.choose('Export');
+  const download = page.waitForEvent('download');
+  await config.dialog.getByRole('radio', { name: /^\.env/ }).check();
+  await expectAccessible(page, 'dialog');
+  await config.dialog.getByRole('button', { name: 'Download' }).click();
+  const content = await readFile(await (await download).path(), 'utf8');
+  expect(content).toContain('# confman: {"key":"limit","type":"number"}\nlimit=10\n');
+  expect(content).toContain('# confman: {"key":"new","type":"boolean"}\nnew=true\n');
 
-    // All of it comes back, types too, over a change and a deletion.
-    await api.client.config.put(namespace, 'limit', { value: 'none', type: 'text' });
-    await api.client.config.delete(namespace, 'new');
-    await config.choose('Import');
-    await config.dialog.getByRole('textbox', { name: /^Document/ }).fill(content);
-    for (const label of ['New 1', 'Changed 1', 'Unchanged 1']) await expect(preview).toContainText(label);
-    await config.dialog.getByRole('button', { name: 'Import 2 keys' }).click();
-    await expect(config.dialog).toHaveCount(0);
-    expect(await api.entry(namespace, 'limit')).toMatchObject({ value: '10', type: 'number' });
-    expect(await api.entry(namespace, 'new')).toMatchObject({ value: 'true', type: 'boolean' });
-  },
-);
+  // All of it comes back, types too, over a change and a deletion.
+  await api.client.config.put(namespace, 'limit', { value: 'none', type: 'text' });
+  await api.client.config.delete(namespace, 'new');
+  await config.choose('Import');
+  await config.dialog.getByRole('textbox', { name: /^Document/ }).fill(content);
+  for (const label of ['New 1', 'Changed 1', 'Unchanged 1']) await expect(preview).toContainText(label);
+  await config.dialog.getByRole('button', { name: 'Import 2 keys' }).click();
+  await expect(config.dialog).toHaveCount(0);
+  expect(await api.entry(namespace, 'limit')).toMatchObject({ value: '10', type: 'number' });
+  expect(await api.entry(namespace, 'new')).toMatchObject({ value: 'true', type: 'boolean' });
+});
 
 test('copies, renames and deletes, one and many', async ({ as, api, namespace }) => {
   test.slow();

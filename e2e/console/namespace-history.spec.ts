@@ -1,7 +1,7 @@
 import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectUsable, SCREENS } from '../support/appearance.ts';
+import { expectUsableEverywhere } from '../support/appearance.ts';
 
 test('shows what a namespace was, and goes back to it in one change', async ({ as, api, namespace }) => {
   test.slow();
@@ -32,10 +32,7 @@ test('shows what a namespace was, and goes back to it in one change', async ({ a
   for (const row of ['added: Added since', 'changed: Changed since', 'deleted: Deleted since'])
     await expect(table.getByRole('button', { name: row })).toBeVisible();
   await expect(table.getByRole('row')).toHaveCount(4);
-  for (const view of SCREENS) {
-    await page.setViewportSize(view.viewport);
-    await expectUsable(page, view);
-  }
+  await expectUsableEverywhere(page);
   await page.setViewportSize({ width: 1280, height: 800 });
 
   // The point in time is part of the URL.

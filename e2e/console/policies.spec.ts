@@ -15,25 +15,21 @@ test.afterEach(async ({ api, namespace }) => {
   for (const { path } of items.filter((one) => isWithin(one.path, namespace))) await api.client.policies.delete(path);
 });
 
-test(
-  'Settings takes commas, lists what each pattern matches, and names what a removal exposes',
-  { tag: ['@quick:policies', '@quick:settings'] },
-  async ({ as, api, namespace }) => {
-    const page = await as('admin', { at: paths.service(namespace) });
-    const settings = new SettingsPage(page);
-    const restricted = async (): Promise<unknown> =>
-      (await api.client.policies.get(namespace, { consistency: 'linearizable' })).data.own?.policy?.restricted;
-    await settings.open();
-    await settings.fill('Restricted keys', 'db/password, payments/api-key\n*token*');
-    await expect(page.getByRole('main')).toContainText(`payments/api-key matches 1 key: ${namespace}/prod payments/api-key`);
-    await settings.confirm('restricted *token* matches no key');
-    expect(await restricted()).toEqual(['db/password', 'payments/api-key', '*token*']);
+test('Settings takes commas, lists what each pattern matches, and names what a removal exposes', async ({ as, api, namespace }) => {
+  const page = await as('admin', { at: paths.service(namespace) });
+  const settings = new SettingsPage(page);
+  const restricted = async (): Promise<unknown> =>
+    (await api.client.policies.get(namespace, { consistency: 'linearizable' })).data.own?.policy?.restricted;
+  await settings.open();
+  await settings.fill('Restricted keys', 'db/password, payments/api-key\n*token*');
+  await expect(page.getByRole('main')).toContainText(`payments/api-key matches 1 key: ${namespace}/prod payments/api-key`);
+  await settings.confirm('restricted *token* matches no key');
+  expect(await restricted()).toEqual(['db/password', 'payments/api-key', '*token*']);
 
-    await settings.fill('Restricted keys', 'payments/api-key');
-    await expect(settings.unsaved).toContainText(`1 key becomes readable without the reveal permission: ${namespace}/prod db/password`);
-    expect(await restricted()).toHaveLength(3);
-  },
-);
+  await settings.fill('Restricted keys', 'payments/api-key');
+  await expect(settings.unsaved).toContainText(`1 key becomes readable without the reveal permission: ${namespace}/prod db/password`);
+  expect(await restricted()).toHaveLength(3);
+});
 
 test('Settings shows inherited rules with their source, and exempts one environment from approval', async ({ as, api, namespace }) => {
   await api.fill(`${namespace}/web/qa`, { pool: 1 });

@@ -7,7 +7,7 @@ async function open(page: Page, operation?: string): Promise<void> {
   await page.goto(operation === undefined ? paths.reference : `${paths.reference}?op=${operation}`);
 }
 
-test('lists every operation, and tries a read with its real response', { tag: '@quick:api-reference' }, async ({ as, api, namespace }) => {
+test('lists every operation, and tries a read with its real response', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'db/url', { value: 'postgres://one' });
   const page = await as('viewer');
   await open(page);

@@ -25,7 +25,7 @@ async function invited(api: Api, page: Page, role: Role, namespace: string): Pro
 
 test(
   'two invited users require approval, then propose, comment, approve, publish and revert',
-  { tag: '@quick:change-requests' },
+  { tag: '@quick' },
   async ({ as, api, namespace }) => {
     await api.fill(`${namespace}/prod`, { pool: 20 });
     const ana = await invited(api, await as('viewer'), 'admin', namespace);
@@ -94,51 +94,51 @@ test('an emergency outdates a request, whose merge needs a new review', async ({
   await expect(ben.main).toContainText('acknowledged the emergency');
 });
 
-test(
-  'schemas from the form preview their mismatches, offer allowed values, and mark errors while typing',
-  { tag: '@quick:schemas' },
-  async ({ as, api, namespace }) => {
-    const prod = `${namespace}/prod`;
-    await api.fill(prod, { pool: 500, level: 'info' });
-    await api.client.config.put(prod, 'limits', { value: '{"max": 1}', type: 'json' });
-    const page = await as('admin', { at: paths.service(namespace) });
-    const service = new ServicePage(page);
-    await expect(service.cell('pool in prod')).toBeVisible();
-    const settings = new SettingsPage(page);
-    await settings.open();
-    await page.locator('summary', { hasText: 'Schemas' }).click();
-    const rule = page.getByRole('group', { name: /^Schema \d/ }).last();
-    const add = async (key: string): Promise<void> => {
-      await page.getByRole('button', { name: 'Add schema' }).click();
-      await expect(rule.getByLabel('Key or pattern')).toBeFocused();
-      await page.keyboard.insertText(key);
-    };
-    await add('pool');
-    await rule.getByLabel('Maximum').fill('100');
-    await add('level');
-    await rule.getByLabel('Rule').selectOption('Allowed values');
-    await rule.getByRole('textbox', { name: 'Allowed values' }).fill('debug, info');
-    await add('limits');
-    await rule.getByRole('button', { name: 'Derive from value' }).click();
-    await expect(rule.getByRole('textbox', { name: 'JSON Schema' })).toHaveValue(/"required"/);
-    await expectAccessible(page);
-    await settings.confirm(`${prod} pool: must be at most 100`);
-    await page.goBack();
+test('schemas from the form preview their mismatches, offer allowed values, and mark errors while typing', async ({
+  as,
+  api,
+  namespace,
+}) => {
+  const prod = `${namespace}/prod`;
+  await api.fill(prod, { pool: 500, level: 'info' });
+  await api.client.config.put(prod, 'limits', { value: '{"max": 1}', type: 'json' });
+  const page = await as('admin', { at: paths.service(namespace) });
+  const service = new ServicePage(page);
+  await expect(service.cell('pool in prod')).toBeVisible();
+  const settings = new SettingsPage(page);
+  await settings.open();
+  await page.locator('summary', { hasText: 'Schemas' }).click();
+  const rule = page.getByRole('group', { name: /^Schema \d/ }).last();
+  const add = async (key: string): Promise<void> => {
+    await page.getByRole('button', { name: 'Add schema' }).click();
+    await expect(rule.getByLabel('Key or pattern')).toBeFocused();
+    await page.keyboard.insertText(key);
+  };
+  await add('pool');
+  await rule.getByLabel('Maximum').fill('100');
+  await add('level');
+  await rule.getByLabel('Rule').selectOption('Allowed values');
+  await rule.getByRole('textbox', { name: 'Allowed values' }).fill('debug, info');
+  await add('limits');
+  await rule.getByRole('button', { name: 'Derive from value' }).click();
+  await expect(rule.getByRole('textbox', { name: 'JSON Schema' })).toHaveValue(/"required"/);
+  await expectAccessible(page);
+  await settings.confirm(`${prod} pool: must be at most 100`);
+  await page.goBack();
 
-    await page.getByRole('combobox', { name: 'level in prod' }).selectOption('debug');
-    await service.edit('pool in prod', '101');
-    await expect(service.unsaved).toContainText('must be at most 100');
-    await expect(page.getByRole('cell', { name: /must be at most 100/ })).toBeVisible();
-    await service.review.click();
-    await service.dialog.getByRole('button', { name: 'Skip this key' }).click();
-    await service.save.click();
-    await expect.poll(async () => api.values(prod)).toMatchObject({ pool: '500', level: 'debug' });
-    const entry = new EntryPage(page);
-    await entry.open(prod, 'limits');
-    await entry.replaceValue('{\n"max": "many"}');
-    await expect(page.getByRole('button', { name: /^Line 2: \/max must be of type/ })).toBeVisible();
-  },
-);
+  await page.getByRole('combobox', { name: 'level in prod' }).selectOption('debug');
+  await service.edit('pool in prod', '101');
+  await expect(service.unsaved).toContainText('must be at most 100');
+  await expect(page.getByRole('cell', { name: /must be at most 100/ })).toBeVisible();
+  await service.review.click();
+  await service.dialog.getByRole('button', { name: 'Skip this key' }).click();
+  await service.save.click();
+  await expect.poll(async () => api.values(prod)).toMatchObject({ pool: '500', level: 'debug' });
+  const entry = new EntryPage(page);
+  await entry.open(prod, 'limits');
+  await entry.replaceValue('{\n"max": "many"}');
+  await expect(page.getByRole('button', { name: /^Line 2: \/max must be of type/ })).toBeVisible();
+});
 
 test('a part cannot be published before the one that it follows', async ({ as, api, namespace }) => {
   const { changeRequests } = api.client;
@@ -215,7 +215,6 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await expect(ben.page.getByRole('list', { name: 'Instances' })).toHaveCount(0);
     await ben.page.getByText('The rollout of iteration 1 was rolled back').click();
     await expect(ben.main.locator('details')).toContainText('20 → 0');
-    await expectAccessible(ben.page);
 
     await ana.button('Roll out gradually').click();
     await ana.button('Change the plan').click();

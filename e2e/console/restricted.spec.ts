@@ -75,28 +75,24 @@ test('the menu of a restricted key does not offer to unmask it', async ({ as, ap
 test.describe('without the permission', () => {
   test.use({ tolerated: /403/ });
 
-  test(
-    'an editor replaces a value, and only an administrator can bring the old one back',
-    { tag: '@quick:restricted' },
-    async ({ as, api, namespace }) => {
-      const prod = `${namespace}/prod`;
-      const page = await as('editor', { at: paths.entry(prod, 'pin') });
-      const { dialog, save } = new ServicePage(page);
-      await page.getByRole('button', { name: 'Replace' }).click();
-      await expect(page.getByRole('button', { name: 'Reveal', exact: true })).toHaveCount(0);
-      await page.getByLabel('New value').fill('rotated');
-      await page.getByRole('button', { name: 'Review', exact: true }).click();
-      await save.click();
-      await page.getByRole('button', { name: 'Undo' }).click();
-      await save.click();
-      await expect(dialog).toContainText('reveal permission');
-      const { value, version } = await api.entry(prod, 'pin');
-      expect(value).toBe('rotated');
+  test('an editor replaces a value, and only an administrator can bring the old one back', async ({ as, api, namespace }) => {
+    const prod = `${namespace}/prod`;
+    const page = await as('editor', { at: paths.entry(prod, 'pin') });
+    const { dialog, save } = new ServicePage(page);
+    await page.getByRole('button', { name: 'Replace' }).click();
+    await expect(page.getByRole('button', { name: 'Reveal', exact: true })).toHaveCount(0);
+    await page.getByLabel('New value').fill('rotated');
+    await page.getByRole('button', { name: 'Review', exact: true }).click();
+    await save.click();
+    await page.getByRole('button', { name: 'Undo' }).click();
+    await save.click();
+    await expect(dialog).toContainText('reveal permission');
+    const { value, version } = await api.entry(prod, 'pin');
+    expect(value).toBe('rotated');
 
-      const admin = await as('admin', { at: paths.change(prod, version) });
-      await admin.getByRole('button', { name: /^Revert/ }).click();
-      await new ServicePage(admin).save.click();
-      await expect.poll(async () => (await api.entry(prod, 'pin')).value).toBe(MARKER);
-    },
-  );
+    const admin = await as('admin', { at: paths.change(prod, version) });
+    await admin.getByRole('button', { name: /^Revert/ }).click();
+    await new ServicePage(admin).save.click();
+    await expect.poll(async () => (await api.entry(prod, 'pin')).value).toBe(MARKER);
+  });
 });

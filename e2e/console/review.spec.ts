@@ -2,7 +2,7 @@ import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
-test('a promotion shows what differs, skips detected secrets, and can be undone', async ({ as, api, namespace }) => {
+test('a promotion shows what differs, skips detected secrets, and can be undone', { tag: '@quick' }, async ({ as, api, namespace }) => {
   const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
   const url = `https://example.com/${'path/'.repeat(40)}`;
   await api.fill(staging, {

@@ -98,4 +98,6 @@ test('a value that contains a secret stays masked when the filter hides that sec
   await page.getByRole('searchbox', { name: 'Filter keys' }).fill('greeting');
   await expect(page.getByRole('row')).toHaveCount(2);
   await expect(page.getByRole('button', { name: 'Show the value of greeting' })).toBeVisible();
+  await expect(page.locator('body')).not.toContainText('Hunter-2024');
+  expect(await page.getByRole('main').innerHTML()).not.toContain('Hunter-2024');
 });

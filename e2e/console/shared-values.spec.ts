@@ -48,27 +48,23 @@ test('compares resolved values, and promotes onto an inherited one only if it is
   await expect(page.getByRole('link', { name: /^staging error/ })).toContainText('errorfrom shared');
 });
 
-test(
-  'the page of an inherited key shows its value, leads to its source, and overrides it',
-  { tag: '@quick:inheritance' },
-  async ({ as, api, namespace }) => {
-    const { prod, source } = await linked(api, namespace);
-    const page = await as('editor', { at: paths.service(`${namespace}/shop`) });
-    const entry = new EntryPage(page);
-    await page.getByRole('link', { name: 'pool', exact: true }).click();
-    await expect(page.getByRole('link', { name: `Edit in ${source}` })).toHaveAttribute('href', paths.entry(source, 'pool'));
-    await expect(entry.editor).toHaveText('3');
-    await expectAccessible(page);
-    await click(page, 'Override');
-    await entry.replaceValue('5');
-    await page.keyboard.press('Control+s');
-    await expect(entry.diff).toContainText('3 → 5');
-    await entry.save.click();
-    await expect(page.getByRole('main')).toContainText('revision 1');
-    await expect(page.getByRole('main')).toContainText('overrides shared');
-    expect(await api.entry(prod, 'pool')).toMatchObject({ value: '5', type: 'number' });
-  },
-);
+test('the page of an inherited key shows its value, leads to its source, and overrides it', async ({ as, api, namespace }) => {
+  const { prod, source } = await linked(api, namespace);
+  const page = await as('editor', { at: paths.service(`${namespace}/shop`) });
+  const entry = new EntryPage(page);
+  await page.getByRole('link', { name: 'pool', exact: true }).click();
+  await expect(page.getByRole('link', { name: `Edit in ${source}` })).toHaveAttribute('href', paths.entry(source, 'pool'));
+  await expect(entry.editor).toHaveText('3');
+  await expectAccessible(page);
+  await click(page, 'Override');
+  await entry.replaceValue('5');
+  await page.keyboard.press('Control+s');
+  await expect(entry.diff).toContainText('3 → 5');
+  await entry.save.click();
+  await expect(page.getByRole('main')).toContainText('revision 1');
+  await expect(page.getByRole('main')).toContainText('overrides shared');
+  expect(await api.entry(prod, 'pool')).toMatchObject({ value: '5', type: 'number' });
+});
 
 test('import, text, revert and restore review the resolved value, with the inherited type', async ({ as, api, namespace }) => {
   const { prod, source } = await linked(api, namespace);

@@ -79,7 +79,7 @@ test('keeps what is typed before the palette has loaded', async ({ as }) => {
   await expect(shell.palette.getByRole('combobox')).toHaveValue('no such thing!');
 });
 
-test('finds text in values, shows the match, and keeps the search in the URL', { tag: '@quick:search' }, async ({ as, api, namespace }) => {
+test('finds text in values, shows the match, and keeps the search in the URL', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'haystack', { value: `first\nsecond has ${namespace}-needle inside\n` });
   const page = await as('viewer');
   await page.goto('/search');
@@ -134,8 +134,6 @@ test('has its pages in a drawer on a phone', async ({ as }) => {
 test('has no layout shift while it loads', async ({ as, api, namespace }) => {
   await api.client.namespaces.put(namespace, { description: 'Nothing jumps here' });
   await api.client.config.put(namespace, 'limits', { value: '{\n  "max": 1\n}\n', type: 'json' });
-  // The strip of a cluster that is not healthy rightly moves the page.
-  await api.roles();
   const page = await as('editor', { closed: true });
   const config = new ConfigPages(page);
   const entry = new EntryPage(page);

@@ -5,7 +5,7 @@ import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
 test(
   'leads to signing in, refuses a wrong key, and goes on to the page that was asked for',
-  { tag: '@quick:identity' },
+  { tag: '@quick' },
   async ({ page, cluster, api, namespace }) => {
     await api.client.config.put(namespace, 'greeting', { value: 'hello' });
     const { url } = cluster.node('n1');
@@ -44,4 +44,16 @@ test('signs out', async ({ as }) => {
   await expect(new SignInPage(page).key).toBeVisible();
   await page.goto('/');
   await expect(new SignInPage(page).key).toBeVisible();
+});
+
+test('loads nothing from elsewhere, and runs nothing inline without its nonce', async ({ as }) => {
+  const page = await as('viewer');
+  const hosts = new Set<string>();
+  page.on('request', (request) => hosts.add(new URL(request.url()).origin));
+  const response = await page.goto(paths.home);
+  await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
+  const policy = response?.headers()['content-security-policy'] ?? '';
+  expect(policy).toContain("script-src 'self' 'nonce-");
+  expect(policy).not.toContain('unsafe');
+  expect([...hosts]).toEqual([new URL(page.url()).origin]);
 });

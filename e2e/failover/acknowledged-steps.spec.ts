@@ -6,9 +6,8 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { RequestPage } from '../pages/request-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect } from '../support/fixtures.ts';
+import { expect, NODE_DOWN_ERRORS, test } from '../support/fixtures.ts';
 import { uniqueName } from '../support/names.ts';
-import { NODE_DOWN_ERRORS, test } from '../support/processes.ts';
 
 test.use({ tolerated: NODE_DOWN_ERRORS });
 test.afterEach(async ({ api, cluster }) => {
@@ -28,7 +27,7 @@ async function onWrites(page: Page, path: RegExp, handle: (route: Route) => Prom
   return async () => page.unrouteAll({ behavior: 'wait' });
 }
 
-test('a request shows each step that its node has not applied, or hides its actions and waits', async ({ as, api, namespace }, info) => {
+test('a request shows each step that its node has not applied, or hides its actions and waits', async ({ as, api, namespace }) => {
   await api.fill(namespace, { pool: 20 });
   const operations = [{ op: 'put', key: 'pool', value: '40', type: 'number' } as const];
   const { data } = await api.client.changeRequests.create(namespace, { title: 'Larger pool', operations });
@@ -44,7 +43,6 @@ test('a request shows each step that its node has not applied, or hides its acti
   await new RequestPage(page).choose('Close request');
   await click(page, 'Reopen');
   await expect(main).toContainText('Ready to publish');
-  await page.screenshot({ path: info.outputPath('shown.png') });
 
   // The leader acknowledges the step, and then serves no read.
   await page.route(/\/api\/v1\/.*requests/, async (route) => {
@@ -54,7 +52,6 @@ test('a request shows each step that its node has not applied, or hides its acti
   await click(page, 'Publish');
   await expect(new EntryPage(page).waiting).toBeVisible();
   await expect(main).not.toContainText('Ready to publish');
-  await page.screenshot({ path: info.outputPath('waiting.png') });
   await page.unrouteAll({ behavior: 'ignoreErrors' });
   await expect(page.getByRole('button', { name: 'Revert' })).toBeVisible();
 });
@@ -119,7 +116,7 @@ test('Settings, access and webhooks show what their node has not applied', async
   await expect(main).not.toContainText(name);
 });
 
-test('a new service that stops halfway says what exists, is protected, and resumes', async ({ as, api, namespace }, info) => {
+test('a new service that stops halfway says what exists, is protected, and resumes', async ({ as, api, namespace }) => {
   const page = await as('admin', { at: paths.home });
   const { dialog } = new ConfigPages(page);
   const start = async (): Promise<void> => {
@@ -139,7 +136,6 @@ test('a new service that stops halfway says what exists, is protected, and resum
   await click(page, 'Try again');
   await expect(dialog).toContainText(`Protected ${namespace}/prod. Created ${namespace}/dev.`);
   await expect(dialog.getByRole('alert')).toContainText('Not saved');
-  await page.screenshot({ path: info.outputPath('halfway.png') });
   await heal();
   await click(page, 'Cancel');
   await start();
@@ -161,7 +157,7 @@ test('Settings of several paths say which are saved, and keep the others', async
   await settings.confirm('could approve');
 });
 
-test('after a lost response, a retry creates nothing twice and says that the secret is gone', async ({ as, api, namespace }, info) => {
+test('after a lost response, a retry creates nothing twice and says that the secret is gone', async ({ as, api, namespace }) => {
   await api.fill(`${namespace}/prod`, { pool: 20 });
   const name = `u${uniqueName()}`;
   const page = await as('admin', { at: '/access/people' });
@@ -188,12 +184,10 @@ test('after a lost response, a retry creates nothing twice and says that the sec
   await page.getByLabel('Username').fill(name);
   await loseThenRetry(/\/users$/, 'Create invitation');
   await expect(dialog).toContainText(/The link for .+ was lost.*Reset password/);
-  await page.screenshot({ path: info.outputPath('link.png') });
 
   await new Shell(page).open(`${paths.service(namespace)}?connect=1`);
   await loseThenRetry(/\/keys$/, 'Create read-only key');
   await expect(dialog).toContainText(/The API key .+ was created, but its secret was lost.*Revoke/);
-  await page.screenshot({ path: info.outputPath('key.png') });
   const keys = await api.client.keys.list({ consistency: 'linearizable' }).all();
   expect(keys.filter(({ scope }) => scope?.includes(`${namespace}/prod`))).toHaveLength(1);
   await api.client.users.remove(name);

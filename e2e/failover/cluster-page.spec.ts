@@ -1,10 +1,9 @@
 import { ClusterPage } from '../pages/cluster-page.ts';
-import { expect, expectAccessible } from '../support/fixtures.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
 import { expectNothingMoved, expectUsable, SCREENS } from '../support/appearance.ts';
-import { test } from '../support/processes.ts';
 import { Shell } from '../pages/shell.ts';
 
-test('shows on its first paint who leads and what every replica has', { tag: '@quick:cluster' }, async ({ as, api, namespace }) => {
+test('shows on its first paint who leads and what every replica has', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'greeting', { value: 'hello' });
   const { leader } = await api.roles();
   const page = await as('viewer');

@@ -1,6 +1,5 @@
 import { ClusterPage } from '../pages/cluster-page.ts';
-import { expect } from '../support/fixtures.ts';
-import { test } from '../support/processes.ts';
+import { expect, test } from '../support/fixtures.ts';
 import { Shell } from '../pages/shell.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 

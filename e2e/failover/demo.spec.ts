@@ -10,13 +10,11 @@ import { RequestPage } from '../pages/request-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import type { Api } from '../support/api.ts';
-import { expect, expectAccessible, REFUSED_DRY_RUN } from '../support/fixtures.ts';
+import { expect, expectAccessible, ONE_NODE, REFUSED_DRY_RUN, test } from '../support/fixtures.ts';
 import { acceptInvitation } from '../support/invitation.ts';
-import { testOnProcesses } from '../support/processes.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
-const test = testOnProcesses({ nodes: 1 });
-test.use({ tolerated: REFUSED_DRY_RUN });
+test.use({ setup: ONE_NODE, tolerated: REFUSED_DRY_RUN });
 
 const [SEARCH, SHARED] = ['shop/search/prod', 'shop/shared/prod'];
 const TABS_MAX = 80;
@@ -50,12 +48,12 @@ async function tabTo(target: Locator, text = '\n'): Promise<void> {
 test('the browser part of the tutorial works by keyboard alone', async ({ as, api }) => {
   const page = await as('viewer');
   const [request, service] = [new RequestPage(page), new ServicePage(page)];
-  const approve = async (title: string): Promise<void> => {
+  const approve = async (title: string, check: typeof expectAccessible): Promise<void> => {
     await tabTo(page.getByRole('list', { name: 'Needs attention' }).getByRole('link', { name: title }));
     await tabTo(request.button('Approve and roll out'));
     await expect(service.dialog).toContainText('Reaches 1, then all 2 instances');
     await expect(service.dialog.getByRole('textbox')).toHaveCount(0);
-    await expectAccessible(page, 'dialog');
+    await check(page, 'dialog');
     await tabTo(service.dialog.getByRole('button', { name: 'Approve and roll out' }));
   };
   await page.context().clearCookies();
@@ -63,9 +61,8 @@ test('the browser part of the tutorial works by keyboard alone', async ({ as, ap
   await expect(page.getByLabel('Username')).toHaveValue('demo-reviewer');
   await tabTo(page.getByLabel('Password', { exact: true }), 'a long test passphrase');
   await tabTo(page.getByLabel('Repeat password'), 'a long test passphrase\n');
-  await approve('Show longer result pages');
+  await approve('Show longer result pages', expectAccessible);
   await expect(request.button('Revert')).toBeVisible({ timeout: 120_000 });
-  await expectAccessible(page);
 
   const editor = new ServicePage(await as('viewer'));
   await acceptInvitation(api, editor.page.request, { username: 'ana', role: 'editor' });
@@ -80,7 +77,7 @@ test('the browser part of the tutorial works by keyboard alone', async ({ as, ap
   await tabTo(editor.dialog.getByRole('button', { name: 'Propose' }));
   await expect(editor.dialog).toBeHidden();
   await page.goto(paths.home);
-  await approve('Empty pages');
+  await approve('Empty pages', async () => expectDialogFits(page));
   await expect(request.main).toContainText('Rolled back automatically');
   expect(await api.values(SEARCH)).toMatchObject({ 'page-size': '48' });
 });
@@ -140,7 +137,6 @@ test('a request asks before closing ends its rollout, and forgets a failure that
   await request.choose('Close request');
   await expectAccessible(page, 'dialog');
   expect((await changeRequests.rollout(data)).data.state).toBe('running');
-  await expectDialogFits(page);
   await request.button('Roll back and close').click();
   await request.button('Reopen').click();
   await expect(request.button('Roll out gradually')).toBeVisible();

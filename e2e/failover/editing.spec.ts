@@ -1,7 +1,6 @@
 import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect } from '../support/fixtures.ts';
-import { test } from '../support/processes.ts';
+import { expect, test } from '../support/fixtures.ts';
 
 test('keeps what is typed and saves it when the leader goes away in the middle of an edit', async ({ as, api, namespace }) => {
   test.slow();

@@ -1,29 +1,24 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { paths } from '../../components/shell/paths.ts';
-import { expect, expectAccessible } from '../support/fixtures.ts';
-import { testOnProcesses } from '../support/processes.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
 import { AuditPage } from '../pages/audit-page.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
 import { untilPagesServed } from '../support/cluster.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
+import { uniqueName } from '../support/names.ts';
 
 const [FIRST, SECOND] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
 const LEAK = 'hunter2-leak';
-let folder = '';
-const distribute = (...keys: readonly Buffer[]): void =>
-  writeFileSync(join(folder, 'keys'), keys.map((key) => key.toString('base64')).join('\n'));
+const KEYS = join(tmpdir(), `confman-console-keys-${uniqueName()}`);
+const distribute = (key: Buffer): void => writeFileSync(KEYS, key.toString('base64'));
 
-const test = testOnProcesses({ nodes: 1 }, () => {
-  folder = mkdtempSync(join(tmpdir(), 'confman-console-keys-'));
-  distribute(FIRST);
-  return { CONFMAN_ENCRYPTION_KEY_FILE: join(folder, 'keys') };
-});
-test.use({ tolerated: /status of 410/ });
-test.afterAll(() => rmSync(folder, { recursive: true, force: true }));
+test.use({ setup: { nodes: 1, env: { CONFMAN_ENCRYPTION_KEY_FILE: KEYS } }, tolerated: /status of 410/ });
+test.beforeAll(() => distribute(FIRST));
+test.afterAll(() => rmSync(KEYS, { force: true }));
 
-test('an administrator purges a value, and every page shows it as purged', { tag: '@quick:encryption' }, async ({ as, api, namespace }) => {
+test('an administrator purges a value, and every page shows it as purged', async ({ as, api, namespace }) => {
   const { config, changeRequests } = api.client;
   for (const dsn of [LEAK, 'other', LEAK]) await api.fill(namespace, { dsn });
   const leaked = await api.entry(namespace, 'dsn');
@@ -114,29 +109,44 @@ test('a search in values shows its progress, and can be cancelled and continued'
   await expect(main).toContainText('No results');
 });
 
-test('a node that lacks a key says so, and its cluster page names the key', async ({ as, api, namespace, processes }) => {
+test('a backup warns of a key that only memory has, and a node that lacks it says so and names it', async ({
+  as,
+  api,
+  namespace,
+  processes,
+}) => {
   await api.fill(namespace, { host: 'db' });
   const { activeKeyId } = (await api.client.cluster.encryption()).data;
+  const admin = await as('admin');
   const page = await as('viewer', { at: paths.cluster });
   const active = page.getByRole('table', { name: 'Encryption keys' }).getByRole('row', { name: `${activeKeyId} active` });
   await expect(active).not.toContainText('n1');
   await expect(page.getByRole('table', { name: 'Scrubs' }).getByRole('row', { name: 'n1 done' })).toBeVisible();
 
   // The node keeps a key in use until it restarts, and warns of that.
-  for (const lose of [() => rmSync(join(folder, 'keys')), () => distribute(SECOND)]) {
+  for (const lose of [() => rmSync(KEYS), () => distribute(SECOND)]) {
     distribute(FIRST);
     await expect(page.getByRole('main')).not.toContainText('The key file of n1');
     lose();
     await expect(page.getByRole('main')).toContainText('The key file of n1');
     await api.fill(namespace, { port: '1' });
   }
-  await page.goto('about:blank');
+  await expect(page.getByRole('row', { name: `${activeKeyId} active n1 (only in memory)` })).toBeVisible();
+  await expect(page.getByRole('main')).toContainText('n1 cannot reload its key file');
+  await admin.goto(paths.cluster);
+  await admin.getByRole('button', { name: 'Back up' }).click();
+  await admin.getByRole('dialog').getByRole('button', { name: 'Back up' }).click();
+  await expect(admin.getByRole('dialog')).toContainText(`This backup needs the encryption key ${activeKeyId}`);
+  await expectAccessible(admin, 'dialog');
+
+  for (const each of [admin, page]) await each.goto('about:blank');
   const node = processes.node('n1');
   await node.kill();
   node.start();
   await expect(async () => untilPagesServed(node)).toPass();
   await page.goto(paths.cluster);
   await expect(active).toContainText('n1');
+  await expect(page.getByRole('region', { name: 'Unavailable' })).toContainText('needs a node that has the encryption key');
   for (const path of [paths.service('e2e'), paths.namespace(namespace), paths.history(namespace, 'host'), paths.entry(namespace, 'host')]) {
     await page.goto(path);
     await expect(page.getByRole('main'), path).toContainText(`lacks the encryption key ${activeKeyId}`);

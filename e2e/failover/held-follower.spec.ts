@@ -5,8 +5,7 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { HistoryPage } from '../pages/history-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect, expectAccessible } from '../support/fixtures.ts';
-import { test } from '../support/processes.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
 /** Opens a page as a link does: without a reload, so that everything cached stays. */
 async function follow(page: Page, path: string): Promise<void> {
@@ -31,7 +30,7 @@ async function watchFor(page: Page, text: string): Promise<() => Promise<readonl
 
 test(
   'shows waiting, then what was saved, never the old value as new, on a node that is behind',
-  { tag: '@quick:entries' },
+  { tag: '@quick' },
   async ({ as, api, cluster, namespace }) => {
     await api.client.config.put(namespace, 'limit', { value: 'old' });
     const { follower, leader } = await api.roles();
@@ -206,7 +205,7 @@ test('shows a restore, a deletion and a new namespace that its node has not appl
   }
 });
 
-test('reads from the leader after one click, on every page, until its node has caught up', async ({ as, api, namespace }, info) => {
+test('reads from the leader after one click, on every page, until its node has caught up', async ({ as, api, namespace }) => {
   const [dev, prod] = [`${namespace}/dev`, `${namespace}/prod`];
   for (const name of [dev, prod]) await api.fill(name, { limit: 'outdated' });
   const { follower, leader } = await api.roles();
@@ -227,17 +226,14 @@ test('reads from the leader after one click, on every page, until its node has c
     await service.save.click();
     await expectLagsToAgree(entry.freshness, notice);
     await expect(entry.waiting).toContainText('Your change is saved.');
-    await page.screenshot({ path: info.outputPath('saved.png') });
     await page.reload();
     await expectLagsToAgree(notice);
-    await page.screenshot({ path: info.outputPath('reloaded.png') });
 
     await entry.readFromLeader.click();
     await expect(service.cell('limit in prod')).toHaveText('current');
     await expect(entry.freshness).toContainText(`served by ${leader} (leader)`);
     await expect(detour).toBeVisible();
     await expectAccessible(page);
-    await page.screenshot({ path: info.outputPath('leader.png') });
     const waited = await watchFor(page, 'as soon as the node has caught up');
     const pages = [paths.namespace(prod), paths.entry(prod, 'limit'), paths.history(prod, 'limit'), paths.compare(dev, prod)];
     for (const path of [...pages, paths.search('limit', 'key')]) {

@@ -1,9 +1,8 @@
 import { paths } from '../../components/shell/paths.ts';
 import { LabPage } from '../pages/lab-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect } from '../support/fixtures.ts';
+import { expect, test } from '../support/fixtures.ts';
 import { expectUsableEverywhere, PHONE } from '../support/appearance.ts';
-import { test } from '../support/processes.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test('shows what each mode does on a follower whose applying is paused', async ({ as, api }) => {
@@ -49,7 +48,7 @@ test('shows what each mode does on a follower whose applying is paused', async (
   }
 });
 
-test('isolates a node and reconnects it, from the page', { tag: '@quick:lab' }, async ({ as, api }) => {
+test('isolates a node and reconnects it, from the page', async ({ as, api }) => {
   const { follower, leader } = await api.roles();
   const page = await as('admin', { node: leader });
   const lab = new LabPage(page);

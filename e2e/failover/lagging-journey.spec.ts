@@ -12,11 +12,11 @@ import { SettingsPage } from '../pages/settings-page.ts';
 import { ShardsPage } from '../pages/shards-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { SignInPage } from '../pages/sign-in-page.ts';
-import { expect } from '../support/fixtures.ts';
+import { expect, test } from '../support/fixtures.ts';
 import { awaitingHydration } from '../support/hydration.ts';
-import { testOnProcesses } from '../support/processes.ts';
 
-const test = testOnProcesses({ nodes: 4, joining: 1 });
+// The tutorial needs a cluster without users.
+test.use({ setup: { nodes: 4, joining: 1 } });
 
 const [SERVICE, STAGING, PROD] = ['shop/mailer', 'shop/mailer/staging', 'shop/mailer/prod'];
 const PASSWORD = 'a long test passphrase';
@@ -28,7 +28,7 @@ async function setPassword(page: Page): Promise<void> {
   await click(page, 'Set password and sign in');
 }
 
-test('the tutorial, and a review with rollout and rollback, succeed on a node that applies nothing', async ({ api, browser }, info) => {
+test('the tutorial, and a review with rollout and rollback, succeed on a node that applies nothing', async ({ api, browser }) => {
   test.slow();
   const { follower } = await api.roles();
   const { url } = api.cluster.node(follower);
@@ -110,7 +110,6 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
     await ana.getByLabel('Password').fill(PASSWORD);
     await click(ana, 'Sign in with password');
     await expect(new EntryPage(ana).readFromLeader).toBeVisible();
-    await ana.screenshot({ path: info.outputPath('signed-in.png') });
     await new EntryPage(ana).readFromLeader.click();
     return ana;
   });
@@ -168,7 +167,6 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
       await expect(page.getByRole('table', { name: 'Clients' }).getByText(/^mailer-/)).toHaveCount(2);
       await proposeAndRollOut('75', '10m');
       await expect(main).toContainText('1 of 1 accepted');
-      await page.screenshot({ path: info.outputPath('rolling.png') });
       await click(page, 'Roll back');
       await expect(main).toContainText('1 instance never saw it');
       await expect.poll(() => sizes).toEqual(['50', '50']);
@@ -191,7 +189,6 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
 
   await new Shell(page).open(paths.cluster);
   await expect(page.getByRole('region', { name: 'Degraded' })).toContainText(`${follower} has applied nothing`);
-  await page.screenshot({ path: info.outputPath('cluster.png') });
   expect([await applied(), errors]).toEqual([appliedAtStart, []]);
   for (const each of [page, reviewer]) await each.context().close();
 });

@@ -19,6 +19,24 @@ test.afterAll(async () => {
 
 const click = async (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
 
+test('the first administrator creates an account, and is signed in with it', async ({ page }) => {
+  const { url } = cluster.node('n1');
+  const { users } = createClient({ endpoints: [url], key: cluster.adminKey });
+  await page.request.post(`${url}/api/v1/session`, { data: { key: cluster.adminKey }, headers: { origin: url } });
+  // As in the demo, an invited user has not signed in yet.
+  await users.invite({ username: 'invited', role: 'editor' });
+  await page.goto(url);
+  await click(page, 'Create your account');
+  await page.getByLabel('Username').fill('root');
+  await expectDialogFits(page);
+  await click(page, 'Continue');
+  for (const label of ['Password', 'Repeat password']) await page.getByLabel(label, { exact: true }).fill(PASSWORD);
+  await click(page, 'Set password and sign in');
+  await expect(page.getByRole('button', { name: 'Account: root' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'New service' })).toBeVisible();
+  for (const username of ['invited', 'root']) await users.remove(username);
+});
+
 test('an administrator signs in by link, invites a user, ends their session and removes them', async ({ page, browser }) => {
   test.slow();
   const { url } = cluster.nodes[0]!;
@@ -34,7 +52,7 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await click(page, 'Invite user');
   await page.getByLabel('Username').fill('ana');
   await page.getByLabel('Only in these namespaces').fill('*/prod');
-  await expectAccessible(page);
+  await expectAccessible(page, 'dialog');
   await click(page, 'Create invitation');
   const invitation = await page.getByRole('textbox', { name: 'Invitation link' }).inputValue();
   // Browsers offer no clipboard API on plain HTTP.
@@ -114,7 +132,7 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await click(page, 'Remove access');
   const left = page.getByRole('dialog', { name: 'ana is removed, but left these behind' });
   await expect(left).toContainText('API key spare');
-  await expectAccessible(page);
+  await expectAccessible(page, 'dialog');
   await click(page, 'Revoke all');
   await expect(left.getByRole('listitem')).toContainText('revoked');
   await expect(spare.signIn.whoAmI()).rejects.toMatchObject({ status: 401 });
@@ -124,25 +142,4 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await expect(page.getByRole('button', { name: /^Sessions ended user ana/ })).toBeVisible();
   await page.getByRole('button', { name: /^Access rule deleted access rule user-ana/ }).click();
   await expect(page.getByRole('main')).toContainText('"*/prod"');
-});
-
-test('the first administrator creates an account, and is signed in with it', async ({ page }) => {
-  const empty = await RealCluster.start({ nodes: 1, env: { CONFMAN_WEB: 'true' } });
-  try {
-    const { url } = empty.nodes[0]!;
-    await page.request.post(`${url}/api/v1/session`, { data: { key: empty.adminKey }, headers: { origin: url } });
-    // As in the demo, an invited user has not signed in yet.
-    await createClient({ endpoints: [url], key: empty.adminKey }).users.invite({ username: 'invited', role: 'editor' });
-    await page.goto(url);
-    await click(page, 'Create your account');
-    await page.getByLabel('Username').fill('root');
-    await expectDialogFits(page);
-    await click(page, 'Continue');
-    for (const label of ['Password', 'Repeat password']) await page.getByLabel(label, { exact: true }).fill(PASSWORD);
-    await click(page, 'Set password and sign in');
-    await expect(page.getByRole('button', { name: 'Account: root' })).toBeVisible();
-    await expect(page.getByRole('button', { name: 'New service' })).toBeVisible();
-  } finally {
-    await empty.stop();
-  }
 });

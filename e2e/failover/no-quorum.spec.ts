@@ -3,15 +3,14 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { paths } from '../../components/shell/paths.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect } from '../support/fixtures.ts';
-import { test } from '../support/processes.ts';
+import { expect, test } from '../support/fixtures.ts';
 
 test('reports the outcome of a save without a quorum, keeps the text, and saves it once on a retry', async ({
   as,
   api,
   namespace,
   browser,
-}, info) => {
+}) => {
   test.slow();
   await api.client.config.put(namespace, 'limit', { value: 'old' });
   const page = await as('editor');
@@ -37,8 +36,6 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
       await expect(locator).toContainText(outage);
     await expect(entry.freshness).toHaveText(/^n1 has no leader; values may be (?:outdated|[1-9]\d* s old)/);
     await expect(signIn.getByText('n1 has no leader')).toBeVisible();
-    for (const [at, each] of [page, request, settings.page, signIn].entries())
-      await each.screenshot({ path: info.outputPath(`${at}.png`) });
     await request.getByRole('button', { name: 'Publish', exact: true }).click();
     await entry.reviewButton.click();
     await expect(entry.review).toContainText(outage);
@@ -46,7 +43,6 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
     await expect(entry.review.getByRole('alert')).toContainText('Not saved: the cluster has no leader');
     await expect(entry.review.getByText(outage)).toBeHidden();
     await expect(request.getByRole('main').getByRole('alert')).toHaveText('Not done: the cluster has no leader');
-    await page.screenshot({ path: info.outputPath('review.png') });
     await expect(entry.diff).toContainText('new');
   } finally {
     await api.cutAll(false);

@@ -4,8 +4,7 @@ import { until } from '../../testing/harness/until.ts';
 import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect, expectAccessible } from '../support/fixtures.ts';
-import { NODE_DOWN_ERRORS, test } from '../support/processes.ts';
+import { expect, expectAccessible, NODE_DOWN_ERRORS, test } from '../support/fixtures.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test.use({ tolerated: NODE_DOWN_ERRORS });

@@ -6,11 +6,9 @@ import { confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect, expectAccessible } from '../support/fixtures.ts';
-import { NODE_DOWN_ERRORS, testOnProcesses } from '../support/processes.ts';
+import { expect, expectAccessible, NODE_DOWN_ERRORS, ONE_NODE, test } from '../support/fixtures.ts';
 
-const test = testOnProcesses({ nodes: 1 });
-test.use({ tolerated: new RegExp(`${NODE_DOWN_ERRORS.source}|status of 401`) });
+test.use({ setup: ONE_NODE, tolerated: new RegExp(`${NODE_DOWN_ERRORS.source}|status of 401`) });
 const LONG = { timeout: 60_000 };
 const folder = mkdtempSync(join(tmpdir(), 'confman-console-restore-'));
 const file = join(folder, 'all.confman-backup');

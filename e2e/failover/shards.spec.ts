@@ -5,9 +5,8 @@ import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { ShardsPage } from '../pages/shards-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect, expectAccessible } from '../support/fixtures.ts';
-import { expectNoSidewaysScroll, expectUsable, expectUsableEverywhere, SCREENS, PHONE } from '../support/appearance.ts';
-import { NODE_DOWN_ERRORS, test } from '../support/processes.ts';
+import { expect, expectAccessible, NODE_DOWN_ERRORS, test } from '../support/fixtures.ts';
+import { expectNoSidewaysScroll, expectUsableEverywhere, PHONE } from '../support/appearance.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test.use({ tolerated: NODE_DOWN_ERRORS });
@@ -18,34 +17,30 @@ const [NAMESPACE, OTHER] = ['teams/payments/prod', 'web/prod'];
 
 test.describe.configure({ mode: 'serial' });
 
-test(
-  'says what groups are for while there is one, and creates one after showing the plan',
-  { tag: '@quick:shards' },
-  async ({ as, api }) => {
-    await api.client.config.put(NAMESPACE, 'limit', { value: 'old' });
-    await api.client.config.put(OTHER, 'banner', { value: 'hello' });
-    const page = await as('admin');
-    const shards = new ShardsPage(page);
-    await shards.open();
-    await expect(page.getByRole('heading', { name: 'One group stores everything' })).toBeVisible();
-    await expectAccessible(page);
-    await expectNoSidewaysScroll(page);
-    await shards.button('Create the first group').click();
-    await shards.dialog.getByRole('textbox', { name: 'Name' }).fill('Payments');
-    await shards.confirm('Show the plan');
-    await expect(shards.dialog.getByRole('alert')).toContainText('Start with a lower-case letter');
-    await shards.dialog.getByRole('textbox', { name: 'Name' }).fill('payments');
-    await page.keyboard.press('Enter');
-    await expect(shards.plan).toContainText('No data needs to move');
-    await expectAccessible(page, 'dialog');
-    await shards.confirm('Create group');
-    await expect(shards.group('payments')).toContainText('active', LONG);
-    await expect(shards.group('payments')).toContainText(/n[123]/, LONG);
-    await expect(shards.group('default')).toContainText('256 of 256');
-  },
-);
+test('says what groups are for while there is one, and creates one after showing the plan', async ({ as, api }) => {
+  await api.client.config.put(NAMESPACE, 'limit', { value: 'old' });
+  await api.client.config.put(OTHER, 'banner', { value: 'hello' });
+  const page = await as('admin');
+  const shards = new ShardsPage(page);
+  await shards.open();
+  await expect(page.getByRole('heading', { name: 'One group stores everything' })).toBeVisible();
+  await expectAccessible(page);
+  await expectNoSidewaysScroll(page);
+  await shards.button('Create the first group').click();
+  await shards.dialog.getByRole('textbox', { name: 'Name' }).fill('Payments');
+  await shards.confirm('Show the plan');
+  await expect(shards.dialog.getByRole('alert')).toContainText('Start with a lower-case letter');
+  await shards.dialog.getByRole('textbox', { name: 'Name' }).fill('payments');
+  await page.keyboard.press('Enter');
+  await expect(shards.plan).toContainText('No data needs to move');
+  await expectAccessible(page, 'dialog');
+  await shards.confirm('Create group');
+  await expect(shards.group('payments')).toContainText('active', LONG);
+  await expect(shards.group('payments')).toContainText(/n[123]/, LONG);
+  await expect(shards.group('default')).toContainText('256 of 256');
+});
 
-test('moves a prefix with its plan first, and shows it done with its fence', { tag: '@quick:shards' }, async ({ as, api }) => {
+test('moves a prefix with its plan first, and shows it done with its fence', async ({ as, api }) => {
   const page = await as('admin');
   const editing = await as('editor', { node: 'n2' });
   const shards = new ShardsPage(page);
@@ -153,6 +148,27 @@ test('says which group did not answer instead of an audit with holes, and which 
   await expect(shell.strip).toContainText('Healthy', LONG);
 });
 
+test('shows a move that waits for its target, and cancels it', async ({ as, api, processes }) => {
+  const page = await as('admin');
+  const shards = new ShardsPage(page);
+  await shards.open();
+  await expect(shards.group('lonely')).toContainText(/n3\s*n3/);
+  await processes.node('n3').kill();
+  await api.client.shards.putRoute({ prefix: NAMESPACE, group: 'lonely' });
+  await expect(shards.moves).toContainText(`${NAMESPACE} and below`);
+  await expectAccessible(page);
+  await shards.moves.getByRole('button', { name: /^Cancel/ }).click();
+  await expectDialogFits(page);
+  await shards.confirm('Cancel move');
+  await expect(shards.dialog).toHaveCount(0);
+  processes.node('n3').start();
+  await expect(shards.moves).toHaveCount(0, LONG);
+  expect((await api.client.shards.placement(NAMESPACE, { consistency: 'linearizable' })).data.group).toBe('payments');
+
+  await shards.button('Remove the route of teams/payments').click();
+  await expectDialogFits(page);
+});
+
 test('retires a group by its typed name once nothing is routed to it', async ({ as }) => {
   const page = await as('admin');
   const shards = new ShardsPage(page);
@@ -176,10 +192,7 @@ test('has an accessible shards page, on a desktop and on a phone', async ({ as }
   await shards.open(NAMESPACE);
   await expect(page.getByText('It matches the route teams/payments.')).toBeVisible();
   await expect(shards.map).toBeVisible();
-  for (const view of SCREENS) {
-    await page.setViewportSize(view.viewport);
-    await expectUsable(page, view);
-  }
+  await expectUsableEverywhere(page);
   await shards.button('Move partitions').click();
   await expect(shards.dialog).toBeVisible();
   await expectUsableEverywhere(page, 'dialog');

@@ -12,14 +12,11 @@ import { RequestPage } from '../pages/request-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import type { Api } from '../support/api.ts';
-import { expect, expectAccessible, REFUSED_DRY_RUN } from '../support/fixtures.ts';
+import { expect, expectAccessible, REFUSED_DRY_RUN, test } from '../support/fixtures.ts';
 import { awaitingHydration } from '../support/hydration.ts';
 import { acceptInvitation } from '../support/invitation.ts';
-import { testOnProcesses } from '../support/processes.ts';
 
-const test = testOnProcesses({ nodes: 3 });
-
-test.use({ tolerated: REFUSED_DRY_RUN });
+test.use({ setup: { nodes: 3 }, tolerated: REFUSED_DRY_RUN });
 
 const SOURCE = 'shared/prod';
 const SERVICES = ['cart', 'search', 'web'];

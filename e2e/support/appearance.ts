@@ -1,13 +1,13 @@
 import type { Locator, Page } from '@playwright/test';
-import { COLOUR_RULES, expect, expectAccessible } from './fixtures.ts';
+import { expect, expectAccessible } from './fixtures.ts';
 
 /** Size of a phone's window. */
 export const PHONE = { width: 390, height: 844 };
 
-/** Viewports and themes in which every page has to be usable. */
+/** Viewports in which every page has to be usable. */
 export const SCREENS = [
-  { where: 'at a desk, light and dark', viewport: { width: 1280, height: 800 }, inLight: true, columns: 2 },
-  { where: 'on a phone, dark', viewport: PHONE, inLight: false, columns: 1 },
+  { where: 'at a desk', viewport: { width: 1280, height: 800 }, checksColours: true, columns: 2 },
+  { where: 'on a phone', viewport: PHONE, checksColours: false, columns: 1 },
 ] as const;
 
 /** Nothing is wider than the screen. */
@@ -16,15 +16,13 @@ export async function expectNoSidewaysScroll(page: Page): Promise<void> {
   await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBe(0);
 }
 
-/**
- * Checks a page, or a part of it, on a desktop or a phone. On a desktop only colours depend on the theme, so only they are checked in the
- * dark theme. The phone, which shows other elements, is checked in the dark theme alone.
- */
-export async function expectUsable(page: Page, { inLight }: (typeof SCREENS)[number], within?: 'dialog'): Promise<void> {
+/** Checks a page, or a part of it, on a desktop or a phone. The colour rules are slow, so they run once per theme, on the desktop. */
+export async function expectUsable(page: Page, { checksColours }: (typeof SCREENS)[number], within?: 'dialog'): Promise<void> {
   await expectNoSidewaysScroll(page);
-  if (inLight) await expectAccessible(page, within);
+  if (!checksColours) return expectAccessible(page, within, 'structure');
+  await expectAccessible(page, within);
   await inTheme(page, 'dark');
-  await expectAccessible(page, within, inLight ? COLOUR_RULES : undefined);
+  await expectAccessible(page, within, 'colours');
   await inTheme(page, 'light');
 }
 

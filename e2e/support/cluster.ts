@@ -3,7 +3,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { TEST_SETTINGS } from '../cluster/cluster.ts';
 import { type ClusterNode, launchUp, type RunningUp } from '../../testing/harness/confman-up.ts';
 
 /** What tests of the console need of a cluster, whoever has started it. */
@@ -17,7 +16,7 @@ const START_MS = 100_000;
 const STOP_MS = 20_000;
 const POLL_MS = 100;
 
-/** A real cluster of three processes on this machine, in lab mode, with its data in a folder of its own. */
+/** The three nodes of `confman up` in lab mode, with temporary data, for screenshots and benchmarks. */
 export class Cluster {
   readonly adminKey: string;
   readonly nodes: readonly ClusterNode[];
@@ -34,7 +33,7 @@ export class Cluster {
   static async start(): Promise<Cluster> {
     const folder = await mkdtemp(join(tmpdir(), 'confman-e2e-'));
     const program = join(import.meta.dirname, '..', '..', 'confman');
-    const env = { ...process.env, ...TEST_SETTINGS, CONFMAN_LAB: '1', CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' };
+    const env = { ...process.env, CONFMAN_LAB: '1', CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' };
     let up: RunningUp | undefined;
     try {
       up = await launchUp((args) => spawn(program, [...args, '--data', join(folder, 'data')], { stdio: ['ignore', 'pipe', 'pipe'], env }), {

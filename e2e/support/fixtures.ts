@@ -4,8 +4,9 @@ import { setTimeout } from 'node:timers/promises';
 import { type BrowserContext, type Page, expect, test as base } from '@playwright/test';
 import type axe from 'axe-core';
 import type { Role } from '../../lib/contract/model.ts';
+import { RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import { Api } from './api.ts';
-import { Cluster, type ConsoleCluster } from './cluster.ts';
+import { type ConsoleCluster, untilPagesServed } from './cluster.ts';
 import { expectDialogFits, MODAL } from './dialog-fit.ts';
 import { awaitingHydration } from './hydration.ts';
 import { PagePool } from './page-pool.ts';
@@ -22,8 +23,18 @@ export interface SignedInOptions {
   readonly closed?: boolean | undefined;
 }
 
-interface WorkerFixtures {
-  /** One cluster for all tests of a worker. Tests use namespaces of their own. */
+export interface WorkerOptions {
+  /**
+   * The cluster of a project. A file that sets this gets a cluster of its own, which costs as much as several tests. Joining nodes do not run
+   * until a test starts them.
+   */
+  readonly setup: Pick<RealClusterOptions, 'nodes' | 'joining' | 'env'>;
+}
+
+interface WorkerFixtures extends WorkerOptions {
+  /** One cluster for all tests of a worker. Tests use namespaces of their own. A test that kills nodes starts them again. */
+  readonly processes: RealCluster;
+  /** The founding members of `processes`. */
   readonly cluster: ConsoleCluster;
   readonly api: Api;
   /** Browsers that no test uses at the moment. */
@@ -31,6 +42,7 @@ interface WorkerFixtures {
 }
 
 interface TestFixtures {
+  readonly closesBrowsers: undefined;
   /** Console messages that are allowed, besides those about expected error responses. */
   readonly tolerated: RegExp | null;
   /** A page of somebody who is signed in with that role; empty until a path is named, here or by the test. */
@@ -39,15 +51,37 @@ interface TestFixtures {
   readonly namespace: string;
 }
 
+/** A `setup` for the files that need a node without the data of the other tests. They share it, because it is one object. */
+export const ONE_NODE = { nodes: 1 };
+
 export const test = base.extend<TestFixtures, WorkerFixtures>({
-  cluster: [
-    // oxlint-disable-next-line no-empty-pattern -- Playwright reads the names of what a fixture needs from its first argument
-    async ({}, provide) => {
-      const cluster = await Cluster.start();
-      await provide(cluster);
-      await cluster.stop();
+  setup: [{ nodes: 1 }, { scope: 'worker', option: true }],
+
+  processes: [
+    async ({ setup }, provide) => {
+      const env = { CONFMAN_WEB: 'true', CONFMAN_WEBHOOK_ALLOW: '127.0.0.1', ...setup.env };
+      const cluster = await RealCluster.prepare({ ...setup, env });
+      try {
+        const founders = cluster.nodes.slice(0, cluster.nodes.length - (setup.joining ?? 0));
+        for (const node of founders) node.start();
+        await cluster.ready(founders);
+        await Promise.all(founders.map(untilPagesServed));
+        await provide(cluster);
+      } finally {
+        await cluster.stop();
+      }
     },
     { scope: 'worker', timeout: 240_000 },
+  ],
+
+  cluster: [
+    async ({ processes }, provide) =>
+      provide({
+        adminKey: processes.adminKey,
+        nodes: processes.nodes.filter(({ isRunning }) => isRunning),
+        node: (id) => processes.node(id),
+      }),
+    { scope: 'worker' },
   ],
 
   api: [
@@ -65,6 +99,14 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
   ],
 
   page: async ({ page }, provide) => provide(awaitingHydration(page)),
+
+  closesBrowsers: [
+    async ({ pagePool }, provide) => {
+      await provide(undefined);
+      await pagePool.closeOthers();
+    },
+    { auto: true },
+  ],
 
   tolerated: [null, { option: true }],
 
@@ -96,7 +138,7 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
     expect(consoleErrors, 'nothing is wrong on the console').toEqual([]);
   },
 
-  // oxlint-disable-next-line no-empty-pattern -- as above
+  // oxlint-disable-next-line no-empty-pattern -- Playwright reads the names of what a fixture needs from its first argument
   namespace: async ({}, provide) => {
     await provide(`e2e/${uniqueName()}`);
   },
@@ -121,6 +163,9 @@ async function slowDown(context: BrowserContext): Promise<void> {
 /** Error responses that pages expect and handle. Browsers log each to the console anyway. */
 const expected = /Failed to load resource: the server responded with a status of (?:401|404|409|412|422|503)/;
 
+/** Console errors that a browser may log when a node is down, or has been restored and refuses earlier versions. */
+export const NODE_DOWN_ERRORS = /Failed to load resource: (?:net::ERR_|the server responded with a status of 409)/;
+
 /** A review validates values with a dry run. Where approval is required, a valid one gets `review-required`. */
 export const REFUSED_DRY_RUN = /status of 403 .*[?&]dryRun=/;
 
@@ -137,31 +182,37 @@ function listen(page: Page, consoleErrors: string[], tolerated: RegExp | null): 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 /** The rules of axe that depend on colours. */
-export const COLOUR_RULES: readonly string[] = ['color-contrast', 'link-in-text-block'];
+const COLOUR_RULES = ['color-contrast', 'link-in-text-block'];
+
+const RULES = {
+  all: {},
+  colours: { runOnly: COLOUR_RULES },
+  structure: { rules: Object.fromEntries(COLOUR_RULES.map((id) => [id, { enabled: false }])) },
+};
 
 /**
  * Checks accessibility once animations have ended, because an element that fades in lacks its final colours. An open dialog also has to fit
  * small screens.
  *
  * @param within checks only that part, if the page around it was checked before: a whole page takes seconds
- * @param rules the rules of axe to run; by default all that are enabled
+ * @param rules other rules than all are for a screen that was checked before, in another theme or size
  */
-export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', rules?: readonly string[]): Promise<void> {
+export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', rules: keyof typeof RULES = 'all'): Promise<void> {
   await expect.poll(() => page.evaluate(isAtRest), 'everything that fades or moves has come to rest').toBe(true);
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(AXE);
   const violations = await page.evaluate(
-    async ([selector, runOnly]) => {
+    async ([selector, options]) => {
       const { run } = (globalThis as unknown as { readonly axe: typeof axe }).axe;
-      return (await run(selector, { resultTypes: ['violations'], ...(runOnly === undefined ? {} : { runOnly }) })).violations;
+      return (await run(selector, { resultTypes: ['violations'], ...options })).violations;
     },
-    [within === undefined ? ':root' : `[role=${within}]`, rules === undefined ? undefined : [...rules]] as const,
+    [within === undefined ? ':root' : `[role=${within}]`, RULES[rules]] as const,
   );
   const messages = violations.map(
     ({ id, help, nodes }) =>
       `${id}: ${help}\n${nodes.map(({ html, failureSummary }) => `  ${html}\n  ${failureSummary ?? ''}`).join('\n')}`,
   );
   expect(messages).toEqual([]);
-  if (rules === undefined && (await page.locator(MODAL).count()) > 0) await expectDialogFits(page);
+  if (rules === 'all' && (await page.locator(MODAL).count()) > 0) await expectDialogFits(page);
 }
 
 /** Whether all transitions and animations have ended. Endless animations do not count. */

@@ -39,6 +39,12 @@ export class PagePool {
     return page;
   }
 
+  /** Closes the browsers that a test has opened by itself, whose pages would go on polling. */
+  async closeOthers(): Promise<void> {
+    const pooled = new Set([...this.#free.values()].flat().map((page) => page.context()));
+    for (const context of this.#browser.contexts()) if (!pooled.has(context)) await context.close();
+  }
+
   /**
    * Takes back a page, and closes all others of its browser.
    *

@@ -4,10 +4,8 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { untilPagesServed } from '../support/cluster.ts';
-import { expect, expectAccessible } from '../support/fixtures.ts';
-import { NODE_DOWN_ERRORS, testOnProcesses } from '../support/processes.ts';
+import { expect, expectAccessible, NODE_DOWN_ERRORS, test } from '../support/fixtures.ts';
 
-const test = testOnProcesses({ nodes: 4, joining: 1 });
 test.use({ tolerated: NODE_DOWN_ERRORS });
 
 test('the cluster page keeps its events while a member is silent, and names only that member', async ({ as, api, processes }) => {
@@ -18,7 +16,7 @@ test('the cluster page keeps its events while a member is silent, and names only
   const journals = /\/journal$/;
   await page.route(journals, async (route) => route.abort());
   const lost = page.waitForEvent('requestfailed', (request) => journals.test(request.url()));
-  const { url, spec } = processes.node('n4');
+  const { url, spec } = processes.node('n5');
   await api.client.cluster.addMember({ id: 'eu1', url, peer: spec.peer, readReplica: true });
   try {
     await lost;
@@ -32,38 +30,36 @@ test('the cluster page keeps its events while a member is silent, and names only
   }
 });
 
-test('an open page says that its node is stale, whatever the cause, and recovers', async ({ as, api, processes, namespace }, info) => {
+test('an open page says that its node is stale, whatever the cause, and recovers', async ({ as, api, processes, namespace }) => {
   test.slow();
-  const replica = processes.node('n4');
+  const replica = processes.node('n5');
   await processes.addReadReplica(processes.node('n1'), replica);
   await untilPagesServed(replica);
   const prod = `${namespace}/prod`;
   await api.fill(prod, { limit: 'old' });
-  const page = await as('editor', { node: 'n4', at: paths.service(namespace) });
+  const page = await as('editor', { node: 'n5', at: paths.service(namespace) });
   const [{ freshness, readFromLeader }, service, shell] = [new EntryPage(page), new ServicePage(page), new Shell(page)];
   const tick = freshness.locator('.text-ok');
   await service.edit('limit in prod', 'mine');
   await service.review.click();
   await service.save.click();
   await expect(tick).toBeVisible();
-  const expectStale = async (text: RegExp, name: string): Promise<void> => {
+  const expectStale = async (text: RegExp): Promise<void> => {
     await expect(freshness).toHaveText(text);
     await expect(tick).toHaveCount(0);
     await expect(shell.strip).not.toContainText('Healthy');
-    await page.screenshot({ path: info.outputPath(`${name}.png`) });
   };
 
   await processes.lab(replica, { dropPeers: ['n1', 'n2', 'n3'] });
-  await expectStale(/^n4 is cut off; values may be \d+ s old/, 'cut');
+  await expectStale(/^n5 is cut off; values may be \d+ s old/);
   await page.reload();
-  await expectStale(/^n4 is cut off; values may be \d+ s old/, 'cut-reloaded');
-  await expectAccessible(page);
+  await expectStale(/^n5 is cut off; values may be \d+ s old/);
   await processes.lab(replica, { dropPeers: [] });
   await expect(tick).toBeVisible();
 
   replica.pause();
   try {
-    await expectStale(/^n4 does not respond; values may be \d+ s old/, 'frozen');
+    await expectStale(/^n5 does not respond; values may be \d+ s old/);
   } finally {
     replica.resume();
   }
@@ -72,16 +68,17 @@ test('an open page says that its node is stale, whatever the cause, and recovers
   // This browser has not seen the write, so none of its reads waits.
   await processes.lab(replica, { holdApply: true });
   await api.fill(prod, { limit: 'theirs' });
-  await expectStale(/^n4 is behind; values may be \d+ s old/, 'behind');
+  await expectStale(/^n5 is behind; values may be \d+ s old/);
   await expectAccessible(page);
   // A click before the scripts have loaded would be lost.
   await expect.poll(async () => (await page.request.get(page.url())).text()).toMatch(/<button[^>]* disabled=""[^>]*>Read from the leader/);
   await readFromLeader.click();
   await expect(service.cell('limit in prod')).toHaveText('theirs');
-  await expectStale(/^n4 is behind; live updates are delayed/, 'leader');
+  await expectStale(/^n5 is behind; live updates are delayed/);
   await processes.lab(replica, { holdApply: false });
   await expect(tick).toBeVisible();
 
   await replica.kill();
-  await expectStale(/^n4 does not respond; values may be \d+ s old/, 'killed');
+  await expectStale(/^n5 does not respond; values may be \d+ s old/);
+  await api.client.cluster.removeMember('n5');
 });

@@ -1,9 +1,7 @@
 import { paths } from '../../components/shell/paths.ts';
 import { AuditPage } from '../pages/audit-page.ts';
-import { expect, expectAccessible } from '../support/fixtures.ts';
-import { testOnProcesses } from '../support/processes.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
-const test = testOnProcesses({ nodes: 1 });
 test.use({ tolerated: /status of 410/ });
 
 test("an administrator discards another user's draft, and redacts the password from its message", async ({ as, api, namespace }) => {
