@@ -3,6 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { includesVersion } from '../../lib/client/view/freshness.ts';
 import { AGENT_ROUTES, type AgentRoute, routeOf } from '../../server/cli/commands/applications/agent/routes.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
+import { casesOf } from '../../scripts/suites.mjs';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { type RawResponse, rawRequest } from '../cluster/http.ts';
@@ -98,7 +99,7 @@ async function expectRoutes(url: string, namespace: string, { token, state, serv
   await Promise.all(Object.values(ROWS).flat().map(check));
 }
 
-describe.for([RAFT, POSTGRES])('$title', ({ isInstalled, startStore }) => {
+describe.for(casesOf([RAFT], [POSTGRES]))('$title', ({ isInstalled, startStore }) => {
   beforeEach(({ skip }) => skip(!isInstalled));
   let cluster: RealCluster;
   let store: Store | undefined;

@@ -12,6 +12,7 @@ import { compareWithModel, linkMany, routesExposing } from '../../server/feature
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { stopProcess } from '../../server/external-log/testing/stop-process.ts';
+import { casesOf } from '../../scripts/suites.mjs';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -86,7 +87,7 @@ function run(namespace: string, at: number): () => string {
   return () => output.trim().replaceAll('\n', ' ');
 }
 
-for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
+for (const { title, isInstalled, startStore } of casesOf([RAFT], [POSTGRES]))
   describe.runIf(isInstalled)(`inheritance ${title}`, () => {
     let store: Store | undefined;
     beforeAll(async () => start((store = await startStore?.())));

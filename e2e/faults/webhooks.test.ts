@@ -1,10 +1,59 @@
-/** Webhooks through a failover and a restore, on embedded Raft. */
+/** Webhooks through a failover on each kind of log, and through a restore. */
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { casesOf } from '../../scripts/suites.mjs';
+import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-receiver.ts';
+import { createLog } from '../../server/main/offline/create-log.ts';
+import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
-import { env, KEYS, killWhileDelivering, put } from './webhook-failover.ts';
+import { ETCD, POSTGRES, type Store } from '../encryption/logs.ts';
+
+const KEYS = Array.from({ length: 30 }, (_, at) => `k${at}`);
+const env = { CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' };
+
+async function put(cluster: RealCluster, node: NodeProcess, path: string, body: object): Promise<Readonly<Record<string, unknown>>> {
+  return until(`${path} is written`, async () => {
+    const { status, json, text } = await cluster.api(node, path, {
+      method: 'PUT',
+      body,
+      headers: { 'idempotency-key': Object.keys(body).join() },
+    });
+    if (status >= 300) throw new Error(text);
+    return json;
+  });
+}
+
+/** Kills the delivering node during a delivery. */
+async function killWhileDelivering(
+  store?: Store,
+): Promise<{ cluster: RealCluster; other: NodeProcess; delivered: () => readonly unknown[] }> {
+  onTestFinished(() => store?.remove());
+  if (store !== undefined) await createLog({ log: [store.url], logPassword: STORE_PASSWORD, clusterName: 'confman' }, () => 'c0c0c0c0');
+  const cluster = await RealCluster.start({ nodes: store === undefined ? 3 : 2, log: store?.url, compares: false, env });
+  onTestFinished(() => cluster.stop());
+  const receiver = await WebhookReceiver.start();
+  onTestFinished(() => receiver.stop());
+  const leader = await cluster.leader();
+  const [other] = cluster.others(leader) as [NodeProcess];
+  const { secret } = await put(cluster, other, '/webhooks/ci', { url: receiver.url, events: ['config.created'] });
+  const delivered = (): readonly unknown[] => receiver.messages(String(secret)).map(({ data }) => data.key);
+  const write = async (from: number): Promise<void> => {
+    for (const key of KEYS.slice(from, from + 10)) await put(cluster, other, `/namespaces/shop/config/${key}`, { value: 'v' });
+  };
+  await write(0);
+  await until('the first events are delivered', () => delivered().length === 10);
+  receiver.status = null;
+  await write(10);
+  await until('a delivery hangs', () => receiver.requests.at(-1)?.status === null);
+  await leader.kill();
+  receiver.status = 204;
+  await write(20);
+  await until('the last event is delivered', () => delivered().includes('k29'));
+  return { cluster, other, delivered };
+}
 
 test('no event is missing after a leader change, and a restored cluster with another secret is paused until it is resumed', async () => {
   const { cluster, other, delivered } = await killWhileDelivering();
@@ -22,3 +71,10 @@ test('no event is missing after a leader change, and a restored cluster with ano
   await until('the new event is delivered', () => delivered().includes('later'));
   expect(delivered()).toHaveLength(31);
 });
+
+for (const { title, isInstalled, startStore } of casesOf([POSTGRES], [ETCD]))
+  describe.runIf(isInstalled)(title, () => {
+    test('no event is missing after the writer is killed', async () => {
+      expect((await killWhileDelivering(await startStore?.())).delivered()).toEqual(KEYS);
+    });
+  });
