@@ -185,7 +185,7 @@ describe('a client that is generated from the OpenAPI document', () => {
   });
 
   test('compiles, and calls every route', async () => {
-    const cluster = await RealCluster.start();
+    const cluster = await RealCluster.start({ nodes: 1 });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
     const document = (await cluster.api(leader, '/api/v1/openapi.json')).json;
