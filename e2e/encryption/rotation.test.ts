@@ -28,19 +28,16 @@ async function expectRotated(fixture: EncryptionFixture, markers: Markers, befor
 
 for (const log of logsOf(RAFT))
   describe.runIf(log.isInstalled)(log.title, () => {
-    test.each(casesOf([3], [1]))(
-      'a rotation on %i node(s) disrupts no client, and all history is readable without the old key',
-      async (nodes) => {
-        const fixture = await EncryptionFixture.start(log, { nodes, keys: [OLD_KEY] });
-        const markers = await Markers.byEveryRoute(fixture, 'shop');
-        await fixture.fill();
-        const before = await markers.readAll();
-        for (const trace of envelopeTraces(OLD_KEY)) expect(await findStored(fixture, [trace])).not.toEqual([]);
-        await fixture.distribute([OLD_KEY, NEW_KEY]);
-        await expectNoDisruption(fixture, async () => fixture.activate(NEW_KEY).then(async () => fixture.idle()));
-        await expectRotated(fixture, markers, before);
-      },
-    );
+    test.each(casesOf([3], [1]))('a rotation on %i node(s) disrupts no client, and no history needs the old key', async (nodes) => {
+      const fixture = await EncryptionFixture.start(log, { nodes, keys: [OLD_KEY] });
+      const markers = await Markers.byEveryRoute(fixture, 'shop');
+      await fixture.fill();
+      const before = await markers.readAll();
+      for (const trace of envelopeTraces(OLD_KEY)) expect(await findStored(fixture, [trace])).not.toEqual([]);
+      await fixture.distribute([OLD_KEY, NEW_KEY]);
+      await expectNoDisruption(fixture, async () => fixture.activate(NEW_KEY).then(async () => fixture.idle()));
+      await expectRotated(fixture, markers, before);
+    });
 
     test('a new member and a restored backup finish a rotation that was in progress', async () => {
       const fixture = await EncryptionFixture.start(log, { joining: 1, keys: [OLD_KEY] });

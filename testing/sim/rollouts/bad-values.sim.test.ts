@@ -71,10 +71,8 @@ describe('one instance per service gets a value', () => {
       await sim.write('v1', CRASH);
       await sim.listed('held', 3);
       await sim.until('the supervisor has restarted the first in vain', () => sim.pods.some(({ exits }) => exits >= 2));
-      await sim.serve(
-        'v0',
-        sim.pods.filter(({ exits }) => exits === 0),
-      );
+      const held = sim.pods.filter(({ exits }) => exits === 0);
+      await sim.serve('v0', held);
       await sim.write('v2');
       await sim.serve('v2');
       expect(sim.reachedBy('v1')).toHaveLength(1);
