@@ -1,11 +1,11 @@
 import { test } from 'vitest';
 import { casesOf } from '../../scripts/suites.mjs';
-import { crashAtEachStep } from './crashes.ts';
+import { expectToSurviveKills } from './crashes.ts';
 import { ETCD, POSTGRES, RAFT } from './logs.ts';
 
 const replicated = [RAFT, POSTGRES, ETCD].map((log) => ({ log, nodes: 3 }));
 
 for (const { log, nodes } of casesOf([{ log: POSTGRES, nodes: 1 }], replicated))
   test.runIf(log.isInstalled)(`kill -9 of ${nodes} node(s) at each step of a scrub and of a rewrite, ${log.title}`, async () =>
-    crashAtEachStep('all nodes', log, nodes),
+    expectToSurviveKills('all nodes', log, nodes),
   );

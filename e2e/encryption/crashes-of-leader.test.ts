@@ -1,8 +1,8 @@
 import { test } from 'vitest';
-import { crashAtEachStep } from './crashes.ts';
+import { expectToSurviveKills } from './crashes.ts';
 import { logsOf, RAFT } from './logs.ts';
 
 for (const log of logsOf(RAFT))
   test.runIf(log.isInstalled)(`kill -9 of the leader at each step of a scrub and of a rewrite, ${log.title}`, async () =>
-    crashAtEachStep('the leader', log),
+    expectToSurviveKills('the leader', log),
   );

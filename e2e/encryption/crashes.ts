@@ -62,7 +62,7 @@ async function crash(fixture: EncryptionFixture, victims: Victims, step: Step, w
   await fixture.until('all nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === fixture.cluster.nodes.length);
 }
 
-export async function crashAtEachStep(victims: Victims, log: LogKind, nodes = 3): Promise<void> {
+export async function expectToSurviveKills(victims: Victims, log: LogKind, nodes = 3): Promise<void> {
   const fixture = await EncryptionFixture.start(log, { nodes });
   const markers = await Markers.byEveryRoute(fixture, 'shop');
   const before = await markers.readAll();
