@@ -2,7 +2,7 @@
  * Disks that are wiped or damaged: the node stays out, and the others go on. All of it happens to one cluster: damage first, which is
  * repaired, and then more and more disks are lost.
  */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { damageLog, damageState } from '../cluster/damage.ts';
 import { expectFilled, fill } from '../cluster/sample-entries.ts';
@@ -24,7 +24,8 @@ afterAll(async () => {
 
 /** Expects a node with an empty disk to refuse to act as the former member, and to report that everywhere. */
 async function expectWiped(node: NodeProcess): Promise<void> {
-  await until(`${node.id} knows that it was wiped`, () => node.logged('wiped-node').length > 0 && node.logged('listening').length > 0);
+  await until(`${node.id} knows that it was wiped`, () => node.logged('wiped-node').length > 0);
+  await node.listening();
   const ready = await cluster.api(node, '/health/ready', { key: null });
   expect([ready.status, ready.text]).toEqual([503, expect.stringContaining('wiped-node') as unknown]);
   expect((await cluster.api(node, '/health', { key: null })).status).toBe(200);
@@ -53,10 +54,8 @@ test.each([
   expect((await victim.terminate()).code).toBe(0);
   damage(victim);
   victim.start();
-  await until(
-    `${victim.id} is quarantined and listens`,
-    () => victim.logged('replica-quarantined').length > 0 && victim.logged('listening').length > 0,
-  );
+  await until(`${victim.id} is quarantined`, () => victim.logged('replica-quarantined').length > 0);
+  await victim.listening();
   const ready = await cluster.api(victim, '/health/ready', { key: null });
   expect([ready.status, ready.text]).toEqual([503, expect.stringContaining('quarantined') as unknown]);
   for (const headers of [{}, { 'x-confman-min-version': token }, { 'x-confman-consistency': 'linearizable' }]) {
@@ -64,12 +63,16 @@ test.each([
     expect([read.status, read.json['value']]).toEqual([503, undefined]);
   }
   const after = await fill(cluster, `after-${what}`, cluster.others(victim));
-  const status = await until('the cluster page says so', async () => {
-    const found = await cluster.status(leader);
-    expect(found.cluster.verdict).toBe('degraded');
-    expect(found.cluster.reasons).toContainEqual(expect.objectContaining({ code: 'replica-quarantined', node: victim.id }));
-    return found.groups[0]?.members.some(({ node, role }) => node === victim.id && role === 'quarantined') === true ? found : null;
-  });
+  const status = await vi.waitFor(
+    async () => {
+      const found = await cluster.status(leader);
+      expect(found.cluster.verdict).toBe('degraded');
+      expect(found.cluster.reasons).toContainEqual(expect.objectContaining({ code: 'replica-quarantined', node: victim.id }));
+      expect(found.groups[0]?.members).toContainEqual(expect.objectContaining({ node: victim.id, role: 'quarantined' }));
+      return found;
+    },
+    { interval: 250 },
+  );
   expect(status.cluster.canLose).toBe(0);
   for (const node of cluster.others(victim)) await expectFilled(cluster, node, `after-${what}`, { 'x-confman-min-version': after });
   await replaceDisk(leader, victim);

@@ -1,5 +1,5 @@
 /** Members that come, go and get new disks in a cluster of several groups, some of which are on chosen nodes only. */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { RawResponse } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -25,16 +25,18 @@ afterAll(async () => {
 
 /** Every group that is on all nodes has a leader, and these nodes as voters that have applied all of it. */
 async function expectCaughtUp(seenBy: NodeProcess, voters: readonly string[]): Promise<void> {
-  await until(`${voters.join(', ')} vote in every group`, async () => {
-    const groups = (await cluster.status(seenBy)).groups.filter(({ id }) => !(id in CHOSEN));
-    expect(groups.map(({ id }) => id)).toEqual(['default', ...EVERYWHERE]);
-    for (const { leader, commitIndex, members } of groups) {
-      expect(leader).not.toBeNull();
-      expect(members.filter(({ voter }) => voter).map((row) => row.node)).toEqual(voters);
-      expect(members.every(({ appliedIndex }) => appliedIndex === commitIndex)).toBe(true);
-    }
-    return true;
-  });
+  await vi.waitFor(
+    async () => {
+      const groups = (await cluster.status(seenBy)).groups.filter(({ id }) => !(id in CHOSEN));
+      expect(groups.map(({ id }) => id)).toEqual(['default', ...EVERYWHERE]);
+      for (const { leader, commitIndex, members } of groups) {
+        expect(leader).not.toBeNull();
+        expect(members.filter(({ voter }) => voter).map((row) => row.node)).toEqual(voters);
+        expect(members.every(({ appliedIndex }) => appliedIndex === commitIndex)).toBe(true);
+      }
+    },
+    { interval: 250 },
+  );
 }
 
 /** Retries a change while there is no leader, as an administrator would. */
@@ -87,12 +89,14 @@ describe('with groups on chosen nodes, a cluster', () => {
   }
 
   async function votersAre(group: Chosen, names: readonly string[], seenBy: NodeProcess): Promise<void> {
-    await until(`${names.join(', ')} vote in ${group}`, async () => {
-      const { groups } = await cluster.status(seenBy);
-      const voters = groups.find(({ id }) => id === group)?.members.filter(({ voter }) => voter) ?? [];
-      expect(voters.map((row) => row.node).toSorted()).toEqual(names);
-      return true;
-    });
+    await vi.waitFor(
+      async () => {
+        const { groups } = await cluster.status(seenBy);
+        const voters = groups.find(({ id }) => id === group)?.members.filter(({ voter }) => voter) ?? [];
+        expect(voters.map((row) => row.node).toSorted()).toEqual(names);
+      },
+      { interval: 250 },
+    );
   }
 
   test('keeps a node that has the only replica of a group, and says which', async () => {

@@ -25,22 +25,18 @@ afterEach(async () => {
   await cluster?.stop();
 });
 
-/** Retries a change, as an administrator would, if a leader was just elected or the response was lost. */
-async function retryChange(what: string, change: () => Promise<{ readonly status: number; readonly text: string }>): Promise<void> {
-  await until(what, async () => {
-    const { status, text } = await change();
-    if (status === 503) throw new Error(text);
-    expect([status, text]).toEqual([expect.toSatisfy((code: number) => code === 200 || code === 201), text]);
-    return true;
-  });
-}
-
 /** Returns the response to a change once there is a leader to decide on it. */
 async function leaderResponse(what: string, change: () => Promise<RawResponse>): Promise<RawResponse> {
   return until(what, async () => {
     const response = await change();
     return response.status === 503 ? null : response;
   });
+}
+
+/** Retries a change, as an administrator would, if a leader was just elected or the response was lost. */
+async function retryChange(what: string, change: () => Promise<RawResponse>): Promise<void> {
+  const { status, text } = await leaderResponse(what, change);
+  expect([200, 201], text).toContain(status);
 }
 
 async function expectVoters(real: RealCluster, seenBy: NodeProcess, names: readonly string[]): Promise<void> {
@@ -79,7 +75,7 @@ test('grows from one node to three and shrinks to one while clients write, and l
   // Whoever comes first waits for the other: the node, or the administrator.
   n2.start();
   await waitsFor(n2, /n2 is not a member of this cluster yet/);
-  await until('n2 listens', () => n2.logged('listening').length > 0);
+  await n2.listening();
   expect((await real.api(n2, '/cluster', {})).status).toBe(503);
   await retryChange('n2 is added', async () => real.addMember(n1, n2));
   n3.start({ '--cluster-secret': 'a-secret-of-somewhere-else' });

@@ -62,13 +62,9 @@ function tls(): Change {
 /** Waits until every node reports a healthy cluster, with the addresses that the nodes really have. */
 async function settled(): Promise<void> {
   await cluster.ready();
-  for (const node of cluster.nodes) {
-    await until(`${node.id} knows all addresses`, async () => {
-      const addresses = cluster.nodes.map(({ spec: { id, peer, url } }) => ({ id, peer, url }));
-      expect(await cluster.status(node)).toMatchObject({ cluster: { verdict: 'healthy', reasons: [], canLose: 1 }, nodes: addresses });
-      return true;
-    });
-  }
+  const nodes = cluster.nodes.map(({ spec: { id, peer, url } }) => ({ id, peer, url }));
+  const healthy = { cluster: { verdict: 'healthy', reasons: [], canLose: 1 }, nodes };
+  for (const node of cluster.nodes) await expect.poll(async () => cluster.status(node), { interval: 250 }).toMatchObject(healthy);
 }
 
 async function roll(load: Load, ...changes: readonly Change[]): Promise<void> {
