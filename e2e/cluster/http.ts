@@ -1,6 +1,7 @@
 /** Sends single requests, each on its own connection. Nothing is repeated, redirected, decoded or added. */
 import { type IncomingMessage, type OutgoingHttpHeaders, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { until } from '../../testing/harness/until.ts';
 
 export interface RawRequest {
   readonly method?: string | undefined;
@@ -77,4 +78,13 @@ async function collect(response: IncomingMessage): Promise<RawResponse> {
     token: headers['x-confman-token'] ?? '',
     index: Number(version.split(':')[1] ?? Number.NaN),
   };
+}
+
+/** Repeats a request until it succeeds, as a client would while there is no leader. */
+export async function accepted(what: string, send: () => Promise<RawResponse>): Promise<RawResponse> {
+  return until(what, async () => {
+    const response = await send();
+    if (response.status >= 300) throw new Error(response.text);
+    return response;
+  });
 }

@@ -1,16 +1,13 @@
 /** Changes groups and routes of a real cluster for tests. */
 import type { RealCluster } from './cluster.ts';
+import { accepted } from './http.ts';
 import type { NodeProcess } from './node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
 /** Changes the registry. The request is repeated until it succeeds, because a new cluster may still have to raise its level. */
 export async function changeRegistry(cluster: RealCluster, path: string, method: 'POST' | 'PUT' | 'DELETE', body?: unknown): Promise<void> {
-  await until(`${method} ${path}`, async () => {
-    const request = { method, body, headers: { 'x-confman-max-wait': '20s' } };
-    const response = await cluster.api(cluster.nodes[0] as NodeProcess, `/cluster${path}`, request);
-    if (response.status >= 300) throw new Error(response.text);
-    return true;
-  });
+  const request = { method, body, headers: { 'x-confman-max-wait': '20s' } };
+  await accepted(`${method} ${path}`, async () => cluster.api(cluster.nodes[0] as NodeProcess, `/cluster${path}`, request));
 }
 
 /** Resolves when all moves have ended. */

@@ -1,7 +1,7 @@
 /** One order over several groups on real processes whose clocks disagree by seconds. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawResponse } from '../cluster/http.ts';
+import { accepted, type RawResponse } from '../cluster/http.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
@@ -27,12 +27,8 @@ async function lead(group: string, node: string): Promise<void> {
 
 /** A write by somebody who has seen `clock`. */
 async function write(by: NodeProcess, namespace: string, message: string, clock: string | null): Promise<RawResponse> {
-  return until(`${message} is acknowledged`, async () => {
-    const headers = { 'x-confman-max-wait': '20s', 'idempotency-key': message, ...(clock === null ? {} : { 'x-confman-clock': clock }) };
-    const response = await cluster.put(by, namespace, 'k', message, { headers });
-    if (response.status >= 300) throw new Error(response.text);
-    return response;
-  });
+  const headers = { 'x-confman-max-wait': '20s', 'idempotency-key': message, ...(clock === null ? {} : { 'x-confman-clock': clock }) };
+  return accepted(`${message} is acknowledged`, async () => cluster.put(by, namespace, 'k', message, { headers }));
 }
 
 function clockOf(response: RawResponse): string {

@@ -3,6 +3,7 @@ import Consul from 'consul';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
+import { accepted } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -50,11 +51,7 @@ describe('the npm client of Consul', () => {
       value += 1;
       // Applied once however often it is retried: the outcome of a write to a leader that died is unknown.
       const headers = { 'x-confman-max-wait': '20s', 'idempotency-key': `count ${value}` };
-      await until(`${value} is acknowledged`, async () => {
-        const response = await cluster.put(writer, 'followed', 'count', String(value), { headers });
-        if (response.status >= 300) throw new Error(response.text);
-        return true;
-      });
+      await accepted(`${value} is acknowledged`, async () => cluster.put(writer, 'followed', 'count', String(value), { headers }));
     };
     await write();
     const watches = cluster.nodes.map((each, at) => {

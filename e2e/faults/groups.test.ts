@@ -1,10 +1,9 @@
 /** Members that come, go and get new disks in a cluster of several groups, some of which are on chosen nodes only. */
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
-import type { RawResponse } from '../cluster/http.ts';
+import { accepted } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../../testing/harness/until.ts';
 
 const EXIT_REMOVED = 6;
 const EVERYWHERE = ['orders', 'payments', 'stock'];
@@ -39,15 +38,6 @@ async function expectCaughtUp(seenBy: NodeProcess, voters: readonly string[]): P
   );
 }
 
-/** Retries a change while there is no leader, as an administrator would. */
-async function retryChange(what: string, change: () => Promise<RawResponse>): Promise<void> {
-  await until(what, async () => {
-    const { status, text } = await change();
-    if (status >= 300) throw new Error(text);
-    return true;
-  });
-}
-
 test('groups are kept when all nodes are killed at once, and follow a node that joins', async () => {
   const founders = ['n1', 'n2', 'n3'].map(node);
   for (const each of founders) each.start();
@@ -59,7 +49,7 @@ test('groups are kept when all nodes are killed at once, and follow a node that 
   await cluster.ready(founders);
   await expectCaughtUp(node('n1'), ['n1', 'n2', 'n3']);
   node('n4').start();
-  await retryChange('n4 is added', async () => cluster.addMember(node('n1'), node('n4')));
+  await accepted('n4 is added', async () => cluster.addMember(node('n1'), node('n4')));
   await expectCaughtUp(node('n2'), ['n1', 'n2', 'n3', 'n4']);
   await cluster.ready();
   expect(await cluster.voters(node('n4'))).toEqual(['n1', 'n2', 'n3', 'n4']);
@@ -75,7 +65,7 @@ describe('with groups on chosen nodes, a cluster', () => {
   });
 
   async function write(group: Chosen, value: string, by: NodeProcess): Promise<void> {
-    await retryChange(`${group} takes ${value}`, async () =>
+    await accepted(`${group} takes ${value}`, async () =>
       cluster.put(by, group, 'key', value, { headers: { 'x-confman-max-wait': '10s' } }),
     );
   }
@@ -117,7 +107,7 @@ describe('with groups on chosen nodes, a cluster', () => {
     await write('trio', 'before', node('n4'));
     await node('n2').kill();
     await node('n2').wipe();
-    await retryChange('n2 is replaced', async () => cluster.addMember(node('n1'), node('n2'), 'n2'));
+    await accepted('n2 is replaced', async () => cluster.addMember(node('n1'), node('n2'), 'n2'));
     node('n2').start();
     await cluster.ready();
     await votersAre('trio', CHOSEN.trio, node('n1'));
@@ -129,7 +119,7 @@ describe('with groups on chosen nodes, a cluster', () => {
 
   test('removes a node from all groups, even from a group of two that the contacted node has no replica of, which still takes writes', async () => {
     await write('pair', 'before', node('n2'));
-    await retryChange('n4 is removed', async () => cluster.removeMember(node('n2'), 'n4'));
+    await accepted('n4 is removed', async () => cluster.removeMember(node('n2'), 'n4'));
     expect(await node('n4').ended()).toEqual({ code: EXIT_REMOVED, signal: null });
     await expectRead('pair', 'before', node('n3'));
     await write('pair', 'after', node('n2'));

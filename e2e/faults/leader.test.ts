@@ -5,6 +5,7 @@ import type { Entry } from '../../lib/contract/model.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { releaseCluster, takeCluster } from '../cluster/cluster-pool.ts';
+import { accepted } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
@@ -41,10 +42,8 @@ async function successor(): Promise<NodeProcess> {
 }
 
 async function written(node: NodeProcess, key: string, value: string): Promise<string> {
-  return until(`${node.id} takes ${value}`, async () => {
-    const put = await cluster.put(node, namespace, key, value, { headers: { 'idempotency-key': `${key} ${value}` } });
-    return put.status === 200 || put.status === 201 ? put.token : null;
-  });
+  const headers = { 'idempotency-key': `${key} ${value}` };
+  return (await accepted(`${node.id} takes ${value}`, async () => cluster.put(node, namespace, key, value, { headers }))).token;
 }
 
 test('serves no stale value as current after it was paused', async () => {

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
+import { accepted } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { movesEnd } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -10,7 +11,6 @@ let cluster: RealCluster;
 
 beforeAll(async () => {
   cluster = await takeCluster();
-  await cluster.ready();
 });
 
 afterAll(async () => {
@@ -25,10 +25,9 @@ async function registry(node: NodeProcess): Promise<Record<string, unknown>> {
 test('takes a namespace to another group and back under load, and loses nothing when the driver dies', async () => {
   const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
   for (let i = 0; i < 40; i += 1) expect((await cluster.put(n1, 'teams/a', `k${i}`, `v${i}`)).status).toBe(201);
-  const created = await until('the level has risen', async () => {
-    const response = await cluster.api(n2, '/cluster/groups', { method: 'POST', body: { id: 'g' } });
-    return response.status < 300 ? response : null;
-  });
+  const created = await accepted('the level has risen', async () =>
+    cluster.api(n2, '/cluster/groups', { method: 'POST', body: { id: 'g' } }),
+  );
   expect(created.json).toMatchObject({ epoch: 1 });
 
   const load = new AbortController();
@@ -67,28 +66,9 @@ test('takes a namespace to another group and back under load, and loses nothing 
       expect([status, json['value'], json['revision']]).toEqual([200, `v${i}`, 1]);
     }
   }
-  const history = new Map<number, string>();
-  let cursor: string | null = '';
-  while (cursor !== null) {
-    const page: Record<string, unknown> = (
-      await cluster.api(
-        others[0] as NodeProcess,
-        `/namespaces/teams%2Fa/config/counter/history?limit=1000&consistency=linearizable${cursor === '' ? '' : `&cursor=${cursor}`}`,
-      )
-    ).json;
-    for (const row of page['items'] as { revision: number; value: string }[]) history.set(row.revision, row.value);
-    cursor = page['nextCursor'] as string | null;
-  }
-  // The history keeps 100 revisions; of those, every write that was acknowledged is where its response put it.
-  let checked = 0;
-  for (const one of written) {
-    const [revision, value] = one.split(':') as [string, string];
-    const retained = history.get(Number(revision));
-    if (retained === undefined) continue;
-    expect(retained).toBe(value);
-    checked += 1;
-  }
-  expect(checked).toBeGreaterThan(5);
+  const { items } = await cluster.history(others[0] as NodeProcess, 'teams/a', 'counter', { 'x-confman-consistency': 'linearizable' });
+  // Every write that was acknowledged is where its response put it.
+  expect(items.map(({ revision, value }) => `${String(revision)}:${String(value)}`)).toEqual(expect.arrayContaining(written));
 });
 
 test('ends a group that nothing is routed to, also when the driver dies, and finds its history afterwards', async () => {

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest
 import { entryPath, namespacePath } from '../../lib/contract/api-paths.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import type { RawResponse } from '../cluster/http.ts';
+import { accepted, type RawResponse } from '../cluster/http.ts';
 import { SHORT_LOG, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -42,11 +42,8 @@ afterAll(async () => {
 });
 
 async function acknowledged(node: NodeProcess, key: string, value: string): Promise<string> {
-  return until(`${node.id} takes ${value}`, async () => {
-    const headers = { 'idempotency-key': `${namespace} ${key} ${value}`, 'x-confman-max-wait': '2s' };
-    const put = await cluster.put(node, namespace, key, value, { headers });
-    return put.status === 200 || put.status === 201 ? put.token : null;
-  });
+  const headers = { 'idempotency-key': `${namespace} ${key} ${value}`, 'x-confman-max-wait': '2s' };
+  return (await accepted(`${node.id} takes ${value}`, async () => cluster.put(node, namespace, key, value, { headers }))).token;
 }
 
 function cutOff(node: NodeProcess): void {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
 import { formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import type { RawResponse } from '../cluster/http.ts';
+import { accepted, type RawResponse } from '../cluster/http.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
@@ -139,11 +139,9 @@ describe('moves under load', () => {
     for (const [round, group] of targets.entries()) {
       const by = node(round % 3);
       const before = load.acknowledged;
-      await until('the change is taken', async () => {
-        const response = await cluster.api(by, '/cluster/routes', { method: 'PUT', body: { prefix: 'load', group } });
-        if (response.status >= 300) throw new Error(response.text);
-        return true;
-      });
+      await accepted('the change is taken', async () =>
+        cluster.api(by, '/cluster/routes', { method: 'PUT', body: { prefix: 'load', group } }),
+      );
       // The first move runs undisturbed. Then the leader of `default`, which drives moves, is killed, and then another node.
       const leader = await cluster.leader(cluster.nodes);
       const victim = round === 0 ? null : round % 2 === 1 ? leader : (cluster.others(leader)[0] ?? null);

@@ -7,6 +7,7 @@ import { createLog } from '../../server/main/offline/create-log.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
+import { accepted } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { ETCD, POSTGRES, type Store } from '../encryption/logs.ts';
@@ -15,15 +16,8 @@ const KEYS = Array.from({ length: 30 }, (_, at) => `k${at}`);
 const env = { CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' };
 
 async function put(cluster: RealCluster, node: NodeProcess, path: string, body: object): Promise<Readonly<Record<string, unknown>>> {
-  return until(`${path} is written`, async () => {
-    const { status, json, text } = await cluster.api(node, path, {
-      method: 'PUT',
-      body,
-      headers: { 'idempotency-key': Object.keys(body).join() },
-    });
-    if (status >= 300) throw new Error(text);
-    return json;
-  });
+  const request = { method: 'PUT', body, headers: { 'idempotency-key': Object.keys(body).join() } };
+  return (await accepted(`${path} is written`, async () => cluster.api(node, path, request))).json;
 }
 
 /** Kills the delivering node during a delivery. */
