@@ -3,7 +3,7 @@
 import { ChevronRight } from 'lucide-react';
 import { Fragment, type KeyboardEvent, type ReactElement, type ReactNode, useId } from 'react';
 import type { AuditEvent } from '../../lib/contract/model.ts';
-import { Moment } from '../ui/time.tsx';
+import { Moment, useMomentText } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { cx } from '../ui/cx.ts';
 import { tableStyle } from '../ui/table.tsx';
@@ -105,6 +105,7 @@ function Row({
   const action = eventText(event);
   const target = targetText(event);
   const messageId = useId();
+  const momentText = useMomentText();
   return (
     <tr className={cx('relative focus-within:bg-ink/5', open ? 'bg-accent-wash' : tableStyle.row)}>
       <td className={cell}>
@@ -114,7 +115,7 @@ function Row({
           data-event
           onClick={onToggle}
           aria-expanded={open}
-          aria-label={`${action} ${target}, ${event.time}`}
+          aria-label={`${action} ${target}, ${momentText(event.time).short}`}
           aria-describedby={messageId}
           className="-ml-1 inline-flex items-center gap-1 text-left align-middle after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
         >

@@ -88,7 +88,7 @@ function Actions({
   return (
     <div className="flex flex-wrap gap-1.5 pt-1 empty:hidden">
       {move.phase === 'announced' && !move.abort ? (
-        <Button size="sm" variant="danger" aria-label={`Cancel ${move.id}`} onClick={() => onAction({ kind: 'abort', move })}>
+        <Button size="sm" variant="danger" aria-label={`Cancel move ${move.id}`} onClick={() => onAction({ kind: 'abort', move })}>
           Cancel move
         </Button>
       ) : null}

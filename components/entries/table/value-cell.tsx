@@ -198,7 +198,7 @@ function ShownValue({
       tabIndex={tabIndex}
       aria-label={
         value === undefined
-          ? `Missing: add ${cell.required === true ? `${name} (Missing, required)` : name}`
+          ? `${cell.required === true ? 'Missing, required' : 'Missing'}: add ${name}`
           : `Change ${name}, now ${previewOf(value)}`
       }
       onClick={edit}

@@ -23,14 +23,14 @@ export function PaletteButton({ onOpen }: { readonly onOpen: () => void }): Reac
   return (
     <Button
       onClick={onOpen}
-      aria-label="Search and commands"
       aria-keyshortcuts="Control+K Meta+K"
       aria-haspopup="dialog"
       className="text-ink-soft max-sm:border-0 max-sm:bg-transparent max-sm:px-2 max-sm:shadow-none xl:w-52 xl:justify-start"
     >
       <Search aria-hidden />
-      <span className="max-sm:hidden">Search</span>
-      <span className="ml-auto max-xl:hidden">
+      <span className="max-sm:sr-only">Search</span>
+      <span className="sr-only">and commands</span>
+      <span className="ml-auto max-xl:hidden" aria-hidden>
         <Kbd>Ctrl K</Kbd>
       </span>
     </Button>
