@@ -28,6 +28,12 @@ const nextConfig: NextConfig = {
     useTypeScriptCli: true,
     // Small chunks compress badly, and the first load of a page has a budget: what belongs together comes as one.
     turbopackChunking: { minChunkSize: 200_000 },
+    // Modules that are minified one by one compress worse.
+    turbopackMinifyBeforeChunking: false,
+    // These remove unused code from CommonJS modules such as React's, and branches that depend on imported constants.
+    turbopackCjsTreeShaking: true,
+    turbopackCjsScopeHoisting: true,
+    turbopackCrossModuleConstants: true,
     // Unlike the default, this also shortens the names in modules that are imported as a whole.
     turbopackMangleExportNames: true,
   },
