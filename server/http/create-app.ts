@@ -14,6 +14,7 @@ import { requestIdOf } from './request-context.ts';
 import { sendProblem } from './respond.ts';
 import type { ApiRoute } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
+import { limitUnfinishedBodies } from './unfinished-bodies.ts';
 
 const ALL_METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'] as const;
 
@@ -51,6 +52,7 @@ export function createApp<A extends ApiRuntime>(
   app.decorate('relay', relayHandler(app, api));
   acceptBodies(app);
   app.addHook('onRequest', authenticateRequest(api));
+  app.addHook('preParsing', limitUnfinishedBodies());
   app.setErrorHandler((error, request, reply) => {
     sendProblem(api, request, reply, request.caller, error);
   });

@@ -19,6 +19,9 @@ export function entryBodyBytesMax(valueBytesMax: number): number {
 /** Maximum bytes of a batch's body: twice the limit for its keys and values, to leave room for escapes and the JSON around them. */
 export const BATCH_BODY_BYTES_MAX = 2 * BATCH_BYTES_MAX + SMALL_BODY_BYTES_MAX;
 
+/** Maximum memory of all bodies that a node is still receiving, from callers without a credential and with one. */
+export const UNFINISHED_BYTES_MAX = { anonymous: 16 * 1024 * 1024, authenticated: 256 * 1024 * 1024 } as const;
+
 /**
  * Most open connections of the public port, if the process may open enough files for them. It is above `max-waiters` and
  * `max-blocking-queries` together.

@@ -6,6 +6,7 @@ import { afterEach, expect, test } from 'vitest';
 import { IN_PROCESS, until } from '../../testing/harness/until.ts';
 import { TEST_ADMIN_SECRET } from '../engine/testing/test-cluster.ts';
 import { apiFixture } from '../features/testing/api-fixture.ts';
+import { UNFINISHED_BYTES_MAX } from './limits.ts';
 
 const MIB = 2 ** 20;
 const SIGN_IN = 'POST /api/v1/session HTTP/1.1';
@@ -34,7 +35,8 @@ const inChunks = (bytes: number, each: number): Buffer =>
 
 /** Starts the API on a port. The function opens a request whose body does not end, and resolves when the server has read it. */
 async function listening(): Promise<(head: string, chunks: Buffer) => Promise<Socket>> {
-  const { app } = start();
+  const { app, apis } = start();
+  apis.cluster.raiseLevel();
   await app.listen({ host: '127.0.0.1', port: 0 });
   return async (head, chunks) => {
     const accepted = once(app.server, 'connection') as Promise<[Socket]>;
@@ -60,4 +62,48 @@ test.each([
   for (let at = 0; at < count; at += 1) sockets.push(await send(head, chunks));
   expect(liveBytes() - before).toBeLessThan(4 * count * bytes + 2 * MIB);
   expect(sockets.map(({ bytesRead }) => bytesRead)).toEqual(sockets.map(() => 0));
+});
+
+const responseTo = async (socket: Socket): Promise<unknown> => (await once(socket, 'data'))[0];
+
+test.each([
+  ['large', inChunks(60_000, 60_000), 600],
+  ['in tiny chunks', inChunks(250, 1), 600],
+])('many anonymous bodies that are %s stay under a cap, and displace only each other', async (_, chunks, count) => {
+  const send = await listening();
+  const authenticated = await send(CONSUL_PUT, inChunks(10, 10));
+  const before = liveBytes();
+  const oldest = await send(SIGN_IN, chunks);
+  for (let at = 0; at < count; at += 1) await send(SIGN_IN, chunks);
+  const newest = await send(SIGN_IN, inChunks(10, 10));
+  // Both ends of each connection are in this process.
+  expect(liveBytes() - before).toBeLessThan(UNFINISHED_BYTES_MAX.anonymous + count * 16_000);
+  expect(await responseTo(oldest)).toMatch(/^HTTP\/1.1 503 [^]*"code":"too-busy"/);
+  for (const socket of [authenticated, newest]) socket.write('0\r\n\r\n');
+  expect(await responseTo(authenticated)).toMatch(/^HTTP\/1.1 200 /);
+  expect(await responseTo(newest)).toContain('"code":"malformed-json"');
+});
+
+test('authenticated bodies have a cap too', async () => {
+  const send = await listening();
+  const chunks = inChunks(8 * MIB, MIB);
+  const oldest = await send(CONSUL_PUT, chunks);
+  for (let bytes = 0; bytes < UNFINISHED_BYTES_MAX.authenticated; bytes += 8 * MIB) await send(CONSUL_PUT, chunks);
+  expect(await responseTo(oldest)).toMatch(/^HTTP\/1.1 500 [^]*too many request bodies/);
+});
+
+test.each(['ends', 'is too large', 'loses its client'])('a body that %s no longer counts against the cap', async (how) => {
+  const send = await listening();
+  const chunks = inChunks(60_000, 60_000);
+  const oldest = await send(SIGN_IN, inChunks(10, 10));
+  for (let bytes = 0; bytes <= UNFINISHED_BYTES_MAX.anonymous; bytes += 60_000) {
+    const socket = await send(SIGN_IN, chunks);
+    if (how === 'loses its client') socket.destroy();
+    else {
+      socket.write(how === 'ends' ? '0\r\n\r\n' : chunks);
+      await responseTo(socket);
+    }
+  }
+  oldest.write('0\r\n\r\n');
+  expect(await responseTo(oldest)).toContain('"code":"malformed-json"');
 });
