@@ -10,6 +10,7 @@ test('a seed gives the same trace every time', async () => {
     const lines: [string[], string[]] = [[], []];
     const first = await simulate({ seed, kind, trace: (line) => void lines[0].push(line) });
     const second = await simulate({ seed, kind, trace: (line) => void lines[1].push(line) });
+    expect(first.alarm, `seed ${seed}`).toBeNull();
     expect(lines[1]).toEqual(lines[0]);
     expect(second.traceHash).toBe(first.traceHash);
     expect(second.events).toBe(first.events);

@@ -8,7 +8,7 @@ import { fileNameOf } from './file-name.ts';
 import { scanTree } from './scan.ts';
 
 describe('names and a foreign manifest', () => {
-  test('gives every key a file name that fits, and different keys different ones', () => {
+  test('gives every key a file name that fits', () => {
     const key = fc
       .string({ unit: fc.constantFrom('a', '/', '%', '2', 'F', '~', 'ü', '👍', '.'), minLength: 1, maxLength: 256 })
       .filter(isKey);
@@ -19,9 +19,16 @@ describe('names and a foreign manifest', () => {
         expect(name).not.toMatch(/\/|^\.{0,2}$|^\.confman\.json$/);
       }),
     );
-    expect(
-      new Set(['db/url', 'db%2Furl/x', `${'x/'.repeat(120)}a`, `${'x/'.repeat(120)}b`].map((text) => fileNameOf(text, false))).size,
-    ).toBe(4);
+  });
+
+  test('gives different keys with a slash different names, also where these are cut', () => {
+    const start = fc.constantFrom('/', 'x/'.repeat(120));
+    const ends = fc.uniqueArray(fc.string({ unit: fc.constantFrom('/', '%', '%2F', '%25', 'a'), maxLength: 3 }), { minLength: 30 });
+    fc.assert(
+      fc.property(start, ends, (first, rests) => {
+        expect(new Set(rests.map((rest) => fileNameOf(first + rest, false))).size).toBe(rests.length);
+      }),
+    );
   });
 
   test('refuses a manifest that export did not write, and reads the rest', () => {
