@@ -5,15 +5,23 @@
 
 /** The files of the quick suite, by project. @type {Readonly<Record<string, readonly string[]>>} */
 export const QUICK = {
-  unit: ['lib/**/*.test.ts'],
+  unit: [
+    ...['changes', 'client', 'contract'].map((folder) => `lib/${folder}/**/*.test.ts`),
+    ...['auth', 'clock', 'consistency', 'features', 'http', 'log', 'raft', 'replica', 'services', 'shards', 'state'].map(
+      (folder) => `server/${folder}/**/*.test.ts`,
+    ),
+    'scripts/suites.test.ts',
+    'server/libraries/config/settings-doc.test.ts',
+  ],
   cli: ['server/cli/commands/applications/applications.test.ts', 'server/cli/help/reference.test.ts'],
-  sim: ['testing/sim/determinism.sim.test.ts', 'testing/sim/durability.sim.test.ts'],
+  sim: ['testing/sim/determinism.sim.test.ts', 'testing/sim/quick-seeds.sim.test.ts'],
   faults: ['tokens', 'leader', 'moves'].map((name) => `e2e/faults/${name}.test.ts`),
   packages: ['e2e/packages/manual.test.ts'],
 };
 
 /** The files that CI leaves to the nightly run of `--suite all`, and why. @type {Readonly<Record<string, string>>} */
 export const NIGHTLY = {
+  'testing/sim/mutations.sim.test.ts': 'it tests the checkers, not the product',
   'e2e/packages/installed.test.ts': 'it packs the product, which rewrites the build that other tests run',
 };
 

@@ -1,6 +1,5 @@
-// Counts the results in the report of a test stage. Anything that is not clearly a success counts as a failure.
+// Counts the results in the events of a test stage. Anything that is not clearly a success counts as a failure.
 
-import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
 /**
@@ -11,16 +10,13 @@ import { stripVTControlCharacters } from 'node:util';
  * @property {string[]} notes which tests failed and why, why a failure was counted that no test reported, and which tests were left out
  */
 
-/** @typedef {{ status: string, title?: string, ancestorTitles?: string[], failureMessages?: string[] }} AssertionResult */
-
-/** @typedef {{ numPassedTests: number, numFailedTests: number, numPendingTests: number, numTodoTests: number,
- *   testResults: { name: string, status: string, message?: string, assertionResults: AssertionResult[] }[] }} VitestReport */
-
-/** @typedef {{ title: string, ok: boolean, tests: { status: string, results: { errors?: { message?: string }[] }[] }[] }} PlaywrightSpec */
-
-/** @typedef {{ title: string, specs?: PlaywrightSpec[], suites?: PlaywrightSuite[] }} PlaywrightSuite */
-
-/** @typedef {{ stats: { expected: number, unexpected: number, flaky: number, skipped: number }, suites?: PlaywrightSuite[], errors?: { message?: string }[] }} PlaywrightReport */
+/**
+ * @typedef {object} TestEvent a line that `reporter.mjs` has written
+ * @property {readonly string[]} path a file, and the titles of a test in it
+ * @property {'running' | 'passed' | 'failed' | 'skipped' | 'ended'} status `ended` is a file without errors outside its tests
+ * @property {string} [message]
+ * @property {number} [ms]
+ */
 
 /** Most failed tests that are named at the end of a stage. Its output has all of them. */
 const NAMED_MAX = 20;
@@ -28,15 +24,13 @@ const NAMED_MAX = 20;
 /** Lines of a failure message that are shown. They usually include the expected and the actual value. */
 const LINES_MAX = 8;
 
-/** @typedef {{ path: readonly string[], message: string }} Failure */
-
 /**
  * Names failed tests, so that whoever has only the end of the output knows what to look for.
  *
- * @param {readonly Failure[]} failures
+ * @param {readonly TestEvent[]} failures
  */
 function failureNotes(failures) {
-  const notes = failures.slice(0, NAMED_MAX).map(({ path, message }) => {
+  const notes = failures.slice(0, NAMED_MAX).map(({ path, message = '' }) => {
     const lines = stripVTControlCharacters(message).split('\n').slice(0, LINES_MAX);
     return [path.join(' › '), ...lines.map((line) => `  ${line}`)].join('\n').trimEnd();
   });
@@ -44,81 +38,44 @@ function failureNotes(failures) {
 }
 
 /**
- * @param {VitestReport} report
- * @returns {Tally}
- */
-export function tallyVitest(report) {
-  const broken = report.testResults.filter(
-    (file) => file.status === 'failed' && !file.assertionResults.some((test) => test.status === 'failed'),
-  );
-  return {
-    passed: report.numPassedTests,
-    failed: report.numFailedTests + broken.length,
-    skipped: report.numPendingTests + report.numTodoTests,
-    notes: [
-      ...failureNotes(
-        report.testResults.flatMap(({ name, assertionResults }) =>
-          assertionResults
-            .filter(({ status }) => status === 'failed')
-            .map(({ title = '', ancestorTitles = [], failureMessages = [] }) => ({
-              path: [basename(name), ...ancestorTitles, title],
-              message: failureMessages[0] ?? '',
-            })),
-        ),
-      ),
-      ...broken.map((file) => `${file.name} did not load: ${file.message?.split('\n')[0] ?? 'no reason given'}`),
-      ...skippedNotes(report.testResults.flatMap((file) => file.assertionResults)),
-    ],
-  };
-}
-
-/**
- * Returns the tests that cannot run on this machine, by their outermost title, which says what they need.
+ * Names the tests that cannot run on this machine by their outermost title, which says what they need.
  *
- * @param {readonly AssertionResult[]} tests
+ * @param {readonly TestEvent[]} skipped
  */
-function skippedNotes(tests) {
-  /** @type {Map<string, number>} */
+function skippedNotes(skipped) {
+  /** @type {Map<string | undefined, number>} */
   const counts = new Map();
-  for (const { status, title = '', ancestorTitles = [] } of tests) {
-    if (status !== 'skipped' && status !== 'pending') continue;
-    const needs = ancestorTitles[0] ?? title;
-    counts.set(needs, (counts.get(needs) ?? 0) + 1);
-  }
+  for (const { path } of skipped) counts.set(path[1], (counts.get(path[1]) ?? 0) + 1);
   return [...counts].map(([needs, count]) => `${count} not run: ${needs}`);
 }
 
 /**
- * @param {readonly PlaywrightSuite[]} suites
- * @param {readonly string[]} above
- * @returns {Failure[]}
+ * Returns the tests that have not ended, and the files that have not ended although none of their tests runs.
+ *
+ * @param {readonly TestEvent[]} events
+ * @returns {TestEvent[]}
  */
-function failuresOf(suites, above = []) {
-  return suites.flatMap(({ title, specs = [], suites: inner = [] }) => {
-    const path = [...above, title];
-    const failed = specs.filter(({ ok, tests }) => !ok || tests.some(({ status }) => status === 'flaky'));
-    return [
-      ...failed.map((spec) => ({
-        path: [...path, spec.title],
-        message: spec.tests.flatMap(({ results }) => results).find(({ errors = [] }) => errors.length > 0)?.errors?.[0]?.message ?? '',
-      })),
-      ...failuresOf(inner, path),
-    ];
-  });
+function unfinished(events) {
+  const last = new Map(events.map((event) => [event.path.join('\n'), event]));
+  const running = [...last.values()].filter(({ status }) => status === 'running');
+  return running
+    .filter(({ path }) => path.length > 1 || !running.some((other) => other.path.length > 1 && other.path[0] === path[0]))
+    .map((event) => ({ ...event, message: 'was still running' }));
 }
 
 /**
- * Counts the results of Playwright. A test that passed only at the second attempt counts as failed.
- *
- * @param {PlaywrightReport} report
+ * @param {readonly TestEvent[]} events
  * @returns {Tally}
  */
-export function tallyPlaywright({ stats, suites = [], errors = [] }) {
+export function tallyEvents(events) {
+  const withStatus = (/** @type {TestEvent['status']} */ wanted) => events.filter(({ status }) => status === wanted);
+  const failures = [...unfinished(events), ...withStatus('failed')];
+  const skipped = withStatus('skipped');
   return {
-    passed: stats.expected,
-    failed: stats.unexpected + stats.flaky + errors.length,
-    skipped: stats.skipped,
-    notes: [...failureNotes(failuresOf(suites)), ...errors.map((error) => error.message?.split('\n')[0] ?? 'an error without a message')],
+    passed: withStatus('passed').length,
+    failed: failures.length,
+    skipped: skipped.length,
+    notes: [...failureNotes(failures), ...skippedNotes(skipped)],
   };
 }
 
@@ -126,12 +83,11 @@ export function tallyPlaywright({ stats, suites = [], errors = [] }) {
  * Compares a tally with the way in which the program ended. It counts a failure if the program failed although all tests passed, or if no
  * test ran.
  *
- * @param {Tally | null} tally null if there is no report
+ * @param {Tally} tally
  * @param {number | string | null} exitStatus exit status, or the signal that ended the program
  * @returns {Tally}
  */
 export function reconcile(tally, exitStatus) {
-  if (tally === null) return { passed: 0, failed: 1, skipped: 0, notes: [`no report was left (ended with ${exitStatus})`] };
   const withFailure = (/** @type {string} */ note) => ({ ...tally, failed: tally.failed + 1, notes: [...tally.notes, note] });
   if (tally.passed + tally.failed === 0) return withFailure(`it ran no test (ended with ${exitStatus})`);
   if (exitStatus !== 0 && tally.failed === 0) return withFailure(`it ended with ${exitStatus} although no test failed`);

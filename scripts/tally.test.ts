@@ -1,78 +1,57 @@
-import { describe, expect, test } from 'vitest';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
 
-import { closingLine, failSkipped, reconcile, tallyPlaywright, tallyVitest } from './tally.mjs';
+import { until } from '../testing/harness/until.ts';
+import { ROOT, WORK_DIR } from './install.mjs';
+import { signalGroup } from './process-group.mjs';
+import { closingLine, failSkipped, reconcile, tallyEvents, type TestEvent } from './tally.mjs';
 
 const GREEN = { passed: 3, failed: 0, skipped: 0, notes: [] };
 
-const FAILED = {
-  status: 'failed',
-  title: 'keeps records',
-  ancestorTitles: ['a log'],
-  failureMessages: ['\u001B[31mexpected 1\u001B[39m\nto be 2'],
-};
-
-describe('tallyVitest', () => {
-  test('counts a file that did not load as a failure', () => {
-    const report = {
-      numPassedTests: 2,
-      numFailedTests: 1,
-      numPendingTests: 0,
-      numTodoTests: 0,
-      testResults: [
-        { name: 'a.test.ts', status: 'failed', assertionResults: [FAILED, { status: 'passed' }] },
-        { name: 'b.test.ts', status: 'passed', assertionResults: [{ status: 'passed' }] },
-        { name: 'c.test.ts', status: 'failed', message: 'no such module\nat …', assertionResults: [] },
-      ],
-    };
-    expect(tallyVitest(report)).toEqual({
-      passed: 2,
-      failed: 2,
-      skipped: 0,
-      notes: ['a.test.ts › a log › keeps records\n  expected 1\n  to be 2', 'c.test.ts did not load: no such module'],
-    });
-  });
-
-  test('names only some of very many failed tests', () => {
-    const report = {
-      numPassedTests: 0,
-      numFailedTests: 500,
-      numPendingTests: 0,
-      numTodoTests: 0,
-      testResults: [{ name: 'a.test.ts', status: 'failed', assertionResults: Array.from({ length: 500 }, () => FAILED) }],
-    };
-    const { notes } = tallyVitest(report);
-    expect([notes.length, notes.at(-1)]).toEqual([21, '480 more failed']);
-  });
-
-  test('says what was needed by tests that were left out', () => {
-    const skipped = { status: 'skipped', title: 'keeps records', ancestorTitles: ['with a database', 'a log'] };
-    const report = {
-      numPassedTests: 1,
-      numFailedTests: 0,
-      numPendingTests: 2,
-      numTodoTests: 0,
-      testResults: [{ name: 'a.test.ts', status: 'passed', assertionResults: [skipped, { status: 'passed' }, skipped] }],
-    };
-    expect(tallyVitest(report)).toEqual({ passed: 1, failed: 0, skipped: 2, notes: ['2 not run: with a database'] });
-  });
+test('a run of Vitest that is killed leaves its results so far, and names what was still running', async () => {
+  const root = mkdtempSync(join(WORK_DIR, 'tally-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const files = {
+    'vitest.config.mjs': 'export default { test: { globals: true, testTimeout: 0 } };',
+    'broken.test.js': "throw new Error('no such module');",
+    'hangs.test.js': `test('passes', () => {});
+      test('fails', () => { throw new Error('no record'); });
+      describe.runIf(false)('with a database', () => { test('reads', () => {}); });
+      test('hangs', () => new Promise(() => {}));`,
+    events: '',
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(root, name), text);
+  const args = ['run', '--maxWorkers=2', `--reporter=${join(ROOT, 'scripts/reporter.mjs')}`];
+  const env = { PATH: process.env['PATH'], NODE_ENV: 'test', CONFMAN_TEST_EVENTS: join(root, 'events') } as const;
+  const child = spawn(join(ROOT, 'node_modules/.bin/vitest'), args, { cwd: root, env, detached: true, stdio: 'ignore' });
+  const recorded = (): string => readFileSync(env.CONFMAN_TEST_EVENTS, 'utf8');
+  try {
+    await until('it hangs', () => recorded().includes('"hangs"') && recorded().includes('no such module'));
+  } finally {
+    signalGroup(child.pid!, 'SIGKILL');
+    await once(child, 'exit');
+  }
+  const events = recorded().trim().split('\n');
+  const { notes, ...counts } = tallyEvents(events.map((line) => JSON.parse(line) as TestEvent));
+  expect(counts).toEqual({ passed: 1, failed: 3, skipped: 1 });
+  expect(notes.map((note) => note.replace(/^.*\//, '')).toSorted()).toEqual([
+    '1 not run: with a database',
+    'broken.test.js\n  no such module',
+    'hangs.test.js › fails\n  no record',
+    'hangs.test.js › hangs\n  was still running',
+  ]);
 });
 
-describe('tallyPlaywright', () => {
-  test('counts a flaky test and an error outside tests as failures', () => {
-    const report = { stats: { expected: 5, unexpected: 1, flaky: 1, skipped: 2 }, errors: [{ message: 'no browser' }] };
-    expect(tallyPlaywright(report)).toEqual({ passed: 5, failed: 3, skipped: 2, notes: ['no browser'] });
-  });
+test('names a file that hangs outside its tests', () => {
+  expect(tallyEvents([{ path: ['a.test.ts'], status: 'running' }]).notes).toEqual(['a.test.ts\n  was still running']);
+});
 
-  test('names the tests that failed, and those that passed only at the second attempt', () => {
-    const results = [{ errors: [{ message: 'no button' }] }, { errors: [] }];
-    const spec = (title: string, ok: boolean, status: string) => ({ title, ok, tests: [{ status, results }] });
-    const specs = [spec('opens', false, 'unexpected'), spec('closes', true, 'flaky'), spec('stays', true, 'expected')];
-    const report = {
-      stats: { expected: 1, unexpected: 1, flaky: 1, skipped: 0 },
-      suites: [{ title: 'a.spec.ts', suites: [{ title: 'a page', specs }] }],
-    };
-    expect(tallyPlaywright(report).notes).toEqual(['a.spec.ts › a page › opens\n  no button', 'a.spec.ts › a page › closes\n  no button']);
-  });
+test('names only some of very many failed tests', () => {
+  const { notes } = tallyEvents(Array.from({ length: 500 }, () => ({ path: ['a.test.ts', 'fails'], status: 'failed' })));
+  expect([notes.length, notes.at(-1)]).toEqual([21, '480 more failed']);
 });
 
 describe('reconcile', () => {
@@ -90,7 +69,6 @@ describe('reconcile', () => {
     { when: 'the runner was killed', tally: GREEN, ending: 'SIGKILL' },
     { when: 'it ran no test', tally: { ...GREEN, passed: 0 }, ending: 0 },
     { when: 'it only skipped tests', tally: { ...GREEN, passed: 0, skipped: 4 }, ending: 0 },
-    { when: 'it left no report', tally: null, ending: 0 },
   ])('counts one failure when $when', ({ tally, ending }) => {
     const { failed, notes } = reconcile(tally, ending);
     expect(failed).toBe(1);

@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -16,13 +16,19 @@ import { ensureParsers } from './parsers.mjs';
 import { signalGroup } from './process-group.mjs';
 import { ensureStores } from './stores.mjs';
 import { chosenSuite } from './suites.mjs';
-import { closingLine, failSkipped, reconcile, tallyPlaywright, tallyVitest } from './tally.mjs';
+import { closingLine, failSkipped, reconcile, tallyEvents } from './tally.mjs';
 
 /** @typedef {import('./stages.mjs').Stage} Stage */
 /** @typedef {import('./tally.mjs').Tally} Tally */
 /** @typedef {{ title: string, seconds: number, tally: Tally }} Outcome */
 
 const REPORTS = join(WORK_DIR, 'reports');
+const REPORTER = join(ROOT, 'scripts', 'reporter.mjs');
+
+/** Time after which a run hangs. `.ci/run` gives its two suites one deadline, in CONFMAN_TEST_DEADLINE. */
+const MINUTES_MAX = { quick: 75, long: 75, all: 240 };
+/** Aborted at the deadline. */
+const deadline = new AbortController();
 
 /** @type {Tally} */
 const PASSED = { passed: 1, failed: 0, skipped: 0, notes: [] };
@@ -54,7 +60,7 @@ let isCompiling = false;
  * @param {number | 'inherit'} output
  * @returns {Promise<number | string>} exit status, or what ended it
  */
-async function run([program = '', ...args], env, { minutesMax, beside: mode }, output) {
+async function run([program = '', ...args], env, { beside: mode }, output) {
   const path = program === 'node' ? process.execPath : join(ROOT, 'node_modules', '.bin', program);
   // A group of its own, so that a stage that hangs is ended with all the nodes it has started.
   const child = spawn(path, args, { cwd: ROOT, stdio: ['ignore', output, output], detached: true, env: { ...process.env, ...env } });
@@ -67,32 +73,28 @@ async function run([program = '', ...args], env, { minutesMax, beside: mode }, o
   // CPU-bound background stages get the lowest priority.
   if (mode === 'computes' && output !== 'inherit') prioritize(group, constants.priority.PRIORITY_LOW);
   else if (isCompiling && output === 'inherit') prioritize(group, constants.priority.PRIORITY_BELOW_NORMAL);
-  let timedOut = false;
-  const timer = setTimeout(() => {
-    timedOut = true;
-    signalGroup(group, 'SIGKILL');
-  }, minutesMax * 60_000);
   try {
     const [status, signal] = /** @type {[number | null, string | null]} */ (await once(child, 'exit'));
-    return timedOut ? `the limit of ${minutesMax} minutes` : (status ?? signal ?? 'no status');
+    return deadline.signal.aborted ? 'the deadline' : (status ?? signal ?? 'no status');
   } finally {
-    clearTimeout(timer);
     signalGroup(group, 'SIGKILL');
     groups.delete(group);
   }
 }
 
-/** @param {string} file */
-function readReport(file) {
-  try {
-    return /** @type {unknown} */ (JSON.parse(readFileSync(file, 'utf8')));
-  } catch {
-    return null;
-  }
-}
+/** Whether a skipped test fails, as it does in the long suite and with `--strict`. */
+let isStrict = false;
 
-/** In the long suite, a skipped test fails. @param {Tally} tally */
-const strictly = (tally) => (chosenSuite() === 'long' ? failSkipped(tally) : tally);
+/**
+ * @param {string} file
+ * @param {number | string} exitStatus
+ */
+function tallyOf(file, exitStatus) {
+  // The last line is empty, or was cut off by a kill.
+  const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
+  const tally = reconcile(tallyEvents(lines.map((line) => /** @type {import('./tally.mjs').TestEvent} */ (JSON.parse(line)))), exitStatus);
+  return isStrict ? failSkipped(tally) : tally;
+}
 
 /**
  * @param {Stage} stage
@@ -100,9 +102,11 @@ const strictly = (tally) => (chosenSuite() === 'long' ? failSkipped(tally) : tal
  * @returns {Promise<Tally>}
  */
 async function runStage(stage, output) {
-  const file = join(REPORTS, `${chosenSuite()}-${stage.name}.json`);
-  rmSync(file, { force: true });
+  if (deadline.signal.aborted) return failed('not run before the deadline');
+  const file = join(REPORTS, `${chosenSuite()}-${stage.name}.jsonl`);
   const ports = output === 'inherit' || stage.ports === undefined ? {} : { TEST_PORTS: String(stage.ports) };
+  const env = { CONFMAN_BUILD: 'none', CONFMAN_TEST_EVENTS: file, ...ports };
+  writeFileSync(file, '');
   switch (stage.kind) {
     case 'check': {
       const exitStatus = await run(stage.command, {}, stage, output);
@@ -114,18 +118,14 @@ async function runStage(stage, output) {
       return exitStatus === 0 ? PASSED : failed(`it ended with ${exitStatus}`);
     }
     case 'vitest': {
-      const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
-      const exitStatus = await run([...stage.command, ...reporters], { CONFMAN_BUILD: 'none', ...ports }, stage, output);
-      const report = /** @type {import('./tally.mjs').VitestReport | null} */ (readReport(file));
-      return strictly(reconcile(report === null ? null : tallyVitest(report), exitStatus));
+      const projects = (stage.projects ?? [stage.name]).map((name) => `--project=${name}`);
+      const workers = stage.workers === undefined ? {} : { VITEST_MAX_WORKERS: String(stage.workers) };
+      const command = [...stage.command, ...projects, '--reporter=default', `--reporter=${REPORTER}`];
+      return tallyOf(file, await run(command, { ...env, ...workers }, stage, output));
     }
-    case 'playwright': {
+    case 'playwright':
       ensureChromium();
-      const env = { CONFMAN_BUILD: 'none', PLAYWRIGHT_JSON_OUTPUT_FILE: file, ...ports };
-      const exitStatus = await run([...stage.command, '--reporter=list,json'], env, stage, output);
-      const report = /** @type {import('./tally.mjs').PlaywrightReport | null} */ (readReport(file));
-      return strictly(reconcile(report === null ? null : tallyPlaywright(report), exitStatus));
-    }
+      return tallyOf(file, await run([...stage.command, `--reporter=list,${REPORTER}`], env, stage, output));
     default:
       throw new Error(`a stage of unknown kind: ${stage.name}`);
   }
@@ -181,12 +181,15 @@ function describe({ title, seconds, tally }) {
   return `${tally.failed > 0 ? '✗' : '✓'} ${title.padEnd(28)} ${counts.padEnd(32)} ${seconds.toFixed(1).padStart(7)} s${notes}`;
 }
 
-const USAGE = 'usage: npm test [-- --suite quick|long|all] [--only STAGE,STAGE]';
+const USAGE = 'usage: npm test [-- --suite quick|long|all] [--only STAGE,STAGE] [--strict]';
 
 /** @param {string[]} args */
 function optionsOf(args) {
   try {
-    return parseArgs({ args, options: { suite: { type: 'string', default: 'quick' }, only: { type: 'string' } } }).values;
+    return parseArgs({
+      args,
+      options: { suite: { type: 'string', default: 'quick' }, only: { type: 'string' }, strict: { type: 'boolean' } },
+    }).values;
   } catch {
     throw new SetupError(USAGE);
   }
@@ -194,20 +197,30 @@ function optionsOf(args) {
 
 /** @param {string[]} args */
 function choiceOf(args) {
-  const { suite: requested, only } = optionsOf(args);
+  const { suite: requested, only, strict } = optionsOf(args);
   const suite = /** @type {const} */ (['quick', 'long', 'all']).find((known) => known === requested);
   if (suite === undefined) throw new SetupError(USAGE);
-  // `--only` selects static analysis in any suite.
+  // `--only` selects static analysis in any suite, and single projects of a stage that has several.
   const stages = only === undefined ? STAGES[suite] : [...new Set([...ANALYSIS, ...STAGES[suite]])];
-  const known = stages.map(({ name }) => name);
+  const known = stages.flatMap(({ name, projects = [] }) => [name, ...projects]);
   // `tidy` is the name that the stage has in version 0.1.0.
   const names = only?.split(',').map((name) => (name === 'tidy' ? 'architecture' : name)) ?? known;
   if (names.some((name) => !known.includes(name)))
     throw new SetupError(`${USAGE}; the stages of the ${suite} suite are ${known.join(', ')}`);
-  const chosen = stages.filter(({ name }) => names.includes(name));
-  const builds = chosen.some(({ needs }) => needs === 'build');
-  return { suite, stages: stages.filter((stage) => chosen.includes(stage) || (stage === BUILD && builds)) };
+  const chosen = stages.flatMap((stage) => {
+    const projects = stage.projects?.filter((name) => names.includes(name)) ?? [];
+    return names.includes(stage.name) ? [stage] : projects.length > 0 ? [{ ...stage, projects }] : [];
+  });
+  const lacksBuild = chosen.some(({ needs }) => needs === 'build') && !chosen.includes(BUILD);
+  return { suite, stages: lacksBuild ? [BUILD, ...chosen] : chosen, strict: strict ?? suite === 'long' };
 }
+
+/**
+ * Waits for an installation until the deadline.
+ * @param {Promise<unknown>} installation
+ */
+const installed = async (installation) =>
+  Promise.race([installation.then(() => PASSED), once(deadline.signal, 'abort').then(() => failed('it ended with the deadline'))]);
 
 /**
  * @param {readonly Stage[]} stages
@@ -216,7 +229,7 @@ function choiceOf(args) {
 async function runAll(stages) {
   // npm waits for the network for much of its time.
   const packages = await runAndPrint('installation', async () =>
-    Promise.all([ensurePackages(), ...(chosenSuite() === 'quick' ? [] : [ensureStores(), ensureParsers()])]).then(() => PASSED),
+    installed(Promise.all([ensurePackages(), ...(chosenSuite() === 'quick' ? [] : [ensureStores(), ensureParsers()])])),
   );
   if (packages.tally.failed > 0) return [packages];
 
@@ -225,7 +238,7 @@ async function runAll(stages) {
   const background = [];
   // SQLite is compiled on one processor while the other does what can be done without it.
   isCompiling = !isCompiled();
-  const compilation = timed('compiled packages', async () => ensureInstalled().then(() => PASSED)).finally(() => {
+  const compilation = timed('compiled packages', async () => installed(ensureInstalled())).finally(() => {
     isCompiling = false;
   });
   let isInstalled = false;
@@ -268,13 +281,21 @@ for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
 
 try {
   checkNode();
-  const { suite, stages } = choiceOf(process.argv.slice(2));
+  const { suite, stages, strict } = choiceOf(process.argv.slice(2));
+  isStrict = strict;
+  const deadlineMs = 1000 * Number(process.env['CONFMAN_TEST_DEADLINE'] ?? Date.now() / 1000 + 60 * MINUTES_MAX[suite]);
+  setTimeout(() => {
+    deadline.abort();
+    for (const group of groups) signalGroup(group, 'SIGKILL');
+  }, deadlineMs - Date.now()).unref();
   process.env['CONFMAN_SUITE'] = suite;
   mkdirSync(REPORTS, { recursive: true });
   const outcomes = await runAll(stages);
   const tallies = outcomes.map(({ tally }) => tally);
   console.log(`\n── summary\n${outcomes.map(describe).join('\n')}\n\n${closingLine(tallies)}`);
   process.exitCode = tallies.some((tally) => tally.failed > 0) ? 1 : 0;
+  // An installation may still hang.
+  if (deadline.signal.aborted) process.stdout.write('', () => process.exit());
 } catch (error) {
   if (!(error instanceof SetupError)) throw error;
   console.error(error.message);

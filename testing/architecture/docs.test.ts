@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { NIGHTLY } from '../../scripts/suites.mjs';
 import { isCode, isTest, readTree, ROOT } from './source-tree.ts';
 
 const tree = readTree();
@@ -58,6 +59,19 @@ function* testsNamed(from: string, line: string): Iterable<{ readonly file: stri
   }
 }
 
+/** Returns the rows of the tables whose last column is headed "Test" or "Tests", with the test files that they cite. */
+function promisesIn(from: string, text: string): { readonly row: string; readonly cited: readonly string[] }[] {
+  const rows = [...text.matchAll(/^\|.*\| Tests? \|\n\|[-|: ]+\n((?:\|.*\n)+)/gm)].flatMap(([, body = '']) => body.trimEnd().split('\n'));
+  const folder = `${posix.dirname(from)}/`;
+  return rows.map((row) => {
+    const names = [...row.matchAll(/[`[]([\w./-]+(?:\.test|\.spec|-suite)\.tsx?)[`\]]/g)].map(([, name = '']) => name);
+    const cited = names.flatMap((name) =>
+      TOP.test(name) ? [name] : [...tree.keys()].filter((path) => path === posix.join(folder, name) || path.endsWith(`/${name}`)),
+    );
+    return { row: `${from}: ${row.slice(0, 80)}`, cited };
+  });
+}
+
 /** Returns the first group of every match in the prose of the chosen documents. */
 function matchesIn(chosen: RegExp, pattern: RegExp): { readonly from: string; readonly match: string }[] {
   return documents
@@ -106,6 +120,16 @@ describe('documents', () => {
     const absent = named.filter(({ file, name }) => !textOf(file).includes(name));
     expect(absent).toEqual([]);
     expect(named.length).toBeGreaterThan(10);
+  });
+
+  test('cite a test that CI runs for every promise', () => {
+    const isInCi = (path: string): boolean => !(path in NIGHTLY) && !path.startsWith('e2e/packages/trials/');
+    // The README of a module may name the tests beside it by their titles alone.
+    const rows = documents.flatMap(([from, text]) =>
+      promisesIn(from, text).filter(({ cited }) => from.startsWith('docs/') || cited.length > 0),
+    );
+    expect(rows.filter(({ cited }) => !cited.some(isInCi)).map(({ row }) => row)).toEqual([]);
+    expect(rows.length).toBeGreaterThan(100);
   });
 
   test('list exactly the existing metrics in docs/reference/metrics.md', () => {
