@@ -27,7 +27,7 @@ export async function resolveWrite(
   const changes = operations.flatMap(({ op, key }): LayerChange<LayerEntry>[] =>
     op === 'put' ? [{ op, entry: { namespace, key } }] : op === 'delete' ? [{ op, namespace, key }] : [],
   );
-  return resolveIn(consumer, { sources, entries: layers.flat() }, changes);
+  return resolveIn<LayerEntry>(consumer, { sources, entries: layers.flat() }, changes);
 }
 
 /** The inherited entries that puts would override, by key. */
