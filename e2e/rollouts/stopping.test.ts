@@ -10,11 +10,10 @@ import { must } from '../../lib/kernel/assert.ts';
 import { shellWord } from '../../server/cli/shell-word.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
-import { Deployment, HTTP_PROBE, setFault, trigger } from './deployment.ts';
+import { Deployment, HTTP_PROBE, setFailing, trigger } from './deployment.ts';
 import { CLI, Fleet } from './fleet.ts';
-import { mostAtOnce } from './outages.ts';
 import { get, type Pod } from './pod.ts';
-import { sendToReady, PROPAGATION_MS } from './service.ts';
+import { mostAtOnce, sendToReady, PROPAGATION_MS } from './service.ts';
 
 let cluster: RealCluster;
 beforeAll(async () => {
@@ -142,9 +141,9 @@ test.concurrent('a drain keeps the program serving and alive, and ends when it e
   };
 
   await until('the pod is ready', async () => isReady(pod));
-  setFault([pod], 'fails');
+  setFailing(pod, true);
   await until('readiness follows the health check', async () => !(await isReady(pod)));
-  setFault([pod], 'fails', false);
+  setFailing(pod, false);
 
   await drainFor('better');
   expect([await isReady(pod), await get(`${pod.spec.livenessUrl}`), await get(pod.spec.url)]).toEqual([false, 'ok\n', 'crash-later']);
@@ -165,4 +164,14 @@ test.concurrent('a program that has never been ready is not drained', async ({ e
   expect(await isReady(pod)).toBe(false);
   await fleet.client.config.put(fleet.namespace, 'v', { value: 'better' });
   await web.serve('better');
+});
+
+test.concurrent('a program that starts more slowly than its liveness probe allows is not killed in a restart', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const web = await Deployment.open(cluster, onTestFinished);
+  await web.add(1, { env: { WARM_UP_MS: '6000' } });
+  expect((await web.fleet.put('better', '--bake', '1s')).code).toBe(0);
+  expect(web.pods).toMatchObject([{ values: ['good', 'better'], livenessKills: 0 }]);
 });
