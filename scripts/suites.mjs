@@ -22,6 +22,7 @@ export const QUICK = {
 /** The files that CI leaves to the nightly run of `--suite all`, and why. @type {Readonly<Record<string, string>>} */
 export const NIGHTLY = {
   'testing/sim/mutations.sim.test.ts': 'it tests the checkers, not the product',
+  'testing/sim/rollouts/mutants.sim.test.ts': 'it tests the checkers, not the product',
   'e2e/packages/installed.test.ts': 'it packs the product, which rewrites the build that other tests run',
 };
 

@@ -5,7 +5,8 @@ import { MUTANTS } from './mutants.ts';
 import type * as Runs from './runs.ts';
 import { testSeeds } from './test-seeds.ts';
 
-const SEEDS = { from: 201, count: 20 };
+/** Two of them change the members. */
+const SEEDS = { from: 21, count: 20 };
 
 testSeeds(SEEDS.from, SEEDS.count);
 

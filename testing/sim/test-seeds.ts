@@ -1,11 +1,8 @@
-/** Shared by the seed test files, which run in parallel, one per worker. */
+/** Shared by the seed test files. */
 import { expect, test } from 'vitest';
 import { loadBundled } from './bundled.ts';
 import type { ProfileOverrides } from './profile.ts';
 import type * as Runs from './runs.ts';
-
-/** Both files together have twice as many seeds as the hardest mutant needs. */
-export const SEEDS_PER_FILE = 100;
 
 const LINES = 60;
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { casesOf } from '../../../scripts/suites.mjs';
 import { loadBundled } from '../bundled.ts';
 import { loadMutant } from '../mutant-simulation.ts';
 import type * as Simulation from './log-simulation.ts';
@@ -53,7 +54,7 @@ describe('a shared log', () => {
 });
 
 describe('the checkers of the shared log detect', () => {
-  for (const mutant of LOG_MUTANTS) {
+  for (const mutant of casesOf(LOG_MUTANTS.slice(0, 1), LOG_MUTANTS.slice(1))) {
     test(`${mutant.name} (${mutant.rule})`, async ({ annotate }) => {
       const { simulateLog } = await loadMutant<typeof Simulation>('testing/sim/external-log/log-simulation.ts', mutant);
       const others: string[] = [];
