@@ -74,7 +74,7 @@ export function useComparison({ kind, from, to }: Sides, at: string | null): Com
   const [before, after] = [left, right].map(({ entries, error }) => (isEmpty(error) ? NO_ENTRIES : entries));
   const rows = useMemo(
     () => (before === undefined || after === undefined ? null : compare(before, after)),
-    // oxlint-disable-next-line react/exhaustive-deps -- `compare` changes only with the policies
+    // oxlint-disable-next-line react/exhaustive-deps, react/memo-dependencies -- `compare` changes only with the policies
     [before, after, fromPolicy, toPolicy, isRestore],
   );
   const unreadySides = [left, right].filter(({ state, error }) => (state.waiting !== null || state.failure !== null) && !isEmpty(error));

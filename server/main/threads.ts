@@ -142,6 +142,6 @@ export class NodeThreads {
     });
     this.#send({ type: 'stop', graceMs });
     await stopped;
-    await Promise.all([this.#consensus.terminate(), (await this.#readerThread).terminate()]);
+    await Promise.all([this.#consensus.terminate(), this.#readerThread.then(async (reader) => reader.terminate())]);
   }
 }

@@ -27,7 +27,7 @@ export interface BeginOptions {
  * @throws LogCorruptionError if the group had begun before and its log is gone: this node has voted in entries that it has lost
  */
 export async function beginGroup(group: string, first: FirstState | null, options: BeginOptions): Promise<void> {
-  const { log, storage, identity, append = (write) => appendDurably(log, write) } = options;
+  const { log, storage, identity, append = (write: Parameters<typeof appendDurably>[1]) => appendDurably(log, write) } = options;
   if (identity.current.gone?.includes(group) === true) throw new Error(`group ${group} was removed from this node, and never begins again`);
   if (identity.current.awaiting?.includes(group) === true) return awaitState(group, identity.current, storage);
   // A crash may have left the group in the log without a term. Then the group begins again.
