@@ -16,13 +16,18 @@ const HANGS_MS = 300_000;
  */
 const shared = { isolate: false };
 
-/**
- * Files that come first, in this order. Some take a minute or so: a stage that begins with them does not end with one of them alone. The
- * others leave a healthy cluster, with which a later file begins: `snapshot` that of `network`, and the last ones that of any.
- */
-const FIRST = ['snapshot', 'external-log', 'network', 'seeded', 'backpressure', 'forming', 'leader', 'tokens', 'node-recovery'].map(
-  (name) => `/e2e/faults/${name}.test.ts`,
-);
+/** The longest files, which come first, so that no stage ends with one of them alone. Vitest orders the others by their size. */
+const FIRST = [
+  'faults/lagging/read-replica',
+  'faults/lagging/routes',
+  'faults/upgrade',
+  'encryption/crashes-of-all',
+  'encryption/crashes-of-leader',
+  'faults/lagging/postgres',
+  'rollouts/programs',
+  'encryption/rotation',
+  'cli/commands/inheritance/model-seeds',
+].map((name) => `/${name}.test.ts`);
 
 function placeOf({ moduleId }: TestSpecification): number {
   const at = FIRST.findIndex((end) => moduleId.endsWith(end));
@@ -86,7 +91,7 @@ export default defineConfig({
       // Rollouts to real programs, through outages of minutes.
       project('rollouts', ['e2e/rollouts/*.test.ts'], { ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
       // Encryption, rotation and purge through upgrades and crashes, on every kind of log.
-      project('encryption', ['e2e/encryption/*.test.ts'], { ...SERVER_BUILT, testTimeout: 6 * HANGS_MS }),
+      project('encryption', ['e2e/encryption/*.test.ts'], { ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
       // Packages come from the registry when nothing was installed on this machine before.
       project('packages', ['e2e/packages/*.test.ts'], { ...BUILT, hookTimeout: 600_000 }),
       // Trials with heavy outside programs, each by a command of its own.

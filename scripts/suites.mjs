@@ -23,6 +23,17 @@ export const QUICK = {
 export const NIGHTLY = {
   'testing/sim/mutations.sim.test.ts': 'it tests the checkers, not the product',
   'testing/sim/rollouts/mutants.sim.test.ts': 'it tests the checkers, not the product',
+  'e2e/faults/status-advice.test.ts': 'it starts five clusters to follow the advice of the status',
+  'e2e/faults/status-advice-changes.test.ts': 'the same, for changes of members and versions',
+  'e2e/failover/lagging-journey.spec.ts': 'the tutorial on a lagging node; held-follower and acknowledged-steps test that promise',
+  'e2e/failover/shared-values.spec.ts': 'it combines sharing with a second group and lag, on its own cluster',
+  'e2e/failover/demo.spec.ts': 'the demo data; other files test its reviews and rollouts',
+  'e2e/console/journeys.spec.ts': 'keyboard paths, click counts and rare dialogs',
+  'e2e/console/accessibility.spec.ts': 'layout; other files run axe on their screens',
+  'e2e/console/activity-accessibility.spec.ts': 'layout',
+  'e2e/console/navigation.spec.ts': 'layout',
+  'e2e/console/small-screens.spec.ts': 'layout',
+  'e2e/console/service-layout.spec.ts': 'layout',
   'e2e/packages/installed.test.ts': 'it packs the product, which rewrites the build that other tests run',
 };
 

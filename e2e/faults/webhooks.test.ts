@@ -67,7 +67,7 @@ test('no event is missing after a leader change, and a restored cluster with ano
 });
 
 for (const { title, isInstalled, startStore } of casesOf([POSTGRES], [ETCD]))
-  describe.runIf(isInstalled)(title, () => {
+  describe.runIf(isInstalled)(`a webhook ${title}`, () => {
     test('no event is missing after the writer is killed', async () => {
       expect((await killWhileDelivering(await startStore?.())).delivered()).toEqual(KEYS);
     });

@@ -73,6 +73,7 @@ export function laggingMatrix(role: Role): void {
   });
 
   if (role === 'follower')
+    // oxlint-disable-next-line vitest/no-conditional-tests -- only this role has a second group with another leader
     test('returns nothing new of another group to a revoked key when it has lost only the leader of default', async () => {
       const { cluster, leader } = trial.stage;
       const setup = new Scene(trial.stage, 'near');
