@@ -1,6 +1,5 @@
 import { defineConfig, devices } from '@playwright/test';
 
-import type { WorkerOptions } from './e2e/support/fixtures.ts';
 import { systemChromium } from './scripts/browser.mjs';
 import { chosenSuite, filesOf } from './scripts/suites.mjs';
 
@@ -19,7 +18,7 @@ const QUIET = [
 const QUICK = /@quick/;
 const { include, exclude } = filesOf({ name: 'browser', include: ['**/*.spec.ts'], exclude: [] }, chosenSuite());
 
-export default defineConfig<object, WorkerOptions>({
+export default defineConfig<object, { readonly setup: object }>({
   testDir: 'e2e',
   testMatch: include,
   testIgnore: exclude,

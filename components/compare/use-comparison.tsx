@@ -63,14 +63,21 @@ export function useComparison({ kind, from, to }: Sides, at: string | null): Com
   const [left, right] = [useSide(from, at, isRestore), useSide(to, null, isRestore)];
   const fromPolicy = useEnvironment(from);
   const toPolicy = useEnvironment(to);
+  const compare = (before: readonly ComparedEntry[], after: readonly ComparedEntry[]): readonly ComparedRow[] =>
+    comparedRows(
+      compareEntries(before, after),
+      isRestore ? { ...fromPolicy, own: [] } : fromPolicy,
+      isRestore ? { ...toPolicy, own: [] } : toPolicy,
+    );
   // A namespace that did not exist at one of the two times had no entries then.
   const isEmpty = (error: unknown): boolean => isRestore && isConfmanError(error, 'namespace-not-found');
   const [before, after] = [left, right].map(({ entries, error }) => (isEmpty(error) ? NO_ENTRIES : entries));
-  const rows = useMemo(() => {
-    if (before === undefined || after === undefined) return null;
-    const forRows = (policy: typeof fromPolicy): typeof fromPolicy => (isRestore ? { ...policy, own: [] } : policy);
-    return comparedRows(compareEntries(before, after), forRows(fromPolicy), forRows(toPolicy));
-  }, [before, after, fromPolicy, toPolicy, isRestore]);
+  const rows = useMemo(
+    // oxlint-disable-next-line react/memo-dependencies -- as below
+    () => (before === undefined || after === undefined ? null : compare(before, after)),
+    // oxlint-disable-next-line react/exhaustive-deps -- `compare` changes only with the policies
+    [before, after, fromPolicy, toPolicy, isRestore],
+  );
   const unreadySides = [left, right].filter(({ state, error }) => (state.waiting !== null || state.failure !== null) && !isEmpty(error));
   // Both sides usually fail for the same reason, which is said once.
   const failedSide = unreadySides.find(({ state }) => state.failure !== null);

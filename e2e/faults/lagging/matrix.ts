@@ -72,8 +72,8 @@ export function laggingMatrix(role: Role): void {
     for (const stop of stops.toReversed()) await stop();
   });
 
+  // oxlint-disable-next-line vitest/no-conditional-tests -- only this role has a second group with another leader
   if (role === 'follower')
-    // oxlint-disable-next-line vitest/no-conditional-tests -- only this role has a second group with another leader
     test('returns nothing new of another group to a revoked key when it has lost only the leader of default', async () => {
       const { cluster, leader } = trial.stage;
       const setup = new Scene(trial.stage, 'near');
