@@ -107,7 +107,7 @@ async function relayToRelease(node: NodeProcess, commit: string): Promise<void> 
   const status = async (): Promise<number> => (await cluster.api(node, '/session', request)).status;
   // The relay times out after a second, which a busy machine can exceed.
   if (canAuthenticate) await until('the leader authenticates the key', async () => (await status()) === 200);
-  else expect(await status()).toBe(401);
+  else expect(await status()).toBe(503);
   await cluster.lab(node, { holdApply: false });
   await until('the key works', async () => (await status()) === 200);
   expectRunning('a new key');

@@ -37,7 +37,7 @@ export type AuthResult =
   | { readonly kind: 'issuer-unavailable'; readonly detail: string }
   /** The cluster is being formed and this node has no keys yet, so it cannot validate any credentials. */
   | { readonly kind: 'unseeded'; readonly detail: string }
-  /** The session began on another node, and this node has not applied the sign-in yet. */
+  /** This node has not applied the sign-in of the session yet, or is too stale to refuse a credential. */
   | { readonly kind: 'late'; readonly detail: string };
 
 /** `unverified`: the signature of a token has to be checked first, which takes a moment. */

@@ -86,7 +86,11 @@ export interface GroupView {
   readonly leader: { readonly node: string; readonly url: string } | null;
   /** Time since this replica heard from the leader; null if it never has. It is 0 on a leader that a quorum confirms. */
   readonly contactMs: number | null;
-  /** Whether there has been no contact with the leader for an election timeout or longer, so that this view may be outdated. */
+  /** Whether there has been no contact with the leader for an election timeout or longer, so that the commit index may be outdated. */
+  readonly cutOff: boolean;
+  /** Time for which a committed entry has waited to be applied here. */
+  readonly behindMs: number;
+  /** Whether the state may be outdated, as `staleness.ts` defines it. */
   readonly stale: boolean;
 }
 

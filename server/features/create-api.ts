@@ -40,6 +40,7 @@ import { openapiDocument } from './api-reference/openapi.ts';
 import type { AnyRoute } from '../http/route.ts';
 import { routeTable, type FeatureRuntime } from './route-table.ts';
 import type { ApiSettings, ApiRuntime, NodeMethod } from '../http/runtime.ts';
+import { StaleConnections } from '../http/stale-connections.ts';
 import { VersionHeaders } from '../http/version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from './identity/password-sign-in.ts';
@@ -203,6 +204,7 @@ function runtimeOf(
     readers,
     metrics: metricsOf(services, pathWaits),
     headers,
+    staleConnections: new StaleConnections(engine, monotonicMs),
     logger: options.logger,
     relayed: new Map(),
     nodeMethods: nodeMethodsOf(services),

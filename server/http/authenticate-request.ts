@@ -61,9 +61,9 @@ export function authenticateRequest(api: ApiRuntime): Hook {
   };
 }
 
-/** A read replica that is too stale may not know of a revocation. It still serves what is needed to monitor it. */
+/** A node that is too stale may not know of a revocation. It still serves what is needed to monitor it. */
 function requireCurrentAccess({ services: { engine, settings } }: ApiRuntime, { routeOptions }: ApiRequest): void {
-  if (settings.staleMsMax > 0 && !MONITORING_PATHS.has(routeOptions.url ?? ''))
+  if (settings.staleMsMax.voter + settings.staleMsMax.readReplica > 0 && !MONITORING_PATHS.has(routeOptions.url ?? ''))
     requireFreshEnough(engine.view(CLUSTER_GROUP), settings.staleMsMax);
 }
 
@@ -91,10 +91,8 @@ async function verifyOrRetry(
   if (authentication.kind === 'known' && hasRight(authentication.principal.role, right)) return authentication;
   const [claim, consistency] = [api.authenticator.claimOf(credentialsOf(request)), wellFormedConsistency(request)];
   if (claim === null || consistency === null) return authentication;
-  return (
-    (await api.services.lateCredentials.retry(claim, { consistency, address: request.ip, disconnectSignal: disconnectSignal(reply) })) ??
-    authentication
-  );
+  const lateRequest = { consistency, address: request.ip, disconnectSignal: disconnectSignal(reply) };
+  return api.services.lateCredentials.retry(claim, authentication, lateRequest);
 }
 
 function acceptCaller(request: ApiRequest, caller: Caller, right: Right): null {

@@ -40,7 +40,7 @@ function sendComplete(api: ApiRuntime, request: ApiRequest, reply: ApiReply, sta
   if (status !== 304 && status !== 204) headers.push('content-length', String(bytes));
   const allHeaders = commonHeadersOf(request);
   for (const part of headers) allHeaders.push(part);
-  if (api.stopping.aborted) allHeaders.push('connection', 'close');
+  if (api.stopping.aborted || api.staleConnections.shouldClose(request)) allHeaders.push('connection', 'close');
   reply.hijack();
   raw.writeHead(status, allHeaders);
   // The responses to a batch of requests are written together, after all its handlers have run. ASCII needs no conversion.

@@ -10,6 +10,7 @@ import type { Services } from '../services/context.ts';
 import type { PathWaits } from '../services/streams/path-waits.ts';
 import type { Subscribers } from '../services/streams/subscribers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
+import type { StaleConnections } from './stale-connections.ts';
 import type { VersionHeaders } from './version-headers.ts';
 import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 
@@ -46,6 +47,7 @@ export interface ApiRuntime {
   readonly pathWaits: PathWaits;
   readonly metrics: ApiMetrics;
   readonly headers: VersionHeaders;
+  readonly staleConnections: StaleConnections;
   readonly logger: FastifyBaseLogger;
   /** Principals of relayed requests by the nonce of the injected request. Each is removed when its request arrives. */
   readonly relayed: Map<string, Principal>;

@@ -1,6 +1,7 @@
 /** Response headers about consistency: the state that a response reflects, and how fresh its replica is. */
 import type { ConsistencyMode, LogPosition } from '../../lib/contract/model.ts';
 import { REGISTRY_GROUP, formatVersion } from '../../lib/contract/token.ts';
+import { ageMsOf } from '../engine/staleness.ts';
 import type { Engine, GroupView } from '../engine/types.ts';
 import { historyOf } from '../consistency/token-check.ts';
 import type { GroupFacts } from '../services/errors.ts';
@@ -39,6 +40,9 @@ export interface ResponseFacts {
   readonly mode: ConsistencyMode | null;
   readonly waitedMs: number | null;
 }
+
+/** Marks a member of `X-Confman-Replica`. */
+const STALE_PARAMETER = ';stale=?1';
 
 const SF_TOKEN = /^[A-Za-z*][A-Za-z0-9!#$%&'*+.^_`|~:/-]*$/;
 
@@ -91,9 +95,12 @@ export class VersionHeaders {
   replica(view: GroupView, waitedMs: number | null, readIndex: number | null): string {
     let member = `${this.#node};role=${view.role};group=${structuredItem(view.group)}`;
     const appliedIndex = Math.min(view.appliedIndex, readIndex ?? view.appliedIndex);
-    // Without contact to the leader the lag is unknown, so the replica is reported as stale.
-    member += view.stale ? ';stale=?1' : `;lag=${Math.max(0, view.commitIndex - appliedIndex)}`;
-    if (view.contactMs !== null) member += `;contact-ms=${Math.round(view.contactMs)}`;
+    // Without contact to the leader, the lag is unknown.
+    if (!view.cutOff) member += `;lag=${Math.max(0, view.commitIndex - appliedIndex)}`;
+    if (view.stale) member += STALE_PARAMETER;
+    // Clients take this for the age of a stale response.
+    const contactMs = view.stale ? ageMsOf(view) : view.contactMs;
+    if (contactMs !== null) member += `;contact-ms=${Math.round(contactMs)}`;
     if (waitedMs !== null) member += `;waited-ms=${Math.round(waitedMs)}`;
     return member;
   }

@@ -21,7 +21,7 @@ export interface ChangeAuthor {
 }
 
 /** View of a group on this node, with the leader's name. */
-export type ReplicaView = Omit<GroupView, 'leader' | 'stale'> & { readonly leader: string | null };
+export type ReplicaView = Omit<GroupView, 'leader' | 'cutOff' | 'behindMs' | 'stale'> & { readonly leader: string | null };
 
 /** Services of the consensus thread for the other threads. */
 export interface NodeServices {

@@ -34,6 +34,17 @@ export interface LateRequest {
 /** Null if the request could not be authenticated by a newer state than before. */
 type Outcome = Promise<AuthResult | null>;
 
+interface Latest {
+  readonly result: AuthResult | null;
+  /** Whether the result comes from a state with everything that was committed when the request arrived. */
+  readonly isConfirmed: boolean;
+}
+
+const UNCONFIRMED: AuthResult = {
+  kind: 'late',
+  detail: 'this node is stale, and cannot confirm the credential with the leader: retry, or use another node',
+};
+
 function deadlineOf({ maxWaitMs }: LateRequest['consistency']): number {
   return performance.now() + Math.min(maxWaitMs ?? WAIT_MS_MAX, WAIT_MS_MAX);
 }
@@ -44,23 +55,33 @@ export class LateCredentials {
   /** Number of unknown API keys that wait, by the source of their requests. */
   readonly #waitingBySource = new Map<string, number>();
   /** Outcomes of the waiting API keys by hash and timeout, which parallel requests of one client share. */
-  readonly #outcomes = new Map<string, Outcome>();
+  readonly #outcomes = new Map<string, Promise<Latest>>();
 
   constructor(routing: Pick<Routing, 'engine' | 'lag' | 'rules'>, authenticator: Authenticator) {
     this.#routing = routing;
     this.#authenticator = authenticator;
   }
 
-  /** Authenticates a caller whom this node has refused, by the latest state: a node may be behind without knowing it. */
-  retry(claim: Claim, request: LateRequest): Outcome | null {
-    if (this.#routing.engine.view(CLUSTER_GROUP).condition !== 'ok') return null;
-    return claim.kind === 'key'
+  /**
+   * Authenticates a caller whom this node has refused, by the latest state: a node may be behind without knowing it.
+   *
+   * @param refusal the result by this node's state. Of a stale node, it is final only if the leader confirms it, or no later state can change it
+   */
+  async retry(claim: Claim, refusal: AuthResult, request: LateRequest): Promise<AuthResult> {
+    const { engine } = this.#routing;
+    if (engine.view(CLUSTER_GROUP).condition !== 'ok') return refusal;
+    if (claim.kind === 'key' && this.#authenticator.isRevokedOrExpired(claim.hash)) return refusal;
+    const latest = await (claim.kind === 'key'
       ? this.#authenticateKey(claim, request)
-      : this.#authenticateLatest(claim, request.consistency, request.disconnectSignal());
+      : this.#authenticateLatest(claim, request.consistency, request.disconnectSignal()));
+    const result = latest?.result ?? refusal;
+    // A session that this node does not know yet is `late`, so an invalid one has ended.
+    const isOpen = result.kind === 'no-access' || (result.kind === 'invalid' && claim.kind === 'key');
+    const { stale, appliedIndex, commitIndex } = engine.view(CLUSTER_GROUP);
+    return isOpen && latest?.isConfirmed !== true && (stale || (latest !== null && appliedIndex < commitIndex)) ? UNCONFIRMED : result;
   }
 
-  #authenticateKey(claim: Extract<Claim, { kind: 'key' }>, request: LateRequest): Outcome | null {
-    if (this.#authenticator.isRevokedOrExpired(claim.hash)) return null;
+  #authenticateKey(claim: Extract<Claim, { kind: 'key' }>, request: LateRequest): Promise<Latest> | null {
     const id = `${claim.hash} ${this.#readIndexTimeoutMs(claim, request.consistency) < LEADER_MS_MAX ? 'short' : 'full'}`;
     const shared = this.#outcomes.get(id);
     if (shared !== undefined) return shared;
@@ -80,12 +101,13 @@ export class LateCredentials {
   }
 
   /** Authenticates at the leader's read index, or without a quorum at the last index that this node knows to be committed. */
-  async #authenticateLatest(claim: Claim, consistency: LateRequest['consistency'], signal: AbortSignal): Outcome {
+  async #authenticateLatest(claim: Claim, consistency: LateRequest['consistency'], signal: AbortSignal): Promise<Latest> {
     const { engine } = this.#routing;
     const deadlineMs = deadlineOf(consistency);
     const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: this.#readIndexTimeoutMs(claim, consistency), signal });
     const index = confirmed.kind === 'ok' ? confirmed.index : engine.view(CLUSTER_GROUP).commitIndex;
-    return this.#authenticateAt(claim, index, deadlineMs, signal);
+    const result = await this.#authenticateAt(claim, index, deadlineMs, signal);
+    return { result, isConfirmed: result !== null && confirmed.kind === 'ok' };
   }
 
   /** A short wait shortens the timeout, unless the caller's token or session says that this node is behind. */

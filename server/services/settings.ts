@@ -13,8 +13,7 @@ export interface ServiceSettings {
   readonly readCacheBytes: number;
   /** Maximum number of committed entries that a ready node may still have to apply. */
   readonly readyLagEntriesMax: number;
-  /** Longest time that a read replica serves stale data; 0 for no limit. */
-  readonly staleMsMax: number;
+  readonly staleMsMax: StaleLimits;
   readonly writeDeadlineMs: number;
   /** Maximum number of event streams that may be open at the same time. */
   readonly streamsMax: number;
@@ -34,3 +33,9 @@ export const SYSTEM_SOURCES: Sources = {
   monotonicMs: () => performance.now(),
   randomBytes: (count) => pool.take(count),
 };
+
+/** Longest time that a read replica, and any other node, serves stale data; 0 for no limit. */
+export interface StaleLimits {
+  readonly voter: number;
+  readonly readReplica: number;
+}

@@ -150,7 +150,7 @@ export const MODULES: readonly Module[] = [
   // These modules are the engine's port and its implementation for tests.
   {
     path: 'server/engine',
-    holds: 'the port between API and consensus, types only',
+    holds: 'the port between API and consensus, and what a stale replica is',
     mayImport: [...LIB, 'server/consistency', 'server/shards', 'server/clock'],
     mayImportTypesOf: ['server/state', 'server/libraries/encryption'],
     instead: 'The port speaks in terms of the contract, so that another engine can stand behind it.',

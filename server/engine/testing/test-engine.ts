@@ -27,6 +27,7 @@ import {
   type WaitOutcome,
 } from '../types.ts';
 import type { ProposalFate, TestCluster } from './test-cluster.ts';
+import { isStale } from '../staleness.ts';
 import { Gate } from './gate.ts';
 import { backupOf } from './test-backup.ts';
 import { Keyring } from '../../libraries/encryption/keyring.ts';
@@ -56,6 +57,8 @@ export class TestEngine implements Engine {
   condition: ReplicaCondition = 'ok';
   /** Time since this node heard from the leader; null if it never has. */
   contactMs: number | null = 0;
+  /** Time for which the entries of a paused group count as having waited. It does not pass by itself. */
+  behindMs = 0;
   readonly #cluster: TestCluster;
   readonly #replicas = new Map<string, Replica>();
   /** Groups of which this node has no replica, even if the registry lists them. */
@@ -134,18 +137,24 @@ export class TestEngine implements Engine {
 
   view(group: string): GroupView {
     const leads = this.#cluster.leader === this.nodeId;
+    const cutOff = !leads && (this.contactMs === null || this.contactMs >= 1000);
+    const commitIndex = this.#cluster.logOf(group)?.length ?? 0;
+    const appliedIndex = this.#replicas.get(group)?.state.applied().index ?? 0;
+    const behindMs = appliedIndex < commitIndex && this.#pausedGroups.has(group) ? this.behindMs : 0;
     return {
       group,
       condition: this.#replicas.has(group) ? this.condition : 'joining',
       role: leads ? 'leader' : 'follower',
       term: this.#cluster.term,
-      commitIndex: this.#cluster.logOf(group)?.length ?? 0,
-      appliedIndex: this.#replicas.get(group)?.state.applied().index ?? 0,
+      commitIndex,
+      appliedIndex,
       commonIndex: this.#replicas.get(group)?.state.commonIndex() ?? 0,
       level: this.#replicas.get(group)?.state.level() ?? 1,
       leader: this.#leader(),
       contactMs: leads ? 0 : this.contactMs,
-      stale: !leads && (this.contactMs === null || this.contactMs >= 1000),
+      cutOff,
+      behindMs,
+      stale: isStale(cutOff, behindMs),
     };
   }
 

@@ -14,15 +14,21 @@ export async function readiness({ engine, settings }: Services): Promise<Readine
       ? { name, ok: false, detail: `${lag} committed entries are not applied yet; ready at ${settings.readyLagEntriesMax}` }
       : { name, ok, detail };
   });
-  return toReadiness(engine, [...checks, ...stalenessChecks(engine, ({ group, stale }) => (stale ? `stale in group ${group}` : null))]);
+  const errorOf = (view: GroupView): string | null =>
+    view.stale && view.role === 'read-replica' ? `stale in group ${view.group}` : stalenessErrorOf(view, settings.staleMsMax);
+  return toReadiness(engine, [...checks, ...stalenessChecks(engine, settings, errorOf)]);
 }
 
-/** A read replica that is in contact with its leader can still be far behind. */
-function stalenessChecks(engine: Services['engine'], errorOf: (view: GroupView) => string | null): Readiness['checks'] {
+/** A node that is in contact with its leader can still be far behind. A voter is checked only with a limit, and only in `default`. */
+function stalenessChecks(
+  engine: Services['engine'],
+  settings: Services['settings'],
+  errorOf: (view: GroupView) => string | null,
+): Readiness['checks'] {
   const views = engine
     .groups()
     .map((group) => engine.view(group))
-    .filter(({ role }) => role === 'read-replica');
+    .filter(({ role, group }) => role === 'read-replica' || (group === CLUSTER_GROUP && settings.staleMsMax.voter > 0));
   const [error] = views.flatMap((view) => errorOf(view) ?? []);
   return views.length === 0 ? [] : [{ name: 'staleness', ok: error === undefined, detail: error ?? 'within the limit' }];
 }
@@ -35,7 +41,7 @@ export async function readability({ engine, settings }: Services): Promise<Readi
   const checks = (await engine.health()).filter(({ name }) => READ_CHECKS.has(name));
   return toReadiness(engine, [
     ...checks.map(({ name, ok, okForReads = ok, detail }) => ({ name, ok: okForReads, detail })),
-    ...stalenessChecks(engine, (view) => stalenessErrorOf(view, settings.staleMsMax)),
+    ...stalenessChecks(engine, settings, (view) => stalenessErrorOf(view, settings.staleMsMax)),
   ]);
 }
 

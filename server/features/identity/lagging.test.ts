@@ -166,12 +166,12 @@ test('a key is refused if the node applies its revocation before the leader has 
   expect((await fixture.send({}, 'POST /session', { key: secret }, 1)).status).toBe(401);
 });
 
-test('without a quorum, a key that is known to be committed works, and a wrong one is refused', async () => {
+test('without a quorum, a key that is known to be committed works, and an unknown one cannot be confirmed', async () => {
   const fixture = await lagging();
   const secret = await newSecret(fixture);
   vi.spyOn(fixture.apis.cluster.engine('n2'), 'readIndex').mockResolvedValue({ kind: 'timeout' });
   expect((await fixture.send(bearer(secret), 'GET /session', undefined, 1)).status).toBe(200);
-  expect((await fixture.send(bearer(`${secret}x`), 'GET /session', undefined, 1)).status).toBe(401);
+  expect((await fixture.send(bearer(`${secret}x`), 'GET /session', undefined, 1)).status).toBe(503);
 });
 
 test('a refusal waits for a quorum within the wait of the request, and not at all for a revoked key', async () => {

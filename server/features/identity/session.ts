@@ -90,12 +90,14 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
       : ({ kind: 'known', principal: linkPrincipal, applied: services.replicas.position(CLUSTER_GROUP) } as const);
   const claim =
     authentication.kind === 'known' ? null : tools.authenticator.claimOf({ authorization: undefined, apiKey: secret, cookie: undefined });
-  if (claim?.kind === 'key') authentication = (await services.lateCredentials.retry(claim, request)) ?? authentication;
+  if (claim?.kind === 'key') authentication = await services.lateCredentials.retry(claim, authentication, request);
   if (authentication.kind === 'unseeded') throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
   if (authentication.kind !== 'known') {
     // Parallel attempts may have reached the limit during the wait.
     requireBelowLimit(tools.limit, address, sources.wallMs());
     tools.limit.recordFailure(address, sources.wallMs());
+    // An attempt that cannot be confirmed counts too, because a valid key would have succeeded.
+    if (authentication.kind === 'late') throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
     throw new ServiceError('unauthenticated', authentication.detail);
   }
   if (authentication.principal.backupOnly === true) throw new ServiceError('forbidden', 'a backup-only key cannot sign in');

@@ -207,8 +207,8 @@ async function verdictOnLeaving(
 export async function reportRollout(services: RolloutServices, call: WriteCall, report: InstanceReport): Promise<void> {
   const { engine, map, remote, selections, instances } = services;
   const { namespace, id, instance, status, reason, failure } = report;
-  const isCutOff = [CLUSTER_GROUP, map.groupOf(namespace)].some((group) => remote.isHere(group) && engine.view(group).stale);
-  // A read replica is also stale while it only applies nothing. A rejection must not wait for that.
+  const isCutOff = [CLUSTER_GROUP, map.groupOf(namespace)].some((group) => remote.isHere(group) && engine.view(group).cutOff);
+  // A read replica also counts as cut off while it only applies nothing. A rejection must not wait for that.
   if (isCutOff && status !== 'applying' && status !== 'accepted') await services.lag.forwardIfBehind(call);
   let selection = isCutOff ? null : await selections.current(namespace);
   // This node may be behind the one that has sent the candidate.

@@ -26,7 +26,7 @@ export const TEST_SETTINGS: ApiSettings = {
   readCacheBytes: 4 * 2 ** 20,
   blockingQueriesMax: 10_000,
   readyLagEntriesMax: 1_000,
-  staleMsMax: 0,
+  staleMsMax: { voter: 0, readReplica: 0 },
   writeDeadlineMs: 5_000,
   streamsMax: 100,
   advertiseUrl: 'http://127.0.0.1',

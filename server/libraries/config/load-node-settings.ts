@@ -239,7 +239,7 @@ function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
     waitersMax: values['max-waiters'],
     blockingQueriesMax: values['max-blocking-queries'],
     votersMax: values['max-voters'],
-    staleMsMax: values['read-replica-max-stale'],
+    staleMsMax: { voter: values['voter-max-stale'], readReplica: values['read-replica-max-stale'] },
     readyLagEntriesMax: values['ready-max-lag'],
     diskReserveBytes: values['disk-reserve'],
     stateBytesMax: values['state-bytes-max'],

@@ -68,8 +68,8 @@ export interface NodeSettings {
   readonly votersMax: number;
   /** Largest difference between commit and applied index at which the node counts as ready. */
   readonly readyLagEntriesMax: number;
-  /** Longest time that a read replica serves stale data; 0 for no limit. */
-  readonly staleMsMax: number;
+  /** Longest time that a node of each kind serves stale data; 0 for no limit. */
+  readonly staleMsMax: { readonly voter: number; readonly readReplica: number };
   readonly diskReserveBytes: number;
   readonly stateBytesMax: number;
   /** Time between two checkpoints, which make the state durable so that the log can be compacted. */

@@ -312,6 +312,12 @@ export const nodeTable = {
     2_592_000_000,
     'How long a read replica serves requests after it was last known to be current; 0s: without a limit. Other nodes ignore it.',
   ),
+  'voter-max-stale': duration(
+    0,
+    0,
+    2_592_000_000,
+    'How long a node that is no read replica serves requests after it was last known to be current; 0s: without a limit. Without a quorum, all of them stop serving after this time.',
+  ),
   'ready-max-lag': value({
     placeholder: 'ENTRIES',
     parse: wholeNumber(0, 1_000_000_000),

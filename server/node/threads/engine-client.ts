@@ -2,7 +2,7 @@
  * The engine as the API sees it. Each thread has one such object: it reads the state through its own read-only connection, looks at the
  * shared status, and asks the consensus thread for everything else.
  */
-import { READ_REPLICA_FRESH_TIMEOUTS } from '../../../lib/contract/cluster-health.ts';
+import { isCutOff, isStale } from '../../engine/staleness.ts';
 import type { MessagePort } from 'node:worker_threads';
 import { NumberMap } from '../../../lib/kernel/number-map.ts';
 import {
@@ -167,11 +167,16 @@ export class EngineClient implements Engine {
         level: 1,
         leader: null,
         contactMs: null,
+        cutOff: true,
+        behindMs: 0,
         stale: true,
       };
     const row = this.#sharedStatus.read(openGroup.opened.slot);
     const leader = row.leader === null ? undefined : this.#nodes[row.leader];
-    const contactMs = row.contactAtMs === null ? null : Math.max(0, Math.round(processNowMs() - row.contactAtMs));
+    const nowMs = processNowMs();
+    const contactMs = row.contactAtMs === null ? null : Math.max(0, Math.round(nowMs - row.contactAtMs));
+    const cutOff = isCutOff(row.role, contactMs, this.#init.staleAfterMs);
+    const behindMs = row.behindSinceMs === null ? 0 : Math.max(0, nowMs - row.behindSinceMs);
     return {
       group,
       condition: conditionOf(openGroup, row.condition),
@@ -183,7 +188,9 @@ export class EngineClient implements Engine {
       level: row.level,
       leader: leader === undefined ? null : { node: leader.node, url: leader.url },
       contactMs,
-      stale: contactMs === null || contactMs > this.#init.staleAfterMs * (row.role === 'read-replica' ? READ_REPLICA_FRESH_TIMEOUTS : 1),
+      cutOff,
+      behindMs,
+      stale: isStale(cutOff, behindMs),
     };
   }
 

@@ -1,4 +1,5 @@
 /** The consensus thread's side of the engine: answers other threads, writes the shared status, and wakes threads that wait. */
+import { Backlog, isCutOff } from '../../engine/staleness.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
@@ -7,7 +8,7 @@ import type { Backups } from '../snapshots/backups.ts';
 import { statusSamples } from '../metrics.ts';
 import type { Logger, Runtime } from '../runtime.ts';
 import { SharedStatus, GROUPS_MAX } from './shared-status.ts';
-import type { NodeServices } from '../node-services.ts';
+import type { NodeServices, ReplicaView } from '../node-services.ts';
 import { PortBatch } from './port-batch.ts';
 import type { ClientMessage, EngineClientInit, GroupOpened, HostMessage, NodeAddress, Operations } from './protocol.ts';
 import type { OpenedState } from '../snapshots/state-storage.ts';
@@ -39,6 +40,8 @@ const RELAY_MS_MAX = 60_000;
 
 export class EngineHost {
   readonly #options: EngineHostOptions;
+  /** By the slot of a group. */
+  readonly #backlogs: { readonly backlog: Backlog; contactAtMs: number | null }[] = [];
   readonly #sharedStatus = new SharedStatus();
   /** Clients by their index in the shared status; null if the thread has exited and its index is free. */
   readonly #clients: (Client | null)[] = [];
@@ -142,7 +145,8 @@ export class EngineHost {
     const view = this.#options.services.view(group);
     const slot = this.#slot(group);
     const leader = view.leader === null ? -1 : this.#nodes.findIndex(({ node }) => node === view.leader);
-    const contactAtMs = view.contactMs === null ? null : this.#options.runtime.monotonicMs() - view.contactMs;
+    const nowMs = this.#options.runtime.monotonicMs();
+    const contactAtMs = view.contactMs === null ? null : nowMs - view.contactMs;
     const generation = this.#openedGroups.get(group)?.generation ?? 0;
     const { term, commitIndex, appliedIndex, commonIndex, role, condition, level } = view;
     const row = {
@@ -155,6 +159,7 @@ export class EngineHost {
       level,
       leader: leader < 0 ? null : leader,
       contactAtMs,
+      behindSinceMs: this.#behindSinceMs(slot, view, contactAtMs, nowMs),
       generation,
     };
     const isCommonNew = role === 'leader' && commonIndex !== this.#sharedStatus.common(slot);
@@ -164,6 +169,15 @@ export class EngineHost {
     if (isCommonNew) this.#broadcast({ type: 'common-applied', group });
     // The turn ends here, so responses and wake-ups are sent without waiting for the event loop.
     for (const one of this.#clients) one?.out.flush();
+  }
+
+  /** What a replica learns after a silence may have been committed at any time since its last contact, or before its start. */
+  #behindSinceMs(slot: number, view: ReplicaView, contactAtMs: number | null, nowMs: number): number | null {
+    const known = (this.#backlogs[slot] ??= { backlog: new Backlog(), contactAtMs: null });
+    const lastMs = known.contactAtMs;
+    known.contactAtMs = contactAtMs;
+    const wasCutOff = isCutOff(view.role, lastMs === null ? null : nowMs - lastMs, this.#options.staleAfterMs);
+    return known.backlog.update(view.commitIndex, view.appliedIndex, wasCutOff ? (lastMs ?? 0) : nowMs);
   }
 
   /** Whether any thread waits for entries of a group that are not applied yet. */

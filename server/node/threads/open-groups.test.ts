@@ -13,6 +13,7 @@ const ROW: SharedStatusRow = {
   level: 1,
   leader: null,
   contactAtMs: null,
+  behindSinceMs: null,
   generation: 0,
 };
 const OPENED: GroupOpened = { group: 'default', slot: 0, path: null, generation: 0, identity: null };

@@ -10,6 +10,7 @@ const row: SharedStatusRow = {
   condition: 'quarantined',
   leader: 2,
   contactAtMs: 123,
+  behindSinceMs: 456,
   generation: 9,
   level: 3,
 };

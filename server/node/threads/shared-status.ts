@@ -11,7 +11,7 @@ const ROLES = ['leader', 'follower', 'candidate', 'learner', 'read-replica'] as 
 export type SharedStatusRole = (typeof ROLES)[number];
 
 /** Offsets in a slot of fields that need 64 bits. */
-const LONG = { term: 0, commit: 1, applied: 2, common: 3, contactAt: 4 } as const;
+const LONG = { term: 0, commit: 1, applied: 2, common: 3, contactAt: 4, behindSince: 5 } as const;
 /** Offsets in a slot of fields that fit in 32 bits, which are cheaper to read. */
 const SHORT = { role: 0, condition: 1, leader: 2, generation: 3, level: 4, sequence: 5 } as const;
 
@@ -22,7 +22,7 @@ export const GROUPS_MAX = 1024;
 const LONGS_PER_SLOT = 16;
 const SHORTS_PER_SLOT = 8;
 /** First offset in a slot of the indexes that threads wait for, one per thread. */
-const AWAITED_OFFSET = 5;
+const AWAITED_OFFSET = 6;
 const NONE = -1n;
 
 export interface SharedStatusRow {
@@ -36,6 +36,8 @@ export interface SharedStatusRow {
   readonly leader: number | null;
   /** Monotonic time in milliseconds at which the leader was last heard from; null if it never was. */
   readonly contactAtMs: number | null;
+  /** Monotonic time since which a committed entry has waited to be applied; null if none waits. */
+  readonly behindSinceMs: number | null;
   readonly generation: number;
   readonly level: number;
 }
@@ -64,8 +66,8 @@ export class SharedStatus {
     return Atomics.load(this.#shorts, slot * SHORTS_PER_SLOT + at);
   }
 
-  #storeLong(slot: number, at: number, value: number): void {
-    Atomics.store(this.#longs, slot * LONGS_PER_SLOT + at, BigInt(Math.trunc(value)));
+  #storeLong(slot: number, at: number, value: number | null): void {
+    Atomics.store(this.#longs, slot * LONGS_PER_SLOT + at, value === null ? NONE : BigInt(Math.trunc(value)));
   }
 
   #storeShort(slot: number, at: number, value: number): void {
@@ -103,6 +105,7 @@ export class SharedStatus {
 
   #load(slot: number): SharedStatusRow {
     const [leader, contactAt] = [this.#short(slot, SHORT.leader), this.#long(slot, LONG.contactAt)];
+    const behindSince = this.#long(slot, LONG.behindSince);
     return {
       term: this.#long(slot, LONG.term),
       commitIndex: this.#long(slot, LONG.commit),
@@ -112,6 +115,7 @@ export class SharedStatus {
       condition: this.condition(slot),
       leader: leader < 0 ? null : leader,
       contactAtMs: contactAt < 0 ? null : contactAt,
+      behindSinceMs: behindSince < 0 ? null : behindSince,
       generation: this.generation(slot),
       level: this.level(slot),
     };
@@ -127,7 +131,8 @@ export class SharedStatus {
     if (last?.role !== row.role) this.#storeShort(slot, SHORT.role, ROLES.indexOf(row.role));
     if (last?.condition !== row.condition) this.#storeShort(slot, SHORT.condition, CONDITIONS.indexOf(row.condition));
     if (last?.leader !== row.leader) this.#storeShort(slot, SHORT.leader, row.leader ?? -1);
-    if (last?.contactAtMs !== row.contactAtMs) this.#storeLong(slot, LONG.contactAt, row.contactAtMs ?? -1);
+    if (last?.contactAtMs !== row.contactAtMs) this.#storeLong(slot, LONG.contactAt, row.contactAtMs);
+    if (last?.behindSinceMs !== row.behindSinceMs) this.#storeLong(slot, LONG.behindSince, row.behindSinceMs);
     if (last?.generation !== row.generation) this.#storeShort(slot, SHORT.generation, row.generation);
     if (last?.level !== row.level) this.#storeShort(slot, SHORT.level, row.level);
     // The common index is stored before the applied index, so a thread that sees the new applied index also sees this.

@@ -24,7 +24,7 @@ function routingWith(settings: Partial<ServiceSettings> = {}, engine = follower)
   const monotonicMs = (): number => performance.now();
   return createRouting(
     engine,
-    { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, staleMsMax: 0, ...settings },
+    { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, staleMsMax: { voter: 0, readReplica: 0 }, ...settings },
     monotonicMs,
     valueGate(new ReadAudit(engine, monotonicMs)),
   );

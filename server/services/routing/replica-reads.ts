@@ -51,7 +51,7 @@ export class ReplicaReads {
   readonly #pollers = new Map<string, CommitIndexPoller>();
   readonly #terms: TermCache;
   readonly #cache: ReadCache;
-  readonly #staleMsMax: number;
+  readonly #staleMsMax: ServiceSettings['staleMsMax'];
   #belowFloorCount = 0;
 
   constructor(

@@ -32,8 +32,7 @@ export interface Routing {
   readonly rules: Rules;
   /** Enforces restricted values. Only values that do not come from `reads` have to be passed through it. */
   readonly gate: ReadGate;
-  /** As `ServiceSettings.staleMsMax`. */
-  readonly staleMsMax: number;
+  readonly staleMsMax: ServiceSettings['staleMsMax'];
 }
 
 /**

@@ -1,16 +1,23 @@
-/** Enforces `read-replica-max-stale`. */
+/** Enforces `voter-max-stale` and `read-replica-max-stale`. */
+import { ageMsOf } from '../../engine/staleness.ts';
 import type { GroupView } from '../../engine/types.ts';
 import { ServiceError } from '../errors.ts';
+import type { StaleLimits } from '../settings.ts';
 
-/** Why a read replica may no longer serve a group; null if it may. @param limitMs 0 for no limit */
-export function stalenessErrorOf({ group, role, stale, contactMs }: GroupView, limitMs: number): string | null {
-  if (limitMs === 0 || role !== 'read-replica' || !stale || (contactMs ?? Infinity) <= limitMs) return null;
-  const since = contactMs === null ? 'since its start' : `for ${Math.floor(contactMs / 1000)} s`;
-  return `this read replica has not been current in group ${group} ${since}, which read-replica-max-stale forbids: use another node`;
+/** Why a stale replica may no longer serve its group; null if it may. */
+export function stalenessErrorOf(view: GroupView, limits: StaleLimits): string | null {
+  if (!view.stale) return null;
+  const isReadReplica = view.role === 'read-replica';
+  const limitMs = isReadReplica ? limits.readReplica : limits.voter;
+  const ageMs = ageMsOf(view);
+  if (limitMs === 0 || (ageMs ?? Infinity) <= limitMs) return null;
+  const since = ageMs === null ? 'since its start' : `for ${Math.floor(ageMs / 1000)} s`;
+  const [subject, setting] = isReadReplica ? ['read replica', 'read-replica-max-stale'] : ['node', 'voter-max-stale'];
+  return `this ${subject} has not been current in group ${view.group} ${since}, which ${setting} forbids: use another node`;
 }
 
 /** @throws ServiceError `node-not-ready` */
-export function requireFreshEnough(view: GroupView, limitMs: number): void {
-  const error = stalenessErrorOf(view, limitMs);
+export function requireFreshEnough(view: GroupView, limits: StaleLimits): void {
+  const error = stalenessErrorOf(view, limits);
   if (error !== null) throw new ServiceError('node-not-ready', error, { retryAfterMs: 100 });
 }

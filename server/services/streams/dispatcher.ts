@@ -60,6 +60,8 @@ export interface Round {
   /** Whether changes may have been missed: the dispatcher has just started, has skipped expired changes, has lost a group, or has failed. */
   readonly hasGap: boolean;
   readonly haveRulesChanged: boolean;
+  /** Set once per bookmark interval while a replica of this node is stale. */
+  readonly isStale?: boolean;
 }
 
 export class Dispatcher {
@@ -78,6 +80,7 @@ export class Dispatcher {
   #state: { position: StreamPosition; recent: RecentChanges } | null = null;
   #feed: ChangeFeed | null = null;
   #lastUsedMs = 0;
+  #staleNotifiedMs = -Infinity;
   #rulesEpoch = 0;
   #work = 0;
 
@@ -298,7 +301,9 @@ export class Dispatcher {
       await this.#deliver(state, batch);
     }
     state.position = end;
-    this.#notify({ before, after: end, commands: items.map(({ command }) => command), hasGap: false, haveRulesChanged });
+    const isStale = waits.monotonicMs() - this.#staleNotifiedMs >= BOOKMARK_MS && localGroups.some((group) => engine.view(group).stale);
+    if (isStale) this.#staleNotifiedMs = waits.monotonicMs();
+    this.#notify({ before, after: end, commands: items.map(({ command }) => command), hasGap: false, haveRulesChanged, isStale });
     if (this.#wokenMembers.size > 0) await this.#visitMembers([...this.#wokenMembers], end, () => null);
     const due: Member[] = [];
     // Bookmarks wait for their tick. Otherwise each write would send those that have become due, just when its client wants to read.

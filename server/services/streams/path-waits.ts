@@ -36,6 +36,8 @@ export class PathWaits {
   readonly #alarms = new PrefixIndex<Alarm>();
   /** Waits that some changes of the rules end, each with its test for that. */
   readonly #ruleDependent = new Map<Alarm, () => boolean>();
+  /** A stale node sees no changes, so these waits read again, which then fails. */
+  readonly #linearizable = new Set<Alarm>();
   #count = 0;
   #relayedCount = 0;
   #unlisten: (() => void) | null = null;
@@ -69,7 +71,7 @@ export class PathWaits {
    * @param isOutdated called after each change of the rules, which wakes the wait if it returns true
    * @throws ServiceError `too-many-waiters`
    */
-  async begin(subjects: readonly PathSubject[], isOutdated?: () => boolean): Promise<PathWait> {
+  async begin(subjects: readonly PathSubject[], isOutdated?: () => boolean, isLinearizable = false): Promise<PathWait> {
     this.#requireRoom();
     const dispatcher = this.#dispatcher;
     const prefixes = subjects.map(({ path, isPrefix }) => (isPrefix ? path : path + END));
@@ -79,6 +81,7 @@ export class PathWaits {
     const end = (): void => {
       for (const prefix of prefixes) this.#alarms.delete(prefix, alarm);
       this.#ruleDependent.delete(alarm);
+      this.#linearizable.delete(alarm);
       this.#count -= 1;
       if (this.#count > 0) return;
       this.#unlisten?.();
@@ -92,6 +95,7 @@ export class PathWaits {
     }
     for (const prefix of prefixes) this.#alarms.add(prefix, alarm);
     if (isOutdated !== undefined) this.#ruleDependent.set(alarm, isOutdated);
+    if (isLinearizable) this.#linearizable.add(alarm);
     const next = async (ms: number, signal: AbortSignal): Promise<void> => {
       if (dispatcher.position !== null) await alarm.sleep(ms, signal);
       if (signal.aborted) return;
@@ -102,8 +106,9 @@ export class PathWaits {
     return { next, end };
   }
 
-  #wake({ commands, hasGap, haveRulesChanged }: Round): void {
+  #wake({ commands, hasGap, haveRulesChanged, isStale }: Round): void {
     if (haveRulesChanged) for (const [alarm, isOutdated] of this.#ruleDependent) if (isOutdated()) alarm.wake();
+    if (isStale === true) for (const alarm of this.#linearizable) alarm.wake();
     if (hasGap) this.#alarms.visitStartingWith('', wake);
     for (const { changes } of commands) for (const change of changes) this.#wakeFor(change);
   }

@@ -18,6 +18,11 @@ import type { StreamPosition } from './stream-position.ts';
 const PAGE = { rowsMax: 200, bytesMax: 256 * 1024 } as const;
 /** Pause of a stream that waits for this node's registry, or for a replica that is behind. */
 const RETRY_MS = 100;
+/**
+ * After this many stale bookmarks a watch ends, so that a balancer can choose another node for a client that does not leave by itself. Those
+ * that do leave sooner. The chance applies at each further bookmark, so that a fleet does not reconnect at once.
+ */
+const STALE_END = { bookmarks: 8, chance: 1 / 3 } as const;
 
 /**
  * The offers of an instance, which are ordered with the changes. They are fetched whenever the stream catches up, which `Subscription.wake`
@@ -81,6 +86,8 @@ export class Subscription implements Member {
   #isAhead = false;
   /** Whether the offers may have changed since the stream asked for them. */
   #isWoken = false;
+  /** Number of stale bookmarks in a row. */
+  #staleBookmarks = 0;
   #offers: OrderedEvents | null = null;
   #resume: ((failure?: Error) => void) | null = null;
 
@@ -158,7 +165,7 @@ export class Subscription implements Member {
       this.#requireCurrent();
       // Clients take the second bookmark as the sign that they have caught up.
       if (isReplaying && hasBegun && this.#kind === 'watch' && this.#authorize() !== 'ended')
-        this.#write(dispatcher.bookmarks.framesAt(this.feed.position, this.#filter, this.feed.groups, false));
+        this.#write(dispatcher.bookmarks.bookmarkAt(this.feed.position, this.#filter, this.feed.groups, false).frames);
       if (hasBegun) this.#state = 'catching-up';
       // A wider scope or a new offer needs another round.
       if (this.#authorize() !== 'same' || this.#isWoken) continue;
@@ -226,14 +233,12 @@ export class Subscription implements Member {
     if (this.#authorize() !== 'same' || this.#isOutdated?.() === true) return null;
     if (!isBookmarkDue || this.#kind !== 'watch' || this.#sink.isBusy) return 0;
     this.#isAhead &&= !position.covers(this.feed.position);
-    return this.#write(
-      this.#services.dispatcher.bookmarks.framesAt(
-        this.#isAhead ? this.feed.position.merged(position) : position,
-        this.#filter,
-        this.feed.groups,
-        true,
-      ),
-    );
+    const reached = this.#isAhead ? this.feed.position.merged(position) : position;
+    const { stale, frames } = this.#services.dispatcher.bookmarks.bookmarkAt(reached, this.#filter, this.feed.groups, true);
+    this.#staleBookmarks = stale && this.#call.consistency.mode !== 'eventual' ? this.#staleBookmarks + 1 : 0;
+    if (this.#staleBookmarks <= STALE_END.bookmarks || Math.random() > STALE_END.chance) return this.#write(frames);
+    this.#sink.close();
+    return null;
   }
 
   released(position: StreamPosition, failure?: Error): void {

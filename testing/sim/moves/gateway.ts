@@ -29,7 +29,7 @@ export class Gateway {
     this.engine = new SimEngine(node, consensus);
     const routing = createRouting(
       this.engine.asEngine,
-      { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, staleMsMax: 0 },
+      { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, staleMsMax: { voter: 0, readReplica: 0 } },
       monotonicMs,
       valueGate(new ReadAudit(this.engine.asEngine, monotonicMs)),
     );

@@ -73,8 +73,8 @@ export class RestartNode {
       return leader === null ? null : this.#callNode<BatchResponse>(leader.node, PERMITS_METHOD, batch);
     };
     const hasLeader = (): boolean => {
-      const { leader, stale, condition } = engine.view(CLUSTER_GROUP);
-      return leader !== null && !stale && condition === 'ok';
+      const { leader, cutOff, condition } = engine.view(CLUSTER_GROUP);
+      return leader !== null && !cutOff && condition === 'ok';
     };
     const isHeld = (request: SwitchRequest): boolean => this.holdsOn(request, request.claims).length > 0;
     const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
