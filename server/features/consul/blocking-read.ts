@@ -22,6 +22,8 @@ export function shownIndex({ index }: PathMatches): number {
 /**
  * Responds at once if the index is greater than the caller's, otherwise after the next change or at the deadline.
  *
+ * Without `?stale` every read is linearizable, and another one follows when the node becomes stale: its client then gets an error.
+ *
  * An index below the caller's means that this node is behind, so a linearizable read follows. If that is below as well, the caller has seen
  * another history, and gets the response as it is.
  *
@@ -35,26 +37,23 @@ export async function blockingRead(
   { index, waitMs, mode: requestedMode }: { readonly index: number; readonly waitMs: number; readonly mode: ConsistencyMode },
   poller: Pick<PollTracker, 'has'>,
 ): Promise<ReadResult<readonly PathMatches[]>> {
-  const { sources, map } = services;
+  const { sources } = services;
   const deadlineMs = sources.monotonicMs() + waitMs + waitMs * JITTER * Math.random();
   const subject = query.kind === 'entry' ? { path: query.path, isPrefix: false } : { path: query.prefix, isPrefix: true };
-  const wait = await waits.begin([subject]);
+  const wait = await waits.begin([subject], undefined, requestedMode === 'linearizable');
   const endSignal = services.waits.signal(call.disconnectSignal());
   /** Null if the query has to wait. A function of its own, so that the wait holds nothing that was read. */
-  const readIfChanged = async (forceLinearizable: boolean): Promise<ReadResult<readonly PathMatches[]> | null> => {
-    // With several groups the index is a sum, which does not show which of them is behind. Only `?stale` accepts that.
-    const mode: ConsistencyMode =
-      forceLinearizable || (map.groups.length > 1 && requestedMode !== 'eventual') ? 'linearizable' : 'eventual';
+  const readIfChanged = async (mode: ConsistencyMode): Promise<ReadResult<readonly PathMatches[]> | null> => {
     const read = await readPaths(services, withMode(call, mode), [query]);
     const currentIndex = Math.min(...read.data.map(shownIndex));
     if (currentIndex > index || (currentIndex < index && mode === 'linearizable')) return read;
-    if (currentIndex < index) return readIfChanged(true);
+    if (currentIndex < index) return readIfChanged('linearizable');
     poller.has(tokenOfState(read));
     return sources.monotonicMs() >= deadlineMs ? read : null;
   };
   try {
     for (;;) {
-      const read = await readIfChanged(false);
+      const read = await readIfChanged(requestedMode);
       if (read !== null) return read;
       await wait.next(Math.max(0, deadlineMs - sources.monotonicMs()), endSignal.signal);
       services.waits.throwIfEnded(call.disconnectSignal());

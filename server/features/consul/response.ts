@@ -1,4 +1,5 @@
 /** Responses of Consul's protocol: JSON or plain text, with the headers that Consul's clients expect. */
+import { ageMsOf } from '../../engine/staleness.ts';
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
 import { ClientGone, type ReadFacts } from '../../services/errors.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
@@ -35,9 +36,9 @@ const UNKNOWN_AGE_MS = 2 ** 42;
 export function sendConsul(api: ApiRuntime, request: ApiRequest, reply: ApiReply, { status, body, facts, wrote }: ConsulResponse): void {
   const headers = ['cache-control', 'private, no-store'];
   if (facts !== undefined) {
-    const { leader, contactMs, stale } = api.services.engine.view(facts.read?.group ?? CLUSTER_GROUP);
-    headers.push('x-consul-index', String(facts.index), 'x-consul-knownleader', String(leader !== null));
-    headers.push('x-consul-lastcontact', String(Math.round(contactMs ?? (stale ? UNKNOWN_AGE_MS : 0))));
+    const view = api.services.engine.view(facts.read?.group ?? CLUSTER_GROUP);
+    headers.push('x-consul-index', String(facts.index), 'x-consul-knownleader', String(view.leader !== null && !view.stale));
+    headers.push('x-consul-lastcontact', String(Math.round(ageMsOf(view) ?? (view.stale ? UNKNOWN_AGE_MS : 0))));
     headers.push('x-consul-effective-consistency', facts.effective);
     headers.push('x-consul-default-acl-policy', 'deny');
   }
