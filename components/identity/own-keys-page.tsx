@@ -20,6 +20,7 @@ import type { CreateOwnKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
 
 const LEAD =
   'A personal access token lets scripts act as you. It never exceeds your permissions, and is suspended after 30 days without a sign-in.';
@@ -54,7 +55,8 @@ export function OwnKeysPage(): ReactElement {
   });
   const revoke = useMutation({
     mutationFn: async (id: string) => fullClient(api.client).ownKeys.revoke(id),
-    onSuccess: () => {
+    onSuccess: ({ data }) => {
+      warnOfPendingNodes(data);
       setKeyToRevoke(null);
       void showAcknowledged(queries, keys.ownKeys());
     },

@@ -10,6 +10,7 @@ import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import type { FormError } from '../ui/form-dialog.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
 
 /** A key that was just created. Its secret is stored nowhere else. */
 export interface NewKey {
@@ -69,7 +70,8 @@ export function useRevokeKey(onRevoked: (id: string) => void): RevokeKeyMutation
   const queries = useQueryClient();
   const mutation = useMutation({
     mutationFn: async (id: string) => fullClient(api.client).keys.revoke(id),
-    onSuccess: (_response, id) => {
+    onSuccess: ({ data }, id) => {
+      warnOfPendingNodes(data);
       onRevoked(id);
       void showAcknowledged(queries, keys.apiKeys());
     },

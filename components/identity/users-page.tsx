@@ -29,6 +29,7 @@ import { useAddress } from '../shell/navigation/use-address.ts';
 import { ActionsMenu } from '../shell/actions-menu.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
 
 const USER_ACTION_LABELS = {
   end: 'End sessions',
@@ -80,9 +81,9 @@ function useUserChanges() {
       toast({ title: `${name}: ${grantLines(grants).join('; ')}` });
     });
   const remove = async ({ id, name }: UserRow): Promise<void> => {
-    const { leftovers = { items: [], complete: false } } = (
-      await idempotent(['remove', id], async (options) => client.people.remove(id, options))
-    ).data;
+    const { data } = await idempotent(['remove', id], async (options) => client.people.remove(id, options));
+    const { leftovers = { items: [], complete: false } } = data;
+    warnOfPendingNodes(data);
     if (leftovers.complete && leftovers.items.length === 0)
       toast({ title: `${name} is removed, with their sessions and personal access tokens` });
     else setRemoved({ name, leftovers });

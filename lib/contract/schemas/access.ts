@@ -56,7 +56,12 @@ export const CreateKeyAnswer = z
   .meta({ id: 'CreateKeyAnswer' });
 export type CreateKeyAnswer = model.ApiKey & { readonly version: string; readonly secret: string | null };
 
-export const RevokeKeyAnswer = z.object({ version: Version, id: z.string() }).meta({ id: 'RevokeKeyAnswer' });
+export const PendingNodes = z
+  .array(z.string())
+  .optional()
+  .meta({ description: 'Nodes that are not known to have applied the change, and may still serve reads. Absent up to 0.5.0' });
+
+export const RevokeKeyAnswer = z.object({ version: Version, id: z.string(), pendingNodes: PendingNodes }).meta({ id: 'RevokeKeyAnswer' });
 export type RevokeKeyAnswer = z.infer<typeof RevokeKeyAnswer>;
 
 export const SignInRequest = z

@@ -1,6 +1,7 @@
 /** Schemas of local users, invitations and sign-in links. */
 import * as z from 'zod';
 import { LEFTOVER_KINDS, PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN, usernameError } from '../users.ts';
+import { PendingNodes } from './access.ts';
 import { KeyLabel, Reveal, Role, Time, Version, validated } from './common.ts';
 import { AccessRule, Grant } from './people.ts';
 
@@ -88,6 +89,7 @@ export const RemovedUser = z
     version: Version,
     remainingRules: z.array(z.string()).meta({ description: 'Access rules that still name this local user' }),
     leftovers: Leftovers.optional().meta({ description: 'Absent if they could not be read' }),
+    pendingNodes: PendingNodes,
   })
   .meta({ id: 'RemovedUser' });
 export type RemovedUser = z.infer<typeof RemovedUser>;

@@ -30,6 +30,7 @@ import { mutableGrant, listAccessRules, putAccessRule } from './access-rules.ts'
 import { requireCommandLevel, propagateEpoch } from '../../services/rules/documents.ts';
 import { listOwnedResources } from './owned-resources.ts';
 import { grantsOfUser, grantsOfUserAt, localUserId, requireLocalUsers, userStateOf } from './local-users.ts';
+import { pendingNodes } from './pending-nodes.ts';
 
 function describeUser(services: Services, row: LocalUserRow): LocalUser {
   const { person: id, username, name } = row;
@@ -211,6 +212,7 @@ export async function removeUser(services: Services, call: WriteCall, id: string
   await requireStillAuthorized(services, call);
   services.lag.forward(call);
   let lastWrite: WriteResult<unknown> = await writeUserCommand(services, call, { type: 'remove-user', person: id }, true);
+  const removedIndex = lastWrite.position.index;
   const remainingRules: string[] = [];
   for (const document of (await listAccessRules(services, linearizable(call))).data.items) {
     const username = namedUsers(document.rule).find((name) => localUserId(name) === id);
@@ -224,5 +226,6 @@ export async function removeUser(services: Services, call: WriteCall, id: string
     else lastWrite = deleted;
   }
   const leftovers = (await ifReadable(listOwnedResources(services, call, id)))?.data;
-  return { ...lastWrite, data: { id, version: formatVersion(CLUSTER_GROUP, lastWrite.position), remainingRules, leftovers } };
+  const version = formatVersion(CLUSTER_GROUP, lastWrite.position);
+  return { ...lastWrite, data: { id, version, remainingRules, leftovers, pendingNodes: await pendingNodes(services, removedIndex) } };
 }

@@ -17,6 +17,7 @@ import type { Claims } from '../../auth/access-rules.ts';
 import { limitGrants, summaryOf, revealField } from '../../auth/principal.ts';
 import type { ApiKeyRow } from '../../state/types.ts';
 import { requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
+import { pendingNodes } from './pending-nodes.ts';
 
 const GROUP = CLUSTER_GROUP;
 const NO_SUBJECT = { namespace: '', keys: [] };
@@ -128,5 +129,8 @@ export async function revokeAndPropagate(services: Services, call: WriteCall, id
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NO_SUBJECT);
   // The revocation begins a new epoch of the rules: the log index of its command.
   if (services.engine.view(GROUP).level >= PEOPLE_LEVEL) await propagateEpoch(services, call, written.position.index, deadlineMs);
-  return { ...written, data: { version: formatVersion(GROUP, written.position), id } };
+  return {
+    ...written,
+    data: { version: formatVersion(GROUP, written.position), id, pendingNodes: await pendingNodes(services, written.position.index) },
+  };
 }

@@ -1,5 +1,6 @@
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { isNotFound } from '../../../../lib/client/errors.ts';
+import { pendingNodesText } from '../../../../lib/contract/pending-nodes.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
@@ -71,5 +72,7 @@ export async function revokeKey(run: Run, [id = '']: readonly string[]): Promise
       );
     });
     await print(run.io, output, data, () => `${data.id}: revoked, version ${data.version}\n`);
+    const warning = pendingNodesText(data);
+    if (warning !== null) await run.io.stderr.write(`confman: ${warning}\n`);
   });
 }

@@ -1,5 +1,6 @@
 import type { Role } from '../../../../lib/contract/model.ts';
 import type { Invitation, RemovedUser, ResetUserRequest } from '../../../../lib/contract/schemas/users.ts';
+import { pendingNodesText } from '../../../../lib/contract/pending-nodes.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
@@ -49,6 +50,8 @@ async function remove(
   await requireConsent(run, prompt);
   await withClient(run, async (connection) => {
     const { data } = await send(connection);
+    const warning = pendingNodesText(data);
+    if (warning !== null) await run.io.stderr.write(`confman: ${warning}\n`);
     // A node of an earlier version names only the rules.
     const rules =
       data.leftovers === undefined && data.remainingRules.length > 0
