@@ -72,7 +72,9 @@ export function FaultTable({ faults }: { readonly faults: Faults }): ReactElemen
       </Table>
       <div className="flex flex-wrap items-center justify-between gap-3 px-4 py-3">
         <p className="text-sm text-warn">
-          {pausedLeader === undefined ? null : `${pausedLeader.id} is the leader: while applying is paused there, no write is confirmed.`}
+          {pausedLeader === undefined
+            ? null
+            : `${pausedLeader.id} is the leader: while applying is paused there, no write is confirmed until another node leads.`}
         </p>
         <Button size="sm" onClick={faults.reset} disabled={busy || !isLoaded || !hasFaults}>
           Remove all faults

@@ -72,7 +72,7 @@ test('node-refused, for another secret and for the disk of a replaced member', a
   await cleared();
 });
 
-test('writes-stalled at a leader that applies nothing, and then apply-stalled', async () => {
+test('apply-stalled at a leader that has applied nothing, and has handed over', async () => {
   const { cluster, nodes, reports, cleared, run } = await prepare({});
   for (const node of nodes) node.start();
   await cleared();
@@ -80,8 +80,7 @@ test('writes-stalled at a leader that applies nothing, and then apply-stalled', 
   const [other] = cluster.others(leader) as Nodes;
   await cluster.lab(leader, { holdApply: true });
   await cluster.put(other, 'shop', 'k', 'held', { headers: { 'x-confman-max-wait': '1s' } });
-  expect(await reports(other, 'writes-stalled')).toMatchObject({ node: leader.id });
-  await run(other, 'transfer-leader', other.id);
+  await until('it hands over', () => leader.logged('leader-stalled').length > 0);
   await run(other, 'put', 'shop', 'k', 'accepted');
   expect(await reports(other, 'apply-stalled')).toMatchObject({ node: leader.id });
   await leader.terminate();

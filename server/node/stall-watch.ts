@@ -35,6 +35,11 @@ export class StallWatch {
     );
   }
 
+  /** Whether the last sample has shown a stall. It needs no report, so it can be asked at every tick. */
+  mayBeStalled(group: string): boolean {
+    return (this.#backlogs.get(group)?.samples ?? 0) >= STALL_SAMPLES;
+  }
+
   reasons(node: string, replicas: readonly ReplicaReport[], nowMs: MonotonicMs): readonly Reason[] {
     const leaders = this.#stalledReplicas(replicas).filter(({ leads }) => leads);
     const others = replicas.filter(({ leads }) => !leads);

@@ -72,6 +72,14 @@ export class StatusCollector {
     return this.#stalls.applyStall(this.#replicas(), this.#options.runtime.monotonicMs())?.detail ?? null;
   }
 
+  /** Whether this node has stopped applying the committed entries of a group. */
+  isStalled(group: string): boolean {
+    return (
+      this.#stalls.mayBeStalled(group) &&
+      this.#stalls.applyStall([this.#options.replica(group)], this.#options.runtime.monotonicMs()) !== null
+    );
+  }
+
   #replicas(): readonly ReplicaReport[] {
     return this.#options.host.groups().map((group) => this.#options.replica(group));
   }

@@ -49,6 +49,8 @@ export class Raft {
   heartbeatElapsed = 0;
   /** Number of ticks until this node starts an election. It is in [T, 2T), and drawn again at each change of role (E8). */
   electionTimeout = 0;
+  /** Ticks that the host adds to it. */
+  electionDelay = 0;
 
   /** For a leader: index that has to be applied before the next configuration change can be proposed (M1). */
   pendingConfIndex = 0;
@@ -109,7 +111,7 @@ export class Raft {
     this.electionElapsed += 1;
     this.readsLost.push(...this.forwardedReads.tick());
     if (this.role === 'leader') this.#tickLeader(sendsIdleHeartbeats);
-    else if (this.electionElapsed >= this.electionTimeout) this.#electionTimedOut();
+    else if (this.electionElapsed >= this.electionTimeout + this.electionDelay) this.#electionTimedOut();
   }
 
   #tickLeader(sendsIdleHeartbeats: boolean): void {

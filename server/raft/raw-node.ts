@@ -80,6 +80,11 @@ export class RawNode {
     this.#raft.step(message);
   }
 
+  /** Adds two election timeouts to this node's own, so that every voter that can be elected stands first (E8). */
+  deferElections(defers: boolean): void {
+    this.#raft.electionDelay = defers ? 2 * this.#raft.config.electionTicks : 0;
+  }
+
   /** Starts an election now, with a pre-vote, if this node may be elected. */
   campaign(): void {
     hup(this.#raft, 'pre-election');

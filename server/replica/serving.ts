@@ -12,7 +12,7 @@ import { replicaReport } from './cluster/replica-report.ts';
 import { commonMemberLevel } from '../node/levels.ts';
 import { Maintenance } from '../node/maintenance.ts';
 import { MemberAddresses } from './cluster/member-addresses.ts';
-import { StorageHandover } from './cluster/storage-handover.ts';
+import { Handover } from './cluster/handover.ts';
 import { Members } from './cluster/members.ts';
 import type { NodeClock } from '../node/node-clock.ts';
 import type { ConsensusNodeOptions } from './node-options.ts';
@@ -39,7 +39,7 @@ export class Serving {
   readonly #groupManager: GroupManager;
   readonly #maintenance = new Map<string, Maintenance>();
   readonly #spread: LeaderSpread;
-  readonly #handover: StorageHandover;
+  readonly #handover: Handover;
   readonly #addresses: MemberAddresses;
   #members: Members | null = null;
 
@@ -75,7 +75,8 @@ export class Serving {
     const status: StatusCollector['collect'] = () => this.status.collect();
     const electionTimeoutMs = timing.electionTicks * timing.tickIntervalMs;
     this.#spread = new LeaderSpread({ ...taskOptions, mainGroup: DEFAULT_GROUP, status });
-    this.#handover = new StorageHandover({ ...taskOptions, isFull: () => disk().full, status, electionTimeoutMs });
+    const isStalled = (group: string): boolean => this.status.isStalled(group);
+    this.#handover = new Handover({ ...taskOptions, isFull: () => disk().full, isStalled, status, electionTimeoutMs });
     this.#addresses = new MemberAddresses(taskOptions);
     this.status = new StatusCollector({
       ...taskOptions,

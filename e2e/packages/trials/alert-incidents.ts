@@ -136,15 +136,14 @@ export const [clockSkewed, clockIgnored] = [clockAhead(4), clockAhead(65)];
 
 // ------------------------------------------------------------------------------------------------------- replication
 
-export const leaderStalls = incident('the leader applies nothing', threeVoters, async ({ cluster, nodes: [n1, n2], run }) => {
-  await cluster.lab(n1, { holdApply: true });
-  // A busy machine may elect another leader at any time.
-  await until('the writes are stalled', async () => {
-    await cluster.api(n2, '/cluster/groups/default/leader', { method: 'POST', body: { node: n1.id } });
+export const leaderStalls = incident('no voter applies anything', threeVoters, async ({ cluster, nodes: [, n2] }) => {
+  // The leader would hand over to a voter that applies.
+  for (const node of cluster.nodes) await cluster.lab(node, { holdApply: true });
+  const { node: member = '' } = await until('the writes are stalled', async () => {
     await cluster.put(n2, 'shop', 'k', 'held', { headers: { 'x-confman-max-wait': '1s' } });
-    return (await cluster.status(n2)).cluster.reasons.some(({ code }) => code === 'writes-stalled');
+    return (await cluster.status(n2)).cluster.reasons.find(({ code }) => code === 'writes-stalled');
   });
-  return { labels: { member: n1.id }, fix: async () => run(n2, 'transfer-leader', n2.id), tidy: async () => restart(n1) };
+  return { labels: { member }, fix: async () => Promise.all(cluster.nodes.map(async (node) => cluster.lab(node, { holdApply: false }))) };
 });
 
 export const followerStalls = incident('a follower applies nothing', threeVoters, async ({ cluster, run }) => {

@@ -271,6 +271,11 @@ export class GroupReplica {
     this.reads.expire(now, retryTicks * this.#timing.tickIntervalMs, this.#core.leader !== null);
   }
 
+  /** Lets the other voters stand for election first. */
+  deferElections(defers: boolean): void {
+    this.#core.deferElections(defers);
+  }
+
   propose(proposal: Proposal): void {
     if (!this.serving) return proposal.settle({ kind: 'refused', code: 'not-ready' });
     this.proposals.push(proposal);
