@@ -10,7 +10,7 @@ const recheckMs = 15_000;
 const doublingsMax = 6;
 
 export class Endpoints {
-  readonly #urls: readonly string[];
+  readonly urls: readonly string[];
   readonly #failedAtMs = new Map<string, number>();
   readonly #now: () => number;
   readonly #random: () => number;
@@ -26,18 +26,18 @@ export class Endpoints {
    * @param isReady checks an endpoint, and never rejects
    */
   constructor(urls: readonly string[], environment: Pick<Environment, 'now' | 'random'>, isReady: (url: string) => Promise<boolean>) {
-    this.#urls = [...new Set(urls.map((url) => url.replace(/\/+$/, '')))];
+    this.urls = [...new Set(urls.map((url) => url.replace(/\/+$/, '')))];
     this.#now = () => environment.now();
     this.#random = () => environment.random();
     this.#isReady = isReady;
   }
 
   get count(): number {
-    return this.#urls.length;
+    return this.urls.length;
   }
 
   current(): string {
-    return this.#urls[this.#currentIndex] ?? '';
+    return this.urls[this.#currentIndex] ?? '';
   }
 
   /**
@@ -49,14 +49,21 @@ export class Endpoints {
   recordFailure(url: string, pick = 0): void {
     const now = this.#now();
     this.#failedAtMs.set(url, now);
-    if (url === this.#urls[0]) this.#onFirstEndpointFailed(now);
+    if (url === this.urls[0]) this.#onFirstEndpointFailed(now);
     // Another call may have chosen the next endpoint already.
     if (url !== this.current()) return;
-    const order = this.#urls.map((_, step) => (this.#currentIndex + 1 + step) % this.#urls.length);
+    const order = this.urls.map((_, step) => (this.#currentIndex + 1 + step) % this.urls.length);
     const healthy = order.filter((at) => this.#failedAt(at) <= now - coolDownMs);
     this.#currentIndex =
       healthy[Math.floor(pick * healthy.length)] ??
       order.reduce((best, at) => (this.#failedAt(at) < this.#failedAt(best) ? at : best), this.#currentIndex);
+  }
+
+  /** Leaves a stale endpoint for one that has proven to be current. */
+  replace(stale: string, current: string): void {
+    this.recordFailure(stale);
+    this.recordSuccess(current);
+    this.#currentIndex = this.urls.indexOf(current);
   }
 
   /** A node can be ready and still refuse this client, as when it has no room for a stream. */
@@ -73,7 +80,7 @@ export class Endpoints {
 
   /** Checks the first endpoint in the background if that is due, and returns to it if it is ready. No call waits for this. */
   recheck(): void {
-    const [first = '', now] = [this.#urls[0], this.#now()];
+    const [first = '', now] = [this.urls[0], this.#now()];
     const failedAtMs = this.#failedAt(0);
     if ((this.#currentIndex === 0 && failedAtMs === -Infinity) || this.count === 1 || now < failedAtMs + recheckMs) return;
     this.#recheckAtMs ??= failedAtMs + recheckMs * 2 ** this.#lastReturn.failures * (1 + this.#random());
@@ -90,10 +97,10 @@ export class Endpoints {
 
   /** Whether a stream at this endpoint should move to the first one, which works again. */
   shouldLeave(url: string): boolean {
-    return url !== this.#urls[0] && this.#currentIndex === 0 && this.#failedAt(0) === -Infinity;
+    return url !== this.urls[0] && this.#currentIndex === 0 && this.#failedAt(0) === -Infinity;
   }
 
   #failedAt(at: number): number {
-    return this.#failedAtMs.get(this.#urls[at] ?? '') ?? Number.NEGATIVE_INFINITY;
+    return this.#failedAtMs.get(this.urls[at] ?? '') ?? Number.NEGATIVE_INFINITY;
   }
 }

@@ -23,6 +23,7 @@ export interface ConfmanErrorDetails extends ErrorOptions {
   readonly endpoint?: string | undefined;
   readonly retryAfterMs?: number | undefined;
   readonly token?: string | undefined;
+  readonly staleNode?: string | undefined;
 }
 
 export class ConfmanError extends Error {
@@ -40,6 +41,8 @@ export class ConfmanError extends Error {
   readonly retryAfterMs: number | null;
   /** Version token of the response; null when it has none. */
   readonly token: string | null;
+  /** Name of the node that responded, if it was stale, so that another one may decide differently; otherwise null. */
+  readonly staleNode: string | null;
   /** Whether a write may have taken effect despite the error. Retrying it with its idempotency key settles that. */
   readonly outcomeUnknown: boolean = false;
 
@@ -53,6 +56,7 @@ export class ConfmanError extends Error {
     this.endpoint = details.endpoint ?? null;
     this.retryAfterMs = details.retryAfterMs ?? null;
     this.token = details.token ?? null;
+    this.staleNode = details.staleNode ?? null;
   }
 }
 

@@ -15,6 +15,8 @@ import { explainDropped, explainsLess, withNoLeader } from './explain-failure.ts
 import { type Attempt, type HttpDependencies, type OpenStream, type RawResponse, attemptOnce, openStream } from './http.ts';
 import { type Expecting, type ReadRequest, type Request, type WriteRequest, acceptsCached, demandedToken, headersOf } from './request.ts';
 import { Session } from './session.ts';
+import { StaleRetries } from './stale-retries.ts';
+import { type Outcome, acceptsStale, staleNodeIn } from './staleness.ts';
 import { mayHaveTakenEffect, RETRY_MS_MIN, WAIT_MS_DEFAULT, withUnknownOutcome } from './write-outcome.ts';
 import type { ProblemCode } from '../contract/problems.ts';
 import type { ResponseCache } from './cache.ts';
@@ -43,6 +45,7 @@ export class Exchange {
   readonly retry: RetryPolicy;
   readonly #options: ClientOptions;
   readonly #endpoints: Endpoints;
+  readonly #staleRetries: StaleRetries;
   readonly #dependencies: HttpDependencies;
   /** Endpoints that accept names only in the path. */
   readonly #pathOnlyEndpoints = new Set<string>();
@@ -58,6 +61,7 @@ export class Exchange {
     this.retry = { ...defaultRetry, ...options.retry };
     this.session = options.session ?? (options.storage === undefined ? new Session() : Session.over(options.storage));
     this.#endpoints = new Endpoints(checkedEndpoints(options.endpoints), this.environment, async (url) => this.#isReady(url));
+    this.#staleRetries = new StaleRetries(this.#endpoints, this.environment, this.timeouts.beforeCacheMs);
     this.#dependencies = {
       fetch: options.fetch ?? globalFetch,
       environment: this.environment,
@@ -165,7 +169,7 @@ export class Exchange {
       response = await this.#sendWithRetries(
         { ...request, options: { ...request.options, requestId } },
         deadline,
-        this.#sender(request),
+        async (attempt) => attemptOnce(this.#dependencies, attempt, request.expects),
         (error) => {
           if (mayChange && mayHaveTakenEffect(error)) ambiguousError = error;
           return false;
@@ -215,16 +219,22 @@ export class Exchange {
     );
   }
 
-  #sender({ expects }: Expecting): (attempt: Attempt) => Promise<RawResponse> {
-    return async (attempt) => attemptOnce(this.#dependencies, attempt, expects);
+  notifyStale(node: string): void {
+    this.notify({ type: 'stale-replica', message: `${node} is stale: what it returns may be out of date` });
   }
 
+  /** The response of a stale node, be it a refusal, stands only if no current node is found soon. */
   async #readWithRetries(request: ReadRequest & Expecting, deadline: Deadline): Promise<RawResponse> {
-    const response = await this.#sendWithRetries(request, deadline, this.#sender(request));
-    const staleReplica = response.meta.replicas.find(({ role, stale }) => stale && role === 'read-replica');
-    if (staleReplica !== undefined)
-      this.notify({ type: 'stale-replica', message: `the read replica ${staleReplica.node} is stale: what it returns may be out of date` });
-    return response;
+    const send = async (attempt: Attempt): Promise<Outcome> =>
+      attemptOnce(this.#dependencies, attempt, request.expects).catch((error: unknown) => error as ConfmanError);
+    return this.#sendWithRetries(request, deadline, async (attempt) => {
+      const isFinal = acceptsStale(request.options) || this.retry.attemptsMax === 1;
+      const outcome = isFinal ? await send(attempt) : await this.#staleRetries.preferCurrent(attempt, send);
+      const staleNode = staleNodeIn(outcome);
+      if (staleNode !== null) this.notifyStale(staleNode);
+      if (outcome instanceof ConfmanError) throw outcome;
+      return outcome;
+    });
   }
 
   /** @param isLast whether no attempt is made after this failure, whatever its reason */
@@ -241,11 +251,13 @@ export class Exchange {
     let repetition = 0;
     let earlier: ConfmanError | null = null;
     let isLeaderless = false;
+    const round = this.#staleRetries.round(request.kind, rules);
     for (let number = 1; ; number++) {
-      const attempt = this.#buildAttempt(request, idempotencyKey, deadline, number);
+      const attempt = { ...this.#buildAttempt(request, idempotencyKey, deadline, number), reconnect: round.beginAttempt() };
       try {
         const response = await send(attempt);
-        this.#endpoints.recordSuccess(attempt.endpoint);
+        // A stale endpoint has been replaced by now.
+        if (attempt.endpoint === this.#endpoints.current()) this.#endpoints.recordSuccess(attempt.endpoint);
         return response;
       } catch (error) {
         if (!(error instanceof ConfmanError)) throw error;
@@ -254,6 +266,7 @@ export class Exchange {
         const reason: ConfmanError = earlier !== null && request.kind === 'read' && explainsLess(error, earlier) ? earlier : last;
         if (blamesEndpoint(error)) this.#endpoints.recordFailure(attempt.endpoint);
         if (this.#dropRefused(request, attempt, error) || this.#fallBackToPathNames(request, attempt, error)) continue;
+        if (round.retriesAtOnce(attempt, error)) continue;
         earlier = reason;
         if (isLast(error, attempt)) throw reason;
         if (deadline.signal.aborted || repetition + 1 >= this.retry.attemptsMax || !mayRetry(error, rules)) throw reason;

@@ -10,6 +10,8 @@ export interface FetchInit {
   readonly cache: 'no-store';
   /** Whether the request opens a long-lasting stream, which must not take a connection from other requests. Browsers need no such hint. */
   readonly lasting?: true;
+  /** Whether this request and later ones must not use the connections that are open now. Browsers cannot honour this. */
+  readonly reconnect?: true;
   /** Present if the request demands the session's token. Updates `headers`, for an adapter that adds to the session and sends again. */
   readonly updateMinVersion?: (() => void) | undefined;
 }

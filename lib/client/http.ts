@@ -3,7 +3,7 @@ import { hidePasswords } from '../kernel/hide-passwords.ts';
 import { ConfmanError, type ConfmanErrorDetails, errorOfResponse, foreignResponse, parseObject } from './errors.ts';
 import { retryAfter } from './backoff.ts';
 import { type Deadline, startDeadline } from './deadline.ts';
-import { metaOfResponse } from './meta.ts';
+import { metaOfResponse, parseReplicas, staleNodeOf } from './meta.ts';
 import type { Environment } from './environment.ts';
 import type { Fetch, FetchAnswer, FetchInit } from './fetch.ts';
 import type { Session } from './session.ts';
@@ -20,6 +20,7 @@ export interface Attempt extends Pick<FetchInit, 'updateMinVersion'> {
   readonly body: string | null;
   readonly timeoutMs: number;
   readonly lasting?: boolean | undefined;
+  readonly reconnect?: boolean | undefined;
   readonly deadline: Deadline;
   /** Number of the attempt, counted from 1. */
   readonly number: number;
@@ -130,6 +131,7 @@ async function fetchWithRedirects(
     credentials: 'same-origin',
     cache: 'no-store',
     ...extraInit,
+    ...(attempt.reconnect === true ? { reconnect: true } : {}),
     ...(attempt.body === null ? {} : { body: attempt.body }),
   };
   let url = `${attempt.endpoint}${attempt.path}`;
@@ -172,6 +174,7 @@ function detailsOf(dependencies: HttpDependencies, response: FetchAnswer, attemp
   return {
     token: response.headers.get('x-confman-token') ?? undefined,
     requestId: response.headers.get('x-request-id') ?? undefined,
+    staleNode: staleNodeOf(parseReplicas(response.headers.get('x-confman-replica') ?? '')),
     endpoint: attempt.endpoint,
     retryAfterMs: retryAfter((name) => response.headers.get(name), dependencies.environment.now()) ?? undefined,
   };

@@ -62,3 +62,8 @@ function parseCount(text: string | undefined): number | null {
   const number = text === undefined || text === '' ? Number.NaN : Number(text);
   return Number.isFinite(number) && number >= 0 ? number : null;
 }
+
+/** The node whose stale replica has responded. An agent does not count: its application is meant to get what it serves. */
+export function staleNodeOf(replicas: readonly ReplicaReport[]): string | undefined {
+  return replicas.find(({ stale, role }) => stale && role !== 'agent')?.node;
+}

@@ -72,7 +72,7 @@ export interface ReplicaReport {
   readonly lag: number | null;
   readonly contactMs: number | null;
   readonly waitedMs: number | null;
-  /** Whether the replica has been without contact for an election timeout or longer. */
+  /** Whether the replica has lost contact with its leader, or has not applied a committed entry for seconds. */
   readonly stale: boolean;
 }
 
@@ -122,7 +122,7 @@ export type Notice =
    * refuses it.
    */
   | { readonly type: 'version-conflict'; readonly message: string }
-  /** A read was served by a read replica that is cut off or far behind. */
+  /** A stale node has responded, and no current one was found. */
   | { readonly type: 'stale-replica'; readonly message: string }
   /** An attempt failed and will be repeated. */
   | {

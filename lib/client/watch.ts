@@ -5,9 +5,11 @@ import { pauseBefore } from './backoff.ts';
 import { type Deadline, startDeadline } from './deadline.ts';
 import { pause } from './environment.ts';
 import { ConfmanError, staleReplicaError } from './errors.ts';
+import { parseReplicas } from './meta.ts';
 import { query } from './request.ts';
 import { type ServerEvent, readEvents } from './sse.ts';
 import { StaleFailover } from './stale-failover.ts';
+import { acceptsStale, staleNodeIn } from './staleness.ts';
 import { type NamespaceFilter, withSubtreeFallback, matchesFilter } from './subtree.ts';
 import type { WatchBookmark, WatchCompacted, WatchEvent } from '../contract/schemas/audit.ts';
 import type { Exchange } from './exchange.ts';
@@ -69,7 +71,7 @@ export async function* watch(exchange: Exchange, options: WatchOptions): AsyncGe
     if (item.type === 'change' || item.type === 'bookmark' || item.type === 'compacted') yield item;
 }
 
-/** Like `watch` with values. It yields heartbeats in place of bookmarks, reports lost connections, and leaves a stale node. */
+/** Like `watch` with values. It yields heartbeats in place of bookmarks, and reports lost connections. */
 export function watchLive(exchange: Exchange, options: LiveOptions): AsyncGenerator<LiveItem, void, undefined> {
   return watchWithRetries(exchange, { ...options, values: true }, true);
 }
@@ -77,12 +79,12 @@ export function watchLive(exchange: Exchange, options: LiveOptions): AsyncGenera
 async function* watchWithRetries(exchange: Exchange, options: LiveOptions, isLive: boolean): AsyncGenerator<LiveItem, void, undefined> {
   const lifetime = startDeadline(exchange.environment, Number.POSITIVE_INFINITY, options.signal);
   const position = new Position(options.since);
-  const failover = isLive ? new StaleFailover(exchange.endpointCount, () => exchange.environment.random()) : null;
+  const failover = new StaleFailover(exchange.endpointCount, () => exchange.environment.random());
   let failures = 0;
   try {
     for (;;) {
       try {
-        for await (const item of watchOnce(exchange, options, position, lifetime, failover)) {
+        for await (const item of watchOnce(exchange, options, position, lifetime, failover, isLive)) {
           failures = item.type === 'rollout' || (item.type === 'heartbeat' && item.stale) ? failures : 0;
           yield item;
         }
@@ -92,6 +94,10 @@ async function* watchWithRetries(exchange: Exchange, options: LiveOptions, isLiv
         if (end !== null) {
           yield end;
           return;
+        }
+        if (isStaleRefusal(error) && !acceptsStale(options) && failover.shouldLeave(true)) {
+          exchange.streamFailed(error.endpoint ?? '');
+          continue;
         }
         if (!isRetryable(error)) throw error;
         // A stream that has left for the first endpoint is no failure.
@@ -126,6 +132,10 @@ function isRetryable(error: unknown): error is ConfmanError {
   return error instanceof ConfmanError && error.retryable;
 }
 
+function isStaleRefusal(error: unknown): error is ConfmanError {
+  return error instanceof ConfmanError && staleNodeIn(error) !== null;
+}
+
 function historyChangedItem(error: unknown): WatchItem | null {
   const refused = error instanceof ConfmanError && (HISTORY_PROBLEMS as ReadonlySet<string>).has(error.code);
   if (!refused && !(error instanceof TokenError && error.kind === 'conflict')) return null;
@@ -136,31 +146,24 @@ function historyChangedItem(error: unknown): WatchItem | null {
  * Reads one connection to its end, which is normal only after `compacted`. @throws ConfmanError `unreachable` if the stream ends without an
  * error; otherwise the error that ended it
  *
- * @param failover null for a plain watch, which has no heartbeats and stays at a stale node
+ * @param isLive false for a plain watch, which also gets the bookmarks that advance it
  */
 async function* watchOnce(
   exchange: Exchange,
   options: LiveOptions,
   position: Position,
   lifetime: Deadline,
-  failover: StaleFailover | null,
+  failover: StaleFailover,
+  isLive: boolean,
 ): AsyncGenerator<LiveItem, void, undefined> {
-  const resume = position.resumeText();
-  const since = resume === null ? options.since : undefined;
-  const headers = { accept: 'text/event-stream', ...options.headers, ...(resume === null ? {} : { 'last-event-id': resume }) };
-  const { namespace, prefix, values, via, consistency, minVersion, maxWaitMs } = options;
-  const readOptions = { session: false, consistency, restricted: options.restricted, minVersion, maxWaitMs };
-  const {
-    answer: response,
-    close,
-    endpoint,
-  } = await withSubtreeFallback(options, async (subtree) => {
-    const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since, via })}`;
-    return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: readOptions }, lifetime);
-  });
+  const { answer: response, close, endpoint } = await openWatch(exchange, options, position.resumeText(), lifetime);
   // This token is the start of the watch. Without it, changes would be lost if the connection broke before the first event.
   const start = response.headers.get('x-confman-token');
   if (position.isEmpty() && start !== null) position.advance(start);
+  const onHeartbeat = (isStale: boolean): void => {
+    if (failover.shouldLeave(isStale) && !acceptsStale(options)) throw staleReplicaError();
+    if (failover.hasFoundNone) exchange.notifyStale(parseReplicas(response.headers.get('x-confman-replica') ?? '')[0]?.node ?? endpoint);
+  };
   let events = 0;
   try {
     for await (const event of untilFailback(
@@ -169,13 +172,15 @@ async function* watchOnce(
       readEvents(response, exchange.timeouts.streamIdleMs, exchange.environment),
     )) {
       events++;
-      if (failover !== null && event.event === 'bookmark') {
+      if (event.event === 'bookmark') {
+        const { version, stale = false } = parseData(event) as WatchBookmark;
+        const token = event.id ?? version;
+        if (!isLive && position.advance(token)) yield { type: 'bookmark', token: position.text() };
         // The first bookmark precedes the changes that the consumer has missed, so it proves nothing.
         if (events === 1) continue;
-        const { version, stale = false } = parseData(event) as WatchBookmark;
-        position.advance(event.id ?? version);
+        position.advance(token);
         yield { type: 'heartbeat', token: position.text(), stale };
-        if (failover.shouldLeave(stale)) throw staleReplicaError();
+        onHeartbeat(stale);
         continue;
       }
       if (event.event === 'rollout') {
@@ -204,6 +209,23 @@ async function* watchOnce(
   // A node begins with a bookmark, so this may be a gateway's own response.
   if (events === 0) exchange.streamFailed(endpoint);
   throw new ConfmanError('unreachable', 'the stream ended', { retryable: true, endpoint });
+}
+
+/** @param resume token after which the stream resumes; null for the caller's own start */
+async function openWatch(
+  exchange: Exchange,
+  options: LiveOptions,
+  resume: string | null,
+  lifetime: Deadline,
+): ReturnType<Exchange['stream']> {
+  const since = resume === null ? options.since : undefined;
+  const headers = { accept: 'text/event-stream', ...options.headers, ...(resume === null ? {} : { 'last-event-id': resume }) };
+  const { namespace, prefix, values, via, consistency, minVersion, maxWaitMs } = options;
+  const readOptions = { session: false, consistency, restricted: options.restricted, minVersion, maxWaitMs };
+  return withSubtreeFallback(options, async (subtree) => {
+    const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since, via })}`;
+    return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: readOptions }, lifetime);
+  });
 }
 
 /** Ends a stream that has caught up once the client's first endpoint has recovered. */
@@ -236,10 +258,6 @@ function toItem(event: ServerEvent, position: Position, exchange: Exchange): Wat
       if (!position.advance(token)) return null;
       exchange.session.observe(token);
       return { type: 'change', token, change: parseData(event) as WatchEvent };
-    }
-    case 'bookmark': {
-      const token = event.id ?? (parseData(event) as WatchBookmark).version;
-      return position.advance(token) ? { type: 'bookmark', token: position.text() } : null;
     }
     case 'compacted': {
       const { oldest, restricted } = parseData(event) as WatchCompacted;

@@ -22,18 +22,30 @@ export interface NodeFetchOptions {
 
 export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
   const settings = { keepAlive: true, maxSockets: options.connectionsMax ?? 64 };
-  const http = new HttpAgent(settings);
-  const https = new Map<SecureContext, HttpsAgent>();
-  /** Returns the agent for HTTPS. It is made at the first request, because most commands make none. */
-  const secureAgent = (): HttpsAgent => {
-    const secureContext = secureContextFor(options.ca);
-    const agent = https.get(secureContext) ?? new HttpsAgent({ ...settings, secureContext });
-    https.set(secureContext, agent);
+  /** By the certificate authorities that they trust; null is plain HTTP. Each is made at its first request. */
+  const agents = new Map<SecureContext | null, HttpAgent>();
+  /** Agents that were replaced, and finish their requests. */
+  const retired = new Set<HttpAgent>();
+  const agentFor = (secure: boolean): HttpAgent => {
+    const secureContext = secure ? secureContextFor(options.ca) : null;
+    const agent =
+      agents.get(secureContext) ?? (secureContext === null ? new HttpAgent(settings) : new HttpsAgent({ ...settings, secureContext }));
+    agents.set(secureContext, agent);
     return agent;
+  };
+  const retireAgents = (): void => {
+    for (const agent of agents.values()) retired.add(agent);
+    agents.clear();
+    for (const agent of retired) {
+      agent.maxFreeSockets = 0;
+      for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
+      if (Object.keys(agent.sockets).length === 0) retired.delete(agent);
+    }
   };
   const fetch: Fetch = async (url, init) => {
     const secure = url.startsWith('https:');
     const { method, headers, body, signal, lasting } = init;
+    if (init.reconnect === true) retireAgents();
     const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) };
     const responded = new Promise<IncomingMessage>((resolve, reject) => {
       const outgoing = (secure ? requestHttps : requestHttp)(url, {
@@ -41,7 +53,7 @@ export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
         headers: { ...headers, ...length },
         ...(lasting === true
           ? { agent: false, ...(secure ? { secureContext: secureContextFor(options.ca) } : {}) }
-          : { agent: secure ? secureAgent() : http }),
+          : { agent: agentFor(secure) }),
         signal,
       });
       outgoing.on('error', reject);
@@ -54,8 +66,7 @@ export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
   return {
     fetch,
     close: () => {
-      http.destroy();
-      for (const agent of https.values()) agent.destroy();
+      for (const agent of [...agents.values(), ...retired]) agent.destroy();
       return Promise.resolve();
     },
   };

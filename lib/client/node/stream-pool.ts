@@ -48,6 +48,10 @@ export class StreamPool {
     }
   }
 
+  closeIdle(): void {
+    for (const idle of this.#idleByOrigin.values()) for (const client of idle.splice(0)) void this.#discard(client);
+  }
+
   async destroy(): Promise<void> {
     this.#isDestroyed = true;
     await Promise.all([...this.#clients.keys()].map(async (client) => this.#discard(client)));

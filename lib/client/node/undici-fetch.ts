@@ -13,18 +13,26 @@ import type { NodeFetch, NodeFetchOptions } from './http-fetch.ts';
 const CONNECT_MS_MAX = 5_000;
 
 interface Agents {
-  readonly requests: Agent;
+  requests: Agent;
   readonly streams: StreamPool;
 }
 
+/** The client itself limits every wait, and event streams have no time limit. */
+const TIMEOUTS = { headersTimeout: 0, bodyTimeout: 0 } as const;
+
+function connectOptions(secureContext: SecureContext | null): buildConnector.BuildOptions {
+  return { timeout: CONNECT_MS_MAX, ...(secureContext === null ? {} : { secureContext }) };
+}
+
+function requestAgent(connections: number, secureContext: SecureContext | null): Agent {
+  return new Agent({ ...TIMEOUTS, connect: connectOptions(secureContext), connections });
+}
+
 function createAgents(connections: number, secureContext: SecureContext | null): Agents {
-  const connect = { timeout: CONNECT_MS_MAX, ...(secureContext === null ? {} : { secureContext }) };
-  // The client itself limits every wait, and event streams have no time limit.
-  const timeouts = { headersTimeout: 0, bodyTimeout: 0 };
   return {
-    requests: new Agent({ ...timeouts, connect, connections }),
+    requests: requestAgent(connections, secureContext),
     // Streams share a connector, which resumes TLS sessions.
-    streams: new StreamPool(timeouts, buildConnector(connect), connections),
+    streams: new StreamPool(TIMEOUTS, buildConnector(connectOptions(secureContext)), connections),
   };
 }
 
@@ -32,6 +40,17 @@ export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
   const connectionsMax = options.connectionsMax ?? 64;
   const queues = new Map<string, RequestQueue>();
   const agents = new Map<SecureContext | null, Agents>();
+  /** Agents that were replaced, and finish their requests. */
+  const retired = new Set<Agent>();
+  const reconnect = (): void => {
+    for (const [trust, pair] of agents) {
+      const old = pair.requests;
+      retired.add(old);
+      old.close(() => retired.delete(old));
+      pair.requests = requestAgent(connectionsMax, trust);
+      pair.streams.closeIdle();
+    }
+  };
   const agentFor = (secure: boolean, lasting: boolean): Agent | StreamPool => {
     const trust = secure ? secureContextFor(options.ca) : null;
     const pair = agents.get(trust) ?? createAgents(connectionsMax, trust);
@@ -41,9 +60,16 @@ export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
   const fetch: Fetch = async (url, init) => {
     const { origin, pathname, search, protocol } = new URL(url);
     const { method, headers, body, signal, lasting = false } = init;
-    const agent = agentFor(protocol === 'https:', lasting);
+    if (init.reconnect === true) reconnect();
     const send = async (): Promise<Dispatcher.ResponseData> =>
-      agent.request({ origin, path: `${pathname}${search}`, method, headers, body: body ?? null, signal });
+      agentFor(protocol === 'https:', lasting).request({
+        origin,
+        path: `${pathname}${search}`,
+        method,
+        headers,
+        body: body ?? null,
+        signal,
+      });
     const queue = queues.get(origin) ?? new RequestQueue(connectionsMax);
     queues.set(origin, queue);
     const responded = lasting ? send() : queue.run(signal, send);
@@ -53,7 +79,8 @@ export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
   return {
     fetch,
     close: async () => {
-      await Promise.all([...agents.values()].flatMap(({ requests, streams }) => [requests.destroy(), streams.destroy()]));
+      const all = [...[...agents.values()].flatMap(({ requests, streams }) => [requests, streams]), ...retired];
+      await Promise.all(all.map(async (agent) => agent.destroy()));
     },
   };
 }

@@ -134,12 +134,14 @@ export class SnapshotSource {
   /** Reads the first snapshot. The last known good state stands in for an unavailable cluster, unless `options` demand freshness. */
   async first(options: ReadOptions): Promise<LoadedSnapshot> {
     const snapshot = acceptsCached(options) && this.#options.maxAgeMs !== 0 ? await this.#load() : null;
-    if (snapshot === null) return this.#listFreshest(options);
-    const { timeouts, environment } = this.#exchange;
+    if (snapshot === null) return this.list(options);
+    const { timeouts, environment, session } = this.#exchange;
+    // No node may take the instance back behind its saved state. After a restore, the cluster refuses the token, which is then dropped.
+    if (snapshot.token !== null) session.observe(snapshot.token);
     if (environment.now() - snapshot.confirmedAtMs <= (this.#options.maxAgeMs ?? Infinity)) this.#restoredSnapshot = snapshot;
     const timeoutMs = Math.min(timeouts.beforeCacheMs + (options.maxWaitMs ?? 0), options.timeoutMs ?? timeouts.totalMs);
     try {
-      return await this.#listFreshest({ ...options, timeoutMs });
+      return await this.list({ ...options, timeoutMs });
     } catch (error) {
       if (!isConfmanError(error) || !error.retryable) throw error;
       const ageMs = Math.max(0, environment.now() - snapshot.confirmedAtMs);
@@ -147,16 +149,6 @@ export class SnapshotSource {
       this.#exchange.notify({ type: 'from-cache', path: this.#listPath(undefined), ageMs, code: error.code });
       return { snapshot, error };
     }
-  }
-
-  /** A stale node's snapshot is used only if another endpoint has no better one soon. */
-  async #listFreshest(options: ReadOptions): Promise<LoadedSnapshot> {
-    const loaded = await this.list(options);
-    const endpoint = loaded.error?.endpoint ?? null;
-    if (endpoint === null || this.#exchange.endpointCount === 1) return loaded;
-    this.#exchange.streamFailed(endpoint);
-    const other = await this.list({ ...options, timeoutMs: this.#exchange.timeouts.beforeCacheMs }).catch(() => loaded);
-    return other.error === null ? other : loaded;
   }
 
   /**

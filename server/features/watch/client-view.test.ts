@@ -137,6 +137,21 @@ describe('a view', () => {
     );
   });
 
+  test('does not go back behind its saved state at a lagging node', async () => {
+    hold(true);
+    await put('v', '3');
+    // One address leads to a current node, and after the restart to the one that is held.
+    let target = 0;
+    line.stop();
+    line = new BreakableConnection(() => fixture().urls[target]!);
+    await line.start();
+    expect((await persistent().subscribe('a')).get('v')).toBe(3);
+    await closeAll(1);
+    target = 2;
+    const view = await persistent({ timeouts: { beforeCacheMs: 100 } }).subscribe('a');
+    expect([view.get('v'), view.stale]).toEqual([3, true]);
+  });
+
   test('is stale on a partitioned node, and fails over if it can', async () => {
     fixture().apis.cluster.engine('n3').contactMs = 60_000;
     hold(true);

@@ -1,0 +1,74 @@
+/** The client behind one address, whose connections lead to the nodes in turn. */
+import { expect, test } from 'vitest';
+import { createClient } from './create-client.ts';
+import { systemEnvironment } from './environment.ts';
+import type { Fetch } from './fetch.ts';
+import { StaleFailover } from './stale-failover.ts';
+import { entry } from './testing/samples.ts';
+import { problem } from './testing/scripted-server.ts';
+import type { Notice } from './types.ts';
+
+type Node = 'current' | 'stale' | 'stale 404' | 'no leader';
+
+function clientOf(nodes: readonly Node[], endpoints = ['http://balancer']) {
+  const world = { nowMs: 0, connections: 1, requests: 0, notices: [] as Notice['type'][] };
+  const fetch: Fetch = async (url, { reconnect }) => {
+    world.requests++;
+    if (reconnect === true) world.connections++;
+    const node = nodes[endpoints.length > 1 ? endpoints.indexOf(new URL(url).origin) : (world.connections - 1) % nodes.length];
+    const headers = { 'x-confman-token': '1:1', 'x-confman-replica': `n;role=follower;${node === 'current' ? 'lag=0' : 'stale=?1'}` };
+    if (node === 'stale 404') return Response.json(problem('namespace-not-found').body, { status: 404, headers });
+    if (node === 'no leader') return Response.json(problem('no-leader').body, { status: 503, headers });
+    return Response.json({ ...entry, value: node }, { headers });
+  };
+  const environment = { ...systemEnvironment, now: () => world.nowMs, random: () => 0 };
+  const client = createClient({ endpoints, fetch, environment, onNotice: ({ type }) => world.notices.push(type) });
+  const get = async (options = {}): Promise<unknown> => (await client.config.get('a', 'k', options)).data.value;
+  return { client, get, world };
+}
+
+const LIST = ['http://n1', 'http://n2', 'http://n3'];
+
+test.each<Node>(['stale', 'stale 404'])('a read leaves a node that responds with %s, and stays with the current one', async (bad) => {
+  for (const endpoints of [undefined, LIST]) {
+    const { get, world } = clientOf([bad, bad, 'current'], endpoints);
+    expect([await get(), await get(), world.requests, world.notices]).toEqual(['current', 'current', 4, []]);
+  }
+});
+
+test.each<Node>(['stale 404', 'no leader'])('a write is retried on a new connection after %s', async (bad) => {
+  const { client, world } = clientOf([bad, 'current']);
+  await client.config.put('a', 'k', { value: 'v' });
+  expect([world.requests, world.connections]).toEqual([2, 2]);
+});
+
+test('a write that all nodes refuse fails with that refusal', async () => {
+  const { client, world } = clientOf(['stale 404']);
+  await expect(client.config.put('a', 'k', { value: 'v' })).rejects.toMatchObject({ code: 'namespace-not-found', staleNode: 'n' });
+  expect(world.requests).toBe(3);
+});
+
+test.each([{ node: 'n' }, { consistency: 'eventual' }])('a read with %o gets what its node has, with a notice', async (options) => {
+  const { get, world } = clientOf(['stale', 'current']);
+  expect([await get(options), world.requests, world.notices]).toEqual(['stale', 1, ['stale-replica']]);
+});
+
+test('if all nodes are stale, reads are served, and a busy client opens two connections after each ever longer stay', async () => {
+  const { get, world } = clientOf(['stale']);
+  for (; world.nowMs < 60_000; world.nowMs += 1000) expect(await Promise.all([get(), get(), get()])).toEqual(['stale', 'stale', 'stale']);
+  // The rounds begin at 0, 2, 6, 14, 29, 44 and 59 s.
+  expect(world.connections - 1).toBe(14);
+});
+
+test('a stream at one address moves exactly as often as one with three endpoints', () => {
+  const [one, three] = [1, 3].map((count) => {
+    const failover = new StaleFailover(count, () => 0);
+    return Array.from({ length: 12 }, () => (failover.shouldLeave(true) ? 'x' : '-')).join('');
+  });
+  expect([one, three]).toEqual(['xx---xxx---x', 'xx---xxx---x']);
+});
+
+test('a stream at one address outlasts a single stale heartbeat', () => {
+  const failover = new StaleFailover(1, () => 0);
+  expect([false, true, false, true, true].map((isStale) => failover.shouldLeave(isStale))).toEqual([false, false, false, false, true]);
+});

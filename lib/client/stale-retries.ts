@@ -1,0 +1,98 @@
+/** Decides when a call leaves a stale node, and when the client gives up its connections. */
+import type { RetryRules } from './backoff.ts';
+import type { Endpoints } from './endpoints.ts';
+import type { Environment } from './environment.ts';
+import type { ConfmanError } from './errors.ts';
+import type { Attempt } from './http.ts';
+import type { Request } from './request.ts';
+import { type Outcome, STAY_MS, roundSize, staleNodeIn } from './staleness.ts';
+
+const FIRST_STAY_MS = 2000;
+
+/** Failures that another node behind the same address may not have, also if the response is not marked. */
+const NODE_FAILURES: ReadonlySet<string> = new Set(['no-leader', 'node-not-ready', 'deadline']);
+
+/** The failed attempts of one call. */
+interface Round {
+  /** @returns whether the attempt gives up the open connections */
+  beginAttempt(): boolean;
+  /** Records a failure. @returns whether it is a stale node's refusal of a write, and another node is to be asked */
+  retriesAtOnce(attempt: Attempt, error: ConfmanError): boolean;
+}
+
+export class StaleRetries {
+  readonly #endpoints: Endpoints;
+  readonly #environment: Environment;
+  readonly #searchMsMax: number;
+  #stayUntilMs = -Infinity;
+  #stayMs = 0;
+  /** Number of times that the connections were given up. */
+  #generation = 0;
+
+  /** @param searchMsMax longest time for which a stale response is held back */
+  constructor(endpoints: Endpoints, environment: Environment, searchMsMax: number) {
+    this.#endpoints = endpoints;
+    this.#environment = environment;
+    this.#searchMsMax = searchMsMax;
+  }
+
+  /** Makes an attempt at a read. After a stale response it tries each other endpoint, or new connections to the only one. */
+  async preferCurrent(first: Attempt, send: (attempt: Attempt) => Promise<Outcome>): Promise<Outcome> {
+    let generation = this.#generation;
+    const outcome = await send(first);
+    if (staleNodeIn(outcome) === null || this.#isStaying()) return outcome;
+    const { searchCurrent } = await import('./stale-search.ts');
+    const current = await searchCurrent(first, this.#endpoints, this.#environment, this.#searchMsMax, async (attempt) => {
+      const reconnect = attempt.endpoint === first.endpoint && this.#reconnect(generation);
+      generation = this.#generation;
+      return send({ ...attempt, reconnect });
+    });
+    if (current !== null) return current;
+    this.#stay();
+    return outcome;
+  }
+
+  round(kind: Request['kind'], { repeatable, nodeIsExplicit }: RetryRules): Round {
+    const repeatsRefusals = kind === 'write' && repeatable && !nodeIsExplicit;
+    let generation = 0;
+    let failures = 0;
+    let isNodeSuspect = false;
+    return {
+      beginAttempt: () => {
+        const reconnect = isNodeSuspect && this.#endpoints.count === 1 && this.#reconnect(generation);
+        generation = this.#generation;
+        return reconnect;
+      },
+      retriesAtOnce: ({ endpoint }, { staleNode, code, status }) => {
+        isNodeSuspect = (staleNode !== null || NODE_FAILURES.has(code)) && !this.#isStaying();
+        if (isNodeSuspect && ++failures >= roundSize(this.#endpoints.count)) {
+          this.#stay();
+          isNodeSuspect = false;
+        }
+        // Everything else that refuses a write comes from the log, or does not depend on the state.
+        if (!isNodeSuspect || !repeatsRefusals || (status !== 403 && status !== 404)) return false;
+        this.#endpoints.recordFailure(endpoint);
+        return true;
+      },
+    };
+  }
+
+  /** Of concurrent calls that fail, only the first gives up the connections. @param generation that of the attempt which has failed */
+  #reconnect(generation: number): boolean {
+    if (generation !== this.#generation) return false;
+    this.#generation++;
+    return true;
+  }
+
+  #isStaying(): boolean {
+    return this.#environment.now() < this.#stayUntilMs;
+  }
+
+  #stay(): void {
+    if (this.#isStaying()) return;
+    const nowMs = this.#environment.now();
+    // During an election all nodes are stale for a moment, so the first stay is short.
+    this.#stayMs = nowMs - this.#stayUntilMs > STAY_MS ? FIRST_STAY_MS : Math.min(2 * this.#stayMs, STAY_MS);
+    this.#stayUntilMs = nowMs + this.#stayMs * (1 + this.#environment.random());
+  }
+}
