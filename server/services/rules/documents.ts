@@ -83,6 +83,31 @@ export async function propagateEpoch(
 }
 
 /**
+ * Returns the result of an earlier request with the caller's idempotency key; null if there was none. A retry may fail its precondition
+ * only because its first attempt has succeeded. Only the log knows that, so it gets a change that it can replay but never apply.
+ */
+async function replayOf(
+  services: Services,
+  call: WriteCall,
+  document: { readonly kind: DocumentKind; readonly name: string },
+  deadlineMs: number,
+): Promise<WriteResult<DocumentChangeResult> | null> {
+  if (call.write.idempotencyKey === null) return null;
+  const body = {
+    type: 'put-document',
+    ...document,
+    expectedEpoch: Number.MAX_SAFE_INTEGER,
+    content: null,
+    message: '',
+    weakens: false,
+  } as const;
+  const written = await writeCommand(services, call, { namespace: null, body, frees: true }, deadlineMs);
+  const { data } = written;
+  if (data.kind !== 'document') return null;
+  return { ...written, data: { revision: data.revision, pending: await propagateEpoch(services, call, data.epoch, deadlineMs) } };
+}
+
+/**
  * Changes a document, and returns when every group enforces the new epoch.
  *
  * @param prepare gets the current document, or null if there is none, and throws if the change is not allowed. It returns null
@@ -101,7 +126,16 @@ export async function changeDocument(
     const { epoch, document } = (await readDocument(services, linearizableCall, kind, name)).data;
     // The document may come from the leader.
     if (!services.rules.hasReached(epoch)) await services.rules.waitForEpoch(epoch, { deadlineMs, signal: call.disconnectSignal() });
-    const change = await prepare(document?.content === null ? null : document);
+    let change: DocumentChange | null;
+    try {
+      change = await prepare(document?.content === null ? null : document);
+    } catch (error) {
+      // The responses for other documents report what `prepare` has found.
+      const isConflict = kind === 'webhook' && error instanceof ServiceError && error.code === 'version-conflict';
+      const replay = isConflict ? await replayOf(services, call, { kind, name }, deadlineMs) : null;
+      if (replay === null) throw error;
+      return replay;
+    }
     if (change === null) {
       if (attempt >= ATTEMPTS_MAX) throw new ServiceError('rules-changed', 'the rules keep changing: retry', { retryAfterMs: 100 });
       deadlineMs = writeDeadline(services, call);
