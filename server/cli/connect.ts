@@ -122,7 +122,8 @@ export async function connect(
     output: values.output,
     read: {
       ...callOptions(values, io),
-      consistency: values.consistency ?? undefined,
+      // What a command compares before it writes must not be outdated.
+      consistency: values.consistency ?? (kind === 'update' ? 'linearizable' : undefined),
       onTimeout: values['on-timeout'] ?? undefined,
     },
     write: callOptions(values, io),

@@ -33,7 +33,7 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
   if (flagOption(run, 'bring')) {
     await warnOfOptions(run, ['all', 'exitCode'], 'with --bring');
     refuseOptions(run, ['own'], 'cannot be combined with --bring, which has to see what it overrides');
-    return promote(run, args);
+    return promote({ ...run, kind: 'update' }, args);
   }
   await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'emergency', 'rollout'], 'without --bring');
   return withComparison(run, args, async ({ output }, from, to, rows) => {

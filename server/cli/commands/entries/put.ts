@@ -137,6 +137,6 @@ async function readEntryIfEqual(
 /** The read before a write needs a quorum too. The user asked for a write, so advice about consistency modes would not help. */
 function asWriteError(cause: ConfmanError): ConfmanError {
   if (cause.code !== 'read-index-timeout') return cause;
-  const message = 'the cluster has no leader that can commit writes, so nothing was written; "confman status" shows why';
+  const message = 'no node that was asked has reached a leader with a quorum, so nothing was written; "confman status" shows why';
   return new ConfmanError('no-leader', message, { status: cause.status, retryable: true, cause });
 }
