@@ -18,6 +18,7 @@ const shared = { isolate: false };
 
 /** The longest files, which come first, so that no stage ends with one of them alone. Vitest orders the others by their size. */
 const FIRST = [
+  'faults/one-bad-node',
   'faults/lagging/read-replica',
   'faults/lagging/routes',
   'faults/upgrade',
