@@ -34,9 +34,10 @@ const inChunks = (bytes: number, each: number): Buffer =>
   Buffer.from(`${each.toString(16)}\r\n${' '.repeat(each)}\r\n`.repeat(bytes / each));
 
 /** Starts the API on a port. The function opens a request whose body does not end, and resolves when the server has read it. */
-async function listening(): Promise<(head: string, chunks: Buffer) => Promise<Socket>> {
+async function listening(readIndexDelay: Promise<void> | null = null): Promise<(head: string, chunks: Buffer) => Promise<Socket>> {
   const { app, apis } = start();
   apis.cluster.raiseLevel();
+  apis.cluster.readIndexDelay = readIndexDelay;
   await app.listen({ host: '127.0.0.1', port: 0 });
   return async (head, chunks) => {
     const accepted = once(app.server, 'connection') as Promise<[Socket]>;
@@ -54,6 +55,7 @@ async function listening(): Promise<(head: string, chunks: Buffer) => Promise<So
 test.each([
   ['without a credential', SIGN_IN, 3, 65_000],
   ['for the Consul protocol', CONSUL_PUT, 1, 200_000],
+  ['behind a blocking query', 'GET /v1/catalog/services?index=1&wait=10m HTTP/1.1', 3, 10_000],
 ])('bodies that arrive byte by byte %s take memory in proportion to their bytes', async (_, head, count, bytes) => {
   const send = await listening();
   const chunks = inChunks(bytes, 1);
@@ -106,4 +108,11 @@ test.each(['ends', 'is too large', 'loses its client'])('a body that %s no longe
   }
   oldest.write('0\r\n\r\n');
   expect(await responseTo(oldest)).toContain('"code":"malformed-json"');
+});
+
+test('few chunked bodies wait for the leader to confirm an unknown key', async () => {
+  const send = await listening(new Promise(() => undefined));
+  const head = CONSUL_PUT.replace(TEST_ADMIN_SECRET, `${TEST_ADMIN_SECRET}x`);
+  for (let at = 0; at < 32; at += 1) await send(head, inChunks(10, 1));
+  expect(await responseTo(await send(head, inChunks(10, 1)))).toContain('waiting for authentication');
 });

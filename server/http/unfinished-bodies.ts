@@ -44,7 +44,7 @@ class Pool {
     for (const oldest of this.#bodies.keys()) {
       if (this.#bytes <= this.#bytesMax) return;
       this.#release(oldest);
-      const detail = 'this node is receiving too many request bodies, and has dropped the slowest; nothing was changed';
+      const detail = 'this node is receiving too many request bodies, and has dropped the oldest; nothing was changed';
       oldest.destroy(new ServiceError('too-busy', detail, { retryAfterMs: 1000 }));
     }
   }
@@ -63,7 +63,10 @@ export function limitUnfinishedBodies(): Hook {
   const authenticated = new Pool(UNFINISHED_BYTES_MAX.authenticated);
   return (request, reply, payload, done) => {
     const { complete, headers } = request.raw;
-    if (complete || (headers['content-length'] ?? headers['transfer-encoding']) === undefined) return done(null, payload);
+    if ((headers['content-length'] ?? headers['transfer-encoding']) === undefined) return done(null, payload);
+    // Nobody reads these bodies, and a blocking query would hold their chunks for minutes.
+    if (request.method === 'GET' || request.method === 'HEAD') return done(null, payload.resume());
+    if (complete) return done(null, payload);
     const body = (request.caller === null ? anonymous : authenticated).track(payload);
     reply.raw.once('close', () => body.destroy());
     done(null, body);
