@@ -49,6 +49,8 @@ const CHECKS = [
   { name: 'faults-mistakes', command: 'npm run faults -- --mistakes --seconds 12' },
   { name: 'all-faults', command: 'npm test -- --suite all --only faults', needs: [postgres, etcd, userNamespaces] },
   { name: 'all-rollouts', command: 'npm test -- --suite all --only rollouts', needs: [postgres] },
+  { name: 'all-sim', command: 'npm test -- --suite all --only sim' },
+  { name: 'all-packages', command: 'npm test -- --suite all --only packages' },
   { name: 'all-browser', command: 'npm test -- --suite all --only browser' },
   { name: 'encryption', command: 'npm run test:encryption', needs: [postgres, etcd] },
   { name: 'nodes', command: 'npm run test:nodes', needs: [postgres, etcd, ...OTHER_LINES.map(node), ...Object.values(PARSERS).map(tool)] },

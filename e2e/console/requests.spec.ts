@@ -215,6 +215,7 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await expect(ben.page.getByRole('list', { name: 'Instances' })).toHaveCount(0);
     await ben.page.getByText('The rollout of iteration 1 was rolled back').click();
     await expect(ben.main.locator('details')).toContainText('20 → 0');
+    await expectAccessible(ben.page);
 
     await ana.button('Roll out gradually').click();
     await ana.button('Change the plan').click();

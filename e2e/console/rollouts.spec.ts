@@ -48,6 +48,7 @@ test('rolls a value out, warns on its entry, rolls back by hand and at once, nam
     await page.keyboard.press('Enter');
     await expect(request.main).toContainText('1 of 3 instances1 of 1 accepted');
     await expect(page.getByRole('list', { name: 'Services' })).toHaveText('web: 1 of 3 selected, 1 accepted');
+    await expectAccessible(page);
 
     await entry.open(namespace, 'region');
     await page.getByRole('link', { name: 'A new value is being rolled out' }).click();

@@ -25,7 +25,6 @@ test('member-joining, for a learner beyond max-voters', async () => {
 });
 
 test('member-joining for a node that the leader cannot reach, and member-change when a majority is lost in the middle', async () => {
-  // Another leader would end the change at once.
   const { cluster, nodes, reports, cleared, run } = await prepare({ nodes: 4, joining: 1, proxied: true });
   const [founders, n4] = [nodes.slice(0, 3), nodes[3]];
   for (const node of founders) node.start();

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
-import { Deployment, HTTP_PROBE } from './deployment.ts';
+import { Deployment, HTTP_PROBE, trigger } from './deployment.ts';
 import { Fleet } from './fleet.ts';
 
 let cluster: RealCluster;
@@ -41,6 +41,24 @@ describe.concurrent('one instance per service gets a value', () => {
     await web.serve('good');
     expect(web.reachedBy('none')).toHaveLength(1);
     expect([await fleet.revision(), web.pods.map(({ exits }) => exits)]).toEqual([1, [0, 0]]);
+  });
+
+  test('for which a liveness probe kills it after a good start', async ({ expect, onTestFinished }) => {
+    const web = await Deployment.open(cluster, onTestFinished);
+    await web.add(2, { liveness: 'program', flags: [...HTTP_PROBE, '--health-interval', '1h'] });
+    const canary = await web.canaryOf('errors-later');
+    await trigger(canary);
+    expect([await web.fleet.until(), canary.livenessKills]).toMatchObject([{ state: 'rolled-back', cause: 'rejected' }, 1]);
+  });
+
+  test('after which its `run` gets SIGKILL', async ({ expect, onTestFinished }) => {
+    const fleet = await Fleet.open(cluster, onTestFinished);
+    fleet.run(2);
+    await fleet.connected();
+    await fleet.start('better', { bake: 'manual' });
+    await fleet.until(({ counts }) => counts.accepted === 1);
+    await fleet.stop(fleet.starts.indexOf('good better'), 'SIGKILL');
+    expect([await fleet.until(), await fleet.revision()]).toMatchObject([{ state: 'rolled-back', cause: 'silent' }, 1]);
   });
 
   test('with which its health command hangs', async ({ expect, onTestFinished }) => {

@@ -38,12 +38,15 @@ test.concurrent('the partition of the node with the streams causes no rollback',
 });
 
 // In CI, the simulation shows this for a cluster that has no leader for a while.
-for (const fault of casesOf([], ['the death of the leader', 'a PostgreSQL failover']))
+for (const fault of casesOf([], ['the death of the leader', 'two minutes without a quorum', 'a PostgreSQL failover']))
   test.concurrent(`${fault} causes no rollback, and the interrupted bake starts over`, async ({ expect, onTestFinished }) => {
     const store = fault.includes('PostgreSQL') ? await PostgresPair.start('synchronous', 'confman') : undefined;
     onTestFinished(async () => store?.remove());
     const [cluster, fleet] = await baking({ log: store?.url }, onTestFinished);
-    if (store === undefined) await (await cluster.leader()).kill();
+    const leader = await cluster.leader();
+    const killed = fault.includes('quorum') ? cluster.others(leader) : store === undefined ? [leader] : [];
+    await Promise.all(killed.map(async (node) => node.kill()));
+    if (fault.includes('quorum')) await delay(120_000).then(() => killed.forEach((node) => node.start()));
     await store?.failOver(async () => delay(BAKE_S * 1000));
     await store?.restore();
     expect((await fleet.until(({ bakeRemainingMs }) => (bakeRemainingMs ?? 0) > PART_MS)).state).toBe('running');

@@ -1,4 +1,5 @@
 import type { Locator, Page } from '@playwright/test';
+import { chosenSuite } from '../../scripts/suites.mjs';
 import { expect, expectAccessible } from './fixtures.ts';
 
 /** Size of a phone's window. */
@@ -7,7 +8,7 @@ export const PHONE = { width: 390, height: 844 };
 /** Viewports in which every page has to be usable. */
 export const SCREENS = [
   { where: 'at a desk', viewport: { width: 1280, height: 800 }, checksColours: true, columns: 2 },
-  { where: 'on a phone', viewport: PHONE, checksColours: false, columns: 1 },
+  { where: 'on a phone', viewport: PHONE, checksColours: chosenSuite() === 'all', columns: 1 },
 ] as const;
 
 /** Nothing is wider than the screen. */
@@ -16,7 +17,7 @@ export async function expectNoSidewaysScroll(page: Page): Promise<void> {
   await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBe(0);
 }
 
-/** Checks a page, or a part of it, on a desktop or a phone. The colour rules are slow, so they run once per theme, on the desktop. */
+/** Checks a page, or a part of it, on a desktop or a phone. The colour rules are slow, so CI runs them only on the desktop. */
 export async function expectUsable(page: Page, { checksColours }: (typeof SCREENS)[number], within?: 'dialog'): Promise<void> {
   await expectNoSidewaysScroll(page);
   if (!checksColours) return expectAccessible(page, within, 'structure');

@@ -1,4 +1,4 @@
 import { testSeeds } from './test-seeds.ts';
 
-// With the quick seeds, twice as many as most mutants need.
-testSeeds(41, 180);
+// The mutants are searched from the first seed on.
+testSeeds(1, 200);

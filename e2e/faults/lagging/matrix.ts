@@ -91,7 +91,8 @@ export function laggingMatrix(role: Role): void {
       const rows = Object.entries(READ_ROWS).filter(([id, { needs }]) => needs !== 'user' && !id.startsWith('consul '));
       await trial.each(Object.fromEntries(rows), async (id, scene, row) => {
         const call = { shows: scene.mark, ...(await row.prepare(scene)) };
-        const isOld = ({ status, text }: Response): boolean => status >= 400 || !(text.includes(call.shows) || text.includes('g='));
+        const isOld = ({ status, text }: Response): boolean =>
+          status !== 500 && (status >= 400 || !(text.includes(call.shows) || text.includes('g=')));
         const headers = { ...bearer(key['secret']), ...BRIEFLY, 'x-confman-consistency': 'eventual', 'x-confman-min-version': token };
         await trial.check(id, 'revoked', ROUTES.get(id)?.kind === 'stream' ? { ...call, shows: '' } : call, headers, isOld);
         return call;
@@ -178,7 +179,7 @@ export function laggingMatrix(role: Role): void {
     for (const { id, method, path } of ROUTES.values()) {
       const call = { path: path.replace(':namespace', fleet.namespace).replace(':key', 'v'), body: method === 'GET' ? undefined : {} };
       const { status, text } = await send(agent, id, call, { ...trial.admin, ...headers });
-      if (status < 400 && path.startsWith('/api') && !text.includes(scene.mark)) served.push(`${id}: ${text}`);
+      if (status === 500 || (status < 400 && path.startsWith('/api') && !text.includes(scene.mark))) served.push(`${id}: ${text}`);
     }
     expect(served).toEqual([]);
   });

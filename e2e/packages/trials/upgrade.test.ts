@@ -39,8 +39,6 @@ async function install(node: string, what: string): Promise<void> {
 beforeAll(async () => {
   directory = new InstallDirectory();
   newer = (await makePackages(directory.put('files'))).product;
-  // Installing takes minutes on a busy machine. All revisions that are written in this time must be kept, because they are checked
-  // afterwards.
   cluster = await RealCluster.prepare();
   const commit = execFileSync('git', ['rev-parse', '--verify', `${FROM}^{commit}`], { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
   await install('n1', await directory.pack(`${directory.clone('clone')}#${commit}`));

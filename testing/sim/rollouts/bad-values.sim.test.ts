@@ -93,6 +93,13 @@ test('of twenty programs, a bad value reaches one, and a good one restarts each 
     expect(sim.starts.toSorted()).toEqual(['v0 v1 v0 v2', ...Array.from({ length: 19 }, () => 'v0 v2')]);
   }));
 
+test('a policy that requires a health check refuses a rollout to programs without one', async () =>
+  scripted(UNCHECKED, async (sim) => {
+    await sim.client.policies.put('shop', { rollout: { requireHealthCheck: true } });
+    const { code, err } = await sim.start('v1');
+    expect([code === 0, err, sim.reachedBy('v1')]).toEqual([false, expect.stringContaining('health check'), []]);
+  }));
+
 describe('outside the promise,', () => {
   test('a crash after the first stage is rolled back from the stage that it has reached', async () =>
     scripted({ size: 4, plan: { stages: [1, 50, 100], bake: '20s' } }, async (sim) => {
