@@ -1,31 +1,20 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { eventText, problem } from '../../lib/client/testing/scripted-server.ts';
-import { apiKey, TestNode } from './testing/test-node.ts';
-import { type CliResult, type TestProcess, TestWorkspace } from './testing/test-io.ts';
+import { apiKey } from './testing/test-node.ts';
+import { CliFixture } from './testing/cli-fixture.ts';
+import type { CliResult } from './testing/test-io.ts';
 import type { ProblemCode } from '../../lib/contract/problems.ts';
 
-let api: TestNode;
-let workspace: TestWorkspace;
-beforeEach(async () => {
-  api = await TestNode.start();
-  workspace = new TestWorkspace();
-});
-afterEach(async () => {
-  await api.stop();
-  workspace.remove();
-});
-
-async function confman(argv: readonly string[], process: TestProcess = {}): Promise<CliResult> {
-  return workspace.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey, ...process.env } });
-}
+const fixture = new CliFixture();
+const confman = fixture.run;
 
 describe('get and put', () => {
   test.each(['plain', '', 'with a line end\n', '\ufeffmark', 'grüße 👍\r\n\0', '{"a": 1}'])(
     'keeps %j to the byte, through a file and through standard input',
     async (value) => {
-      writeFileSync(join(workspace.cwd, 'value'), value);
+      writeFileSync(join(fixture.workspace.cwd, 'value'), value);
       expect((await confman(['put', 'app', 'from/file', '--file', 'value'])).code).toBe(0);
       expect((await confman(['put', 'app', 'from/stdin', '-'], { stdin: value })).code).toBe(0);
       expect((await confman(['get', 'app', 'from/file'])).stdoutBytes).toEqual(Buffer.from(value));
@@ -34,8 +23,8 @@ describe('get and put', () => {
   );
 
   test('adds a line end on a terminal only, and only where there is none', async () => {
-    api.put('app', 'a', 'x');
-    api.put('app', 'b', 'x\n');
+    fixture.api.put('app', 'a', 'x');
+    fixture.api.put('app', 'b', 'x\n');
     expect((await confman(['get', 'app', 'a'], { terminal: true })).stdout).toBe('x\n');
     expect((await confman(['get', 'app', 'b'], { terminal: true })).stdout).toBe('x\n');
     expect((await confman(['get', 'app', 'a'])).stdout).toBe('x');
@@ -45,15 +34,15 @@ describe('get and put', () => {
     const ended = await confman(['put', 'app', 'k', '-'], { stdin: Buffer.from([0xc3, 0x28]) });
     expect(ended.code).toBe(2);
     expect(ended.stderr).toContain('not UTF-8');
-    expect(api.entry('app', 'k')).toBeNull();
+    expect(fixture.api.entry('app', 'k')).toBeNull();
   });
 
   test('prints the whole entry as JSON or YAML, and old revisions', async () => {
-    api.put('app', 'k', 'one');
-    api.put('app', 'k', 'two');
+    fixture.api.put('app', 'k', 'one');
+    fixture.api.put('app', 'k', 'two');
     expect(JSON.parse((await confman(['get', 'app', 'k', '-o', 'json'])).stdout)).toMatchObject({ value: 'two', revision: 2 });
     expect((await confman(['get', 'app', 'k', '--output', 'yaml'])).stdout).toContain('value: two\n');
-    api.put('app', 'off', 'NO');
+    fixture.api.put('app', 'off', 'NO');
     expect((await confman(['get', 'app', 'off', '--output', 'yaml'])).stdout).toContain('value: "NO"\n');
     expect((await confman(['get', 'app', 'k', '--revision', '1'])).stdout).toBe('one');
   });
@@ -64,27 +53,27 @@ describe('get and put', () => {
     expect((await confman(['put', 'app', 'k', 'b', '--if-match', '9:9'])).code).toBe(4);
     expect((await confman(['put', 'app', 'k', 'b', '--if-match', '1:3'])).code).toBe(0);
     expect((await confman(['put', 'app', 'k', '-m', 'why', '--', '-5'])).code).toBe(0);
-    expect(api.entry('app', 'k')).toMatchObject({ value: '-5', message: 'why' });
+    expect(fixture.api.entry('app', 'k')).toMatchObject({ value: '-5', message: 'why' });
   });
 });
 
 describe('other commands on entries', () => {
   test('deletes keys, several of them at once, and namespaces only when confirmed', async () => {
-    for (const key of ['a', 'b', 'c']) api.put('app', key, 'x');
+    for (const key of ['a', 'b', 'c']) fixture.api.put('app', key, 'x');
     expect((await confman(['rm', 'app', 'a'])).code).toBe(0);
     expect((await confman(['rm', 'app', 'b', 'c', '-m', 'gone'])).code).toBe(0);
-    expect(api.entries('app')).toEqual([]);
+    expect(fixture.api.entries('app')).toEqual([]);
     expect((await confman(['rm', 'app'])).code).toBe(2);
     expect((await confman(['rm', 'app', '--recursive'])).stderr).toContain('--yes');
     expect((await confman(['rm', 'app', '--recursive'], { terminal: true, typed: ['n'] })).code).toBe(1);
-    expect(api.namespaces().includes('app')).toBe(true);
+    expect(fixture.api.namespaces().includes('app')).toBe(true);
     expect((await confman(['rm', 'app', '--recursive'], { terminal: true, typed: ['y'] })).code).toBe(0);
-    expect(api.namespaces().includes('app')).toBe(false);
+    expect(fixture.api.namespaces().includes('app')).toBe(false);
   });
 
   test('lists, finds, and shows history and differences', async () => {
-    for (let number = 0; number < 70; number++) api.put('app', `key-${String(number).padStart(2, '0')}`, `value ${number}`);
-    api.put('app', 'key-00', 'value 0\nmore\n');
+    for (let number = 0; number < 70; number++) fixture.api.put('app', `key-${String(number).padStart(2, '0')}`, `value ${number}`);
+    fixture.api.put('app', 'key-00', 'value 0\nmore\n');
     expect((await confman(['ls'])).stdout.split('\n')[1]).toMatch(/^app +70 /);
     expect((await confman(['ls', 'app'])).stdout.trimEnd().split('\n')).toHaveLength(71);
     expect(JSON.parse((await confman(['ls', 'app', '--limit', '3', '-o', 'json'])).stdout)).toHaveLength(3);
@@ -99,12 +88,12 @@ describe('other commands on entries', () => {
   });
 
   test('compares two namespaces, and brings over what is missing or different, but nothing that has to be named', async () => {
-    api.put('staging', 'pool', '40');
-    api.put('staging', 'new', 'x');
-    api.put('staging', 'api-token', 'tok-1');
-    api.put('prod', 'pool', '20');
-    api.put('prod', 'old', 'y');
-    api.put('prod', 'api-token', 'tok-2');
+    fixture.api.put('staging', 'pool', '40');
+    fixture.api.put('staging', 'new', 'x');
+    fixture.api.put('staging', 'api-token', 'tok-1');
+    fixture.api.put('prod', 'pool', '20');
+    fixture.api.put('prod', 'old', 'y');
+    fixture.api.put('prod', 'api-token', 'tok-2');
     const { stdout, stderr } = await confman(['diff-env', 'staging', 'prod']);
     expect(stderr).toBe('');
     expect(stdout).toMatch(/^new +missing in prod +x/m);
@@ -115,7 +104,7 @@ describe('other commands on entries', () => {
     expect((await confman(['diff-env', 'staging', 'prod', 'pool', 'new', '--bring', '--yes'])).stdout).toContain(
       'prod: 2 keys promoted from staging',
     );
-    expect(api.entries('prod').map(({ key, value }) => [key, value])).toEqual(
+    expect(fixture.api.entries('prod').map(({ key, value }) => [key, value])).toEqual(
       expect.arrayContaining([
         ['pool', '40'],
         ['old', 'y'],
@@ -126,34 +115,34 @@ describe('other commands on entries', () => {
   });
 
   test('prints values without letting the terminal interpret them', async () => {
-    api.put('app', 'k', '\u001b[31mred\u001b[0m\u202e');
+    fixture.api.put('app', 'k', '\u001b[31mred\u001b[0m\u202e');
     const { stdout } = await confman(['ls', 'app', '--values']);
     expect(stdout).not.toContain('\u001b');
     expect(stdout).not.toContain('\u202e');
   });
 
   test('prints changes as they come', async () => {
-    api.put('app', 'k', 'one');
+    fixture.api.put('app', 'k', 'one');
     await confman(['put', 'app', 'k', 'line\nbreak', '-m', 'why']);
     const stop = new AbortController();
     const ended = await confman(['watch', 'app', '--since', '1:3', '--values'], { interrupted: stop.signal, onOutput: () => stop.abort() });
     expect(ended.stdout).toBe('1:4  put app k revision 2 = line⏎break  by admin: why\n');
     const body = eventText('compacted', null, { oldest: '1:9', token: '' });
-    api.intercept = () => ({ headers: { 'content-type': 'text/event-stream' }, body });
+    fixture.api.intercept = () => ({ headers: { 'content-type': 'text/event-stream' }, body });
     const compacted = await confman(['watch', 'app']);
     expect(compacted.code).toBe(4);
     expect(compacted.stderr).toContain('list again');
   });
 
   test('edits with the version that was read, and keeps the text when somebody was faster', async () => {
-    api.put('app', 'k', 'one');
-    const editor = join(workspace.cwd, 'editor');
+    fixture.api.put('app', 'k', 'one');
+    const editor = join(fixture.workspace.cwd, 'editor');
     writeFileSync(editor, '#!/bin/sh\nprintf two > "$1"\n');
     chmodSync(editor, 0o755);
     expect((await confman(['edit', 'app', 'k'], { env: { EDITOR: editor } })).code).toBe(0);
-    expect(api.entry('app', 'k')?.value).toBe('two');
+    expect(fixture.api.entry('app', 'k')?.value).toBe('two');
     writeFileSync(editor, '#!/bin/sh\nprintf three > "$1"\n');
-    api.intercept = ({ method }) => (method === 'PUT' ? problem('version-conflict') : null);
+    fixture.api.intercept = ({ method }) => (method === 'PUT' ? problem('version-conflict') : null);
     const ended = await confman(['edit', 'app', 'k'], { env: { EDITOR: editor } });
     expect(ended.code).toBe(4);
     const savedPath = /your text is kept in (\S+)/.exec(ended.stderr)?.[1] ?? '';
@@ -178,7 +167,7 @@ describe('how commands end', () => {
     ['internal-error', 1],
   ])('on %s exits with %i', async (code, expected) => {
     // The time to wait is longer than any command would, so the request is not repeated.
-    api.intercept = () => problem(code, {}, { 'retry-after': '3600' });
+    fixture.api.intercept = () => problem(code, {}, { 'retry-after': '3600' });
     const ended = await confman(['get', 'app', 'k']);
     expect(ended.code).toBe(expected);
     expect(ended.stdout).toBe('');
@@ -205,17 +194,17 @@ describe('how commands end', () => {
     const ended = await confman(argv);
     expect(ended.code).toBe(2);
     expect(ended.stderr).not.toBe('');
-    expect(api.server.requests).toEqual([]);
+    expect(fixture.api.server.requests).toEqual([]);
   });
 
   test('names the endpoint that does not respond', async () => {
-    const ended = await workspace.run(['get', 'app', 'k', '--endpoint', 'http://127.0.0.1:1', '--timeout', '150ms']);
+    const ended = await fixture.workspace.run(['get', 'app', 'k', '--endpoint', 'http://127.0.0.1:1', '--timeout', '150ms']);
     expect(ended.code).toBe(5);
     expect(ended.stderr).toContain('127.0.0.1:1');
   });
 
   test('prints the problem itself where JSON was requested', async () => {
-    api.put('app', 'k', 'x');
+    fixture.api.put('app', 'k', 'x');
     const ended = await confman(['get', 'app', 'absent', '-o', 'json']);
     expect(JSON.parse(ended.stderr)).toMatchObject({ code: 'entry-not-found', status: 404 });
   });
@@ -242,7 +231,7 @@ describe('how commands end', () => {
 
 describe('settings of commands', () => {
   test('sends the read options that the flags set', async () => {
-    api.put('app', 'k', 'x');
+    fixture.api.put('app', 'k', 'x');
     await confman([
       'get',
       'app',
@@ -258,7 +247,7 @@ describe('settings of commands', () => {
       '--node',
       'n1',
     ]);
-    expect(api.server.requests[0]?.headers).toMatchObject({
+    expect(fixture.api.server.requests[0]?.headers).toMatchObject({
       'x-confman-consistency': 'linearizable',
       'x-confman-min-version': '1:3',
       'x-confman-max-wait': '2000ms',
@@ -268,28 +257,37 @@ describe('settings of commands', () => {
   });
 
   test('takes the key from a file, and the local cluster’s own on this machine only', async () => {
-    api.put('app', 'k', 'x');
-    writeFileSync(join(workspace.cwd, 'key'), `${apiKey}\n`);
-    expect((await workspace.run(['get', 'app', 'k', '--endpoint', api.url, '--key-file', join(workspace.cwd, 'key')])).code).toBe(0);
-    expect((await workspace.run(['get', 'app', 'k', '--endpoint', api.url])).code).toBe(6);
-    mkdirSync(join(workspace.cwd, '.confman'));
-    writeFileSync(join(workspace.cwd, '.confman', 'admin-key'), `${apiKey}\n`, { mode: 0o600 });
-    writeFileSync(join(workspace.cwd, '.confman', 'cluster.json'), JSON.stringify({ port: 1, nodes: [{ id: 'n1', url: api.url }] }));
-    expect((await workspace.run(['get', 'app', 'k'])).stdout).toBe('x');
-    const requestCount = api.server.requests.length;
-    const away = await workspace.run(['get', 'app', 'k', '--endpoint', 'http://confman.invalid:6100', '--timeout', '100ms']);
+    fixture.api.put('app', 'k', 'x');
+    writeFileSync(join(fixture.workspace.cwd, 'key'), `${apiKey}\n`);
+    expect(
+      (await fixture.workspace.run(['get', 'app', 'k', '--endpoint', fixture.api.url, '--key-file', join(fixture.workspace.cwd, 'key')]))
+        .code,
+    ).toBe(0);
+    expect((await fixture.workspace.run(['get', 'app', 'k', '--endpoint', fixture.api.url])).code).toBe(6);
+    mkdirSync(join(fixture.workspace.cwd, '.confman'));
+    writeFileSync(join(fixture.workspace.cwd, '.confman', 'admin-key'), `${apiKey}\n`, { mode: 0o600 });
+    writeFileSync(
+      join(fixture.workspace.cwd, '.confman', 'cluster.json'),
+      JSON.stringify({ port: 1, nodes: [{ id: 'n1', url: fixture.api.url }] }),
+    );
+    expect((await fixture.workspace.run(['get', 'app', 'k'])).stdout).toBe('x');
+    const requestCount = fixture.api.server.requests.length;
+    const away = await fixture.workspace.run(['get', 'app', 'k', '--endpoint', 'http://confman.invalid:6100', '--timeout', '100ms']);
     expect(away.code).toBe(5);
-    expect(api.server.requests).toHaveLength(requestCount);
+    expect(fixture.api.server.requests).toHaveLength(requestCount);
   });
 
   test('reads a file that serves nodes and commands alike', async () => {
-    api.put('app', 'k', 'x');
-    writeFileSync(join(workspace.cwd, 'c.yaml'), `endpoint: ["${api.url}"]\nkey: ${apiKey}\nlisten: 127.0.0.1:6100\nnodes: 3\n`);
-    expect((await workspace.run(['get', 'app', 'k', '--config', join(workspace.cwd, 'c.yaml')])).stdout).toBe('x');
+    fixture.api.put('app', 'k', 'x');
+    writeFileSync(
+      join(fixture.workspace.cwd, 'c.yaml'),
+      `endpoint: ["${fixture.api.url}"]\nkey: ${apiKey}\nlisten: 127.0.0.1:6100\nnodes: 3\n`,
+    );
+    expect((await fixture.workspace.run(['get', 'app', 'k', '--config', join(fixture.workspace.cwd, 'c.yaml')])).stdout).toBe('x');
   });
 
   test('prints effective settings with their origins, and masks secrets', async () => {
-    const ended = await workspace.run(['config', 'check', '--id', 'n2', '-o', 'json'], {
+    const ended = await fixture.workspace.run(['config', 'check', '--id', 'n2', '-o', 'json'], {
       env: { CONFMAN_ADMIN_KEY: apiKey, CONFMAN_TICK: '50ms', CONFMAN_TYCK: '1' },
     });
     const rows = JSON.parse(ended.stdout) as readonly { readonly setting: string; readonly value: string; readonly from: string }[];
@@ -300,17 +298,17 @@ describe('settings of commands', () => {
     expect(row('web')).toEqual({ setting: 'web', value: 'true', from: 'default' });
     expect(ended.stdout).not.toContain(apiKey);
     expect(ended.stderr).toContain('CONFMAN_TYCK');
-    expect((await workspace.run(['config', 'check', '--lisen', 'x'])).code).toBe(2);
-    const absent = await workspace.run(['config', 'check', '--tls-cert', 'absent.pem', '--tls-key', 'absent.key']);
+    expect((await fixture.workspace.run(['config', 'check', '--lisen', 'x'])).code).toBe(2);
+    const absent = await fixture.workspace.run(['config', 'check', '--tls-cert', 'absent.pem', '--tls-key', 'absent.key']);
     expect([absent.code, absent.stdout]).toEqual([2, '']);
     expect(absent.stderr).toMatch(/tls-cert: .*absent\.pem.*\n.*tls-key: .*absent\.key/);
-    expect((await workspace.run(['config', 'check', '--client', '--key', apiKey])).stdout).toContain('********');
+    expect((await fixture.workspace.run(['config', 'check', '--client', '--key', apiKey])).stdout).toContain('********');
   });
 });
 
 describe('the version between calls', () => {
-  const demanded = (): unknown => api.server.requests.at(-1)?.headers['x-confman-min-version'];
-  const stateFile = (): string => join(workspace.cwd, 'state', 'confman', 'tokens.json');
+  const demanded = (): unknown => fixture.api.server.requests.at(-1)?.headers['x-confman-min-version'];
+  const stateFile = (): string => join(fixture.workspace.cwd, 'state', 'confman', 'tokens.json');
 
   test('is required by the next command, and stored for its owner only', async () => {
     await confman(['put', 'app', 'k', 'x']);
@@ -326,7 +324,7 @@ describe('the version between calls', () => {
 
   test('can be handed over', async () => {
     await confman(['token', 'set', 'aaaaaaaa.00000001/1:3']);
-    api.put('app', 'k', 'x');
+    fixture.api.put('app', 'k', 'x');
     await confman(['get', 'app', 'k']);
     expect(demanded()).toBe('aaaaaaaa.00000001/1:3');
   });
@@ -335,7 +333,7 @@ describe('the version between calls', () => {
     await confman(['put', 'app', 'k', 'x']);
     const other = await TestNode.start({ clusterId: 'bbbbbbbb' });
     other.put('app', 'k', 'y');
-    await workspace.run(['get', 'app', 'k', '--endpoint', other.url, '--key', apiKey]);
+    await fixture.workspace.run(['get', 'app', 'k', '--endpoint', other.url, '--key', apiKey]);
     expect(other.server.requests.at(-1)?.headers['x-confman-min-version']).toBeUndefined();
     await other.stop();
   });
@@ -343,7 +341,7 @@ describe('the version between calls', () => {
   test('is dropped, reported once and forgotten when the cluster was restored', async () => {
     await confman(['put', 'app', 'k', 'x']);
     const restored = 'aaaaaaaa.00000002/9:9';
-    api.intercept = ({ headers }) =>
+    fixture.api.intercept = ({ headers }) =>
       String(headers['x-confman-min-version'] ?? '').includes('.00000001/')
         ? problem('version-lost-in-restore', { history: 'aaaaaaaa.00000001' }, { 'x-confman-token': restored })
         : { headers: { 'x-confman-token': restored }, body: { value: 'y' } };
@@ -363,7 +361,8 @@ describe('the version between calls', () => {
         String(headers['x-confman-min-version'] ?? '').includes('aaaaaaaa')
           ? problem('version-of-another-cluster', { history: 'aaaaaaaa.00000001' })
           : { headers: token, body: { value: 'y' } };
-    const get = async (): Promise<CliResult> => confman(['get', 'app', 'k'], { env: { CONFMAN_ENDPOINT: `${api.url},${second.url}` } });
+    const get = async (): Promise<CliResult> =>
+      confman(['get', 'app', 'k'], { env: { CONFMAN_ENDPOINT: `${fixture.api.url},${second.url}` } });
     const [first, next] = [await get(), await get()];
     await second.stop();
     expect([first.stderr, next.stderr, next.stdout]).toEqual([expect.stringContaining('not the same cluster'), '', 'y']);

@@ -2,25 +2,13 @@
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawnSync } from 'node:child_process';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { builtPrograms } from './testing/built-cli.ts';
-import { apiKey, TestNode } from './testing/test-node.ts';
-import { type CliResult, type TestProcess, TestWorkspace } from './testing/test-io.ts';
+import { CliFixture } from './testing/cli-fixture.ts';
+import type { CliResult } from './testing/test-io.ts';
 
-let api: TestNode;
-let workspace: TestWorkspace;
-beforeEach(async () => {
-  api = await TestNode.start();
-  workspace = new TestWorkspace();
-});
-afterEach(async () => {
-  await api.stop();
-  workspace.remove();
-});
-
-async function confman(argv: readonly string[], process: TestProcess = {}): Promise<CliResult> {
-  return workspace.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey, ...process.env } });
-}
+const fixture = new CliFixture();
+const confman = fixture.run;
 
 describe('values on the command line', () => {
   test.each([
@@ -33,7 +21,7 @@ describe('values on the command line', () => {
     '\u{10fffd}x',
   ])('takes %j as it is', async (value) => {
     expect((await confman(['put', 'app', 'k', value, '--type', 'text', '-m', '--- why'])).stderr).toBe('');
-    expect(api.entry('app', 'k')).toMatchObject({ value, message: '--- why' });
+    expect(fixture.api.entry('app', 'k')).toMatchObject({ value, message: '--- why' });
   });
 
   test.each([
@@ -83,8 +71,8 @@ describe('values on the command line', () => {
   test.each(['cluster-secret: hunter2: x\n', 'cluster-secret: "hunter2\n', '- a\nhunter2: 1\n', 'key: *hunter2\n', 'key: !hunter2 x\n'])(
     'does not show the settings file when it cannot be read: %j',
     async (yaml) => {
-      writeFileSync(join(workspace.cwd, 'node.yaml'), yaml);
-      const { stderr, stdout } = await workspace.run(['config', 'check', '--config', join(workspace.cwd, 'node.yaml')]);
+      writeFileSync(join(fixture.workspace.cwd, 'node.yaml'), yaml);
+      const { stderr, stdout } = await fixture.workspace.run(['config', 'check', '--config', join(fixture.workspace.cwd, 'node.yaml')]);
       expect(stderr + stdout).not.toContain('hunter2');
     },
   );
@@ -94,28 +82,28 @@ describe('values from files and pipes', () => {
   test('lose the line end that echo adds where the type has none, and only there', async () => {
     expect((await confman(['put', 'app', 'port', '-', '--type', 'number'], { stdin: '10\n' })).code).toBe(0);
     expect((await confman(['put', 'app', 'port', '-'], { stdin: '11\r\n' })).code).toBe(0);
-    expect(api.entry('app', 'port')).toMatchObject({ value: '11', type: 'number' });
+    expect(fixture.api.entry('app', 'port')).toMatchObject({ value: '11', type: 'number' });
     expect((await confman(['put', 'app', 'text', '--file', '-'], { stdin: 'line\n' })).code).toBe(0);
-    expect(api.entry('app', 'text')?.value).toBe('line\n');
+    expect(fixture.api.entry('app', 'text')?.value).toBe('line\n');
     expect((await confman(['put', 'app', 'port', '-'], { stdin: 'x\n' })).code).toBe(1);
   });
 
   test('lose a byte order mark that the type refuses, and the command says so', async () => {
     const ended = await confman(['put', 'app', 'k', '-', '--type', 'json'], { stdin: '\ufeff{"a":1}' });
     expect(ended.stderr).toContain('byte order mark');
-    expect(api.entry('app', 'k')?.value).toBe('{"a":1}');
+    expect(fixture.api.entry('app', 'k')?.value).toBe('{"a":1}');
   });
 
   test('are reported as UTF-16 when they are', async () => {
-    writeFileSync(join(workspace.cwd, 'a.env'), Buffer.from('\ufeffA=1\r\n', 'utf16le'));
+    writeFileSync(join(fixture.workspace.cwd, 'a.env'), Buffer.from('\ufeffA=1\r\n', 'utf16le'));
     expect((await confman(['put', 'app', 'k', '--file', 'a.env'])).stderr).toContain('it is UTF-16');
-    const settings = await workspace.run(['config', 'check', '--config', join(workspace.cwd, 'a.env')]);
+    const settings = await fixture.workspace.run(['config', 'check', '--config', join(fixture.workspace.cwd, 'a.env')]);
     expect(settings).toMatchObject({ code: 2 });
     expect(settings.stderr).toContain('it is UTF-16');
   });
 
   test('can be compared with an entry from standard input', async () => {
-    api.put('app', 'k', 'one\n');
+    fixture.api.put('app', 'k', 'one\n');
     expect((await confman(['diff', 'app', 'k', '--file', '-'], { stdin: 'two\n' })).stdout).toContain('+two');
   });
 });
@@ -124,16 +112,16 @@ describe('numbers of settings files', () => {
   test.each(['cluster-secret: 12345678901234567890', 'cluster-secret: 123e4567', 'id: 01', 'id: 1.10'])(
     '%s is to be quoted',
     async (yaml) => {
-      writeFileSync(join(workspace.cwd, 'node.yaml'), `${yaml}\n`);
-      const ended = await workspace.run(['config', 'check', '--config', join(workspace.cwd, 'node.yaml')]);
+      writeFileSync(join(fixture.workspace.cwd, 'node.yaml'), `${yaml}\n`);
+      const ended = await fixture.workspace.run(['config', 'check', '--config', join(fixture.workspace.cwd, 'node.yaml')]);
       expect(ended).toMatchObject({ code: 2 });
       expect(ended.stderr).toContain('line 1: YAML changes the digits of this number: put it in quotes');
     },
   );
 
   test('other notations are read as before', async () => {
-    writeFileSync(join(workspace.cwd, 'node.yaml'), 'max-value-bytes: 1e6\nmax-waiters: 0x10\n');
-    expect((await workspace.run(['config', 'check', '--config', join(workspace.cwd, 'node.yaml')])).stdout).toMatch(
+    writeFileSync(join(fixture.workspace.cwd, 'node.yaml'), 'max-value-bytes: 1e6\nmax-waiters: 0x10\n');
+    expect((await fixture.workspace.run(['config', 'check', '--config', join(fixture.workspace.cwd, 'node.yaml')])).stdout).toMatch(
       /max-value-bytes +1000000 /,
     );
   });
@@ -141,27 +129,27 @@ describe('numbers of settings files', () => {
 
 describe('edit', () => {
   const edited = async (line: string, argv: readonly string[] = []): Promise<CliResult> => {
-    const editor = join(workspace.cwd, 'editor');
+    const editor = join(fixture.workspace.cwd, 'editor');
     writeFileSync(editor, `#!/bin/sh\n${line}\n`);
     chmodSync(editor, 0o755);
     return confman(['edit', 'app', 'k', ...argv], { env: { EDITOR: editor } });
   };
 
   test('changes nothing when the editor has only ended the last line', async () => {
-    api.put('app', 'k', 's3cret');
+    fixture.api.put('app', 'k', 's3cret');
     expect((await edited('echo >> "$1"')).stderr).toContain('nothing was changed');
-    api.put('app', 'k', 'a\r\nb');
+    fixture.api.put('app', 'k', 'a\r\nb');
     expect((await edited(`printf '\\r\\n' >> "$1"`)).stderr).toContain('nothing was changed');
-    expect(api.entry('app', 'k')?.revision).toBe(2);
+    expect(fixture.api.entry('app', 'k')?.revision).toBe(2);
   });
 
   test('stores numbers, and keeps a line end that was there', async () => {
-    api.put('app', 'k', '8080', 'number');
+    fixture.api.put('app', 'k', '8080', 'number');
     expect((await edited('echo 8081 > "$1"')).code).toBe(0);
-    expect(api.entry('app', 'k')?.value).toBe('8081');
-    api.put('app', 'k', 'text\n', 'text');
+    expect(fixture.api.entry('app', 'k')?.value).toBe('8081');
+    fixture.api.put('app', 'k', 'text\n', 'text');
     await edited('echo more > "$1"');
-    expect(api.entry('app', 'k')?.value).toBe('more\n');
+    expect(fixture.api.entry('app', 'k')?.value).toBe('more\n');
   });
 });
 
@@ -187,7 +175,7 @@ describe('put', () => {
 
 describe('lists', () => {
   test('are whole, or the command says that they are not', async () => {
-    for (let number = 0; number < 130; number++) api.put('app', `key-${number}`, 'needle');
+    for (let number = 0; number < 130; number++) fixture.api.put('app', `key-${number}`, 'needle');
     expect(JSON.parse((await confman(['search', 'needle', '-o', 'json'])).stdout)).toHaveLength(130);
     expect((await confman(['search', 'needle'])).stderr).toBe('');
     for (const argv of [
@@ -209,8 +197,8 @@ describe('lists', () => {
 describe('the process', () => {
   const run = (output: string, env: Readonly<Record<string, string>> = {}): ReturnType<typeof spawnSync> =>
     spawnSync('/bin/sh', ['-c', `"$0" "$1" completion bash ${output}`, process.execPath, join(builtPrograms, 'cli.mjs')], {
-      cwd: workspace.cwd,
-      env: { PATH: process.env['PATH'], HOME: workspace.cwd, ...env } as unknown as NodeJS.ProcessEnv,
+      cwd: fixture.workspace.cwd,
+      env: { PATH: process.env['PATH'], HOME: fixture.workspace.cwd, ...env } as unknown as NodeJS.ProcessEnv,
       encoding: 'utf8',
     });
 

@@ -17,29 +17,9 @@ export interface Tally {
   counts: SimulationResult['counts'];
 }
 
-const ZERO: SimulationResult['counts'] = {
-  writes: 0,
-  unknown: 0,
-  tokenReads: 0,
-  linearizableReads: 0,
-  conflicts: 0,
-  replays: 0,
-  publications: 0,
-  rollouts: 0,
-  rejections: 0,
-  committed: 0,
-  leaders: 0,
-  installs: 0,
-  crashes: 0,
-  changes: 0,
-  losses: 0,
-  moves: 0,
-  undone: 0,
-};
-
 function sumCounts(a: Tally['counts'], b: Tally['counts']): Tally['counts'] {
   return Object.fromEntries(
-    Object.entries(a).map(([name, value]) => [name, value + b[name as keyof Tally['counts']]]),
+    Object.entries(b).map(([name, value]) => [name, value + ((a as Partial<typeof b>)[name as keyof typeof b] ?? 0)]),
   ) as unknown as Tally['counts'];
 }
 
@@ -50,7 +30,7 @@ export async function runSeeds(
   overrides: ProfileOverrides = {},
   onProgress: (tally: Tally) => void = () => undefined,
 ): Promise<{ readonly tally: Tally; readonly failure: SimulationResult | null }> {
-  const tally: Tally = { runs: 0, events: 0, wallMs: 0, counts: ZERO };
+  const tally: Tally = { runs: 0, events: 0, wallMs: 0, counts: {} as Tally['counts'] };
   const startedMs = performance.now();
   for (let seed = from; seed < from + count; seed += 1) {
     const result = await simulate({ ...overrides, seed });

@@ -21,10 +21,14 @@ export class CliFixture {
     });
   }
 
-  /** Runs a command line as an administrator. Single quotes group words. */
+  /** Runs a command as an administrator. */
+  readonly run = (argv: readonly string[], process: TestProcess = {}): Promise<CliResult> =>
+    this.workspace.run(argv, { ...process, env: { CONFMAN_ENDPOINT: this.api.url, CONFMAN_KEY: apiKey, ...process.env } });
+
+  /** The same for a command line. Single quotes group words. */
   readonly confman = (line: string, process: TestProcess = {}): Promise<CliResult> => {
     const argv = (line.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ''));
-    return this.workspace.run(argv, { ...process, env: { CONFMAN_ENDPOINT: this.api.url, CONFMAN_KEY: apiKey, ...process.env } });
+    return this.run(argv, process);
   };
 
   readonly write = (files: Readonly<Record<string, string>>): void => {

@@ -3,6 +3,7 @@
  * clients write to whichever group an old registry names.
  */
 import { describe, expect, test } from 'vitest';
+import { SeededRandom } from '../../../e2e/cluster/seeded-random.ts';
 import { type Fate, GroupWorld } from '../../engine/testing/group-world.ts';
 import { planChange } from '../../shards/changes.ts';
 import type { Registry } from '../../shards/registry.ts';
@@ -13,17 +14,6 @@ import { Clients, GROUPS, resultOf } from './testing/clients.ts';
 
 /** Ends the driver as if its process had died. */
 class Crash extends Error {}
-
-/** A small random generator with a seed, so that a failed test can be repeated. */
-function seededRandom(seed: number): (below: number) => number {
-  let state = (seed * 2_654_435_761) >>> 0;
-  return (below) => {
-    state = (state + 0x6d_2b_79_f5) >>> 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) % below;
-  };
-}
 
 /** A group client on which each call may fail, or be the last one before the driver dies. */
 function faultyGroupClient(
@@ -72,7 +62,8 @@ interface Run {
 }
 
 async function run(seed: number): Promise<Run> {
-  const random = seededRandom(seed);
+  const generator = new SeededRandom(seed);
+  const random = (below: number): number => generator.below(below);
   const world = new GroupWorld(GROUPS, random);
   const clients = new Clients(world, random);
   for (const [epoch, id] of GROUPS.slice(1).entries())

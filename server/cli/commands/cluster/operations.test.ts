@@ -1,31 +1,19 @@
 import { readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { problem } from '../../../../lib/client/testing/scripted-server.ts';
-import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
-import { apiKey, TestNode } from '../../testing/test-node.ts';
+import { CliFixture } from '../../testing/cli-fixture.ts';
+import type { CliResult } from '../../testing/test-io.ts';
 
-let api: TestNode;
-let workspace: TestWorkspace;
-beforeEach(async () => {
-  api = await TestNode.start();
-  workspace = new TestWorkspace();
-});
-afterEach(async () => {
-  await api.stop();
-  workspace.remove();
-});
-
-async function confman(...argv: readonly string[]): Promise<CliResult> {
-  return workspace.run(argv, { env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey } });
-}
+const fixture = new CliFixture();
+const confman = async (...argv: readonly string[]): Promise<CliResult> => fixture.run(argv);
 
 test.each([
   ['healthy', 0],
   ['degraded', 1],
   ['unavailable', 5],
 ] as const)('status --check of a cluster that is %s exits with %i', async (verdict, code) => {
-  const engine = api.apis.cluster.engine('n1');
+  const engine = fixture.api.apis.cluster.engine('n1');
   const status = await engine.status();
   vi.spyOn(engine, 'status').mockResolvedValue({ ...status, cluster: { ...status.cluster, verdict, canLose: 1 } });
   expect(await confman('status', '--check')).toMatchObject({
@@ -45,11 +33,11 @@ test('backup --keep deletes only older backups of the same cluster, and only aft
   const foreign = ['bbbbbbbb-20200101T000000000Z.confman-backup', 'notes.txt', '.confman-backup.0123456789ab.part'];
   const [oldest, older] = ['aaaaaaaa-20200101T000000000Z.confman-backup', 'aaaaaaaa-20200102T000000000Z.confman-backup'];
   const abandoned = '.confman-backup.ba9876543210.part';
-  for (const name of [...foreign, oldest, older, abandoned]) writeFileSync(join(workspace.cwd, name), '');
-  utimesSync(join(workspace.cwd, abandoned), 1, 1);
-  api.intercept = () => problem('forbidden');
+  for (const name of [...foreign, oldest, older, abandoned]) writeFileSync(join(fixture.workspace.cwd, name), '');
+  utimesSync(join(fixture.workspace.cwd, abandoned), 1, 1);
+  fixture.api.intercept = () => problem('forbidden');
   expect((await confman('backup', '.', '--keep', '1')).code).toBe(6);
-  api.intercept = () => null;
+  fixture.api.intercept = () => null;
   for (const wrong of [['.'], ['.', '--keep', '0'], ['notes.txt', '--keep', '1']]) expect((await confman('backup', ...wrong)).code).toBe(2);
   const { file, deleted } = JSON.parse((await confman('backup', '.', '--keep', '2', '-o', 'json')).stdout) as {
     file: string;
@@ -57,7 +45,7 @@ test('backup --keep deletes only older backups of the same cluster, and only aft
   };
   expect(deleted).toEqual([oldest]);
   expect(
-    readdirSync(workspace.cwd)
+    readdirSync(fixture.workspace.cwd)
       .filter((name) => name.includes('backup') || foreign.includes(name))
       .toSorted(),
   ).toEqual([...foreign, older, basename(file)].toSorted());
@@ -66,33 +54,33 @@ test('backup --keep deletes only older backups of the same cluster, and only aft
 test('backup removes what a killed download has left before it needs the space, and so also if it fails', async () => {
   const left = ['.confman-backup.ba9876543210.part', '.nightly.ba9876543210.part', '.other.ba9876543210.part'];
   for (const name of left) {
-    writeFileSync(join(workspace.cwd, name), '');
-    utimesSync(join(workspace.cwd, name), 1, 1);
+    writeFileSync(join(fixture.workspace.cwd, name), '');
+    utimesSync(join(fixture.workspace.cwd, name), 1, 1);
   }
-  api.intercept = () => problem('forbidden');
+  fixture.api.intercept = () => problem('forbidden');
   for (const args of [['.', '--keep', '1'], ['nightly']]) expect((await confman('backup', ...args)).code).toBe(6);
-  api.intercept = () => null;
-  expect(readdirSync(workspace.cwd).filter((name) => left.includes(name))).toEqual(left.slice(2));
+  fixture.api.intercept = () => null;
+  expect(readdirSync(fixture.workspace.cwd).filter((name) => left.includes(name))).toEqual(left.slice(2));
 });
 
 test('verify-backup needs no cluster, and detects a flipped bit and a truncated file', async () => {
   await confman('backup', 'good');
-  const bytes = readFileSync(join(workspace.cwd, 'good'));
-  writeFileSync(join(workspace.cwd, 'short'), bytes.subarray(0, -1));
+  const bytes = readFileSync(join(fixture.workspace.cwd, 'good'));
+  writeFileSync(join(fixture.workspace.cwd, 'short'), bytes.subarray(0, -1));
   writeFileSync(
-    join(workspace.cwd, 'flipped'),
+    join(fixture.workspace.cwd, 'flipped'),
     bytes.map((byte, at) => (at === bytes.length >> 1 ? byte ^ 1 : byte)),
   );
-  expect(await workspace.run(['verify-backup', 'good'])).toMatchObject({
+  expect(await fixture.workspace.run(['verify-backup', 'good'])).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('good is intact') as unknown,
   });
   for (const name of ['short', 'flipped', 'missing'])
-    expect(await workspace.run(['verify-backup', name])).toMatchObject({ code: 1, stdout: '' });
+    expect(await fixture.workspace.run(['verify-backup', name])).toMatchObject({ code: 1, stdout: '' });
 });
 
 test('put without a quorum says "no leader", and gives no advice about reads', async () => {
-  api.intercept = () => problem('read-index-timeout');
+  fixture.api.intercept = () => problem('read-index-timeout');
   const { code, stderr } = await confman('put', 'app', 'k', 'v', '--max-wait', '1s');
   expect([code, stderr]).toEqual([5, expect.stringMatching(/no leader.*nothing was written.*\(no-leader\)\n$/) as unknown]);
 });
