@@ -41,3 +41,15 @@ export async function loadMutant<T>(entry: string, mutant: Change, plugins: read
   assert(changed.length === 1, () => `${mutant.file} is no part of the simulation`);
   return loaded;
 }
+
+/** Returns the alarms of the seeds up to the one that is expected. A mistake may show first in what it leads to. */
+export async function alarmsUntil(
+  expected: RegExp,
+  from: number,
+  to: number,
+  run: (seed: number) => Promise<{ alarm: Error | null }>,
+): Promise<string[]> {
+  const alarms: string[] = [];
+  for (let seed = from; seed <= to && !expected.test(alarms.at(-1) ?? ''); seed += 1) alarms.push((await run(seed)).alarm?.message ?? '');
+  return alarms.filter((alarm) => alarm !== '');
+}

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { casesOf } from '../../../scripts/suites.mjs';
 import { loadBundled } from '../bundled.ts';
-import { loadMutant } from '../mutant-simulation.ts';
+import { alarmsUntil, loadMutant } from '../mutant-simulation.ts';
 import type * as Simulation from './log-simulation.ts';
 import { LOG_MUTANTS } from './mutants.ts';
 import type * as Runs from './runs.ts';
@@ -55,21 +55,11 @@ describe('a shared log', () => {
 
 describe('the checkers of the shared log detect', () => {
   for (const mutant of casesOf(LOG_MUTANTS.slice(0, 1), LOG_MUTANTS.slice(1))) {
-    test(`${mutant.name} (${mutant.rule})`, async ({ annotate }) => {
+    test(`${mutant.name} (${mutant.rule})`, async () => {
       const { simulateLog } = await loadMutant<typeof Simulation>('testing/sim/external-log/log-simulation.ts', mutant);
-      const others: string[] = [];
-      for (let seed = mutant.firstSeed ?? 1; seed <= mutant.seedsMax; seed += 1) {
-        const { alarm } = await simulateLog({ seed, world: mutant.world });
-        if (alarm === null) continue;
-        if (!mutant.alarm.test(alarm.message)) {
-          others.push(alarm.message);
-          continue;
-        }
-        await annotate(`seed ${seed}: ${alarm.message}`);
-        expect(seed).toBeLessThanOrEqual(mutant.seedsMax);
-        return;
-      }
-      expect.unreachable(`${mutant.name} went unnoticed for ${mutant.seedsMax} seeds; other alarms: ${others.join('; ')}`);
+      const { alarm, firstSeed = 1, seedsMax, world } = mutant;
+      const alarms = await alarmsUntil(alarm, firstSeed, seedsMax, async (seed) => simulateLog({ seed, world }));
+      expect(alarms).toContainEqual(expect.stringMatching(alarm));
     });
   }
 });

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { TestWorkspace } from '../../../testing/test-io.ts';
-import { apiKey, TestNode } from '../../../testing/test-node.ts';
+import { expect, test } from 'vitest';
+import { CliFixture } from '../../../testing/cli-fixture.ts';
+
+const fixture = new CliFixture();
 
 test('the hint after a restore names the settings file, and both kinds of session', async () => {
-  const [workspace, node] = [new TestWorkspace(), await TestNode.start()];
-  onTestFinished(async () => node.stop().then(() => workspace.remove()));
-  await workspace.run(['backup', 'saved'], { env: { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: apiKey } });
+  const { workspace } = fixture;
+  await fixture.confman('backup saved');
   const config = join(workspace.cwd, 'my node.yaml');
   writeFileSync(config, 'id: first\n');
   const { stdout, stderr } = await workspace.run(['restore-backup', 'saved', '--data', 'data', '--config', config]);
