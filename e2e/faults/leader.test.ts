@@ -94,7 +94,7 @@ test('goes on reading and stops writing when the majority is lost', async () => 
   expect([beyond.status, beyond.code]).toEqual([503, 'version-not-reached']);
   expect((await cluster.status(old)).cluster.verdict).toBe('unavailable');
   expect((await cluster.api(old, '/health', { key: null })).status).toBe(200);
-  expect((await cluster.api(old, '/health/ready', { key: null })).status).toBe(503);
+  await expect.poll(async () => (await cluster.api(old, '/health/ready', { key: null })).status).toBe(503);
 
   for (const node of lost) node.start();
   await cluster.ready();
