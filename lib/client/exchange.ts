@@ -24,7 +24,6 @@ import type { Fetch } from './fetch.ts';
 import type { Answer, ClientOptions, CloseOptions, Notice, RetryPolicy, Timeouts } from './types.ts';
 
 const defaultTimeouts: Timeouts = { totalMs: 30_000, attemptMs: 10_000, beforeCacheMs: 3000, streamIdleMs: 16_000 };
-const readinessMs = 3000;
 
 /** An open view or follower of a namespace. */
 export interface Subscription {
@@ -60,7 +59,11 @@ export class Exchange {
     this.timeouts = { ...defaultTimeouts, ...options.timeouts };
     this.retry = { ...defaultRetry, ...options.retry };
     this.session = options.session ?? (options.storage === undefined ? new Session() : Session.over(options.storage));
-    this.#endpoints = new Endpoints(checkedEndpoints(options.endpoints), this.environment, async (url) => this.#isReady(url));
+    this.#endpoints = new Endpoints(
+      checkedEndpoints(options.endpoints),
+      this.environment,
+      async (url) => (await import('./is-ready.ts').catch(() => null))?.isReady(url, this.#dependencies, options.headers) ?? false,
+    );
     this.#staleRetries = new StaleRetries(this.#endpoints, this.environment, this.timeouts.beforeCacheMs);
     this.#dependencies = {
       fetch: options.fetch ?? globalFetch,
@@ -135,27 +138,6 @@ export class Exchange {
   streamShouldMove(endpoint: string): boolean {
     this.#endpoints.recheck();
     return this.#endpoints.shouldLeave(endpoint);
-  }
-
-  async #isReady(endpoint: string): Promise<boolean> {
-    const { signal, close } = startDeadline(this.environment, readinessMs, undefined);
-    try {
-      const init = {
-        method: 'GET',
-        headers: { ...this.#options.headers },
-        signal,
-        redirect: 'manual',
-        credentials: 'same-origin',
-        cache: 'no-store',
-      } as const;
-      const response = await this.#dependencies.fetch(`${endpoint}/health/ready`, init);
-      // An agent that serves its saved values is ready too.
-      return /"status":\s*"(?:ready|degraded)"/.test(await response.text()) && response.status === 200;
-    } catch {
-      return false;
-    } finally {
-      close();
-    }
   }
 
   async #write(request: WriteRequest & Expecting, deadline: Deadline): Promise<RawResponse> {

@@ -41,13 +41,14 @@ export class StaleRetries {
     let generation = this.#generation;
     const outcome = await send(first);
     if (staleNodeIn(outcome) === null || this.#isStaying()) return outcome;
-    const { searchCurrent } = await import('./stale-search.ts');
-    const current = await searchCurrent(first, this.#endpoints, this.#environment, this.#searchMsMax, async (attempt) => {
+    // A page may be unable to load this, and then keeps the stale response.
+    const search = await import('./stale-search.ts').catch(() => null);
+    const current = await search?.searchCurrent(first, this.#endpoints, this.#environment, this.#searchMsMax, async (attempt) => {
       const reconnect = attempt.endpoint === first.endpoint && this.#reconnect(generation);
       generation = this.#generation;
       return send({ ...attempt, reconnect });
     });
-    if (current !== null) return current;
+    if (current !== null && current !== undefined) return current;
     this.#stay();
     return outcome;
   }
