@@ -79,8 +79,8 @@ test('verify-backup needs no cluster, and detects a flipped bit and a truncated 
     expect(await fixture.workspace.run(['verify-backup', name])).toMatchObject({ code: 1, stdout: '' });
 });
 
-test('put without a quorum says "no leader", and gives no advice about reads', async () => {
+test('put without a quorum says that no leader was reached, and gives no advice about reads', async () => {
   fixture.api.intercept = () => problem('read-index-timeout');
   const { code, stderr } = await confman('put', 'app', 'k', 'v', '--max-wait', '1s');
-  expect([code, stderr]).toEqual([5, expect.stringMatching(/no leader.*nothing was written.*\(no-leader\)\n$/) as unknown]);
+  expect([code, stderr]).toEqual([5, expect.stringMatching(/no node.*leader.*nothing was written.*\(no-leader\)\n$/) as unknown]);
 });
