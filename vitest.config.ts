@@ -18,15 +18,25 @@ const shared = { isolate: false };
 
 /** The longest files, which come first, so that no stage ends with one of them alone. Vitest orders the others by their size. */
 const FIRST = [
+  'faults/disk-space',
   'faults/one-bad-node',
-  'faults/lagging/read-replica',
   'faults/lagging/routes',
+  'faults/lagging/read-replica',
+  'faults/recover-during-moves',
+  'faults/lagging/postgres',
+  'faults/external-log',
+  'faults/inheritance',
+  'faults/network',
+  'encryption/rotation',
   'faults/upgrade',
+  'faults/snapshot',
+  'rollouts/failures',
   'encryption/crashes-of-all',
   'encryption/crashes-of-leader',
-  'faults/lagging/postgres',
-  'rollouts/programs',
-  'encryption/rotation',
+  'faults/seeded',
+  'rollouts/credentials',
+  'faults/kill',
+  'faults/rollout',
   'cli/commands/inheritance/model-seeds',
 ].map((name) => `/${name}.test.ts`);
 

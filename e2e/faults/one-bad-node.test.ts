@@ -69,7 +69,9 @@ const CALLERS: Readonly<Record<string, Caller>> = {
     return async () => sees('the view', () => view.get('v'));
   },
   watch: async (scene) => {
-    const changes = scene.client().watch({ namespace: scene.namespace, values: true });
+    const { client } = scene.fleet;
+    const changes = scene.client().watch({ namespace: scene.namespace, values: true, since: client.session.export().token });
+    await client.config.put(scene.namespace, 'first', { value: 'opens the stream' });
     await changes.next();
     return async () => {
       for await (const item of changes) if (item.type === 'change') return expect(item.change.changes).toMatchObject([{ value: 'new' }]);
