@@ -18,27 +18,11 @@ const shared = { isolate: false };
 
 /** The longest files, which come first, so that no stage ends with one of them alone. Vitest orders the others by their size. */
 const FIRST = [
-  'faults/disk-space',
-  'faults/one-bad-node',
-  'faults/lagging/routes',
-  'faults/lagging/read-replica',
-  'faults/recover-during-moves',
-  'faults/lagging/postgres',
-  'faults/external-log',
-  'faults/inheritance',
-  'faults/network',
-  'encryption/rotation',
-  'faults/upgrade',
-  'faults/snapshot',
-  'rollouts/failures',
-  'encryption/crashes-of-all',
-  'encryption/crashes-of-leader',
-  'faults/seeded',
-  'rollouts/credentials',
-  'faults/kill',
-  'faults/rollout',
-  'cli/commands/inheritance/model-seeds',
-].map((name) => `/${name}.test.ts`);
+  ['disk-space', 'one-bad-node', 'lagging/routes', 'lagging/read-replica', 'recover-during-moves', 'lagging/postgres'],
+  ['faults/external-log', 'faults/inheritance', 'faults/network', 'encryption/rotation', 'faults/upgrade', 'faults/snapshot'],
+  ['rollouts/failures', 'crashes-of-all', 'crashes-of-leader', 'faults/seeded', 'rollouts/credentials', 'faults/kill', 'faults/rollout'],
+  ['inheritance/model-seeds'],
+].flatMap((names) => names.map((name) => `/${name}.test.ts`));
 
 function placeOf({ moduleId }: TestSpecification): number {
   const at = FIRST.findIndex((end) => moduleId.endsWith(end));
