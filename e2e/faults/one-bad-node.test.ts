@@ -1,7 +1,7 @@
 /** Every kind of caller gets current data although its first node is bad, by a list of addresses and behind one balancer. */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createNodeClient, type NodeClient } from '../../lib/client/node/create-node-client.ts';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -16,6 +16,9 @@ let cluster: RealCluster;
 
 beforeAll(async () => {
   cluster = await RealCluster.start();
+});
+afterEach(() => {
+  for (const { isRunning, output } of cluster.nodes) if (!isRunning) throw new Error(`a node has ended: ${output.slice(-3000)}`);
 });
 afterAll(async () => {
   await cluster.stop();

@@ -14,8 +14,8 @@ export const HTTP_PROBE = ['--health-http', 'http://127.0.0.1:$PORT/'];
 interface ServiceOptions {
   /** Flags of `run`; an HTTP probe by default. */
   readonly flags?: readonly string[];
-  /** Whether the supervisor probes the liveness endpoint of `run`, which needs a health check. */
-  readonly liveness?: boolean;
+  /** Whether the supervisor probes the liveness endpoint of `run`, which needs a health check, or else the program itself. */
+  readonly liveness?: boolean | 'program';
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -41,14 +41,14 @@ export class Deployment {
     const pods = Array.from({ length: count }, (_, at) => {
       const [port, livenessPort] = ports.slice(2 * at);
       const name = ['--service', 'web', '--name', `web-${this.pods.length + at}`];
-      const own = [...name, '--min-uptime', '1s', ...(liveness ? ['--liveness', `127.0.0.1:${livenessPort}`] : []), ...flags];
+      const own = [...name, '--min-uptime', '1s', ...(liveness === true ? ['--liveness', `127.0.0.1:${livenessPort}`] : []), ...flags];
       const cwd = mkdtempSync(join(folder, 'pod-'));
       return new Pod({
         args: [CLI, 'run', '-n', namespace, ...own, '--', process.execPath, SERVER],
         cwd,
         env: { ...this.fleet.env, HOME: cwd, PORT: String(port), ...env },
         url: `http://127.0.0.1:${port}/`,
-        livenessUrl: liveness ? `http://127.0.0.1:${livenessPort}/` : null,
+        livenessUrl: liveness === false ? null : `http://127.0.0.1:${liveness === true ? livenessPort : port}/`,
       });
     });
     this.pods.push(...pods);

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { eventText, problem } from '../../lib/client/testing/scripted-server.ts';
-import { apiKey } from './testing/test-node.ts';
+import { apiKey, TestNode } from './testing/test-node.ts';
 import { CliFixture } from './testing/cli-fixture.ts';
 import type { CliResult } from './testing/test-io.ts';
 import type { ProblemCode } from '../../lib/contract/problems.ts';
@@ -354,9 +354,9 @@ describe('the version between calls', () => {
 
   test('is dropped and reported once when another cluster is behind all endpoints', async () => {
     const second = await TestNode.start();
-    for (const { url } of [api, second]) await confman(['put', 'app', 'k', 'x', '--endpoint', url]);
+    for (const { url } of [fixture.api, second]) await confman(['put', 'app', 'k', 'x', '--endpoint', url]);
     const token = { 'x-confman-token': 'bbbbbbbb.00000001/9:9' };
-    for (const node of [api, second])
+    for (const node of [fixture.api, second])
       node.intercept = ({ headers }) =>
         String(headers['x-confman-min-version'] ?? '').includes('aaaaaaaa')
           ? problem('version-of-another-cluster', { history: 'aaaaaaaa.00000001' })

@@ -133,7 +133,7 @@ describe('import', () => {
     expect(fixture.api.entries('app')).toHaveLength(3);
     const ended = await confman(['import', 'tree', '--delete', '--yes']);
     expect(ended.stdout).toContain('0 new, 0 changed, 1 equal, 2 deleted (imported), 0 refused');
-    expect([...api.entries('app'), ...api.entries('other')].map(({ key }) => key)).toEqual(['a', 'z']);
+    expect([...fixture.api.entries('app'), ...fixture.api.entries('other')].map(({ key }) => key)).toEqual(['a', 'z']);
     writeTree({ 'app/odd': new Uint8Array([0x61, 0xf6, 0x0a]) });
     expect((await confman(['import', 'tree', '--delete', '--yes'])).stderr).toContain('--delete needs a source without errors');
   });
@@ -346,7 +346,7 @@ describe('export', () => {
     expect((await confman(['export', 'one', '--namespace', 'teams/a'])).code).toBe(0);
     expect(Object.keys(readTree('one'))).toEqual(['k']);
     expect((await confman(['import', 'part', '--prefix', 'copy'])).code).toBe(0);
-    expect([...api.entries('copy'), ...api.entries('copy/prod')].map(({ value }) => value)).toEqual(['1', '2']);
+    expect([...fixture.api.entries('copy'), ...fixture.api.entries('copy/prod')].map(({ value }) => value)).toEqual(['1', '2']);
   });
 
   test('writes into an empty folder only, unless forced', async () => {
