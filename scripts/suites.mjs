@@ -56,6 +56,6 @@ export const casesOf = (always, nightly) => (chosenSuite() === 'all' ? [...alway
 export function filesOf({ name, include, exclude }, suite) {
   const quick = QUICK[name];
   if (suite === 'all') return { include, exclude };
-  if (suite === 'quick') return { include: [...(quick ?? include)], exclude };
-  return { include, exclude: [...exclude, ...(quick ?? []), ...Object.keys(NIGHTLY)] };
+  const outside = [...exclude, ...Object.keys(NIGHTLY)];
+  return suite === 'quick' ? { include: [...(quick ?? include)], exclude: outside } : { include, exclude: [...outside, ...(quick ?? [])] };
 }

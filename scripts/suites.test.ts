@@ -15,9 +15,9 @@ test('every listed file or folder exists', () => {
 
 test('the long suite has every file that is neither quick nor nightly', () => {
   const project = { name: 'sim', include: ['testing/sim/**'], exclude: ['dist'] };
-  const files = QUICK['sim']!;
-  expect(filesOf(project, 'quick')).toEqual({ include: files, exclude: ['dist'] });
-  expect(filesOf(project, 'long')).toEqual({ include: ['testing/sim/**'], exclude: ['dist', ...files, ...Object.keys(NIGHTLY)] });
+  const [files, exclude] = [QUICK['sim']!, ['dist', ...Object.keys(NIGHTLY)]];
+  expect(filesOf(project, 'quick')).toEqual({ include: files, exclude });
+  expect(filesOf(project, 'long')).toEqual({ include: ['testing/sim/**'], exclude: [...exclude, ...files] });
   expect(filesOf(project, 'all')).toEqual({ include: ['testing/sim/**'], exclude: ['dist'] });
 });
 

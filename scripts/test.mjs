@@ -206,7 +206,7 @@ function choiceOf(args) {
   // `tidy` is the name that the stage has in version 0.1.0.
   const names = only?.split(',').map((name) => (name === 'tidy' ? 'architecture' : name)) ?? known;
   if (names.some((name) => !known.includes(name)))
-    throw new SetupError(`${USAGE}; the stages of the ${suite} suite are ${known.join(', ')}`);
+    throw new SetupError(`${USAGE}; with --suite ${suite}, the stages are ${known.join(', ')}`);
   const chosen = stages.flatMap((stage) => {
     const projects = stage.projects?.filter((name) => names.includes(name)) ?? [];
     return names.includes(stage.name) ? [stage] : projects.length > 0 ? [{ ...stage, projects }] : [];

@@ -128,7 +128,10 @@ describe('documents', () => {
     const rows = documents.flatMap(([from, text]) =>
       promisesIn(from, text).filter(({ cited }) => from.startsWith('docs/') || cited.length > 0),
     );
-    expect(rows.filter(({ cited }) => !cited.some(isInCi)).map(({ row }) => row)).toEqual([]);
+    expect(
+      rows.filter(({ cited }) => !cited.some(isInCi)),
+      'cite another test, or take one out of NIGHTLY',
+    ).toEqual([]);
     expect(rows.length).toBeGreaterThan(100);
   });
 
