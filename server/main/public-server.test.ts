@@ -18,11 +18,10 @@ import type { WebProxy } from './web-proxy.ts';
 const HOST = '127.0.0.1';
 const SLOW = 300;
 
-let ends: (() => unknown)[] = [];
+const ends: (() => unknown)[] = [];
 
 afterEach(async () => {
   for (const end of ends.splice(0).toReversed()) await end();
-  ends = [];
 });
 
 /** Starts a public port with an API that answers `ok`. */
