@@ -63,8 +63,9 @@ function linkTree(from: string, to: string): void {
 /** Returns the packages that are installed with the product, and the types of Node.js, if they exist in this checkout. */
 function packagesBeside(): readonly string[] {
   const lockfile = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8')) as { packages: Record<string, { dev?: boolean }> };
+  // A nested package is linked with its parent.
   const shipped = Object.entries(lockfile.packages).flatMap(([path, { dev }]) =>
-    path !== '' && dev !== true && !path.includes('playwright') ? [path] : [],
+    path.lastIndexOf('node_modules/') === 0 && dev !== true && !path.includes('playwright') ? [path] : [],
   );
   return [...shipped, 'node_modules/@types/node', 'node_modules/undici-types'].filter((path) => existsSync(join(ROOT, path)));
 }
