@@ -133,4 +133,12 @@ describe('outside the promise,', () => {
         [0, 0],
       ]);
     }));
+
+  test('a direct write ends every program without --fallback', async () =>
+    scripted({ size: 2, paceWrites: false }, async (sim) => {
+      sim.liftLimit();
+      await sim.write('v1', CRASH);
+      await sim.until('both have exited', () => sim.pods.every(({ exits }) => exits > 0));
+      expect(sim.reachedBy('v1')).toHaveLength(2);
+    }));
 });
