@@ -24,6 +24,8 @@ export interface Edit {
   readonly after: Content | null;
   /** New description of the key; by default it keeps its own. */
   readonly description?: string | undefined;
+  /** Condition of a deletion that the plan of an undo has set. */
+  readonly keepResolvedAt?: string | undefined;
   /** Masks the values even if the policy of `namespace` would not, because their source does. */
   readonly secret?: boolean | undefined;
   /** The restricted entry that `after` is copied from. */

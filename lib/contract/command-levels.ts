@@ -22,6 +22,9 @@ export const COMMAND_LEVEL_MAX = 9;
 /** Level at which a new cluster begins. */
 export const FIRST_LEVEL = 1;
 
+/** Replaced descriptions that are kept of a key. Part of `UNDO_LEVEL`. */
+export const REPLACED_MAX = 20;
+
 // Each constant below is the lowest level at which its comment holds.
 
 /** A cluster can have several groups. */
@@ -68,3 +71,5 @@ export const INHERITANCE_LEVEL = 8;
 
 /** A hold is stored with the keys and revisions that have failed. */
 export const HELD_KEYS_LEVEL = 9;
+/** Replaced descriptions are kept, and every node enforces `keepResolvedAt`. */
+export const UNDO_LEVEL = 9;

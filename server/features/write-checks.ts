@@ -20,6 +20,7 @@ import {
   requireApprovals,
   withApprovals,
 } from './change-requests/validate.ts';
+import { requireKeptResolved } from './history/keep-resolved.ts';
 import { requireUnlinked } from './inheritance/link-rules.ts';
 import { withInheritedTypes } from './inheritance/override-types.ts';
 import { requireTestedResets } from './inheritance/resets.ts';
@@ -93,6 +94,7 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   if (isRollingOut) await requireTestedResets(services, call, { namespace, changes }, read.data.rollout?.startedMs ?? Infinity);
   // A required key may be about to arrive in a source. The publication itself checks that.
   if (!awaitsDependencies) await checkRequiredKeys(services, call, namespace, changes);
+  if (!awaitsDependencies) await requireKeptResolved(services, call, namespace, changes, read.data.description);
   await checkStoredChanges(services, call, namespace, changes);
   const bodyToPropose = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, changes) } : body;
   checkProtection(services, call, namespace, deletedKeys(changes), false);

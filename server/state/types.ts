@@ -20,6 +20,7 @@ import type { UserCommandBody, UserQueries } from './identity/users/types.ts';
 import type { RolloutQueries } from './rollouts/types.ts';
 import type { AuditReadsBody } from './restricted/types.ts';
 import type { EncryptionCommandBody, EncryptionQueries, EncryptionState } from './encryption/types.ts';
+import type { DescriptionQueries } from './descriptions/history.ts';
 import type { HoldCommandBody, HoldQueries, HoldResult } from './holds/types.ts';
 import type { PurgeCommandBody, PurgeQueries } from './purge/types.ts';
 import type { EntryCommandBody, EntryQueries, EntryResult } from './entries/types.ts';
@@ -257,6 +258,7 @@ export interface Queries
     RequestQueries,
     RolloutQueries,
     HoldQueries,
+    DescriptionQueries,
     ShardQueries,
     PeopleQueries,
     PathQueries {

@@ -6,6 +6,7 @@ import {
   BATCH_OPERATIONS_MAX,
   EntryDescription,
   EntryType,
+  KeepResolvedAt,
   KeyName,
   MESSAGE_CHARS_MAX,
   NamespaceName,
@@ -55,7 +56,7 @@ const changes = [
     description: EntryDescription.optional(),
     ifNoneMatch: z.literal('*').optional().meta({ description: 'The same as `revision: 0`' }),
   }),
-  z.strictObject({ op: z.literal('delete'), ...base }),
+  z.strictObject({ op: z.literal('delete'), ...base, keepResolvedAt: KeepResolvedAt }),
   z.strictObject({ op: z.literal('describe'), ...base, description: EntryDescription }),
 ] as const;
 

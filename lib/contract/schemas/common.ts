@@ -124,3 +124,8 @@ export function pageOf<T extends z.ZodType>(item: T) {
 export const Restricted = z.boolean().optional().meta({ description: 'The value is restricted, and left out of this response' });
 export const PurgedFlag = z.boolean().optional().meta({ description: 'The value was erased by a purge' });
 export const Reveal = z.boolean().optional().meta({ description: 'May read restricted values in its namespaces' });
+
+export const KeepResolvedAt = z.iso.datetime().optional().meta({
+  description:
+    'From the plan of an undo. Refuses the deletion if a namespace would lose the key that it had from another layer at this time',
+});

@@ -6,6 +6,7 @@ import {
   Description,
   EntryDescription,
   EntryType,
+  KeepResolvedAt,
   KeyName,
   Message,
   NamespaceName,
@@ -196,7 +197,7 @@ export const BatchOperation = z
       ifMatch,
       ifNoneMatch,
     }),
-    z.strictObject({ op: z.literal('delete'), key: KeyName, ifMatch }),
+    z.strictObject({ op: z.literal('delete'), key: KeyName, ifMatch, keepResolvedAt: KeepResolvedAt }),
     z.strictObject({ op: z.literal('describe'), key: KeyName, description: EntryDescription, ifMatch }),
   ])
   .meta({ id: 'BatchOperation' });

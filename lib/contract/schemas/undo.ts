@@ -1,6 +1,6 @@
 /** Schemas for the plan of an undo. */
 import * as z from 'zod';
-import { EntryType, KeyName, NamespaceName, Restricted, Version } from './common.ts';
+import { EntryType, KeepResolvedAt, KeyName, NamespaceName, Restricted, Version } from './common.ts';
 
 const Write = z.strictObject({ namespace: NamespaceName, version: Version });
 
@@ -34,6 +34,8 @@ const UndoEdit = z.object({
   key: KeyName,
   before: Content.nullable().meta({ description: 'The current entry, on whose version the write has to be conditional' }),
   after: Content.nullable().meta({ description: 'null deletes the key' }),
+  description: z.string().optional().meta({ description: 'Set if the description has to be restored' }),
+  keepResolvedAt: KeepResolvedAt,
   warning: z.string().optional().meta({ description: 'Set if this keeps the key for a consumer. Write it before the others' }),
 });
 

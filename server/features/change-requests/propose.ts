@@ -15,11 +15,12 @@ import { requireLevelAt } from '../../services/rules/documents.ts';
 import { overriddenEntries } from '../../services/rules/resolve-write.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import { withKeepResolved } from '../history/keep-resolved.ts';
 import { planUndo } from '../history/plan-undo.ts';
 import { Approvals } from './approvals.ts';
 import { requireVisibleDependencies } from './dependencies.ts';
 import { type RequestName, outOfDateError } from './errors.ts';
-import { hasPipelineLevel } from './level.ts';
+import { hasLevel } from '../../services/routing/has-level.ts';
 import { findRequest } from './read.ts';
 import { type SubmitResult, stepBody, submit } from './submit.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
@@ -122,11 +123,12 @@ export async function createRequest(services: Services, call: WriteCall, namespa
     const read = await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(call));
     if (read.data === null) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   }
-  const { title, description = '', draft = false, operations } = input;
+  const { title, draft = false, operations } = input;
+  const description = withKeepResolved(input.description ?? '', operations);
   requireVisibleDependencies(call, description);
   const changes = await changesOf(services, call, namespace, operations, []);
   const aliases = new Approvals(services).aliasesOf(call.principal);
-  const origin = hasPipelineLevel(services, namespace) ? originOf(input) : undefined;
+  const origin = hasLevel(services, namespace, PIPELINE_LEVEL) ? originOf(input) : undefined;
   const part = input.part === undefined ? undefined : { ...input.part, follows: input.part.follows ?? null };
   const step = { kind: 'create', title, description, draft, reverts: null, aliases, changes, origin, part } as const;
   return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
@@ -162,17 +164,21 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
   if (needed.length > 0) throw new ServiceError('link-conflict', `${joinTruncated(needed, NAMED_MAX)} must be restored first: ${advice}`);
   // A retry has to reach its stored response even if the revert is published by now.
   const pending = steps.filter(({ state }) => state !== 'done');
-  const changes = (pending.length > 0 ? pending : steps).map(({ key, before, after, state, written }): ProposedChange => {
-    const revision = (state === 'ready' ? before?.revision : written) ?? 0;
-    if (after === null) return { ...NO_VALUE, op: 'delete', key, revision };
-    if (after.value === null) throw services.readAudit.refuse(call, 'reverting', namespace, key);
-    return { op: 'put', key, revision, type: after.type, value: after.value, description: null };
-  });
+  const changes = (pending.length > 0 ? pending : steps).map(
+    ({ key, before, after, state, written, description = null }): ProposedChange => {
+      const revision = (state === 'ready' ? before?.revision : written) ?? 0;
+      if (after === null) return { ...NO_VALUE, op: 'delete', key, revision };
+      if (description !== null && after.revision === before?.revision) return { ...NO_VALUE, op: 'describe', key, revision, description };
+      if (after.value === null) throw services.readAudit.refuse(call, 'reverting', namespace, key);
+      return { op: 'put', key, revision, type: after.type, value: after.value, description };
+    },
+  );
   if (changes.length > 1) checkBytes(changes.map(({ key, value }) => ({ op: 'put', key, value: value ?? '' })));
   if (changes.length === 0)
-    throw new ServiceError('nothing-to-change', `change request ${number} changed only descriptions, which have no history`);
+    throw new ServiceError('nothing-to-change', `change request ${number} changed only descriptions, whose earlier texts are not retained`);
   const title = Array.from(`Revert "${data.title}"`).slice(0, TITLE_CHARS_MAX).join('');
   const aliases = approvals.aliasesOf(call.principal);
-  const step = { kind: 'create', title, description: `Reverts #${number}.`, draft: false, reverts: number, aliases, changes } as const;
+  const description = withKeepResolved(`Reverts #${number}.`, steps);
+  const step = { kind: 'create', title, description, draft: false, reverts: number, aliases, changes } as const;
   return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
 }

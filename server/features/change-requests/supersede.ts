@@ -1,4 +1,5 @@
 /** Closes a request that a later run of its pipeline has made obsolete. */
+import { PIPELINE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { RequestReceipt, RequestSupersession } from '../../../lib/contract/schemas/change-requests.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
@@ -8,7 +9,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RequestName } from './errors.ts';
-import { hasPipelineLevel } from './level.ts';
+import { hasLevel } from '../../services/routing/has-level.ts';
 import { type FoundRequest, findRequest } from './read.ts';
 import { type SubmitResult, stepBody, submit } from './submit.ts';
 
@@ -36,7 +37,7 @@ export async function supersedeRequest(
 ): Promise<Awaited<SubmitResult> | ReadResult<RequestReceipt>> {
   const { namespace, number } = name;
   requireNamespace(call.principal, 'write', namespace);
-  const canSupersede = hasPipelineLevel(services, namespace);
+  const canSupersede = hasLevel(services, namespace, PIPELINE_LEVEL);
   const head = await findRequest(services, linearizable(call), name, 'head');
   if (!head.approvals.isAuthor(call.principal, head.data))
     throw new ServiceError('forbidden', `only its author can supersede change request ${number}: close it instead`);

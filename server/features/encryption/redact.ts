@@ -36,6 +36,7 @@ const KINDS: Readonly<Record<TextTable, Location['kind'] | null>> = {
   request_steps: 'change-request',
   request_changes: 'change-request',
   descriptions: 'description',
+  description_history: 'description',
   namespaces: 'description',
   documents: 'policy-or-rule',
   revisions: 'history',

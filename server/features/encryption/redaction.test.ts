@@ -25,6 +25,7 @@ test('erases a text from every message, wherever moves have left it, and changes
   ];
   await api.put(t.path, { description: MESSAGE });
   await api.put(entry('shop'), bodies[0]);
+  for (const description of [MESSAGE, 'replaced']) await api.put(entry('shop'), { value: 'v', description });
   await api.post(`${t.path}/change-requests`, proposal);
   await api.post(`${t.path}/change-requests/1/comments`, bodies[2]);
   await api.put('/api/v1/access-rules/team', bodies[3]);
@@ -40,7 +41,7 @@ test('erases a text from every message, wherever moves have left it, and changes
   for (const url of urls) expect((await api.get(entry('shop'), { ...withToken(live.token), url })).json['message']).toBe(MESSAGE);
   const hashes = bodies.map((body) => hash('sha256', JSON.stringify(body)));
   const before = t.tablesWith(STEM);
-  expect(new Set(before.map((name) => name.split('.')[1])).size, before.join()).toBe(10);
+  expect(new Set(before.map((name) => name.split('.')[1])).size, before.join()).toBe(11);
 
   const plan = (await api.post(`${REDACT}?dryRun=true`, { text: TEXT })).json;
   expect(plan['places']).toContainEqual({ kind: 'policy-or-rule', namespace: null, count: 1 });

@@ -9,6 +9,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
+import { requireKeptResolved } from '../history/keep-resolved.ts';
 import { dryRunEntries } from './dry-run.ts';
 import { type OperationInput, writeEntries } from './write-entries.ts';
 
@@ -38,6 +39,7 @@ export async function dryRunBatch(services: Services, call: WriteCall, input: Ba
 export async function writeBatch(services: Services, call: WriteCall, input: BatchInput): Promise<WriteResult<BatchAnswer>> {
   const { namespace, body } = input;
   const inputs = await operationInputsOf(services, call, input);
+  await requireKeptResolved(services, call, namespace, body.operations);
   const written = await writeEntries(services, call, namespace, inputs, { message: body.message ?? '', pointerTo });
   const { changes, namespaceCreated } = written.data;
   const version = formatVersion(written.group, written.position);

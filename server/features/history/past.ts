@@ -1,4 +1,5 @@
 /** Reads the present and earlier states of keys and links for one plan. It checks no access. */
+import { UNDO_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
@@ -8,6 +9,8 @@ import { ServiceError } from '../../services/errors.ts';
 import { fanOut } from '../../services/lists/fan-out.ts';
 import { readLayer, withMinVersion } from '../../services/lists/read-layer.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
+import { hasLevel } from '../../services/routing/has-level.ts';
+import type { DescriptionHistory } from '../../state/descriptions/history.ts';
 import type { Query, QueryResult, RevisionRow } from '../../state/types.ts';
 
 const CHARS_MAX = 64 * 1024 * 1024;
@@ -17,6 +20,8 @@ const PAGE_ROWS = 1000;
 export type Point = { readonly group: string; readonly index: number; readonly timeMs: number };
 export type Header = Point & Pick<RevisionRow, 'revision' | 'deleted'>;
 export type Value = RevisionRow & { readonly group: string };
+
+export const NOW: Point = { group: '', index: 0, timeMs: Number.POSITIVE_INFINITY };
 
 export const isAfter = (a: Point, b: Point): boolean => (a.group === b.group ? a.index > b.index : a.timeMs > b.timeMs);
 export const justBefore = ({ group, index, timeMs }: Point): Point => ({ group, index: index - 1, timeMs: timeMs - 1 });
@@ -96,6 +101,21 @@ export class Past {
     if (this.#chars > CHARS_MAX) throw new ServiceError('body-too-large', 'the plan needs more than 64 MiB of values: undo less at a time');
     if (data === null) return 'expired';
     return data.purged === true ? 'purged' : { ...data, group: data.group ?? group, restricted };
+  }
+
+  /** Those of the layers that had a key at a point. */
+  async holders(layers: readonly string[], key: string, point: Point): Promise<readonly string[]> {
+    const found: string[] = [];
+    for (const layer of layers) if (revisionAt(await this.history(layer, key, point), point) > 0) found.push(layer);
+    return found;
+  }
+
+  /** The descriptions that were replaced after a point, by key. */
+  async descriptions(namespace: string, point: Point): Promise<ReadonlyMap<string, DescriptionHistory>> {
+    const { call } = await this.layer(namespace);
+    if (!hasLevel(this.#services, namespace, UNDO_LEVEL)) return new Map();
+    const { data } = await this.#services.reads.scan(namespace, { type: 'descriptionHistory', namespace, fromMs: point.timeMs }, call);
+    return new Map(data.map((row) => [row.key, { ...row, replaced: row.replaced.filter((one) => isAfter(one, point)) }]));
   }
 
   /** Whether an open change request has a key. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { operationOf } from '../../../lib/changes/operation.ts';
 import type { UndoPlan } from '../../../lib/contract/schemas/undo.ts';
 import { type TestNamespace, put, reviewFixture } from '../change-requests/testing/review-fixture.ts';
 
@@ -17,7 +18,10 @@ async function plan(n: TestNamespace, target: object, who = 'root'): Promise<unk
   const { edits, obstacles } = json as UndoPlan;
   return (
     json['code'] ?? [
-      ...edits.map(({ namespace, key, after }) => `${namespace === n.name ? '' : `${namespace} `}${key}=${after && after.value}`),
+      ...edits.map(
+        ({ namespace, key, after, description }) =>
+          `${namespace === n.name ? '' : `${namespace} `}${key}=${after && after.value}${description === undefined ? '' : ` (${description})`}`,
+      ),
       ...obstacles.map(({ key, reason, detail }) => (reason === 'consumer' ? detail : `${key} ${reason}`)),
     ]
   );
@@ -126,4 +130,73 @@ test('a move is not reverted while its other half awaits review, or by somebody 
   const moved = await write(source, put('other', 'own'));
   await write(consumer, remove('other'));
   expect(await plan(source, { writes: [moved] }, 'vic')).toContainEqual(expect.stringContaining(`${consumer.name} would lose`));
+});
+
+const describe = (key: string, description: string): object => ({ op: 'describe', key, description });
+
+test('descriptions are restored, also after a move, and a later one is kept or is a conflict', async () => {
+  const n = await make({});
+  const { version: to } = await write(
+    n,
+    ...['both', 'only', 'value', 'again'].map((key) => ({ ...put(key, '1'), description: 'old' })),
+    put('none', '1'),
+  );
+  const bad = await write(
+    n,
+    { ...put('both', '2'), description: 'bad' },
+    put('value', '2'),
+    ...['only', 'again', 'none'].map((key) => describe(key, 'bad')),
+  );
+  await n.fixture.group('descriptions');
+  await n.fixture.routed(n.name, 'descriptions');
+  await write(n, put('only', '3'), describe('value', 'later'), describe('again', 'later'));
+  expect(await plan(n, { writes: [bad] })).toEqual(['both=1 (old)', 'value=1', 'only=3 (old)', 'none=1 ()', 'again changed']);
+  expect(await plan(n, { namespace: n.name, to })).toEqual(['again=1 (old)', 'both=1 (old)', 'none=1 ()', 'only=1 (old)', 'value=1 (old)']);
+  await write(n, describe('only', 'old'), describe('again', 'old'), describe('none', ''));
+  expect(await plan(n, { writes: [bad] })).toEqual(['both=1 (old)', 'value=1']);
+});
+
+test('a request that changed only a description is reverted', async () => {
+  const n = await make({ restricted: ['k'] });
+  await write(n, { ...put('k', '1'), description: 'old' });
+  await n.propose('ann', [describe('k', 'bad')]);
+  await n.act('ann', '1/publish');
+  await n.fixture.api.post(`${n.path}/change-requests/1/revert`, {}, n.as('ann'));
+  await n.act('ann', '2/publish');
+  expect((await n.fixture.api.get(`${n.path}/config/k`)).json).toMatchObject({ revision: 1, description: 'old' });
+});
+
+test('an expired description is named, and not guessed', async () => {
+  const n = await make({});
+  const { version: to } = await write(n, { ...put('k', '1'), description: 'old' });
+  const bad = await write(n, describe('k', 'bad'));
+  for (let at = 0; at < 20; at++) await write(n, describe('k', String(at)));
+  for (const target of [{ writes: [bad] }, { namespace: n.name, to }])
+    expect((await n.fixture.api.post('/api/v1/undo-plan', target)).json).toMatchObject({
+      edits: [],
+      notes: [expect.stringContaining('description of k')],
+    });
+});
+
+test.each(['batch', 'request', 'revert'])('a consumer that drops its entry after the plan keeps the key: %s', async (way) => {
+  const [source, consumer] = await linked();
+  await make({ inherits: [source.name] });
+  const { api } = source.fixture;
+  const { version: to } = await write(consumer, put('k', 'own'));
+  const writtenMs = Date.now();
+  await expect.poll(() => Date.now(), { interval: 1 }).toBeGreaterThan(writtenMs);
+  await source.propose('ann', [put('k', 'own')]);
+  await source.act('ann', '1/publish');
+  const { edits } = (await api.post('/api/v1/undo-plan', { namespace: source.name, to })).json as UndoPlan;
+  const operations = edits.map(operationOf);
+  if (way === 'request') await source.propose('ann', operations);
+  if (way === 'revert') await api.post(`${source.path}/change-requests/1/revert`, {}, source.as('ann'));
+  const undo = async () =>
+    way === 'batch'
+      ? api.post(`${source.path}/batch`, { operations })
+      : api.post(`${source.path}/change-requests/2/publish`, { iteration: 1 });
+  await write(consumer, remove('k'));
+  expect((await undo()).text).toContain(`${consumer.name} would lose k`);
+  await write(consumer, put('k', 'own'));
+  expect((await undo()).status).toBe(200);
 });

@@ -1,4 +1,6 @@
 /** Plans every undo: that of the console, of the CLI, and of a change request. The plan is then written like any other change. */
+import { REPLACED_MAX, UNDO_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { InstantText } from '../../../lib/contract/schemas/queries.ts';
 import type { UndoPlan, UndoTarget } from '../../../lib/contract/schemas/undo.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
@@ -10,14 +12,19 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
-import { resolvePointInTime } from '../entries/list-entries.ts';
-import { Past, type Point, type Value, isAfter, justBefore, revisionAt } from './past.ts';
+import { resolvePointInTime } from '../../services/lists/point-in-time.ts';
+import { hasLevel } from '../../services/routing/has-level.ts';
+import type { DescriptionHistory } from '../../state/descriptions/history.ts';
+import { consumerName } from './keep-resolved.ts';
+import { NOW, Past, type Point, type Value, isAfter, justBefore, revisionAt } from './past.ts';
 
-/** A key, and the revision that it has to get back. Revision 0 means no entry. */
+/** A key, and the revision that it has to get back. Revision 0 means no entry, and none that the value stays. */
 interface Goal {
   readonly namespace: string;
   readonly key: string;
-  readonly revision: number;
+  readonly revision?: number;
+  /** Its oldest description is the one to restore. */
+  readonly described?: DescriptionHistory | undefined;
   /** The points before the undone changes, oldest first. */
   readonly points: readonly [Point, ...Point[]];
   /** What a reverted change has left. Any other content is a conflict. */
@@ -25,12 +32,15 @@ interface Goal {
   readonly warning?: string;
 }
 
-type Step = Goal & { readonly before: Value | null; readonly after: Value | null; readonly state: 'ready' | 'changed' | 'done' };
+interface Step extends Goal, Pick<UndoPlan['edits'][number], 'description' | 'keepResolvedAt'> {
+  readonly before: Value | null;
+  readonly after: Value | null;
+  readonly state: 'ready' | 'changed' | 'done';
+}
 type Plan = Omit<UndoPlan, 'edits'> & { readonly steps: Step[] };
 type Planner = { readonly services: Services; readonly call: Call; readonly past: Past; readonly plan: Plan };
 
 const CLOCK_SKEW_MS = 60_000;
-const NOW: Point = { group: '', index: 0, timeMs: Number.POSITIVE_INFINITY };
 
 /** Values that the caller may not compare count as different. */
 function isSame(a: Value | null, b: Value | null | string): boolean {
@@ -38,33 +48,71 @@ function isSame(a: Value | null, b: Value | null | string): boolean {
 }
 
 /** Whether a reverted key has had its earlier content in the meantime. What it has now is then a later write, even if it is equal. */
-async function wasUndone(past: Past, { namespace, key, points, written, revision: goal }: Goal, content: Value | null): Promise<boolean> {
+async function wasUndone(
+  past: Past,
+  { namespace, key, points, written, revision: goal = 0 }: Goal,
+  content: Value | null,
+): Promise<boolean> {
   const later = written === undefined ? [] : (await past.history(namespace, key, points[0])).filter((one) => isAfter(one, points[0]));
   for (const { revision, deleted } of later.slice(1))
     if (revision > goal && isSame(content, await past.value(namespace, key, deleted ? 0 : revision))) return true;
   return false;
 }
 
-async function addStep({ past, plan }: Planner, goal: Goal): Promise<void> {
-  const { namespace, key, revision } = goal;
+function lostDescription({ plan }: Planner, namespace: string, key: string): undefined {
+  return void plan.notes.push(`the description of ${key} in ${namespace} stays: no earlier one is retained for this change`);
+}
+
+async function addStep({ services, past, plan }: Planner, goal: Goal): Promise<void> {
+  const { namespace, key, described } = goal;
   const current = revisionAt(await past.history(namespace, key, NOW), NOW);
   const before = await past.value(namespace, key, current);
   if (typeof before === 'string') throw new ServiceError('cursor-expired', `${namespace} changed while it was read: retry`);
-  const after = await past.value(namespace, key, revision);
+  const after = await past.value(namespace, key, goal.revision ?? current);
   if (typeof after === 'string') {
     const detail = `the earlier value of ${key} in ${namespace} ${after === 'purged' ? 'was purged' : 'is past the history retention'}`;
     return void plan.obstacles.push({ key, reason: after, detail });
   }
-  const { written = current } = goal;
-  const isUnchanged = written === current || isSame(before, await past.value(namespace, key, written));
-  const state = isSame(before, after) ? 'done' : isUnchanged && !(await wasUndone(past, goal, after)) ? 'ready' : 'changed';
-  const detail = `${key} in ${namespace} has been ${before === null ? 'deleted' : `changed by ${before.author}`} since`;
-  if (state === 'changed') plan.obstacles.push({ key, reason: 'changed', detail });
-  plan.steps.push({ ...goal, before, after, state });
+  const earlier = described?.replaced.at(-1)?.description;
+  const description = after === null || earlier === described?.current ? undefined : earlier;
+  const isDone = goal.revision === undefined || isSame(before, after);
+  const conflict = await conflictOf(past, { ...goal, before, after, description }, isDone);
+  if (conflict !== null) plan.obstacles.push({ key, reason: 'changed', detail: `${key} in ${namespace} has been ${conflict} since` });
+  const state = conflict === null ? (isDone && description === undefined ? 'done' : 'ready') : 'changed';
+  const isLinked = services.rules.consumers(namespace).length + services.rules.sources(namespace).length > 0;
+  const latest = new Date(goal.points.reduce((max, { timeMs }) => Math.max(max, timeMs), 0));
+  const keepResolvedAt = after === null && isLinked && hasLevel(services, namespace, UNDO_LEVEL) ? latest.toISOString() : undefined;
+  plan.steps.push({ ...goal, before, after, state, description, keepResolvedAt });
+}
+
+/** How a key has changed since the write that is reverted; null if that is no conflict. */
+async function conflictOf(past: Past, step: Omit<Step, 'state'>, isValueDone: boolean): Promise<string | null> {
+  const { namespace, key, written, before, after, described, description } = step;
+  if (written === undefined) return null;
+  if (description !== undefined && described?.replaced.length !== 1) return 'given another description';
+  if (isValueDone) return null;
+  const isUnchanged = written === (before?.revision ?? 0) || isSame(before, await past.value(namespace, key, written));
+  return isUnchanged && !(await wasUndone(past, step, after)) ? null : before === null ? 'deleted' : `changed by ${before.author}`;
+}
+
+/** @param history the key's descriptions from the event on */
+function goalsOf(
+  planner: Planner,
+  event: AuditEvent & { namespace: string },
+  index: number,
+  history?: DescriptionHistory,
+): Omit<Goal, 'points'>[] {
+  const { action, group, namespace, key, oldRevision, newRevision } = event;
+  if (key === null || !/^config\.(?:created|updated|deleted|restored|described)$/.test(action)) return [];
+  const described = history?.replaced.some((one) => one.group === group && one.index === index) === true ? history : undefined;
+  if (described === undefined && (action === 'config.described' || history?.replaced.length === REPLACED_MAX))
+    lostDescription(planner, namespace, key);
+  if (action === 'config.described') return described === undefined ? [] : [{ namespace, key, written: 0, described }];
+  return [{ namespace, key, revision: oldRevision ?? 0, written: action === 'config.deleted' ? 0 : (newRevision ?? 0), described }];
 }
 
 async function planRevert(planner: Planner, { writes }: Extract<UndoTarget, { writes: unknown }>): Promise<void> {
-  const { services, call, past, plan } = planner;
+  const { services, call, past } = planner;
   const goals: Omit<Goal, 'points'>[] = [];
   let start = NOW;
   for (const [at, { namespace, version }] of writes.entries()) {
@@ -75,12 +123,11 @@ async function planRevert(planner: Planner, { writes }: Extract<UndoTarget, { wr
       throw new ServiceError('revision-not-found', `${version} is not a change of ${namespace}, or is past the audit retention`);
     const point = justBefore({ ...position, timeMs: Date.parse(events[0].time) });
     if (isAfter(start, point)) start = point;
-    for (const { action, key, oldRevision, newRevision } of events) {
-      if (action === 'config.described') plan.notes.push(`the description of ${key} in ${namespace} stays: descriptions have no history`);
-      else if (key !== null && /^config\.(?:created|updated|deleted|restored)$/.test(action))
-        goals.push({ namespace, key, revision: oldRevision ?? 0, written: action === 'config.deleted' ? 0 : (newRevision ?? 0) });
+    const descriptions = await past.descriptions(namespace, point);
+    for (const event of events) {
+      goals.push(...goalsOf(planner, { ...event, namespace }, position.index, descriptions.get(event.key ?? '')));
       // The deletion of a namespace has no event for each key.
-      for (const deleted of action === 'namespace.deleted' ? (await past.layer(namespace)).heads.keys() : []) {
+      for (const deleted of event.action === 'namespace.deleted' ? (await past.layer(namespace)).heads.keys() : []) {
         const revision = revisionAt(await past.history(namespace, deleted, point), point);
         if (revision > 0) goals.push({ namespace, key: deleted, revision, written: 0 });
       }
@@ -108,10 +155,15 @@ async function planRestore(planner: Planner, { namespace, to, keys }: Extract<Un
     planner.plan.notes.push(
       `only the own entries of ${namespace} are restored: inherited values and links stay, and its history shows their changes`,
     );
+  const descriptions = await past.descriptions(namespace, point);
   for (const key of new Set(keys ?? heads.keys())) {
     const history = await past.history(namespace, key, point);
     const undone = history.filter((one) => isAfter(one, point)).map(justBefore);
-    if (undone.length > 0) await addStep(planner, { namespace, key, revision: revisionAt(history, point), points: [point, ...undone] });
+    const described =
+      descriptions.get(key)?.replaced.length === REPLACED_MAX ? lostDescription(planner, namespace, key) : descriptions.get(key);
+    const goal: Goal = { namespace, key, described, points: [point, ...undone] };
+    if (undone.length > 0) await addStep(planner, { ...goal, revision: revisionAt(history, point) });
+    else if (described !== undefined) await addStep(planner, goal);
   }
   if (planner.plan.steps.filter(({ after }) => after === null).length === heads.size)
     planner.plan.notes.push(`${namespace} had no entries at ${to}, so this deletes all of them`);
@@ -122,16 +174,11 @@ async function protect(planner: Planner, consumer: string, steps: ReadonlyMap<st
   const { services, call, past, plan } = planner;
   const sourcesAt = await past.links(consumer);
   const may = (right: 'read' | 'write'): boolean => hasRightIn(call.principal.grants, right, consumer);
-  const name = may('read') ? consumer : 'an inheriting namespace that you cannot read';
+  const name = consumerName(call, consumer);
   const layers = [...services.rules.sources(consumer), consumer];
   for (const [key, keySteps] of steps) {
     const stepIn = (layer: string | undefined): Step | undefined => keySteps.find(({ namespace }) => namespace === layer);
-    const holders = async (among: readonly string[], point: Point): Promise<readonly string[]> => {
-      const found: string[] = [];
-      for (const layer of among) if (revisionAt(await past.history(layer, key, point), point) > 0) found.push(layer);
-      return found;
-    };
-    const current = await holders(layers, NOW);
+    const current = await past.holders(layers, key, NOW);
     const step = stepIn(current.at(-1));
     const refuse = (text: string): unknown => plan.obstacles.push({ key, reason: 'consumer', detail: `${name} ${text}` });
     const isLastFallback = current.length === 2 && current[1] === consumer && stepIn(current[0])?.after === null;
@@ -140,7 +187,7 @@ async function protect(planner: Planner, consumer: string, steps: ReadonlyMap<st
     if (step === undefined) continue;
     const isLost = layers.every((layer) => (stepIn(layer) === undefined ? !current.includes(layer) : stepIn(layer)?.after === null));
     const origins = new Set<string | undefined>();
-    for (const point of step.points) origins.add((await holders([...sourcesAt(point), consumer], point)).at(-1));
+    for (const point of step.points) origins.add((await past.holders([...sourcesAt(point), consumer], key, point)).at(-1));
     const earlier = [...origins].filter((layer) => layer !== undefined && layer !== step.namespace);
     const hadOwn = earlier.includes(consumer) && stepIn(consumer) === undefined;
     // Its newest revision is the deletion.
@@ -168,7 +215,7 @@ export async function planUndo(services: Services, caller: Call, target: UndoTar
   const plan: Plan = { steps: [], obstacles: [], notes: [] };
   const planner = { services, call, past, plan };
   await ('writes' in target ? planRevert(planner, target) : planRestore(planner, target));
-  const pending = plan.steps.filter(({ state }) => state !== 'done');
+  const pending = plan.steps.filter(({ revision, before, after }) => revision !== undefined && !isSame(before, after));
   const byKey = groupBy(pending, ({ key }) => key);
   for (const consumer of new Set(namespaces.flatMap((one) => [one, ...rules.consumers(one)]))) await protect(planner, consumer, byKey);
   return { ...mergeReadFacts([...past.reads.values()]), data: plan };

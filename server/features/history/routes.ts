@@ -28,12 +28,14 @@ export const undoRoute = route<Record<string, never>, UndoTarget>({
     const { steps, obstacles, notes } = read.data;
     const edits = steps
       .filter(({ state }) => state === 'ready')
-      .map(({ namespace, key, before, after, warning }) => ({
+      .map(({ namespace, key, before, after, warning, description, keepResolvedAt }) => ({
         namespace,
         key,
         before: contentOf(before),
         after: contentOf(after),
         warning,
+        description,
+        keepResolvedAt,
       }));
     return readResponse({ ...read, data: { edits, obstacles, notes } satisfies UndoPlan });
   },

@@ -21,6 +21,7 @@ import { prepareRolloutStore } from '../rollouts/store.ts';
 import { prepareEncryptionRow } from '../encryption/schema.ts';
 import { prepareValueTables } from '../encryption/value-tables.ts';
 import { prepareRedact } from '../redaction/texts.ts';
+import { prepareDescriptionHistory } from '../descriptions/history.ts';
 import { prepareHoldStore } from '../holds/schema.ts';
 import { preparePurgeStore } from '../purge/schema.ts';
 import { entryStatements, namespaceStatements } from '../entries/statements.ts';
@@ -145,6 +146,7 @@ export function prepareStatements(connection: Connection) {
     valueTables: () => prepareValueTables(connection.sqlite),
     redact: () => prepareRedact(connection.sqlite),
     purges: () => preparePurgeStore(db),
+    descriptionHistory: () => prepareDescriptionHistory(connection.sqlite, 'key'),
     holds: () => prepareHoldStore(db),
     rollouts: () => prepareRolloutStore(db),
     namespaceTables: () => prepareNamespaceTables(connection),

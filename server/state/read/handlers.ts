@@ -39,6 +39,7 @@ import { prepareRolloutReads } from '../rollouts/read.ts';
 import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { prepareEncryptionReads } from '../encryption/read.ts';
 import { readTextRows } from '../redaction/read.ts';
+import { prepareDescriptionHistory } from '../descriptions/history.ts';
 import { holdOf, prepareHoldStore } from '../holds/schema.ts';
 import { preparePurgeReads } from '../purge/read.ts';
 
@@ -140,6 +141,7 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
       const { all } = prepareHoldStore(db);
       return () => all.all().map(holdOf);
     },
+    descriptionHistory: () => prepareDescriptionHistory(connection.sqlite, 'fromMs'),
     entryHeads: () => featureReads.requests.entryHeads,
     guard: () => tools.people.guard,
     documents: () => tools.people.documents,

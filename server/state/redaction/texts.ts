@@ -15,6 +15,7 @@ export const TEXT_COLUMNS: Readonly<Record<TextTable, TextColumn>> = {
   request_steps: { name: 'text' },
   request_changes: { name: 'description' },
   descriptions: { name: 'description' },
+  description_history: { name: 'replaced', isJson: true },
   namespaces: { name: 'description' },
   documents: { name: 'message' },
   revisions: { name: 'message' },

@@ -11,6 +11,7 @@ export const TEXT_TABLES = [
   'request_steps',
   'request_changes',
   'descriptions',
+  'description_history',
   'namespaces',
   'documents',
   'revisions',

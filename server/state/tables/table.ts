@@ -1,5 +1,6 @@
 /** All tables. Their order is part of the state hash, and the order in which a move copies them: add new ones at the end. */
 import { REQUEST_TABLES } from '../change-requests/tables.ts';
+import { DESCRIPTION_HISTORY_TABLE } from '../descriptions/history.ts';
 import { DESCRIPTIONS_TABLE } from '../descriptions/schema.ts';
 import { apiKeys, documents, people } from '../identity/schema.ts';
 import { archivedEvents, archives, ledger, moves, registry } from '../shards/schema.ts';
@@ -117,4 +118,5 @@ export const TABLES: readonly TableDeclaration[] = [
   ENCRYPTION_TABLE,
   PURGES_TABLE,
   HOLDS_TABLE,
+  DESCRIPTION_HISTORY_TABLE,
 ];

@@ -32,14 +32,14 @@ async function readPlan(run: Run, connection: Connection, target: UndoTarget, pa
   }
   const plan: Plan = { namespaces: new Map(), changes: [], equal: 0, refused: [], notes: data.notes.map((text) => ({ path, text })) };
   const edits = data.edits.filter(isWanted).toSorted((a, b) => Number(a.after === null) - Number(b.after === null));
-  for (const { namespace, key, before, after: content, warning } of edits) {
+  for (const { namespace, key, before, after: content, warning, ...rest } of edits) {
     const current = plan.namespaces.get(namespace)?.current ?? (await readNamespace(connection, namespace, 'omit'));
     if (!plan.namespaces.has(namespace))
       plan.namespaces.set(namespace, { current, desired: new Map(), hasSource: false, demands: () => false });
     const revealed = content?.source && (await client.config.getRevision(namespace, key, content.source.revision, compare)).data;
     const after = typeof revealed?.value === 'string' ? { value: revealed.value, type: revealed.type } : content;
     if (after !== null) plan.namespaces.get(namespace)?.desired.set(key, { key, value: after.value });
-    const operation = operationOf({ key, before, after });
+    const operation = operationOf({ ...rest, key, before, after });
     plan.changes.push({ path: `${namespace} ${key}`, namespace, now: current.get(key) ?? null, operation });
     if (warning !== undefined) plan.notes.push({ path, text: warning });
   }

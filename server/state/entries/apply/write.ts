@@ -1,6 +1,8 @@
 /** Writes a batch of puts and deletes in one namespace: all or none of them, at one position. */
+import { REPLACED_MAX, UNDO_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
 import { must } from '../../../../lib/kernel/assert.ts';
+import { descriptionHistory } from '../../descriptions/history.ts';
 import { descriptions } from '../../descriptions/schema.ts';
 import type { Change, CheckOperation, CommandBody, CommandResult, Operation, PutOperation } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
@@ -42,13 +44,23 @@ function keepsValue(
   return statements.revision.get({ namespace, key: operation.key, revision: live.revision })?.value === storedOf(operation);
 }
 
+function storeDescription(context: ApplyContext, name: Record<'namespace' | 'key', string>, description: string, head: Head | null): void {
+  if (head !== null && context.progress.level >= UNDO_LEVEL) {
+    const { current, replaced } = context.statements.descriptionHistory(name)[0] ?? { current: '', replaced: [] };
+    const newest = { description: current, group: context.group, index: context.position.index, timeMs: context.timeMs };
+    if (current !== description)
+      context.store(descriptionHistory, { ...name, replaced: JSON.stringify([newest, ...replaced].slice(0, REPLACED_MAX)) });
+  }
+  context.store(descriptions, { ...name, description });
+}
+
 function applyOperation(context: ApplyContext, body: WriteBody, operation: Exclude<Operation, CheckOperation>, head: Head | null): Change {
   const { namespace, message } = body;
   const { key } = operation;
   if (operation.op === 'delete')
     return deleteRevision(context, must(head, 'a delete was judged by a live entry'), { namespace, key }, message);
   const { description } = operation;
-  if (description !== undefined) context.store(descriptions, { namespace, key, description });
+  if (description !== undefined) storeDescription(context, { namespace, key }, description, head);
   if (
     operation.op === 'put' &&
     (description === undefined || body.blind?.includes(key) === true || !keepsValue(context, body, operation, head))

@@ -58,6 +58,7 @@ const EMPTY_RESULTS: { readonly [N in QueryName]?: QueryResult<N> } & Readonly<R
   lastDeletions: [],
   indexAt: 0,
   keysAt: [],
+  descriptionHistory: [],
   changeRequest: null,
   changeRequests: { rows: [], more: false },
   entryHeads: [],
