@@ -125,7 +125,11 @@ export const Restricted = z.boolean().optional().meta({ description: 'The value 
 export const PurgedFlag = z.boolean().optional().meta({ description: 'The value was erased by a purge' });
 export const Reveal = z.boolean().optional().meta({ description: 'May read restricted values in its namespaces' });
 
-export const KeepResolvedAt = z.iso.datetime().optional().meta({
-  description:
-    'From the plan of an undo. Refuses the deletion if a namespace would lose the key that it had from another layer at this time',
-});
+export const KeepResolvedAt = z
+  .string()
+  .refine((text) => z.iso.datetime().safeParse(text.replace(/\/\.\.$/, '')).success, 'send it as the plan of the undo has it')
+  .optional()
+  .meta({
+    description:
+      'From the plan of an undo: a time or an open interval. No namespace may lose a key that it then had from another layer. Dry runs do not check it',
+  });

@@ -142,9 +142,16 @@ export async function editRequest(services: Services, call: WriteCall, name: Req
     throw new ServiceError('invalid-body', 'an edit needs operations, a title, a description or "draft": false');
   const { data, approvals } = await findRequest(services, withRestricted(linearizable(call), 'omit'), name, 'changes');
   requireVisibleDependencies(call, description ?? '', data.description);
+  const kept = withKeepResolved(description ?? data.description, operations, data.description);
+  const newDescription = description === null && kept === data.description ? null : kept;
   const changes = await changesOf(services, call, name.namespace, operations, data.changes);
   const aliases = approvals.aliasesOf(call.principal);
-  return submit(services, call, stepBody(name, iteration, { kind: 'edit', title, description, opens, aliases, changes }), 'write');
+  return submit(
+    services,
+    call,
+    stepBody(name, iteration, { kind: 'edit', title, description: newDescription, opens, aliases, changes }),
+    'write',
+  );
 }
 
 /** The new request is based on what the old one published. If an entry has changed since, it is out of date instead of undoing that too. */
@@ -162,17 +169,27 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
   const needed = steps.flatMap((one) => (one.namespace === namespace ? [] : `${one.key} in ${one.namespace}`));
   const advice = `"confman revert ${namespace} ${version} --propose" opens all requests in order`;
   if (needed.length > 0) throw new ServiceError('link-conflict', `${joinTruncated(needed, NAMED_MAX)} must be restored first: ${advice}`);
+  // A later description leaves the revision as it is, so it would not make the new request out of date.
+  const redescribed = steps.find(({ state, described }) => state === 'changed' && (described?.replaced.length ?? 0) > 1);
+  if (redescribed !== undefined)
+    throw new ServiceError('out-of-date', `the description of ${redescribed.key} has changed since: see confman revert --keep`);
   // A retry has to reach its stored response even if the revert is published by now.
   const pending = steps.filter(({ state }) => state !== 'done');
-  const changes = (pending.length > 0 ? pending : steps).map(
-    ({ key, before, after, state, written, description = null }): ProposedChange => {
-      const revision = (state === 'ready' ? before?.revision : written) ?? 0;
-      if (after === null) return { ...NO_VALUE, op: 'delete', key, revision };
-      if (description !== null && after.revision === before?.revision) return { ...NO_VALUE, op: 'describe', key, revision, description };
-      if (after.value === null) throw services.readAudit.refuse(call, 'reverting', namespace, key);
-      return { op: 'put', key, revision, type: after.type, value: after.value, description };
-    },
-  );
+  const changes = (pending.length > 0 ? pending : steps).map((one): ProposedChange => {
+    const { key, before, after, state, written, description = null } = one;
+    const revision = (state === 'ready' ? before?.revision : written) ?? 0;
+    if (one.revision === undefined)
+      return {
+        ...NO_VALUE,
+        op: 'describe',
+        key,
+        revision: before?.revision ?? 1,
+        description: description ?? one.described?.current ?? '',
+      };
+    if (after === null) return { ...NO_VALUE, op: 'delete', key, revision };
+    if (after.value === null) throw services.readAudit.refuse(call, 'reverting', namespace, key);
+    return { op: 'put', key, revision, type: after.type, value: after.value, description };
+  });
   if (changes.length > 1) checkBytes(changes.map(({ key, value }) => ({ op: 'put', key, value: value ?? '' })));
   if (changes.length === 0)
     throw new ServiceError('nothing-to-change', `change request ${number} changed only descriptions, whose earlier texts are not retained`);

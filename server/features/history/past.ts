@@ -42,6 +42,7 @@ export class Past {
   readonly #services: Services;
   readonly #call: Call;
   readonly #layers = new Map<string, { readonly call: Call; readonly heads: ReadonlyMap<string, Header> }>();
+  readonly #histories = new Map<string, Header[]>();
   #chars = 0;
 
   constructor(services: Services, call: Call) {
@@ -82,11 +83,12 @@ export class Past {
   /** The retained revisions of a key, from the newest back to a point at least. */
   async history(namespace: string, key: string, since: Point): Promise<readonly Header[]> {
     const { call, heads } = await this.layer(namespace);
-    const headers = [heads.get(key)].filter((head) => head !== undefined);
-    for (let last = headers[0]; last !== undefined && last.revision > 1 && isAfter(last, since); last = headers.at(-1)) {
+    const headers = this.#histories.get(`${namespace} ${key}`) ?? [heads.get(key)].filter((head) => head !== undefined);
+    for (let last = headers.at(-1); last !== undefined && last.revision > 1 && isAfter(last, since); last = headers.at(-1)) {
       const query = { type: 'history', namespace, key, beforeRevision: last.revision, rowsMax: Math.min(headers.length, 100) } as const;
       const { data, group } = await this.#services.reads.scan(namespace, query, call);
       headers.push(...data.rows.map((row) => headerOf(group, row)));
+      this.#histories.set(`${namespace} ${key}`, headers);
       if (!data.more) break;
     }
     return headers;
@@ -101,6 +103,11 @@ export class Past {
     if (this.#chars > CHARS_MAX) throw new ServiceError('body-too-large', 'the plan needs more than 64 MiB of values: undo less at a time');
     if (data === null) return 'expired';
     return data.purged === true ? 'purged' : { ...data, group: data.group ?? group, restricted };
+  }
+
+  /** The points just before each write of a key that a restore to a point undoes. */
+  async undone(namespace: string, key: string, point: Point): Promise<readonly Point[]> {
+    return (await this.history(namespace, key, point)).filter((one) => isAfter(one, point)).map(justBefore);
   }
 
   /** Those of the layers that had a key at a point. */

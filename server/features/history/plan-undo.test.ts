@@ -132,6 +132,7 @@ test('a move is not reverted while its other half awaits review, or by somebody 
   expect(await plan(source, { writes: [moved] }, 'vic')).toContainEqual(expect.stringContaining(`${consumer.name} would lose`));
 });
 
+const nextMillisecond = async () => expect.poll(() => Date.now(), { interval: 1 }).toBeGreaterThan(Date.now());
 const describe = (key: string, description: string): object => ({ op: 'describe', key, description });
 
 test('descriptions are restored, also after a move, and a later one is kept or is a conflict', async () => {
@@ -183,8 +184,7 @@ test.each(['batch', 'request', 'revert'])('a consumer that drops its entry after
   await make({ inherits: [source.name] });
   const { api } = source.fixture;
   const { version: to } = await write(consumer, put('k', 'own'));
-  const writtenMs = Date.now();
-  await expect.poll(() => Date.now(), { interval: 1 }).toBeGreaterThan(writtenMs);
+  await nextMillisecond();
   await source.propose('ann', [put('k', 'own')]);
   await source.act('ann', '1/publish');
   const { edits } = (await api.post('/api/v1/undo-plan', { namespace: source.name, to })).json as UndoPlan;
@@ -199,4 +199,34 @@ test.each(['batch', 'request', 'revert'])('a consumer that drops its entry after
   expect((await undo()).text).toContain(`${consumer.name} would lose k`);
   await write(consumer, put('k', 'own'));
   expect((await undo()).status).toBe(200);
+});
+
+test('the revert of a request does not overwrite a later description', async () => {
+  const n = await make({});
+  await write(n, put('k', '1'));
+  await n.propose('ann', [{ ...put('k', '2'), description: 'bad' }]);
+  await n.act('ann', '1/publish');
+  await write(n, describe('k', 'later'));
+  expect(await n.act('ann', '1/revert', { iteration: undefined })).toBe('out-of-date');
+});
+
+test('the publication of a restore protects what its plan does, and no more', async () => {
+  const [source, consumer] = await linked();
+  const { version: to } = await write(source, put('other', '2'));
+  for (const [n, operation] of [
+    [source, put('a', '1')],
+    [consumer, put('a', '2')],
+    [consumer, put('b', '2')],
+    [source, put('b', '1')],
+    [consumer, remove('a')],
+  ] as const) {
+    await nextMillisecond();
+    await write(n, operation);
+  }
+  const { edits } = (await source.fixture.api.post('/api/v1/undo-plan', { namespace: source.name, to })).json as UndoPlan;
+  await source.propose('ann', edits.map(operationOf));
+  await write(consumer, remove('b'));
+  expect(await source.act('ann', '1/publish')).toBe('link-conflict');
+  await write(consumer, put('b', '2'));
+  expect(await source.act('ann', '1/publish')).toBe('published');
 });

@@ -80,8 +80,8 @@ async function addStep({ services, past, plan }: Planner, goal: Goal): Promise<v
   if (conflict !== null) plan.obstacles.push({ key, reason: 'changed', detail: `${key} in ${namespace} has been ${conflict} since` });
   const state = conflict === null ? (isDone && description === undefined ? 'done' : 'ready') : 'changed';
   const isLinked = services.rules.consumers(namespace).length + services.rules.sources(namespace).length > 0;
-  const latest = new Date(goal.points.reduce((max, { timeMs }) => Math.max(max, timeMs), 0));
-  const keepResolvedAt = after === null && isLinked && hasLevel(services, namespace, UNDO_LEVEL) ? latest.toISOString() : undefined;
+  const time = `${new Date(goal.points[0].timeMs).toISOString()}${goal.points.length > 1 ? '/..' : ''}`;
+  const keepResolvedAt = after === null && isLinked && hasLevel(services, namespace, UNDO_LEVEL) ? time : undefined;
   plan.steps.push({ ...goal, before, after, state, description, keepResolvedAt });
 }
 
@@ -158,7 +158,7 @@ async function planRestore(planner: Planner, { namespace, to, keys }: Extract<Un
   const descriptions = await past.descriptions(namespace, point);
   for (const key of new Set(keys ?? heads.keys())) {
     const history = await past.history(namespace, key, point);
-    const undone = history.filter((one) => isAfter(one, point)).map(justBefore);
+    const undone = await past.undone(namespace, key, point);
     const described =
       descriptions.get(key)?.replaced.length === REPLACED_MAX ? lostDescription(planner, namespace, key) : descriptions.get(key);
     const goal: Goal = { namespace, key, described, points: [point, ...undone] };
