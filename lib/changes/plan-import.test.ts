@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type ImportFormat, parseDocument } from '../values/documents.ts';
-import { type ImportRow, type PlanOptions, planImport } from './plan-import.ts';
+import { type ImportRow, type PlanOptions, RETYPE_MARK, earlierTypeOf, planImport } from './plan-import.ts';
 import { suggestType } from '../values/suggest-type.ts';
 import type { Entry, EntryType } from '../contract/model.ts';
 
@@ -100,4 +100,10 @@ test.each<[ImportFormat, string, string]>([
   const [row] = await planImport([{ key: 'file', type: format === 'json' ? 'json' : 'yaml', value: text }], []);
   if (format === 'json' || format === 'yaml')
     expect(row).toMatchObject({ reason: 'it contains the markers of a merge conflict', valueLine: 2 });
+});
+
+test('a reverted annotation does not return when the revision before it expires', async () => {
+  const marked = { ...port, value: '80', author: 'ci', time: '', deleted: false, message: RETYPE_MARK };
+  const history = [{ ...marked, revision: 3, type: 'text' } as const, { ...marked, revision: 2 }];
+  expect(await earlierTypeOf({ value: '80' }, history)).toBe('text');
 });

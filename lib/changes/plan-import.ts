@@ -35,6 +35,9 @@ export interface PlanOptions {
 export type TypedValue = Pick<Entry, 'type' | 'value'>;
 type FileValue = Partial<ParsedEntry> & Pick<ParsedEntry, 'value'>;
 
+/** Starts the message of a write in which files change a type. Only such a change is undone when the files are reverted. */
+export const RETYPE_MARK = '[types from files]';
+
 const NULL_PATTERN = /^(?:|~|null|Null|NULL)\n?$/;
 /** Matches what YAML does not read as text in a single line. */
 const YAML_SYNTAX = /^(?:[-?:] |[#'"&*!|>[{])|\s#|: /;
@@ -94,14 +97,14 @@ export async function planEntry(
   return { ...row, kind: 'refused', reason: `${invalid}: line ${error.line}: ${error.detail}${remedy}`, valueLine: error.line };
 }
 
-function typeOf(entry: ParsedEntry, current: TypedValue | null, { inferTypes, retype, retypeKeys }: PlanOptions): EntryType {
+function typeOf(entry: ParsedEntry, current: TypedValue | null, options: PlanOptions): EntryType {
   const { key, type, explicitType, earlierType, value } = entry;
   if (statesType(entry)) return type;
-  if (retype !== true && retypeKeys?.includes(key) !== true) {
-    if (earlierType !== undefined && (isQuotedBoolean(entry) || !holdsValue(current, entry))) return earlierType;
+  if (!isRetyped(key, options)) {
+    if (earlierType !== undefined) return explicitType === true && earlierType !== 'text' ? type : earlierType;
     if (current !== null && (explicitType === true ? current.type === 'text' : !replacesNull(entry, current))) return current.type;
   }
-  return inferTypes === true && type === 'text' ? suggestType(valueOfFile('number', value)) : type;
+  return options.inferTypes === true && type === 'text' ? suggestType(valueOfFile('number', value)) : type;
 }
 
 /** Whether the source alone decides the type. A bare number does not, because it may be a tag or an id. */
@@ -109,30 +112,29 @@ export function statesType({ explicitType, isLiteral, type }: Partial<ParsedEntr
   return explicitType === true && !(isLiteral === true && type === 'number');
 }
 
-/** Without its quotes it retypes text, so their return has to undo that. */
-export function isQuotedBoolean({ isLiteral, type, value }: FileValue): boolean {
-  return isLiteral === true && type === 'text' && /^(?:true|false)$/.test(value);
+export function isRetyped(key: string, { retype, retypeKeys }: PlanOptions): boolean {
+  return retype === true || retypeKeys?.includes(key) === true;
 }
 
 export function holdsValue(stored: TypedValue | Revision | null | undefined, entry: FileValue): boolean {
   return typeof stored?.value === 'string' && stored.value === valueOf(entry, stored.type);
 }
 
-/** Returns the type that a key had with this value, or else its type at its deletion, if that fits. @param history newest first */
-export function earlierTypeOf(entry: FileValue, history: readonly Revision[]): EntryType | undefined {
-  const wasText = (one: Revision): boolean => one.type === 'text' && one.author === history[0]?.author && holdsValue(one, entry);
-  if (isQuotedBoolean(entry) && history.some(wasText)) return 'text';
-  const apparentType = suggestType(valueOfFile('number', entry.value));
+/** Returns the type that a key first had with this value, or else its type at its deletion, if that fits. @param history newest first */
+export async function earlierTypeOf(entry: FileValue, history: readonly Revision[]): Promise<EntryType | undefined> {
+  let first: Revision | undefined;
   let newer: Revision | undefined;
   for (const revision of history.filter(({ deleted }) => !deleted)) {
-    // A change of only the type, or by somebody else, is a correction. It also holds for older values that fit it.
-    if (newer !== undefined && newer.type !== revision.type) {
-      const keptValue = newer.value === revision.value;
-      if (newer.type === apparentType ? keptValue || newer.author !== revision.author : keptValue && newer.type === 'text') break;
-    }
-    if (holdsValue(revision, entry)) return entry.explicitType === true && revision.type !== 'text' ? entry.type : revision.type;
+    // A type that was set by hand also holds for older values that fit it.
+    const corrected = newer?.message.startsWith(RETYPE_MARK) === false ? newer.type : revision.type;
+    if (corrected !== revision.type && (await checkValue(corrected, valueOf(entry, corrected))) === null) break;
+    // If older revisions are gone, a marked one may only seem to be the first.
+    const mayBeFirst = first === undefined || history.at(-1)?.revision === 1 || !revision.message.startsWith(RETYPE_MARK);
+    if (mayBeFirst && holdsValue(revision, entry)) first = revision;
     newer = revision;
   }
+  if (first !== undefined) return first.type;
+  const apparentType = suggestType(valueOfFile('number', entry.value));
   const isUntyped = entry.isLiteral !== true && apparentType !== 'text';
   return isUntyped && history[0]?.deleted === true && history[0].type === apparentType ? apparentType : undefined;
 }

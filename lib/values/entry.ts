@@ -10,7 +10,7 @@ export interface ParsedEntry {
   readonly explicitType?: boolean | undefined;
   /** Whether the type is only that of a literal in JSON, YAML or TOML. Such a number does not retype text. */
   readonly isLiteral?: boolean | undefined;
-  /** The type that the key had when it last held this value. */
+  /** The type that the key had when it first held this value. */
   readonly earlierType?: EntryType | undefined;
   /** Whether the source has null here. Over a text entry, that is the empty text. */
   readonly isNull?: boolean | undefined;

@@ -1,14 +1,16 @@
 /** Reads the linked namespaces that changes concern, each layer once. */
+import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
-import type { PolicyOf } from '../../../lib/contract/policy.ts';
+import { type PolicyOf, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import type { Layers } from '../../../lib/contract/resolution.ts';
 import type { LinkedEntry } from '../../../lib/contract/resolved-masking.ts';
 import type { Reach } from '../../../lib/contract/schemas/inheritance.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { readLayers } from '../inherited.ts';
+import { nullIfUnavailable } from './earlier-types.ts';
 
 const READS_AT_ONCE = 16;
 
@@ -71,6 +73,20 @@ export class LinkedNamespaces {
       this.reach.set(source, (await this.#client.inheritance.reach(source, { ...this.#readOptions, keys: [] })).data);
     });
     await this.readConsumers([...this.reach.values()].flatMap(({ consumers }) => consumers.map(({ namespace }) => namespace)));
+  }
+
+  /** Reads the restricted values that new unrestricted entries override, as far as the caller may. Such a read is audited. */
+  async readOverridden(edits: readonly Edit[]): Promise<readonly LinkedEntry[]> {
+    const unread = new Set([...this.layers.entries].filter(({ value }) => value === undefined).map(editId));
+    const found = await mapConcurrently(edits, READS_AT_ONCE, async ({ namespace, key, before }) => {
+      const overrides = this.links.get(namespace)?.some((source) => unread.has(editId({ namespace: source, key }))) === true;
+      if (before !== null || !overrides || isRestrictedKey({ origin: { namespace, policyOf: this.policyOf } }, key)) return [];
+      const layers = await readLayers(this.#client, namespace, { ...this.#readOptions, key, restricted: undefined }).catch(
+        nullIfUnavailable,
+      );
+      return layers?.entries.filter((entry) => unread.has(editId(entry))) ?? [];
+    });
+    return found.flat();
   }
 
   async #readLayers(namespace: string, unread: readonly string[]): Promise<readonly LinkedEntry[]> {

@@ -2,7 +2,14 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
-import { type PlanOptions as TypeOptions, type TypedValue, planEntry } from '../../../lib/changes/plan-import.ts';
+import {
+  type ImportRow,
+  type PlanOptions as TypeOptions,
+  type TypedValue,
+  isRetyped,
+  planEntry,
+  statesType,
+} from '../../../lib/changes/plan-import.ts';
 import { valueViolation } from '../../../lib/values/value-violation.ts';
 import { pointerReason } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
@@ -31,6 +38,8 @@ export interface Change extends Origin {
   readonly operation: BatchOperation;
   readonly now: Entry | null;
   readonly wholeFile?: boolean | undefined;
+  /** What gives the key or its value another type than before. */
+  readonly retypedBy?: 'file' | 'option' | undefined;
   /** What kind of change it is, if its value is masked. */
   readonly hints?: readonly string[] | undefined;
 }
@@ -221,10 +230,7 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   plan.namespaces.get(namespace)?.desired.set(entry.key, { ...entry, value });
   const replaced = now === null ? replacedBy(namespace, entry.key, value) : null;
   const base = now ?? replaced;
-  const mayBeText =
-    entry.type === undefined &&
-    !options.strict &&
-    (base === null || options.retype === true || options.retypeKeys?.includes(entry.key) === true);
+  const mayBeText = entry.type === undefined && !options.strict && (base === null || isRetyped(entry.key, options));
   const { type, note } = mayBeText ? await typeOfFile(path, value, valueViolation) : { type: entry.type ?? typeOfName(path), note: null };
   const row = await planEntry({ ...entry, value, type }, now, options, replaced);
   // Removing the quotes of a number changes nothing, which needs an explanation.
@@ -238,9 +244,14 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   else if (conflict !== null) refuse(CONFLICT, conflict);
   else {
     const operation = operationOf({ key: row.key, before: now, after: row.desired, description: row.desired.description });
-    plan.changes.push({ ...origin, namespace, wholeFile, now, operation });
+    plan.changes.push({ ...origin, namespace, wholeFile, now, operation, retypedBy: retypedBy(entry, row, options) });
     for (const text of [note, row.desired.note, contentNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
   }
+}
+
+function retypedBy(entry: SourceEntry, { current, desired }: ImportRow, options: PlanOptions): Change['retypedBy'] {
+  if ([current?.type, entry.lastType, entry.earlierType].every((type) => type === undefined || type === desired.type)) return undefined;
+  return isRetyped(entry.key, options) && !statesType(entry) ? 'option' : 'file';
 }
 
 function contentNote(value: string): string | null {

@@ -17,6 +17,8 @@ export interface SourceEntry extends Origin, Partial<Omit<ParsedEntry, 'value'>>
   readonly wholeFile?: boolean | undefined;
   /** Whether an export has written it, so that a cluster has stored it like this. */
   readonly isExported?: boolean | undefined;
+  /** The type of the key's newest revision, which may be a deletion. */
+  readonly lastType?: ParsedEntry['type'] | undefined;
   /** Reads the value. @throws Error if it cannot be read, is larger than any value may be, or is not UTF-8 */
   readonly read: () => string;
 }

@@ -19,6 +19,8 @@ import { COMMENT_CHARS_MAX, type Dependency, dependencyLine } from '../../../../
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { canListLayers } from '../../inherited.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { markedMessage, retypedNamespaces } from '../../plan/retyped.ts';
 
 type Changes = readonly (readonly [namespace: string, operations: readonly BatchOperation[]])[];
 type Order = WriteOrder['after'] | undefined;
@@ -28,7 +30,7 @@ type OpenedRequest = RequestReceipt & {
   readonly part?: { readonly index: number; readonly count: number };
 };
 
-interface Proposal extends Pick<RequestProposal, 'operations' | 'origin' | 'part' | 'dependsOn'> {
+interface Proposal extends Pick<RequestProposal, 'operations' | 'origin' | 'part' | 'dependsOn' | 'message'> {
   /** Used without `--message`. */
   readonly title?: string | undefined;
   /** An open request that already has these operations. */
@@ -67,7 +69,7 @@ async function openRequest(run: Run, connection: Connection, namespace: string, 
   const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
   const shouldPublish = (emergency !== undefined || whenApproved) && (kept === undefined || !isUnderWay(run, kept.request));
   const publication = shouldPublish ? { emergency, whenApproved, rollout } : undefined;
-  const message = textOption(run, 'message')?.trim() || title;
+  const message = proposal.message ?? (textOption(run, 'message')?.trim() || title);
   await announceRollout(run, connection, namespace);
   const { receipt, unordered, failure } = await openChangeRequest(
     client,
@@ -152,16 +154,17 @@ export async function requireEnforcedOrder(run: Run, { client, write }: Connecti
 /**
  * Opens a request for each batch of each namespace. Those that were opened are printed even if a later one fails.
  *
- * @param changes in an order that agrees with `after`
+ * @param changes in an order that agrees with `plan.after`
  */
 export async function proposeAll(
   run: Run,
   connection: Connection,
   changes: Changes,
-  { earlier, after }: { readonly earlier?: Omit<SupersedeResult, 'overtaken'>; readonly after?: Order } = {},
+  { earlier, plan }: { readonly earlier?: Omit<SupersedeResult, 'overtaken'>; readonly plan?: Plan } = {},
 ): Promise<void> {
   const batchesByNamespace = await batchesOf(run, changes);
   const reusedByNamespace = groupBy(earlier?.kept ?? [], ({ request }) => request.namespace);
+  const retyped = retypedNamespaces(plan);
   const requests: OpenedRequest[] = [];
   const lastByNamespace = new Map<string, OpenedRequest>();
   const report = async (ifNone = 'No change request was opened.\n'): Promise<void> =>
@@ -180,7 +183,7 @@ export async function proposeAll(
       for (const [at, operations] of batches.entries()) {
         const part = count === 1 ? undefined : { index: firstIndex + at, count, follows: at === 0 ? undefined : requests.at(-1)?.number };
         // Later parts follow the first one.
-        const dependsOn = [...(at === 0 ? (after?.get(namespace) ?? []) : [])]
+        const dependsOn = [...(at === 0 ? (plan?.after?.get(namespace) ?? []) : [])]
           .flatMap((one) => lastByNamespace.get(one) ?? [])
           .filter(({ state }) => state !== 'published')
           .map((one) => ({ namespace: one.namespace, number: one.number, iteration: one.iteration }));
@@ -189,6 +192,7 @@ export async function proposeAll(
           part,
           dependsOn,
           kept: reused[at],
+          message: retyped.has(namespace) ? markedMessage(textOption(run, 'message')) : undefined,
           origin: earlier && 'apply',
         });
         lastByNamespace.set(namespace, opened);

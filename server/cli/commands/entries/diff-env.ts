@@ -134,7 +134,7 @@ async function promoteRows(run: Run, connection: Connection, from: string, to: s
   // A secret of the other environment stays masked here.
   const written = operations.map((one) => ({ ...one, secret: rows.some(({ key, secret }) => secret && key === one.key) || undefined }));
   const resolved = await readPreview(client, read, await readPolicies(client, read), { namespace: to, operations: written });
-  const refusals = hazardsOf(run, resolved.linked, edits).flatMap(({ isAllowed, reason }) => (isAllowed ? [] : printable(reason)));
+  const refusals = (await hazardsOf(run, resolved.linked, edits)).flatMap(({ isAllowed, reason }) => (isAllowed ? [] : printable(reason)));
   if (refusals.length > 0) throw new CommandError(['nothing was changed', ...refusals].join('\n'));
   const text = revealed.map(hintLine).join('') + previewText(resolved);
   if (flagOption(run, 'dryRun')) {

@@ -78,7 +78,7 @@ async function undo(given: Run, connection: Connection, target: UndoTarget, path
   if (isProposing(run)) await refuseDuplicate(connection, [...plan.namespaces.keys()], run.options.message);
   await requireEnforcedOrder(run, connection, plan.after);
   await confirmPlan(run, connection, plan, !flagOption(run, 'yes'), [], `run ${COMMAND} ${command} --yes with the same options`);
-  return isProposing(run) ? proposeAll(run, connection, operations, { after: plan.after }) : writePlan(run, connection, plan, true);
+  return isProposing(run) ? proposeAll(run, connection, operations, { plan }) : writePlan(run, connection, plan, true);
 }
 
 /** Takes a version token too, as `apply` prints it. */

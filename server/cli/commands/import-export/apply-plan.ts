@@ -15,6 +15,7 @@ import { explain } from '../../exit.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { type Change, NAMESPACES_AT_ONCE, type Plan, keepsValue } from '../../plan/plan.ts';
+import { markedMessage, retypedNamespaces } from '../../plan/retyped.ts';
 import { Progress } from '../../progress.ts';
 import { isProposing } from '../change-requests/propose.ts';
 import { refusalsOf } from './plan-errors.ts';
@@ -101,12 +102,15 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
   const requestId = `cli-${crypto.randomUUID()}`;
   const written = new Set<string>();
   const operations = new Map(operationsOf(plan));
+  const retyped = retypedNamespaces(plan);
   const write = async (namespace: string): Promise<void> => {
     if ([...(plan.after?.get(namespace) ?? [])].some((first) => refusals.get(first)?.size !== 0)) return;
     const errorByKey = new Map<string, ConfmanError>();
     refusals.set(namespace, errorByKey);
+    const options = { ...batchOptions(run, connection, namespace), requestId };
+    if (retyped.has(namespace)) options.message = markedMessage(options.message);
     const send = async (batch: readonly BatchOperation[]): Promise<void> => {
-      await sendBatch(connection.client, namespace, batch, { ...batchOptions(run, connection, namespace), requestId });
+      await sendBatch(connection.client, namespace, batch, options);
       written.add(namespace);
       for (const operation of batch) skipped.delete(operation);
       progress.advance(batch.length);

@@ -126,7 +126,7 @@ export async function apply(run: Run, [path = '']: readonly string[]): Promise<u
   await warnOfPruneOptions(run, 'prune');
   await withClient(run, async (connection) => {
     const { plan, ...earlier } = await prepare(run, connection, planner);
-    if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), { earlier, after: plan.after });
+    if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), { earlier, plan });
     return writePlan(run, connection, plan, flagOption(run, 'allowSplit'), earlier.superseded);
   });
 }

@@ -5,6 +5,7 @@ import { requiredBy } from '../../../../lib/contract/required.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { maskedHints } from '../../../../lib/values/masked-hints.ts';
+import { unreadableReason } from '../../../../lib/values/unreadable-file.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { hazardsOf } from '../../plan/hazards.ts';
@@ -53,17 +54,19 @@ function contentOf({ namespaces }: Plan, { namespace, operation }: Change) {
 }
 
 /** Refuses the changes with a hazard that no flag allows, and masks all that have one. */
-function withoutHazards(run: Run, plan: Plan, linked: LinkedNamespaces): Plan {
+async function withoutHazards(run: Run, plan: Plan, linked: LinkedNamespaces): Promise<Plan> {
   const { separator } = importShape(run, null);
   const edits = plan.changes.map((change) => {
     const { namespace, operation, now } = change;
     return { namespace, key: operation.key, before: now && storedContentOf(now), after: contentOf(plan, change), separator };
   });
   const stored = [...plan.namespaces.values()].flatMap(({ current }) => [...current.values()]);
-  const hazards = groupBy(hazardsOf(run, linked, edits, stored), editId);
+  const hazards = groupBy(await hazardsOf(run, linked, edits, stored), editId);
   const checked: Plan = { ...plan, changes: [], refused: [...plan.refused], notes: [...plan.notes], masked: new Set(hazards.keys()) };
   for (const change of plan.changes) {
-    const isRestored = change.now === null && contentOf(plan, change)?.isExported === true;
+    const { isExported, value = '' } = contentOf(plan, change) ?? {};
+    // A file may have been encrypted in place since its export.
+    const isRestored = change.now === null && isExported === true && (change.wholeFile !== true || unreadableReason(value) === null);
     const found = (hazards.get(idOf(change)) ?? []).map((one) =>
       isRestored && one.kind === 'encrypted' ? { ...one, isAllowed: true } : one,
     );
@@ -86,7 +89,7 @@ export async function checkPlan(
   const { policyOf } = linked;
   await linked.readReach(new Set(draft.changes.map(({ namespace }) => namespace)));
   const outcomes = outcomesOf(linked, draft.changes);
-  const checkedDraft = checkFiles(run, withoutHazards(run, draft, linked), policyOf, outcomes);
+  const checkedDraft = checkFiles(run, await withoutHazards(run, draft, linked), policyOf, outcomes);
   // The server validates each namespace alone, before a source has the key.
   const isMovingRequired = ({ namespace, operation: { op, key } }: Change): boolean => {
     const after = op === 'delete' ? (outcomes.get(namespace)?.at(key).after ?? null) : null;

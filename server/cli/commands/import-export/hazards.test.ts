@@ -82,6 +82,17 @@ test.for([
   expect(stored()).toContain(`s/${to} pin=${value}`);
 });
 
+test('an override of a restricted value passes if it is known to be no copy', async () => {
+  cli.api.put('s/shared', 'pin', 'hidden');
+  for (const policy of ['shared sharedWith=s restricted=pin', 'a inherits=s/shared', 'b inherits=s/shared', 'c inherits=s/shared'])
+    await ok(`policy set s/${policy} --yes`);
+  write({ 'own.env': 'pin=1234', 'copy.env': 'pin=hidden' });
+  expect(await ok('apply own.env -n s/a -y')).not.toContain('hidden');
+  await ok('promote s/a s/c pin -y');
+  const key = (await confman('keys create ci --role editor')).stdout;
+  await expectStopped([`apply copy.env -n s/b -y --key ${key}`, 'apply copy.env -n s/b -y'], 'pin is restricted in s/shared');
+});
+
 test('changes that expose nothing new pass', async () => {
   cli.api.put('shop', 'app', 'password_length: 8\npool: 1\n', 'yaml');
   await ok('policy set shop restricted=**password**,db/*');
@@ -138,9 +149,10 @@ test('a deleted switch is no renamed secret, and a consumer that restricts every
 test('an exported file that was encrypted in place, or one with another kind of ciphertext, is not stored', async () => {
   cli.api.put('shop', 'pin', '{cipher}682bc583');
   await ok('export out -n shop');
-  write({ 'out/pin': SOPS });
+  expect(await ok('apply out -n copy -y')).toContain('1 added');
+  write({ 'out/pin': JSON.stringify({ data: SOPS, sops: { mac: SOPS } }) });
   for (const namespace of ['new', 'shop']) await expectStopped([`apply out -n ${namespace} -y`], 'SOPS', '--allow-encrypted');
-  expect(stored()).toHaveLength(2);
+  expect(stored()).toHaveLength(3);
 });
 
 test("an import of Spring's files stops at an encrypted property", async () => {

@@ -49,7 +49,7 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
     await requireEnforcedOrder(run, connection, plan.after);
     await confirmImport(run, connection, plan);
     if (isProposing(run)) {
-      await proposeAll(run, connection, operationsOf(plan), { after: plan.after });
+      await proposeAll(run, connection, operationsOf(plan), { plan });
       if (plan.refused.length > 0)
         throw new CommandError(`${plan.refused.length} refused, and not proposed\n${truncateLines(errorLines(plan))}`);
       return EXIT.ok;

@@ -17,12 +17,24 @@ const VALUES = {
   yaml: [...TYPED, 'null', '9f8e'],
 };
 
+/** By key, the value as the file has it, and after a space the type of its annotation, if any. */
 type Commit = ReadonlyMap<string, string | null>;
 
 function documentOf(format: string, commit: Commit): string {
-  const pairs = [...commit, ['fixed', '1']].filter(([, value]) => value !== null);
-  if (format === 'json') return `{${pairs.map(([key, value]) => `"${key}": ${value}`).join(',\n')}}`;
-  return pairs.map((pair) => `${pair.join(format === 'yaml' ? ': ' : '=')}\n`).join('');
+  const lines = [...commit, ['fixed', '1']].flatMap(([key, text]) => {
+    const [value, type] = text?.split(' ') ?? [];
+    const annotation = type === undefined ? '' : `${format === 'json' ? '//' : '#'} confman: {"type":"${type}"}\n`;
+    return value === undefined ? [] : annotation + (format === 'json' ? `"${key}": ` : key + (format === 'yaml' ? ': ' : '=')) + value;
+  });
+  return format === 'json' ? `{\n${lines.join(',\n')}}` : `${lines.join('\n')}\n`;
+}
+
+/** Deletes a line, or changes its value, its annotation or both. */
+function edited(random: Random, values: readonly string[], line: string | null): string | null {
+  if (random.chance(0.2)) return null;
+  const value = line !== null && random.chance(0.4) ? line.split(' ')[0]! : random.pick(values);
+  const types = /^"?[\d.]+"?$/.test(value) ? ['number', 'json'] : /true|false/.test(value) ? ['boolean'] : ['yaml'];
+  return random.chance(0.4) ? `${value} ${random.pick(['text', ...types])}` : value;
 }
 
 const entries = (): readonly string[] => cli.api.entries('app').map(({ key, type, value }) => `${key} ${type} ${value}`);
@@ -38,12 +50,13 @@ test.each(SEEDS.flatMap((seed) => Object.entries(VALUES).map(([format, values]) 
     const parents: { readonly commit: Commit; readonly entries: readonly string[] }[] = [];
     for (let commits = 6; commits > 0; commits -= 1) {
       parents.push({ commit: head, entries: entries() });
-      const next = new Map(KEYS.map((key) => [key, random.chance(0.25) ? null : random.pick(values)]));
+      const next = new Map(KEYS.map((key) => [key, edited(random, values, head.get(key) ?? null)]));
       const { code, stderr } = await apply(format, documentOf(format, next));
       // The author takes back the lines that are refused as typos.
       for (const [, key = ''] of stderr.matchAll(/(k\d+): not valid for the entry's type/g)) next.set(key, head.get(key) ?? null);
       if (code !== 0) expect(await apply(format, documentOf(format, next))).toMatchObject({ code: 0 });
       head = next;
+      expect((await apply(format, documentOf(format, head))).stdout).toContain('No changes');
       while (parents.length > 0 && random.chance(commits === 1 ? 1 : 0.3)) {
         const parent = parents.pop()!;
         head = parent.commit;
@@ -64,7 +77,9 @@ test.each<[string, readonly string[], string]>([
   ['yaml', ['a: 30', `${AS_TEXT}a: 30s`, 'a: 30'], 'number 30'],
   ['yaml', ['a: x', `${AS_NUMBER}a: 1`, 'a: x'], 'text x'],
   ['yaml', ['a: x', `${AS_NUMBER}a: 1`, 'a: 2', 'a: 8O'], 'refused'],
-  ['yaml', ['a: "1"', 'a: 2', `${AS_NUMBER}a: 2`, 'a: 1'], 'number 1'],
+  ['yaml', ['a: "1"', 'a: 2', `${AS_NUMBER}a: 2`, 'a: 1'], 'text 1'],
+  ['yaml', ['a: 4815162', `${AS_TEXT}a: 9f8e7d6`, 'a: 1234567', 'a: a1b2c3d'], 'text a1b2c3d'],
+  ['env', ['a=1', `${AS_NUMBER}a=1`, 'a=1'], 'text 1'],
   ['env', ['a=1', `${AS_NUMBER}a=2`, 'a=1'], 'text 1'],
   ['env', [`${AS_NUMBER}a=1`, '# none', 'a=2'], 'number 2'],
   ['env', [`${AS_NUMBER}a=1`, '# none', 'a=x'], 'text x'],
@@ -80,6 +95,38 @@ test('a type that somebody else has corrected stays', async () => {
   cli.api.put('app', 'a', 'true', 'boolean');
   await apply('env', 'a=false');
   expect(entries()).toEqual(['a boolean false']);
+});
+
+test.each(['put app a 1 --type number', 'put app a 1 --type yaml', 'apply a.yaml -n app -y --retype-key a'])(
+  'the type from "%s" stays, also for the same user',
+  async (correction) => {
+    cli.write({ 'a.yaml': 'a: 1' });
+    await apply('env', 'a=1');
+    await cli.confman(correction);
+    const corrected = entries();
+    expect(corrected).not.toEqual(['a text 1']);
+    for (const text of ['a=1', 'a=2', `${AS_TEXT}a=1`]) {
+      await apply('env', text);
+      await apply('env', 'a=1');
+      expect(entries()).toEqual(corrected);
+    }
+  },
+);
+
+test.each(['', '--when-approved'])('an annotation is reverted after a saved plan with the longest message %s', async (option) => {
+  await apply('env', 'a=1');
+  await cli.confman('plan - --from env -n app --out saved', { stdin: `${AS_NUMBER}a=1` });
+  expect(await cli.confman(`apply saved -m ${'m'.repeat(1000)} ${option}`)).toMatchObject({ code: 0 });
+  await expect.poll(entries).toEqual(['a number 1']);
+  await apply('env', 'a=1');
+  expect(entries()).toEqual(['a text 1']);
+});
+
+test('a tag after one of only digits is refused with a way out', async () => {
+  await apply('yaml', 'a: 4815162');
+  expect((await apply('yaml', 'a: 9f8e7d6')).stderr).toContain(`${AS_TEXT.trim()} above it, or name it with --retype-key`);
+  await apply('yaml', 'a: 9f8e7d6', '--retype-key a');
+  expect(entries()).toEqual(['a text 9f8e7d6']);
 });
 
 test('a number over text gets a note, also if nothing changes', async () => {

@@ -15,6 +15,7 @@ import { STALE_REASON } from './plan-errors.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { Coverage, SavedCoverage } from '../../plan/coverage.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import { retypedNamespaces } from '../../plan/retyped.ts';
 import { readSecrecy } from '../../plan/show-plan.ts';
 import { type CoveringPlan, NAMESPACES_AT_ONCE, type Plan, keepsValue, planReads, readLinked, readNamespace } from '../../plan/plan.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
@@ -41,6 +42,7 @@ const SavedPlan = z.strictObject({
       deleted: z.array(z.tuple([z.string(), z.int()])).optional(),
       /** Keys whose values are masked as a whole. */
       masked: z.array(z.string()).optional(),
+      retypedBy: z.literal('file').optional(),
     }),
   ),
   /** What keys that change their origin resolve to afterwards: consumer, key and a digest, or null for nothing. */
@@ -94,10 +96,12 @@ export async function savePlan(connection: Connection, plan: CoveringPlan, open:
     plan.changes.filter((change) => secrecyOf(change) === 'whole'),
     ({ namespace }) => namespace,
   );
+  const retyped = retypedNamespaces(plan);
   const namespaces: SavedPlan['namespaces'] = operationsOf(plan).map(([namespace, operations]) => ({
     namespace,
     operations: [...operations],
     masked: masked.get(namespace)?.map(({ operation }) => operation.key),
+    retypedBy: retyped.has(namespace) ? 'file' : undefined,
   }));
   await mapConcurrently(namespaces, NAMESPACES_AT_ONCE, async (one) => {
     one.deleted = [...(await deletedRevisions(connection, one.namespace, one.operations))];
@@ -168,7 +172,7 @@ export async function resumePlan(connection: Connection, saved: SavedPlan): Prom
   if (saved.cluster !== (await clusterOf(connection)))
     throw new CommandError('the plan was made for another cluster, or before a restore: plan again', EXIT.conflict);
   const plan: Plan = { namespaces: new Map(), changes: [], equal: saved.unchanged, refused: [], notes: [] };
-  for (const { namespace, operations, deleted, masked } of saved.namespaces) {
+  for (const { namespace, operations, deleted, masked, retypedBy } of saved.namespaces) {
     const current = await readNamespace(connection, namespace);
     const puts = operations.filter((operation) => operation.op === 'put');
     plan.namespaces.set(namespace, {
@@ -186,7 +190,7 @@ export async function resumePlan(connection: Connection, saved: SavedPlan): Prom
       const [path, now] = [`${namespace} ${operation.key}`, current.get(operation.key) ?? null];
       const wasDeleted = deletedNow.has(operation.key) && deletedNow.get(operation.key) !== deletedThen.get(operation.key);
       if (isDone(operation, now)) plan.equal += 1;
-      else if (operation.ifMatch === now?.version && !wasDeleted) plan.changes.push({ path, namespace, operation, now });
+      else if (operation.ifMatch === now?.version && !wasDeleted) plan.changes.push({ path, namespace, operation, now, retypedBy });
       else plan.refused.push({ path, reason: STALE_REASON, exitCode: EXIT.conflict });
     }
   }

@@ -54,7 +54,7 @@ export function scanTree(root: string, givenOptions: ScanOptions): Source {
     }
     if (type === null && /%2F|%~[0-9a-f]{16}$/.test(key))
       notes.push({ path, text: manifest === null ? NO_MANIFEST_NOTE : `${MANIFEST_NAME} does not list it, so its key is ${key}` });
-    const typed = type === null ? {} : { type, explicitType: true };
+    const typed = type === null ? {} : { type, explicitType: true, isExported: manifest?.files.has(path) };
     entries.push({ path, namespace, key, ...typed, description, wholeFile: true, read: () => readText(join(root, path)) });
   }
   const kept = (manifest?.skipped ?? []).flatMap(({ folder, key }) => {
