@@ -36,6 +36,11 @@ describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
     await expect(connect('a', [server.url.replace(/\?.*/, '')]).identity()).rejects.toThrow('certificate');
   });
 
+  test('trusts an intermediate CA without its root, and not its sibling', async () => {
+    expect(await connect('absent', [server.url.replace('ca.crt', 'intermediate.crt')]).identity()).toBeNull();
+    await expect(connect('absent', [server.url.replace('ca.crt', 'sibling.crt')]).identity()).rejects.toThrow('issuer certificate');
+  });
+
   test('authenticates again when a change of users outdates its token', async () => {
     const log = connect('token');
     await log.create(identity, LOG_BEGINNING);

@@ -120,6 +120,11 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     return ours === theirs && theirs.startsWith(outcome) ? null : { url, outcome, ours, theirs, stderr: psql.stderr };
   }
 
+  test('trusts an intermediate CA without its root, and not its sibling', async () => {
+    expect(await confman(server.url.replace('ca.crt', 'intermediate.crt'), {})).toMatch(/^tls/);
+    await expect(confman(server.url.replace('ca.crt', 'sibling.crt'), {})).rejects.toThrow('issuer certificate');
+  });
+
   test.for(WITH_TLS)('like psql: %s %s %j', async (each) => {
     expect(await difference(each)).toBeNull();
   });

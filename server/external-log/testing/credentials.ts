@@ -7,12 +7,16 @@ export const STORE_PASSWORD = 'p@ss: w/rd%';
 
 let authority: TestAuthority | undefined;
 
-/** Writes `ca.crt`, and `server.crt` and `server.key` for 127.0.0.1. All servers of a process share one private CA. @returns the paths */
+/**
+ * Writes `server.crt` and `server.key` for 127.0.0.1, their issuer `intermediate.crt`, its `sibling.crt`, and the root `ca.crt`, which all
+ * servers of a process share. @returns the paths
+ */
 export function writeCertificates(dir: string): readonly string[] {
   authority ??= new TestAuthority();
   // psql 14 ignores IP addresses among the alternative names, and compares the common name.
-  const { ca, cert, key } = authority.issue('127.0.0.1');
-  return Object.entries({ 'ca.crt': ca, 'server.crt': cert, 'server.key': key }).map(([name, content]) => {
+  const { ca, cert, key } = new TestAuthority({}, authority).issue('127.0.0.1');
+  const authorities = { 'ca.crt': authority.ca, 'intermediate.crt': ca, 'sibling.crt': new TestAuthority({}, authority).ca };
+  return Object.entries({ ...authorities, 'server.crt': cert, 'server.key': key }).map(([name, content]) => {
     writeFileSync(join(dir, name), content, { mode: 0o600 });
     return join(dir, name);
   });
