@@ -42,3 +42,16 @@ tests:
             exp_annotations:
               summary: An instance has failed with new values, and the rest of its service is held back.
               runbook_url: docs/operating/troubleshooting.md#restarts-are-held-back
+  # Other writes have taken the places of the lost ones, so the store no longer looks short.
+  - interval: 1m
+    input_series:
+      - { series: 'confman_shared_log_went_back{job="confman",instance="a"}', values: 0+0x5 }
+      - { series: 'confman_cluster_reason{job="confman",instance="a",code="writes-lost",member="a"}', values: 1+0x5 }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConfmanStoreWentBack
+        exp_alerts:
+          - exp_labels: { job: confman, severity: critical }
+            exp_annotations:
+              summary: The external log has lost acknowledged writes.
+              runbook_url: docs/operating/external-log-troubleshooting.md#store-went-back

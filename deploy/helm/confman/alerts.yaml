@@ -206,7 +206,7 @@ groups:
           summary: PostgreSQL is waiting for its synchronous standby.
           runbook_url: docs/operating/external-log-troubleshooting.md#store-standby-missing
       - alert: ConfmanStoreWentBack
-        expr: max by (job) (confman_shared_log_went_back) == 1
+        expr: max by (job) (confman_shared_log_went_back or confman_cluster_reason{code="writes-lost"}) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
