@@ -26,6 +26,8 @@ export interface Input {
 export interface Output {
   readonly isTerminal: boolean;
   readonly columns: number;
+  /** Set by a command that fails if the reader closes the pipe early. */
+  mustComplete?: boolean;
   /** Writes data, and resolves when more may be written. */
   write(data: string | Uint8Array): Promise<void>;
 }

@@ -5,9 +5,10 @@ import { ignoreDebugSignal } from '../main/debug-signal.ts';
 import { processIo } from './io.ts';
 import { runCli } from './run-cli.ts';
 
+const io = processIo(dirname(fileURLToPath(import.meta.url)));
 // It is not an error if the reader, such as `head`, closes the pipe early.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code === 'EPIPE') process.exit(0);
+  if (error.code === 'EPIPE' && io.stdout.mustComplete !== true) process.exit(0);
   // All other errors are reported to the caller that was writing.
 });
 // Without standard error, there is no way to report anything.
@@ -16,4 +17,4 @@ ignoreDebugSignal();
 
 if (process.argv[2] === 'agent') (await import('../main/v8-tuning.ts')).keepHeapSmall();
 
-process.exitCode = await runCli(process.argv.slice(2), processIo(dirname(fileURLToPath(import.meta.url))));
+process.exitCode = await runCli(process.argv.slice(2), io);

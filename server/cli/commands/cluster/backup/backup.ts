@@ -94,6 +94,7 @@ function describe(header: BackupHeader, version: string | null): string {
 /** Writes a backup to standard output. What was written cannot be taken back, so the exit code tells whether it is complete. */
 async function backupToStdout({ io, ...run }: Run): Promise<undefined> {
   if (io.stdout.isTerminal) throw new UsageError('a backup is not for a terminal: send it to a file or a program');
+  io.stdout.mustComplete = true;
   await withClient({ io, ...run }, async (connection) => {
     const client = await streamClient({ io, ...run }, connection);
     const download = await client.backup(backupReadOptions(connection.read));
