@@ -1,11 +1,14 @@
 /** The status and the metrics report what is true outside the node: of the saved backup, the listed peers and the stored data. */
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { prepare } from '../cluster/advice.ts';
 import { confman } from '../cluster/cli.ts';
 import { until } from '../../testing/harness/until.ts';
+import { CLI } from '../rollouts/fleet.ts';
 
 test('a backup counts once it is saved, or once it is sent to a client that cannot confirm', async () => {
   const { cluster, nodes, cleared, run } = await prepare({ nodes: 1 });
@@ -20,6 +23,9 @@ test('a backup counts once it is saved, or once it is sent to a client that cann
   await cluster.api(node, '/backup', { method: 'POST', headers: { 'x-confman-backup-confirm': 'true' } });
   const env = { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: (await run(node, 'keys', 'create', 'nightly', '--backup-only')).trim() };
   expect((await confman(['backup', join(cluster.folder, 'absent', 'saved')], env)).code).not.toBe(0);
+  const piped = spawn(process.execPath, [CLI, 'backup', '-'], { env: { ...env, NODE_ENV: 'test', XDG_STATE_HOME: cluster.folder } });
+  piped.stdout.destroy();
+  expect(await once(piped, 'exit')).toEqual([1, null]);
   expect(await lastSuccess()).toBe(0);
   expect(await confman(['backup', join(cluster.folder, 'saved')], env)).toMatchObject({ code: 0, err: '' });
   expect(await lastSuccess()).toBeGreaterThan(0);
@@ -49,6 +55,27 @@ test('duplicate-cluster, after a restore on every machine', async () => {
   await reports(n2, 'duplicate-cluster');
   expect((await cluster.status(n1)).cluster.verdict).toBe('degraded');
   await n2.kill();
+  await cleared();
+
+  const { flags } = n2.spec;
+  n2.spec = { ...n2.spec, flags: flags.toSpliced(flags.indexOf('--initial-cluster'), 2, '--join', n1.url) };
+  n2.start();
+  expect((await reports(n2, 'duplicate-cluster')).text).toContain(`${n1.id} at`);
+});
+
+test('settings-invalid, while a file would stop the next start', async () => {
+  const { cluster, nodes, reports, cleared } = await prepare({ nodes: 1 });
+  const [node] = nodes;
+  const file = join(cluster.folder, 'node.yaml');
+  writeFileSync(file, '{}');
+  node.start({ '--config': file });
+  await cleared();
+  writeFileSync(file, 'misspelt: 1');
+  // Every viewer sees the status, so it quotes no file.
+  expect(JSON.stringify(await reports(node, 'settings-invalid'))).not.toContain('misspelt');
+  expect((await cluster.status(node)).cluster.verdict).toBe('degraded');
+  await until('the log has the cause', () => JSON.stringify(node.logged('settings-invalid')).includes('misspelt'));
+  writeFileSync(file, '{}');
   await cleared();
 });
 

@@ -1,4 +1,4 @@
-/** Warns about the certificates that a node uses, which may differ from those in its files. */
+/** Warns about the certificates that a node uses, and about files that it could not start with. */
 import { X509Certificate } from 'node:crypto';
 import type { Reason } from '../../lib/contract/cluster.ts';
 import type { MetricSample } from '../engine/types.ts';
@@ -18,6 +18,7 @@ const RENEW_HELP =
 const ROTATE_HELP =
   'Reissue it with the same key, or add a new authority to peer-tls-ca on all nodes and then renew their certificates from that. No restart is needed.';
 const REFUSED_HELP = 'Fix the certificate, its key or the peer-tls-ca of this node before it restarts.';
+const SETTINGS_HELP = 'Fix it before the node restarts. Its log has the cause.';
 const PEER_HELP = 'On both nodes, peer-tls-ca needs the CA of the other, and peer-tls-cert its whole chain and the name that is dialled.';
 
 interface Validity {
@@ -57,6 +58,7 @@ export class CertificateWatch {
   readonly #validities = new Map<string, Validity>();
   readonly #refusals = new Map<string, string | null>();
   #peerErrors: ReadonlyMap<string, string> = new Map();
+  #settingsError = '';
   #loggedTexts: readonly string[] = [];
 
   constructor(node: string, logger: Logger) {
@@ -66,7 +68,11 @@ export class CertificateWatch {
   }
 
   use(setting: 'tls-cert' | 'peer-tls-cert', pem: string): void {
-    this.#validities.set(setting, validityOf(new X509Certificate(pem)));
+    const leaf = new X509Certificate(pem);
+    // Clients depend on the intermediate that has issued the leaf. Above it, they may have another path.
+    const issuers = certificatesIn(pem).filter((one) => one.subject === leaf.issuer && one.subject !== one.issuer);
+    const issuer = setting === 'tls-cert' ? firstToExpire(leaf, issuers) : undefined;
+    this.#validities.set(setting, issuer !== undefined && issuer.toMs < validityOf(leaf).toMs ? issuer : validityOf(leaf));
     this.#log();
   }
 
@@ -83,6 +89,12 @@ export class CertificateWatch {
     this.#refusals.set(setting, error?.replace(/^Error: /, '') ?? null);
   }
 
+  /** @param error empty if there is none. It is only logged, because it may quote a file and every viewer sees the status */
+  setSettingsError(error: string): void {
+    if (error !== '' && error !== this.#settingsError) this.#logger('error', 'settings-invalid', { error });
+    this.#settingsError = error;
+  }
+
   setPeerErrors(errors: ReadonlyMap<string, string>): void {
     this.#peerErrors = errors;
     this.#log();
@@ -96,6 +108,8 @@ export class CertificateWatch {
         reasons.push({ code: 'certificate-refused', node, text: `The ${setting} of ${node} is refused: ${error}.`, help: REFUSED_HELP });
     for (const [peer, error] of this.#peerErrors)
       reasons.push({ code: 'peer-tls-failed', node, text: `A new connection from ${node} to ${peer} fails: ${error}.`, help: PEER_HELP });
+    if (this.#settingsError !== '')
+      reasons.push({ code: 'settings-invalid', node, text: `A file in the settings of ${node} is unusable.`, help: SETTINGS_HELP });
     return reasons;
   }
 

@@ -181,6 +181,9 @@ export function onMainThreadMessage(
         }
         void certificates?.reload();
         return;
+      case 'settings-checked':
+        watch.setSettingsError(message.error);
+        return;
       case 'stop':
         void end(message.graceMs);
     }

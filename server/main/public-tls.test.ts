@@ -56,3 +56,18 @@ test('a certificate with a malformed date is refused, and does not crash a node 
   watch.use('tls-cert', malformed);
   expect([watch.reasons(), await errorOf(issue(), { ...issue(), cert: malformed })]).toEqual([[], expect.stringContaining('malformed')]);
 });
+
+test('the public certificate expires with the intermediate that is served with it', () => {
+  const watch = new CertificateWatch('n1', () => undefined);
+  watch.use('tls-cert', new TestAuthority({ expired: true }, authority).issue('n1').cert);
+  expect(watch.reasons()).toMatchObject([{ code: 'certificate-expired' }]);
+  // Clients have their own copy of a root, and ignore an old cross-signature of it.
+  const crossSigned = authority.reissue({ expired: true }, new TestAuthority());
+  for (const chain of [
+    issue().cert + authority.reissue({ expired: true }),
+    new TestAuthority({}, authority).issue('n1').cert + crossSigned,
+  ]) {
+    watch.use('tls-cert', chain);
+    expect(watch.reasons()).toEqual([]);
+  }
+});

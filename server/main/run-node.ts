@@ -10,13 +10,14 @@ import { LogLimiter } from '../peers/log-limiter.ts';
 import { offeredKey, showFirstKey } from './first-key.ts';
 import { nodeLogger } from './logger.ts';
 import { connectionsWithin, openFilesMax } from './open-files.ts';
+import type { CheckedSettings } from './settings-check.ts';
 import { NodeThreads } from './threads.ts';
 import type { Keyring } from '../libraries/encryption/keyring.ts';
 
 /** Time that a stopping node allows for handing over leadership and for ending requests. */
 const HAND_OVER_MS = 2_000;
 const DRAIN_MS = 5_000;
-const TLS_POLL_MS = 5_000;
+const FILE_POLL_MS = 5_000;
 /** A refused certificate may be valid only from a moment that this clock has not reached. */
 const TLS_RETRY_MS = 60_000;
 /** Time between two lines of the log about connections that are refused. */
@@ -50,7 +51,7 @@ export interface NodeEvents {
 }
 
 /** Starts a node. Resolves when its public port listens; the cluster may still be forming. */
-export async function runNode(settings: NodeSettings, keyring: Keyring, events: NodeEvents): Promise<RunningNode> {
+export async function runNode({ settings, recheck }: CheckedSettings, keyring: Keyring, events: NodeEvents): Promise<RunningNode> {
   const logger = nodeLogger(settings);
   const version = programVersion();
   const bomAdvice = secretBomAdvice(settings.clusterSecret);
@@ -117,12 +118,14 @@ export async function runNode(settings: NodeSettings, keyring: Keyring, events: 
   };
   const unwatch = watchCertificates(settings, reloadTls);
   const retryTimer = setInterval(() => void (lastTlsError !== null && reloadTls()), TLS_RETRY_MS).unref();
+  const recheckTimer = setInterval(() => threads.reportSettings(recheck()), FILE_POLL_MS).unref();
 
   let stopping: Promise<void> | null = null;
   const stop = async (): Promise<void> => {
     logger.info('stopping');
     unwatch();
     clearInterval(retryTimer);
+    clearInterval(recheckTimer);
     const drained = server.close(DRAIN_MS);
     // Closing the API ends event streams and waiting requests, so that the public port can close.
     await api.close();
@@ -149,7 +152,7 @@ function watchCertificates(settings: NodeSettings, onChange: () => void): () => 
     settings.peerTls?.keyFile,
     settings.peerTls?.caFile,
   ].filter((file) => file !== undefined);
-  for (const file of files) watchFile(file, { interval: TLS_POLL_MS, persistent: false }, onChange);
+  for (const file of files) watchFile(file, { interval: FILE_POLL_MS, persistent: false }, onChange);
   return () => {
     for (const file of files) unwatchFile(file, onChange);
   };

@@ -1,6 +1,6 @@
-import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { describeFailure } from './describe-failure.ts';
 import { type RunningNode, runNode } from './run-node.ts';
+import type { CheckedSettings } from './settings-check.ts';
 import { tuneV8 } from './v8-tuning.ts';
 import { Keyring } from '../libraries/encryption/keyring.ts';
 
@@ -16,7 +16,7 @@ function fail(message: string): never {
 const EXIT_REMOVED = 6;
 
 /** Runs a node in this process until a signal, or the end of its input, tells it to stop. Never resolves, because the process exits. */
-export async function serveNode(settings: NodeSettings): Promise<never> {
+export async function serveNode(checked: CheckedSettings): Promise<never> {
   tuneV8();
   let node: RunningNode | null = null;
   let isStopping = false;
@@ -46,11 +46,11 @@ export async function serveNode(settings: NodeSettings): Promise<never> {
     void stopAndExit(node);
   };
   const keyring = new Keyring();
-  const startNode = (): Promise<RunningNode> => runNode(settings, keyring, { onFatal: fail, onRemoved, onBeginAnew: restart });
+  const startNode = (): Promise<RunningNode> => runNode(checked, keyring, { onFatal: fail, onRemoved, onBeginAnew: restart });
   let nodePromise = startNode();
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
-  if (settings.stopWithStdin) process.stdin.on('end', stop).on('error', stop).resume();
+  if (checked.settings.stopWithStdin) process.stdin.on('end', stop).on('error', stop).resume();
   try {
     node = await nodePromise;
   } catch (error) {

@@ -19,6 +19,7 @@ export interface ConsensusThreadData {
 export type ToConsensus =
   | { readonly type: 'connect'; readonly id: number; readonly port: MessagePort }
   | { readonly type: 'stop'; readonly graceMs: number }
+  | { readonly type: 'settings-checked'; readonly error: string }
   | { readonly type: 'reload-tls'; readonly publicCertificate: string | null; readonly refusal: string | null };
 
 export type FromConsensus =

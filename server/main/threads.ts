@@ -134,6 +134,10 @@ export class NodeThreads {
     this.#send({ type: 'reload-tls', publicCertificate, refusal });
   }
 
+  reportSettings(error: string): void {
+    this.#send({ type: 'settings-checked', error });
+  }
+
   /** Hands leadership over, ends the consensus thread and waits for it. */
   async stop(graceMs: number): Promise<void> {
     this.#isStopping = true;

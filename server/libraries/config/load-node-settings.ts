@@ -20,6 +20,8 @@ export interface NodeSources {
   /** Directory from which relative paths are resolved. */
   readonly cwd?: string | undefined;
   readonly readText?: ReadText | undefined;
+  /** Replaces `readText` for the settings file and the secrets. */
+  readonly readSetting?: ReadText | undefined;
 }
 
 type NodeValues = Values<typeof nodeTable>;
@@ -48,7 +50,7 @@ export function loadNodeSettingsWithOrigins(sources: NodeSources): LoadedNodeSet
   const resolved = resolveSettings(nodeTable, {
     flags,
     env: sources.env,
-    readText: sources.readText,
+    readText: sources.readSetting ?? sources.readText,
     parseYaml: parseSettingsYaml,
     otherNames: allSettingNames,
   });

@@ -1,16 +1,14 @@
 import { COMMAND } from '../../../libraries/config/command-name.ts';
-import { checkCertificates } from '../../../libraries/config/certificate-files.ts';
-import { loadNodeSettings } from '../../../libraries/config/load-node-settings.ts';
 import { nodeTable } from '../../../libraries/config/node-table.ts';
 import { variableName } from '../../../libraries/config/sources.ts';
+import { checkedSettings } from '../../../main/settings-check.ts';
 import { UsageError } from '../../exit.ts';
 import type { SettingTable } from '../../../libraries/config/setting.ts';
 import type { Io } from '../../io.ts';
 
 /** Runs a node in this process until it is told to stop. */
 export async function runNodeCommand(argv: readonly string[], io: Io): Promise<number> {
-  const settings = loadNodeSettings({ argv, env: io.env, cwd: io.cwd });
-  checkCertificates(settings);
+  const settings = checkedSettings({ argv, env: io.env, cwd: io.cwd });
   const { serveNode } = await import('../../../main/serve-node.ts');
   return serveNode(settings);
 }
