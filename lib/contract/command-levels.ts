@@ -73,3 +73,5 @@ export const INHERITANCE_LEVEL = 8;
 export const HELD_KEYS_LEVEL = 9;
 /** Replaced descriptions are kept, and every node enforces `keepResolvedAt`. */
 export const UNDO_LEVEL = 9;
+/** Every node enforces the metrics of a rollout plan. */
+export const METRICS_LEVEL = 9;

@@ -1,6 +1,6 @@
 /** Plans, states and timings of staged rollouts, which the API, its clients and the state machine share. */
 import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable } from './instances.ts';
-import { type PolicyOf, policiesOfKeys } from './policy.ts';
+import { type PolicyOf, type RolloutRule, policiesOfKeys } from './policy.ts';
 
 export const ROLLOUT_STATES = ['running', 'paused', 'published', 'rolled-back'] as const;
 export type RolloutState = (typeof ROLLOUT_STATES)[number];
@@ -32,6 +32,8 @@ export const ROLLOUT_CAUSES = [
   'unaffected',
   'left',
   'not-allowed',
+  'metric',
+  'no-data',
 ] as const;
 export type RolloutCause = (typeof ROLLOUT_CAUSES)[number];
 
@@ -42,10 +44,13 @@ export const INSTANCE_HEADER = 'x-confman-instance';
 /** Interval of an instance's reports and health checks. */
 export const REPORT_MS = 5_000;
 export const SILENT_MS = 30_000;
-/** Consecutive failed health checks that end a rollout. */
+/** Consecutive failed health checks, or values above a metric's limit, that end a rollout. */
 export const HEALTH_FAILURES_MAX = 3;
+export const METRIC_INTERVAL_MS = 10_000;
 /** Part of command level 4. */
 export const SELECTED_MAX = 10_000;
+
+export type Metric = NonNullable<RolloutRule['metrics']>[number];
 
 export interface Plan {
   readonly stages: readonly number[];
@@ -54,6 +59,7 @@ export interface Plan {
   readonly timeout: string;
   readonly maxSilent: number;
   readonly healthUrl?: string | undefined;
+  readonly metrics?: Metric[] | undefined;
   /** A rollout that started below command level 7 has none. It is not paced, and counts all instances as one service. */
   readonly maxUnavailable?: MaxUnavailable | undefined;
   readonly minInstances?: number | undefined;
@@ -62,7 +68,7 @@ export interface Plan {
 
 /** Fields that need command level 7. */
 export const SERVICE_FIELDS = ['maxUnavailable', 'minInstances', 'requireHealthCheck'] as const;
-const PLAN_FIELDS = ['stages', 'bake', 'timeout', 'maxSilent', 'healthUrl', ...SERVICE_FIELDS] as const;
+const PLAN_FIELDS = ['stages', 'bake', 'timeout', 'maxSilent', 'healthUrl', 'metrics', ...SERVICE_FIELDS] as const;
 
 const DEFAULT_PLAN: Plan = { stages: [1, 10, 50, 100], bake: '2m', timeout: '5m', maxSilent: 5 };
 
@@ -87,7 +93,27 @@ function fingerprint({ stages, bake, timeout, maxSilent, healthUrl, ...plan }: P
 }
 
 export function isSamePlan(a: Plan, b: Plan): boolean {
-  return fingerprint(a) === fingerprint(b);
+  return fingerprint(a) === fingerprint(b) && hasMetricsOf(a, b) && hasMetricsOf(b, a);
+}
+
+export function includesMetric(metrics: readonly Metric[] | undefined, { name, query, max }: Metric): boolean {
+  return metrics?.some((one) => one.name === name && one.query === query && one.max === max) === true;
+}
+
+export function hasMetricsOf(plan: Pick<Plan, 'metrics'>, { metrics = [] }: Pick<Plan, 'metrics'>): boolean {
+  return metrics.every((one) => includesMetric(plan.metrics, one));
+}
+
+/** Whether an advance lets the stage end without data of its metrics. The advance that ends a manual bake does not. */
+export function waivesMetrics({ plan, advanced }: { readonly plan: Plan; readonly advanced: boolean }): boolean {
+  return (plan.metrics ?? []).length > 0 && (plan.bake !== 'manual' || advanced);
+}
+
+/** @param value a number, or why there is none */
+export function metricText({ name, max }: Metric, value: number | string): string {
+  if (typeof value === 'string') return `${name} (limit ${max}) has no data: ${value}`;
+  const rounded = Number(value.toPrecision(3));
+  return `${name} is ${rounded > max === value > max ? rounded : value}, ${value > max ? 'above' : 'within'} its limit of ${max}`;
 }
 
 export interface RolloutInForce {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { TestAuthority } from '../peers/testing/certificates.ts';
-import { fetchFromIssuer } from './outbound.ts';
+import { fetchWithCa } from './outbound.ts';
 
 async function listen(server: Server): Promise<number> {
   onTestFinished(() => void server.close());
@@ -34,7 +34,7 @@ test('reaches an issuer with a private CA through HTTPS_PROXY, unless NO_PROXY e
   vi.stubEnv('https_proxy', `http://127.0.0.1:${await listen(proxy)}`);
   for (const exempt of ['', '127.0.0.1']) {
     vi.stubEnv('no_proxy', exempt);
-    const response = await fetchFromIssuer(`https://127.0.0.1:${port}/`, {}, join(folder, 'ca.pem'));
+    const response = await fetchWithCa(`https://127.0.0.1:${port}/`, {}, join(folder, 'ca.pem'));
     expect([await response.text(), tunnels]).toEqual(['keys', 1]);
   }
 });

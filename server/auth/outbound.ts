@@ -1,4 +1,4 @@
-/** HTTP requests to identity providers and token issuers. */
+/** HTTP requests to servers that the operator names: identity providers, token issuers and Prometheus. */
 import { readFileSync } from 'node:fs';
 import { EnvHttpProxyAgent, type RequestInit, fetch } from 'undici';
 import { secureContextFor } from '../../lib/client/node/certificate-authorities.ts';
@@ -6,11 +6,11 @@ import { secureContextFor } from '../../lib/client/node/certificate-authorities.
 const RESPONSE_BYTES_MAX = 1024 * 1024;
 
 /**
- * Fetches a URL, through `HTTPS_PROXY` unless `NO_PROXY` exempts it. Plain HTTP is allowed only on loopback, so it never uses a proxy.
+ * Fetches a URL, through `HTTPS_PROXY` unless `NO_PROXY` exempts it. Plain HTTP never uses a proxy.
  *
  * @param caFile the only certificate authorities to trust for the target; null for those of the system
  */
-export async function fetchFromIssuer(url: string, init: RequestInit, caFile: string | null): Promise<Response> {
+export async function fetchWithCa(url: string, init: RequestInit, caFile: string | null): Promise<Response> {
   const tls = { secureContext: secureContextFor(caFile === null ? undefined : readFileSync(caFile, 'utf8')) };
   const dispatcher = new EnvHttpProxyAgent({ httpProxy: '', connect: tls, requestTls: tls, maxResponseSize: RESPONSE_BYTES_MAX });
   try {

@@ -8,7 +8,7 @@ import type { MonotonicMs } from '../clock/clock.ts';
 import type { OidcSettings } from './oidc-settings.ts';
 import { type Claims, claimOf } from './access-rules.ts';
 import { ProviderError } from './provider-error.ts';
-import { fetchFromIssuer } from './outbound.ts';
+import { fetchWithCa } from './outbound.ts';
 
 /** Time after which a provider without a response counts as down. */
 const RESPONSE_SECONDS_MAX = 10;
@@ -144,7 +144,7 @@ export class Provider {
     const { issuer, clientId, caFile } = this.#settings;
     const authentication = clientAuthentication(this.#settings);
     const metadata = { client_id: clientId, [oidc.clockTolerance]: TOLERANCE_SECONDS };
-    const fetch: oidc.CustomFetch = async (url, init: object) => fetchFromIssuer(url, init, caFile);
+    const fetch: oidc.CustomFetch = async (url, init: object) => fetchWithCa(url, init, caFile);
     // oxlint-disable-next-line typescript/no-deprecated -- marked so to stand out: settings allow it for a provider on this machine only
     const allowHttp: ((configuration: oidc.Configuration) => void) | null = issuer.startsWith('http:') ? oidc.allowInsecureRequests : null;
     const execute = allowHttp === null ? [] : [allowHttp];

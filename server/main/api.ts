@@ -30,6 +30,7 @@ function apiSettings(settings: NodeSettings, isMainThread: boolean): ApiSettings
     localUsers: settings.localUsers,
     trustedProxies: settings.trustedProxies,
     webhookAllow: settings.webhookAllow,
+    prometheus: settings.prometheus,
     sessionMs: SESSION_MS,
   };
 }

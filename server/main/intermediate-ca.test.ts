@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { fetchFromIssuer } from '../auth/outbound.ts';
+import { fetchWithCa } from '../auth/outbound.ts';
 import { GrpcEndpoint } from '../external-log/etcd/grpc.ts';
 import { tlsOptions } from '../external-log/postgres/credentials.ts';
 import type { PostgresTarget } from '../libraries/config/postgres-url.ts';
@@ -17,7 +17,7 @@ import { SYSTEM_NETWORK } from '../services/outbound/send.ts';
 const host = '127.0.0.1';
 
 const CLIENTS: Readonly<Record<string, (port: number, caFile: string) => Promise<unknown>>> = {
-  'an issuer': (port, caFile) => fetchFromIssuer(`https://${host}:${port}`, {}, caFile),
+  'an issuer': (port, caFile) => fetchWithCa(`https://${host}:${port}`, {}, caFile),
   etcd: (port, caFile) => new GrpcEndpoint(`etcds://${host}:${port}?ca=${caFile}`).call('KV/Range', {}, null, 60_000),
   'a webhook': (port, caFile) => {
     vi.stubEnv('NODE_EXTRA_CA_CERTS', caFile);

@@ -19,7 +19,10 @@ export interface ServiceSettings {
   readonly streamsMax: number;
   /** Hosts and networks that outbound requests may reach besides public addresses. */
   readonly webhookAllow: readonly string[];
+  readonly prometheus: PrometheusSettings | null;
 }
+
+export type PrometheusSettings = Readonly<{ url: string } & Record<'tokenFile' | 'caFile' | 'tenant', string | null>>;
 
 /** Clocks and randomness. Tests replace them. */
 export interface Sources extends Clock {

@@ -30,6 +30,27 @@ export const InstanceFailure = z
   })
   .meta({ id: 'InstanceFailure', description: 'What has failed in an instance, and how' });
 
+const Metric = z
+  .strictObject({
+    name: z.string().regex(/^[\w.-]{1,40}$/, 'a name has 1 to 40 letters, digits and characters of "_.-"'),
+    query: validated((text) => (text.trim() === '' ? 'it may not be empty' : textError(text, 2000)), {
+      description: 'PromQL. In its strings, `$instances` matches the instances with the candidate, and `$others` the rest',
+      minLength: 1,
+      maxLength: 2000,
+    }),
+    max: z.number().meta({ description: 'Highest value that passes' }),
+  })
+  .meta({ id: 'RolloutMetric' });
+
+const MetricValues = z
+  .object({
+    name: z.string(),
+    max: z.number(),
+    status: z.string().meta({ description: 'The latest value in words, or why there is none' }),
+    values: z.array(z.object({ time: Time, value: z.number().nullable() })).meta({ description: 'Of the last 60 queries, oldest first' }),
+  })
+  .meta({ id: 'RolloutMetricValues' });
+
 const FullPlan = z.strictObject({
   stages: z
     .array(z.int(STAGES_RULE))
@@ -50,6 +71,12 @@ const FullPlan = z.strictObject({
     .max(2048)
     .optional()
     .meta({ description: 'Must return 2xx throughout; its host must be in `webhook-allow`' }),
+  metrics: z
+    .array(Metric)
+    .max(5, 'a plan has up to 5 metrics')
+    .refine((all) => new Set(all.map(({ name }) => name)).size === all.length, 'each metric needs a name of its own')
+    .optional()
+    .meta({ description: 'Queries that every stage has to pass. Only a policy defines them' }),
   maxUnavailable: z
     .union(
       [z.int().min(1, UNAVAILABLE_RULE).max(SELECTED_MAX, UNAVAILABLE_RULE), z.string().regex(/^(?:[1-9]\d?|100)%$/, UNAVAILABLE_RULE)],
@@ -84,7 +111,7 @@ export const RolloutControl = z
     id: RolloutId,
     action: z.enum(ROLLOUT_ACTIONS),
     emergency: validated((text) => (text.trim() === '' ? 'it may not be empty' : textError(text, MESSAGE_CHARS_MAX)), {
-      description: 'Reason for ending the timed bake of a required plan; for administrators',
+      description: 'Reason for ending the timed bake of a required plan, or its wait for metrics; for administrators',
       minLength: 1,
       maxLength: MESSAGE_CHARS_MAX,
     }).optional(),
@@ -143,6 +170,7 @@ export const Rollout = z
       .meta({ description: 'Affected instances that each stage has added' }),
     cause: z.enum(ROLLOUT_CAUSES).nullable(),
     status: z.string().meta({ description: 'What the rollout waits for, or why it has stopped' }),
+    metrics: z.array(MetricValues).optional().meta({ description: 'What the current leader has measured. Absent after the end' }),
     bakeRemainingMs: z.int().nullable(),
     total: z.int().meta({ description: 'Instances at the latest selection, without those known to be unaffected' }),
     counts: z.record(InstanceStatus, z.int()),

@@ -17,12 +17,15 @@ const PHRASES = {
   approvers: (policy: string) => `with other approvers than ${policy} names`,
   proposers: (policy: string) => `from proposers that ${policy} does not trust`,
   plan: (policy: string) => `by a looser rollout plan than ${policy} prescribes`,
+  metric: (policy: string) => `with another query for a metric than ${policy} prescribes`,
 } as const;
 
 interface Delegation extends LinkedFolder {
   readonly kind: keyof typeof PHRASES;
   /** Path of the consumer's policy that the source does not satisfy. */
   readonly from: string;
+  /** Of the source's metric. Consent to one query is no consent to the next. */
+  readonly query?: string;
 }
 
 export interface Delegations {
@@ -59,8 +62,16 @@ function delegationsOf(policyOf: PolicyOf, link: LinkedFolder): readonly Delegat
     reviewGaps(value, sourceRules).map((kind) => ({ ...link, kind, from })),
   );
   const { plan, requiredBy } = rolloutInForce(consumer, policyOf, [folder]);
-  const satisfiesPlan = requiredBy === null || !isLooser(rolloutInForce(source, policyOf, [folder]).plan, plan);
-  return satisfiesPlan ? reviewDelegations : [...reviewDelegations, { ...link, kind: 'plan', from: requiredBy }];
+  if (requiredBy === null) return reviewDelegations;
+  const sourcePlan = rolloutInForce(source, policyOf, [folder]).plan;
+  const replaced = (sourcePlan.metrics ?? []).filter(({ name, query }) =>
+    plan.metrics?.some((one) => one.name === name && one.query !== query),
+  );
+  return [
+    ...reviewDelegations,
+    ...(isLooser(sourcePlan, plan) ? [{ ...link, kind: 'plan' as const, from: requiredBy }] : []),
+    ...replaced.map(({ query }) => ({ ...link, kind: 'metric' as const, from: requiredBy, query })),
+  ];
 }
 
 function describeDelegations(call: Call, delegations: readonly Delegation[]): readonly string[] {
@@ -80,7 +91,8 @@ export function checkDelegations(services: Pick<Services, 'rules'>, call: Call, 
   const { grants } = call.principal;
   const isLinked = ({ consumer, source }: LinkedFolder): boolean => rules.sources(consumer).includes(source);
   const isNew = (one: Delegation): boolean =>
-    !isLinked(one) || !delegationsOf(rules.policyOf, one).some(({ kind, from }) => kind === one.kind && from === one.from);
+    !isLinked(one) ||
+    !delegationsOf(rules.policyOf, one).some(({ kind, from, query }) => kind === one.kind && from === one.from && query === one.query);
   const delegations = linkedFolders(services, edit).flatMap((link) => delegationsOf(policiesAfter(services, edit), link));
   const created = delegations.filter(isNew);
   const [refusalText] = describeDelegations(

@@ -86,6 +86,14 @@ export interface LinkedFolder {
   readonly folder: string;
 }
 
+/** A source needs each required metric of a consumer by name, with the same limit or a lower one. Another query is a delegation. */
+function unmetMetric(policyOf: PolicyOf, { consumer, source, folder }: LinkedFolder): string | undefined {
+  const { plan, requiredBy } = rolloutInForce(consumer, policyOf, [folder]);
+  const { metrics = [] } = rolloutInForce(source, policyOf, [folder]).plan;
+  const unmet = plan.metrics?.find(({ name, max }) => requiredBy !== null && !metrics.some((one) => one.name === name && one.max <= max));
+  return unmet && `the metric ${unmet.name} with a limit of ${unmet.max}`;
+}
+
 /** The links that exist after an edit, and to whose source or consumer its policy applies. */
 export function linkedFolders({ rules }: Rules, { path, after }: LinkEdit): readonly LinkedFolder[] {
   const paths = [path, ...(after.except ?? []), ...(after.review?.except ?? [])];
@@ -125,9 +133,11 @@ export function requireValidLinks(services: Rules, call: Call, edit: LinkEdit, s
   const policyOf = policiesAfter(services, edit);
   for (const { consumer, source, folder } of linkedFolders(services, edit)) {
     const sourceRequirements = requirementsOf(source, policyOf, [folder]);
-    const unmet = requirementsOf(consumer, policyOf, [folder]).find(([level], at) => level > (sourceRequirements[at]?.[0] ?? 0));
+    const unmet =
+      requirementsOf(consumer, policyOf, [folder]).find(([level], at) => level > (sourceRequirements[at]?.[0] ?? 0))?.[1] ??
+      unmetMetric(policyOf, { consumer, source, folder });
     if (unmet === undefined) continue;
-    const requirementText = unmet[1] + (folder === '' ? '' : ` for ${folder}`);
+    const requirementText = unmet + (folder === '' ? '' : ` for ${folder}`);
     throw new ServiceError(
       'link-conflict',
       `${describeConsumers(call, [consumer])} requires ${requirementText}, and its source ${source} would not: a source has to require at least what its consumers do`,

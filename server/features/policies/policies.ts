@@ -1,6 +1,7 @@
 /** Policies of paths. A policy applies to a namespace and everything below it, in whatever group that is. */
 import {
   INHERITANCE_LEVEL,
+  METRICS_LEVEL,
   PATHS_LEVEL,
   PEOPLE_LEVEL,
   REQUIRED_LEVEL,
@@ -28,6 +29,7 @@ import { requireCluster, requireNamespace, requireRight } from '../../services/g
 import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readChange, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
 import { effectOf } from './effect.ts';
+import { checkMetrics } from '../rollouts/metrics/check-policy.ts';
 import { needsServices } from '../rollouts/policy.ts';
 import { type PolicyEdit, newlyShared, weakeningsOf } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
@@ -122,7 +124,7 @@ interface Findings {
 }
 
 /** Checks that every node enforces what a policy asks for, and that its schemas are valid. */
-async function validateContent(services: Services, call: Call, { path, body }: PutPolicyInput): Promise<Findings> {
+async function validateContent(services: RolloutServices, call: Call, { path, body }: PutPolicyInput): Promise<Findings> {
   const { schemas = [], review, emergency } = body ?? {};
   await requireCommandLevel(
     services,
@@ -130,15 +132,16 @@ async function validateContent(services: Services, call: Call, { path, body }: P
     schemas.length > 0 || body?.rollout !== undefined || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
   );
   if (review?.except !== undefined) await requireCommandLevel(services, call, PATHS_LEVEL);
-  for (const group of (body?.required ?? []).length === 0 ? [] : services.engine.groups())
-    await requireCommandLevel(services, call, REQUIRED_LEVEL, group);
-  for (const group of needsServices(body?.rollout) ? services.engine.groups() : [])
-    await requireCommandLevel(services, call, SERVICES_LEVEL, group);
-  for (const group of isLinking(body) ? services.engine.groups() : []) await requireCommandLevel(services, call, INHERITANCE_LEVEL, group);
-  if (hasRestrictions(body)) {
-    for (const group of services.engine.groups()) await requireCommandLevel(services, call, REVIEW_LEVEL, group);
-  }
-  const warnings = await lintSchemas(services, path, schemas);
+  const levels = [
+    [REQUIRED_LEVEL, (body?.required ?? []).length > 0],
+    [SERVICES_LEVEL, needsServices(body?.rollout)],
+    [INHERITANCE_LEVEL, isLinking(body)],
+    [REVIEW_LEVEL, hasRestrictions(body)],
+    [METRICS_LEVEL, body?.rollout?.metrics !== undefined],
+  ] as const;
+  for (const [level, isNeeded] of levels)
+    for (const group of isNeeded ? services.engine.groups() : []) await requireCommandLevel(services, call, level, group);
+  const warnings = [...(await lintSchemas(services, path, schemas)), ...(await checkMetrics(services, call, path, body?.rollout))];
   if (review === undefined) return { warnings, shortage: null };
   const approvers = await countApprovers(services, call, path, review);
   const shortage = approverShortage(review, approvers);

@@ -63,6 +63,7 @@ function exemptableRules(policy: PolicyContent): readonly string[] {
     'required keys': (policy.required ?? []).length > 0,
     'the required rollout': policy.rollout?.required === true,
     'the health checks of rollouts': policy.rollout?.requireHealthCheck === true,
+    'the metrics of rollouts': (policy.rollout?.metrics ?? []).length > 0,
     'the minimum of instances': (policy.rollout?.minInstances ?? 1) > 1,
     'the pacing of direct writes': policy.rollout?.paceWrites === true,
     'the ban on emergency publications': policy.emergency === false,

@@ -1,5 +1,5 @@
 /** Starts and controls rollouts, and takes the reports of instances. */
-import { SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { METRICS_LEVEL, SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Failure } from '../../../lib/contract/instances.ts';
 import {
   type FinalStatus,
@@ -7,6 +7,7 @@ import {
   type Plan,
   type RejectionReason,
   completePlan,
+  hasMetricsOf,
   isActive,
   REPORT_MS,
 } from '../../../lib/contract/rollouts.ts';
@@ -66,6 +67,7 @@ export function stagedPublisher(services: RolloutServices): StagedPublisher {
 
 /** Returns the plan as the cluster can enforce it. @throws ServiceError `level-too-low` if it asks for more */
 async function enforceablePlan(services: RolloutServices, call: WriteCall, namespace: string, plan: Plan): Promise<Plan> {
+  if (plan.metrics !== undefined) await requireLevelAt(services, call, namespace, METRICS_LEVEL);
   if (!needsServices(plan) && !(await waitForLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL))) return plan;
   await requireLevelAt(services, call, namespace, SERVICES_LEVEL);
   return withServices(plan);
@@ -99,7 +101,10 @@ async function prepareStart(
 ): Promise<{ readonly body: StepBody; readonly plan: Plan }> {
   requireNamespace(call.principal, 'write', name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
-  const requested = completePlan(rollout, services.rules.rollout(name.namespace, data.keys).plan);
+  const base = services.rules.rollout(name.namespace, data.keys).plan;
+  if (!hasMetricsOf(base, rollout))
+    throw new ServiceError('invalid-body', 'a rollout has no metrics of its own: an administrator sets rollout.metrics in the policy');
+  const requested = completePlan(rollout, base);
   const plan = await enforceablePlan(services, call, name.namespace, requested);
   const mustWait = whenApproved === true && (await approvals.mustWait(linearizable(call), data));
   if (mustWait) return { plan, body: stepBody(name, iteration, { kind: 'auto-publish', text: '', plan }) };

@@ -10,6 +10,7 @@ import {
   isFailedCheck,
   stopDecision,
 } from './observation.ts';
+import { latestText } from './metrics/samples.ts';
 import { desertedServices, decideProgress, isBaked, shareOf } from './progress.ts';
 import { type ServiceTally, excusedInstances, hasServices, tally } from './tally.ts';
 
@@ -24,7 +25,7 @@ export function decide(before: Timers | null, observation: Observation): readonl
   const excused = excusedInstances(observation, before?.id === observation.head.id ? before.excused : observation.excused);
   const services = tally(observation, excused);
   const updated = updateTimers(last, services, excused, observation);
-  const timers = { ...updated, hasBaked: last?.hasBaked === true || isBaked(updated, observation) };
+  const timers = { ...updated, metrics: observation.metrics, hasBaked: last?.hasBaked === true || isBaked(updated, observation) };
   const rollback = checkRollout(observation) ?? checkInstances(services, timers, observation);
   if (rollback !== null || observation.head.state !== 'running') return [timers, rollback];
   const next = decideProgress(services, timers, observation);
@@ -112,9 +113,11 @@ function updateTimers(
   return { id, stageSequence, observedMs: nowMs, ...tracked, excused, dueMs, bakeEndMs, missing, countableMs, quotas, desertedMs };
 }
 
-function checkRollout({ head, history, healthFailures, wallMs }: Observation): Decision | null {
+function checkRollout({ head, history, healthFailures, metrics, wallMs }: Observation): Decision | null {
   if (history !== head.history) return stopDecision(head, 'rollback', 'restored', 'the cluster was restored');
   if (wallMs - head.startedMs >= LIFETIME_MS) return stopDecision(head, 'rollback', 'expired', 'the rollout did not end within 7 days');
+  const failed = metrics.find(({ failures }) => failures >= HEALTH_FAILURES_MAX);
+  if (failed !== undefined) return stopDecision(head, 'rollback', 'metric', `the metric ${latestText(failed)}`);
   if ((healthFailures ?? 0) < HEALTH_FAILURES_MAX) return null;
   return stopDecision(head, 'rollback', 'unhealthy', `the health URL failed ${HEALTH_FAILURES_MAX} times in a row`);
 }

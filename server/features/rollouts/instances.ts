@@ -52,6 +52,7 @@ interface NodeCensus {
     readonly bakeRemainingMs: number | null;
     readonly silent: readonly string[];
     readonly waiting?: Timers['waiting'];
+    readonly metrics?: Timers['metrics'];
   } | null;
 }
 
@@ -285,9 +286,7 @@ export class Instances {
     if (timers?.id !== id) return { ...common, excused, progress: null };
     const endMs = timers.bakeEndMs ?? Infinity;
     const bakeRemainingMs = endMs === Infinity ? null : Math.max(0, Math.ceil(endMs - nowMs));
-    return {
-      ...common,
-      progress: { stageSequence: timers.stageSequence, bakeRemainingMs, silent: [...timers.silent], waiting: timers.waiting },
-    };
+    const { stageSequence, silent, waiting, metrics } = timers;
+    return { ...common, progress: { stageSequence, bakeRemainingMs, silent: [...silent], waiting, metrics } };
   }
 }

@@ -10,8 +10,9 @@ import { driverCall, publishBody, stepBody, submit } from '../change-requests/su
 import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
 import { decide } from './decide.ts';
-import { type Decision, stopDecision } from './observation.ts';
+import { type Decision, type Observation, stopDecision } from './observation.ts';
 import { healthMonitor } from './health.ts';
+import { MetricMonitor } from './metrics/monitor.ts';
 import type { KnownRollout } from './selections.ts';
 import type { RolloutServices } from './runtime.ts';
 
@@ -29,7 +30,7 @@ const BLOCKING_CODES: ReadonlySet<ProblemCode> = new Set([
 
 interface DrivenRollout {
   dueMs: number;
-  health: { readonly id: string; readonly poll: () => number | null } | null;
+  health: { readonly id: string; readonly poll: () => number | null; readonly metrics: MetricMonitor } | null;
 }
 
 export class RolloutJob {
@@ -90,7 +91,7 @@ export class RolloutJob {
 
   /** @returns whether a decision was committed */
   async #observe(namespace: string, driven: DrivenRollout): Promise<boolean> {
-    const { engine, selections, instances, sources } = this.#services;
+    const { engine, selections, instances, settings, sources } = this.#services;
     const selection = await selections.latest(namespace);
     const rollout = selection?.rollout ?? null;
     if (rollout === null || !isActive(rollout.head.state)) {
@@ -102,22 +103,29 @@ export class RolloutJob {
     }
     const { head } = rollout;
     if (driven.health?.id !== head.id)
-      driven.health = { id: head.id, poll: healthMonitor(this.#services, head.plan.healthUrl, this.#stopSignal) };
+      driven.health = {
+        id: head.id,
+        poll: healthMonitor(this.#services, head.plan.healthUrl, this.#stopSignal),
+        metrics: new MetricMonitor(settings.prometheus, head.plan.metrics),
+      };
     const requestedMs = sources.monotonicMs();
     const before = instances.timers.get(namespace);
     const excused = before?.id === head.id ? [...before.excused] : undefined;
     const census = await instances.census(systemCall(this.#stopSignal), { namespace, id: head.id, excused });
     // If this process was suspended during the census, its reports are too old to base a decision on.
     if (sources.monotonicMs() - requestedMs > REPORT_MS) return false;
-    const [timers, decision] = decide(instances.timers.get(namespace) ?? null, {
+    const observation: Observation = {
       ...census,
       ...rollout,
       healthFailures: driven.health.poll(),
+      metrics: driven.health.metrics.states,
       elsewhere: () => new Set([...instances.timers].flatMap(([other, { active }]) => (other === namespace ? [] : [...active.keys()]))),
       history: historyOf(engine, CLUSTER_GROUP),
       nowMs: sources.monotonicMs(),
       wallMs: sources.wallMs(),
-    });
+    };
+    const [timers, decision] = decide(instances.timers.get(namespace) ?? null, observation);
+    void driven.health.metrics.poll(timers, observation);
     instances.timers.set(namespace, timers);
     if (decision === null) return false;
     try {

@@ -4,6 +4,7 @@ import type { UnavailableState } from '../../../lib/contract/restarts.ts';
 import type { LiveStatus, RolloutCause } from '../../../lib/contract/rollouts.ts';
 import type { MonotonicMs, WallMs } from '../../clock/clock.ts';
 import type { InstanceRow, RolloutHead, RolloutStep } from '../../state/types.ts';
+import type { MetricState } from './metrics/samples.ts';
 import type { Claim } from './permits/messages.ts';
 
 const BLAMED_MAX = 100;
@@ -61,6 +62,7 @@ export interface Observation {
   readonly missing: readonly string[];
   /** Consecutive failures of `healthUrl`; null before the first result. */
   readonly healthFailures: number | null;
+  readonly metrics: readonly MetricState[];
   /** Returns the instances that have the candidates of other namespaces. */
   readonly elsewhere?: (() => ReadonlySet<string>) | undefined;
   readonly history: string;
@@ -106,6 +108,8 @@ export interface Timers {
   readonly desertedMs: number | null;
   /** Whether a bake of this rollout has ended. */
   readonly hasBaked?: boolean;
+  /** Those of the last observation, for the status. */
+  readonly metrics?: readonly MetricState[];
   /** What the last decision was waiting for, as the status prints it. */
   readonly waiting?: string | undefined;
 }

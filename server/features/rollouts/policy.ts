@@ -1,7 +1,15 @@
 /** Enforces the policy field `rollout`. */
 import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable, unavailableLimit } from '../../../lib/contract/instances.ts';
 import type { PolicyContent, RolloutRule } from '../../../lib/contract/policy.ts';
-import { type Plan, SERVICE_FIELDS, completePlan, isSamePlan, isActive } from '../../../lib/contract/rollouts.ts';
+import {
+  type Plan,
+  SERVICE_FIELDS,
+  completePlan,
+  hasMetricsOf,
+  isSamePlan,
+  isActive,
+  waivesMetrics,
+} from '../../../lib/contract/rollouts.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { CommandBody, PublishBody, RequestHead, StepBody } from '../../state/types.ts';
@@ -62,14 +70,16 @@ export async function checkAdvance({ reads, rules }: Services, call: Call, { nam
   if (data?.rollout === undefined || !isActive(data.rollout.state)) return;
   const { keys } = data;
   const { plan, cause } = data.rollout;
-  if (rules.rollout(namespace, keys).requiredBy === null || plan.bake === 'manual' || cause?.code === 'unaffected') return;
+  const waives = waivesMetrics(data.rollout);
+  if (rules.rollout(namespace, keys).requiredBy === null || (plan.bake === 'manual' && !waives) || cause?.code === 'unaffected') return;
+  const rule = `the full bake time${waives ? ' and passing metrics' : ''}`;
   if (!rules.review(namespace, keys).emergency)
-    throw new ServiceError('rollout-required', `the policies of ${namespace} require the full bake time, even in an emergency`);
+    throw new ServiceError('rollout-required', `the policies of ${namespace} require ${rule}, even in an emergency`);
   // An advance has a text only in an emergency.
   if (step.text === '')
     throw new ServiceError(
       'rollout-required',
-      `a policy of ${namespace} requires the full bake time: an administrator can end it with an emergency reason`,
+      `a policy of ${namespace} requires ${rule}: an administrator can end ${waives ? 'the stage' : 'it'} with an emergency reason`,
     );
 }
 
@@ -99,6 +109,7 @@ export function weakenedRollout(
     [`the required rollout plan of ${where} changes`]: staysSet('required') && !isSamePlan(completePlan(before), completePlan(after)),
     [`rollouts in ${where} no longer need health checks`]: isLost('requireHealthCheck'),
     [`rollouts in ${where} no longer need ${minInstances} instances`]: (after.minInstances ?? 1) < minInstances,
+    [`a metric of rollouts in ${where} is removed or changed`]: !hasMetricsOf(after, before),
     [`direct writes in ${where} are no longer paced`]: isLost('paceWrites'),
     [`more instances may restart at once after a direct write in ${where}`]:
       staysSet('paceWrites') && allowsMoreUnavailable(before.maxUnavailable, after.maxUnavailable),

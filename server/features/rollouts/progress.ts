@@ -4,6 +4,7 @@ import { type RolloutCause, SELECTED_MAX, planMs } from '../../../lib/contract/r
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { downPeersOf, downText, isDown } from './conditions.ts';
 import { type ConnectedInstance, type Decision, type Observation, type Timers, nameAndMore, processCount } from './observation.ts';
+import { latestText, verdictOf } from './metrics/samples.ts';
 import { type Target, maxUnavailableOf, pickInstances } from './pick.ts';
 import { type ServiceTally, hasServices, serviceSuffix, sum, affectedCount } from './tally.ts';
 
@@ -132,13 +133,25 @@ function pauseIfStuck(cause: string, sinceMs: number, { progress: { atMs } }: Ti
   return pause('unhealthy', `${cause}. Instances that are down count against maxUnavailable: repair or stop them, then resume`);
 }
 
-export function isBaked({ active, silent, bakeEndMs }: Timers, { head, healthFailures }: Observation): boolean {
+/** What the metrics ask for at the end of a bake; null if the stage may end. */
+function waitForMetrics(bakeEndMs: number, { head, metrics, nowMs }: Observation): Wait | Pause | null {
+  const find = (verdict: ReturnType<typeof verdictOf>) => metrics.find((one) => verdictOf(one, bakeEndMs) === verdict);
+  const exceeded = find('exceeded');
+  const unmet = exceeded ?? (head.advanced && head.waived === true ? undefined : find('no-data'));
+  if (unmet === undefined) return find('pending') === undefined ? null : wait('waiting for the metrics to confirm');
+  const text = `the metric ${latestText(unmet)}`;
+  return unmet === exceeded || nowMs - bakeEndMs < planMs(head.plan.timeout) ? wait(`waiting, because ${text}`) : pause('no-data', text);
+}
+
+export function isBaked({ active, silent, bakeEndMs }: Timers, observation: Observation): boolean {
+  const { head, healthFailures } = observation;
   if (bakeEndMs === null || (head.plan.healthUrl !== undefined && healthFailures !== 0)) return false;
+  if (waitForMetrics(bakeEndMs, observation) !== null) return false;
   return [...active.values()].every(({ instance, report }) => silent.has(instance) || (report !== undefined && report.atMs > bakeEndMs));
 }
 
 /** What a stage that has its instances waits for; null once it is baked. */
-function waitInStage(timers: Timers, observation: Observation): Wait | null {
+function waitInStage(timers: Timers, observation: Observation): Wait | Pause | null {
   const { head, instances, nowMs } = observation;
   const { bake, healthUrl } = head.plan;
   const pending = [...timers.active.values()].filter(
@@ -155,7 +168,10 @@ function waitInStage(timers: Timers, observation: Observation): Wait | null {
   }
   if (timers.bakeEndMs === null || isBaked(timers, observation)) return null;
   if (nowMs < timers.bakeEndMs) return wait(bake === 'manual' ? 'baking until somebody advances the rollout' : `baking for ${bake}`);
-  return wait(`waiting for the instances${healthUrl === undefined ? '' : ' and the health URL'} to confirm`);
+  return (
+    waitForMetrics(timers.bakeEndMs, observation) ??
+    wait(`waiting for the instances${healthUrl === undefined ? '' : ' and the health URL'} to confirm`)
+  );
 }
 
 function decideWithoutInstances({ head, instances, connected }: Observation): Next {

@@ -12,6 +12,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { timeOf } from '../../services/rows.ts';
 import type { Census } from './instances.ts';
+import { latestText } from './metrics/samples.ts';
 import { downText } from './conditions.ts';
 import { type ServiceTally, excusedInstances, hasServices, tally } from './tally.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
@@ -68,6 +69,13 @@ function describeServices(services: readonly ServiceTally[], instances: readonly
     })
     .toSorted((a, b) => Number(a.accepted > 0) - Number(b.accepted > 0) || (a.name < b.name ? -1 : 1))
     .slice(0, SERVICES_LISTED_MAX);
+}
+
+function describeMetrics({ metrics }: Plan, census: Census | null): Rollout['metrics'] {
+  return (metrics && census?.progress?.metrics)?.map((one) => {
+    const values = one.samples.map(({ wallMs, value }) => ({ time: timeOf(wallMs), value }));
+    return { name: one.name, max: one.max, status: latestText(one), values };
+  });
 }
 
 interface StatusDetails extends Pick<Rollout, 'counts'> {
@@ -134,6 +142,7 @@ export async function getRollout(
     stages,
     cause: head.cause?.code ?? null,
     status: statusText(head, { counts, rows: row.instances, services: tallies, waiting: progress?.waiting }),
+    metrics: describeMetrics(plan, census),
     bakeRemainingMs: progress?.bakeRemainingMs ?? null,
     total,
     counts,

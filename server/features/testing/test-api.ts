@@ -36,6 +36,7 @@ export const TEST_SETTINGS: ApiSettings = {
   localUsers: true,
   trustedProxies: [],
   webhookAllow: [],
+  prometheus: null,
   sessionMs: 86_400_000,
 };
 

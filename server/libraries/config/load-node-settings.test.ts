@@ -218,6 +218,10 @@ describe('validation errors', () => {
 
 /** Sample values for settings that are absent by default. */
 const samples: Readonly<Record<string, string>> = {
+  'prometheus-url': 'https://mimir.example.com/prometheus',
+  'prometheus-token-file': import.meta.filename,
+  'prometheus-ca': import.meta.filename,
+  'prometheus-tenant': 'shop',
   log: 'postgres://confman@db1/confman',
   'log-password': 'secret',
   join: 'http://node-1:6100',
@@ -245,6 +249,7 @@ const samples: Readonly<Record<string, string>> = {
 
 /** Flags that a setting requires, by its name. */
 const needs: Readonly<Record<string, readonly string[]>> = {
+  ...Object.fromEntries(['token-file', 'ca', 'tenant'].map((name) => [`prometheus-${name}`, ['--prometheus-url', 'https://example.com']])),
   log: ['--cluster-secret', secret],
   'log-password': ['--log', 'postgres://confman@db1/confman', '--cluster-secret', secret],
   'oidc-issuer': ['--oidc-client-id', 'confman'],

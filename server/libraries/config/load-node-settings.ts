@@ -1,5 +1,5 @@
 /** Loads the settings of a node, and checks each of them and then their combination. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { allSettingNames } from './setting-names.ts';
 import { parseFlags } from './flags.ts';
@@ -62,6 +62,7 @@ export function loadNodeSettingsWithOrigins(sources: NodeSources): LoadedNodeSet
     ...tlsErrors(values),
     ...timingErrors(values),
     ...keyFileErrors(values, sources.cwd ?? process.cwd()),
+    ...prometheusErrors(values, sources.cwd ?? process.cwd()),
     ...identityErrors(values, (file) => readText(resolve(sources.cwd ?? process.cwd(), file))),
   ];
   if (errors.length > 0) throw new SettingsError(errors);
@@ -171,6 +172,14 @@ function identityErrors(values: NodeValues, readText: ReadText): readonly string
   }
 }
 
+function prometheusErrors(values: NodeValues, cwd: string): readonly string[] {
+  return (['prometheus-token-file', 'prometheus-ca', 'prometheus-tenant'] as const).flatMap((name) => {
+    if (values[name] === null) return [];
+    if (values['prometheus-url'] === null) return `${name} needs prometheus-url`;
+    return name === 'prometheus-tenant' || existsSync(resolve(cwd, values[name])) ? [] : `${name}: there is no file ${values[name]}`;
+  });
+}
+
 function keyFileErrors({ 'encryption-key-file': file, data }: NodeValues, cwd: string): readonly string[] {
   try {
     if (file !== null) readKeyFile(resolve(cwd, file), resolve(cwd, data));
@@ -193,6 +202,11 @@ function oidcOf(values: NodeValues, toAbsolute: (file: string) => string): OidcS
     label: values['oidc-label'],
     caFile: ca === null ? null : toAbsolute(ca),
   };
+}
+
+function prometheusOf(values: NodeValues, toAbsolute: (file: string) => string): NodeSettings['prometheus'] {
+  const { 'prometheus-url': url, 'prometheus-token-file': token, 'prometheus-ca': ca, 'prometheus-tenant': tenant } = values;
+  return url === null ? null : { url, tenant, tokenFile: token && toAbsolute(token), caFile: ca && toAbsolute(ca) };
 }
 
 function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
@@ -228,6 +242,7 @@ function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
     oidc: oidcOf(values, toAbsolute),
     trustedProxies: values['trusted-proxies'],
     webhookAllow: values['webhook-allow'],
+    prometheus: prometheusOf(values, toAbsolute),
     localUsers: values['local-users'] ?? values['oidc-issuer'] === null,
     signInKeys: values['sign-in-keys'],
     clusterSecret: values['cluster-secret'],

@@ -2,6 +2,7 @@
 import { CONSISTENCY_MODES } from '../../../lib/contract/model.ts';
 import { nodeIdError } from '../../../lib/contract/names.ts';
 import { isTrustworthyUrl } from '../../auth/trustworthy-url.ts';
+import { prometheusTable } from './prometheus-table.ts';
 import { parseLogUrls } from './log-urls.ts';
 import {
   type Parse,
@@ -224,6 +225,7 @@ export const nodeTable = {
     fallback: [],
     doc: 'Hosts, addresses or networks (CIDR) that webhooks may reach besides public HTTPS addresses, also by plain HTTP.',
   }),
+  ...prometheusTable,
   'oidc-issuer': optional({
     placeholder: 'URL',
     parse: parseIssuer,

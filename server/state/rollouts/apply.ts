@@ -1,7 +1,7 @@
 /** Applies the steps of a rollout, and rolls one back when another command invalidates its candidate. */
 import { SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { failureText } from '../../../lib/contract/instances.ts';
-import { type RejectionReason, SELECTED_MAX, isActive } from '../../../lib/contract/rollouts.ts';
+import { type RejectionReason, SELECTED_MAX, isActive, waivesMetrics } from '../../../lib/contract/rollouts.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { checkPublishable, outdatedKeys } from '../change-requests/publish.ts';
 import { actorOf, refuse, resultOf, storeHead } from '../change-requests/record.ts';
@@ -93,6 +93,8 @@ function control(context: ApplyContext, head: RollingRequest, step: StepOf<'roll
   const shouldAuditText = context.progress.level >= SERVICES_LEVEL && code !== 'not-allowed';
   const { state, cause, sequence } = head.rollout;
   const resumed = { ...NEW_STAGE, state: 'running', stageSequence: sequence + 1 } as const;
+  const waived = waivesMetrics(head.rollout) || undefined;
+  const continued = state === 'paused' ? ({ waived, state: 'running', cause: null } as const) : { waived };
   switch (action) {
     case 'rollback':
       return rollBack(context, { ...head, rollout: { ...head.rollout, immediate } }, code, text, { blamed, failure });
@@ -108,10 +110,11 @@ function control(context: ApplyContext, head: RollingRequest, step: StepOf<'roll
     case 'resume':
       return state === 'running' ? resultOf(head) : recordRollout(context, updateRollout(context, head, resumed), 'rollout-resume');
     case 'advance':
-      if (state === 'paused' && cause?.code !== 'unaffected') return refuse('request-state', 'the rollout is paused: resume it first');
+      if (state === 'paused' && cause?.code !== 'unaffected' && cause?.code !== 'no-data')
+        return refuse('request-state', 'the rollout is paused: resume it first');
       return recordRollout(
         context,
-        updateRollout(context, head, { ...(state === 'paused' ? resumed : {}), advanced: true }),
+        updateRollout(context, head, { ...(cause?.code === 'unaffected' ? resumed : continued), advanced: true }),
         'rollout-advance',
         text,
       );

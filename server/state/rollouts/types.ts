@@ -2,6 +2,7 @@
 import {
   FINAL_STATUSES,
   type FinalStatus,
+  type Metric,
   type Plan,
   REJECTION_REASONS,
   ROLLOUT_ACTIONS,
@@ -26,12 +27,20 @@ import {
   optionalAs,
   text,
 } from '../commands/fields.ts';
+import { fail } from '../codec-fields.ts';
 import type { Origin } from '../../shards/import.ts';
 
 const countOrText: Field<number | string> = {
   pack: (one) => one,
   unpack: (stored, path, from) => (typeof stored === 'string' ? stored : count.unpack(stored, path, from)),
 };
+
+const number: Field<number> = {
+  pack: (one) => one,
+  unpack: (stored, path) => (typeof stored === 'number' ? stored : fail(path, 'a number')),
+};
+
+const METRICS = list(object<Metric>({ name: text, query: text, max: number }));
 
 export const PLAN = object<Plan>({
   stages: list(count),
@@ -42,6 +51,7 @@ export const PLAN = object<Plan>({
   maxUnavailable: addedAtLevel(7, countOrText),
   minInstances: addedAtLevel(7, count),
   requireHealthCheck: addedAtLevel(7, flag),
+  metrics: addedAtLevel<Metric[]>(9, { pack: METRICS.pack, unpack: (...stored) => [...METRICS.unpack(...stored)] }),
 });
 
 /** The state of a rollout on which a decision is based. */
@@ -131,6 +141,8 @@ export interface RolloutHead {
   readonly leftInStage: number;
   /** Whether a user has ended the bake of this stage. */
   readonly advanced: boolean;
+  /** Whether the stage may end without data of its metrics. It counts only with `advanced`. */
+  readonly waived?: boolean | undefined;
   /** Whether an operator has exempted the rollback from `maxUnavailable`. */
   readonly immediate?: boolean | undefined;
   /** Set once the last stage has passed. All other instances without a final report had accepted. */

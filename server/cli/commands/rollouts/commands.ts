@@ -61,9 +61,9 @@ export const rolloutCommands: readonly Declaration[] = [
       },
       {
         usage: 'advance <namespace> [number]',
-        description: 'end the bake time of the current stage',
+        description: 'end the bake time of the current stage, or its wait for metrics',
         kind: 'write',
-        options: [['--emergency <reason>', 'also if a policy requires the bake time; for administrators']],
+        options: [['--emergency <reason>', 'also if a policy requires them; for administrators']],
         examples: ['rollout advance shop/prod 1', 'rollout advance shop/prod'],
         load: async () => (await import('./rollouts.ts')).control('advance'),
       },

@@ -56,7 +56,8 @@ export function immediateCommand({ namespace, number }: Pick<Rollout, 'namespace
 /** For a pause, the command that ends it. */
 export function resumeLines({ namespace, number, state, cause }: Rollout): readonly string[] {
   const action = cause === 'unaffected' ? 'advance' : 'resume';
-  return state === 'paused' ? [`to continue: confman rollout ${action} ${namespace} ${number}`] : [];
+  const waive = cause === 'no-data' ? [`to end this stage without data: confman rollout advance ${namespace} ${number}`] : [];
+  return state === 'paused' ? [`to continue: confman rollout ${action} ${namespace} ${number}`, ...waive] : [];
 }
 
 /** For a rollback that has just begun, how its instances return, unless they all fit into one batch. */
@@ -94,6 +95,7 @@ export class Progress {
   readonly #printedLines = new Set<string>();
   /** The reach that was printed last for each stage. */
   readonly #reachByStage = new Map<string, string>();
+  readonly #verdictByMetric = new Map<string, string>();
   #lastLine = '';
 
   constructor(output: Output) {
@@ -118,6 +120,7 @@ export class Progress {
     await this.printLines([
       ...this.#stageLines(rollout),
       ...this.#takeUnprinted([...(isActive(state) ? [...shareLines(rollout), ...sourceLines(rollout)] : []), ...eventLines(rollout)]),
+      ...this.#metricLines(rollout),
     ]);
     if (state !== 'running')
       await this.printLine(state === 'published' ? `published, version ${publishedVersion}` : status, resumeLines(rollout));
@@ -136,6 +139,18 @@ export class Progress {
       this.#reachByStage.set(name, reach);
       if (before === undefined) return `${name}: ${reach}`;
       return before === reach || at < all.length - 1 ? [] : `  now ${reach}`;
+    });
+  }
+
+  /** A metric is printed when its verdict changes, and with its first value of each stage. */
+  #metricLines({ stage, metrics = [] }: Rollout): readonly string[] {
+    return metrics.flatMap(({ name, max, status, values }) => {
+      const last = values.at(-1);
+      if (last === undefined || this.#takeUnprinted([`${name} ${last.time}`]).length === 0) return [];
+      const verdict = `${stage} ${last.value === null ? status : last.value > max}`;
+      const isNew = this.#verdictByMetric.get(name) !== verdict;
+      this.#verdictByMetric.set(name, verdict);
+      return isNew ? `  ${status}` : [];
     });
   }
 

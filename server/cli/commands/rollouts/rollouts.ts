@@ -129,6 +129,7 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
       ...(returningCount === 0 ? [] : [`still on the candidate: ${countOf(returningCount, 'instance')}${advice}`]),
       ...instanceLines,
       ...stageLines(data),
+      ...(data.metrics ?? []).map((one) => `  ${one.status}`),
       ...(data.services ?? []).map((service) => `service ${service.name}: ${serviceProgress(data, service)}`),
       ...data.instances.map((instance) => instanceLine(data, instance)),
       ...(data.nextCursor === null ? [] : ['  and more']),

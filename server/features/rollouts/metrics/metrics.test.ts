@@ -1,0 +1,123 @@
+/** Metrics through the API and the real driver, with scripted responses. The trials have the real Prometheus. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { afterAll, beforeEach, expect, test } from 'vitest';
+import { type RolloutFixture, rolloutFixture } from '../testing/rollout-fixture.ts';
+import { readMetric } from './prometheus.ts';
+import { type MetricState, withSample } from './samples.ts';
+
+const vector = (...values: string[]) => ({ data: { result: values.map((one) => ({ metric: { pod: 'LABEL' }, value: [1, one] })) } });
+const SYNTAX = { code: 400, error: 'invalid parameter "query": 1:4: parse error: unclosed left parenthesis' };
+let respond: (query: string) => object;
+const server = createServer((request, response) => {
+  void text(request).then((form) => {
+    const body: { code?: number } = respond(new URLSearchParams(form).get('query') ?? '');
+    return response.writeHead(body.code ?? 200).end(JSON.stringify(body));
+  });
+}).listen(0, '127.0.0.1');
+await once(server, 'listening');
+afterAll(() => void server.close());
+beforeEach(() => void (respond = () => vector('0')));
+
+const prometheus = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, tokenFile: null, caFile: null, tenant: null };
+const prepared = rolloutFixture({ settings: { prometheus } });
+const METRIC = { name: 'errors', query: 'e{pod=~"$instances"}', max: 0.01 };
+const RULE = { required: true, bake: '1s', timeout: '15s', metrics: [METRIC] };
+const FLEET = { instances: null, others: null };
+const save = async ({ ns }: RolloutFixture, policy: object, path = ns.name) =>
+  ns.fixture.api.put(`/api/v1/namespaces/${encodeURIComponent(path)}/policy`, policy);
+
+test.each([
+  [vector('0.001', '0.01'), 0.01],
+  [vector('0', 'NaN', '0.2'), 0.2],
+  [vector('+Inf'), Number.MAX_VALUE],
+  [{ data: { result: [1, '0.005'] } }, 0.005],
+  [{ ...vector('0'), warnings: ['PromQL info: metric might not be a counter'] }, 0],
+  [{ ...vector('0'), warnings: ['a store of LABEL is down'] }, null],
+  [vector('0', 'NaN'), null],
+  [vector(), null],
+  [{ data: { result: [1, ''] } }, null],
+  [{ data: { result: [{ values: [[1, '0']] }] } }, null],
+  [{ code: 422, error: 'duplicate series LABEL' }, null],
+  [{}, null],
+])('%j has the value %s', async (body, value) => {
+  respond = () => body;
+  const reading = await readMetric(prometheus, METRIC, FLEET, 60_000);
+  expect(reading.value).toBe(value);
+  expect(JSON.stringify(reading)).not.toContain('LABEL');
+});
+
+test('only a passing value ends a row of failures', () => {
+  let state: MetricState = { ...METRIC, samples: [], failures: 0 };
+  const counts = [1, 1, 0, 1, null, 1].map(
+    (value) => (state = withSample(state, { value, problem: '', requestedMs: 0, wallMs: 0 })).failures,
+  );
+  expect(counts).toEqual([1, 2, 0, 1, 1, 2]);
+});
+
+test("the canary's errors roll back the first stage, although its bake is over", async () => {
+  const env = await prepared({ rollout: RULE });
+  const [canary, other] = [await env.connect('vic', { 'x-confman-traits': 'canary' }), await env.connect()];
+  respond = (query) => vector(query.includes(canary) && !query.includes(other) ? '0.20004' : '0');
+  await env.start({});
+  const verdict = 'errors is 0.2, above its limit of 0.01';
+  await env.until({ metrics: [{ name: 'errors', max: 0.01, status: verdict }] }, 'accepted');
+  await env.until({ state: 'rolled-back', cause: 'metric', stage: 1 }, 'accepted');
+  expect((await env.ns.fixture.api.get(`/api/v1/audit?namespace=${env.ns.name}&action=rollout.rolled-back`)).text).toContain(verdict);
+});
+
+test('no data pauses also after a manual bake, and an emergency skips it for one stage', async () => {
+  const env = await prepared({ rollout: { ...RULE, bake: 'manual' } });
+  await Promise.all([env.connect(), env.connect()]);
+  const endBake = async (stage: number) => {
+    await env.until({ stage, status: 'baking until somebody advances the rollout' }, 'accepted');
+    expect(await env.control('advance')).toBe('open');
+  };
+  respond = () => vector();
+  await env.start({});
+  await endBake(1);
+  await env.until({ cause: 'no-data', status: 'paused: the metric errors (limit 0.01) has no data: the result is empty' }, 'accepted');
+  expect(await env.control('advance')).toBe('rollout-required');
+  await env.control('advance', 'root', { emergency: 'no traffic' });
+  await endBake(4);
+  await env.until({ cause: 'no-data' }, 'accepted');
+  respond = () => vector('0');
+  await env.control('resume');
+  await endBake(4);
+  await env.until({ state: 'published' }, 'accepted');
+});
+
+test('a rollout can neither bring a metric nor drop a required one', async () => {
+  const env = await prepared({ rollout: RULE });
+  await env.connect();
+  expect(await env.start({ metrics: [{ ...METRIC, query: 'secret' }] })).toBe('invalid-body');
+  expect(await env.start({ metrics: [] })).toBe('rollout-required');
+  expect(await env.start({ metrics: [METRIC] })).toBe('open');
+});
+
+test('saving refuses a new mistake, and warns of what would pause or has no effect', async () => {
+  const env = await prepared({ rollout: RULE });
+  const changed = { rollout: { ...RULE, metrics: [{ ...METRIC, query: 'rate(e{pod=~"$others"}[1m])' }] } };
+  respond = () => SYNTAX;
+  expect(await save(env, changed)).toMatchObject({ status: 400, text: expect.stringContaining('unclosed left parenthesis') as unknown });
+  expect((await save(env, { rollout: RULE, label: 'Live' })).json['warnings']).toContainEqual(expect.stringContaining('would pause'));
+  respond = (query) => (query.includes('.+') ? vector('0') : vector());
+  const { json } = await save(env, changed, `${env.ns.name}/below`);
+  for (const part of ['last stage', 'window', 'no effect']) expect(json['warnings']).toContainEqual(expect.stringContaining(part));
+  expect(await readMetric(null, METRIC, FLEET, 1)).toMatchObject({
+    isMistake: true,
+    problem: expect.stringContaining('prometheus-url') as unknown,
+  });
+});
+
+test('a source is at least as strict as its consumer', async () => {
+  const source = await prepared({ sharedWith: ['shop'], rollout: RULE });
+  await prepared({ inherits: [source.ns.name], rollout: RULE });
+  const change = async (...metrics: object[]) => (await save(source, { sharedWith: ['shop'], rollout: { ...RULE, metrics } })).json;
+  expect(await change()).toMatchObject({ code: 'link-conflict' });
+  expect(await change({ ...METRIC, max: 0.02 })).toMatchObject({ code: 'link-conflict' });
+  for (const query of ['one', 'two'])
+    expect((await change({ ...METRIC, query }))['weaker']).toContainEqual(expect.stringContaining('another query'));
+});

@@ -1,0 +1,26 @@
+/** Sends an instant query to Prometheus. The token and the CA are read each time, because they rotate. */
+import { readFile } from 'node:fs/promises';
+import type { PrometheusSettings } from '../../../services/settings.ts';
+
+type Outcome = { readonly status: number; readonly body: unknown } | { readonly error: string };
+
+/** Never rejects. An error is only a code, because a message may quote the token. */
+export async function postQuery(
+  { url, tokenFile, caFile, tenant }: PrometheusSettings,
+  query: string,
+  timeoutMs: number,
+): Promise<Outcome> {
+  try {
+    const { fetchWithCa } = await import('../../../auth/outbound.ts');
+    const headers = {
+      ...(tokenFile === null ? {} : { authorization: `Bearer ${(await readFile(tokenFile, 'utf8')).trim()}` }),
+      ...(tenant === null ? {} : { 'x-scope-orgid': tenant }),
+    };
+    const request = { method: 'POST', headers, body: new URLSearchParams({ query }), signal: AbortSignal.timeout(timeoutMs) };
+    const response = await fetchWithCa(`${url}/api/v1/query`, { ...request, redirect: 'manual' }, caFile);
+    return { status: response.status, body: await response.json().catch(() => null) };
+  } catch (error) {
+    const { name, code, cause } = error as NodeJS.ErrnoException & { readonly cause?: NodeJS.ErrnoException };
+    return { error: name === 'TimeoutError' ? `no response within ${timeoutMs / 1000} s` : (cause?.code ?? code ?? name) };
+  }
+}
