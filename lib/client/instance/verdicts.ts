@@ -15,6 +15,9 @@ import {
   withProgram,
 } from './values.ts';
 
+/** A candidate is rejected after this many separate failures within this many checks. */
+const FLAPPING = { failures: 3, checks: 24 };
+
 export function onLoaded<V extends Values>(state: Running<V>, context: Context): RunningStep<V> {
   const { program, outage } = state;
   if (isLoaded(program)) return [state, []];
@@ -60,15 +63,18 @@ export function onChecked<V extends Values>(
   const progress = progressOf(trial);
   const passed = { trial: isJoining ? progress : provenAt(progress, context.nowMs), hasPassed: true };
   const unproven = verdict === 'starting' && carriesChecks(state, context) ? health : null;
-  const checked = withProgram(state, { ...(cause === null && passed), failing: cause, unproven });
-  const next: Running<V> = { ...checked, outage: isJoining ? { status: 'unready' } : outageOf(checked) };
-  if (cause === null) return [next, []];
+  const isCandidate = state.current.candidate !== undefined;
   const isRestarting =
     mayReachOldProcess && trial.status === 'on-trial' && context.nowMs < Math.min(trial.endMs, sinceMs + context.startupMs);
-  const defersVerdict =
-    isRestarting || isExcused(next) || (startupEndMs !== null && state.current.candidate !== undefined && !context.limitsCandidates);
+  const isFlap = isCandidate && !isRestarting && verdict === 'failing' && state.program.failing === null;
+  const flaps = [...state.program.flaps, isFlap].slice(-FLAPPING.checks);
+  const checked = withProgram(state, { ...(cause === null && passed), failing: cause, flaps, unproven });
+  const next: Running<V> = { ...checked, outage: isJoining ? { status: 'unready' } : outageOf(checked) };
+  if (cause === null) return [next, []];
+  const hasFailed = verdict === 'failed' || (isFlap && flaps.filter(Boolean).length >= FLAPPING.failures);
+  const defersVerdict = isRestarting || isExcused(next) || (startupEndMs !== null && isCandidate && !context.limitsCandidates);
   return andThen(revokeAcceptance(next, context), (revoked) =>
-    verdict === 'failed' && !defersVerdict ? fail(revoked, cause, context) : [revoked, []],
+    hasFailed && !defersVerdict ? fail(revoked, cause, context) : [revoked, []],
   );
 }
 

@@ -47,6 +47,24 @@ describe('one instance per service gets a value', () => {
     }),
   );
 
+  // Checks are 5 s apart, so one or two in a row fail, depending on the phase.
+  test.each((['run', 'render', 'agent', 'subscribe'] as const).map((driver, at) => [driver, 500 + at * 1250] as const))(
+    'with which its check fails for 8 of every 15 seconds: %s, after %i ms',
+    async (driver, phaseMs) =>
+      scripted({ driver, size: 2, plan: { bake: '2m' } }, async (sim) => {
+        const canary = await sim.canaryOf('v1');
+        await sim.pass(phaseMs);
+        for (let second = 0; second < 45 && canary.taken.at(-1)?.['mode'] === 'v1'; second++) {
+          sim.web.setIll(canary, second % 15 < 8);
+          await sim.pass(1000);
+        }
+        sim.web.setIll(canary, false);
+        expect(await sim.rollout()).toMatchObject({ ...REJECTED, stage: 1 });
+        await sim.serve('v0');
+        expect([sim.reachedBy('v1'), (await sim.client.restarts.status()).data.holds]).toEqual([[canary], []]);
+      }),
+  );
+
   test.each([1, 2])('for which a liveness probe kills it, of %i service(s)', async (services) =>
     scripted({ ...LIVENESS, ...(services === 2 ? { size: 2, beside: { name: 'mail', size: 8 } } : { size: 4 }) }, async (sim) => {
       await sim.start('v1', { harm: {} });
