@@ -141,7 +141,7 @@ async function validateContent(services: RolloutServices, call: Call, { path, bo
   ] as const;
   for (const [level, isNeeded] of levels)
     for (const group of isNeeded ? services.engine.groups() : []) await requireCommandLevel(services, call, level, group);
-  const warnings = [...(await lintSchemas(services, path, schemas)), ...(await checkMetrics(services, call, path, body?.rollout))];
+  const warnings = [...(await lintSchemas(services, path, schemas)), ...(await checkMetrics(services, call, path, body ?? {}))];
   if (review === undefined) return { warnings, shortage: null };
   const approvers = await countApprovers(services, call, path, review);
   const shortage = approverShortage(review, approvers);

@@ -25,7 +25,9 @@ export function decide(before: Timers | null, observation: Observation): readonl
   const excused = excusedInstances(observation, before?.id === observation.head.id ? before.excused : observation.excused);
   const services = tally(observation, excused);
   const updated = updateTimers(last, services, excused, observation);
-  const timers = { ...updated, metrics: observation.metrics, hasBaked: last?.hasBaked === true || isBaked(updated, observation) };
+  // The one instance that probes a shared value cannot have the metrics of every service. The end of its stage needs them.
+  const probe = { ...observation, head: { ...observation.head, advanced: true, waived: true } };
+  const timers = { ...updated, metrics: observation.metrics, hasBaked: last?.hasBaked === true || isBaked(updated, probe) };
   const rollback = checkRollout(observation) ?? checkInstances(services, timers, observation);
   if (rollback !== null || observation.head.state !== 'running') return [timers, rollback];
   const next = decideProgress(services, timers, observation);

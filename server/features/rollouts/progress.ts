@@ -135,12 +135,15 @@ function pauseIfStuck(cause: string, sinceMs: number, { progress: { atMs } }: Ti
 
 /** What the metrics ask for at the end of a bake; null if the stage may end. */
 function waitForMetrics(bakeEndMs: number, { head, metrics, nowMs }: Observation): Wait | Pause | null {
-  const find = (verdict: ReturnType<typeof verdictOf>) => metrics.find((one) => verdictOf(one, bakeEndMs) === verdict);
-  const exceeded = find('exceeded');
-  const unmet = exceeded ?? (head.advanced && head.waived === true ? undefined : find('no-data'));
-  if (unmet === undefined) return find('pending') === undefined ? null : wait('waiting for the metrics to confirm');
+  const having = (verdict: ReturnType<typeof verdictOf>) => metrics.filter((one) => verdictOf(one, bakeEndMs) === verdict);
+  const isOverdue = nowMs - bakeEndMs >= planMs(head.plan.timeout);
+  const isWaived = head.advanced && head.waived === true;
+  const [exceeded] = having('exceeded');
+  // One lost query must not hide the high values before it.
+  const unmet = exceeded ?? having('no-data').find(({ failures }) => !isWaived || (failures > 0 && !isOverdue));
+  if (unmet === undefined) return having('pending').length === 0 ? null : wait('waiting for the metrics to confirm');
   const text = `the metric ${latestText(unmet)}`;
-  return unmet === exceeded || nowMs - bakeEndMs < planMs(head.plan.timeout) ? wait(`waiting, because ${text}`) : pause('no-data', text);
+  return unmet === exceeded || !isOverdue ? wait(`waiting, because ${text}`) : pause('no-data', text);
 }
 
 export function isBaked({ active, silent, bakeEndMs }: Timers, observation: Observation): boolean {

@@ -145,6 +145,7 @@ export class Rules {
 
   /** The policy of a path, as of the last call of `epoch`. */
   readonly policyOf: PolicyOf = (path) => this.#policies.get(path);
+  readonly paths = (): readonly string[] => [...this.#policies.keys()];
 
   /** Starts of keys, such as `prod/` in `shop`, below which other policies apply than to the rest of the namespace. */
   folders(namespace: string): readonly string[] {

@@ -104,6 +104,7 @@ export class RolloutClients {
       reports,
       missing: [],
       healthFailures: null,
+      metrics: [],
       history: '',
       nowMs,
       wallMs: head.startedMs,

@@ -1,27 +1,35 @@
 /** Runs the metrics of a policy when it is saved, so that a mistake shows before a rollout depends on it. */
-import type { RolloutRule } from '../../../../lib/contract/policy.ts';
+import type { PolicyContent, PolicyOf } from '../../../../lib/contract/policy.ts';
 import { type Metric, completePlan, includesMetric, metricText, planMs, rolloutInForce } from '../../../../lib/contract/rollouts.ts';
 import type { Call } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
 import { policyName } from '../../../services/rules/policy-names.ts';
 import type { RolloutServices } from '../runtime.ts';
 import { readMetric } from './prometheus.ts';
+import { windowMsOf } from './query.ts';
 
 const TIMEOUT_MS = 3_000;
 
+/** Plans are not merged, so one can hide the metrics of a policy above or below it. */
+function displacedMetrics({ rules }: RolloutServices, path: string, policyOf: PolicyOf): readonly string[] {
+  const below = rules.paths().filter((one) => one !== path && rules.policyOf(one)?.rollout?.metrics !== undefined);
+  return [...(rules.policyOf(path)?.rollout === undefined ? [path] : []), ...below].flatMap((where) => {
+    const kept = new Set(rolloutInForce(where, policyOf).plan.metrics?.map(({ name }) => name));
+    const lost = (rules.rollout(where).plan.metrics ?? []).flatMap(({ name }) => (kept.has(name) ? [] : name));
+    return lost.length === 0 ? [] : `rollouts in ${where} would not be judged by ${lost.join(', ')} any more: this plan replaces the other`;
+  });
+}
+
 /** @returns warnings. @throws ServiceError if a new metric cannot work. One that is already saved does not block other edits */
-export async function checkMetrics(
-  services: RolloutServices,
-  call: Call,
-  path: string,
-  rollout: RolloutRule = {},
-): Promise<readonly string[]> {
+export async function checkMetrics(services: RolloutServices, call: Call, path: string, policy: PolicyContent): Promise<readonly string[]> {
   const { rules, settings } = services;
-  const { metrics = [], bake } = completePlan(rollout);
-  if (metrics.length === 0) return [];
+  const { metrics = [], bake } = completePlan(policy.rollout ?? {});
+  const policyOf: PolicyOf = (one) => (one === path ? policy : rules.policyOf(one));
+  const displaced = displacedMetrics(services, path, policyOf);
+  if (metrics.length === 0) return displaced;
   const { connected } = await services.instances.census(call, { namespace: path, id: null });
   const instances = connected.length === 0 ? null : connected.map(({ name }) => name);
-  const inForce = rolloutInForce(path, (one) => (one === path ? { rollout } : rules.policyOf(one)));
+  const inForce = rolloutInForce(path, policyOf);
   const check = async (metric: Metric, at: number): Promise<readonly string[]> => {
     const { name, query, max } = metric;
     const read = async (others: null | []) => readMetric(settings.prometheus, metric, { instances, others }, TIMEOUT_MS);
@@ -32,14 +40,16 @@ export async function checkMetrics(
       });
     const current = `the metric ${metricText(metric, now.value ?? now.problem)}`;
     const example = instances === null ? '' : `. $instances has names such as ${instances[0]}`;
-    const window = query.match(/(?<=\[)(?:\d+[hms])+(?=[\]:])/g)?.find((one) => planMs(one) >= planMs(bake));
     const findings = {
       [`${current}, so a rollout would pause${example}`]: now.value === null,
-      [`${current}, so a rollout would be rolled back`]: (now.value ?? max) > max,
+      [`${current}, so a rollout would be rolled back unless it fixes that`]: (now.value ?? max) > max,
+      [`the metric ${name} exceeds its limit without $others, so the last stage would be rolled back`]: (alone?.value ?? max) > max,
+      [`no instance is connected to ${path || 'the cluster'} itself, so ${name} was tried without their names`]:
+        instances === null && now.value !== null && query.includes('$instances'),
       [`the metric ${name} has no data without $others, so the last stage would pause: add a fallback with "or"`]:
         now.value !== null && alone?.value === null,
-      [`a bake of ${bake} does not outlast the window of ${name}, ${window}, so data from before the candidate counts`]:
-        window !== undefined,
+      [`a bake of ${bake} does not outlast the window of ${name}, so data from before the candidate counts`]:
+        windowMsOf(query) >= planMs(bake),
       [`the metric ${name} has no effect, because ${policyName(inForce.requiredBy ?? path)} prescribes the plan`]: !includesMetric(
         inForce.plan.metrics,
         metric,
@@ -47,5 +57,5 @@ export async function checkMetrics(
     };
     return Object.keys(findings).filter((text) => findings[text]);
   };
-  return (await Promise.all(metrics.map(check))).flat();
+  return [...displaced, ...(await Promise.all(metrics.map(check))).flat()];
 }

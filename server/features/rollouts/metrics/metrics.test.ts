@@ -3,23 +3,29 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { afterAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeEach, expect, test, vi } from 'vitest';
 import { type RolloutFixture, rolloutFixture } from '../testing/rollout-fixture.ts';
+import { Fleet } from '../testing/virtual-fleet.ts';
+import { MetricMonitor } from './monitor.ts';
 import { readMetric } from './prometheus.ts';
 import { type MetricState, withSample } from './samples.ts';
 
 const vector = (...values: string[]) => ({ data: { result: values.map((one) => ({ metric: { pod: 'LABEL' }, value: [1, one] })) } });
 const SYNTAX = { code: 400, error: 'invalid parameter "query": 1:4: parse error: unclosed left parenthesis' };
-let respond: (query: string) => object;
+let respond: (query: string, isPast: boolean) => object;
 const server = createServer((request, response) => {
   void text(request).then((form) => {
-    const body: { code?: number } = respond(new URLSearchParams(form).get('query') ?? '');
+    const body: { code?: number } = respond(new URLSearchParams(form).get('query') ?? '', new URLSearchParams(form).has('time'));
     return response.writeHead(body.code ?? 200).end(JSON.stringify(body));
   });
 }).listen(0, '127.0.0.1');
 await once(server, 'listening');
 afterAll(() => void server.close());
-beforeEach(() => void (respond = () => vector('0')));
+beforeEach(() => {
+  respond = () => vector('0');
+  // On a busy machine, a timeout would replace the scripted response.
+  vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => new AbortController().signal);
+});
 
 const prometheus = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, tokenFile: null, caFile: null, tenant: null };
 const prepared = rolloutFixture({ settings: { prometheus } });
@@ -120,4 +126,45 @@ test('a source is at least as strict as its consumer', async () => {
   expect(await change({ ...METRIC, max: 0.02 })).toMatchObject({ code: 'link-conflict' });
   for (const query of ['one', 'two'])
     expect((await change({ ...METRIC, query }))['weaker']).toContainEqual(expect.stringContaining('another query'));
+});
+
+test.each([
+  ['0', [1, 2, 3, 4]],
+  ['0.5', [0, 0, 0, 1]],
+])('with the value %s before the rollout, high values count as %j', async (before, expected) => {
+  respond = (_, isPast) => vector(isPast ? before : '0.2');
+  const fleet = new Fleet(1);
+  fleet.run(3);
+  const monitor = new MetricMonitor(prometheus, [{ ...METRIC, query: 'rate(e[30s])' }]);
+  const { head, instances, connected } = fleet;
+  for (const [at, failures] of expected.entries()) {
+    await monitor.poll(fleet.timers!, { head, instances, connected, nowMs: at * 10_000, wallMs: 0 });
+    expect(monitor.states[0]?.failures).toBe(failures);
+  }
+});
+
+const withoutData = (failures: number) => ({
+  metrics: [{ ...METRIC, failures, samples: [{ value: null, problem: '', requestedMs: Infinity, wallMs: 0 }] }],
+});
+
+test('an advance does not take one lost query after high values for missing data', () => {
+  const fleet = new Fleet(1, { metrics: [METRIC] });
+  fleet.run(3);
+  fleet.head = { ...fleet.head, advanced: true, waived: true };
+  expect([fleet.run(60, withoutData(2)), fleet.run(5, withoutData(0))]).toEqual([null, 'publish']);
+});
+
+test("the probe of a shared value needs no data of other services' metrics, but its stage does", () => {
+  const fleet = new Fleet(0, { bake: '1s', timeout: '20s', maxUnavailable: 1 })
+    .add('a', 2, { inherits: true })
+    .add('b', 2, { inherits: true });
+  expect([fleet.run(60, withoutData(0)), fleet.selections]).toEqual(['pause no-data', [['a0'], ['b0']]]);
+});
+
+test('a plan above or below that displaces a metric gets a warning', async () => {
+  const env = await prepared({ rollout: { metrics: [METRIC] } });
+  const warning: unknown = expect.stringContaining('would not be judged by errors');
+  expect((await save(env, { rollout: { paceWrites: true } }, `${env.ns.name}/a`)).json['warnings']).toContainEqual(warning);
+  await save(env, { rollout: RULE }, `${env.ns.name}/b`);
+  expect((await save(env, { rollout: { required: true } })).json['warnings']).toContainEqual(warning);
 });

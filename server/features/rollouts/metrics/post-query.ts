@@ -9,6 +9,7 @@ export async function postQuery(
   { url, tokenFile, caFile, tenant }: PrometheusSettings,
   query: string,
   timeoutMs: number,
+  atMs?: number,
 ): Promise<Outcome> {
   try {
     const { fetchWithCa } = await import('../../../auth/outbound.ts');
@@ -16,7 +17,8 @@ export async function postQuery(
       ...(tokenFile === null ? {} : { authorization: `Bearer ${(await readFile(tokenFile, 'utf8')).trim()}` }),
       ...(tenant === null ? {} : { 'x-scope-orgid': tenant }),
     };
-    const request = { method: 'POST', headers, body: new URLSearchParams({ query }), signal: AbortSignal.timeout(timeoutMs) };
+    const body = new URLSearchParams({ query, ...(atMs === undefined ? {} : { time: String(atMs / 1000) }) });
+    const request = { method: 'POST', headers, body, signal: AbortSignal.timeout(timeoutMs) };
     const response = await fetchWithCa(`${url}/api/v1/query`, { ...request, redirect: 'manual' }, caFile);
     return { status: response.status, body: await response.json().catch(() => null) };
   } catch (error) {

@@ -37,17 +37,18 @@ function readingOf(status: number, body: unknown, max: number): Reading {
   return (warnings ?? []).every((text) => text.startsWith('PromQL ')) ? { value: highest } : noData('Prometheus warns of a partial result');
 }
 
-/** Never rejects. */
+/** Never rejects. @param atMs a past time to evaluate it for */
 export async function readMetric(
   server: PrometheusSettings | null,
   { query, max }: Metric,
   fleet: Fleet,
   timeoutMs: number,
+  atMs?: number,
 ): Promise<Reading> {
   if (server === null) return noData('the setting prometheus-url is missing on a node', true);
   const expanded = expandQuery(query, fleet);
   if (expanded === null) return noData('the names of the instances make the query longer than 1 MiB');
-  const response = await postQuery(server, expanded, timeoutMs);
+  const response = await postQuery(server, expanded, timeoutMs, atMs);
   return 'error' in response
     ? noData(`the request to Prometheus failed (${response.error})`)
     : readingOf(response.status, response.body, max);

@@ -1,4 +1,5 @@
 /** Fills in `$instances` and `$others` of a PromQL query. Pure. */
+import { planMs } from '../../../../lib/contract/rollouts.ts';
 
 /** The names for each placeholder; null matches every name. */
 export type Fleet = Readonly<Record<'instances' | 'others', readonly string[] | null>>;
@@ -35,4 +36,9 @@ export function expandQuery(query: string, { instances, others }: Fleet): string
     }),
   );
   return length > QUERY_CHARS_MAX ? null : expanded;
+}
+
+/** The longest range of a query, such as `[1m]`; 0 if it has none in hours, minutes and seconds. */
+export function windowMsOf(query: string): number {
+  return Math.max(0, ...(query.match(/(?<=\[)(?:\d+[hms])+(?=[\]:])/g) ?? []).map(planMs));
 }
