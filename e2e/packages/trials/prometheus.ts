@@ -2,7 +2,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from 'vitest';
 import { parse } from 'yaml';
 import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
 import type { RealCluster } from '../../cluster/cluster.ts';
@@ -96,7 +95,8 @@ export class Prometheus {
     const check = async (): Promise<boolean> => {
       const active = await this.#query('ALERTS');
       return (
-        active.some((alert) => expected.every(([label, value]) => alert[label] === value)) || expect.unreachable(JSON.stringify(active))
+        active.some((alert) => expected.every(([label, value]) => alert[label] === value)) ||
+        Promise.reject(new Error(JSON.stringify(active)))
       );
     };
     await until(`${name} fires with ${JSON.stringify(labels)}`, check, WAIT_MS);
@@ -115,7 +115,7 @@ export class Prometheus {
       const active = found.filter(({ alertname = '' }) => names.includes(shortName(alertname)));
       const scraped = found.filter(({ alertname }) => alertname === undefined).map(({ instance }) => `http://${instance}`);
       const unscraped = this.#cluster.nodes.filter(({ isRunning, url }) => isRunning && !scraped.includes(url)).map(({ id }) => id);
-      return active.length + unscraped.length === 0 || expect.unreachable(JSON.stringify({ active, unscraped }));
+      return active.length + unscraped.length === 0 || Promise.reject(new Error(JSON.stringify({ active, unscraped })));
     };
     await until('the alerts clear', check, WAIT_MS);
   }
