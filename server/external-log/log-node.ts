@@ -308,7 +308,8 @@ export class LogNode implements NodeServices {
     if (replica !== null) {
       replica.leaveService('stopping', 'the node stops');
       // A checkpoint of a damaged state may fail.
-      if (!this.#isClosed && this.#group.quarantineReason() === null) replica.machine.checkpoint();
+      const durable = !this.#isClosed && this.#group.quarantineReason() === null ? replica.machine.checkpoint() : null;
+      if (durable !== null) this.#group.markDurable(durable);
       this.#close(replica);
       await this.#neighbours.withdraw();
     }
