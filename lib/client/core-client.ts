@@ -2,6 +2,7 @@ import type { Exchange } from './exchange.ts';
 import { type ConsoleEvent, type EventsOptions, consoleEvents } from './console-events.ts';
 import { Listing, type PageOptions } from './listing.ts';
 import { query } from './request.ts';
+import { Resource } from './resources/resource.ts';
 import { type NamespaceFilter, withSubtreeFallback, matchesFilter } from './subtree.ts';
 import { ChangeRequests } from './resources/change-requests.ts';
 import { SignIn } from './resources/sign-in.ts';
@@ -49,7 +50,7 @@ export function exchangeOf(client: CoreClient): Exchange {
 }
 
 /** The part of `ConfmanClient` that every page of the console loads. */
-export class CoreClient {
+export class CoreClient extends Resource {
   readonly namespaces: Namespaces;
   readonly config: Config;
   readonly changeRequests: ChangeRequests;
@@ -61,6 +62,7 @@ export class CoreClient {
   readonly #exchange: Exchange;
 
   constructor(exchange: Exchange) {
+    super(exchange);
     exchanges.set(this, exchange);
     this.#exchange = exchange;
     this.namespaces = new Namespaces(exchange);
@@ -82,17 +84,7 @@ export class CoreClient {
   search(options: SearchOptions = {}): Listing<Entry, SearchPage> {
     const { prefix, search, values, limit } = options;
     const where = options.in?.join(',');
-    return new Listing(
-      (cursor) =>
-        this.#exchange.call({
-          kind: 'read',
-          method: 'GET',
-          path: `/api/v1/configs${query({ prefix, search, in: where, values, limit, cursor })}`,
-          options,
-          expects: 'nextCursor',
-        }),
-      options.cursor,
-    );
+    return this.listing((cursor) => `/api/v1/configs${query({ prefix, search, in: where, values, limit, cursor })}`, { options });
   }
 
   /** Lists the audit events, newest first. */
@@ -100,10 +92,7 @@ export class CoreClient {
     const { limit } = options;
     return new Listing(async (cursor) => {
       const response = await withSubtreeFallback(options, async (subtree) =>
-        this.#exchange.call<AuditList>({
-          kind: 'read',
-          method: 'GET',
-          path: `/api/v1/audit${query({ ...auditFilter(options), subtree, limit, cursor })}`,
+        this.read<AuditList>(`/api/v1/audit${query({ ...auditFilter(options), subtree, limit, cursor })}`, {
           options,
           expects: 'nextCursor',
         }),

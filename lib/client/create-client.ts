@@ -7,7 +7,7 @@ import { type AuditOptions, CoreClient, auditFilter, exchangeOf } from './core-c
 import { Exchange } from './exchange.ts';
 import { namespacePath } from '../contract/api-paths.ts';
 import type { Timeline, TimelineChange } from '../contract/schemas/timeline.ts';
-import { Listing, type PageOptions } from './listing.ts';
+import type { Listing, PageOptions } from './listing.ts';
 import { query } from './request.ts';
 import { subtreeParameter } from './subtree.ts';
 import { Cluster, Keys, Lab } from './resources/cluster.ts';
@@ -65,15 +65,12 @@ export class ConfmanClient extends CoreClient {
   /** Lists the own and inherited changes of a namespace, and of those below it unless `subtree` is false, newest first. */
   timeline(namespace: string, options: ReadOptions & PageOptions & { readonly subtree?: boolean } = {}): Listing<TimelineChange, Timeline> {
     const { subtree, limit } = options;
-    return new Listing(async (cursor) => {
-      const path = `${namespacePath(namespace)}/timeline${query({ subtree, limit, cursor })}`;
-      return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'nextCursor' });
-    }, options.cursor);
+    return this.listing((cursor) => `${namespacePath(namespace)}/timeline${query({ subtree, limit, cursor })}`, { options });
   }
 
   /** Returns the edits that revert a change, or restore an earlier state of a namespace. It writes nothing, and reads linearizably. */
   async planUndo(target: UndoTarget, options: ReadOptions = {}): Promise<Answer<UndoPlan>> {
-    return this.#exchange.call({ kind: 'read', method: 'POST', path: '/api/v1/undo-plan', body: target, options, expects: 'edits' });
+    return this.read('/api/v1/undo-plan', { method: 'POST', body: target, options, expects: 'edits' });
   }
 
   /** Downloads a backup of the whole cluster as one file. See `backup`. */
@@ -94,13 +91,7 @@ export class ConfmanClient extends CoreClient {
 
   /** Returns the OpenAPI 3.1 document of the node that responds. */
   async openapi(options: ReadOptions = {}): Promise<Answer<Readonly<Record<string, unknown>>>> {
-    return this.#exchange.call({
-      kind: 'read',
-      method: 'GET',
-      path: '/api/v1/openapi.json',
-      options: { session: false, ...options },
-      expects: 'openapi',
-    });
+    return this.read('/api/v1/openapi.json', { options: { session: false, ...options }, expects: 'openapi' });
   }
 
   /** Yields changes as they happen, even over broken connections and failing nodes. See `watch`. */

@@ -14,11 +14,11 @@ import type {
   RequestSummary,
   RequestSupersession,
 } from '../../contract/schemas/change-requests.ts';
-import type { Exchange } from '../exchange.ts';
-import { Listing, type PageOptions } from '../listing.ts';
+import type { Listing, PageOptions } from '../listing.ts';
 import { type WriteRequest, query } from '../request.ts';
 import type { Answer, ConfirmedWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
 import type { Rollout, RolloutControl, RolloutPreview } from '../../contract/schemas/rollouts.ts';
+import { Resource } from './resource.ts';
 
 /** Names a change request. A receipt or an item of a list will do. */
 export interface RequestName {
@@ -41,28 +41,12 @@ function pathOf({ namespace, number }: RequestName): string {
 }
 
 /** Methods of `/change-requests`. All of them throw `ConfmanError`. */
-export class ChangeRequests {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class ChangeRequests extends Resource {
   /** Lists the requests that the caller may see, newest first. */
   list(options: ListRequestsOptions = {}): Listing<RequestSummary, RequestList> {
     const { namespace, prefix, state, waitingFor, limit } = options;
     const path = `${namespace === undefined ? '/api/v1' : namespacePath(namespace)}/change-requests`;
-    return new Listing(
-      (cursor) =>
-        this.#exchange.call({
-          kind: 'read',
-          method: 'GET',
-          path: path + query({ prefix, state, waitingFor, limit, cursor }),
-          options,
-          expects: 'nextCursor',
-        }),
-      options.cursor,
-    );
+    return this.listing((cursor) => path + query({ prefix, state, waitingFor, limit, cursor }), { options });
   }
 
   /** With `iteration`, the changes are those of an earlier iteration that was reviewed or rolled out. */
@@ -70,13 +54,7 @@ export class ChangeRequests {
     request: RequestName,
     { iteration, ...options }: ReadOptions & { readonly iteration?: number | undefined } = {},
   ): Promise<Answer<ChangeRequest>> {
-    return this.#exchange.call({
-      kind: 'read',
-      method: 'GET',
-      path: pathOf(request) + query({ iteration }),
-      options,
-      expects: 'iteration',
-    });
+    return this.read(pathOf(request) + query({ iteration }), { options, expects: 'iteration' });
   }
 
   async create(namespace: string, body: NewChangeRequest, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
@@ -99,13 +77,13 @@ export class ChangeRequests {
 
   /** Returns the plan in force, how many readers would take part in a rollout, and the namespace's latest one. */
   async previewRollout(namespace: string, options: ReadOptions = {}): Promise<Answer<RolloutPreview>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: `${namespacePath(namespace)}/rollout`, options, expects: 'instances' });
+    return this.read(`${namespacePath(namespace)}/rollout`, { options, expects: 'instances' });
   }
 
   /** Returns the latest rollout of a request, with a page of its instances. `publish` with `rollout` starts one. */
   async rollout(request: RequestName, { limit, cursor, ...options }: ReadOptions & PageOptions = {}): Promise<Answer<Rollout>> {
     const path = `${pathOf(request)}/rollout${query({ limit, cursor })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'instances' });
+    return this.read(path, { options, expects: 'instances' });
   }
 
   /** Pauses, resumes, advances or rolls back. */
@@ -161,6 +139,6 @@ export class ChangeRequests {
   }
 
   async #post(path: string, body: unknown, options: WriteOptions, changes?: WriteRequest['changes']): Promise<Answer<RequestReceipt>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'iteration', repeatable: 'key', changes });
+    return this.write('POST', path, { body, options, expects: 'iteration', repeatable: 'key', changes });
   }
 }

@@ -1,5 +1,5 @@
 import { query } from '../request.ts';
-import { Listing, type PageOptions } from '../listing.ts';
+import type { Listing, PageOptions } from '../listing.ts';
 import type {
   ApiKey,
   ApiKeyList,
@@ -20,43 +20,29 @@ import type {
   TransferLeaderAnswer,
 } from '../../contract/schemas/cluster.ts';
 import type { ReplicaJournal } from '../../contract/schemas/journal.ts';
-import type { Exchange } from '../exchange.ts';
 import type { Answer, CallOptions, ReadOptions, WriteOptions } from '../types.ts';
 import type { ActivateKeyRequest, EncryptionStatus, KeyActivated } from '../../contract/schemas/encryption.ts';
 import type { Redaction, RedactionRequest } from '../../contract/schemas/redaction.ts';
+import { Resource } from './resource.ts';
 
 /** A redaction reads every message of the cluster, so it gets the longest wait that a node allows. */
 const REDACTION_WAIT_MS = 30_000;
 
 /** Methods of `/cluster`. */
-export class Cluster {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class Cluster extends Resource {
   /** Returns the status of the whole cluster as the responding node sees it. */
   async status(options: ReadOptions = {}): Promise<Answer<ClusterStatus>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster', options, expects: 'nodes' });
+    return this.read('/api/v1/cluster', { options, expects: 'nodes' });
   }
 
   /** Returns the keys of each node, and the progress of rewrites, purges and scrubs. */
   async encryption(options: ReadOptions = {}): Promise<Answer<EncryptionStatus>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster/encryption', options, expects: 'nodes' });
+    return this.read('/api/v1/cluster/encryption', { options, expects: 'nodes' });
   }
 
   /** Enables encryption, or rotates the key. Every member needs the key in its key file. */
   async activateKey(body: ActivateKeyRequest, options: WriteOptions = {}): Promise<Answer<KeyActivated>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'PUT',
-      path: '/api/v1/cluster/encryption',
-      body,
-      options,
-      expects: 'keyId',
-      repeatable: 'key',
-    });
+    return this.write('PUT', '/api/v1/cluster/encryption', { body, options, expects: 'keyId', repeatable: 'key' });
   }
 
   /** Erases a text from all messages, change requests, descriptions and audit events. This cannot be undone. */
@@ -71,7 +57,7 @@ export class Cluster {
 
   async #redact(flag: string, body: RedactionRequest, callOptions: WriteOptions): Promise<Answer<Redaction>> {
     const [path, options] = [`/api/v1/redactions?${flag}=true`, { ...callOptions, maxWaitMs: callOptions.maxWaitMs ?? REDACTION_WAIT_MS }];
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'dryRun', repeatable: 'always' });
+    return this.write('POST', path, { body, options, expects: 'dryRun', repeatable: 'always' });
   }
 
   /**
@@ -81,15 +67,12 @@ export class Cluster {
   async journal(group: string, options: ReadOptions & { readonly index?: number | undefined } = {}): Promise<Answer<ReplicaJournal>> {
     const { index, ...rest } = options;
     const path = `/api/v1/cluster/groups/${encodeURIComponent(group)}/journal${query({ index })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options: { session: false, ...rest }, expects: 'group' });
+    return this.read(path, { options: { session: false, ...rest }, expects: 'group' });
   }
 
   /** Transfers the leadership of a group to a voter. */
   async transferLeader(group: string, node: string, options: CallOptions = {}): Promise<Answer<TransferLeaderAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path: `/api/v1/cluster/groups/${encodeURIComponent(group)}/leader`,
+    return this.write('POST', `/api/v1/cluster/groups/${encodeURIComponent(group)}/leader`, {
       body: { node },
       options,
       expects: 'group',
@@ -99,29 +82,18 @@ export class Cluster {
 
   /** Adds a node as a learner, which becomes a voter when it has caught up. The node itself is started with `--join`. */
   async addMember(body: AddMemberRequest, options: CallOptions = {}): Promise<Answer<AddMemberAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path: '/api/v1/cluster/members',
-      body,
-      options,
-      expects: 'incarnation',
-      repeatable: 'always',
-    });
+    return this.write('POST', '/api/v1/cluster/members', { body, options, expects: 'incarnation', repeatable: 'always' });
   }
 
   /** Demotes a member to a read replica, or lets a read replica become a voter as soon as it has caught up. */
   async setMemberRole(id: string, role: MemberRole['role'], options: CallOptions = {}): Promise<Answer<MemberRole>> {
     const path = `/api/v1/cluster/members/${encodeURIComponent(id)}/role`;
-    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body: { role }, options, expects: 'role', repeatable: 'always' });
+    return this.write('PUT', path, { body: { role }, options, expects: 'role', repeatable: 'always' });
   }
 
   /** Removes a member permanently. Its process stops by itself. */
   async removeMember(id: string, options: CallOptions = {}): Promise<Answer<RemoveMemberAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'DELETE',
-      path: `/api/v1/cluster/members/${encodeURIComponent(id)}`,
+    return this.write('DELETE', `/api/v1/cluster/members/${encodeURIComponent(id)}`, {
       options,
       expects: 'incarnation',
       repeatable: 'never',
@@ -130,55 +102,24 @@ export class Cluster {
 }
 
 /** Methods of `/keys`, for administrators. */
-export class Keys {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class Keys extends Resource {
   list(options: ReadOptions & PageOptions = {}): Listing<ApiKey, ApiKeyList> {
     const { limit } = options;
-    return new Listing(
-      (cursor) =>
-        this.#exchange.call({
-          kind: 'read',
-          method: 'GET',
-          path: `/api/v1/keys${query({ limit, cursor })}`,
-          options,
-          expects: 'nextCursor',
-        }),
-      options.cursor,
-    );
+    return this.listing((cursor) => `/api/v1/keys${query({ limit, cursor })}`, { options });
   }
 
   /** Creates a key. Only this response contains the secret, which is null if the response is a replay. */
   async create(body: CreateKeyRequest, options: WriteOptions = {}): Promise<Answer<CreateKeyAnswer>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/keys', body, options, expects: 'role', repeatable: 'key' });
+    return this.write('POST', '/api/v1/keys', { body, options, expects: 'role', repeatable: 'key' });
   }
 
   /** Creates an administrator's key without signing in. `proof` shows that the caller knows the cluster secret. */
   async recover(body: RecoverKeyRequest, options: WriteOptions = {}): Promise<Answer<RecoverKeyAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path: '/api/v1/keys/recover',
-      body,
-      options,
-      expects: 'role',
-      repeatable: 'key',
-    });
+    return this.write('POST', '/api/v1/keys/recover', { body, options, expects: 'role', repeatable: 'key' });
   }
 
   async revoke(id: string, options: WriteOptions = {}): Promise<Answer<RevokeKeyAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'DELETE',
-      path: `/api/v1/keys/${encodeURIComponent(id)}`,
-      options,
-      expects: 'version',
-      repeatable: 'key',
-    });
+    return this.write('DELETE', `/api/v1/keys/${encodeURIComponent(id)}`, { options, expects: 'version', repeatable: 'key' });
   }
 }
 
@@ -186,32 +127,12 @@ export class Keys {
  * Methods of `/lab`: fault injection, if the nodes were started with it. They affect the node that responds, which the option `node` can
  * name.
  */
-export class Lab {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class Lab extends Resource {
   async state(options: ReadOptions = {}): Promise<Answer<LabState>> {
-    return this.#exchange.call({
-      kind: 'read',
-      method: 'GET',
-      path: '/api/v1/lab',
-      options: { session: false, ...options },
-      expects: 'holdApply',
-    });
+    return this.read('/api/v1/lab', { options: { session: false, ...options }, expects: 'holdApply' });
   }
 
   async set(change: LabRequest, options: CallOptions = {}): Promise<Answer<LabState>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path: '/api/v1/lab',
-      body: change,
-      options,
-      expects: 'holdApply',
-      repeatable: 'always',
-    });
+    return this.write('POST', '/api/v1/lab', { body: change, options, expects: 'holdApply', repeatable: 'always' });
   }
 }

@@ -1,5 +1,5 @@
 import { entryPath, namespacePath } from '../../contract/api-paths.ts';
-import { Listing, type PageOptions } from '../listing.ts';
+import type { Listing, PageOptions } from '../listing.ts';
 import { query } from '../request.ts';
 import type {
   BatchAnswer,
@@ -16,10 +16,10 @@ import type {
   Revision,
   WriteAnswer,
 } from '../../contract/schemas/entries.ts';
-import type { Exchange } from '../exchange.ts';
 import type { PlainValueOptions, TypedValueOptions } from '../typed-value.ts';
 import type { Answer, ConditionalWriteOptions, ConfirmedWriteOptions, ReadOptions } from '../types.ts';
 import type { PurgeDryRun, PurgeRequest, Purged } from '../../contract/schemas/encryption.ts';
+import { Resource } from './resource.ts';
 
 export interface ListEntriesOptions extends ReadOptions, PageOptions {
   /** Only keys that start with this text. */
@@ -34,44 +34,23 @@ export interface ListEntriesOptions extends ReadOptions, PageOptions {
 export type FullEntry = Entry & { readonly value: string };
 
 /** Methods of `/namespaces/{namespace}/config`. All of them throw `ConfmanError`. */
-export class Config {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class Config extends Resource {
   list(namespace: string, options: ListEntriesOptions = {}): Listing<Entry, EntryList> {
     const { prefix, values, at, limit } = options;
-    return new Listing(
-      (cursor) =>
-        this.#exchange.call({
-          kind: 'read',
-          method: 'GET',
-          path: `${namespacePath(namespace)}/config${query({ prefix, values, at, limit, cursor })}`,
-          options,
-          expects: 'nextCursor',
-          cacheable: options.restricted === undefined,
-        }),
-      options.cursor,
-    );
+    return this.listing((cursor) => `${namespacePath(namespace)}/config${query({ prefix, values, at, limit, cursor })}`, {
+      options,
+      cacheable: options.restricted === undefined,
+    });
   }
 
   async get(namespace: string, key: string, options: ReadOptions = {}): Promise<Answer<FullEntry>> {
-    return this.#exchange.call({
-      kind: 'read',
-      method: 'GET',
-      path: entryPath(namespace, key),
-      options,
-      expects: 'revision',
-      cacheable: options.restricted === undefined,
-    });
+    return this.read(entryPath(namespace, key), { options, expects: 'revision', cacheable: options.restricted === undefined });
   }
 
   /** Returns the entry, or null in `data` if it is still at `version` (conditional GET). */
   async getIfChanged(namespace: string, key: string, version: string, options: ReadOptions = {}): Promise<Answer<FullEntry | null>> {
     const headers = { 'if-none-match': `"${version}"` };
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: entryPath(namespace, key), headers, options, expects: 'revision' });
+    return this.read(entryPath(namespace, key), { headers, options, expects: 'revision' });
   }
 
   /**
@@ -79,13 +58,7 @@ export class Config {
    * retained.
    */
   async getRevision(namespace: string, key: string, revision: number, options: ReadOptions = {}): Promise<Answer<Revision>> {
-    return this.#exchange.call({
-      kind: 'read',
-      method: 'GET',
-      path: `${entryPath(namespace, key)}${query({ revision })}`,
-      options,
-      expects: 'revision',
-    });
+    return this.read(`${entryPath(namespace, key)}${query({ revision })}`, { options, expects: 'revision' });
   }
 
   /**
@@ -101,10 +74,7 @@ export class Config {
   }
 
   async put(namespace: string, key: string, body: PutEntryRequest, options: ConditionalWriteOptions = {}): Promise<Answer<WriteAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'PUT',
-      path: entryPath(namespace, key),
+    return this.write('PUT', entryPath(namespace, key), {
       body,
       options,
       expects: 'revision',
@@ -120,22 +90,11 @@ export class Config {
     body: PutEntryRequest,
     options: ConditionalWriteOptions = {},
   ): Promise<Answer<DryRunAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'PUT',
-      path: `${entryPath(namespace, key)}?dryRun=true`,
-      body,
-      options,
-      expects: 'dryRun',
-      repeatable: 'always',
-    });
+    return this.write('PUT', `${entryPath(namespace, key)}?dryRun=true`, { body, options, expects: 'dryRun', repeatable: 'always' });
   }
 
   async delete(namespace: string, key: string, options: ConditionalWriteOptions = {}): Promise<Answer<DeleteEntryAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'DELETE',
-      path: entryPath(namespace, key),
+    return this.write('DELETE', entryPath(namespace, key), {
       options,
       expects: 'revision',
       repeatable: 'key',
@@ -146,17 +105,7 @@ export class Config {
   /** Lists the retained revisions of a key, newest first. */
   history(namespace: string, key: string, options: ReadOptions & PageOptions = {}): Listing<Revision, History> {
     const { limit } = options;
-    return new Listing(
-      (cursor) =>
-        this.#exchange.call({
-          kind: 'read',
-          method: 'GET',
-          path: `${entryPath(namespace, key)}/history${query({ limit, cursor })}`,
-          options,
-          expects: 'nextCursor',
-        }),
-      options.cursor,
-    );
+    return this.listing((cursor) => `${entryPath(namespace, key)}/history${query({ limit, cursor })}`, { options });
   }
 
   /** Lists the keys that are deleted now, each by the revision that deleted it. Works for a deleted namespace too. */
@@ -165,25 +114,12 @@ export class Config {
     options: ReadOptions & PageOptions & { readonly prefix?: string | undefined } = {},
   ): Listing<Revision, DeletedList> {
     const { prefix, limit } = options;
-    return new Listing(
-      (cursor) =>
-        this.#exchange.call({
-          kind: 'read',
-          method: 'GET',
-          path: `${namespacePath(namespace)}/deleted${query({ prefix, limit, cursor })}`,
-          options,
-          expects: 'nextCursor',
-        }),
-      options.cursor,
-    );
+    return this.listing((cursor) => `${namespacePath(namespace)}/deleted${query({ prefix, limit, cursor })}`, { options });
   }
 
   /** Writes the value of an old revision as a new one. Restores a deleted key too. */
   async restore(namespace: string, key: string, body: RestoreRequest, options: ConditionalWriteOptions = {}): Promise<Answer<WriteAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path: `${entryPath(namespace, key)}/restore`,
+    return this.write('POST', `${entryPath(namespace, key)}/restore`, {
       body,
       options,
       expects: 'revision',
@@ -200,22 +136,13 @@ export class Config {
     { confirm, ...options }: ConfirmedWriteOptions = {},
   ): Promise<Answer<Purged>> {
     const path = `${entryPath(namespace, key)}/purge${query({ confirm })}`;
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path,
-      body,
-      options,
-      expects: 'revisions',
-      repeatable: 'key',
-      changes: { namespace, keys: [key] },
-    });
+    return this.write('POST', path, { body, options, expects: 'revisions', repeatable: 'key', changes: { namespace, keys: [key] } });
   }
 
   /** Returns what `purge` would erase. */
   async dryRunPurge(namespace: string, key: string, body: PurgeRequest, options: ConfirmedWriteOptions = {}): Promise<Answer<PurgeDryRun>> {
     const path = `${entryPath(namespace, key)}/purge?dryRun=true`;
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'dryRun', repeatable: 'always' });
+    return this.write('POST', path, { body, options, expects: 'dryRun', repeatable: 'always' });
   }
 
   /** Throws what `batch` would throw, but changes nothing. */
@@ -225,15 +152,12 @@ export class Config {
     { confirm, ...options }: ConfirmedWriteOptions = {},
   ): Promise<Answer<BatchDryRun>> {
     const path = `${namespacePath(namespace)}/batch${query({ confirm, dryRun: true })}`;
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'dryRun', repeatable: 'always' });
+    return this.write('POST', path, { body, options, expects: 'dryRun', repeatable: 'always' });
   }
 
   /** Applies all operations or none: at most 128 operations and 4 MiB. */
   async batch(namespace: string, body: BatchRequest, { confirm, ...options }: ConfirmedWriteOptions = {}): Promise<Answer<BatchAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path: `${namespacePath(namespace)}/batch${query({ confirm })}`,
+    return this.write('POST', `${namespacePath(namespace)}/batch${query({ confirm })}`, {
       body,
       options,
       expects: 'changes',

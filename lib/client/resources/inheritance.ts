@@ -1,9 +1,9 @@
 import { namespacePath } from '../../contract/api-paths.ts';
 import type { InheritedList } from '../../contract/schemas/entries.ts';
 import type { Reach } from '../../contract/schemas/inheritance.ts';
-import type { Exchange } from '../exchange.ts';
 import { query } from '../request.ts';
 import type { Answer, ReadOptions } from '../types.ts';
+import { Resource } from './resource.ts';
 
 export interface InheritedOptions extends ReadOptions {
   readonly key?: string | undefined;
@@ -14,17 +14,11 @@ export interface InheritedOptions extends ReadOptions {
 }
 
 /** Methods for values that namespaces inherit. Links are fields of policies. */
-export class Inheritance {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class Inheritance extends Resource {
   /** Lists the entries that a namespace inherits, including those that it overrides. Their `namespace` is their origin. */
   async list(namespace: string, { key, prefix, values, layers, ...options }: InheritedOptions = {}): Promise<Answer<InheritedList>> {
     const path = `${namespacePath(namespace)}/inherited${query({ key, prefix, values, layers })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'nextCursor' });
+    return this.read(path, { options, expects: 'nextCursor' });
   }
 
   /** Returns the consumers that a change of some keys in a source reaches; by default, of all its keys. */
@@ -33,6 +27,6 @@ export class Inheritance {
     { keys, ...options }: ReadOptions & { readonly keys?: readonly string[] | undefined } = {},
   ): Promise<Answer<Reach>> {
     const path = `${namespacePath(namespace)}/reach`;
-    return this.#exchange.call({ kind: 'read', method: 'POST', path, body: { keys }, options, expects: 'consumers' });
+    return this.read(path, { method: 'POST', body: { keys }, options, expects: 'consumers' });
   }
 }

@@ -1,10 +1,10 @@
 import { namespacePath } from '../../contract/api-paths.ts';
-import { Listing, type PageOptions } from '../listing.ts';
+import type { Listing, PageOptions } from '../listing.ts';
 import { query } from '../request.ts';
 import type { Comparison } from '../../contract/schemas/compare.ts';
 import type { DeleteNamespaceAnswer, Namespace, NamespaceList, PutNamespaceRequest } from '../../contract/schemas/entries.ts';
-import type { Exchange } from '../exchange.ts';
 import type { Answer, ConfirmedWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
+import { Resource } from './resource.ts';
 
 export interface CompareOptions extends ReadOptions, PageOptions {
   readonly only?: 'differences' | undefined;
@@ -19,38 +19,14 @@ export interface CompareOptions extends ReadOptions, PageOptions {
 }
 
 /** Methods of `/namespaces`. All of them throw `ConfmanError`. */
-export class Namespaces {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class Namespaces extends Resource {
   list(options: ReadOptions & PageOptions & { readonly prefix?: string | undefined } = {}): Listing<Namespace, NamespaceList> {
     const { prefix, limit } = options;
-    return new Listing(
-      (cursor) =>
-        this.#exchange.call({
-          kind: 'read',
-          method: 'GET',
-          path: `/api/v1/namespaces${query({ prefix, limit, cursor })}`,
-          options,
-          expects: 'nextCursor',
-          cacheable: true,
-        }),
-      options.cursor,
-    );
+    return this.listing((cursor) => `/api/v1/namespaces${query({ prefix, limit, cursor })}`, { options, cacheable: true });
   }
 
   async get(namespace: string, options: ReadOptions = {}): Promise<Answer<Namespace>> {
-    return this.#exchange.call({
-      kind: 'read',
-      method: 'GET',
-      path: namespacePath(namespace),
-      options,
-      expects: 'entries',
-      cacheable: true,
-    });
+    return this.read(namespacePath(namespace), { options, expects: 'entries', cacheable: true });
   }
 
   /** Compares up to six namespaces key by key, and returns one page of rows. */
@@ -58,21 +34,12 @@ export class Namespaces {
     const { only, search, offset, previews, inherited, limit, cursor } = options;
     const fields = new URLSearchParams(query({ only, search, offset, previews, inherited, limit, cursor }));
     for (const namespace of namespaces) fields.append('namespace', namespace);
-    return this.#exchange.call({
-      kind: 'read',
-      method: 'GET',
-      path: `/api/v1/compare?${fields.toString()}`,
-      options,
-      expects: 'nextCursor',
-    });
+    return this.read(`/api/v1/compare?${fields.toString()}`, { options, expects: 'nextCursor' });
   }
 
   /** Creates a namespace, or changes the given properties of an existing one. */
   async put(namespace: string, body: PutNamespaceRequest = {}, options: WriteOptions = {}): Promise<Answer<Namespace>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'PUT',
-      path: namespacePath(namespace),
+    return this.write('PUT', namespacePath(namespace), {
       body,
       options,
       expects: 'entries',
@@ -83,10 +50,7 @@ export class Namespaces {
 
   /** Deletes a namespace and its entries. Their history and audit events are kept. */
   async delete(namespace: string, { confirm, ...options }: ConfirmedWriteOptions = {}): Promise<Answer<DeleteNamespaceAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'DELETE',
-      path: `${namespacePath(namespace)}${query({ confirm })}`,
+    return this.write('DELETE', `${namespacePath(namespace)}${query({ confirm })}`, {
       options,
       expects: 'entriesDeleted',
       repeatable: 'key',

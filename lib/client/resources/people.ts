@@ -1,4 +1,4 @@
-import { Listing, type PageOptions } from '../listing.ts';
+import type { Listing, PageOptions } from '../listing.ts';
 import { query } from '../request.ts';
 import type { ApiKeyList, CreateKeyAnswer, CreateOwnKeyRequest, RevokeKeyAnswer } from '../../contract/schemas/access.ts';
 import type {
@@ -13,9 +13,9 @@ import type {
   TryAccessAnswer,
   TryAccessRequest,
 } from '../../contract/schemas/people.ts';
-import type { Exchange } from '../exchange.ts';
 import type { Answer, ConditionalWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
 import type { RemovedUser } from '../../contract/schemas/users.ts';
+import { Resource } from './resource.ts';
 
 /** Options of a change to an access rule; `ifMatch` names the revision of the rule. */
 export interface RuleOptions extends ConditionalWriteOptions {
@@ -24,25 +24,19 @@ export interface RuleOptions extends ConditionalWriteOptions {
 }
 
 /** Methods of `/access-rules`: rights of people and workloads that sign in with an account or a token. For administrators. */
-export class AccessRules {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class AccessRules extends Resource {
   async list(options: ReadOptions = {}): Promise<Answer<AccessRuleList>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/access-rules', options, expects: 'items' });
+    return this.read('/api/v1/access-rules', { options, expects: 'items' });
   }
 
   async get(name: string, options: ReadOptions = {}): Promise<Answer<AccessRuleDocument>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: rulePath(name), options, expects: 'revision' });
+    return this.read(rulePath(name), { options, expects: 'revision' });
   }
 
   /** Returns a page of the revisions of a rule, newest first. */
   async history(name: string, options: ReadOptions & PageOptions = {}): Promise<Answer<AccessRuleHistory>> {
     const path = `${rulePath(name)}/history${query({ limit: options.limit, cursor: options.cursor })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'nextCursor' });
+    return this.read(path, { options, expects: 'nextCursor' });
   }
 
   async put(name: string, body: PutAccessRuleRequest, options: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
@@ -52,7 +46,7 @@ export class AccessRules {
   /** Validates a change and says how it would widen access, without saving it. */
   async preview(name: string, body: PutAccessRuleRequest, { confirm, ...options }: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
     const path = `${rulePath(name)}${query({ dryRun: 'true', confirm: confirm === true ? 'true' : undefined })}`;
-    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body, options, expects: 'revision', repeatable: 'always' });
+    return this.write('PUT', path, { body, options, expects: 'revision', repeatable: 'always' });
   }
 
   async delete(name: string, options: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
@@ -61,15 +55,7 @@ export class AccessRules {
 
   /** Returns the rules that match some claims or a person, and the resulting rights. */
   async try(body: TryAccessRequest, options: WriteOptions = {}): Promise<Answer<TryAccessAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path: '/api/v1/access-rules/try',
-      body,
-      options,
-      expects: 'rules',
-      repeatable: 'always',
-    });
+    return this.write('POST', '/api/v1/access-rules/try', { body, options, expects: 'rules', repeatable: 'always' });
   }
 
   async #change(
@@ -79,7 +65,7 @@ export class AccessRules {
     { confirm, ...options }: RuleOptions,
   ): Promise<Answer<AccessRuleChange>> {
     const path = `${rulePath(name)}${query({ confirm: confirm === true ? 'true' : undefined })}`;
-    return this.#exchange.call({ kind: 'write', method, path, body, options, expects: 'revision', repeatable: 'key' });
+    return this.write(method, path, { body, options, expects: 'revision', repeatable: 'key' });
   }
 }
 
@@ -88,73 +74,36 @@ function rulePath(name: string): string {
 }
 
 /** Methods of `/people`: the people who have signed in with an account. For administrators. */
-export class People {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class People extends Resource {
   list(options: ReadOptions & PageOptions = {}): Listing<Person, PersonList> {
     const { limit } = options;
-    return new Listing(
-      (cursor) =>
-        this.#exchange.call({
-          kind: 'read',
-          method: 'GET',
-          path: `/api/v1/people${query({ limit, cursor })}`,
-          options,
-          expects: 'nextCursor',
-        }),
-      options.cursor,
-    );
+    return this.listing((cursor) => `/api/v1/people${query({ limit, cursor })}`, { options });
   }
 
   /** Ends the sessions of a user, revokes their tokens and deletes their stored claims. */
   async remove(id: string, options: WriteOptions = {}): Promise<Answer<RemovedUser>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'DELETE',
-      path: `/api/v1/people/${encodeURIComponent(id)}`,
-      options,
-      expects: 'remainingRules',
-      repeatable: 'key',
-    });
+    return this.write('DELETE', `/api/v1/people/${encodeURIComponent(id)}`, { options, expects: 'remainingRules', repeatable: 'key' });
   }
 
   async endSessions(id: string, options: WriteOptions = {}): Promise<Answer<EndSessionsAnswer>> {
     const path = `/api/v1/people/${encodeURIComponent(id)}/sessions`;
-    return this.#exchange.call({ kind: 'write', method: 'DELETE', path, options, expects: 'version', repeatable: 'key' });
+    return this.write('DELETE', path, { options, expects: 'version', repeatable: 'key' });
   }
 }
 
 /** Methods of `/session/keys`: keys that a signed-in person creates for themselves. */
-export class OwnKeys {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class OwnKeys extends Resource {
   async list(options: ReadOptions = {}): Promise<Answer<ApiKeyList>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/session/keys', options, expects: 'items' });
+    return this.read('/api/v1/session/keys', { options, expects: 'items' });
   }
 
   /** Creates a key. Only this response contains the secret, which is null if the response is a replay. */
   async create(body: CreateOwnKeyRequest, options: WriteOptions = {}): Promise<Answer<CreateKeyAnswer>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path: '/api/v1/session/keys',
-      body,
-      options,
-      expects: 'role',
-      repeatable: 'key',
-    });
+    return this.write('POST', '/api/v1/session/keys', { body, options, expects: 'role', repeatable: 'key' });
   }
 
   async revoke(id: string, options: WriteOptions = {}): Promise<Answer<RevokeKeyAnswer>> {
     const path = `/api/v1/session/keys/${encodeURIComponent(id)}`;
-    return this.#exchange.call({ kind: 'write', method: 'DELETE', path, options, expects: 'version', repeatable: 'key' });
+    return this.write('DELETE', path, { options, expects: 'version', repeatable: 'key' });
   }
 }

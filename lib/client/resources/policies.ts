@@ -7,10 +7,10 @@ import type {
   PutPolicyRequest,
   SchemaCheck,
 } from '../../contract/schemas/policies.ts';
-import type { Exchange } from '../exchange.ts';
 import { Listing, type PageOptions } from '../listing.ts';
 import { query } from '../request.ts';
 import type { Answer, ReadOptions, ConditionalWriteOptions } from '../types.ts';
+import { Resource } from './resource.ts';
 
 export interface PolicyWriteOptions extends ConditionalWriteOptions {
   /** Only validates the change, and reports its effect. */
@@ -29,36 +29,27 @@ function policyPath(path: string): string {
 }
 
 /** Methods of `/policies` and `/namespaces/{path}/policy`: settings that apply to a path and everything below it. */
-export class Policies {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class Policies extends Resource {
   /** Lists the policies that concern any namespace the caller may read. */
   async list(options: ReadOptions = {}): Promise<Answer<PolicyList>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/policies', options, expects: 'items', cacheable: true });
+    return this.read('/api/v1/policies', { options, expects: 'items', cacheable: true });
   }
 
   /** Lists the stored entries of a namespace that do not match their schemas. */
   mismatches(namespace: string, options: ReadOptions = {}): Listing<SchemaCheck['items'][number], SchemaCheck> {
     const path = `${namespacePath(namespace)}/schema-mismatches`;
-    return new Listing(
-      (cursor) => this.#exchange.call({ kind: 'read', method: 'GET', path: path + query({ cursor }), options, expects: 'nextCursor' }),
-      undefined,
-    );
+    return new Listing((cursor) => this.read(path + query({ cursor }), { options, expects: 'nextCursor' }), undefined);
   }
 
   /** Returns the policy of a path, and the settings in force there. */
   async get(path: string, options: ReadOptions = {}): Promise<Answer<PolicyAnswer>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: policyPath(path), options, expects: 'inForce', cacheable: true });
+    return this.read(policyPath(path), { options, expects: 'inForce', cacheable: true });
   }
 
   /** Returns a page of the revisions of a policy, newest first. The empty path stands for the cluster. */
   async history(path: string, options: ReadOptions & PageOptions = {}): Promise<Answer<PolicyHistory>> {
     const url = `${path === '' ? '/api/v1' : namespacePath(path)}/policy/history${query({ limit: options.limit, cursor: options.cursor })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: url, options, expects: 'nextCursor' });
+    return this.read(url, { options, expects: 'nextCursor' });
   }
 
   /** Replaces the policy of a path. `ifMatch` takes the revision that the policy must have. */
@@ -67,10 +58,7 @@ export class Policies {
     body: PutPolicyRequest,
     { dryRun, confirm, emergency, unlink, ...options }: PolicyWriteOptions = {},
   ): Promise<Answer<PolicyChange>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'PUT',
-      path: policyPath(path) + query({ dryRun, confirm, emergency, unlink }),
+    return this.write('PUT', policyPath(path) + query({ dryRun, confirm, emergency, unlink }), {
       body,
       options,
       expects: 'revision',
@@ -80,10 +68,7 @@ export class Policies {
 
   /** Deletes the policy of a path. Its history is kept. */
   async delete(path: string, { dryRun, confirm, emergency, unlink, ...options }: PolicyWriteOptions = {}): Promise<Answer<PolicyChange>> {
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'DELETE',
-      path: policyPath(path) + query({ dryRun, confirm, emergency, unlink }),
+    return this.write('DELETE', policyPath(path) + query({ dryRun, confirm, emergency, unlink }), {
       options,
       expects: 'revision',
       repeatable: 'always',

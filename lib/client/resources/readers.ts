@@ -1,29 +1,17 @@
 import { query } from '../request.ts';
 import type { ReaderList, ReportReaderAnswer, ReportReaderRequest } from '../../contract/schemas/readers.ts';
-import type { Exchange } from '../exchange.ts';
 import type { Answer, CallOptions, ReadOptions } from '../types.ts';
+import { Resource } from './resource.ts';
 
 /** The keys for which a report counts. */
 export type ReaderUsage = Pick<ReportReaderRequest, 'keys' | 'pinned' | 'fallback'>;
 
 /** Methods of `/readers`: the programs that follow a namespace, and the version that each has reached. */
-export class Readers {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class Readers extends Resource {
   /** Lists the readers of a namespace. With `key`, shows for each reader whether it has the present value of that entry. */
   async list(namespace: string, options: ReadOptions & { readonly key?: string | undefined } = {}): Promise<Answer<ReaderList>> {
     const { key, ...rest } = options;
-    return this.#exchange.call({
-      kind: 'read',
-      method: 'GET',
-      path: `/api/v1/readers${query({ namespace, key })}`,
-      options: rest,
-      expects: 'readers',
-    });
+    return this.read(`/api/v1/readers${query({ namespace, key })}`, { options: rest, expects: 'readers' });
   }
 
   /** Reports that this program uses the namespace as it was at `version`. */
@@ -33,14 +21,6 @@ export class Readers {
     { keys, pinned, fallback, ...options }: CallOptions & ReaderUsage = {},
   ): Promise<Answer<ReportReaderAnswer>> {
     const body = { namespace, version, keys, pinned, fallback };
-    return this.#exchange.call({
-      kind: 'write',
-      method: 'POST',
-      path: '/api/v1/readers',
-      body,
-      options,
-      expects: 'name',
-      repeatable: 'always',
-    });
+    return this.write('POST', '/api/v1/readers', { body, options, expects: 'name', repeatable: 'always' });
   }
 }

@@ -8,9 +8,9 @@ import type {
   ShardPlacement,
   ShardPlan,
 } from '../../contract/schemas/shards.ts';
-import type { Exchange } from '../exchange.ts';
 import { query } from '../request.ts';
 import type { Answer, ReadOptions, WriteOptions } from '../types.ts';
+import { Resource } from './resource.ts';
 
 /** Result of a change. With `plan: true`, nothing was changed, and the other fields say what the change would do. */
 export type ShardOutcome = ({ readonly plan: true } & ShardPlan) | ({ readonly plan: false } & ShardChange);
@@ -19,22 +19,16 @@ export interface ShardOptions extends WriteOptions {
   readonly dryRun?: boolean | undefined;
 }
 
-export class Shards {
-  readonly #exchange: Exchange;
-
-  constructor(exchange: Exchange) {
-    this.#exchange = exchange;
-  }
-
+export class Shards extends Resource {
   /** Returns the groups, prefix routes, partitions, and moves, finished ones included. */
   async registry(options: ReadOptions = {}): Promise<Answer<Registry>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster/registry', options, expects: 'epoch' });
+    return this.read('/api/v1/cluster/registry', { options, expects: 'epoch' });
   }
 
   /** Returns the group that stores a namespace, and the reason. */
   async placement(namespace: string, options: ReadOptions = {}): Promise<Answer<ShardPlacement>> {
     const path = `/api/v1/cluster/placement${query({ namespace })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'epoch' });
+    return this.read(path, { options, expects: 'epoch' });
   }
 
   async createGroup(body: CreateGroupRequest, options: ShardOptions = {}): Promise<Answer<ShardOutcome>> {
@@ -75,15 +69,11 @@ export class Shards {
     body: unknown,
     { dryRun = false, ...options }: ShardOptions,
   ): Promise<Answer<ShardOutcome>> {
-    const { data, meta } = await this.#exchange.call<ShardPlan | ShardChange>({
-      kind: 'write',
+    const { data, meta } = await this.write<ShardPlan | ShardChange>(
       method,
-      path: `/api/v1/cluster${path}${query({ dryRun: dryRun ? 'true' : undefined })}`,
-      body,
-      options,
-      expects: 'epoch',
-      repeatable: 'key',
-    });
+      `/api/v1/cluster${path}${query({ dryRun: dryRun ? 'true' : undefined })}`,
+      { body, options, expects: 'epoch', repeatable: 'key' },
+    );
     return { data: 'dryRun' in data ? { plan: true, ...data } : { plan: false, ...data }, meta };
   }
 }
