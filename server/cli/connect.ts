@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
+import { parseObject } from '../../lib/client/errors.ts';
 import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
 import { followAuthorities } from '../../lib/client/node/certificate-authorities.ts';
 import { tokenReader } from '../../lib/client/node/token-file.ts';
@@ -194,20 +195,11 @@ async function report(notice: Notice, io: Io, kind: CommandKind): Promise<void> 
 
 /** Returns the endpoints of the cluster that `confman up` has started in the current directory. */
 function localEndpoints(cwd: string): readonly string[] {
-  const text = readFileIfAny(join(cwd, '.confman', 'cluster.json'));
-  if (text === null) return [localEndpoint];
-  try {
-    const content: unknown = JSON.parse(text);
-    const nodes: unknown = typeof content === 'object' && content !== null && 'nodes' in content ? content.nodes : null;
-    const urls = Array.isArray(nodes)
-      ? nodes.flatMap((node: unknown) =>
-          typeof node === 'object' && node !== null && 'url' in node && typeof node.url === 'string' ? [node.url] : [],
-        )
-      : [];
-    return urls.length > 0 ? urls : [localEndpoint];
-  } catch {
-    return [localEndpoint];
-  }
+  const { nodes } = parseObject(readFileIfAny(join(cwd, '.confman', 'cluster.json')) ?? '') ?? {};
+  const urls = Array.isArray(nodes)
+    ? nodes.flatMap((node: { readonly url?: unknown } | null) => (typeof node?.url === 'string' ? [node.url] : []))
+    : [];
+  return urls.length > 0 ? urls : [localEndpoint];
 }
 
 /** Returns the development key of the local cluster, which is only ever sent to this machine. */

@@ -5,6 +5,7 @@
 import { closeSync, openSync, rmSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
+import { parseObject } from '../../lib/client/errors.ts';
 import { makeDirectory } from '../../lib/client/node/make-directory.ts';
 import { readFileIfAny, replaceFile } from '../../lib/client/node/atomic-file.ts';
 import { Session, type SessionState } from '../../lib/client/session.ts';
@@ -137,10 +138,10 @@ export class StateFile {
     try {
       const text = this.#path === null ? null : readFileIfAny(this.#path);
       if (text === null) return EMPTY_STATE;
-      const content: unknown = JSON.parse(text);
+      const content = parseObject(text) ?? {};
       // A later format may contain rules that this version does not know. Writing over the file would lose them.
-      const format = formatOf(content);
-      if (format > 1) {
+      const { format } = content;
+      if (typeof format === 'number' && format > 1) {
         throw new CommandError(
           `${this.#path} has format ${format}, this version of confman knows 1: use the newer version, or remove the file to start over`,
         );
@@ -192,21 +193,8 @@ function splitByCluster(seenState: SessionState): ReadonlyMap<string, SessionSta
   return parts;
 }
 
-/** Returns the format number of the content; 0 if the content is not from this program. */
-function formatOf(content: unknown): number {
-  const format = typeof content === 'object' && content !== null && 'format' in content ? content.format : 0;
-  return typeof format === 'number' ? format : 0;
-}
-
-function isStateDocument(content: unknown): content is StateDocument {
-  return (
-    typeof content === 'object' &&
-    content !== null &&
-    'format' in content &&
-    content.format === 1 &&
-    'clusters' in content &&
-    'endpoints' in content
-  );
+function isStateDocument(content: object): content is StateDocument {
+  return 'format' in content && content.format === 1 && 'clusters' in content && 'endpoints' in content;
 }
 
 /** Restores a stored session. If it cannot be read, returns an empty one. */

@@ -1,4 +1,5 @@
 /** Waits until nodes are ready. */
+import { parseObject } from '../../../../../lib/client/errors.ts';
 import { type NodeFetch, httpFetch } from '../../../../../lib/client/node/http-fetch.ts';
 import { linkedSignal } from '../../../../../lib/kernel/on-abort.ts';
 import { CommandError, EXIT } from '../../../exit.ts';
@@ -110,16 +111,11 @@ async function fetchReadiness(http: NodeFetch, url: string, signal: AbortSignal)
 }
 
 function failingChecks(body: string): string {
-  try {
-    const content: unknown = JSON.parse(body);
-    const checks: unknown = typeof content === 'object' && content !== null && 'checks' in content ? content.checks : null;
-    const failing = Array.isArray(checks)
-      ? checks.flatMap((check: unknown) => (isFailing(check) ? [`${check.name}: ${check.detail}`] : []))
-      : [];
-    return failing.length === 0 ? body.slice(0, 200) : failing.join('; ');
-  } catch {
-    return body.slice(0, 200);
-  }
+  const { checks } = parseObject(body) ?? {};
+  const failing = Array.isArray(checks)
+    ? checks.flatMap((check: unknown) => (isFailing(check) ? [`${check.name}: ${check.detail}`] : []))
+    : [];
+  return failing.length === 0 ? body.slice(0, 200) : failing.join('; ');
 }
 
 function isFailing(check: unknown): check is { readonly name: string; readonly detail: string } {
