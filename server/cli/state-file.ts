@@ -53,7 +53,7 @@ function clusterOf(history: string): string {
 }
 
 export class StateFile {
-  readonly #path: string | null;
+  readonly path: string | null;
   readonly #isUrgent: () => boolean;
 
   /**
@@ -61,12 +61,8 @@ export class StateFile {
    * @param isUrgent whether the command has to exit soon, even without saving
    */
   constructor(path: string | null, isUrgent: () => boolean) {
-    this.#path = path;
+    this.path = path;
     this.#isUrgent = isUrgent;
-  }
-
-  get path(): string | null {
-    return this.#path;
   }
 
   /** Returns the stored session of the clusters that responded last at these addresses. */
@@ -126,7 +122,7 @@ export class StateFile {
 
   /** Removes the stored state of the clusters at these addresses. */
   async clear(endpoints: readonly string[]): Promise<void> {
-    if (this.#path === null) return;
+    if (this.path === null) return;
     await this.#update((state) => {
       const cleared = new Set(endpoints.map((endpoint) => state.endpoints[endpoint]));
       return { ...state, clusters: Object.fromEntries(Object.entries(state.clusters).filter(([cluster]) => !cleared.has(cluster))) };
@@ -136,14 +132,14 @@ export class StateFile {
   /** A file that cannot be read counts as empty. Saving reports the error. */
   #read(): StateDocument {
     try {
-      const text = this.#path === null ? null : readFileIfAny(this.#path);
+      const text = this.path === null ? null : readFileIfAny(this.path);
       if (text === null) return EMPTY_STATE;
       const content = parseObject(text) ?? {};
       // A later format may contain rules that this version does not know. Writing over the file would lose them.
       const { format } = content;
       if (typeof format === 'number' && format > 1) {
         throw new CommandError(
-          `${this.#path} has format ${format}, this version of confman knows 1: use the newer version, or remove the file to start over`,
+          `${this.path} has format ${format}, this version of confman knows 1: use the newer version, or remove the file to start over`,
         );
       }
       return isStateDocument(content) ? content : EMPTY_STATE;
@@ -154,7 +150,7 @@ export class StateFile {
   }
 
   async #update(change: (state: StateDocument) => StateDocument): Promise<void> {
-    const path = this.#path;
+    const path = this.path;
     if (path === null) throw new CommandError('there is no home directory: set XDG_STATE_HOME to a writable directory');
     const lock = `${path}.lock`;
     makeDirectory(dirname(lock), 0o700);

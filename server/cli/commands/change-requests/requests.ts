@@ -58,9 +58,7 @@ async function send(
   const name = requestArguments(args);
   await withClient(run, async (connection) => {
     const { data } = await step(connection, await readRequest(connection, name));
-    await print(run.io, connection.output, data, () =>
-      resultText === null ? receiptText(run, data) : `${data.namespace} #${data.number}: ${resultText}\n`,
-    );
+    await print(run.io, connection.output, data, () => (resultText === null ? receiptText(run, data) : `${nameOf(data)}: ${resultText}\n`));
   });
 }
 
@@ -94,8 +92,7 @@ export function review(verdict: RequestReview['verdict']): Action {
       const iteration = iterationOf(run, request, verdict === 'approve');
       const response = await client.changeRequests.review(request, { iteration, verdict, text: textOption(run, 'message') }, write);
       const obstacle = verdict === 'approve' ? obstacleOf(request) : null;
-      if (obstacle !== null)
-        await run.io.stderr.write(`confman: warning: ${request.namespace} #${request.number} ${printable(obstacle)}\n`);
+      if (obstacle !== null) await run.io.stderr.write(`confman: warning: ${nameOf(request)} ${printable(obstacle)}\n`);
       return response;
     });
 }

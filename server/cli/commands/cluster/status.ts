@@ -31,8 +31,7 @@ export async function readStatusWithOptions({ flags }: Run, connection: Connecti
 const CHECK_EXIT = { healthy: EXIT.ok, degraded: EXIT.other, unavailable: EXIT.unavailable } as const;
 
 export async function status(run: Run): Promise<number> {
-  let exitCode: number = EXIT.ok;
-  await withClient(run, async (connection) => {
+  return withClient(run, async (connection) => {
     const data = await readStatusWithOptions(run, connection);
     const restarts = data.cluster.verdict === 'unavailable' ? undefined : await restartsOf(connection);
     const lines = restartLines(restarts, true);
@@ -42,9 +41,8 @@ export async function status(run: Run): Promise<number> {
       { ...data, restarts },
       () => describe(data) + (lines.length === 0 ? '' : `\n${linesText(lines)}`),
     );
-    if (flagOption(run, 'check')) exitCode = CHECK_EXIT[data.cluster.verdict];
+    return flagOption(run, 'check') ? CHECK_EXIT[data.cluster.verdict] : EXIT.ok;
   });
-  return exitCode;
 }
 
 export async function groups(run: Run): Promise<undefined> {

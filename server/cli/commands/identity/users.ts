@@ -11,8 +11,6 @@ import { grantsText } from './access.ts';
 import { revokeOption, handleLeftovers } from './leftovers.ts';
 import { withClient } from '../../with-client.ts';
 
-type Output = Parameters<typeof print>[1];
-
 const listOf = (run: Run, name: string): string[] | undefined =>
   textOption(run, name)
     ?.split(',')
@@ -26,7 +24,7 @@ async function requireConsent(run: Run, prompt: string): Promise<void> {
   if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, prompt))) throw new CommandError('nothing was changed');
 }
 
-async function printInvitation({ io }: Run, output: Output, invitation: Invitation): Promise<void> {
+async function printInvitation({ io }: Run, output: Connection['output'], invitation: Invitation): Promise<void> {
   const { url, username } = invitation;
   if (url === null)
     throw new CommandError(

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isWithin } from '../../../../lib/contract/hierarchy.ts';
-import { flagOption, namespaceArgument, refuseOptions, textOption } from '../../arguments.ts';
+import { flagOption, namespaceArgument, refuseOptions, textOption, namespaceOption } from '../../arguments.ts';
 import { EXIT, UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';
 import { Progress } from '../../progress.ts';
@@ -30,9 +30,8 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
   const force = flagOption(run, 'force');
   if (!force && existsSync(root) && readdirSync(root).length > 0)
     throw new UsageError(`${directory} is not empty: name a new folder, or use --force`);
-  const [namespace, prefix] = [textOption(run, 'namespace'), textOption(run, 'prefix')].map((text) =>
-    text === undefined ? undefined : namespaceArgument(text),
-  );
+  const namespace = namespaceOption(run, 'namespace') ?? undefined;
+  const prefix = namespaceOption(run, 'prefix') ?? undefined;
   if (namespace !== undefined && prefix !== undefined) throw new UsageError('--namespace and --prefix cannot be used together');
   return withClient(run, async (connection) => {
     const namespaces = await findNamespaces(connection, namespace, prefix);

@@ -11,20 +11,9 @@ interface CompletionSet {
 /** Prints a completion script for the commands of this build. */
 export function completion(program: Command): (run: Run, args: readonly string[]) => Promise<undefined> {
   return async ({ io }, [shell]) => {
-    const sets = completionSetsOf(program, []);
-    switch (shell) {
-      case 'bash':
-        await io.stdout.write(bashScript(sets));
-        return undefined;
-      case 'zsh':
-        await io.stdout.write(zshScript(sets));
-        return undefined;
-      case 'fish':
-        await io.stdout.write(fishScript(sets));
-        return undefined;
-      default:
-        throw new UsageError('the shell is bash, zsh or fish');
-    }
+    if (shell !== 'bash' && shell !== 'zsh' && shell !== 'fish') throw new UsageError('the shell is bash, zsh or fish');
+    const scriptOf = { bash: bashScript, zsh: zshScript, fish: fishScript }[shell];
+    await io.stdout.write(scriptOf(completionSetsOf(program, [])));
   };
 }
 

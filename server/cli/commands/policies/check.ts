@@ -55,12 +55,9 @@ export async function check(run: Run, [pathText]: readonly string[]): Promise<un
   await withClient(run, async (connection) => {
     const policyOf = await readPolicies(connection.client, connection.read);
     const namespaces = recursive ? await namespacesBelow(connection, path) : [path];
-    const results = new Map<string, CheckResult>();
-    await mapConcurrently(namespaces, NAMESPACES_AT_ONCE, async (namespace) => {
-      results.set(namespace, await checkNamespace(connection, namespace, policyOf));
-    });
-    const items = namespaces.flatMap((namespace) => results.get(namespace)?.items ?? []);
-    const total = (name: 'checked' | 'skipped'): number => [...results.values()].reduce((sum, one) => sum + one[name], 0);
+    const results = await mapConcurrently(namespaces, NAMESPACES_AT_ONCE, async (one) => checkNamespace(connection, one, policyOf));
+    const items = results.flatMap((result) => result.items);
+    const total = (name: 'checked' | 'skipped'): number => results.reduce((sum, one) => sum + one[name], 0);
     const [checked, skipped] = [total('checked'), total('skipped')];
     if (skipped > 0) await run.io.stderr.write(`confman: restricted values not checked, for lack of the reveal permission: ${skipped}\n`);
     const rows = items.flatMap(({ namespace, key, errors, requiredBy }) => [

@@ -1,11 +1,10 @@
 import type { Webhook, WebhookChange, WebhookDelivery } from '../../../../lib/contract/schemas/webhooks.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { readValueFile, textOption } from '../../arguments.ts';
+import type { Connection } from '../../connect.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { withClient } from '../../with-client.ts';
-
-type Connection = Parameters<Parameters<typeof withClient>[1]>[0];
 
 const resultText = ({ ok, status, error }: WebhookDelivery): string => `${ok ? 'delivered' : 'failed'}: ${error ?? `HTTP ${status}`}`;
 

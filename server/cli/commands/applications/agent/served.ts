@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { type ConfmanError, isConfmanError } from '../../../../../lib/client/errors.ts';
 import type { FullEntry } from '../../../../../lib/client/resources/config.ts';
+import { publishedOf } from '../../../../../lib/client/switch.ts';
 import { includesVersion } from '../../../../../lib/client/view/freshness.ts';
 import { ID_SEPARATOR, completeUpTo } from '../../../../../lib/client/view/merge.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
@@ -42,8 +43,6 @@ interface Table {
   /** Hash of the keys, types and values. */
   readonly digest: string;
 }
-
-const publishedOf = (snapshot: Snapshot): Snapshot => snapshot.rollout?.published ?? snapshot;
 
 /** Whether a snapshot has a candidate that the view has dropped. A rollback changes no published entry, so only this shows it. */
 function isWithdrawn({ rollout }: Snapshot, view: View): boolean {

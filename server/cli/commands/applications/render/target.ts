@@ -1,5 +1,5 @@
 /** Parses and renders targets, which have the form `TEMPLATE:FILE[:COMMAND]`. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { must } from '../../../../../lib/kernel/assert.ts';
 import { UsageError } from '../../../exit.ts';
@@ -61,10 +61,7 @@ export function renderTargets(targets: readonly Target[], settings: Settings): R
     isPrinted = true;
     return '';
   });
-  const checksum = createHash('sha256')
-    .update(JSON.stringify(filesWithoutChecksum.map(({ text }) => text)))
-    .digest('hex')
-    .slice(0, 16);
+  const checksum = hash('sha256', JSON.stringify(filesWithoutChecksum.map(({ text }) => text))).slice(0, 16);
   return { files: (isPrinted as boolean) ? render(() => checksum) : filesWithoutChecksum, keys: [...keys], checksum };
 }
 

@@ -1,7 +1,7 @@
 /** Waits until nodes are ready. */
 import { parseObject } from '../../../../../lib/client/errors.ts';
 import { type NodeFetch, httpFetch } from '../../../../../lib/client/node/http-fetch.ts';
-import { linkedSignal } from '../../../../../lib/kernel/on-abort.ts';
+import { linkedSignal, onAbort } from '../../../../../lib/kernel/on-abort.ts';
 import { CommandError, EXIT } from '../../../exit.ts';
 import { type Child, describeExit } from './child.ts';
 
@@ -37,14 +37,10 @@ export async function waitUntilReady(
   const http = httpFetch();
   const stop = new AbortController();
   const timers = [setTimeout(() => stop.abort('time'), firstMsMax)];
-  const onInterrupt = (): void => {
-    stop.abort('interrupt');
-  };
   const onReady = (): void => {
     if (othersMsMax !== null) timers.push(setTimeout(() => stop.abort('enough'), othersMsMax));
   };
-  interrupted.addEventListener('abort', onInterrupt);
-  if (interrupted.aborted) onInterrupt();
+  const stopListening = onAbort(interrupted, () => stop.abort('interrupt'));
   try {
     const unready = await Promise.all(
       children.map(async (child) => Promise.race([pollUntilReady(http, child, stop.signal, onReady), failOnExit(child)])),
@@ -53,7 +49,7 @@ export async function waitUntilReady(
   } finally {
     stop.abort('done');
     for (const timer of timers) clearTimeout(timer);
-    interrupted.removeEventListener('abort', onInterrupt);
+    stopListening();
     await http.close();
   }
 }
