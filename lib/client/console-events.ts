@@ -3,8 +3,7 @@
  * resume.
  */
 import { pauseBefore } from './backoff.ts';
-import { startDeadline } from './deadline.ts';
-import { pause } from './environment.ts';
+import { startDeadline, pauseWithin } from './deadline.ts';
 import { ConfmanError } from './errors.ts';
 import { query } from './request.ts';
 import { readEvents } from './sse.ts';
@@ -61,11 +60,7 @@ export async function* consoleEvents(exchange: Exchange, options: EventsOptions)
       }
       const retryInMs = pauseBefore(failures++, exchange.retry, error.retryAfterMs, () => exchange.environment.random());
       yield { type: 'disconnected', retryInMs, error };
-      try {
-        await pause(exchange.environment, retryInMs, lifetime.signal);
-      } catch (cause) {
-        throw lifetime.error(cause);
-      }
+      await pauseWithin(exchange.environment, retryInMs, lifetime);
     }
   } finally {
     lifetime.close();

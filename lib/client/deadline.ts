@@ -1,7 +1,7 @@
 /** Joins the caller's signal and the time limit of a call into one signal. */
 import { ConfmanError } from './errors.ts';
 import { onAbort } from '../kernel/on-abort.ts';
-import type { Environment } from './environment.ts';
+import { type Environment, pause } from './environment.ts';
 import { latencyText } from '../kernel/duration-text.ts';
 
 export interface Deadline {
@@ -37,4 +37,11 @@ export function startDeadline(environment: Environment, timeoutMs: number, calle
       release?.();
     },
   };
+}
+
+/** Resolves after `ms`, or rejects with the error of the deadline when that ends first. */
+export function pauseWithin(environment: Environment, ms: number, deadline: Deadline): Promise<void> {
+  return pause(environment, ms, deadline.signal).catch((cause: unknown) => {
+    throw deadline.error(cause);
+  });
 }

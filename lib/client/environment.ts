@@ -46,6 +46,6 @@ export function pause(environment: Environment, ms: number, signal: AbortSignal)
   });
 }
 
-function abortError(signal: AbortSignal): Error {
+export function abortError(signal: AbortSignal): Error {
   return signal.reason instanceof Error ? signal.reason : new Error('aborted', { cause: signal.reason });
 }

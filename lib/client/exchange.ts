@@ -6,10 +6,10 @@ import { keepHistory, formatToken, parseToken } from '../contract/token.ts';
 import { withNamesInQuery } from '../contract/api-paths.ts';
 import { HISTORY_PROBLEMS } from '../contract/problem-types.ts';
 import { blamesEndpoint, defaultRetry, mayRetry, pauseBefore } from './backoff.ts';
-import { type Deadline, startDeadline } from './deadline.ts';
+import { type Deadline, startDeadline, pauseWithin } from './deadline.ts';
 import { checkedEndpoints, checkedKey } from './checked-options.ts';
 import { Endpoints } from './endpoints.ts';
-import { type Environment, pause, systemEnvironment } from './environment.ts';
+import { type Environment, systemEnvironment } from './environment.ts';
 import { ConfmanError } from './errors.ts';
 import { explainDropped, explainsLess, withNoLeader } from './explain-failure.ts';
 import { type Attempt, type HttpDependencies, type OpenStream, type RawResponse, attemptOnce, openStream } from './http.ts';
@@ -263,9 +263,7 @@ export class Exchange {
         // If the next attempt could not succeed in time, the call fails now.
         if (delayMs + (request.kind === 'write' && error.problem !== null ? RETRY_MS_MIN : 0) >= deadline.remainingMs()) throw reason;
         this.notify({ type: 'retry', endpoint: attempt.endpoint, attempt: number, delayMs, code: error.code });
-        await pause(this.environment, delayMs, deadline.signal).catch((cause: unknown) => {
-          throw deadline.error(cause);
-        });
+        await pauseWithin(this.environment, delayMs, deadline);
       }
     }
   }

@@ -2,8 +2,7 @@
 import { HISTORY_PROBLEMS } from '../contract/problem-types.ts';
 import { type Token, TokenError, formatToken, mergeTokens, parseToken } from '../contract/token.ts';
 import { pauseBefore } from './backoff.ts';
-import { type Deadline, startDeadline } from './deadline.ts';
-import { pause } from './environment.ts';
+import { type Deadline, startDeadline, pauseWithin } from './deadline.ts';
 import { ConfmanError, staleReplicaError } from './errors.ts';
 import { parseReplicas } from './meta.ts';
 import { query } from './request.ts';
@@ -112,19 +111,11 @@ async function* watchWithRetries(exchange: Exchange, options: LiveOptions, isLiv
           code: error.code,
           message: error.message,
         });
-        await pauseOrThrow(exchange, delayMs, lifetime);
+        await pauseWithin(exchange.environment, delayMs, lifetime);
       }
     }
   } finally {
     lifetime.close();
-  }
-}
-
-async function pauseOrThrow(exchange: Exchange, delayMs: number, lifetime: Deadline): Promise<void> {
-  try {
-    await pause(exchange.environment, delayMs, lifetime.signal);
-  } catch (cause) {
-    throw lifetime.error(cause);
   }
 }
 

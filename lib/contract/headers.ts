@@ -13,14 +13,12 @@ export const HEADERS = {
   replica: 'X-Confman-Replica',
   retryAfterMs: 'X-Confman-Retry-After-Ms',
   clock: 'X-Confman-Clock',
-  clockStatus: 'X-Confman-Clock-Status',
   keysAtRisk: 'X-Confman-Keys-At-Risk',
   warning: 'X-Confman-Warning',
   apiKey: 'X-Api-Key',
   idempotencyKey: 'Idempotency-Key',
   idempotentReplayed: 'Idempotent-Replayed',
   requestId: 'X-Request-Id',
-  correlationId: 'X-Correlation-Id',
 } as const;
 
 /** Proxies refuse responses with more than 4 KiB of headers. */

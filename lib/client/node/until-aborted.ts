@@ -1,5 +1,6 @@
 /** Aborts a request that has no connection yet. The HTTP clients of Node.js react to a signal only once a request has a connection. */
 import { onAbort } from '../../kernel/on-abort.ts';
+import { abortError } from '../environment.ts';
 
 /**
  * Resolves as `pending` does, or rejects as soon as the signal aborts.
@@ -9,24 +10,15 @@ import { onAbort } from '../../kernel/on-abort.ts';
 export async function untilAborted<T>(signal: AbortSignal, pending: Promise<T>, dispose: (value: T) => void): Promise<T> {
   let release = (): void => undefined;
   const aborted = new Promise<never>((_, reject) => {
-    release = onAbort(signal, () =>
-      reject(signal.reason instanceof Error ? signal.reason : new Error('aborted', { cause: signal.reason })),
-    );
+    release = onAbort(signal, () => reject(abortError(signal)));
   });
   try {
     return await Promise.race([pending, aborted]);
   } catch (error) {
-    void discard(pending, dispose);
+    // If `pending` fails after the abort, there is nothing to release.
+    pending.then(dispose).catch(() => undefined);
     throw error;
   } finally {
     release();
-  }
-}
-
-async function discard<T>(pending: Promise<T>, dispose: (value: T) => void): Promise<void> {
-  try {
-    dispose(await pending);
-  } catch {
-    // If `pending` fails after the abort, there is nothing to release.
   }
 }
