@@ -1,8 +1,9 @@
 /** Reads the JSON or YAML output of other systems' command lines and APIs. */
+import { jsonValue } from '../json-entries.ts';
 import { plainViolation } from '../plain-violation.ts';
 import { decodeText } from '../decode-text.ts';
 import { isViolation } from '../violation.ts';
-import { formatJson, jsonMembers } from '../format-json.ts';
+import { jsonMembers } from '../format-json.ts';
 import { yamlTexts } from '../yaml-entries.ts';
 import { type FoundSettings, type FoundSetting, type Remark, SourceError } from './types.ts';
 
@@ -105,21 +106,16 @@ export function readVault(text: string, secret: string): FoundSettings {
   // Version 2 of the engine wraps the secret together with its metadata.
   if (inner !== null && metadata?.startsWith('{') === true) data = inner;
   if (data === null || data === 'null') throw new SourceError('this version of the secret is deleted: it holds nothing');
-  const settings = (jsonMembers(data) ?? []).map(({ name, value }): FoundSetting => {
+  const settings = (jsonMembers(data) ?? []).map(({ name, value: source }): FoundSetting => {
     const path = secret === '' ? name : `${secret}/${name}`;
-    if (value.startsWith('"')) return { at: path, path, value: JSON.parse(value) as string, type: null };
-    return { at: path, path, value: formatJson(value)?.trimEnd() ?? value, type: typeOfJson(value) };
+    const { value, type } = jsonValue(source);
+    return { at: path, path, value, type: type === 'text' ? null : type };
   });
   return { settings, skipped: [], refused: [] };
 }
 
 function memberOf(text: string | null, memberName: string): string | null {
   return text === null ? null : (jsonMembers(text)?.find(({ name }) => name === memberName)?.value ?? null);
-}
-
-function typeOfJson(source: string): 'json' | 'number' | 'boolean' {
-  if (source === 'true' || source === 'false') return 'boolean';
-  return /^[-\d]/.test(source) ? 'number' : 'json';
 }
 
 /** Whether the content is the output of `kubectl get configmap NAME -o yaml`, for a Secret or a list of them too. */
