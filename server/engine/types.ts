@@ -204,8 +204,6 @@ export interface Engine {
   groups(): readonly string[];
   /** Whether the cluster can have only the main group. */
   readonly hasOneGroup: boolean;
-  /** Calls `listener` whenever `groups()` has changed, until the returned function is called. */
-  onGroups(listener: () => void): () => void;
   view(group: string): GroupView;
   /** Returns the cluster id and the lineages in this replica's state; null before the cluster is formed or joined. */
   identity(group: string): StateIdentity | null;

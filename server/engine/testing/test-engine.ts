@@ -238,10 +238,6 @@ export class TestEngine implements Engine {
     return this.#replica(group).reader.termAt(index);
   }
 
-  onGroups(): () => void {
-    return () => undefined;
-  }
-
   onCommonApplied(group: string, listener: () => void): () => void {
     return this.onApplied(group, () => listener());
   }

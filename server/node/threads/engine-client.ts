@@ -59,7 +59,6 @@ export class EngineClient implements Engine {
   readonly #port: MessagePort;
   readonly #scans: ScanClient;
   readonly #groups: OpenGroups;
-  readonly #groupListeners = new Set<() => void>();
   readonly #pending = new NumberMap<PendingRequest>();
   #nodes: readonly NodeAddress[] = [];
   #nextId = 1;
@@ -97,11 +96,9 @@ export class EngineClient implements Engine {
       case 'common-applied':
         return this.#groups.notifyCommonApplied(message.group);
       case 'opened':
-        if (this.#groups.addOrReplace(message.opened)) this.#notifyGroupListeners();
-        return;
+        return this.#groups.addOrReplace(message.opened);
       case 'closed':
-        this.#groups.remove(message.group);
-        return this.#notifyGroupListeners();
+        return this.#groups.remove(message.group);
       case 'nodes':
         this.#nodes = message.nodes;
         return;
@@ -138,19 +135,10 @@ export class EngineClient implements Engine {
     this.#out.send({ type: 'relay-answer', id, answer: response });
   }
 
-  #notifyGroupListeners(): void {
-    for (const listener of this.#groupListeners) listener();
-  }
-
   // ------------------------------------------------------------------------------------------------------- views
 
   groups(): readonly string[] {
     return this.#groups.names();
-  }
-
-  onGroups(listener: () => void): () => void {
-    this.#groupListeners.add(listener);
-    return () => void this.#groupListeners.delete(listener);
   }
 
   view(group: string): GroupView {

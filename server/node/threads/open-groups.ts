@@ -55,12 +55,8 @@ export class OpenGroups {
 
   // ------------------------------------------------------------------------------------------------------- opening and closing
 
-  /**
-   * Adds a group, or replaces its state.
-   *
-   * @returns whether the group is new here
-   */
-  addOrReplace(opened: GroupOpened): boolean {
+  /** Adds a group, or replaces its state. */
+  addOrReplace(opened: GroupOpened): void {
     const before = this.#groups.get(opened.group);
     before?.reader?.close();
     this.#groups.set(opened.group, {
@@ -70,7 +66,6 @@ export class OpenGroups {
     });
     this.#bySlot.set(opened.slot, opened.group);
     this.wake(opened.slot);
-    return before === undefined;
   }
 
   /** Ends all waits for a group that was removed from this node. */
