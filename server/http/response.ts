@@ -5,15 +5,7 @@ import type { ReadResult, WriteResult } from '../services/call.ts';
 import type { EventStream } from '../services/streams/stream-event.ts';
 
 /** Position of a write in the log, with its clock value. */
-export interface WriteFacts {
-  readonly group: string;
-  readonly position: { readonly term: number; readonly index: number };
-  readonly also?: ReadFacts['also'];
-  readonly replayed: boolean;
-  readonly clock: string | null;
-  readonly clockIgnored: boolean;
-  readonly warnings?: readonly string[] | undefined;
-}
+export type WriteFacts = Omit<WriteResult<unknown>, 'data'>;
 
 export type Body =
   | { readonly kind: 'text'; readonly text: string | Buffer; readonly contentType: string; readonly bytes?: number }
@@ -57,14 +49,7 @@ export function writeResponse(
   status = 200,
   headers: Readonly<Record<string, string>> | null = null,
 ): RouteResponse {
-  const { group, position, also, replayed, clock, clockIgnored, warnings } = result;
-  return {
-    status,
-    body: jsonBody(result.data),
-    headers,
-    read: null,
-    wrote: { group, position, also, replayed, clock, clockIgnored, warnings },
-  };
+  return { status, body: jsonBody(result.data), headers, read: null, wrote: result };
 }
 
 /** Response that depends on no group's state. */

@@ -1,7 +1,7 @@
 import { EngineClient } from '../node/threads/engine-client.ts';
 import { ScanClient } from '../node/threads/scan.ts';
 import { SqliteStateReader } from '../state/sqlite-state-reader.ts';
-import type { ClientPorts } from './threads.ts';
+import type { ClientPorts } from './thread-messages.ts';
 import { Keyring } from '../libraries/encryption/keyring.ts';
 
 /** Creates the engine client of the calling thread. */

@@ -11,7 +11,7 @@ import { offeredKey, showFirstKey } from './first-key.ts';
 import { nodeLogger } from './logger.ts';
 import { connectionsWithin, openFilesMax } from './open-files.ts';
 import type { CheckedSettings } from './settings-check.ts';
-import { NodeThreads } from './threads.ts';
+import { NodeThreads, type NodeEvents } from './threads.ts';
 import type { Keyring } from '../libraries/encryption/keyring.ts';
 
 /** Time that a stopping node allows for handing over leadership and for ending requests. */
@@ -38,16 +38,6 @@ function rootDirectory(): string {
 export function programVersion(): string {
   const { version } = JSON.parse(readFileSync(join(rootDirectory(), 'package.json'), 'utf8')) as { readonly version: string };
   return version;
-}
-
-/** Events of a node. `onRemoved` and `onBeginAnew` may happen before it runs. */
-export interface NodeEvents {
-  /** The node is no longer a member of its cluster. It must be stopped, and the process must end. */
-  readonly onRemoved: (reason: string) => void;
-  /** The node's state is no longer valid. The node must be stopped, and started again on the same data directory. */
-  readonly onBeginAnew: (reason: string) => void;
-  /** The node cannot continue. The process must end at once and without cleaning up (rules D5, D6). */
-  readonly onFatal: (message: string) => void;
 }
 
 /** Starts a node. Resolves when its public port listens; the cluster may still be forming. */

@@ -41,17 +41,12 @@ export type FromConsensus =
   | { readonly type: 'stopped' };
 
 /** Data with which the web thread is started. Its ports must also be in `transferList`. */
-export interface WebThreadData {
+export interface WebThreadData extends ClientPorts {
   readonly root: string;
   readonly socketPath: string;
   readonly settings: NodeSettings;
   readonly sessionSecret: string;
   readonly version: string;
-  readonly enginePort: MessagePort;
-  readonly scanPort: MessagePort;
-  readonly init: EngineClientInit;
-  /** Shared memory of the node's keyring. */
-  readonly keys: SharedArrayBuffer;
 }
 
 export type FromWeb = { readonly type: 'listening' } | { readonly type: 'failed'; readonly message: string };
@@ -61,4 +56,13 @@ export interface ReaderThreadData {
   /** The data directory. */
   readonly dir: string;
   readonly reserveBytes: number;
+}
+
+/** Ports with which another thread becomes an engine client. */
+export interface ClientPorts {
+  readonly enginePort: MessagePort;
+  readonly scanPort: MessagePort;
+  readonly init: EngineClientInit;
+  /** Shared memory of the node's keyring. */
+  readonly keys: SharedArrayBuffer;
 }

@@ -6,11 +6,11 @@ import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { EngineClientInit } from '../node/threads/protocol.ts';
 // Threads inherit the driver that is loaded when they start. Without one, each would choose its own.
 import '../libraries/sqlite/driver.ts';
-import type { ConsensusThreadData, ReaderThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
+import type { ConsensusThreadData, ReaderThreadData, FromConsensus, ToConsensus, ClientPorts } from './thread-messages.ts';
 import type { Keyring } from '../libraries/encryption/keyring.ts';
 import { readKeyFile } from '../libraries/encryption/key-file.ts';
 
-export interface ThreadsOptions {
+export interface ThreadsOptions extends NodeEvents {
   readonly settings: NodeSettings;
   /**
    * The keyring outlives a restart within the process, because it may hold the last copy of a key. If it is empty, the key file is loaded.
@@ -20,21 +20,16 @@ export interface ThreadsOptions {
   readonly seedKeyHash: string;
   readonly version: string;
   readonly onLog: (message: Extract<FromConsensus, { type: 'log' }>) => void;
-  /** The node was removed from its cluster, possibly before it was started. It must stop. */
-  readonly onRemoved: (reason: string) => void;
-  /** The state of the node is no longer valid. Everything that remembers it must stop, and the node must start again. */
-  readonly onBeginAnew: (reason: string) => void;
-  /** The node cannot continue. The process must end at once. */
-  readonly onFatal: (message: string) => void;
 }
 
-/** Ports with which another thread becomes an engine client. */
-export interface ClientPorts {
-  readonly enginePort: MessagePort;
-  readonly scanPort: MessagePort;
-  readonly init: EngineClientInit;
-  /** Shared memory of the node's keyring. */
-  readonly keys: SharedArrayBuffer;
+/** Events of a node. `onRemoved` and `onBeginAnew` may happen before it runs. */
+export interface NodeEvents {
+  /** The node is no longer a member of its cluster. It must be stopped, and the process must end. */
+  readonly onRemoved: (reason: string) => void;
+  /** The node's state is no longer valid. The node must be stopped, and started again on the same data directory. */
+  readonly onBeginAnew: (reason: string) => void;
+  /** The node cannot continue. The process must end at once and without cleaning up (rules D5, D6). */
+  readonly onFatal: (message: string) => void;
 }
 
 const scriptUrl = (name: string): URL => new URL(`./${name}.mjs`, import.meta.url);

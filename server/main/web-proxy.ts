@@ -8,8 +8,7 @@ import { Worker } from 'node:worker_threads';
 import { backoffMs } from '../../lib/kernel/backoff.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { REMOTE_HEADER } from './handle.ts';
-import type { ClientPorts } from './threads.ts';
-import type { FromWeb, WebThreadData } from './thread-messages.ts';
+import type { ClientPorts, FromWeb, WebThreadData } from './thread-messages.ts';
 
 export interface WebProxyOptions {
   readonly root: string;

@@ -26,11 +26,7 @@ export interface AuditFilter {
   readonly toMs: number | null;
 }
 
-interface EventSortKey {
-  readonly hlc: string;
-  readonly index: number;
-  readonly ordinal: number;
-}
+type EventSortKey = NonNullable<QueryResult<'audit'>['next']>;
 
 type AuditRow = QueryResult<'audit'>['rows'][number];
 
@@ -49,21 +45,13 @@ function isSortKey(value: unknown): value is EventSortKey {
   );
 }
 
-function toEvent({ index: _index, ordinal: _ordinal, ...event }: AuditRow): AuditEvent {
+function toEvent({ row: { index: _index, ordinal: _ordinal, ...event } }: { readonly row: AuditRow }): AuditEvent {
   return event;
 }
 
 function authorise(call: Call, { namespace }: AuditFilter): void {
   if (namespace === null) requireRight(call.principal, 'read');
   else requireNamespace(call.principal, 'read', namespace);
-}
-
-function auditQuery(
-  call: Call,
-  filter: AuditFilter,
-  page: { readonly before: EventSortKey | null; readonly asOf: number | null; readonly rowsMax: number },
-): Query<'audit'> {
-  return { type: 'audit', scope: call.principal.scope, ...filter, ...page };
 }
 
 /** Orders events from newest to oldest: by clock value, then by group, then by their order in its log. */
@@ -94,7 +82,8 @@ function queryGroups(
   const queryOf = (group: string, rows: number): Query<'audit'> | null => {
     const position = cursor?.positions.get(group);
     if (cursor !== null && position === undefined) return null;
-    return auditQuery(call, filter, { before: position?.at ?? null, asOf: position?.asOf ?? null, rowsMax: rows });
+    const page = { before: position?.at ?? null, asOf: position?.asOf ?? null, rowsMax: rows };
+    return { type: 'audit', scope: call.principal.scope, ...filter, ...page };
   };
   const archiveQueryOf = (group: string, rows: number): Query<'audit'> | null => {
     const query = queryOf(group, rows);
@@ -129,10 +118,7 @@ export async function listAudit(
   const oldestTimes = parts.flatMap(({ data }) => (data.oldestKeptMs === null ? [] : [data.oldestKeptMs]));
   const nextCursor = encodeGroupCursor(services, listKey, cursor, parts, next);
   const oldestKept = oldestTimes.length === 0 ? null : timeOf(Math.min(...oldestTimes));
-  const items = await disambiguateActors(
-    services.engine,
-    rows.map(({ row }) => toEvent(row)),
-  );
+  const items = await disambiguateActors(services.engine, rows.map(toEvent));
   return { ...mergeReadFacts(parts), data: { items, nextCursor, oldestKept } };
 }
 
@@ -146,10 +132,7 @@ export async function exportAudit(services: Services, call: Call, filter: AuditF
     let cursor: GroupCursor<EventSortKey> | null = null;
     for (let { page }: Page = firstPage; ; { page } = await queryGroups(services, nextPageCall, filter, cursor, EXPORT_PAGE_ROWS)) {
       const { rows, next } = page;
-      yield* await disambiguateActors(
-        services.engine,
-        rows.map(({ row }) => toEvent(row)),
-      );
+      yield* await disambiguateActors(services.engine, rows.map(toEvent));
       if (next.size === 0) return;
       const positions = [...next].map(([group, at]) => [group, { at, asOf: asOf.get(group) ?? 0, owned: 0 }] as const);
       cursor = { asOf: [], positions: new Map(positions) };

@@ -1,6 +1,6 @@
 /** Reads and lists change requests. */
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
-import type { RequestState, StepKind } from '../../../lib/contract/change-requests.ts';
+import type { StepKind } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { QueryResult, Query, RequestSortKey, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
@@ -19,6 +19,7 @@ import { Approvals, isApprover } from './approvals.ts';
 import { type RequestName, notFound } from './errors.ts';
 import { summaryOf, toActor } from './summary.ts';
 import { checkSchemas } from './validate.ts';
+import type { RequestsQuery } from '../../../lib/contract/schemas/queries.ts';
 
 /** Rows that a list reads from each group at a time, and how often it does so for one page. */
 const [SCAN_ROWS, SCANS_MAX] = [200, 25];
@@ -174,13 +175,9 @@ export async function scanRequests(services: Services, call: Call, query: Query<
   return { parts, rows: rows.slice(0, query.rowsMax), more: rows.length > query.rowsMax || parts.some(({ data }) => data.more) };
 }
 
-export interface ListInput {
+export interface ListInput extends RequestsQuery {
   readonly namespace: string | null;
   readonly prefix?: string;
-  readonly state: RequestState | null;
-  readonly waitingFor: 'me' | null;
-  readonly limit: number;
-  readonly cursor: string | null;
 }
 
 export async function listRequests(services: Services, call: Call, input: ListInput): Promise<ReadResult<RequestList>> {

@@ -17,13 +17,6 @@ export const compareRoutes = [
     query: CompareQuery,
     queryLists: ['namespace'],
     responses: { 200: { description: 'A page of keys, and how many there are of each state', schema: Comparison } },
-    handle: async ({ api, call, query }) =>
-      readResponse(
-        await compareNamespaces(api.services, call, {
-          ...query,
-          namespaces: query.namespace,
-          onlyDifferences: query.only === 'differences',
-        }),
-      ),
+    handle: async ({ api, call, query }) => readResponse(await compareNamespaces(api.services, call, query)),
   }),
 ];

@@ -6,9 +6,9 @@ import { resolveLayers } from '../../../lib/contract/inheritance.ts';
 import { isMarked } from '../../../lib/contract/secrets.ts';
 import { isOwnKey } from '../../../lib/contract/policy.ts';
 import { missingKeys } from '../../../lib/contract/required.ts';
-import type { ComparedCell, ComparedRow, Comparison } from '../../../lib/contract/schemas/compare.ts';
+import type { ComparedCell, ComparedRow, Comparison, CompareQuery } from '../../../lib/contract/schemas/compare.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import type { FingerprintRow, RevisionRow } from '../../state/types.ts';
+import type { FingerprintRow, RevisionRow, QueryResult } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -26,20 +26,6 @@ const PAGE_BYTES = 32 * 1024 * 1024;
 const ENTRIES_MAX = 100_000;
 /** Shortest value that counts as renamed if another key has it. Shorter values can be equal by chance. */
 const RENAMED_LENGTH_MIN = 16;
-
-export interface CompareInput {
-  readonly namespaces: readonly string[];
-  readonly onlyDifferences: boolean;
-  readonly prefix: string;
-  readonly search: string;
-  readonly previews: boolean;
-  /** Whether an inherited value counts in place of a missing entry. */
-  readonly inherited?: boolean | undefined;
-  readonly offset: number;
-  readonly limit: number;
-  /** Last key of the previous page. */
-  readonly cursor: string | null;
-}
 
 type Fingerprint = FingerprintRow & { readonly namespace: string; readonly group: string };
 type InheritedFingerprint = Fingerprint & { readonly secret: boolean | undefined };
@@ -62,15 +48,14 @@ interface Side {
   readonly lacks: ReadonlySet<string>;
 }
 
-async function readFingerprints(services: Services, call: Call, namespace: string, input: CompareInput): Promise<ReadResult<Layer>> {
+async function readFingerprints(services: Services, call: Call, namespace: string, input: CompareQuery): Promise<ReadResult<Layer>> {
   const { prefix, previews } = input;
   const fingerprints: Fingerprint[] = [];
   let asOf: number | null = null;
   for (;;) {
     const after = fingerprints.at(-1)?.key ?? null;
     const query = { type: 'prints', namespace, prefix, previews, after, asOf, rowsMax: PAGE_ROWS, bytesMax: PAGE_BYTES } as const;
-    const read: ReadResult<{ rows: readonly FingerprintRow[]; more: boolean; asOfGone: boolean; namespaceExists: boolean }> =
-      await services.reads.scan(namespace, query, call);
+    const read: ReadResult<QueryResult<'prints'>> = await services.reads.scan(namespace, query, call);
     const { rows, more, asOfGone, namespaceExists } = read.data;
     if (after === null && !namespaceExists)
       throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
@@ -84,9 +69,9 @@ async function readFingerprints(services: Services, call: Call, namespace: strin
 }
 
 /** @returns the sources if they count, and the namespace last */
-async function layersOf(services: Services, call: Call, namespace: string, input: CompareInput): Promise<ReadResult<readonly Layer[]>> {
+async function layersOf(services: Services, call: Call, namespace: string, input: CompareQuery): Promise<ReadResult<readonly Layer[]>> {
   const read = async (layerCall: Call, layer: string): Promise<ReadResult<Layer>> => readFingerprints(services, layerCall, layer, input);
-  const isResolving = (): boolean => input.inherited === true && services.rules.sources(namespace).length > 0;
+  const isResolving = (): boolean => input.inherited && services.rules.sources(namespace).length > 0;
   const ownLayer = isResolving() ? null : await read(call, namespace);
   if (ownLayer !== null && !isResolving()) return { ...ownLayer, data: [ownLayer.data] };
   const layers = await readWithLinks(services, call, namespace, async (sources) =>
@@ -95,7 +80,7 @@ async function layersOf(services: Services, call: Call, namespace: string, input
   return { ...layers, data: layers.data.map(({ data }) => data) };
 }
 
-async function sideOf(services: Services, call: Call, namespace: string, input: CompareInput): Promise<Side> {
+async function sideOf(services: Services, call: Call, namespace: string, input: CompareQuery): Promise<Side> {
   const { rules } = services;
   const read = await layersOf(services, call, namespace, input);
   const layers = read.data.map((layer) => layer.rows());
@@ -110,7 +95,7 @@ async function sideOf(services: Services, call: Call, namespace: string, input: 
     if (keys === undefined) keysOf.set(print, [key]);
     else keys.push(key);
   }
-  const inheritedKeys = input.inherited === true ? inherited.keys() : await keysIn(services, call, rules.sources(namespace));
+  const inheritedKeys = input.inherited ? inherited.keys() : await keysIn(services, call, rules.sources(namespace));
   const lacks = missingKeys(namespace, rules.policyOf, [...entries.keys(), ...inheritedKeys]).map(({ value }) => value);
   return { read, entries, inherited, keysOf, lacks: new Set(lacks.filter((key) => key.startsWith(input.prefix))) };
 }
@@ -189,8 +174,8 @@ function newestOfGroups(sides: readonly Side[]): readonly ReadResult<unknown>[] 
   return [...reads.values()];
 }
 
-export async function compareNamespaces(services: Services, call: Call, input: CompareInput): Promise<ReadResult<Comparison>> {
-  const { namespaces, onlyDifferences, offset, limit, cursor } = input;
+export async function compareNamespaces(services: Services, call: Call, input: CompareQuery): Promise<ReadResult<Comparison>> {
+  const { namespace: namespaces, only, offset, limit, cursor } = input;
   const search = input.search.toLowerCase();
   for (const namespace of namespaces) requireNamespace(call.principal, 'read', namespace);
   const duplicate = namespaces.find((namespace, at) => namespaces.indexOf(namespace) !== at);
@@ -208,7 +193,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
     const own = policies.some((policy) => isOwnKey(policy, key));
     const category = own && state === 'different' ? 'own' : state;
     counts[category] = (counts[category] ?? 0) + 1;
-    if ((onlyDifferences && state === 'same') || !key.toLowerCase().includes(search)) continue;
+    if ((only === 'differences' && state === 'same') || !key.toLowerCase().includes(search)) continue;
     total += 1;
     if (total > offset && pageRows.length <= limit && isAfterCursor(key)) pageRows.push({ key, state, own });
   }

@@ -7,13 +7,9 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toRevision } from '../../services/rows.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
+import type { EntryName } from '../../../lib/contract/paths.ts';
 
 export type EntryRead = ReadResult<EntryRow>;
-
-interface EntryName {
-  readonly namespace: string;
-  readonly key: string;
-}
 
 /** Returns the entry itself if that is possible without waiting, and a promise otherwise. */
 export function getEntry(services: Services, call: Call, { namespace, key }: EntryName): EntryRead | Promise<EntryRead> {

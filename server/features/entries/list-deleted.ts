@@ -6,13 +6,9 @@ import { decodeCursor, encodeCursor, isText, withCursorVersion, requireSameLog }
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toRevision } from '../../services/rows.ts';
+import type { PrefixQuery } from '../../../lib/contract/schemas/queries.ts';
 
-export interface ListDeletedInput {
-  readonly namespace: string;
-  readonly prefix: string;
-  readonly limit: number;
-  readonly cursor: string | null;
-}
+export type ListDeletedInput = PrefixQuery & { readonly namespace: string };
 
 export async function listDeleted(services: Services, call: Call, input: ListDeletedInput): Promise<ReadResult<DeletedList>> {
   const { namespace, prefix, limit } = input;

@@ -7,13 +7,11 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import type { QueryResult, EntryRow } from '../../state/types.ts';
 import { historyExpired, resolvePointInTime } from '../../services/lists/point-in-time.ts';
+import type { PrefixQuery } from '../../../lib/contract/schemas/queries.ts';
 
-export interface ListEntriesInput {
+export interface ListEntriesInput extends PrefixQuery {
   readonly namespace: string;
-  readonly prefix: string;
   readonly values: boolean;
-  readonly limit: number;
-  readonly cursor: string | null;
   /** Version or time at which the entries are to be listed; null for now. */
   readonly at?: string | null | undefined;
 }

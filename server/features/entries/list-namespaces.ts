@@ -11,11 +11,12 @@ import { fanOutPage } from '../../services/lists/fan-out-page.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { toNamespace } from '../../services/rows.ts';
+import type { PrefixQuery } from '../../../lib/contract/schemas/queries.ts';
 
 export async function listNamespaces(
   services: Services,
   call: Call,
-  { prefix, limit, cursor: cursorText }: { readonly prefix: string; readonly limit: number; readonly cursor: string | null },
+  { prefix, limit, cursor: cursorText }: PrefixQuery,
 ): Promise<ReadResult<NamespaceList>> {
   requireRight(call.principal, 'read');
   const { engine } = services;

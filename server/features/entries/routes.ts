@@ -269,11 +269,6 @@ export const entryRoutes = [
     description: 'Finds text in the keys and values of all readable namespaces.',
     query: queries.SearchQuery,
     responses: { 200: { description: 'A page of entries; one that is empty may still have a next', schema: entries.SearchPage } },
-    handle: async ({ api, call, query }) => {
-      const { in: fields, ...input } = query;
-      return readResponse(
-        await searchEntries(api.services, call, { ...input, inKey: fields.includes('key'), inValue: fields.includes('value') }),
-      );
-    },
+    handle: async ({ api, call, query }) => readResponse(await searchEntries(api.services, call, query)),
   }),
 ];

@@ -13,28 +13,14 @@ import { toEntry } from '../../services/rows.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { MergedPage, MergeOrder } from '../../services/lists/merge-pages.ts';
 import { scanValues } from './scan-values.ts';
+import type { SearchQuery } from '../../../lib/contract/schemas/queries.ts';
+import type { EntryName } from '../../../lib/contract/paths.ts';
 
 /** The cursor of a search in encrypted values ends with its progress. */
 const PROGRESS = /\.(\d{1,15})\.(\d{1,15})$/;
 const NAMESPACES_PER_READ = 200;
 
-export interface SearchInput {
-  /** Text that a key has to begin with. */
-  readonly prefix: string;
-  readonly search: string;
-  readonly inKey: boolean;
-  readonly inValue: boolean;
-  readonly values: boolean;
-  readonly limit: number;
-  readonly cursor: string | null;
-}
-
-interface Position {
-  readonly namespace: string;
-  readonly key: string;
-}
-
-function isPosition(value: unknown): value is Position {
+function isPosition(value: unknown): value is EntryName {
   return (
     typeof value === 'object' &&
     value !== null &&
@@ -46,14 +32,16 @@ function isPosition(value: unknown): value is Position {
 }
 
 /** Compares names by their UTF-8 bytes, the order in which SQLite keeps them. */
-function comparePositions(a: Position, _groupOfA: string, b: Position): number {
+function comparePositions(a: EntryName, _groupOfA: string, b: EntryName): number {
   if (a.namespace !== b.namespace) return a.namespace < b.namespace ? -1 : 1;
   return Buffer.compare(Buffer.from(a.key), Buffer.from(b.key));
 }
 
-export async function searchEntries(services: Services, call: Call, input: SearchInput): Promise<ReadResult<SearchPage>> {
+export async function searchEntries(services: Services, call: Call, input: SearchQuery): Promise<ReadResult<SearchPage>> {
   requireRight(call.principal, 'read');
-  const { prefix, search, inKey, inValue, values, limit } = input;
+  const { prefix, search, values, limit } = input;
+  const inKey = input.in.includes('key');
+  const inValue = input.in.includes('value');
   const { scope } = call.principal;
   const listKey = ['configs', prefix, search, inKey, inValue, values, scope];
   const cursor = input.cursor === null ? null : decodeGroupCursor(services, listKey, input.cursor.replace(PROGRESS, ''), isPosition);
@@ -61,15 +49,15 @@ export async function searchEntries(services: Services, call: Call, input: Searc
   const readCall = values && search === '' ? call : withRestricted(call, 'omit');
   const groups = cursor?.positions.size ?? services.map.groups.length;
   const query = { type: 'search', prefix, scope, search, inKey, inValue, bytesMax: PAGE_BYTES_MAX } as const;
-  const startOf = (group: string): Position | null => cursor?.positions.get(group)?.at ?? null;
-  const order: MergeOrder<EntryRow, Position> = {
+  const startOf = (group: string): EntryName | null => cursor?.positions.get(group)?.at ?? null;
+  const order: MergeOrder<EntryRow, EntryName> = {
     positionOf: ({ namespace, key }) => ({ namespace, key }),
     compare: comparePositions,
     rowsMax: limit,
     bytesMax: PAGE_BYTES_MAX,
     bytesOf: ({ key, value = '' }) => key.length + value.length,
   };
-  const { parts, page } = await fanOutPage<'search', EntryRow, Position>(services, withCursorVersions(readCall, cursor), {
+  const { parts, page } = await fanOutPage<'search', EntryRow, EntryName>(services, withCursorVersions(readCall, cursor), {
     groups,
     queryOf: (group, rowsMax) => {
       const position = cursor?.positions.get(group);
@@ -84,7 +72,7 @@ export async function searchEntries(services: Services, call: Call, input: Searc
   const expiredError = (): ServiceError =>
     new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it', {}, { read });
   if (parts.some(({ data }) => data.asOfGone)) throw expiredError();
-  const listOf = ({ rows, next }: MergedPage<EntryRow, Position>): SearchPage => ({
+  const listOf = ({ rows, next }: MergedPage<EntryRow, EntryName>): SearchPage => ({
     items: rows.map(({ group, row }) => toEntry(group, values ? row : { ...row, value: undefined })),
     nextCursor: encodeGroupCursor(services, listKey, cursor, parts, next),
   });

@@ -16,11 +16,7 @@ import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
 import { requireLevelAt } from '../../services/rules/documents.ts';
 
-export interface DeleteInput extends Omit<DeleteOperation, 'op'> {
-  readonly op: 'delete';
-}
-
-export type OperationInput = ({ readonly op: 'put' } & PutInput) | DeleteInput | CheckOperation | DescribeOperation;
+export type OperationInput = ({ readonly op: 'put' } & PutInput) | DeleteOperation | CheckOperation | DescribeOperation;
 
 export interface EntriesWritten {
   readonly changes: readonly Change[];

@@ -18,6 +18,7 @@ import { limitGrants, summaryOf, revealField } from '../../auth/principal.ts';
 import type { ApiKeyRow } from '../../state/types.ts';
 import { requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
 import { pendingNodes } from './pending-nodes.ts';
+import type { PageQuery } from '../../../lib/contract/schemas/queries.ts';
 
 const GROUP = CLUSTER_GROUP;
 const NO_SUBJECT = { namespace: '', keys: [] };
@@ -36,11 +37,7 @@ export function describeKey({ engine, accessRules }: Services, { secretHash: _se
   };
 }
 
-export async function listKeys(
-  services: Services,
-  call: Call,
-  input: { readonly limit: number; readonly cursor: string | null },
-): Promise<ReadResult<ApiKeyList>> {
+export async function listKeys(services: Services, call: Call, input: PageQuery): Promise<ReadResult<ApiKeyList>> {
   requireCluster(call.principal);
   const { engine, reads } = services;
   const listKey = ['keys'];

@@ -12,17 +12,14 @@ import { throughLink } from '../../services/rules/links.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { schemaErrors, type SchemasOf } from './match.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
+import type { PageQuery } from '../../../lib/contract/schemas/queries.ts';
 
 /** As many entries as a batch has, so that the same time limit fits. */
 const PAGE_ENTRIES_MAX = 128;
 const LISTED_MAX = 100;
 const IMPACT_MS_MAX = 5000;
 
-interface Page {
-  readonly namespace: string;
-  readonly limit: number;
-  readonly cursor: string | null;
-}
+type Page = PageQuery & { readonly namespace: string };
 
 async function checkRows(
   services: Services,
