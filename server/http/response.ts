@@ -38,9 +38,14 @@ export function cachedJsonBody({ rendered }: ReadResult<unknown>, render: () => 
   return rendered === undefined ? jsonBody(render()) : { kind: 'text', text: rendered.text, contentType: JSON_TYPE, bytes: rendered.bytes };
 }
 
+/** Response with any body. `read` is null if it depends on no group's state. */
+export function bodyResponse(body: Body, read: ReadFacts | null, headers: RouteResponse['headers'] = null): RouteResponse {
+  return { status: 200, body, headers, read, wrote: null };
+}
+
 /** Response to a read: its data as JSON. */
 export function readResponse(read: ReadResult<unknown>, headers: Readonly<Record<string, string>> | null = null): RouteResponse {
-  return { status: 200, body: jsonBody(read.data), headers, read, wrote: null };
+  return bodyResponse(jsonBody(read.data), read, headers);
 }
 
 /** Response to a write: its data as JSON, `version` included. */

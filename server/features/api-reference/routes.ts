@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { routeWith } from '../../http/route.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
+import { bodyResponse, JSON_TYPE } from '../../http/response.ts';
 
 export interface ApiReferenceRuntime extends ApiRuntime {
   /** Returns the OpenAPI document, which is made once. */
@@ -18,12 +19,6 @@ export const apiReferenceRoutes = [
     summary: 'Get the OpenAPI document',
     description: 'OpenAPI 3.1, generated from the schemas that validate requests.',
     responses: { 200: { description: 'The document', schema: z.looseObject({ openapi: z.string() }) } },
-    handle: ({ api }) => ({
-      status: 200,
-      body: { kind: 'text', text: api.openapi(), contentType: 'application/json; charset=utf-8' },
-      headers: null,
-      read: null,
-      wrote: null,
-    }),
+    handle: ({ api }) => bodyResponse({ kind: 'text', text: api.openapi(), contentType: JSON_TYPE }, null),
   }),
 ];

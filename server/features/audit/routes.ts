@@ -1,14 +1,13 @@
 /** Routes of audit events. */
 import * as audit from '../../../lib/contract/schemas/audit.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
-import { namespaceError } from '../../../lib/contract/names.ts';
 import { type AuditFilter, exportAudit, listAudit } from './audit.ts';
 import { Timeline } from '../../../lib/contract/schemas/timeline.ts';
 import { listTimeline } from './timeline.ts';
-import { ServiceError } from '../../services/errors.ts';
-import { type RouteResponse, readResponse } from '../../http/response.ts';
+import { type RouteResponse, readResponse, bodyResponse } from '../../http/response.ts';
 import { weightOf } from '../../http/negotiation.ts';
 import { type RouteContext, route } from '../../http/route.ts';
+import { checkParams } from '../../http/request-context.ts';
 
 const NDJSON = 'application/x-ndjson';
 
@@ -18,17 +17,15 @@ function filterOf(query: queries.NamespaceAuditQuery, namespace: string | null):
 }
 
 async function handleAudit(
-  { api, call, request }: RouteContext<queries.NamespaceAuditQuery, null>,
-  query: queries.NamespaceAuditQuery,
+  { api, call, query, request }: RouteContext<queries.NamespaceAuditQuery, null>,
   namespace: string | null,
 ): Promise<RouteResponse> {
-  const error = namespace === null ? null : namespaceError(namespace);
-  if (error !== null) throw new ServiceError('invalid-name', error, { errors: [{ parameter: 'namespace', detail: error }] });
+  if (namespace !== null) checkParams(['namespace'], { namespace });
   const filter = filterOf(query, namespace);
   const accept = request.headers.accept ?? '*/*';
   if (weightOf(accept, NDJSON) > weightOf(accept, 'application/json')) {
     const read = await exportAudit(api.services, call, filter);
-    return { status: 200, body: { kind: 'lines', lines: read.data }, headers: null, read, wrote: null };
+    return bodyResponse({ kind: 'lines', lines: read.data }, read);
   }
   const { limit, cursor } = query;
   return readResponse(await listAudit(api.services, call, { ...filter, limit, cursor }));
@@ -52,7 +49,7 @@ export const auditRoutes = [
     query: queries.AuditQuery,
     headers: HEADERS,
     responses: RESPONSES,
-    handle: async (context) => handleAudit(context, context.query, context.query.namespace),
+    handle: async (context) => handleAudit(context, context.query.namespace),
   }),
   route<queries.NamespaceAuditQuery>({
     id: 'listNamespaceAudit',
@@ -65,7 +62,7 @@ export const auditRoutes = [
     query: queries.NamespaceAuditQuery,
     headers: HEADERS,
     responses: RESPONSES,
-    handle: async (context) => handleAudit(context, context.query, context.params.namespace),
+    handle: async (context) => handleAudit(context, context.params.namespace),
   }),
   route<queries.TimelineQuery>({
     id: 'listTimeline',

@@ -4,7 +4,7 @@ import { BackupConfirmation } from '../../../lib/contract/schemas/backup.ts';
 import { linkedSignal } from '../../../lib/kernel/on-abort.ts';
 import { confirmBackup, keysAtRisk, startBackup } from './backup.ts';
 import type { Backup } from '../../engine/types.ts';
-import { plainResponse } from '../../http/response.ts';
+import { plainResponse, bodyResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
 /** The media type of a backup. */
@@ -32,23 +32,13 @@ export const backupRoutes = [
       const { data: backup, ...read } = await startBackup(api.services, call, signal);
       const atRisk = await keysAtRisk(api.services, backup);
       const name = `${backup.clusterName.replaceAll(' ', '-')}-${read.applied.term}-${read.applied.index}.confman-backup`;
-      return {
-        status: 200,
-        body: {
-          kind: 'bytes',
-          chunks: untilAborted(signal, backup, willConfirm ? null : confirm),
-          sizeBytes: backup.sizeBytes,
-          contentType: BACKUP_TYPE,
-        },
-        headers: {
-          'content-disposition': `attachment; filename="${name}"`,
-          'cache-control': 'private, no-store, no-transform',
-          ...(willConfirm ? { [CONFIRM_HEADER]: 'true' } : {}),
-          ...(atRisk.length === 0 ? {} : { [HEADERS.keysAtRisk]: atRisk.join() }),
-        },
-        read,
-        wrote: null,
-      };
+      const chunks = untilAborted(signal, backup, willConfirm ? null : confirm);
+      return bodyResponse({ kind: 'bytes', chunks, sizeBytes: backup.sizeBytes, contentType: BACKUP_TYPE }, read, {
+        'content-disposition': `attachment; filename="${name}"`,
+        'cache-control': 'private, no-store, no-transform',
+        ...(willConfirm ? { [CONFIRM_HEADER]: 'true' } : {}),
+        ...(atRisk.length === 0 ? {} : { [HEADERS.keysAtRisk]: atRisk.join() }),
+      });
     },
   }),
   route({

@@ -4,7 +4,7 @@ import { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import { JournalQuery } from '../../../lib/contract/schemas/queries.ts';
 import { clusterStatus, replicaJournal, transferLeader } from './cluster.ts';
 import { readability, readiness } from './readiness.ts';
-import { plainResponse } from '../../http/response.ts';
+import { plainResponse, bodyResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
 export const clusterRoutes = [
@@ -106,13 +106,7 @@ export const probeRoutes = [
     responses: { 200: { description: 'Metrics', media: ['text/plain'] } },
     handle: async ({ api }) => {
       const text = await api.metrics.text(await api.services.engine.metrics());
-      return {
-        status: 200,
-        body: { kind: 'text', text, contentType: 'text/plain; version=0.0.4; charset=utf-8' },
-        headers: null,
-        read: null,
-        wrote: null,
-      };
+      return bodyResponse({ kind: 'text', text, contentType: 'text/plain; version=0.0.4; charset=utf-8' }, null);
     },
   }),
 ];

@@ -15,7 +15,7 @@ import { restoreEntry } from './restore-entry.ts';
 import { searchEntries } from './search-entries.ts';
 import { dryRunBatch, writeBatch } from './write-batch.ts';
 import { toEntry } from '../../services/rows.ts';
-import { type RouteResponse, cachedJsonBody, jsonBody, readResponse, writeResponse } from '../../http/response.ts';
+import { type RouteResponse, cachedJsonBody, jsonBody, readResponse, writeResponse, bodyResponse } from '../../http/response.ts';
 import { BATCH_BODY_BYTES_MAX, entryBodyBytesMax } from '../../http/limits.ts';
 import { VALUE_CONTENT_TYPE, representationOf, wantsJson } from '../../http/negotiation.ts';
 import { entityTag, entryPrecondition, isUnchanged } from '../../http/preconditions.ts';
@@ -29,6 +29,8 @@ const WRITE_HEADERS = {
 
 const ENTRY_OR_REVISION = z.union([entries.Entry, entries.Revision]);
 const WRITE_OR_DRY_RUN = z.union([entries.WriteAnswer, entries.DryRunAnswer]);
+
+type GetEntryContext = RouteContext<queries.GetEntryQuery, null>;
 
 /** The entry in the representation that the caller accepts, or 304 if the caller has it already. */
 function entryResponse(read: EntryRead, accept: string | undefined, ifNoneMatch: string | undefined): RouteResponse {
@@ -52,38 +54,21 @@ function entryResponse(read: EntryRead, accept: string | undefined, ifNoneMatch:
       read,
       wrote: null,
     };
-  return {
-    status: 200,
-    body: { kind: 'text', text: entry.value ?? '', contentType: VALUE_CONTENT_TYPE[representation] },
-    headers: { etag },
-    read,
-    wrote: null,
-  };
+  return bodyResponse({ kind: 'text', text: entry.value ?? '', contentType: VALUE_CONTENT_TYPE[representation] }, read, { etag });
 }
 
-function handleGetEntry({
-  api,
-  call,
-  params,
-  query,
-  request,
-}: RouteContext<queries.GetEntryQuery, null>): RouteResponse | Promise<RouteResponse> {
+function handleGetEntry(context: GetEntryContext): RouteResponse | Promise<RouteResponse> {
+  const { api, call, params, query, request } = context;
   const { accept, 'if-none-match': ifNoneMatch } = request.headers;
-  if (query.revision !== null) return handleGetRevision(api, call, params, query.revision, accept, ifNoneMatch);
+  if (query.revision !== null) return handleGetRevision(context, query.revision);
   const read = getEntry(api.services, call, params);
   return read instanceof Promise
     ? read.then((entryRead) => entryResponse(entryRead, accept, ifNoneMatch))
     : entryResponse(read, accept, ifNoneMatch);
 }
 
-async function handleGetRevision(
-  api: RouteContext<never, never>['api'],
-  call: RouteContext<never, never>['call'],
-  params: RouteContext<never, never>['params'],
-  revision: number,
-  accept: string | undefined,
-  ifNoneMatch: string | undefined,
-): Promise<RouteResponse> {
+async function handleGetRevision({ api, call, params, request }: GetEntryContext, revision: number): Promise<RouteResponse> {
+  const { accept, 'if-none-match': ifNoneMatch } = request.headers;
   const read = await getRevision(api.services, call, { namespace: params.namespace, key: params.key, revision });
   const row = read.data;
   if (row.restricted === true) return readResponse(read);
@@ -91,16 +76,10 @@ async function handleGetRevision(
   if (representation === null) throw new ServiceError('not-acceptable', 'a revision comes as application/json or text/plain', {}, { read });
   const etag = entityTag(row.version, representation !== 'json');
   if (isUnchanged(ifNoneMatch, etag)) return { status: 304, body: { kind: 'none' }, headers: { etag }, read, wrote: null };
-  if (representation === 'json') return { status: 200, body: jsonBody(row), headers: { etag }, read, wrote: null };
+  if (representation === 'json') return bodyResponse(jsonBody(row), read, { etag });
   if (row.value === null)
     throw new ServiceError('revision-not-found', `revision ${revision} deleted ${params.key}: it has no value`, {}, { read });
-  return {
-    status: 200,
-    body: { kind: 'text', text: row.value, contentType: VALUE_CONTENT_TYPE[representation] },
-    headers: { etag },
-    read,
-    wrote: null,
-  };
+  return bodyResponse({ kind: 'text', text: row.value, contentType: VALUE_CONTENT_TYPE[representation] }, read, { etag });
 }
 
 export const entryRoutes = [
@@ -125,7 +104,7 @@ export const entryRoutes = [
         items: data.rows.map((row) => toEntry(read.group, row)),
         nextCursor: data.nextCursor,
       }));
-      return { status: 200, body, headers, read, wrote: null };
+      return bodyResponse(body, read, headers);
     },
   }),
   route<queries.PrefixQuery>({

@@ -5,7 +5,7 @@ import { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { ResolvedQuery } from '../../../lib/contract/schemas/queries.ts';
 import { isUnchanged } from '../../http/preconditions.ts';
 import { longPollMs, waitAppliedHeader } from '../../http/prefer.ts';
-import type { RouteResponse } from '../../http/response.ts';
+import { type RouteResponse, bodyResponse } from '../../http/response.ts';
 import { type RouteContext, route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -63,8 +63,7 @@ async function handleResolved({
     const read = await readDocument(services, caller, namespace, query);
     const { body, contentType, etag } = read.data;
     const headers = wait === null ? { etag } : { etag, ...waitAppliedHeader(waitMs) };
-    if (!isUnchanged(ifNoneMatch, etag))
-      return { status: 200, body: { kind: 'text', text: body, contentType }, headers, read, wrote: null };
+    if (!isUnchanged(ifNoneMatch, etag)) return bodyResponse({ kind: 'text', text: body, contentType }, read, headers);
     const shouldWait = wait !== null && services.waits.remainingMs(deadlineMs) > 0;
     return shouldWait ? null : { status: 304, body: { kind: 'none' }, headers, read, wrote: null };
   };

@@ -4,7 +4,7 @@ import { type InheritedEntry, InheritedList } from '../../../lib/contract/schema
 import { Reach, ReachRequest } from '../../../lib/contract/schemas/inheritance.ts';
 import { InheritedQuery } from '../../../lib/contract/schemas/queries.ts';
 import { isMarked } from '../../../lib/contract/secrets.ts';
-import { JSON_TYPE, readResponse } from '../../http/response.ts';
+import { JSON_TYPE, readResponse, bodyResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -70,7 +70,7 @@ export const inheritanceRoutes = [
     responses: { 200: { description: 'All entries, in one page', schema: InheritedList } },
     handle: async ({ api, call, params, query }) => {
       const read = await listInherited(api.services, call, params.namespace, query);
-      return { status: 200, body: { kind: 'text', text: read.data.body, contentType: JSON_TYPE }, headers: null, read, wrote: null };
+      return bodyResponse({ kind: 'text', text: read.data.body, contentType: JSON_TYPE }, read);
     },
   }),
   rolloutRoute<Record<string, never>, ReachRequest>({

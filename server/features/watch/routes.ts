@@ -1,5 +1,4 @@
 /** Routes of event streams. */
-import { namespaceError } from '../../../lib/contract/names.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { startEvents } from './events.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -8,7 +7,7 @@ import type { EventStream } from '../../services/streams/stream-event.ts';
 import { type WatchInput, startWatch } from './watch.ts';
 import type { RouteResponse } from '../../http/response.ts';
 import { accepts } from '../../http/negotiation.ts';
-import { header } from '../../http/request-context.ts';
+import { header, checkParams } from '../../http/request-context.ts';
 import { type RouteContext, route } from '../../http/route.ts';
 import { FIRST_KEY_DOC, ownerOf, readerName } from './reader-routes.ts';
 import { PROCESS_HEADER, SERVICE_HEADER, TRAITS_HEADER } from '../../../lib/contract/instances.ts';
@@ -68,9 +67,7 @@ export const streamRoutes = [
     responses: { 200: { description: 'Events `change`, `bookmark`, `compacted`, `rollout`', media: [EVENT_STREAM] } },
     handle: async (context) => {
       const { api, call, query } = context;
-      const validationError = query.namespace === null ? null : namespaceError(query.namespace);
-      if (validationError !== null)
-        throw new ServiceError('invalid-name', validationError, { errors: [{ parameter: 'namespace', detail: validationError }] });
+      if (query.namespace !== null) checkParams(['namespace'], { namespace: query.namespace });
       const id = header(context.request.raw, INSTANCE_HEADER);
       if (id !== undefined && (query.namespace === null || query.subtree || query.prefix !== '' || !query.values))
         throw new ServiceError(
