@@ -84,6 +84,11 @@ export function asServiceError(error: unknown): ServiceError | null {
   return error instanceof ServiceError ? error : null;
 }
 
+/** The problem for the field of a request's body at the JSON pointer `pointer`. */
+export function invalidField(pointer: string, detail: string): ServiceError {
+  return new ServiceError('invalid-body', detail, { errors: [{ pointer, detail }] });
+}
+
 export function noLeader(why = 'no leader was found in time'): ServiceError {
   return new ServiceError('no-leader', `${why}; the change was certainly not proposed`, { leader: null, retryAfterMs: 500 });
 }

@@ -5,7 +5,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { ServiceError, invalidField } from '../../services/errors.ts';
 import { Approvals, isApprover } from './approvals.ts';
 import { policyName } from '../../services/rules/policy-names.ts';
 
@@ -39,8 +39,7 @@ export function checkApprovers(services: Services, { approvers = [] }: ReviewRul
   const approvals = new Approvals(services);
   const at = approvers.findIndex((name) => !approvals.hasRule(name));
   if (at === -1) return;
-  const detail = `there is no access rule ${approvers[at]}: approvers are names of access rules`;
-  throw new ServiceError('invalid-body', detail, { errors: [{ pointer: `/review/approvers/${at}`, detail }] });
+  throw invalidField(`/review/approvers/${at}`, `there is no access rule ${approvers[at]}: approvers are names of access rules`);
 }
 
 /** Number of known users who could approve everywhere below a path. */

@@ -41,14 +41,12 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
   const clusterRead = await readGroup(CLUSTER_GROUP);
   for (const group of engine.groups()) if (group !== CLUSTER_GROUP) await readGroup(group);
   const outcome = await engine.backup(signal);
+  const retryLater = { node: engine.nodeId, retryAfterMs: BUSY_RETRY_MS };
   switch (outcome.kind) {
     case 'ready':
       break;
     case 'busy':
-      throw new ServiceError('backup-running', `${engine.nodeId} is already making a backup: one at a time per node`, {
-        node: engine.nodeId,
-        retryAfterMs: BUSY_RETRY_MS,
-      });
+      throw new ServiceError('backup-running', `${engine.nodeId} is already making a backup: one at a time per node`, retryLater);
     case 'no-space':
       throw new ServiceError(
         'storage-full',
@@ -59,27 +57,21 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
       throw new ServiceError(
         'node-not-ready',
         `${engine.nodeId} has no replica in service (${engine.view(CLUSTER_GROUP).condition}): ask another node`,
-        {
-          node: engine.nodeId,
-          retryAfterMs: BUSY_RETRY_MS,
-        },
+        retryLater,
       );
     case 'failed':
-      throw new ServiceError('node-not-ready', `${engine.nodeId} could not take a snapshot of ${outcome.detail}`, {
-        node: engine.nodeId,
-        retryAfterMs: BUSY_RETRY_MS,
-      });
+      throw new ServiceError('node-not-ready', `${engine.nodeId} could not take a snapshot of ${outcome.detail}`, retryLater);
     case 'moving':
       throw new ServiceError(
         'move-in-progress',
         'namespaces are moving from one group to another: a backup made now could hold neither copy of them; try again when the move is done',
-        { node: engine.nodeId, retryAfterMs: BUSY_RETRY_MS },
+        retryLater,
       );
     case 'incomplete':
       throw new ServiceError(
         'node-not-ready',
         `${engine.nodeId} has no state of ${outcome.missing.join(', ')} that could be copied: ask a node that has all groups`,
-        { node: engine.nodeId, retryAfterMs: BUSY_RETRY_MS },
+        retryLater,
       );
     case 'aborted':
       throw new ClientGone();

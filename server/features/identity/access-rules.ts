@@ -21,7 +21,7 @@ import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../../services/context.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { ServiceError, invalidField } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
 import { changeDocument, readChange, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
@@ -64,8 +64,7 @@ export async function accessRuleHistory(
 export function checkIssuer(issuer: string, configured: readonly string[]): void {
   const similarIssuer = configured.find((one) => isSimilarIssuer(one, issuer));
   if (similarIssuer === undefined || configured.includes(issuer)) return;
-  const detail = `this rule would never match: the issuer has to be exactly "${similarIssuer}"`;
-  throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/issuer', detail }] });
+  throw invalidField('/issuer', `this rule would never match: the issuer has to be exactly "${similarIssuer}"`);
 }
 
 export interface AccessRuleInput {
@@ -82,8 +81,7 @@ async function checkRule(services: Services, call: Call, rule: PutAccessRuleRequ
   requireCluster(call.principal);
   await requireScopeLevel(services, call, rule?.namespaces, rule?.reveal);
   if (rule?.manageRules !== true) return;
-  const detail = 'manageRules needs the role admin in all namespaces';
-  if (!mayAdminister([grantOf(rule)])) throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/manageRules', detail }] });
+  if (!mayAdminister([grantOf(rule)])) throw invalidField('/manageRules', 'manageRules needs the role admin in all namespaces');
   await requireCommandLevel(services, call, IDENTITY_LEVEL);
 }
 

@@ -7,7 +7,7 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/ca
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { decodeCursor, encodeCursor, isText, withCursorVersion } from '../../services/lists/cursor.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { ServiceError, invalidField } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
@@ -63,7 +63,7 @@ export async function createKey(
   if (body.backupOnly !== true) return makeKey(services, call, body);
   if (body.role !== 'viewer' || Array.isArray(body.scope) || body.reveal === true) {
     const detail = 'a backup-only key has the role viewer and no scope or reveal permission: a backup contains all namespaces';
-    throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/backupOnly', detail }] });
+    throw invalidField('/backupOnly', detail);
   }
   return makeKey(services, call, { ...body, scope: [] });
 }

@@ -17,7 +17,7 @@ import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand } from '../../services/write/write-command.ts';
 import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { ServiceError, invalidField } from '../../services/errors.ts';
 import { requireCommandLevel, propagateEpoch } from '../../services/rules/documents.ts';
 import { type CookieChange, type PeopleDependencies, sessionCookie } from './oidc-sign-in.ts';
 import { grantsOfUserAt, localUserId, requireLocalUsers, userStateOf } from './local-users.ts';
@@ -37,13 +37,9 @@ function credentialsError({ invitation }: PasswordSignInRequest): ServiceError {
   return new ServiceError('unauthenticated', detail);
 }
 
-function invalidFieldError(pointer: string, detail: string): ServiceError {
-  return new ServiceError('invalid-body', detail, { errors: [{ pointer, detail }] });
-}
-
 function checkNewPassword(password: string, { username, name }: LocalUserRow, pointer: string): void {
   const error = passwordError(password, [username, name]);
-  if (error !== null) throw invalidFieldError(pointer, error);
+  if (error !== null) throw invalidField(pointer, error);
 }
 
 function tooManyAttemptsError(waitMs: number): ServiceError {
@@ -95,11 +91,11 @@ export class PasswordSignIn {
     if (account === null) throw new ServiceError('forbidden', 'only local users have a password here: sign in as one');
     await requireCommandLevel(services, call, IDENTITY_LEVEL);
     checkNewPassword(newPassword, account, '/newPassword');
-    if (newPassword === password) throw invalidFieldError('/newPassword', 'the new password is the same as the current one');
+    if (newPassword === password) throw invalidField('/newPassword', 'the new password is the same as the current one');
     const body = { username: account.username, password };
     const user = await this.#authenticate(call, body, address);
     // A 401 would tell clients that the session has ended.
-    if (user === null) throw invalidFieldError('/password', 'the current password is wrong');
+    if (user === null) throw invalidField('/password', 'the current password is wrong');
     return this.#beginSession(dependencies, call, body, user, newPassword);
   }
 

@@ -24,7 +24,7 @@ import { timeOf } from '../../services/rows.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import { approverShortage, checkApprovers, countApprovers } from '../change-requests/review-policy.ts';
 import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { ServiceError, invalidField } from '../../services/errors.ts';
 import { requireCluster, requireNamespace, requireRight } from '../../services/guards.ts';
 import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readChange, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
@@ -159,8 +159,7 @@ function checkRevision(path: string, current: DocumentRow | null, expected: numb
 function checkExcept(path: string, pointer: string, except: readonly string[] = []): void {
   const outside = except.find((one) => !policyPaths(one).includes(path) || one === path);
   if (outside === undefined) return;
-  const detail = `${outside} is not below ${path}`;
-  throw new ServiceError('invalid-body', detail, { errors: [{ pointer: `${pointer}/${except.indexOf(outside)}`, detail }] });
+  throw invalidField(`${pointer}/${except.indexOf(outside)}`, `${outside} is not below ${path}`);
 }
 
 export interface PutPolicyInput {

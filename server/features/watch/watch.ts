@@ -1,5 +1,5 @@
 /** Streams changes to consumers: one event per applied command, in log order and without gaps. */
-import { DEFAULT_GROUP, type Token, TokenError, parseToken } from '../../../lib/contract/token.ts';
+import { DEFAULT_GROUP, type Token } from '../../../lib/contract/token.ts';
 import { formatSources } from '../../../lib/contract/inheritance.ts';
 import { hasRightIn } from '../../auth/principal.ts';
 import { keyMissingError, missingKeyIds } from '../../libraries/encryption/keyring.ts';
@@ -21,6 +21,7 @@ import { inheritingInstance } from '../rollouts/instances.ts';
 import type { ConnectedInstance } from '../rollouts/observation.ts';
 import { Offers } from '../rollouts/offers.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
+import { parseVersion } from '../../services/routing/version-position.ts';
 
 export interface WatchInput {
   readonly namespace: string | null;
@@ -42,19 +43,7 @@ export interface WatchInput {
 
 /** Parses the position that a stream resumes from. Empty if none was named. */
 export function sinceToken(since: WatchInput['since']): Token {
-  if (since === null) return [];
-  try {
-    return parseToken(since.text);
-  } catch (error) {
-    if (!(error instanceof TokenError)) throw error;
-    const detail = `${since.parameter}: ${error.message}`;
-    throw new ServiceError(
-      'invalid-version-token',
-      detail,
-      { errors: [{ parameter: since.parameter, detail: error.message, element: error.element + 1, offset: error.offset }] },
-      { cause: error },
-    );
-  }
+  return since === null ? [] : parseVersion(since.text, { parameter: since.parameter });
 }
 
 /** Start of a stream: its positions, and the states that they were decided from. */

@@ -11,7 +11,7 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { requireMayGrant } from '../../services/credential-guards.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { ServiceError, invalidField } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { urlErrorOf } from '../../services/outbound/rules.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
@@ -39,7 +39,6 @@ function requireFound<T>(name: string, found: T | null | undefined): T {
 
 const randomId = ({ sources }: Services): string => Buffer.from(sources.randomBytes(16)).toString('hex');
 const randomSecret = ({ sources }: Services): string => SECRET_PREFIX + Buffer.from(sources.randomBytes(32)).toString('base64');
-const invalidUrl = (detail: string): ServiceError => new ServiceError('invalid-body', detail, { errors: [{ pointer: '/url', detail }] });
 
 function describeWebhook({ engine }: Services, row: DocumentRow): Webhook {
   const { name, revision } = row;
@@ -149,7 +148,7 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
   requireCluster(call.principal);
   const { engine, settings } = services;
   const validationError = body.url === undefined ? null : urlErrorOf(body.url, settings.webhookAllow);
-  if (validationError !== null) throw invalidUrl(validationError);
+  if (validationError !== null) throw invalidField('/url', validationError);
   // An older leader would ignore these settings.
   const usesNewSettings = body.batch === true || body.events?.some((event) => (topicOf(event) ?? event) === 'secrets') === true;
   await requireCommandLevel(services, call, usesNewSettings ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
@@ -160,7 +159,7 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
   const start = storedHook === null ? await endCursors(services, call) : null;
   const history = historyOf(engine, CLUSTER_GROUP);
   const create = (): StoredWebhook => {
-    if (body.url === undefined) throw invalidUrl(`there is no webhook ${target.name}, and a new one needs a URL`);
+    if (body.url === undefined) throw invalidField('/url', `there is no webhook ${target.name}, and a new one needs a URL`);
     if (engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.length >= WEBHOOKS_MAX)
       throw new ServiceError('invalid-body', `a cluster has at most ${WEBHOOKS_MAX} webhooks`);
     const identity = { id: randomId(services), secret: randomSecret(services), previous: null, start: requireFound(target.name, start) };

@@ -36,7 +36,7 @@ function nameOf(location: Omit<ProblemDetailError, 'detail'>): string {
   return location.pointer ?? location.parameter ?? 'the version';
 }
 
-function parseVersion(text: string, location: Omit<ProblemDetailError, 'detail'>): Token {
+export function parseVersion(text: string, location: Omit<ProblemDetailError, 'detail'>): Token {
   try {
     return parseToken(text);
   } catch (error) {
